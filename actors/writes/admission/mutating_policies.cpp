@@ -7,9 +7,11 @@
 #include "actors/writes/webhook/admit.hpp"
 #include "actors/writes/webhook/review.hpp"
 #include "actors/writes/webhook/select.hpp"
+#include "actors/writes/webhook/webhook_calls.hpp"
 #include "schema/apply/struct_rules.hpp"
 #include "schema/apply/tree.hpp"
 #include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/common/cells.hpp"
 #include "schema/model/patch/patch.hpp"
@@ -93,12 +95,14 @@ Result<json::Value> merged(const schema::Kind& version, json::Value tree,
 }
 
 Result<json::Value> patched(json::Value tree, const json::Value& operations) {
-  auto result = patch::apply_json_patch(json::Value(tree), operations);
+  const json::Value* failed = nullptr;
+  auto result = patch::apply_json_patch(json::Value(tree), operations, &failed);
   if (result.ok()) return result;
-  for (const auto& operation : operations.elements())
-    if (const auto* name = operation.find("op"); name && name->text_or_empty() == "test")
-      return tree;  // a test that fails skips the patch
-  return Status(Code::invalid, "JSON Patch: " + result.status().message());
+  if (!failed) return Status(Code::invalid, "JSON Patch: " + result.status().message());
+  if (const auto* name = failed->find("op"); name && name->text_or_empty() == "test")
+    return tree;  // a test that fails skips the patch
+  return Status(Code::invalid,
+                "JSON Patch: the operation " + json::print(*failed) + " does not fit the object");
 }
 
 Status change(const webhook::Subject& subject, const schema::Kind& version,
@@ -155,10 +159,18 @@ class Round {
     causes_.push_back({"", who + " denied request: " + why, ""});
   }
 
+  // Kubernetes answers with the code of Forbidden and the reason Invalid.
   Status status() const {
     if (causes_.empty()) return {};
-    const Status refused = refuse(request_, "", causes_);
-    return {Code::invalid, causes_.front().message, refused.details()};
+    const Status refused(Code::forbidden, causes_.front().message,
+                         refuse(request_, "", causes_).details());
+    if (auto body = json::parse(status_json(refused));
+        body.ok() && request_.context.webhook_calls) {
+      body->set("reason", "Invalid");
+      request_.context.webhook_calls->refuse(
+          refused, {code_facts(refused.code()).http, json::print(*body), {}});
+    }
+    return refused;
   }
 
  private:

@@ -14,7 +14,7 @@ MESSAGE_LENGTH_MAX = 1500
 # messages of the parser of CEL.
 GO_INTERNALS = re.compile(r'"[A-Z][A-Za-z]+":(null|true|false|[-\d\[{"])|map\[|&\w+\.|Go struct|'
                           r'Go value|[*(]core\.|\.go:\d|converting \(|@@ -|patch: Invalid value: |'
-                          r'Syntax error: |got &|\(\*\w+\.|Key: /(?!registry)')
+                          r'JSON Patch: |Syntax error: |got &|\(\*\w+\.|Key: /(?!registry)')
 
 
 def has_stable_message(error):

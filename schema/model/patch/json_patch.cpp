@@ -195,7 +195,7 @@ class Patcher {
 
 }  // namespace
 
-Result<Value> apply_json_patch(Value document, const Value& operations) {
+Result<Value> apply_json_patch(Value document, const Value& operations, const Value** failed) {
   if (!operations.is_array())
     return Status(Code::bad_request,
                   "error decoding patch: json: cannot unmarshal object into Go value of type "
@@ -207,7 +207,10 @@ Result<Value> apply_json_patch(Value document, const Value& operations) {
                       std::to_string(operations_max) + ", got " + std::to_string(count));
   Patcher patcher(std::move(document));
   for (const Value& operation : operations.elements()) {
-    if (!patcher.apply(operation)) return refused();
+    if (!patcher.apply(operation)) {
+      if (failed) *failed = &operation;
+      return refused();
+    }
     if (patcher.work() > json_patch_work_max)
       return Status(Code::too_large,
                     "Request entity too large: the JSON patch has too many operations for an "

@@ -17,8 +17,10 @@ inline constexpr size_t copied_max_bytes = 3u << 20;
 
 // `operations` is the array in the request. Array indexes may be negative; they then count from the
 // end. Code::bad_request: it is not a valid JSON Patch. Code::too_large: a limit above is exceeded.
-// Code::invalid, with Kubernetes' generic message: an operation cannot be applied.
-Result<json::Value> apply_json_patch(json::Value document, const json::Value& operations);
+// Code::invalid, with Kubernetes' generic message: an operation cannot be applied; then `failed`,
+// unless it is null, gets that operation.
+Result<json::Value> apply_json_patch(json::Value document, const json::Value& operations,
+                                     const json::Value** failed = nullptr);
 
 // null removes a member, objects are merged, and all other values are replaced.
 json::Value apply_merge_patch(json::Value document, const json::Value& patch);
