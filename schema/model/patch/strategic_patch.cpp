@@ -215,6 +215,7 @@ class Merger {
     const bool map = !entry_of && field && field->shape == Shape::map;
     if (!map || patch.find(directive))
       return merge_object(std::move(base), patch, inside(entry_of ? entry_of : field));
+    if (!keep_only(base, patch)) return base;
     MemberEditor entries(std::move(base), patch.members().size());
     for (const Member& entry : patch.members()) {
       if (!is_directive(entry.key)) merge_member(entries, entry, nullptr, field);

@@ -262,7 +262,21 @@ class TreeDecoder {
     return true;
   }
 
+  // Go also reads bytes from a list of numbers.
+  bool listed_bytes(std::string& bytes, Node node, const Place& place) {
+    bool ok = true;
+    bytes.clear();
+    node.for_each_element([&](Node element) {
+      uint8_t byte = 0;
+      ok = element.kind() == Kind::null || integer<uint8_t>(&byte, element, place, "uint8");
+      bytes += static_cast<char>(byte);
+      return ok;
+    });
+    return ok;
+  }
+
   bool data(void* out, Node node, const Place& place) {
+    if (node.kind() == Kind::array) return listed_bytes(element_as<std::string>(out), node, place);
     if (node.kind() != Kind::text) return wrong(place, node, "[]uint8");
     auto bytes = decode_base64(node.text());
     if (!bytes) return fail(bytes.status().message());
