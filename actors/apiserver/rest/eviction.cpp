@@ -20,6 +20,7 @@ namespace {
 
 constexpr size_t disrupted_pods_max = 2000;
 constexpr int32_t retry_after_s = 10;
+constexpr std::string_view allows_none = " does not allow evicting pods currently";
 
 // Such a pod is not available, so its eviction disrupts nothing.
 bool is_free(const core::Pod& pod) {
@@ -55,31 +56,38 @@ Status too_many_disruptions(const std::string& why, int32_t retry_s) {
           "Cannot evict pod as it would violate the pod's disruption budget.", std::move(details)};
 }
 
+// Explains why a budget allows no disruption. The text continues the name of the budget.
+std::string why_exhausted(const policy::PodDisruptionBudgetStatus& status) {
+  const auto found =
+      std::ranges::find(status.conditions, "DisruptionAllowed", &meta::Condition::type);
+  const bool explains =
+      found != status.conditions.end() && found->status == "False" && !found->message.empty();
+  const std::string refusal(allows_none);
+  if (explains && found->reason == "SyncFailed")
+    return refusal + " because it failed sync: " + found->message;
+  if (status.currentHealthy <= status.desiredHealthy)
+    return " needs " + std::to_string(status.desiredHealthy) + " healthy pods and has " +
+           std::to_string(status.currentHealthy) + " currently";
+  return explains ? refusal + " (" + found->reason + "): " + found->message : refusal;
+}
+
 Status check_budget(const policy::PodDisruptionBudget& budget) {
   const auto& status = budget.status;
-  const std::string& name = budget.metadata.name;
-  const auto refuse = [&](std::string_view why) {
-    return forbidden({"policy", "poddisruptionbudget", ""}, name, why);
+  const std::string subject = "The disruption budget " + budget.metadata.name;
+  const auto refuse = [&](std::string_view why, const char* cause) {
+    return forbidden({"policy", "poddisruptionbudget", ""}, budget.metadata.name, why,
+                     {{"DisruptionBudget", subject + std::string(allows_none) + ": " + cause, ""}});
   };
   if (status.observedGeneration < budget.metadata.generation)
-    return too_many_disruptions(
-        "The disruption budget " + name + " is still being processed by the server.",
-        retry_after_s);
-  if (status.disruptionsAllowed < 0) return refuse("pdb disruptions allowed is negative");
+    return too_many_disruptions(subject + " is still being processed by the server.",
+                                retry_after_s);
+  if (status.disruptionsAllowed < 0)
+    return refuse("pdb disruptions allowed is negative", "pdb disruptions allowed is negative");
   if (status.disruptedPods.size() > disrupted_pods_max)
-    return refuse("DisruptedPods map too big - too many evictions not confirmed by PDB controller");
+    return refuse("DisruptedPods map too big - too many evictions not confirmed by PDB controller",
+                  "too many pending evictions not confirmed by PDB controller");
   if (status.disruptionsAllowed > 0) return {};
-  for (const auto& condition : status.conditions)
-    if (condition.reason == "SyncFailed")
-      return too_many_disruptions(
-          "The disruption budget " + name +
-              " does not allow evicting pods currently because it failed sync: " +
-              condition.message,
-          0);
-  return too_many_disruptions("The disruption budget " + name + " needs " +
-                                  std::to_string(status.desiredHealthy) + " healthy pods and has " +
-                                  std::to_string(status.currentHealthy) + " currently",
-                              0);
+  return too_many_disruptions(subject + why_exhausted(status), 0);
 }
 
 void forbid_more(policy::PodDisruptionBudgetStatus& status, api::Time now) {

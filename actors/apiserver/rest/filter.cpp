@@ -8,6 +8,7 @@
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "schema/model/walk/access_path.hpp"
+#include "schema/model/walk/validate.hpp"
 #include "storage/objects/codec.hpp"
 
 namespace shoal::api {
@@ -25,6 +26,15 @@ std::string selected_text(const schema::Kind& kind, const schema::Box& object,
     return event.source.component.empty() ? event.reportingComponent : event.source.component;
   }
   return schema::text_at(*kind.structure, object.get(), path);
+}
+
+Status unsupported_field(const schema::Kind& kind, const std::string& path) {
+  if (kind.api_version == "batch/v1")
+    return bad_request("field label " + schema::quoted(path) + " not supported for Job");
+  if (kind.api_version == "resource.k8s.io/v1")
+    return bad_request("field label not supported for resource.k8s.io/v1, Kind=ResourceSlice: " +
+                       path);
+  return bad_request("field label not supported: " + path);
 }
 
 }  // namespace
@@ -47,7 +57,7 @@ Result<Filter> Filter::make(const schema::Kind& kind, const ListOptions& options
   // Like Kubernetes, kinds with fields of their own have a shorter message.
   for (const auto& one : filter.fields_.requirements())
     if (has_own && std::ranges::find(known, one.path) == known.end())
-      return bad_request("field label not supported: " + one.path);
+      return unsupported_field(kind, one.path);
   SHOAL_TRY(filter.fields_.check(known));
   return filter;
 }
