@@ -126,6 +126,8 @@ Status negotiate(Call& call, std::string_view accept) {
       return bad_request("invalid timeout specified in the request URL - " +
                          parsed.status().message());
   }
+  if (verb == Verb::patch)  // an unknown type of patch is reported before the format of the answer
+    SHOAL_TRY(patch_type(call.content_type, !custom::as_custom(*call.kind)).status());
   // In Kubernetes, the subresources of these groups cannot be shown as tables.
   constexpr std::string_view without_tables[] = {"apiextensions.k8s.io", "apiregistration.k8s.io",
                                                  "resource.k8s.io"};

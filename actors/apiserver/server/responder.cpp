@@ -15,7 +15,9 @@
 #include "actors/apiserver/server/resolve.hpp"
 #include "actors/apiserver/server/unstored.hpp"
 #include "actors/apiserver/streams/websocket_reads.hpp"
+#include "actors/net/http/forwarding_exchange.hpp"
 #include "schema/actor/trace.hpp"
+#include "schema/custom_kinds/custom_kind.hpp"
 
 namespace shoal::api {
 namespace {
@@ -54,6 +56,20 @@ std::string failure_of(const http::Request& request) {
          (attempted.empty() ? "no credentials provided" : "attempted: " + attempted);
 }
 
+// Custom resources have no protobuf form, but their errors have one.
+class ProtobufErrors final : public http::ForwardingExchange {
+ public:
+  using ForwardingExchange::ForwardingExchange;
+  void respond(http::Response response) override {
+    constexpr int error_min = 400;
+    if (response.status >= error_min && response.body.view().starts_with('{')) {
+      response.body = Bytes::copy(status_message(std::string(response.body.view())));
+      response.headers.set("content-type", std::string(content_type({Media::protobuf}, false)));
+    }
+    ForwardingExchange::respond(std::move(response));
+  }
+};
+
 }  // namespace
 
 void ApiResponder::handle_from(Authentication who, const http::Request& request,
@@ -72,6 +88,9 @@ void ApiResponder::handle_from(Authentication who, const http::Request& request,
   if (!who.status.ok()) return respond(*exchange, status_answer(who.status, call.response_format));
   if (!call.kind || is_connect(call)) call.request = std::make_shared<http::Request>(request);
   if (call.upgrades) exchange = streams::read_over_websocket(call, request, std::move(exchange));
+  if (call.kind && custom::as_custom(*call.kind) && !call.upgrades &&
+      call.response_format.media == Media::protobuf && call.response_format.as == As::object)
+    exchange = std::make_shared<ProtobufErrors>(std::move(exchange));
   auto acts_as = impersonation_of(request.headers.fields());
   if (!acts_as.ok()) return respond(*exchange, status_answer(acts_as.status(), {}));
   call.acts_as = std::move(*acts_as);
