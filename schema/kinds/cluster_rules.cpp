@@ -33,9 +33,12 @@ void validate_api_service(const apiregistration::APIService& service, const std:
   const auto refuse = [&](const char* field, const std::string& value, const std::string& why) {
     errors.push_back(schema::invalid(field, value, why));
   };
-  if (service.metadata.name != name)
-    refuse("metadata.name", schema::quoted(service.metadata.name),
-           "must be `spec.version+\".\"+spec.group`: " + schema::quoted(name));
+  for (const auto& [field, given] :
+       {std::pair("metadata.generateName", service.metadata.generateName),
+        {"metadata.name", service.metadata.name}})
+    if (!given.empty() && given != name && schema::check_path_segment(given).empty())
+      refuse(field, schema::quoted(given),
+             "must be `spec.version+\".\"+spec.group`: " + schema::quoted(name));
   if (spec.group.empty() && spec.version != "v1")
     errors.push_back(schema::required(
         "spec.group", "only v1 may have an empty group and it better be legacy kube"));

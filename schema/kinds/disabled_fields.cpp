@@ -87,6 +87,7 @@ class Affected {
     Row& row = place->second;  // stays valid when others are added
     if (!added) return !row.off.empty() || !row.inner.empty();
     for (const Field& field : type.fields) {
+      if (field.name == "volumeClaimTemplates") continue;  // Kubernetes stores them as they are
       const bool off = std::ranges::any_of(disabled, [&](const Disabled& one) {
         return one.type == type.name && one.field == field.name;
       });

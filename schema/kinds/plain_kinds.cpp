@@ -8,6 +8,7 @@
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/pod_warnings.hpp"
 #include "schema/kinds/core/replication.hpp"
+#include "schema/kinds/core/validation.hpp"
 #include "schema/kinds/networking/networking.hpp"
 #include "schema/kinds/node/runtime_class.hpp"
 #include "schema/kinds/resource/resource.hpp"
@@ -16,7 +17,7 @@
 namespace shoal {
 namespace {
 
-// The node ID and the topology keys of a registered driver are immutable.
+// An update can change only the number of volumes of a registered driver.
 void keep_drivers(const storage::CSINodeSpec& next, const storage::CSINodeSpec& old,
                   FieldErrors& errors) {
   std::map<std::string_view, const storage::CSINodeDriver*> known;
@@ -101,8 +102,17 @@ void warn_of_excluded(const schema::Box& object, std::vector<std::string>& warni
 
 void validate_plain_update(const schema::Box& next, const schema::Box& old, FieldErrors& errors) {
   // The spec of a claim cannot change, so its content does not matter.
-  if (next.is<resource::ResourceClaim>() || next.is<resource::ResourceClaimTemplate>())
+  if (next.is<resource::ResourceClaim>())
     std::erase_if(errors, [](const Cause& cause) { return cause.field.starts_with("spec."); });
+  // Kubernetes has two checks of an attacher. An update reaches only the older one.
+  if (next.is<storage::VolumeAttachment>() && std::erase_if(errors, [](const Cause& cause) {
+                                                return cause.field == "spec.attacher";
+                                              }) > 0) {
+    FieldErrors found;
+    validate_driver_name(next.as<storage::VolumeAttachment>().spec.attacher, "spec.attacher",
+                         found);
+    errors.insert(errors.begin(), found.begin(), found.end());
+  }
   if (next.is<storage::CSINode>())
     keep_drivers(next.as<storage::CSINode>().spec, old.as<storage::CSINode>().spec, errors);
   if (next.is<networking::ServiceCIDR>())

@@ -274,7 +274,8 @@ void check_webhook(const apiextensions::WebhookConversion* webhook, FieldErrors&
 
 // Returns the roots that the webhook's certificate is checked with, unless they are usable.
 std::optional<std::string> malformed_roots(const CustomResourceDefinitionSpec& spec) {
-  if (!spec.conversion || !spec.conversion->webhook || !spec.conversion->webhook->clientConfig)
+  if (!spec.conversion || spec.conversion->strategy != "Webhook" || !spec.conversion->webhook ||
+      !spec.conversion->webhook->clientConfig)
     return {};
   const std::string& roots = spec.conversion->webhook->clientConfig->caBundle;
   std::string_view rest = roots;
@@ -376,9 +377,11 @@ bool has_same_schemas(const CustomResourceDefinitionSpec& next,
 void validate_definition(const CustomResourceDefinition& definition, const std::string& path,
                          FieldErrors& errors) {
   const std::string expected = definition.spec.names.plural + "." + definition.spec.group;
-  if (definition.metadata.name != expected)
-    errors.push_back(schema::invalid("metadata.name", schema::quoted(definition.metadata.name),
-                                     "must be spec.names.plural+\".\"+spec.group"));
+  for (const auto& [field, name] :
+       {std::pair("metadata.generateName", definition.metadata.generateName),
+        {"metadata.name", definition.metadata.name}})
+    if (!name.empty() && name != expected)
+      add_invalid(errors, field, name, {"must be spec.names.plural+\".\"+spec.group"});
   check_spec(definition.spec, errors);
   check_names(definition.status.acceptedNames, "status.acceptedNames", errors);
   check_stored_versions(definition, errors);
@@ -401,7 +404,9 @@ void validate_definition(const CustomResourceDefinition& definition, const std::
 void validate_definition_update(const CustomResourceDefinition& next,
                                 const CustomResourceDefinition& old, FieldErrors& errors) {
   // The name cannot change. An error about it only repeats that of the group or the plural.
-  std::erase_if(errors, [](const Cause& cause) { return cause.field == "metadata.name"; });
+  std::erase_if(errors, [](const Cause& cause) {
+    return cause.field == "metadata.name" || cause.field == "metadata.generateName";
+  });
   // Rules that were accepted before their costs were estimated can stay.
   if (has_same_schemas(next.spec, old.spec))
     std::erase_if(errors, [](const Cause& cause) {

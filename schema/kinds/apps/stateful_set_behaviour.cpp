@@ -20,11 +20,6 @@ void default_stateful_strategy(apps::StatefulSetUpdateStrategy& strategy) {
   if (!strategy.rollingUpdate) strategy.rollingUpdate.emplace();
 }
 
-void default_claim_templates(apps::StatefulSetSpec& spec) {
-  for (auto& claim : spec.volumeClaimTemplates)
-    if (claim.status.phase.empty()) claim.status.phase = "Pending";
-}
-
 void default_daemon_strategy(apps::DaemonSetUpdateStrategy& strategy) {
   if (strategy.type == "RollingUpdate" && !strategy.rollingUpdate) strategy.rollingUpdate.emplace();
   if (strategy.type == "RollingUpdate" || !strategy.rollingUpdate) return;
@@ -64,10 +59,16 @@ void validate_daemon_set_update(const schema::Box& next, const schema::Box& old,
                                      "field is immutable"));
 }
 
-// The controller replaces the host name and the subdomain of each pod, so any value is accepted.
-void accept_replaced_fields(const schema::Kind&, const schema::Box&, const schema::Box*,
-                            FieldErrors& errors) {
-  std::erase_if(errors, [](const Cause& cause) {
+// The controller replaces the host name and the subdomain of each pod, and the status of each
+// claim, so any value is accepted. An update cannot change the claims and the name of the Service,
+// so their content does not matter then.
+void accept_unused_fields(const schema::Kind&, const schema::Box&, const schema::Box* old,
+                          FieldErrors& errors) {
+  std::erase_if(errors, [old](const Cause& cause) {
+    if (cause.field.starts_with("spec.volumeClaimTemplates["))
+      return old || cause.field.find("].status") != std::string::npos;
+    if (cause.field == "spec.serviceName")
+      return old && !cause.message.ends_with("field is immutable");
     return cause.field == "spec.template.spec.hostname" ||
            cause.field == "spec.template.spec.subdomain";
   });
@@ -134,7 +135,7 @@ void warn_of_changed_daemon_set(const schema::Box& next, const schema::Box& old,
 const schema::Rules stateful_set_rules[] = {
     rules_of<apps::StatefulSetStatus, nullptr, validate_stateful_status>(),
     rules_of<apps::StatefulSetUpdateStrategy, default_stateful_strategy, nullptr>(),
-    rules_of<apps::StatefulSetSpec, default_claim_templates, validate_stateful_set_spec>()};
+    rules_of<apps::StatefulSetSpec, nullptr, validate_stateful_set_spec>()};
 const schema::Rules daemon_set_rules[] = {
     rules_of<apps::DaemonSet, default_generation, nullptr>(),
     rules_of<apps::DaemonSetUpdateStrategy, default_daemon_strategy, nullptr>(),
@@ -147,7 +148,7 @@ const Behaviour apps::StatefulSet::behaviour{
     .validate_status = validate_collisions<apps::StatefulSet>,
     .warn = warn_of_stateful_set,
     .warn_of_update = warn_of_changed_stateful_set,
-    .validate = accept_replaced_fields};
+    .validate = accept_unused_fields};
 const Behaviour apps::DaemonSet::behaviour{.rules = daemon_set_rules,
                                            .prepare_create = prepare_daemon_set,
                                            .prepare_update = prepare_daemon_set_update,

@@ -13,6 +13,7 @@
 namespace shoal {
 
 // workload_rules.cpp
+bool is_malformed(const schema::Boxed<meta::LabelSelector>& selector);
 // Checks that the selector selects the pods of the template at `path`.
 void validate_selected(const schema::Boxed<meta::LabelSelector>& selector, const Labels& labels,
                        const std::string& path, FieldErrors& errors);

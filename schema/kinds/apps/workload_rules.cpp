@@ -30,7 +30,7 @@ void validate_selector(const schema::Boxed<meta::LabelSelector>& selector,
   if (selector && selector->matchLabels.empty() && selector->matchExpressions.empty())
     errors.push_back(schema::invalid(path + ".selector", "{}",
                                      std::string("empty selector is invalid for ") + name));
-  else if (!selector || schema::label_selector_of(*selector).ok())
+  else if (!is_malformed(selector))
     validate_selected(selector, pods.metadata.labels, path + ".template", errors);
   else if (name != std::string_view("daemonset")) {
     validate_label_selector(*selector, path + ".selector", errors);
@@ -103,6 +103,12 @@ void validate_set_strategy(const apps::StatefulSetUpdateStrategy& strategy, cons
 }
 
 }  // namespace
+
+bool is_malformed(const schema::Boxed<meta::LabelSelector>& selector) {
+  FieldErrors errors;
+  if (selector) validate_label_selector(*selector, "", errors);
+  return !errors.empty();
+}
 
 void validate_selected(const schema::Boxed<meta::LabelSelector>& selector, const Labels& labels,
                        const std::string& path, FieldErrors& errors) {

@@ -89,12 +89,6 @@ void write_job_duration(const schema::Box& object, const Ages& ages, json::Write
       std::chrono::seconds(status.completionTime.unix_s() - status.startTime.unix_s())));
 }
 
-bool is_malformed(const schema::Boxed<meta::LabelSelector>& selector) {
-  FieldErrors errors;
-  if (selector) validate_label_selector(*selector, "", errors);
-  return !errors.empty();
-}
-
 // The selector and the labels must be the generated ones, unless the user manages them.
 void validate_new_job(const schema::Box& object, FieldErrors& errors) {
   const auto& job = object.as<batch::Job>();

@@ -205,7 +205,10 @@ void validate_conditions(const std::vector<meta::Condition>& conditions, const s
       errors.push_back(schema::required(path + ".status"));
     else
       add_unless_one_of(errors, path + ".status", condition.status, {"False", "True", "Unknown"});
-    add_if_negative(errors, path + ".observedGeneration", condition.observedGeneration);
+    if (condition.observedGeneration < 0)
+      errors.push_back(schema::invalid(path + ".observedGeneration",
+                                       std::to_string(condition.observedGeneration),
+                                       "must be greater than or equal to zero"));
     if (condition.lastTransitionTime.is_zero())
       errors.push_back(schema::required(path + ".lastTransitionTime"));
     validate_condition_reason(condition.reason, path + ".reason", errors);

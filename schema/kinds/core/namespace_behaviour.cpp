@@ -1,6 +1,7 @@
 #include <algorithm>
 #include "schema/kinds/common/behaviour.hpp"
 #include "schema/kinds/common/paths.hpp"
+#include "schema/kinds/common/rules_of.hpp"
 #include "schema/kinds/core/core.hpp"
 
 namespace shoal {
@@ -8,7 +9,6 @@ namespace {
 
 void prepare_namespace(schema::Box& object, const Author& author) {
   auto& namespace_ = object.as<core::Namespace>();
-  namespace_.status.phase = "Active";
   auto& finalizers = namespace_.spec.finalizers;
   if (std::ranges::count(finalizers, "kubernetes") == 0) finalizers.emplace_back("kubernetes");
 }
@@ -23,12 +23,11 @@ void validate_new_namespace(const schema::Box& object, FieldErrors& errors) {
   }
 }
 
-void default_phase(schema::Box& next, const schema::Box&, WallTime) {
-  auto& phase = next.as<core::Namespace>().status.phase;
-  if (phase.empty()) phase = "Active";
+void default_phase(core::NamespaceStatus& status) {
+  if (status.phase.empty()) status.phase = "Active";
 }
 
-constexpr ObjectPart namespace_parts[] = {{"status", default_phase, nullptr}};
+const schema::Rules namespace_rules[] = {rules_of<core::NamespaceStatus, default_phase, nullptr>()};
 
 void validate_phase(const schema::Box& next, const schema::Box&, FieldErrors& errors) {
   const auto& namespace_ = next.as<core::Namespace>();
@@ -49,10 +48,10 @@ void prepare_namespace_update(schema::Box& next, const schema::Box& old) {
 
 }  // namespace
 
-const Behaviour core::Namespace::behaviour{.prepare_create = prepare_namespace,
+const Behaviour core::Namespace::behaviour{.rules = namespace_rules,
+                                           .prepare_create = prepare_namespace,
                                            .validate_create = validate_new_namespace,
                                            .prepare_update = prepare_namespace_update,
-                                           .validate_status = validate_phase,
-                                           .parts = namespace_parts};
+                                           .validate_status = validate_phase};
 
 }  // namespace shoal

@@ -3,6 +3,7 @@
 #include "schema/kinds/core/pod_changes.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/core/apparmor_annotation.hpp"
@@ -61,13 +62,13 @@ void validate_tolerations(const core::PodSpec& next, const core::PodSpec& old,
 }
 
 void validate_gates(const core::PodSpec& next, const core::PodSpec& old, FieldErrors& errors) {
-  for (size_t i = 0; i < next.schedulingGates.size(); ++i) {
-    const core::PodSchedulingGate& gate = next.schedulingGates[i];
-    if (std::ranges::find(old.schedulingGates, gate) == old.schedulingGates.end())
-      errors.push_back(schema::forbidden(
-          item_path("spec", "schedulingGates", i) + ".name",
-          "only deletion is allowed, but found new scheduling gate '" + gate.name + "'"));
-  }
+  std::map<std::string, size_t> added;  // the last place of each name
+  for (size_t i = 0; i < next.schedulingGates.size(); ++i) added[next.schedulingGates[i].name] = i;
+  for (const core::PodSchedulingGate& gate : old.schedulingGates) added.erase(gate.name);
+  for (const auto& [name, i] : added)
+    errors.push_back(schema::forbidden(
+        item_path("spec", "schedulingGates", i) + ".name",
+        "only deletion is allowed, but found new scheduling gate '" + name + "'"));
 }
 
 template <class List>

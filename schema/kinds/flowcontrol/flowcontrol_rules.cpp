@@ -188,16 +188,20 @@ void validate_queuing(const flowcontrol::QueuingConfiguration& queuing, const st
                " should not be greater than 60");
 }
 
-void validate_limit_response(const flowcontrol::LimitResponse& response, const std::string& path,
-                             FieldErrors& errors) {
-  if (response.type.empty())
-    errors.push_back(schema::required(path + ".type"));
-  else
-    add_unless_one_of(errors, path + ".type", response.type, {"Queue", "Reject"});
+void require_parts(const flowcontrol::LimitResponse& response, const std::string& path,
+                   FieldErrors& errors) {
   if (response.type != "Queue" && response.queuing)
     errors.push_back(schema::forbidden(path + ".queuing", ""));
   if (response.type == "Queue" && !response.queuing)
     errors.push_back(schema::required(path + ".queuing"));
+  if (response.type.empty()) errors.push_back(schema::required(path + ".type"));
+}
+
+void validate_limit_response(const flowcontrol::LimitResponse& response, const std::string& path,
+                             FieldErrors& errors) {
+  if (!response.type.empty())
+    add_unless_one_of(errors, path + ".type", response.type, {"Queue", "Reject"});
+  require_parts(response, path, errors);
 }
 
 // For limited and for exempt levels.
@@ -231,8 +235,10 @@ void validate_level_spec(const flowcontrol::PriorityLevelConfigurationSpec& spec
   else
     add_unless_one_of(errors, "spec.type", spec.type, {"Exempt", "Limited"});
   if (spec.type == "Limited" && !spec.limited) errors.push_back(schema::required("spec.limited"));
-  if (spec.type != "Limited" && spec.limited)
+  if (spec.type != "Limited" && spec.limited) {
     errors.push_back(schema::forbidden("spec.limited", ""));
+    require_parts(spec.limited->limitResponse, "spec.limited.limitResponse", errors);
+  }
   if (spec.type != "Exempt" && spec.exempt) errors.push_back(schema::forbidden("spec.exempt", ""));
 }
 

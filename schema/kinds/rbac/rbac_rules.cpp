@@ -5,7 +5,6 @@
 #include "schema/kinds/common/group_rules.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/rbac/rbac.hpp"
-#include "schema/model/walk/select.hpp"
 
 namespace shoal {
 namespace {
@@ -95,10 +94,11 @@ void validate_cluster_role(const rbac::ClusterRole& role, const std::string&, Fi
   if (!role.aggregationRule) return;
   const auto& selectors = role.aggregationRule->clusterRoleSelectors;
   for (size_t i = 0; i < selectors.size(); ++i) {
-    if (schema::label_selector_of(selectors[i]).ok()) continue;
     const std::string path = item_path("aggregationRule", "clusterRoleSelectors", i);
+    const size_t known = errors.size();
     validate_label_selector(selectors[i], path, errors);
-    errors.push_back(schema::invalid(path, "null", "invalid label selector."));
+    if (errors.size() > known)
+      errors.push_back(schema::invalid(path, "null", "invalid label selector."));
   }
 }
 

@@ -65,6 +65,8 @@ void validate_allocation(const schema::Box& next, const schema::Box& old, FieldE
                           "new entries may not be added while `deallocationRequested` or "
                           "`deletionTimestamp` are set"));
   if (before.allocation) {
+    std::erase_if(errors,  // it cannot change, so its content does not matter
+                  [](const Cause& cause) { return cause.field.starts_with("status.allocation."); });
     if (allocation != before.allocation)
       errors.push_back(
           schema::invalid("status.allocation", "null", "field cannot be modified once set"));

@@ -6,6 +6,7 @@
 #include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/common/resource_names.hpp"
+#include "schema/kinds/common/rules_of.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
 #include "schema/kinds/core/pod_warnings.hpp"
@@ -25,7 +26,6 @@ void protect(meta::ObjectMeta& metadata, const char* finalizer) {
 void prepare_volume(schema::Box& object, const Author& author) {
   auto& volume = object.as<core::PersistentVolume>();
   protect(volume.metadata, "kubernetes.io/pv-protection");
-  volume.status.phase = "Pending";
   volume.status.lastPhaseTransitionTime = volume.metadata.creationTimestamp;
 }
 
@@ -58,7 +58,6 @@ void settle_sources(core::PersistentVolumeClaimSpec& spec, bool had_source) {
 void prepare_claim(schema::Box& object, const Author& author) {
   auto& claim = object.as<core::PersistentVolumeClaim>();
   protect(claim.metadata, "kubernetes.io/pvc-protection");
-  claim.status.phase = "Pending";
   settle_sources(claim.spec, false);
 }
 
@@ -67,12 +66,16 @@ void prepare_claim_update(schema::Box& next, const schema::Box& old) {
                  old.as<core::PersistentVolumeClaim>().spec.dataSource.has_value());
 }
 
-void default_claim_phase(schema::Box& next, const schema::Box&, WallTime) {
-  auto& phase = next.as<core::PersistentVolumeClaim>().status.phase;
-  if (phase.empty()) phase = "Pending";
+template <class Status>
+void default_pending(Status& status) {
+  if (status.phase.empty()) status.phase = "Pending";
 }
 
-constexpr ObjectPart claim_parts[] = {{"status", default_claim_phase, nullptr}};
+const schema::Rules phase_rules[] = {
+    rules_of<core::PersistentVolumeStatus, default_pending<core::PersistentVolumeStatus>,
+             nullptr>(),
+    rules_of<core::PersistentVolumeClaimStatus, default_pending<core::PersistentVolumeClaimStatus>,
+             nullptr>()};
 
 // Returns whether a claim can be resized in this resource.
 bool validate_resized_resource(const std::string& name, const std::string& path,
@@ -160,7 +163,6 @@ void validate_claim_update(const schema::Box& next_box, const schema::Box& old_b
 void note_phase(schema::Box& next, const schema::Box& old, WallTime now) {
   auto& status = next.as<core::PersistentVolume>().status;
   const auto& before = old.as<core::PersistentVolume>().status;
-  if (status.phase.empty()) status.phase = "Pending";
   auto& since = status.lastPhaseTransitionTime;
   if (since.is_zero()) since = before.lastPhaseTransitionTime;
   if (status.phase != before.phase && since == before.lastPhaseTransitionTime)
@@ -299,7 +301,8 @@ const Cell claim_cells[] = {{"Status", write_claim_status},
 
 }  // namespace
 
-const Behaviour core::PersistentVolume::behaviour{.prepare_create = prepare_volume,
+const Behaviour core::PersistentVolume::behaviour{.rules = phase_rules,
+                                                  .prepare_create = prepare_volume,
                                                   .validate_update = validate_volume_update,
                                                   .parts = volume_parts,
                                                   .warn = warn_of_persistent_volume,
@@ -308,7 +311,6 @@ const Behaviour core::PersistentVolumeClaim::behaviour{.prepare_create = prepare
                                                        .prepare_update = prepare_claim_update,
                                                        .validate_update = validate_claim_update,
                                                        .validate_status = validate_claim_status,
-                                                       .parts = claim_parts,
                                                        .warn = warn_of_claim,
                                                        .cells = claim_cells};
 const Behaviour storage::VolumeAttributesClass::behaviour{

@@ -45,9 +45,6 @@ void validate_migration_status(const schema::Box& next, const schema::Box& old,
     add_invalid(errors, "status.resourceVersion", version,
                 {"resource version is not well formed: " + version});
   validate_conditions(status.conditions, "status.conditions", errors);
-  for (Cause& cause : errors)
-    if (cause.field.ends_with(".observedGeneration") && cause.message.ends_with("equal to 0"))
-      cause.message.replace(cause.message.size() - 1, 1, "zero");
   if (!before.resourceVersion.empty() && version != before.resourceVersion)
     add_invalid(errors, "status.resourceVersion", version, {"field is immutable"});
   const auto refuse_if = [&](bool wrong, const char* why) {
