@@ -1,6 +1,7 @@
 #include "schema/apply/managers.hpp"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <tuple>
 
@@ -88,7 +89,11 @@ void merge_oldest(Entries& entries) {
 Entries after_update(Entries entries, const FieldOwner& manager, api::Time now,
                      const ChangesIn& changes) {
   const Changes* own = changes(manager.api_version);
-  if (!own || own->empty()) return entries;
+  const auto is_unchanged = [&](const Entry& entry) {
+    const Changes* found = changes(entry.apiVersion);
+    return found && found->empty();
+  };
+  if (!own || (own->empty() && std::ranges::all_of(entries, is_unchanged))) return entries;
   FieldSet taken = own->modified.empty() ? own->added : unite(own->added, own->modified);
   const FieldSet all = entries.empty() ? FieldSet() : unite(taken, own->removed);
   taken = without_identity(taken);
@@ -133,10 +138,16 @@ bool is_reset(const Entries& entries) {
 }
 
 bool same_but_times(const Entries& a, const Entries& b) {
-  return std::ranges::equal(a, b, [](const Entry& x, const Entry& y) {
-    return x.manager == y.manager && x.operation == y.operation && x.apiVersion == y.apiVersion &&
-           x.subresource == y.subresource && x.fieldsV1 == y.fieldsV1;
-  });
+  // The times also decide the order.
+  const auto sorted = [](const Entries& entries) {
+    std::vector<std::array<std::string_view, 5>> rows;
+    for (const Entry& one : entries)
+      rows.push_back(
+          {one.manager, one.operation, one.apiVersion, one.subresource, one.fieldsV1.text()});
+    std::ranges::sort(rows);
+    return rows;
+  };
+  return a.size() == b.size() && sorted(a) == sorted(b);
 }
 
 FieldSet without_identity(const FieldSet& fields) {

@@ -1,6 +1,7 @@
 #include "actors/apiserver/rest/apply_call.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "actors/apiserver/rest/body.hpp"
 #include "actors/apiserver/rest/warnings.hpp"
@@ -63,7 +64,18 @@ apply::Managed live_object(const WriteContext& context, const schema::Kind& kind
     before.manager.name = before_first_apply;
     entries = managed_fields(before, {kind, nullptr, object, context.manager.subresource}, {});
   }
+  follow_schema(kind, entries);
   return {tree_of(object), std::move(entries)};
+}
+
+// The stored object must be readable in the version of each manager.
+Status check_versions(const apply::Managed& live, std::string_view own,
+                      const apply::Versions& versions) {
+  std::set<std::string_view> seen{own};
+  for (const auto& entry : live.entries)
+    if (seen.insert(entry.apiVersion).second && versions.rule(entry.apiVersion))
+      SHOAL_TRY(versions.convert(live.object, own, entry.apiVersion).status());
+  return {};
 }
 
 Result<schema::Box> applied_object(const WriteContext& context, const Call& call,
@@ -84,6 +96,7 @@ Result<schema::Box> applied_object(const WriteContext& context, const Call& call
 
   const auto versions = versions_of(kind);
   auto live = live_object(context, kind, existing);
+  SHOAL_TRY(check_versions(live, kind.api_version, *versions));
   const bool by_kubectl = options.field_manager == apply::kubectl;
   if (by_kubectl)
     request.uncontested = apply::client_side_fields(live.object, request.manager.api_version,
@@ -97,6 +110,9 @@ Result<schema::Box> applied_object(const WriteContext& context, const Call& call
   }
   if (!applied) return explained(applied.status(), call, request.configuration);
   if (by_kubectl) apply::renew_last_applied(applied->object, whole);
+  // The server sets this field. Kubernetes does not even parse it in a custom resource.
+  if (Value* metadata = applied->object.find("metadata"); metadata && custom::as_custom(kind))
+    metadata->erase("creationTimestamp");
   SHOAL_ASSIGN(auto body, read_tree({kind.structure, kind.api_version, kind.kind, &kind},
                                     applied->object, FieldValidation::ignore));
   if (custom::as_custom(kind)) {

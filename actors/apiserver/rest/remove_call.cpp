@@ -108,6 +108,10 @@ Result<RemoveOptions> remove_options(const Call& call, bool& dry_run) {
   RemoveOptions result;
   result.grace_s = options.gracePeriodSeconds;
   result.propagation = propagation_of(options);
+  // For namespaces, Kubernetes gives the old option another meaning.
+  if (options.orphanDependents == false && call.kind->group.empty() &&
+      call.kind->plural == "namespaces")
+    result.propagation = objects::Propagation::foreground;
   if (options.preconditions) {
     result.uid = options.preconditions->uid;
     result.resource_version = options.preconditions->resourceVersion;

@@ -62,7 +62,7 @@ bool is_bindings(const Call& call) {
 
 // A patch cannot change the type of an object.
 Status check_patched_type(const Expected& expected, const json::Value& patched,
-                          const std::string& name) {
+                          const std::string& name, FieldValidation validation) {
   for (const auto& [field, wanted] :
        {std::pair<const char*, std::string_view>("kind", expected.kind),
         {"apiVersion", expected.api_version}}) {
@@ -71,8 +71,9 @@ Status check_patched_type(const Expected& expected, const json::Value& patched,
     const bool is_custom = expected.served && custom::as_custom(*expected.served);
     if (!is_custom && found->is_text() && found->text().empty()) {
       if (field == std::string_view("kind")) continue;
-      return bad_request("the name of the object (" + name +
-                         " based on URL) was undeterminable: name must be provided");
+      if (validation != FieldValidation::strict)
+        return bad_request("the name of the object (" + name +
+                           " based on URL) was undeterminable: name must be provided");
     }
     if (is_custom && field == std::string_view("kind") && found->text_or_empty().empty()) {
       const std::string text = json::print(patched);
@@ -80,10 +81,15 @@ Status check_patched_type(const Expected& expected, const json::Value& patched,
                      {field_invalid("patch", schema::quoted(text),
                                     "Object 'Kind' is missing in '" + text + "'")});
     }
+    if (is_custom && found->text_or_empty().empty())
+      return bad_request("the patch removes the apiVersion of " + name + "; leave it as it is");
     const json::Value* member_kind = patched.find("kind");
     const std::string shown = json::print(*found), why = "must be " + std::string(wanted);
+    const json::Value* version = patched.find("apiVersion");
+    const std::string_view type = version ? version->text_or_empty() : expected.api_version;
+    const size_t slash = type.find('/');
     if (is_custom)
-      return invalid({std::string(expected.served->group), "",
+      return invalid({std::string(type.substr(0, slash == type.npos ? 0 : slash)), "",
                       std::string(member_kind ? member_kind->text_or_empty() : expected.kind)},
                      name, {field_invalid(field, shown, why)});
     return invalid({}, "", {field_invalid("patch", shown, std::string(field) + " " + why)});
@@ -131,12 +137,6 @@ Result<PlannedWrite> create_by_update(const WriteContext& context, const objects
   return planned;
 }
 
-// These kinds are older than the garbage collector of Kubernetes.
-bool orphans_by_default(const schema::Kind& kind) {
-  return (kind.group == "batch" && kind.plural == "jobs") ||
-         (kind.group.empty() && kind.plural == "replicationcontrollers");
-}
-
 }  // namespace
 
 std::optional<Part> part_of(const Call& call) {
@@ -166,7 +166,7 @@ Result<PlannedWrite> WriteStep::plan_one(const objects::View& view, const WriteC
 void WriteStep::add_warnings(Answer& answer) const {
   put_first(body_.warnings, answer.warnings);
   add_kind_warnings(call_, answer);
-  if (keeps_pods_ && call_.kind->plural == "jobs")
+  if (keeps_pods_)
     answer.warnings.push_back(
         "child pods are preserved by default when jobs are deleted; set "
         "propagationPolicy=Background to remove them or set propagationPolicy=Orphan to suppress "
@@ -225,8 +225,8 @@ Status WriteStep::read_request() {
     case Verb::remove:
     case Verb::remove_collection: {
       SHOAL_ASSIGN(remove_options_, remove_options(call_, options_.dry_run));
-      keeps_pods_ = orphans_by_default(*call_.kind) && !remove_options_.propagation;
-      if (keeps_pods_) remove_options_.propagation = objects::Propagation::orphan;
+      keeps_pods_ = call_.kind->api_version == "batch/v1" && call_.kind->plural == "jobs" &&
+                    !remove_options_.propagation;
       return {};
     }
     default:
@@ -387,6 +387,8 @@ Result<PlannedWrite> WriteStep::update(const objects::View& view, const WriteCon
     SHOAL_TRY(check_version_given(view, *call_.kind, call_.target.namespace_, call_.target.name,
                                   body_.value));
   SHOAL_TRY(body_.wrong_kind);
+  if (part)
+    drop_repeated_owners(objects::metadata_of(*call_.kind, body_.value), false, body_.warnings);
   if (part == Part::main && is_created_by_update(*call_.kind) &&
       objects::metadata_of(*call_.kind, body_.value).name == call_.target.name &&
       !view.snapshot().get(
@@ -415,7 +417,7 @@ Result<Body> WriteStep::patched(const schema::Box& existing) {
   SHOAL_ASSIGN(const Patch patch, *std::exchange(patch_, std::nullopt));
   SHOAL_ASSIGN(document, patch.applied_to(std::move(document), *expected.structure));
   if (patch.type != PatchType::strategic)  // which ignores apiVersion and kind
-    SHOAL_TRY(check_patched_type(expected, document, call_.target.name));
+    SHOAL_TRY(check_patched_type(expected, document, call_.target.name, options_.field_validation));
   return read_patched(expected, patch, document, options_.field_validation);
 }
 

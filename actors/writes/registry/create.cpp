@@ -102,7 +102,7 @@ Result<PlannedWrite> plan_create(const WriteContext& context, const objects::Vie
     return bad_request("resourceVersion should not be set on objects to be created");
   SHOAL_TRY(check_namespace(kind, namespace_, metadata));
   clear_system_fields(metadata);
-  drop_repeated_owners(metadata, planned.warnings);
+  drop_repeated_owners(metadata, false, planned.warnings);
   set_default_times(object, context.now);
   set_defaults(kind, object);
   const auto clear_status = [&] {
@@ -120,6 +120,7 @@ Result<PlannedWrite> plan_create(const WriteContext& context, const objects::Vie
   // The plugins see the object as the client has sent it, so the server sets its own fields later.
   clear_status();
   SHOAL_TRY(check_namespace(kind, namespace_, metadata));  // a webhook may have changed it
+  drop_repeated_owners(metadata, true, planned.warnings);
   name_it(view, kind, metadata, random);
   stamp(context, kind, random, metadata);
   request.name = metadata.name;

@@ -47,9 +47,9 @@ void add_empty_lists(const std::vector<std::string>& paths, const schema::Box& n
 // An update has restored most of these fields already, but a new object may keep its status.
 void drop_unownable(const Written& written, apply::Changes& changes) {
   FieldSet unownable = unownable_fields(written.kind, written.subresource);
-  // These have a status, but no subresource for it.
+  // Some stored kinds have a status, but no subresource for it.
   if (!written.kind.has_status && !custom::as_custom(written.kind) &&
-      written.kind.group != "authorization.k8s.io")
+      written.kind.verbs != "create")
     unownable.insert({"f:status"});
   for (FieldSet* fields : {&changes.added, &changes.modified, &changes.removed})
     *fields = apply::without_branches(*fields, unownable);
@@ -130,6 +130,7 @@ apply::Entries managed_fields(const WriteContext& context, const Written& writte
   const auto changes = changes_in_each(written, entries, context.manager.empty_lists);
   // Like Kubernetes, keeps the entries if the changes cannot be named in one of their versions.
   if (!changes) return entries_before(written, {});
+  follow_schema(kind, entries);
   const auto find_changes = [&](std::string_view api_version) -> const apply::Changes* {
     const auto found = changes->find(api_version);
     return found == changes->end() ? nullptr : &found->second;

@@ -6,6 +6,7 @@
 
 #include "actors/access/request/errors.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
+#include "schema/kinds/common/declared_formats.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/model/walk/names.hpp"
 #include "schema/model/walk/validate.hpp"
@@ -15,17 +16,17 @@ namespace shoal::api {
 namespace {
 
 // The names of folders in Kubernetes' storage, which differ from the plural for some kinds.
-std::string_view registry_folder(const schema::Kind& kind) {
+std::string registry_folder(const schema::Kind& kind) {
+  const std::string plural(kind.plural);
+  if (custom::as_custom(kind) || plural == "apiservices" || plural == "customresourcedefinitions")
+    return std::string(kind.group) + "/" + plural;
   if (kind.plural == "ingresses") return "ingress";
-  if (kind.plural == "apiservices") return "apiregistration.k8s.io/apiservices";
-  if (kind.plural == "customresourcedefinitions")
-    return "apiextensions.k8s.io/customresourcedefinitions";
-  if (!kind.group.empty()) return kind.plural;
+  if (!kind.group.empty()) return plural;
   if (kind.plural == "replicationcontrollers") return "controllers";
   if (kind.plural == "nodes") return "minions";
   if (kind.plural == "services") return "services/specs";
   if (kind.plural == "endpoints") return "services/endpoints";
-  return kind.plural;
+  return plural;
 }
 
 std::string_view name_format(const schema::Kind& kind) {
@@ -79,13 +80,18 @@ void warn_of_finalizers(const schema::Kind& kind, const meta::ObjectMeta& metada
 
 void check_name(const schema::Kind& kind, const meta::ObjectMeta& metadata, Causes& causes) {
   Causes found;
+  // Kubernetes checks the names of these kinds with newer code, which ignores generateName.
+  const bool is_declared = !custom::as_custom(kind) &&
+                           (kind.kind == "ReplicationController" || kind.kind == "DeviceClass");
   const auto check = [&](const char* field, const std::string& shown, const std::string& name) {
-    for (const auto& error : schema::check_format(name_format(kind), name))
+    for (const auto& error :
+         is_declared ? check_long_name(name) : schema::check_format(name_format(kind), name))
       found.push_back(schema::invalid(field, schema::quoted(shown), error));
   };
   std::string prefix = metadata.generateName;
   if (prefix.size() > 1 && prefix.back() == '-') prefix.replace(prefix.size() - 2, 2, "a");
-  if (!prefix.empty()) check("metadata.generateName", metadata.generateName, prefix);
+  if (!prefix.empty() && !is_declared)
+    check("metadata.generateName", metadata.generateName, prefix);
   if (metadata.name.empty()) {
     std::erase_if(causes, [](const Cause& cause) { return cause.field == "metadata.name"; });
     if (!name_format(kind).empty() || causes.empty())
@@ -158,7 +164,7 @@ Status check_place(const schema::Kind& kind, const meta::ObjectMeta& asked,
 
 std::string wrong_uid(const schema::Kind& kind, const Uid& asked, const std::string& namespace_,
                       const std::string& name, const Uid& stored) {
-  std::string key = "/registry/" + std::string(registry_folder(kind)) + "/";
+  std::string key = "/registry/" + registry_folder(kind) + "/";
   if (kind.namespaced) key += namespace_ + "/";
   return "StorageError: invalid object, Code: 4, Key: " + key + name +
          ", ResourceVersion: 0, AdditionalErrorMsg: Precondition failed: UID in precondition: " +
@@ -203,7 +209,8 @@ apply::FieldSet unownable_fields(const schema::Kind& kind, std::string_view subr
   return fields;
 }
 
-void drop_repeated_owners(meta::ObjectMeta& metadata, std::vector<std::string>& warnings) {
+void drop_repeated_owners(meta::ObjectMeta& metadata, bool is_admitted,
+                          std::vector<std::string>& warnings) {
   if (metadata.ownerReferences.size() < 2) return;
   std::map<std::string, size_t> first_with_uid;
   std::vector<meta::OwnerReference> kept;
@@ -217,11 +224,12 @@ void drop_repeated_owners(meta::ObjectMeta& metadata, std::vector<std::string>& 
   }
   metadata.ownerReferences = std::move(kept);
   if (!repeated.empty())
-    warnings.push_back(
-        ".metadata.ownerReferences contains duplicate entries; API server dedups owner references "
-        "in 1.20+, and may reject such requests as early as 1.24; please fix your requests; "
-        "duplicate UID(s) observed: " +
-        repeated);
+    warnings.push_back(std::string(".metadata.ownerReferences contains duplicate entries") +
+                       (is_admitted ? " after mutating admission happens" : "") +
+                       "; API server dedups owner references in 1.20+, and may reject such "
+                       "requests as early as 1.24; please fix your requests; "
+                       "duplicate UID(s) observed: " +
+                       repeated);
 }
 
 }  // namespace shoal::api

@@ -41,8 +41,10 @@ std::string wrong_uid(const schema::Kind& kind, const Uid& asked, const std::str
 // Whether updates of the status leave the metadata as it is. This is so in newer API groups.
 bool status_keeps_metadata(const schema::Kind& kind);
 
-// Removes owner references that equal an earlier one, with a warning.
-void drop_repeated_owners(meta::ObjectMeta& metadata, std::vector<std::string>& warnings);
+// Removes owner references that equal an earlier one, with a warning. That is done for a whole
+// object in a request, and for every write after admission.
+void drop_repeated_owners(meta::ObjectMeta& metadata, bool is_admitted,
+                          std::vector<std::string>& warnings);
 
 // The fields that a write to this subresource, or to the object itself, cannot come to own. The
 // server restores them, or another subresource is responsible for them.

@@ -44,6 +44,12 @@ void set_finalizer(meta::ObjectMeta& metadata, std::string_view finalizer, bool 
   if (!wanted && found != all.end()) all.erase(found);
 }
 
+// These kinds are older than the garbage collector of Kubernetes.
+bool orphans_by_default(const schema::Kind& kind) {
+  return (kind.group == "batch" && kind.plural == "jobs") ||
+         (kind.group.empty() && kind.plural == "replicationcontrollers");
+}
+
 // Sets the finalizer that tells the garbage collector how to handle dependents.
 void set_propagation(meta::ObjectMeta& metadata, const RemoveOptions& options) {
   if (!options.propagation) return;
@@ -103,6 +109,10 @@ Result<PlannedWrite> plan_deletion(const WriteContext& context, const objects::V
     return planned;
   }
   int64_t grace_s = behaviour.grace ? behaviour.grace(object, asked_s) : 0;
+  // Once a grace period has begun, the state of the pod no longer shortens it.
+  if (const int64_t begun_s = metadata.deletionGracePeriodSeconds.value_or(0);
+      context.by_client && begun_s > 0)
+    grace_s = asked_s < 0 ? begun_s : std::min(asked_s, begun_s);
   const bool has_dependents = kind.kind != "Event" || custom::as_custom(kind);
   if (has_dependents) set_propagation(metadata, options);
   for (const auto& finalizer : options.dropped_finalizers)
@@ -131,6 +141,9 @@ Result<PlannedWrite> plan_deletion(const WriteContext& context, const objects::V
     const auto& write = planned.transaction.writes.front();
     planned.unchanged = write.body == store::body_of(*stored);
   } else {
+    // Kubernetes stores the new finalizers only together with a new grace period.
+    if (!behaviour.grace || metadata.deletionGracePeriodSeconds == 0)
+      metadata.finalizers = objects::metadata_of(kind, *existing).finalizers;
     if (behaviour.grace) mark(context, kind, 0, metadata);
     drop_object(kind, object, planned.transaction);
     planned.removed = true;
@@ -232,7 +245,14 @@ Result<PlannedWrite> plan_verb(const WriteContext& context, const objects::View&
 Result<PlannedWrite> plan_remove(const WriteContext& context, const objects::View& view,
                                  const schema::Kind& kind, const std::string& namespace_,
                                  const std::string& name, const RemoveOptions& options) {
-  return plan_deletion(context, view, kind, namespace_, name, options, nullptr);
+  RemoveOptions own = options;
+  // The choice of an earlier deletion counts more than the default.
+  if (!own.propagation && orphans_by_default(kind))
+    if (const auto object = view.get(kind, namespace_, name);
+        object && std::ranges::count(objects::metadata_of(kind, *object).finalizers,
+                                     finalizer_foreground) == 0)
+      own.propagation = objects::Propagation::orphan;
+  return plan_deletion(context, view, kind, namespace_, name, own, nullptr);
 }
 
 Result<PlannedWrite> plan_operation(const WriteContext& context, const objects::View& view,

@@ -82,6 +82,20 @@ void merge_parts(const schema::Kind& kind, bool of_status, schema::Box& next,
   next = std::move(merged);
 }
 
+// Restores the fields that the client cannot change, and records who has written the others. A
+// client that leaves out the fields of a deletion ends their ownership, although they stay.
+void record_write(const WriteContext& context, Written written, schema::Box& next,
+                  apply::Entries sent) {
+  auto& metadata = objects::metadata_of(written.kind, next);
+  const auto& old = objects::metadata_of(written.kind, *written.old);
+  const auto deletion = std::pair(metadata.deletionTimestamp, metadata.deletionGracePeriodSeconds);
+  keep_identity(metadata, old);
+  if (context.by_client && !old.deletionTimestamp.is_zero())
+    std::tie(metadata.deletionTimestamp, metadata.deletionGracePeriodSeconds) = deletion;
+  metadata.managedFields = managed_fields(context, written, std::move(sent));
+  keep_identity(metadata, old);
+}
+
 // Returns an empty box unless the write needs Written::sent.
 schema::Box as_sent(const WriteContext& context, const schema::Kind& kind, const schema::Box& next,
                     const schema::Box& old) {
@@ -92,7 +106,6 @@ schema::Box as_sent(const WriteContext& context, const schema::Kind& kind, const
   if (!context.by_client || !custom::as_custom(kind) || !has_other_version) return {};
   schema::Box sent = next.clone();
   keep_identity(objects::metadata_of(kind, sent), old_metadata);
-  set_defaults(kind, sent);
   return sent;
 }
 
@@ -193,22 +206,24 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
   const bool of_status = part == Part::status || (own && own->in_status);
   drop_newer_fields(view, kind, next, planned.warnings);
   set_default_times(next, context.now);
-  drop_repeated_owners(objects::metadata_of(kind, next), planned.warnings);
   auto managed = std::move(objects::metadata_of(kind, next).managedFields);
   if (context.by_client && part == Part::main)
     SHOAL_TRY(check_deletion_kept(kind, objects::metadata_of(kind, next), old_metadata));
+  set_defaults(kind, next);
   const schema::Box sent = as_sent(context, kind, next, old);
   merge_parts(kind, of_status, next, old);
-  keep_identity(objects::metadata_of(kind, next), old_metadata);
-  set_defaults(kind, next);
-  objects::metadata_of(kind, next).managedFields = managed_fields(
-      context, {kind, &old, next, subresource, sent.get() ? &sent : nullptr}, std::move(managed));
+  record_write(context, {kind, &old, next, subresource, sent.get() ? &sent : nullptr}, next,
+               std::move(managed));
   const ResourceAction action{Action::update, kind, subresource, namespace_, name};
   AdmissionRequest request{action, context, view, &old, &next, planned};
   if (part != Part::scale) SHOAL_TRY(mutate(request));
   if (request.rounds.changed) keep_rest(kind, of_status, next, old);
   auto& metadata = objects::metadata_of(kind, next);
-  set_defaults(kind, next);  // for what the plugins have added
+  // These are for the changes of the plugins, and for a status that has got the stored spec.
+  // Kubernetes adds the latter only to an object that stays.
+  if (!of_status || !last_finalizer_is_gone(behaviour, metadata, old_metadata))
+    set_defaults(kind, next);
+  drop_repeated_owners(metadata, true, planned.warnings);
   drop_disabled_fields(*kind.structure, next.get());
   renew_taint_time(next, old, context.now);
   if (own) own->prepare(next, old, context.now);
@@ -232,7 +247,7 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
     ++metadata.generation;
 
   warn_of_finalizers(kind, metadata, &old_metadata, planned.warnings);
-  if (part == Part::main) warn_of_update(kind, next, old, planned.warnings);
+  if (of_spec) warn_of_update(kind, next, old, planned.warnings);
   if (of_spec) warn_of_runtime(context.pod_runtime, next, planned.warnings);
   add_write(view, kind, next, old, main_part_changed, planned);
   planned.object = custom::as_read(kind, std::move(next));

@@ -124,7 +124,40 @@ Result<apply::Changes> built_in_changes(std::string_view api_version, const sche
   return apply::compare(*version->structure, before.get(), after.get());
 }
 
+// Replaces the paths inside of atomic values by the paths of these values.
+apply::FieldSet without_parts_of_atomic(const apply::FieldSet& fields, const apply::Rule& rule) {
+  using apply::Form;
+  const bool is_list = rule.form == Form::set || rule.form == Form::keyed_list;
+  apply::FieldSet result;
+  for (const apply::FieldSet::Node& node : fields.nodes()) {
+    std::optional<apply::MemberRule> inner;
+    if (is_list)
+      inner = {rule.item(), false};
+    else if (node.element.starts_with("f:"))
+      inner = rule.member(std::string_view(node.element).substr(2));
+    if (!inner || node.below.empty())
+      result.append(node);
+    else if (inner->rule.form == Form::leaf)
+      result.append({node.element, true, {}});
+    else
+      result.append({node.element, node.member, without_parts_of_atomic(node.below, inner->rule)});
+  }
+  return result;
+}
+
 }  // namespace
+
+void follow_schema(const schema::Kind& kind, apply::Entries& entries) {
+  const auto* custom = custom::as_custom(kind);
+  if (!custom) return;
+  for (auto& entry : entries) {
+    const auto rule = CustomVersions(*custom).rule(entry.apiVersion);
+    if (!rule) continue;
+    const apply::FieldSet before = apply::fields_of(entry);
+    if (const auto fields = without_parts_of_atomic(before, *rule); fields != before)
+      entry.fieldsV1 = api::Json::trusted(apply::print_fields(fields));
+  }
+}
 
 std::unique_ptr<const apply::Versions> versions_of(const schema::Kind& kind) {
   if (const auto* custom = custom::as_custom(kind))

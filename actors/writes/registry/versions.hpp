@@ -20,4 +20,8 @@ Result<apply::Changes> changes_in(std::string_view api_version, const schema::Ki
 // An object without apiVersion and kind.
 json::Value tree_of(const schema::Box& object);
 
+// A definition can make a list or a map atomic after parts of it were written. The managers of
+// these parts then own all of it.
+void follow_schema(const schema::Kind& kind, apply::Entries& entries);
+
 }  // namespace shoal::api
