@@ -20,7 +20,6 @@ struct LogChunk {
   bool at_end = false;       // there was no more data when the file was read
   std::shared_ptr<const OpenLog> file = {};  // can be read on after the log has been deleted
 };
-};
 inline constexpr size_t log_chunk_bytes_max = 256 << 10;
 
 struct ContainerStats {
