@@ -17,13 +17,14 @@ namespace {
 void fill_mail(const mail::Type& type, void* value, Random& random) {
   using mail::Form;
   if (type.form == Form::none) return;
-  if (type.is_number()) {
-    const size_t count = type.form == Form::enumeration ? type.enumerants.size() : 2;
-    return mail::store_number(value, type.size, random.below(count));
-  }
+  if (type.form == Form::enumeration)
+    return mail::store_number(value, type.size, random.below(type.enumerants.size()));
+  if (type.is_number())
+    return mail::store_number(value, type.size, type.form == Form::boolean ? random.below(2) : 1);
   if (type.form == Form::bytes) return void(*static_cast<Bytes*>(value) = Bytes::copy("bytes"));
-  if (type.form == Form::text || type.form == Form::data)
-    return void(*static_cast<std::string*>(value) = "n1");
+  if (type.form == Form::text) return void(*static_cast<std::string*>(value) = "n1");
+  if (type.form == Form::data)
+    return void(*static_cast<std::string*>(value) = std::string(cluster::pin_bytes, 'k'));
   if (type.form == Form::structure) {
     for (const mail::Field& field : type.fields)
       fill_mail(*field.type, static_cast<char*>(value) + field.member, random);
