@@ -19,7 +19,9 @@
 #include "actors/writes/webhook/webhook_calls.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
+#include "schema/kinds/common/rules.hpp"
 #include "schema/model/patch/patch.hpp"
+#include "schema/model/walk/defaults.hpp"
 #include "schema/model/walk/validate.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
@@ -367,6 +369,7 @@ Result<PlannedWrite> WriteStep::create(const objects::View& view, const WriteCon
 }
 
 Result<PlannedWrite> WriteStep::plan_token(const WriteContext& context, const objects::View& view) {
+  schema::apply_defaults(body_.value.type(), body_.value.get(), rules());
   PlannedWrite planned;
   const ResourceAction action{Action::create, *call_.kind, "token", call_.target.namespace_,
                               call_.target.name};
