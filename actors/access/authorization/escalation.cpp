@@ -32,7 +32,7 @@ class EscalationCheck {
     resources.verbs = resources.apiGroups = resources.resources = {"*"};
     urls.verbs = urls.nonResourceURLs = {"*"};
     if (holds({resources, urls}).ok()) return {};
-    return refuse("must have cluster-admin privileges to use an aggregationRule");
+    return refuse("must have cluster-admin privileges to use the aggregationRule");
   }
 
   Status binding(const rbac::RoleRef& role) const {

@@ -38,9 +38,6 @@ constexpr FieldOrder field_orders[] = {
     {"spec", "defaultBackend rules tls ingressClassName"},
     {"spec", "usages signerName"},
     {"spec", "minReplicas maxReplicas scaleTargetRef metrics behavior"},
-    {"spec",
-     "podManagementPolicy updateStrategy persistentVolumeClaimRetentionPolicy replicas "
-     "minReadySeconds ordinals"},
     {"spec", "accessModes capacity"},
     {"spec",
      "ttlSecondsAfterFinished backoffLimitPerIndex maxFailedIndexes managedBy completionMode "
@@ -62,9 +59,7 @@ std::map<std::string, std::vector<RankedCause>> rank_causes(const std::vector<Ca
   const auto without_index = [](std::string_view part) { return part.substr(0, part.find('[')); };
   std::map<std::string, std::vector<RankedCause>> ranked;
   for (size_t i = 0; i < causes.size(); ++i) {
-    const auto ends = [&](std::string_view words) { return causes[i].message.ends_with(words); };
-    if (ends("field is immutable") || ends("for a windows pod") || ends("for a linux pod"))
-      continue;  // these stay at the end
+    if (causes[i].message.ends_with("field is immutable")) continue;  // these stay at the end
     const auto parts = split_at(causes[i].field, '.');
     for (size_t k = parts.size() - 1; k > 0; --k) {
       const auto field = std::ranges::find(fields, without_index(parts[k]));
