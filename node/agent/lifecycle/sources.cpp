@@ -119,6 +119,7 @@ Result<std::string> field_text(const core::Pod& pod, const Sources& sources,
       {"metadata.namespace", meta.namespace_},
       {"metadata.uid", meta.uid},
       {"spec.nodeName", pod.spec.nodeName},
+      {"spec.host", pod.spec.nodeName},  // its old name
       {"spec.serviceAccountName", pod.spec.serviceAccountName},
       {"status.hostIP", sources.node_ip},
       {"status.hostIPs", sources.node_ip},

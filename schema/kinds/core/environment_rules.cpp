@@ -87,7 +87,8 @@ void validate_sources(const core::EnvVarSource& from, const std::string& path,
 
 void validate_field_path(const core::ObjectFieldSelector& selector, FieldsFor use,
                          const std::string& path, FieldErrors& errors) {
-  const std::string& wanted = selector.fieldPath;
+  const bool is_old_name = selector.fieldPath == "spec.host";
+  const std::string wanted = is_old_name ? "spec.nodeName" : selector.fieldPath;
   const std::string place = path + ".fieldPath";
   if (wanted.empty()) return errors.push_back(schema::required(place));
   if (selector.apiVersion != "v1")
