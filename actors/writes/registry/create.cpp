@@ -3,6 +3,7 @@
 #include "actors/writes/registry/metadata_rules.hpp"
 #include "actors/writes/registry/service_ip.hpp"
 #include "actors/writes/registry/write_steps.hpp"
+#include "actors/writes/webhook/webhook_calls.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/apiextensions/apiextensions.hpp"
 #include "schema/kinds/certificates/certificates.hpp"
@@ -87,6 +88,18 @@ void set_requester_extra(const Caller& caller, schema::Box& object) {
   for (const auto& [name, values] : caller.extra) spec.extra[name].items = values;
 }
 
+// The client also gets the warnings about its object.
+Status name_is_taken(const WriteContext& context, const schema::Kind& kind,
+                     const meta::ObjectMeta& existing, const std::vector<std::string>& warnings) {
+  Status status = already_exists(resource_name(kind), existing.name);
+  if (!existing.deletionTimestamp.is_zero())
+    status = {status.code(), "object is being deleted: " + status.message(), status.details()};
+  if (context.webhook_calls && !warnings.empty())
+    context.webhook_calls->refuse(status,
+                                  {code_facts(status.code()).http, status_json(status), warnings});
+  return status;
+}
+
 }  // namespace
 
 Result<PlannedWrite> plan_create(const WriteContext& context, const objects::View& view,
@@ -137,21 +150,16 @@ Result<PlannedWrite> plan_create(const WriteContext& context, const objects::Vie
   SHOAL_TRY(validate(kind, object, nullptr));
   SHOAL_TRY(validate(request));
 
-  auto key = objects::key_of(kind, metadata.namespace_, metadata.name);
-  if (auto existing = view.get(kind, metadata.namespace_, metadata.name)) {
-    auto status = already_exists(resource_name(kind), metadata.name);
-    if (!objects::metadata_of(kind, *existing).deletionTimestamp.is_zero())
-      return Status(Code::already_exists, "object is being deleted: " + status.message(),
-                    status.details());
-    return status;
-  }
-  planned.transaction.preconditions.push_back(log::precondition::Absent{key});
-  put_object(view, kind, object, FreeCapacity::reduced, planned.transaction);
   warn_of_name(kind, metadata.name, planned.warnings);
   warn_of_finalizers(kind, metadata, nullptr, planned.warnings);
   if (behaviour.warn) behaviour.warn(object, planned.warnings);
   warn_of_plain_kind(object, nullptr, planned.warnings);
   warn_of_runtime(context.pod_runtime, object, planned.warnings);
+  if (const auto existing = view.get(kind, metadata.namespace_, metadata.name))
+    return name_is_taken(context, kind, objects::metadata_of(kind, *existing), planned.warnings);
+  planned.transaction.preconditions.push_back(
+      log::precondition::Absent{objects::key_of(kind, metadata.namespace_, metadata.name)});
+  put_object(view, kind, object, FreeCapacity::reduced, planned.transaction);
   planned.object = custom::as_read(kind, std::move(object));
   return planned;
 }
