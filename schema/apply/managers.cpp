@@ -138,13 +138,14 @@ bool is_reset(const Entries& entries) {
 }
 
 bool same_but_times(const Entries& a, const Entries& b) {
-  // The times also decide the order.
+  // The order that the entries would have if all times were the same.
   const auto sorted = [](const Entries& entries) {
-    std::vector<std::array<std::string_view, 5>> rows;
+    std::vector<std::array<std::string_view, 6>> rows;
     for (const Entry& one : entries)
-      rows.push_back(
-          {one.manager, one.operation, one.apiVersion, one.subresource, one.fieldsV1.text()});
+      rows.push_back({one.operation, one.time.is_zero() ? "" : "timed", one.manager, one.apiVersion,
+                      one.subresource, one.fieldsV1.text()});
     std::ranges::sort(rows);
+    for (auto& row : rows) row[1] = {};
     return rows;
   };
   return a.size() == b.size() && sorted(a) == sorted(b);
