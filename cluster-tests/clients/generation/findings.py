@@ -100,6 +100,8 @@ def symptoms(step, result):
         return []  # see docs/compatibility.md
     if answer.status == 406 != step["status"] and is_error(answer.body):
         return ["406 " + general(answer.body["message"])]  # whatever the request would have done
+    if answer.status == 404 and step["status"] in (201, 422) and step["path"].endswith("/status"):
+        return [f"creation through the status of {step['path'].split('/')[-3]}"]
     wanted, found = causes_of(expected), causes_of(answer.body)
     if step["status"] != 500 and (of_causes := cause_symptoms(step, wanted, found)):
         return of_causes

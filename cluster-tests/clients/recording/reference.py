@@ -69,6 +69,7 @@ def start(programs, folder, cleanup):
          "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", f"--secure-port={port}",
          "--authorization-mode=RBAC", "--allow-privileged=true", f"--token-auth-file={tokens}",
          "--service-cluster-ip-range=10.96.0.0/16", "--endpoint-reconciler-type=none",
+         "--etcd-compaction-interval=0",  # a compaction would end the watch of a history
          "--service-account-issuer=https://kubernetes.default.svc",
          f"--service-account-key-file={key}", f"--service-account-signing-key-file={key}"],
         folder / "log", cleanup)
