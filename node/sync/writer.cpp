@@ -18,7 +18,10 @@ Status Writer::write(const objects::View& view, const objects::Plan& plan) {
   std::random_device entropy;
   context.seed = std::uniform_int_distribution<uint64_t>()(entropy);
   auto admitted = controllers::admit(context, view, plan);
-  for (auto& proposal : admitted.proposals) setup_.propose(std::move(proposal.transaction), {});
+  for (auto& proposal : admitted.proposals) {
+    if (fence_) proposal.transaction.preconditions.push_back(*fence_);
+    setup_.propose(std::move(proposal.transaction), {});
+  }
   return admitted.settled.reasons.empty() ? Status() : admitted.settled.reasons[0].status;
 }
 

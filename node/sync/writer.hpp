@@ -19,6 +19,8 @@ class Writer {
   // Writes as the service account of the controller `name`.
   Writer(std::string name, WriterSetup setup);
 
+  // All later writes and Events are refused once the shard has another epoch.
+  void fence(log::precondition::AtShardEpoch epoch) { fence_ = std::move(epoch); }
   // Returns the first refusal of admission.
   Status write(const objects::View& view, const objects::Plan& plan);
   void report(const objects::View& view, const controllers::About& about,
@@ -28,6 +30,7 @@ class Writer {
   const std::string name_;
   const WriterSetup setup_;
   controllers::EventAggregator events_;
+  std::optional<log::precondition::AtShardEpoch> fence_;
 };
 
 }  // namespace shoal::node

@@ -55,6 +55,7 @@ class Issuer final : public node::Sync {
     now_ = setup_.clock->mono();
     // A new epoch means that another issuer may have begun orders.
     const auto previous_epoch = std::exchange(epoch_, view.snapshot().shard_epoch(shard));
+    writer_.fence({shard, epoch_});
     if (previous_epoch != epoch_) recent_orders_ = read_order_times(view);
     has_written_ = false;
     std::map<std::string, Wanted> all;
@@ -216,14 +217,8 @@ class Issuer final : public node::Sync {
     writer_.report(view, wanted.object, report);
   }
 
-  void propose(log::Transaction transaction) const {
-    transaction.preconditions.push_back(log::precondition::AtShardEpoch{shard, epoch_});
-    setup_.propose(std::move(transaction), {});
-  }
-
   const node::WriterSetup setup_;
-  node::Writer writer_{"acme",
-                       {setup_.node, std::bind_front(&Issuer::propose, this), setup_.clock}};
+  node::Writer writer_{"acme", setup_};
   http::Proxy client_;
   std::map<std::string, Job> jobs_;
   OrderTimes recent_orders_;
