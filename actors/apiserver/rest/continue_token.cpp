@@ -44,6 +44,7 @@ bool is_clean(std::string_view start) {
 // `start` is the first text that may follow. Returns the last one that may not.
 std::string before(std::string_view start) {
   std::string text(start);
+  if (text.empty()) return text;  // the list starts from its beginning
   if (text.back() == '\0') {
     text.pop_back();
     return text;

@@ -4,6 +4,7 @@
 #include "actors/apiserver/rest/print.hpp"
 #include "actors/apiserver/rest/read.hpp"
 #include "actors/apiserver/rest/testing.hpp"
+#include "schema/base/base64.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/kinds/common/meta.hpp"
 #include "storage/objects/codec.hpp"
@@ -110,6 +111,13 @@ TEST(List, is_a_valid_table_for_a_kind_whose_empty_table_has_null_rows) {
   const auto table = json::parse(text);
   ASSERT_TRUE(table.ok()) << text;
   EXPECT_EQ(table->find("rows")->elements().size(), 1u);
+}
+
+TEST(List, starts_from_its_beginning_if_the_continue_token_names_no_key) {
+  Listed log;
+  log.add_config_maps(2);
+  const std::string token = encode_base64url(R"({"v":"meta.k8s.io/v1","rv":-1,"start":"/"})");
+  EXPECT_EQ(log.list(config_maps, as_json, {{"continue", token}}), log.list(config_maps, as_json));
 }
 
 TEST(List, of_an_earlier_state_is_the_same_as_it_was_then) {
