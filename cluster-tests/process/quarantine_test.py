@@ -83,7 +83,8 @@ class Quarantine(group.Group):
         self.await_message(path, r"deployment-controller .* \(crash on n\d, crash on n\d\)")
         self.deploy("innocent")
         self.await_ready("innocent")
-        self.assertEqual(2, len(self.logged("signal=SIGSEGV")))
+        # The shard can move to another node before the previous one has recorded its strike.
+        self.assertIn(len(self.logged("signal=SIGSEGV")), range(2, len(self.nodes) + 2))
         self.assertEqual(1, len(self.logged("event=object_quarantined object=apps/deployments/default/crashes")))
         self.assertIn('shoal_quarantined_objects{component="deployment-controller"} 1', self.client.get("/metrics"))
         events = "/api/v1/namespaces/default/events?fieldSelector=reason=Quarantined,type=Warning"
