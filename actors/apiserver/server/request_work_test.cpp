@@ -56,8 +56,11 @@ TEST(RequestWork, only_long_requests_have_a_low_priority) {
     seen.push_back(nice());
     Thread("started", [&] { seen.push_back(nice()); });
   };
-  run_user_jobs(RequestSize::long_requests, {{"a", look}});
-  run_user_jobs(RequestSize::short_requests, {{"a", look}});
+  // The priority of the main thread is the normal one, so the requests need another thread.
+  Thread("requests", [&] {
+    run_user_jobs(RequestSize::long_requests, {{"a", look}});
+    run_user_jobs(RequestSize::short_requests, {{"a", look}});
+  });
   EXPECT_EQ(seen, (std::vector{low, normal, normal, normal}));
 }
 
