@@ -13,6 +13,7 @@
 #include "schema/custom/definition.hpp"
 #include "schema/custom/json_path.hpp"
 #include "schema/custom/schema.hpp"
+#include "schema/kinds/apiextensions/custom_schema.hpp"
 #include "schema/model/patch/patch.hpp"
 #include "schema/model/walk/arbitrary.hpp"
 #include "schema/model/walk/defaults.hpp"
@@ -167,6 +168,7 @@ Texts patch_seeds() {
 
 // Two sets of managed fields, one in each line.
 bool read_field_sets(std::string_view text) {
+  if (json::repair_utf8(text) != text) return false;  // printing would replace these bytes
   const auto first = api::Json::parse(take_until(text, '\n')), second = api::Json::parse(text);
   if (!first.ok() || !second.ok()) return false;
   const auto a = apply::parse_fields(first->text()), b = apply::parse_fields(second->text());
@@ -206,12 +208,13 @@ Texts expression_seeds() {
 
 // The first line is a schema, and the rest is an object.
 bool read_custom_schema(std::string_view text) {
-  const auto root = json::parse(take_until(text, '\n'));
-  if (!root.ok() || !root->is_object()) return false;
+  apiextensions::JSONSchemaProps typed;
+  if (!schema::decode_json(take_until(text, '\n'), typed.descriptor(), &typed).ok()) return false;
+  const json::Value root = schema_tree(typed);
   std::vector<std::string> warnings;
-  custom::warn(*root, warnings);
-  const bool valid = custom::validate_schema(*root, "s", false).empty();
-  const auto compiled = custom::Schema::compile(*root);
+  custom::warn(root, warnings);
+  const bool valid = custom::validate_schema(root, "s", false).empty();
+  const auto compiled = custom::Schema::compile(root);
   const json::Value old = json::parse_or_null(text);
   if (!old.is_object()) return false;
   json::Value object = old;
