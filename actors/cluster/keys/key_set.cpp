@@ -45,7 +45,8 @@ Status from_fields(KeyRecordFields fields, KeyRecord& record) {
 }
 
 Bytes encode(const KeyRecord& record) {
-  return mail::encode(record).bytes;
+  // The encoder knows the size of the fields in advance, so it writes one segment.
+  return mail::encode(to_fields(record)).bytes;
 }
 
 KeyRecord record_of(const store::Snapshot& state) {
