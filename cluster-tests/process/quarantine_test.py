@@ -69,7 +69,7 @@ class Quarantine(group.Group):
                    lambda: self.client.get(f"{DEPLOYMENTS}/{name}")["status"].get("readyReplicas") == replicas)
 
     def message(self, path):
-        conditions = self.client.get(path)["status"].get("conditions", [])
+        conditions = self.client.get(path)["status"].get("conditions") or []
         return next((each["message"] for each in conditions if each["type"] == "Quarantined"), "")
 
     def await_message(self, path, pattern):

@@ -5,11 +5,11 @@
 namespace shoal::guard {
 namespace {
 
-// Returns 0 unless this thread has caused most page faults, and the kernel has killed a process.
-int64_t growth_bytes(const Observed& mark, int64_t oom_kills) {
+// Returns 0 unless this thread has caused most page faults.
+int64_t growth_bytes(const Observed& mark) {
   const int64_t own = mark.last.thread_faults - mark.first.thread_faults;
   const int64_t all = mark.last.process_faults - mark.first.process_faults;
-  if (oom_kills <= mark.first.oom_kills || 2 * own <= all) return 0;
+  if (2 * own <= all) return 0;
   return mark.last.resident_bytes - mark.first.resident_bytes;
 }
 
@@ -66,12 +66,19 @@ std::optional<Culprit> find_culprit(const WorkTable& table, const Observations& 
     const uint32_t depth = std::min(slot.depth.load(), work_depth_max);
     if (depth > 0) return Culprit{&slot.frames[depth - 1].work, Failure::crash};
   }
-  if (ending.by_guard)
-    return costliest(table, observations, Failure::stall, ending.bound_ns / 2,
-                     [](const Observed& mark) { return mark.user_ns(); });
+  if (ending.by_guard) {
+    const auto stalled = costliest(table, observations, Failure::stall, ending.bound_ns / 2,
+                                   [](const Observed& mark) { return mark.user_ns(); });
+    // A thread that keeps allocating spends its time in the kernel, or waits for free memory.
+    return stalled ? stalled
+                   : costliest(table, observations, Failure::memory, guilty_growth_bytes_min,
+                               growth_bytes);
+  }
   if (!ending.by_sigkill) return std::nullopt;
   return costliest(table, observations, Failure::memory, guilty_growth_bytes_min,
-                   [&](const Observed& mark) { return growth_bytes(mark, ending.oom_kills); });
+                   [&](const Observed& mark) {
+                     return ending.oom_kills > mark.first.oom_kills ? growth_bytes(mark) : 0;
+                   });
 }
 
 }  // namespace shoal::guard

@@ -82,6 +82,7 @@ TEST_F(Blame, a_lack_of_memory_is_charged_to_the_thread_that_took_it) {
   sample(2, {.thread_faults = 900, .process_faults = 1000, .resident_bytes = gib});
   sample(2, {.thread_faults = 900, .process_faults = 1000, .resident_bytes = 0});
   EXPECT_EQ(culprit(by_kernel), "greedy");
+  EXPECT_EQ(culprit(by_guard), "greedy") << "it has stalled before the memory was used up";
   EXPECT_EQ(culprit(by_user), "nobody");
 }
 
