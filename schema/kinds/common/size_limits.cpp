@@ -78,7 +78,7 @@ constexpr FieldLimit limits_of_fields[] = {
     {"ServiceSpec", "ports", 4096},
     {"StatefulSetSpec", "volumeClaimTemplates", 128},
     {"TopologySpreadConstraint", "matchLabelKeys", 256},
-    {"VolumeProjection", "clusterTrustBundle", 64},
+    {"VolumeProjection", "clusterTrustBundle", 256},
     {"VolumeProjection", "serviceAccountToken", 64},
 };
 

@@ -35,6 +35,13 @@ TEST(SizeLimits, apply_to_the_sum_of_a_field_in_an_object) {
             "this field in one object");
 }
 
+TEST(SizeLimits, allow_the_trust_bundles_of_the_conformance_suite) {
+  core::Pod pod;
+  auto& sources = pod.spec.volumes.emplace_back().projected.emplace().sources;
+  for (int i = 0; i < 150; ++i) sources.emplace_back().clusterTrustBundle.emplace();
+  EXPECT_EQ(check_size(core::Pod::descriptor(), &pod), Status());
+}
+
 TEST(SizeLimits, allow_long_values_but_not_long_names) {
   core::Pod pod;
   auto& variable = pod.spec.containers.emplace_back().env.emplace_back();
