@@ -7,6 +7,7 @@
 #include "schema/cel/evaluate.hpp"
 #include "schema/custom/checks.hpp"
 #include "schema/custom/rules.hpp"
+#include "schema/custom/tolerated.hpp"
 #include "schema/model/walk/validate.hpp"
 
 namespace shoal::custom {
@@ -34,10 +35,13 @@ std::string_view type_text(const Node& node) {
   return names[static_cast<size_t>(node.type)];
 }
 
+// The rules whose failures are reported. A rule that uses oldSelf always counts as one of a change.
+enum class Reported : uint8_t { all, of_changes, of_unchanged };
+
 class RuleCheck {
  public:
-  RuleCheck(bool skips_unchanged, int64_t& budget, Outcome& outcome)
-      : skips_unchanged_(skips_unchanged), budget_(budget), outcome_(outcome) {}
+  RuleCheck(Reported reported, int64_t& budget, Outcome& outcome)
+      : reported_(reported), budget_(budget), outcome_(outcome) {}
 
   void check(const Revision& at, const Node& node, const Path& path) {
     if (!node.has_rules || at.value.is_null() || stopped_ || outcome_.is_full()) return;
@@ -79,6 +83,8 @@ class RuleCheck {
     constexpr std::string_view too_expensive =
         "validation failed due to running out of cost budget, no further validation rules will be "
         "run";
+    const auto is_unchanged = [&] { return !rule.uses_old && at.is_unchanged(); };
+    if (reported_ == Reported::of_unchanged && !is_unchanged()) return;
     if (!rule.condition) return refuse(path, node, "rule compile error: " + rule.error);
     if (rule.uses_old && !at.old && !rule.accepts_no_old) return;
     if (budget_ <= 0) return stop(path, node, too_expensive);
@@ -97,7 +103,7 @@ class RuleCheck {
                       "for rule: " +
                       name);
     if (result.is_error()) return refuse(path, node, explain(result.message(), name));
-    if (result.is_true() || (skips_unchanged_ && !rule.uses_old && at.is_unchanged())) return;
+    if (result.is_true() || (reported_ == Reported::of_changes && is_unchanged())) return;
     variables[1].value = old;
     report(rule, at.value, path, message_of(rule, variables));
   }
@@ -147,7 +153,7 @@ class RuleCheck {
       outcome_.add(schema::invalid(std::move(field), shown(value), message));
   }
 
-  bool skips_unchanged_;
+  Reported reported_;
   int64_t& budget_;
   Outcome& outcome_;
   cel::Evaluation evaluation_;
@@ -158,7 +164,7 @@ class RuleCheck {
 
 void evaluate_rules(const json::Value& value, const json::Value* old, const Node& node,
                     const Path& path, int64_t& budget, Outcome& outcome) {
-  RuleCheck(false, budget, outcome).check({value, old}, node, path);
+  RuleCheck(Reported::all, budget, outcome).check({value, old}, node, path);
 }
 
 void check_rules(const json::Value& object, const json::Value* old, const Node& root,
@@ -173,10 +179,18 @@ void check_rules(const json::Value& object, const json::Value* old, const Node& 
   };
   int64_t budget = cel::object_cost_max;
   if (std::ranges::none_of(earlier, blocks) && std::ranges::none_of(outcome.causes, blocks))
-    return RuleCheck(true, budget, outcome).check({object, old}, root, Path());
+    return RuleCheck(Reported::of_changes, budget, outcome).check({object, old}, root, Path());
   outcome.add(schema::invalid("<nil>", "null",
                               "some validation rules were not checked because the object was "
                               "invalid; correct the existing errors to complete validation"));
+}
+
+std::vector<Cause> tolerated_errors(const json::Value& object, const json::Value& old,
+                                    const Schema& schema) {
+  int64_t budget = cel::object_cost_max;
+  Outcome outcome;
+  RuleCheck(Reported::of_unchanged, budget, outcome).check({object, &old}, schema.root(), Path());
+  return std::move(outcome.causes);
 }
 
 }  // namespace shoal::custom

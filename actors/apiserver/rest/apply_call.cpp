@@ -90,7 +90,7 @@ Result<schema::Box> applied_object(const WriteContext& context, const Call& call
   request.configuration.erase("apiVersion");
   request.configuration.erase("kind");
   request.ignored = unownable_fields(kind, context.manager.subresource);
-  request.ignored_in_all_versions = !custom::as_custom(kind);
+  request.ignored_in_all_versions = !custom::as_custom(kind) || call.subresource;
   request.force = options.force;
   request.now = api::Time::from_unix_ns(to_unix_ns(context.now));
 

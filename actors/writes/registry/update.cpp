@@ -6,7 +6,9 @@
 #include "actors/writes/registry/managed_fields.hpp"
 #include "actors/writes/registry/metadata_rules.hpp"
 #include "actors/writes/registry/service_ip.hpp"
+#include "actors/writes/registry/versions.hpp"
 #include "actors/writes/registry/write_steps.hpp"
+#include "schema/custom/tolerated.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/core/quota.hpp"
@@ -157,6 +159,20 @@ void warn_of_update(const schema::Kind& kind, const schema::Box& next, const sch
     behaviour.warn(next, warnings);
 }
 
+void warn_of_broken_rules(const schema::Kind& kind, const schema::Box& next, const schema::Box& old,
+                          std::vector<std::string>& warnings) {
+  const auto* custom = custom::as_custom(kind);
+  if (!custom || !custom->schema->root().has_rules) return;
+  const auto whole = [&](const schema::Box& object) {
+    json::Value tree = tree_of(object);
+    tree.set("apiVersion", json::Value(kind.api_version));
+    tree.set("kind", json::Value(kind.kind));
+    return tree;
+  };
+  for (const Cause& cause : custom::tolerated_errors(whole(next), whole(old), *custom->schema))
+    warnings.push_back(cause.field + ": " + cause.message);
+}
+
 bool last_finalizer_is_gone(const Behaviour& behaviour, const meta::ObjectMeta& next,
                             const meta::ObjectMeta& old) {
   if (old.deletionTimestamp.is_zero() || !next.finalizers.empty()) return false;
@@ -210,7 +226,7 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
   if (context.by_client && part == Part::main)
     SHOAL_TRY(check_deletion_kept(kind, objects::metadata_of(kind, next), old_metadata));
   set_defaults(kind, next);
-  const schema::Box sent = as_sent(context, kind, next, old);
+  const schema::Box sent = of_status ? schema::Box() : as_sent(context, kind, next, old);
   merge_parts(kind, of_status, next, old);
   record_write(context, {kind, &old, next, subresource, sent.get() ? &sent : nullptr}, next,
                std::move(managed));
@@ -246,6 +262,7 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
        (of_spec && behaviour.counts_change && behaviour.counts_change(metadata, old_metadata))))
     ++metadata.generation;
 
+  if (context.by_client) warn_of_broken_rules(kind, next, old, planned.warnings);
   warn_of_finalizers(kind, metadata, &old_metadata, planned.warnings);
   if (of_spec) warn_of_update(kind, next, old, planned.warnings);
   if (of_spec) warn_of_runtime(context.pod_runtime, next, planned.warnings);
