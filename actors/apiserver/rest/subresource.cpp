@@ -133,13 +133,14 @@ Result<PlannedWrite> plan_binding(const WriteContext& context, const objects::Vi
 // from a namespace that is being deleted, the namespace is deleted.
 Result<PlannedWrite> plan_finalize(const WriteContext& context, const objects::View& view,
                                    const Call& call, const schema::Box& object) {
-  SHOAL_TRY(check_place(*call.kind, object.as<core::Namespace>().metadata, "", call.target.name));
+  SHOAL_ASSIGN(auto planned, plan_update(context, view, *call.kind, "", call.target.name,
+                                         object.clone(), Part::named));
   Causes causes;
   check_finalizer_names(*call.kind, object.as<core::Namespace>().spec.finalizers, "spec.finalizers",
                         causes);
   if (!causes.empty())
     return invalid(resource_name(*call.kind), call.target.name, std::move(causes));
-  return plan_update(context, view, *call.kind, "", call.target.name, object.clone(), Part::named);
+  return planned;
 }
 
 }  // namespace shoal::api
