@@ -8,6 +8,7 @@
 #include "actors/writes/registry/versions.hpp"
 #include "schema/apply/apply.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
+#include "schema/kinds/core/core.hpp"
 #include "schema/model/descriptor/equal.hpp"
 #include "schema/model/walk/access_path.hpp"
 #include "storage/objects/codec.hpp"
@@ -62,6 +63,13 @@ bool has_nameless_item(const FieldSet& fields) {
   });
 }
 
+// Validation lets only these items be stored without a key.
+bool has_nameless_secret(const schema::Box& object) {
+  return object.is<core::ServiceAccount>() &&
+         std::ranges::count(object.as<core::ServiceAccount>().secrets, "",
+                            &core::ObjectReference::name) != 0;
+}
+
 using VersionedChanges = std::map<std::string, apply::Changes, std::less<>>;
 
 // What the write changes, in terms of its own version and of those of the entries.
@@ -72,7 +80,7 @@ Result<VersionedChanges> changes_in_each(const Written& written, const apply::En
   const schema::Box& old = written.old ? *written.old : empty;
   VersionedChanges changes;
   SHOAL_ASSIGN(apply::Changes own, changes_in(kind.api_version, kind, old, written.next));
-  if (has_nameless_item(own.added) || has_nameless_item(own.removed))
+  if (has_nameless_item(own.added) || has_nameless_item(own.removed) || has_nameless_secret(old))
     return Status(Code::internal, "an item of a list has no key");
   add_empty_lists(empty_lists, written.next, own);
   if (!written.old || !empty_lists.empty() || kind.kind == "CertificateSigningRequest")
@@ -90,15 +98,31 @@ Result<VersionedChanges> changes_in_each(const Written& written, const apply::En
   return changes;
 }
 
+// The managers that Kubernetes uses when it writes its default objects.
+constexpr std::string_view manager_flow_defaults = "api-priority-and-fairness-config-producer-v1",
+                           manager_default_range = "kubernetes-service-cidr-controller";
+
+std::string_view manager_name(const WriteContext& context, const Written& written) {
+  if (context.by_client || context.manager.name != manager_server) return context.manager.name;
+  if (written.kind.group == "flowcontrol.apiserver.k8s.io" && written.subresource.empty())
+    return manager_flow_defaults;
+  if (written.kind.kind == "ServiceCIDR" && written.subresource == "status")
+    return manager_default_range;
+  return manager_server;
+}
+
+// The condition of a FlowSchema, or that of the default ServiceCIDR, which has no reason.
 apply::Entries with_applied_condition(apply::Entries entries, const apply::FieldOwner& manager,
                                       api::Time now) {
-  std::vector<std::string> path = {"f:status", "f:conditions", R"(k:{"type":"Dangling"})"};
+  const bool of_range = manager.name == manager_default_range;
+  std::vector<std::string> path = {"f:status", "f:conditions",
+                                   of_range ? R"(k:{"type":"Ready"})" : R"(k:{"type":"Dangling"})"};
   FieldSet fields;
   fields.insert(path);
   path.emplace_back();
   for (const char* name : {"f:lastTransitionTime", "f:message", "f:reason", "f:status", "f:type"}) {
     path.back() = name;
-    fields.insert(path);
+    if (!of_range || path.back() != "f:reason") fields.insert(path);
   }
   std::erase_if(entries, [&](const auto& entry) { return entry.manager == manager.name; });
   entries.push_back(apply::make_entry(manager, apply::operation_apply, fields, now));
@@ -135,10 +159,11 @@ apply::Entries managed_fields(const WriteContext& context, const Written& writte
     const auto found = changes->find(api_version);
     return found == changes->end() ? nullptr : &found->second;
   };
-  const apply::FieldOwner manager{context.manager.name, std::string(kind.api_version),
-                                  std::string(written.subresource)};
+  const apply::FieldOwner manager{std::string(manager_name(context, written)),
+                                  std::string(kind.api_version), std::string(written.subresource)};
   const api::Time now = api::Time::from_unix_ns(to_unix_ns(context.now));
-  if (!context.by_client && manager.name == manager_flow_control)
+  if (!context.by_client &&
+      (manager.name == manager_flow_control || manager.name == manager_default_range))
     return with_applied_condition(std::move(entries), manager, now);
   return apply::after_update(std::move(entries), manager, now, find_changes);
 }
