@@ -72,7 +72,8 @@ class TimeSpent:
 def lines(result):
     yield f"{'STAGE, FOR ALL USERS':<44} {'COUNT':>8} {'MEAN':>10} {'P99 BELOW':>10}"
     for name, each in result["stages"].items():
-        yield f"{name:<44} {each['count']:>8} {each['mean_ms']:>7} ms {each['p99_below_ms'] or math.inf:>7g} ms"
+        p99 = math.inf if each["p99_below_ms"] is None else each["p99_below_ms"]
+        yield f"{name:<44} {each['count']:>8} {each['mean_ms']:>7} ms {p99:>7g} ms"
     yield f"{'THREADS':<44} {'TURNS':>8} {'CPU':>10} {'WAITED FOR A CORE':>18}"
     for name, each in result["threads"].items():
         yield f"{name:<44} {each['turns']:>8} {each['cpu_s']:>8} s {each['waited_for_core_s']:>16} s"
