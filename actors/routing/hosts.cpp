@@ -152,9 +152,13 @@ std::set<RouteHost> route_hosts(const objects::View& view, const Resource* chang
   const auto mark_of = [&](const std::string& key) {
     return changed ? WorkMark(nullptr) : quarantine.mark(key);
   };
+  // An update ends a quarantine, so its hosts must be checked.
+  const auto skips = [&](const std::string& key, const ResourcePtr& stored) {
+    return quarantine.skips(key) && &newest(stored) != changed;
+  };
   for (const auto& object : list_resources(view, "gateways")) {
     const std::string key = routing_key("gateways", object->metadata);
-    if (quarantine.skips(key)) continue;
+    if (skips(key, object)) continue;
     const WorkMark mark = mark_of(key);
     if (auto gateway = read_gateway(view, newest(object)))
       parents.gateways[object->metadata.namespace_ + "/" + object->metadata.name] = *gateway;
@@ -166,7 +170,7 @@ std::set<RouteHost> route_hosts(const objects::View& view, const Resource* chang
   if (parents.gateways.empty()) return all;
   for (const auto& route : list_resources(view, "httproutes")) {
     const std::string key = routing_key("httproutes", route->metadata);
-    if (quarantine.skips(key)) continue;
+    if (skips(key, route)) continue;
     const WorkMark mark = mark_of(key);
     const auto spec = json::parse_or_null(newest(route).spec.text());
     for (const auto& parent : parents_of(view, parents, spec, route->metadata.namespace_)) {
@@ -185,6 +189,22 @@ std::set<RouteHost> route_hosts(const objects::View& view, const Resource* chang
 void reserve(Hosts& hosts, const RouteHost& wanted) {
   if (const auto host = claim(hosts, wanted.name, wanted.gateway_namespace); host.ok())
     (*host)->of_http_route = true;
+}
+
+// The listeners of a quarantined Gateway are unknown, so its release may attach any of the hosts.
+void reserve_for_quarantined_parents(const objects::Quarantine& quarantine, const Resource& route,
+                                     std::map<std::string, Hosts>& by_namespace) {
+  if (quarantine.skipped().empty()) return;
+  const auto spec = json::parse_or_null(route.spec.text());
+  for (const auto& to : list_at(spec, "parentRefs")) {
+    meta::ObjectMeta gateway;
+    gateway.namespace_ = text_at(to, "namespace", route.metadata.namespace_);
+    gateway.name = text_at(to, "name");
+    if (!quarantine.skips(routing_key("gateways", gateway))) continue;
+    for (const auto& name : list_at(spec, "hostnames"))
+      if (name.is_text() && !name.text().empty())
+        reserve(by_namespace[gateway.namespace_], {{}, name.text(), gateway.namespace_});
+  }
 }
 
 // Returns one of the `added` hosts, which all have the same namespace, or an empty string.
@@ -291,18 +311,24 @@ bool may_issue_certificate(const std::string& host) {
 std::string contested_host(const objects::View& view, std::string_view plural,
                            const schema::Box& before, const schema::Box& after) {
   if (same_for_routing(before, after)) return "";
+  const objects::Quarantine quarantine(view, hosts_component), routes(view, routes_component);
   if (after.is<Resource>()) {
     const auto known = route_hosts(view);
     std::map<std::string, Hosts> by_namespace;
     for (const auto& host : route_hosts(view, &after.as<Resource>()))
       if (!known.contains(host)) reserve(by_namespace[host.gateway_namespace], host);
+    if (plural == "httproutes")
+      reserve_for_quarantined_parents(quarantine, after.as<Resource>(), by_namespace);
     for (const auto& [namespace_, hosts] : by_namespace)
       if (auto host = overlapping_host(view, hosts); !host.empty()) return host;
   }
   if (plural == "httproutes") return "";
   Hosts old, added;
+  // Reading a quarantined object would crash the update that repairs it.
+  const std::string key = key_of_host_owner(before);
+  const bool readable = !quarantine.skips(key) && !routes.skips(key);
   // A move to an older class strengthens all claims of the object, so they count as new.
-  if (served_since(view, before) <= served_since(view, after)) old.add(view, before);
+  if (readable && served_since(view, before) <= served_since(view, after)) old.add(view, before);
   added.add(view, after);
   std::erase_if(added.all, [&](const auto& each) {
     return each.first.empty() || old.all.contains(each.first);

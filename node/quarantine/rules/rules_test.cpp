@@ -2,6 +2,7 @@
 
 #include "node/quarantine/rules/rules.hpp"
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "actors/controllers/framework/checked_reconcile.hpp"
@@ -14,6 +15,7 @@
 #include "node/network/rules/service_index.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/pod.hpp"
+#include "storage/objects/codec.hpp"
 #include "storage/objects/read_check.hpp"
 
 namespace shoal::quarantine {
@@ -180,6 +182,87 @@ spec: {defaultBackend: {service: {name: s, port: {number: 80}}}, rules: [{host: 
   EXPECT_EQ(routing::Hosts::of(view())->owner_of("a.test"), "default");
   release("routes", "networking.k8s.io/ingresses/default/a");
   EXPECT_TRUE(serves());
+}
+
+TEST_F(Quarantined, an_update_cannot_take_the_host_of_another_namespace) {
+  const std::string group(routing::gateway_group);
+  for (const auto& [plural, kind, scope] : {std::tuple("gatewayclasses", "GatewayClass", "Cluster"),
+                                            std::tuple("gateways", "Gateway", "Namespaced"),
+                                            std::tuple("httproutes", "HTTPRoute", "Namespaced")})
+    run(fmt::format(R"(given
+kind: CustomResourceDefinition
+metadata: {{name: {0}.{3}, annotations: {{api-approved.kubernetes.io: unapproved}}}}
+spec:
+  group: {3}
+  scope: {2}
+  names: {{plural: {0}, kind: {1}}}
+  versions:
+  - name: v1
+    served: true
+    storage: true
+    schema: {{openAPIV3Schema: {{type: object, x-kubernetes-preserve-unknown-fields: true}}}}
+status:
+  acceptedNames: {{plural: {0}, kind: {1}}}
+  conditions: [{{type: Established, status: "True"}}]
+)",
+                    plural, kind, scope, group));
+  run(R"(given
+apiVersion: gateway.networking.k8s.io/v1
+kind: GatewayClass
+metadata: {name: c}
+spec: {controllerName: shoal.dev/gateway}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {name: g, namespace: default}
+spec: {gatewayClassName: c, listeners: [{name: http, port: 80, protocol: HTTP}]}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {name: r, namespace: default}
+spec: {parentRefs: [{name: g}], hostnames: [own.test]}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {name: update, namespace: unattached}
+spec: {parentRefs: [{name: g}], hostnames: [victim.test]}
+---
+kind: Ingress
+metadata: {name: victim, namespace: other}
+spec: {rules: [{host: victim.test}]}
+)");
+  const auto kind = view().find_stored_kind(group, "httproutes");
+  const auto before = view().get(*kind, "default", "r");
+  schema::Box after = view().get(*kind, "unattached", "update")->clone();
+  after.as<routing::Resource>().metadata = before->as<routing::Resource>().metadata;
+  const auto contested = [&] {
+    return routing::contested_host(view(), "httproutes", *before, after);
+  };
+  EXPECT_EQ(contested(), "victim.test");
+  quarantine("hosts", group + "/httproutes/default/r");
+  EXPECT_EQ(contested(), "victim.test");
+  quarantine("hosts", group + "/gateways/default/g");
+  EXPECT_EQ(contested(), "victim.test");
+}
+
+TEST_F(Quarantined, the_update_of_an_ingress_does_not_read_its_old_rules) {
+  run(R"(given
+kind: Ingress
+metadata: {name: a, namespace: another}
+spec: {rules: [{host: a.test}]}
+---
+kind: Ingress
+metadata: {name: a}
+spec: {rules: [{host: a.test}]}
+)");
+  const auto kind = view().find_stored_kind("networking.k8s.io", "ingresses");
+  const auto before = view().get(*kind, "default", "a");
+  schema::Box after = before->clone();
+  objects::metadata_of(*kind, after).labels["changed"] = "yes";
+  EXPECT_EQ(routing::contested_host(view(), "ingresses", *before, after), "");
+  quarantine("routes", "networking.k8s.io/ingresses/default/a");
+  EXPECT_EQ(routing::contested_host(view(), "ingresses", *before, after), "a.test")
+      << "all of its hosts count as new";
 }
 
 TEST_F(Quarantined, the_scheduler_places_the_other_pods) {
