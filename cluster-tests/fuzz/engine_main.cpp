@@ -2,6 +2,7 @@
 // of g++ (docs/decisions/0033-fuzzing.md). If SHOAL_FUZZ_COVERAGE names a file, the program writes
 // the addresses of all blocks that it has reached to this file.
 
+#include <algorithm>
 #include <cstdint>
 #include <cstdlib>
 #include <fstream>
@@ -47,6 +48,7 @@ void __sanitizer_cov_trace_cmpf(float, float) {}
 void __sanitizer_cov_trace_cmpd(double, double) {}
 
 int LLVMFuzzerInitialize(int*, char***) {
+  std::ranges::fill(block_addresses, 0);  // static initializers have run in all sources
   return std::atexit(write_coverage);
 }
 
