@@ -4,12 +4,14 @@
 #include <cctype>
 
 #include "schema/base/json/writer.hpp"
+#include "schema/base/text.hpp"
 #include "schema/codec/yaml/yaml.hpp"
 
 namespace shoal::yaml {
 namespace {
 
-constexpr size_t line_width = 80;  // longer text is folded at the next space
+constexpr size_t line_width = 80;        // longer text is folded at the next space
+constexpr size_t simple_key_max = 1024;  // YAML requires "? " before a longer key
 
 bool is_printable_ascii(std::string_view text) {
   return std::ranges::all_of(text, [](char c) { return c == '\n' || (c >= ' ' && c <= '~'); });
@@ -30,6 +32,25 @@ bool has_syntax(std::string_view text) {
   return is_indicator || std::string_view(" #,[]{}&*!|>'\"%@`").find(text[0]) != text.npos ||
          text.starts_with("---") || text.starts_with("...") || text.back() == ' ' ||
          text.back() == ':' || text.find(": ") != text.npos || text.find(" #") != text.npos;
+}
+
+// Like JSON, but YAML also forbids U+007F to U+009F, U+FFFE and U+FFFF unless they are escaped.
+std::string double_quoted(const std::string& text) {
+  const std::string printed = json::print(json::Value(text));  // valid UTF-8, and ends with a quote
+  std::string out;
+  for (size_t i = 0; i < printed.size(); ++i) {
+    const std::string_view rest = std::string_view(printed).substr(i, 3);
+    if (rest[0] == '\x7f' || (rest[0] == '\xc2' && static_cast<uint8_t>(rest[1]) < 0xa0)) {
+      i += rest[0] == '\xc2';
+      out += "\\x" + to_hex(printed.substr(i, 1));
+    } else if (rest == "\xef\xbf\xbe" || rest == "\xef\xbf\xbf") {
+      i += 2;
+      out += rest[2] == '\xbe' ? "\\uFFFE" : "\\uFFFF";
+    } else {
+      out += rest[0];
+    }
+  }
+  return out;
 }
 
 // Letters come after all other characters.
@@ -79,7 +100,13 @@ class Printer {
     std::ranges::sort(sorted, key_before);
     for (const json::Member* member : sorted) {
       pad(indent);
+      const size_t key_start = out.size();
       text(member->key, indent, false);
+      if (out.size() - key_start >= simple_key_max) {
+        out.insert(key_start, "? ");
+        end_line();
+        pad(indent);
+      }
       out += ':';
       if (is_block(member->value))
         end_line();
@@ -97,7 +124,7 @@ class Printer {
     if (fits_block && is_printable_ascii(text)) return literal(text, indent);
     if (text.empty() || has_lines || !is_printable_ascii(text) || looks_like_time(text) ||
         text == "<<" || !plain_scalar(text).is_text()) {
-      out += json::print(json::Value(text));
+      out += double_quoted(text);
       return;
     }
     const bool quoted = has_syntax(text);

@@ -27,5 +27,17 @@ TEST(YamlPrint, any_text_is_read_back_as_it_was) {
   }
 }
 
+TEST(YamlPrint, escapes_control_characters_and_marks_long_keys) {
+  for (const std::string& text :
+       std::vector<std::string>{"\x7f", "a\u0080", "a \u0085 b", "\u009f\u00a0", "\xef\xbf\xbe",
+                                "\xef\xbf\xbf", std::string(1023, 'k'), std::string(1100, 'k')}) {
+    json::Value inner = json::Value::object(), tree = json::Value::object();
+    inner.set(text, json::Array{text});
+    tree.set(text, json::Array{inner});
+    const auto read = parse(print(tree));
+    EXPECT_TRUE(read.ok() && *read == tree) << print(tree);
+  }
+}
+
 }  // namespace
 }  // namespace shoal::yaml
