@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include "schema/cel/field_names.hpp"
 #include "schema/cel/functions.hpp"
@@ -132,7 +133,9 @@ class TypeCheck {
 
   StaticType call(const Part& part) {
     Types args;
+    const bool was_formatting = std::exchange(formatting_, formatting_ || part.name == "format");
     for (const Part& arg : part.args) args.push_back(infer(arg));
+    formatting_ = was_formatting;
     const std::string& name = part.name;
     if (!has_function(name, part.member)) {
       report(part.position, "undeclared reference to '" + name + "' (in container '')");
@@ -257,9 +260,9 @@ class TypeCheck {
     return optional ? StaticType::with('o', range.content()) : range.content();
   }
 
-  // Literals of lists and maps have elements of one type.
+  // Literals of lists and maps have elements of one type, except in the arguments of format().
   void unify(StaticType& known, const StaticType& next, uint32_t position) {
-    if (!known.is_any() && !overlap(known, next))
+    if (!formatting_ && !known.is_any() && !overlap(known, next))
       report(position,
              "expected type '" + known.to_string() + "' but found '" + next.to_string() + "'");
     if (known.is_any()) known = next;
@@ -346,6 +349,7 @@ class TypeCheck {
   std::vector<Known> known_;
   std::multimap<uint32_t, std::string> errors_;  // by position
   size_t error_bytes_ = 0;
+  bool formatting_ = false;  // inside a call of format()
 };
 
 }  // namespace

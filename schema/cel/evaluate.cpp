@@ -205,8 +205,10 @@ bool Evaluation::find(const Map& map, const Value& key, Value& found) {
   const json::Value* value =
       map.size() <= small ? map.tree->find(name)
                           : indexes_.try_emplace(map.tree, map.tree).first->second.find(name);
-  if (value) found = Value::of(*value, map.type ? map.type->cel_member(name) : nullptr);
-  return value != nullptr;
+  // A field that is null counts as absent. A value of a map does not.
+  if (!value || (escaped && value->is_null())) return false;
+  found = Value::of(*value, map.type ? map.type->cel_member(name) : nullptr);
+  return true;
 }
 
 Value Evaluation::look_up(const Value& range, const Value& key) {
