@@ -20,7 +20,11 @@ constexpr FieldOrder field_orders[] = {
      "imagePullPolicy resources resizePolicy securityContext lifecycle livenessProbe "
      "readinessProbe startupProbe restartPolicy restartPolicyRules"},
     {"expressionWarnings", "warning fieldRef"},
+    {"livenessProbe readinessProbe startupProbe",
+     "exec httpGet tcpSocket grpc initialDelaySeconds timeoutSeconds periodSeconds "
+     "failureThreshold terminationGracePeriodSeconds successThreshold"},
     {"matchExpressions", "operator key"},
+    {"matchFields", "operator values key"},
     {"matchLabelExpressions", "values key"},
     {"podCertificate", "signerName userAnnotations keyType"},
     {"resources", "requests containers"},
@@ -37,6 +41,10 @@ constexpr FieldOrder field_orders[] = {
      "hostPID hostIPC"},
     {"spec", "defaultBackend rules tls ingressClassName"},
     {"spec", "usages signerName"},
+    {"spec", "podManagementPolicy persistentVolumeClaimRetentionPolicy ordinals serviceName"},
+    {"spec",
+     "externalIPs allocateLoadBalancerNodePorts loadBalancerClass externalTrafficPolicy "
+     "healthCheckNodePort internalTrafficPolicy trafficDistribution"},
     {"spec", "minReplicas maxReplicas scaleTargetRef metrics behavior"},
     {"spec", "accessModes capacity"},
     {"spec",
