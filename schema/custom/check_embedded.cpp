@@ -57,9 +57,13 @@ void check_field_types(const json::Value& metadata, const Path& path, Outcome& o
   };
   for (const char* field : {"name", "generateName", "namespace"})
     require_text(metadata.find(field), path.field(field));
-  for (const char* field : {"labels", "annotations"})
+  for (const char* field : {"labels", "annotations"}) {
+    if (const json::Value* map = metadata.find(field); map && !map->is_object() && !map->is_null())
+      outcome.add(
+          schema::invalid(path.field(field).in_brackets(), shown(*map), "must be an object"));
     for (const json::Member& member : members_of(metadata, field))
       if (!outcome.is_full()) require_text(&member.value, path.field(field).key(member.key));
+  }
 }
 
 void check_metadata(const json::Value& metadata, const Path& path, Outcome& outcome) {

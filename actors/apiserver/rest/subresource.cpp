@@ -37,25 +37,28 @@ Expected expected_body(const Call& call) {
 namespace {
 
 // Scale is not a kind with objects of its own, but it is printed like one.
-const schema::Kind& kind_of_scale() {
-  static constexpr schema::Column columns[] = {
+schema::Kind kind_of_scale(const schema::Kind& scaled) {
+  static constexpr schema::Column built_in_columns[] = {
       {"Name", "string", "", 0, "", "", false, ""},
       {"Desired", "integer", "", 0, ".spec.replicas", "", false, ""},
       {"Available", "integer", "", 0, ".status.replicas", "", false, ""},
       {"Age", "string", "", 0, "", "", false, ""},
   };
-  static const schema::Kind kind = [] {
-    schema::Kind made{};
-    made.group = "autoscaling";
-    made.version = "v1";
-    made.kind = "Scale";
-    made.api_version = "autoscaling/v1";
-    made.columns = columns;
-    made.structure = &autoscaling::Scale::descriptor();
-    made.metadata_offset = made.structure->find("metadata")->offset;
-    return made;
-  }();
-  return kind;
+  static constexpr schema::Column custom_columns[] = {
+      {"Name", "string", "name", 0, "", "", false, ""},
+      built_in_columns[1],
+      built_in_columns[2],
+      {"Age", "date", "", 0, "", "", false, ""},
+  };
+  schema::Kind made{};
+  made.group = "autoscaling";
+  made.version = "v1";
+  made.kind = "Scale";
+  made.api_version = "autoscaling/v1";
+  made.columns = custom::as_custom(scaled) ? custom_columns : built_in_columns;
+  made.structure = &autoscaling::Scale::descriptor();
+  made.metadata_offset = made.structure->find("metadata")->offset;
+  return made;
 }
 
 }  // namespace
@@ -63,7 +66,7 @@ const schema::Kind& kind_of_scale() {
 Result<std::string> print_scale(const schema::Kind& kind, const schema::Box& object,
                                 const PrintOptions& options) {
   SHOAL_ASSIGN(const schema::Box scale, scale_of(kind, object));
-  return print_object(kind_of_scale(), scale, options);
+  return print_object(kind_of_scale(kind), scale, options);
 }
 
 namespace {
