@@ -89,6 +89,8 @@ Status PodStreams::stream_log(const api::Call& call,
     exchange->respond({204, {}, {}});
   else if (const auto* agent = setup_.agents.find(node))
     read_here(*agent, call, setup_.clock.wall(), std::move(exchange));
+  else if (!view.get<core::Node>("", node))  // Kubernetes reports it under the request's resource
+    return api::not_found({"", "pods", "Pod"}, node);
   else
     pass_on(node, {.target = call.url, .timeout = log_stream_max}, "the log cannot be read",
             std::move(exchange));

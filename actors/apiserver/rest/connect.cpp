@@ -7,6 +7,7 @@
 #include "actors/writes/registry/write.hpp"
 #include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/core/container.hpp"
+#include "schema/kinds/core/node.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/core/stream_options.hpp"
 #include "storage/objects/read_check.hpp"
@@ -105,6 +106,9 @@ Result<PodSession> locate_session(const Call& call, PodSession session, const ob
   if (has_container) SHOAL_TRY(check_container(*pod, session.container));
   if (pod->spec.nodeName.empty())
     return bad_request("pod " + pod->metadata.name + " does not have a host assigned");
+  // Kubernetes reports the missing node under the resource of the request.
+  if (!view.get<core::Node>("", pod->spec.nodeName))
+    return not_found(resource_name(*call.kind), pod->spec.nodeName);
   if (!call.upgrades) return bad_request("Upgrade request required");
   session.node = pod->spec.nodeName;
   session.pod_uid = pod->metadata.uid;

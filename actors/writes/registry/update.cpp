@@ -10,6 +10,7 @@
 #include "actors/writes/registry/write_steps.hpp"
 #include "schema/custom/tolerated.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
+#include "schema/kinds/common/addresses.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/core/quota.hpp"
 #include "schema/kinds/core/runtime_warnings.hpp"
@@ -159,6 +160,18 @@ void warn_of_update(const schema::Kind& kind, const schema::Box& next, const sch
     behaviour.warn(next, warnings);
 }
 
+template <class Entries>
+void warn_of_ips(const Entries& entries, const std::string& list,
+                 std::vector<std::string>& warnings) {
+  for (size_t i = 0; i < entries.size(); ++i)
+    warn_of_address(entries[i].ip, list + "[" + std::to_string(i) + "].ip", warnings);
+}
+
+void warn_of_pod_status(const core::PodStatus& status, std::vector<std::string>& warnings) {
+  warn_of_ips(status.podIPs, "status.podIPs", warnings);
+  warn_of_ips(status.hostIPs, "status.hostIPs", warnings);
+}
+
 void warn_of_broken_rules(const schema::Kind& kind, const schema::Box& next, const schema::Box& old,
                           std::vector<std::string>& warnings) {
   const auto* custom = custom::as_custom(kind);
@@ -265,6 +278,8 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
   if (context.by_client) warn_of_broken_rules(kind, next, old, planned.warnings);
   warn_of_finalizers(kind, metadata, &old_metadata, planned.warnings);
   if (of_spec) warn_of_update(kind, next, old, planned.warnings);
+  if (part == Part::status && next.is<core::Pod>())
+    warn_of_pod_status(next.as<core::Pod>().status, planned.warnings);
   if (of_spec) warn_of_runtime(context.pod_runtime, next, planned.warnings);
   add_write(view, kind, next, old, main_part_changed, planned);
   planned.object = custom::as_read(kind, std::move(next));
