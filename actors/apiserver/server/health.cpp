@@ -83,6 +83,12 @@ std::string warning_of(const std::vector<std::string_view>& excluded,
   return "warn: some health checks cannot be excluded: no matches for " + unknown + "\n";
 }
 
+// Tools ask for the checks of etcd by name. They get the check of the store that replaces it.
+std::string_view own_name(std::string_view check, std::string_view endpoint) {
+  if (check != "etcd" && (check != "etcd-readiness" || endpoint != "readyz")) return check;
+  return endpoint == "livez" ? "raft" : "replica";
+}
+
 }  // namespace
 
 void answer_health(const std::vector<HealthCheck>& checks, std::string_view path,
@@ -92,6 +98,7 @@ void answer_health(const std::vector<HealthCheck>& checks, std::string_view path
   auto round = std::make_shared<Round>();
   round->endpoint = path.substr(0, slash);
   auto alone = slash == std::string_view::npos ? std::string_view() : path.substr(slash + 1);
+  alone = own_name(alone, round->endpoint);
   round->alone = !alone.empty();
   round->verbose = query_has(query, "verbose");
   round->done = std::move(done);

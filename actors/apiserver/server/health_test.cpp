@@ -54,6 +54,8 @@ TEST(Health, each_check_has_a_path_of_its_own) {
   EXPECT_EQ(ask(checks, "/readyz/ping").body, "ok");
   EXPECT_EQ(ask(checks, "/readyz/replica").status, 503);
   EXPECT_EQ(ask(checks, "/readyz/replica").body, "internal server error: behind the leader\n");
+  EXPECT_EQ(ask(checks, "/readyz/etcd").status, 503);
+  EXPECT_EQ(ask({check("raft", {})}, "/livez/etcd").body, "ok");
   EXPECT_EQ(ask(checks, "/livez/replica").status, 404);
   EXPECT_EQ(ask(checks, "/readyz/nonsense").status, 404);
 }
