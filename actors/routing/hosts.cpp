@@ -191,19 +191,37 @@ void reserve(Hosts& hosts, const RouteHost& wanted) {
     (*host)->of_http_route = true;
 }
 
-// The listeners of a quarantined Gateway are unknown, so its release may attach any of the hosts.
-void reserve_for_quarantined_parents(const objects::Quarantine& quarantine, const Resource& route,
-                                     std::map<std::string, Hosts>& by_namespace) {
-  if (quarantine.skipped().empty()) return;
+// Reserves all hosts of the route for those of its parents that have one of these keys.
+void reserve_for_parents(const objects::Quarantine::Keys& parents, const Resource& route,
+                         std::map<std::string, Hosts>& by_namespace) {
+  if (parents.empty()) return;
   const auto spec = json::parse_or_null(route.spec.text());
   for (const auto& to : list_at(spec, "parentRefs")) {
     meta::ObjectMeta gateway;
     gateway.namespace_ = text_at(to, "namespace", route.metadata.namespace_);
     gateway.name = text_at(to, "name");
-    if (!quarantine.skips(routing_key("gateways", gateway))) continue;
+    if (!parents.contains(routing_key("gateways", gateway))) continue;
     for (const auto& name : list_at(spec, "hostnames"))
       if (name.is_text() && !name.text().empty())
         reserve(by_namespace[gateway.namespace_], {{}, name.text(), gateway.namespace_});
+  }
+}
+
+// Quarantined routes are not matched with listeners, so their release may attach any host.
+void reserve_for_quarantined_routes(const objects::View& view, const Resource& gateway,
+                                    std::map<std::string, Hosts>& by_namespace) {
+  const objects::Quarantine quarantine(view, hosts_component);
+  if (quarantine.skipped().empty()) return;
+  const auto served = read_gateway(view, gateway);
+  if (!served) return;
+  for (const auto& route : list_resources(view, "httproutes")) {
+    if (!quarantine.skips(routing_key("httproutes", route->metadata))) continue;
+    const bool is_local = route->metadata.namespace_ == gateway.metadata.namespace_;
+    const auto may_attach = [&](const Listener& listener) {
+      return listener.host.empty() && (is_local || listener.routes_from != "Same");
+    };
+    if (std::ranges::any_of(served->listeners, may_attach))
+      reserve_for_parents({routing_key("gateways", gateway.metadata)}, *route, by_namespace);
   }
 }
 
@@ -317,8 +335,11 @@ std::string contested_host(const objects::View& view, std::string_view plural,
     std::map<std::string, Hosts> by_namespace;
     for (const auto& host : route_hosts(view, &after.as<Resource>()))
       if (!known.contains(host)) reserve(by_namespace[host.gateway_namespace], host);
+    // The listeners of a quarantined Gateway are unknown, so its release may attach any host.
     if (plural == "httproutes")
-      reserve_for_quarantined_parents(quarantine, after.as<Resource>(), by_namespace);
+      reserve_for_parents(quarantine.skipped(), after.as<Resource>(), by_namespace);
+    else if (before.as<Resource>().spec.text() != after.as<Resource>().spec.text())
+      reserve_for_quarantined_routes(view, after.as<Resource>(), by_namespace);
     for (const auto& [namespace_, hosts] : by_namespace)
       if (auto host = overlapping_host(view, hosts); !host.empty()) return host;
   }
