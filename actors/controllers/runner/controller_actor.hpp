@@ -79,7 +79,7 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail> {
   void read_changes();
   void enqueue(const store::Change& change, const objects::View& view,
                const objects::Quarantine& quarantine);
-  void enqueue_neighbours(std::string_view key, const objects::View& view);
+  void enqueue_neighbours(const objects::View& view);
   schema::KindPtr watched_kind(std::string_view key, const objects::View& view);
 
   // controller_actor.cpp: reconciles, proposals and outcomes
@@ -114,6 +114,9 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail> {
   // Objects whose last reconcile included changes after seen_, and up to which revision. Under
   // load, changes are read late, and each of them would cause another reconcile.
   std::map<ObjectName, Revision> looked_ahead_;
+  // The namespaces of quarantined objects that have changed; empty for cluster-scoped ones.
+  std::set<std::string> unswept_;
+  MonoTime next_sweep_ = MonoTime::min();
   WorkQueue queue_;
   std::map<ObjectName, Job> jobs_;
   std::map<ObjectName, LastPlan> last_;    // of failed objects, until their next reconcile

@@ -14,6 +14,8 @@ constexpr Duration include_again = 2ms;
 // A change may have to be compared with all selectors of its namespace. After this time, the
 // remaining changes wait for a pause, so that shoal-guard does not take the work for a hang.
 constexpr Duration read_step_max = 100ms, read_pause = 1ms;
+// Changes of quarantined objects cause at most one scan of all primary objects in this time.
+constexpr Duration sweep_period = 30s;
 
 // Uses FNV-1a because every node and every version must compute the same shard.
 uint32_t shard_of(const ObjectName& name, uint32_t shards) {
@@ -126,6 +128,7 @@ void ControllerActor::lose() {
   last_.clear();
   times_.clear();
   unseen_.clear();
+  unswept_.clear();
   proposing_ = {};
   in_flight_ = 0;
   under_way_.clear();
@@ -163,6 +166,7 @@ void ControllerActor::read_changes() {
     enqueue(change, view, quarantine);
     if (context().now() > end) through = change.revision;
   }
+  enqueue_neighbours(view);
   bool more = through > seen_;
   seen_ = std::max(seen_, through);
   std::erase_if(looked_ahead_,
@@ -184,10 +188,13 @@ schema::KindPtr ControllerActor::watched_kind(std::string_view key, const object
 
 // The functions of the controller must not see a quarantined object, so it is unknown which objects
 // its change affects.
-void ControllerActor::enqueue_neighbours(std::string_view key, const objects::View& view) {
-  const auto changed = objects::split_key(key).namespace_;
+void ControllerActor::enqueue_neighbours(const objects::View& view) {
+  if (unswept_.empty() || context().now() < next_sweep_) return;
+  next_sweep_ = context().now() + sweep_period;
+  const auto changed = std::exchange(unswept_, {});
+  const bool everywhere = changed.contains("");
   for (const auto& name : all_primaries(*world_.row, view))
-    if (mine(name) && (changed.empty() || name.namespace_.empty() || name.namespace_ == changed))
+    if (mine(name) && (everywhere || name.namespace_.empty() || changed.contains(name.namespace_)))
       queue_.add(name, context().now());
 }
 
@@ -196,7 +203,10 @@ void ControllerActor::enqueue(const store::Change& change, const objects::View& 
   const auto& object = change.after ? change.after : change.before;
   const auto kind = watched_kind(object->key, view);
   if (!kind) return;
-  if (quarantine.skips(object->key)) return enqueue_neighbours(object->key, view);
+  if (quarantine.skips(object->key)) {
+    unswept_.emplace(objects::split_key(object->key).namespace_);
+    return;
+  }
   const WorkMark mark = quarantine.mark(object->key);
   const auto decoded_as = [&, &cache = *world_.setup->cache](const schema::Kind& form) {
     return ObjectChange{kind, cache.get(form, change.before), cache.get(form, change.after)};
