@@ -128,15 +128,20 @@ SchedulerState SchedulerState::of(const objects::View& view, Profiles profiles) 
 bool SchedulerState::load(const objects::View& view, LoadPosition& position, size_t bytes_max) {
   size_t bytes = 0;
   const objects::Quarantine quarantine(view, scheduler_component);
+  const objects::Quarantine allocations(view, "device-allocations");
   for (; position.kind < watched_kinds().size(); ++position.kind) {
     const auto& kind = *watched_kinds()[position.kind];
     const std::string after = std::exchange(position.key, {});
     // Bypasses the cache, from which so many objects would evict everything else.
     view.snapshot().scan(objects::prefix_of(kind, {}), after, [&](const store::ObjectPtr& object) {
-      if (is_skipped(quarantine.skipped(), object->key)) return true;
-      const WorkMark mark = quarantine.mark(object->key);
+      // A quarantined claim keeps its devices, under a name that no pod can refer to.
+      const bool hidden = quarantine.skips(object->key);
+      if (hidden && kind.plural != "resourceclaims") return true;
+      if (is_skipped(allocations.skipped(), object->key)) return true;
+      const WorkMark mark = (hidden ? allocations : quarantine).mark(object->key);
       if (auto value = objects::decode(kind, *object); value.ok())
-        see(object->key, std::make_shared<const schema::Box>(std::move(*value)), {});
+        see(hidden ? object->key + " (quarantined)" : object->key,
+            std::make_shared<const schema::Box>(std::move(*value)), {});
       bytes += store::body_size(*object);
       if (bytes > bytes_max) position.key = object->key;
       return bytes <= bytes_max;

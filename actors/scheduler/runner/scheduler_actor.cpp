@@ -54,6 +54,8 @@ struct Round {
 };
 
 struct SchedulerActor::State {
+  static constexpr const char* allocations_component = "device-allocations";
+
   std::shared_ptr<const SchedulerSetup> setup;
   SchedulerState scheduler_state;
   bool drawn = false;  // the state corresponds to the revision `seen`
@@ -62,6 +64,7 @@ struct SchedulerActor::State {
   // a stream of changes cannot postpone the next round forever.
   std::optional<objects::View> target;
   objects::Quarantine::Keys skipped;  // the quarantined objects, which the state lacks
+  objects::Quarantine::Keys unreadable;  // the claims whose devices are unknown as well
   std::optional<SchedulerState::LoadPosition> loading;  // set while the state is rebuilt
   std::optional<ShardEpoch> epoch;                      // set while this node hosts the shard
   bool missed_change = false;  // a notification arrived after `target` was chosen
@@ -81,6 +84,7 @@ struct SchedulerActor::State {
     scheduler_state.profiles = setup->profiles ? *setup->profiles : Profiles();
     loading.emplace();
     skipped = objects::Quarantine(*target, scheduler_component).skipped();
+    unreadable = objects::Quarantine(*target, allocations_component).skipped();
     seen = target->revision();
     drawn = true;
   }
@@ -88,7 +92,8 @@ struct SchedulerActor::State {
   // Updates the state towards `target`. Returns how long to wait before the next step, or nothing
   // if the state has reached it.
   std::optional<Duration> catch_up(MonoTime now) {
-    if (!drawn || skipped != objects::Quarantine(*target, scheduler_component).skipped())
+    if (!drawn || skipped != objects::Quarantine(*target, scheduler_component).skipped() ||
+        unreadable != objects::Quarantine(*target, allocations_component).skipped())
       begin_redraw();
     if (loading && !scheduler_state.load(*target, *loading, step_bytes_max)) return Duration{};
     loading.reset();
@@ -118,11 +123,14 @@ struct SchedulerActor::State {
       if (change.revision <= end && watched_kind(object->key)) last[object->key] = &change;
     }
     for (const auto& [key, change] : last) {
-      if (is_skipped(skipped, key)) continue;
-      const WorkMark mark(scheduler_component, key);
+      const bool hidden = skipped.contains(key);  // see SchedulerState::load()
+      if (hidden && watched_kind(key)->plural != "resourceclaims") continue;
+      if (is_skipped(unreadable, key)) continue;
+      const WorkMark mark(hidden ? allocations_component : scheduler_component, key);
       objects::BoxPtr box;
       if (change->after) box = setup->cache->get(*watched_kind(key), change->after);
-      if (box || !change->after) scheduler_state.see(key, box, now);
+      if (box || !change->after)
+        scheduler_state.see(std::string(key) + (hidden ? " (quarantined)" : ""), box, now);
     }
   }
 

@@ -10,7 +10,6 @@
 #include "actors/controllers/testing/story.hpp"
 #include "actors/routing/table.hpp"
 #include "actors/scheduler/scheduler_state.hpp"
-#include "actors/scheduler/work_marks.hpp"
 #include "node/network/rules/policy_rules.hpp"
 #include "node/network/rules/service_index.hpp"
 #include "schema/kinds/core/core.hpp"
@@ -243,6 +242,24 @@ spec: {rules: [{host: victim.test}]}
   EXPECT_EQ(contested(), "victim.test");
   quarantine("hosts", group + "/gateways/default/g");
   EXPECT_EQ(contested(), "victim.test");
+
+  run(R"(given
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {name: closed, namespace: default}
+spec: {gatewayClassName: c, listeners: [{name: http, port: 80, protocol: HTTP, hostname: own.test}]}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {name: waiting, namespace: default}
+spec: {parentRefs: [{name: closed}], hostnames: [victim.test]}
+)");
+  const auto gateways = view().find_stored_kind(group, "gateways");
+  const auto closed = view().get(*gateways, "default", "closed");
+  schema::Box opened = view().get(*gateways, "default", "g")->clone();
+  opened.as<routing::Resource>().metadata = closed->as<routing::Resource>().metadata;
+  quarantine("hosts", group + "/httproutes/default/waiting");
+  EXPECT_EQ(routing::contested_host(view(), "gateways", *closed, opened), "victim.test");
 }
 
 TEST_F(Quarantined, the_update_of_an_ingress_does_not_read_its_old_rules) {
@@ -271,9 +288,33 @@ TEST_F(Quarantined, the_scheduler_places_the_other_pods) {
   const auto state = scheduler::SchedulerState::of(view());
   EXPECT_FALSE(state.queue.waiting_pod("default/a"));
   EXPECT_TRUE(state.queue.waiting_pod("default/b"));
-  const char* slice = "resource.k8s.io/resourceslices/s";
-  EXPECT_FALSE(scheduler::is_skipped({"/pods/a/b"}, slice));
-  EXPECT_TRUE(scheduler::is_skipped({"resource.k8s.io/resourceclaims/a/b"}, slice));
+}
+
+TEST_F(Quarantined, a_claim_holds_only_the_devices_of_its_allocation) {
+  run(R"(given
+kind: ResourceSlice
+metadata: {name: s}
+spec:
+  driver: a.test
+  allNodes: true
+  pool: {name: p, resourceSliceCount: 1}
+  devices: [{name: held}, {name: free}]
+---
+kind: ResourceClaim
+metadata: {name: c}
+spec: {devices: {requests: [{name: r, exactly: {deviceClassName: any}}]}}
+status: {allocation: {devices: {results: [{request: r, driver: a.test, pool: p, device: held}]}}}
+)");
+  const std::string key = "resource.k8s.io/resourceclaims/default/c";
+  quarantine("scheduler", key);
+  const auto state = scheduler::SchedulerState::of(view());
+  const auto& devices = state.cluster.devices;
+  EXPECT_FALSE(devices.claim("default/c"));
+  EXPECT_EQ(devices.pools_for("n1").size(), 1u);
+  EXPECT_TRUE(devices.is_allocated("a.test/p", "held"));
+  EXPECT_FALSE(devices.is_allocated("a.test/p", "free"));
+  quarantine("device-allocations", key);
+  EXPECT_TRUE(scheduler::SchedulerState::of(view()).cluster.devices.pools_for("n1").empty());
 }
 
 TEST_F(Quarantined, an_admission_policy_refuses_its_requests_even_if_it_ignores_failures) {
