@@ -45,6 +45,19 @@ TEST_F(RealShims, a_missing_program_is_refused_with_the_reason) {
   EXPECT_EQ(start("u2", shell("true")).code(), Code::not_found);
 }
 
+TEST_F(RealShims, a_shim_that_cannot_be_started_leaves_no_folder) {
+  const std::string link = dir_ + "/shoal-shim";
+  std::filesystem::create_symlink(SHOAL_SHIM, link);
+  auto opened =
+      open_process_driver({.pool = pool_.get(), .shim_path = link, .pods_dir = dir_ + "/pods"});
+  ASSERT_TRUE(opened.ok()) << opened.status().to_string();
+  runtime_ = std::move(*opened);
+  std::filesystem::remove(link);
+  EXPECT_FALSE(run(sandbox("u1")).ok());
+  EXPECT_TRUE(remove("u1").ok());
+  EXPECT_FALSE(std::filesystem::exists(dir_ + "/pods/u1/shim"));
+}
+
 TEST_F(RealShims, calls_are_idempotent) {
   ASSERT_TRUE(run(sandbox("u1")).ok());
   ASSERT_TRUE(run(sandbox("u1")).ok());

@@ -54,9 +54,11 @@ Result<std::string> start_shim(const ProcessOptions& options, const std::string&
   pid_t starter = 0;
   const int failed = posix_spawn(&starter, argv[0], &files, nullptr, argv.data(), environment);
   posix_spawn_file_actions_destroy(&files);
-  errno = failed;
-  if (failed != 0)
+  if (failed != 0) {
+    remove_folder(folder);  // the pod is not entered, so remove_sandbox() would leave it
+    errno = failed;
     return Status(Code::internal, shim::with_errno("cannot start " + options.shim_path));
+  }
   while (waitpid(starter, nullptr, 0) < 0 && errno == EINTR) {
   }
   return shim::read_file(errors, shim::answer_message_bytes_max);
