@@ -72,7 +72,8 @@ void SocketClient::open(const std::string& host, uint16_t port) {
   asio::ip::make_address(host, not_an_address);
   if (!not_an_address) return connect({host}, port);
   lookup_ = std::make_unique<NameLookup>(
-      *loop_, host, [self = shared_from_this(), port](Result<std::vector<std::string>> found) {
+      *loop_, host, [this, port](Result<std::vector<std::string>> found) {
+        const auto self = shared_from_this();  // not captured, because it owns the lookup
         self->lookup_.reset();
         if (found.ok()) return self->connect(*found, port);
         self->end(Status(Code::unavailable, "resolve: " + found.status().message()));

@@ -9,6 +9,7 @@
 #include <list>
 #include <set>
 
+#include "actors/net/client/client_connection.hpp"
 #include "actors/runtime/services/io_loop.hpp"
 
 namespace shoal::http {
@@ -101,6 +102,14 @@ TEST_F(Lookups, unknown_and_malformed_names_are_errors) {
   EXPECT_EQ(unknown.get().status().code(), Code::unavailable);
   EXPECT_FALSE(look_up(std::string("localhost\0.test", 15)).get().ok());
   EXPECT_FALSE(look_up(std::string(300, 'x') + ".").get().ok());
+}
+
+TEST_F(Lookups, a_pending_lookup_does_not_keep_its_connection_alive) {
+  loop_.call([this] {
+    auto connection = make_client_connection({std::shared_ptr<IoLoop>(), &loop_}, nullptr);
+    connection->open("localhost", 1);
+    EXPECT_EQ(connection.use_count(), 1);
+  });
 }
 
 }  // namespace
