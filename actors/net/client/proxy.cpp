@@ -16,6 +16,7 @@ namespace {
 
 constexpr size_t unsent_input_bytes_max = 256 * 1024;
 constexpr size_t own_requests_reserved = 256;  // so that clients cannot make send() fail
+constexpr size_t aggregated_requests_reserved = 128;  // a part of the former
 constexpr size_t proxy_servers_max = 64;       // above this, servers without requests are forgotten
 
 // Removes the headers that describe one connection and not the message (RFC 9110, 7.6.1).
@@ -196,19 +197,22 @@ class Proxy::Impl {
   // Starts a request, and calls `release` when it has ended.
   using Job = std::function<void(Client& server, std::function<void()> release)>;
 
-  Status submit(size_t sessions_max, ClientOptions options, Job job) {
+  // With `shares`, a host gets another session only while it has fewer than are free. It therefore
+  // holds at most half of them.
+  Status submit(size_t sessions_max, bool shares, ClientOptions options, Job job) {
     std::lock_guard lock(mutex_);
     if (closed_) return {Code::unavailable, "this node is shutting down"};
-    if (sessions_ >= sessions_max)
+    if (hosts_.size() + (shares ? hosts_.count(options.host) : 0) >= sessions_max)
       return {Code::too_many_requests, "this node forwards too many requests; try again"};
     if (!std::exchange(started_, true)) loop->run_in_thread("http-proxy");
-    ++sessions_;
-    loop->post([this, options = std::move(options), job = std::move(job)]() mutable {
+    const auto host = hosts_.insert(options.host);
+    loop->post([this, host, options = std::move(options), job = std::move(job)]() mutable {
       Pooled& server = find(std::move(options));
       ++server.requests;
-      job(*server.client, [this, &server] {
+      job(*server.client, [this, host, &server] {
         --server.requests;
-        --sessions_;
+        std::lock_guard lock(mutex_);
+        hosts_.erase(host);
       });
     });
     return {};
@@ -249,10 +253,10 @@ class Proxy::Impl {
     return servers_[std::move(key)] = {0, std::make_unique<Client>(std::move(options))};
   }
 
-  std::mutex mutex_;  // guards the two flags
+  std::mutex mutex_;  // guards the two flags and hosts_
   bool started_ = false;
   bool closed_ = false;
-  std::atomic<size_t> sessions_ = 0;
+  std::multiset<std::string> hosts_;                    // one element for each session
   std::map<std::vector<std::string>, Pooled> servers_;  // used on the I/O thread only
 };
 
@@ -274,8 +278,10 @@ std::weak_ptr<Forwarding> Proxy::forward(ClientOptions server, ClientRequest req
                                          std::shared_ptr<Exchange> client,
                                          std::function<void(const Status&)> on_unreachable) {
   auto session = std::make_shared<ProxySession>(impl_->loop, std::move(client), on_unreachable);
+  // Only the aggregator states an identity; forwarded_request() removes that of a client.
+  const size_t reserved = request.headers.has("x-remote-user") ? aggregated_requests_reserved : 0;
   const Status accepted =
-      impl_->submit(proxy_sessions_max, std::move(server),
+      impl_->submit(proxy_sessions_max + reserved, true, std::move(server),
                     [session, request = std::move(request)](Client& to, auto release) {
                       session->run(to, request, std::move(release));
                     });
@@ -286,7 +292,7 @@ std::weak_ptr<Forwarding> Proxy::forward(ClientOptions server, ClientRequest req
 void Proxy::send(ClientOptions server, ClientRequest request,
                  std::function<void(Result<Response>)> done) {
   const Status accepted =
-      impl_->submit(proxy_sessions_max + own_requests_reserved, std::move(server),
+      impl_->submit(proxy_sessions_max + own_requests_reserved, false, std::move(server),
                     [done, request = std::move(request)](Client& to, auto release) {
                       (void)to.send(request, [done, release](Result<Response> response) {
                         release();
