@@ -8,8 +8,8 @@
 
 namespace shoal::api {
 
-// Whether the request has the option, and its object exists but cannot be read.
-bool is_forced_removal(const objects::View& view, const Call& call);
+// Whether the request has the option. The plan then refuses an object that can be read.
+bool is_forced_removal(const Call& call);
 Result<PlannedWrite> plan_forced_removal(const WriteContext& context, const objects::View& view,
                                          const Call& call);
 

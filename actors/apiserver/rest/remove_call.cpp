@@ -25,7 +25,22 @@ Status query_into(const Query& query, meta::DeleteOptions& options) {
   return {};
 }
 
-Status check(const meta::DeleteOptions& options) {
+void check_forced_removal(const meta::DeleteOptions& options, Verb verb,
+                          std::vector<Cause>& causes) {
+  if (!options.ignoreStoreReadErrorWithClusterBreakingPotential.value_or(false)) return;
+  const auto refuse = [&](const std::string& why) {
+    causes.push_back(
+        field_invalid("ignoreStoreReadErrorWithClusterBreakingPotential", "true", why));
+  };
+  if (options.propagationPolicy) refuse("cannot be set together with .propagationPolicy");
+  if (options.orphanDependents) refuse("cannot be set together with .orphanDependents");
+  if (options.gracePeriodSeconds) refuse("cannot be set together with .gracePeriodSeconds");
+  if (options.preconditions) refuse("cannot be set together with .preconditions");
+  if (verb == Verb::remove_collection && causes.empty())
+    refuse("is not allowed with DELETECOLLECTION, try again after removing the option");
+}
+
+Status check(const meta::DeleteOptions& options, Verb verb) {
   std::vector<Cause> causes;
   const auto& policy = options.propagationPolicy;
   if (options.orphanDependents && policy)
@@ -37,6 +52,7 @@ Status check(const meta::DeleteOptions& options) {
                           R"(": supported values: "Foreground", "Background", "Orphan", "nil")",
                       "propagationPolicy"});
   check_dry_run(options.dryRun, causes);
+  check_forced_removal(options, verb, causes);
   return causes.empty() ? Status() : invalid(options_name, "", std::move(causes));
 }
 
@@ -65,10 +81,7 @@ Result<meta::DeleteOptions> delete_options_of(const Call& call) {
 
 }  // namespace
 
-bool is_forced_removal(const objects::View& view, const Call& call) {
-  const objects::ReadCheck reads;
-  view.get(*call.kind, call.target.namespace_, call.target.name);
-  if (reads.ok()) return false;
+bool is_forced_removal(const Call& call) {
   const auto options = delete_options_of(call);
   return options.ok() && options->ignoreStoreReadErrorWithClusterBreakingPotential.value_or(false);
 }
@@ -82,6 +95,12 @@ Result<PlannedWrite> plan_forced_removal(const WriteContext& context, const obje
   const auto& kind = *call.kind;
   const auto stored =
       view.snapshot().get(objects::key_of(kind, call.target.namespace_, call.target.name));
+  if (!stored) return not_found(resource_name(kind), call.target.name);
+  const objects::ReadCheck reads;
+  view.get(kind, call.target.namespace_, call.target.name);
+  if (reads.ok())
+    return conflict(resource_name(kind), call.target.name,
+                    "unsafe deletion is not allowed because the object is decodable from storage");
   PlannedWrite planned;
   planned.transaction.preconditions.push_back(
       log::precondition::AtRevision{stored->key, stored->revision});
@@ -102,7 +121,7 @@ bool wants_accepted(const Call& call) {
 
 Result<RemoveOptions> remove_options(const Call& call, bool& dry_run) {
   SHOAL_ASSIGN(const auto options, delete_options_of(call));
-  SHOAL_TRY(check(options));
+  SHOAL_TRY(check(options, call.target.verb));
   // Kubernetes ignores the query if there is a body, and would delete the object.
   dry_run = !options.dryRun.empty() || query_has(call.query, "dryRun");
   RemoveOptions result;

@@ -106,6 +106,15 @@ TEST_F(StoredBytes, a_damaged_object_can_be_deleted_with_a_special_permission) {
   EXPECT_TRUE(read(secrets).ok());
 }
 
+TEST_F(StoredBytes, the_option_for_damaged_objects_deletes_no_other_object) {
+  const std::string option = R"({"ignoreStoreReadErrorWithClusterBreakingPotential":true})";
+  EXPECT_EQ(write("POST", secrets, R"({"metadata":{"name":"intact"}})"), 201);
+  EXPECT_EQ(write("DELETE", std::string(secrets) + "/intact", option), 409);
+  EXPECT_EQ(write("DELETE", std::string(secrets) + "/absent", option), 404);
+  EXPECT_EQ(write("DELETE", secrets, option), 422);
+  EXPECT_TRUE(read(std::string(secrets) + "/intact").ok());
+}
+
 TEST_F(StoredBytes, a_damaged_admission_rule_refuses_writes) {
   damage("/limitranges/default/limits");
   EXPECT_EQ(write("POST", "/api/v1/namespaces/default/persistentvolumeclaims",

@@ -6,6 +6,7 @@
 #include "actors/apiserver/rest/admission_options.hpp"
 #include "actors/apiserver/rest/apply_call.hpp"
 #include "actors/apiserver/rest/body.hpp"
+#include "actors/apiserver/rest/continue_token.hpp"
 #include "actors/apiserver/rest/filter.hpp"
 #include "actors/apiserver/rest/forced_removal.hpp"
 #include "actors/apiserver/rest/print.hpp"
@@ -137,6 +138,19 @@ Result<PlannedWrite> create_by_update(const WriteContext& context, const objects
                plan_create(context, view, *call.kind, call.target.namespace_, std::move(object)));
   planned.created = true;
   return planned;
+}
+
+// Counts the objects of the request's collection that match the filter and follow `key`.
+int64_t count_after(const objects::View& view, const Call& call, const Filter& filter,
+                    const std::string& key) {
+  int64_t count = 0;
+  view.each(*call.kind, call.target.namespace_, [&](const objects::BoxPtr& box) {
+    const auto& metadata = objects::metadata_of(*call.kind, *box);
+    count += objects::key_of(*call.kind, metadata.namespace_, metadata.name) > key &&
+             filter.matches(*call.kind, *box);
+    return true;
+  });
+  return count;
 }
 
 }  // namespace
@@ -447,7 +461,7 @@ Result<PlannedWrite> WriteStep::patch(const objects::View& view, const WriteCont
 }
 
 Result<PlannedWrite> WriteStep::remove(const objects::View& view, const WriteContext& context) {
-  if (is_forced_removal(view, call_)) return plan_forced_removal(context, view, call_);
+  if (is_forced_removal(call_)) return plan_forced_removal(context, view, call_);
   return plan_remove(context, view, *call_.kind, call_.target.namespace_, call_.target.name,
                      remove_options_);
 }
@@ -458,10 +472,23 @@ WriteDecision WriteStep::plan_collection(const objects::View& view, const WriteC
   auto filter = Filter::make(*call_.kind, *list);
   if (!filter.ok()) return status_answer(filter.status(), call_.response_format);
   if (!may_answer()) return NeedsCurrentView{};  // the response lists the objects that are found
-  auto decision = plan_batch(view, context, *filter);
+  const std::string prefix = objects::prefix_of(*call_.kind, call_.target.namespace_);
+  if (!list->continue_token.empty()) {
+    const auto token = parse_continue(list->continue_token);
+    if (!token.ok()) return status_answer(token.status(), call_.response_format);
+    done_through_ = std::max(done_through_, prefix + token->after);
+  }
+  const size_t limit = list->limit > 0 ? static_cast<size_t>(list->limit) : SIZE_MAX;
+  auto decision = plan_batch(view, context, *filter, limit);
   const auto* batch = std::get_if<std::vector<log::Transaction>>(&decision);
   if (!batch || !batch->empty()) return decision;
   ListTail tail{std::to_string(view.revision().value), "", 0};
+  const int64_t remaining =
+      deleted_.size() < limit ? 0 : count_after(view, call_, *filter, batch_end_);
+  if (remaining > 0) {
+    tail.continue_token = print_continue({view.revision(), batch_end_.substr(prefix.size())});
+    if (filter->everything()) tail.remaining = remaining;
+  }
   Answer answer;
   answer.content_type = content_type(call_.response_format, false);
   answer.body = print_list(*call_.kind, deleted_, tail,
@@ -472,7 +499,7 @@ WriteDecision WriteStep::plan_collection(const objects::View& view, const WriteC
 // Plans the deletion of the next objects. Without any left, the request is complete. After an
 // error, the request ends when the objects before it were deleted.
 WriteDecision WriteStep::plan_batch(const objects::View& view, const WriteContext& context,
-                                    const Filter& filter) {
+                                    const Filter& filter, size_t limit) {
   const auto& kind = *call_.kind;
   std::vector<log::Transaction> batch;
   Status failed;
@@ -481,6 +508,7 @@ WriteDecision WriteStep::plan_batch(const objects::View& view, const WriteContex
     const auto& metadata = objects::metadata_of(kind, *box);
     const auto key = objects::key_of(kind, metadata.namespace_, metadata.name);
     if (key <= done_through_ || !filter.matches(kind, *box)) return true;
+    if (key > batch_end_ && deleted_.size() + waiting >= limit) return false;
     auto planned =
         plan_remove(context, view, kind, metadata.namespace_, metadata.name, remove_options_);
     // The rest is planned as well, so that webhooks are asked about all objects at once.

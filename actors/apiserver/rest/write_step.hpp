@@ -69,7 +69,7 @@ class WriteStep {
   Result<PlannedWrite> remove(const objects::View& view, const WriteContext& context);
   WriteDecision plan_collection(const objects::View& view, const WriteContext& context);
   WriteDecision plan_batch(const objects::View& view, const WriteContext& context,
-                           const Filter& filter);
+                           const Filter& filter, size_t limit);
   std::optional<Answer> conclude_batch(const std::vector<Result<store::Outcome>>& outcomes);
   Result<PlannedWrite> plan_token(const WriteContext& context, const objects::View& view);
   void add_warnings(Answer& answer) const;

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/apiserver/rest/continue_token.hpp"
 #include "actors/apiserver/rest/testing.hpp"
 #include "actors/writes/registry/write_steps.hpp"
 #include "schema/kinds/core/core.hpp"
@@ -123,6 +124,21 @@ TEST(WriteStep, a_collection_of_more_than_one_batch_is_deleted_whole) {
        at = answer.body.find(R"("uid")", at + 1))
     ++listed;
   EXPECT_EQ(listed, count);
+}
+
+TEST(WriteStep, deleting_a_collection_with_a_limit_deletes_one_page) {
+  Log log;
+  for (const std::string name : {"a", "b", "c", "d", "e"})
+    log.write(call("POST", maps, R"({"metadata":{"name":")" + name + R"("}})"));
+  auto page = call("DELETE", maps);
+  page.query = {{"limit", "2"}};
+  const auto answer = log.write(page);
+  EXPECT_EQ(count_maps(log), 3u);
+  EXPECT_NE(answer.body.find(R"("remainingItemCount":3)"), std::string::npos) << answer.body;
+  EXPECT_NE(answer.body.find(print_continue({log.view().revision(), "b"})), std::string::npos);
+  page.query.emplace_back("continue", print_continue({log.view().revision(), "d"}));
+  EXPECT_EQ(log.write(page).body.find("continue"), std::string::npos);
+  EXPECT_EQ(count_maps(log), 2u);
 }
 
 TEST(WriteStep, deleting_a_collection_also_deletes_an_object_that_changes_meanwhile) {
