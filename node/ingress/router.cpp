@@ -233,11 +233,12 @@ void Router::carry_out(const routing::Rule& rule, http::ClientRequest request,
   for (const auto* changes : {&backend->response, &rule.response})
     if (!changes->remove.empty() || !changes->add.empty())
       client = std::make_shared<ChangedResponse>(client, *changes);
-  forward(std::move(request), std::move(*endpoints), std::move(client));
+  forward(backend->service.substr(0, backend->service.find('/')), std::move(request),
+          std::move(*endpoints), std::move(client));
 }
 
-void Router::forward(http::ClientRequest request, std::vector<Address> endpoints,
-                     std::shared_ptr<http::Exchange> client) {
+void Router::forward(const std::string& namespace_, http::ClientRequest request,
+                     std::vector<Address> endpoints, std::shared_ptr<http::Exchange> client) {
   const Address endpoint = endpoints[0];
   endpoints.erase(endpoints.begin());
   const http::ClientOptions server{
@@ -260,9 +261,10 @@ void Router::forward(http::ClientRequest request, std::vector<Address> endpoints
     avoid(endpoint);
     const bool retry = repeatable || (!endpoints.empty() && !*sent);
     if (!retry) return refuse(*client, 502, "The Service did not answer");
-    forward(request, endpoints, client);
+    forward(namespace_, request, endpoints, client);
   };
-  track({endpoint.ip, proxy_.forward(server, request, client, std::move(on_unreachable))});
+  track({endpoint.ip,
+         proxy_.forward(namespace_, server, request, client, std::move(on_unreachable))});
 }
 
 }  // namespace shoal::network

@@ -55,8 +55,8 @@ class Router {
   void carry_out(const routing::Rule& rule, http::ClientRequest request,
                  std::shared_ptr<http::Exchange> client);
   std::optional<std::vector<Address>> choose_endpoints(const routing::Backend& backend);
-  void forward(http::ClientRequest request, std::vector<Address> endpoints,
-               std::shared_ptr<http::Exchange> client);
+  void forward(const std::string& namespace_, http::ClientRequest request,
+               std::vector<Address> endpoints, std::shared_ptr<http::Exchange> client);
   void track(const Attempt& attempt);
   void avoid(Address endpoint);
 

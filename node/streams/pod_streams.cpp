@@ -92,13 +92,13 @@ Status PodStreams::stream_log(const api::Call& call,
   else if (!view.get<core::Node>("", node))  // Kubernetes reports it under the request's resource
     return api::not_found({"", "pods", "Pod"}, node);
   else
-    pass_on(node, {.target = call.url, .timeout = log_stream_max}, "the log cannot be read",
-            std::move(exchange));
+    pass_on(node, call.target.namespace_, {.target = call.url, .timeout = log_stream_max},
+            "the log cannot be read", std::move(exchange));
   return {};
 }
 
-void PodStreams::pass_on(const std::string& node, http::ClientRequest request,
-                         const std::string& failure,
+void PodStreams::pass_on(const std::string& node, const std::string& namespace_,
+                         http::ClientRequest request, const std::string& failure,
                          std::shared_ptr<http::Exchange> exchange) const {
   const auto refuse = streams::report_unreachable(failure + ": node " + node, exchange);
   auto members = setup_.cluster.members();
@@ -115,14 +115,15 @@ void PodStreams::pass_on(const std::string& node, http::ClientRequest request,
   options.ca_pem = setup_.keys.trusted_pem();
   options.server_name = internal_server_name;
   options.certificate = setup_.certificates.client_certificate();
-  setup_.proxy->forward(std::move(options), std::move(request), std::move(exchange), refuse);
+  setup_.proxy->forward(namespace_, std::move(options), std::move(request), std::move(exchange),
+                        refuse);
 }
 
 void PodStreams::answer_kubelet(const api::KubeletRequest& request,
                                 std::shared_ptr<http::Exchange> exchange) const {
   const auto node = setup_.options.api_only ? nullptr : setup_.agents.setup_of(request.node);
   if (!node)
-    return pass_on(request.node, {.target = request.forwarded_url(), .repeatable = true},
+    return pass_on(request.node, "", {.target = request.forwarded_url(), .repeatable = true},
                    "error trying to reach service", std::move(exchange));
   const auto reply = api::reply_to(std::move(exchange));
   if (setup_.kubelet.send(kubelet::ReadPage{request.page, node, &setup_.metrics, reply}) !=
@@ -139,8 +140,9 @@ void PodStreams::connect(const api::Call& call, const api::Connection& connectio
   const auto& session = std::get<api::PodSession>(connection.to);
   const auto node = setup_.agents.setup_of(session.node);
   if (!node)
-    return pass_on(session.node, streams::request_for_node(*call.request, session),
-                   "error dialing backend", std::move(exchange));
+    return pass_on(session.node, call.target.namespace_,
+                   streams::request_for_node(*call.request, session), "error dialing backend",
+                   std::move(exchange));
   const auto stream = stream_request(session, setup_.agents.runtime_uid(session.pod_uid));
   const Reply<std::string> reply([proxy = setup_.proxy, request = call.request, session,
                                   exchange](const Result<std::string>& url) {

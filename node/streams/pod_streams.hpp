@@ -42,8 +42,8 @@ class PodStreams final : public api::Streams {
 
  private:
   // Forwards a request to the process that runs the pods of `node`. Errors begin with `failure`.
-  void pass_on(const std::string& node, http::ClientRequest request, const std::string& failure,
-               std::shared_ptr<http::Exchange> exchange) const;
+  void pass_on(const std::string& node, const std::string& namespace_, http::ClientRequest request,
+               const std::string& failure, std::shared_ptr<http::Exchange> exchange) const;
 
   const StreamsSetup setup_;
 };

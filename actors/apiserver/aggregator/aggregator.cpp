@@ -128,7 +128,7 @@ void Aggregator::forward(const APIService& api, const api::Call& call,
   const auto unreachable = streams::report_unreachable("error trying to reach service", exchange);
   auto server = server_of(api, request);
   if (!server.ok()) return unreachable(server.status());
-  setup_.proxy->forward(std::move(*server), std::move(request),
+  setup_.proxy->forward("user " + call.caller.user, std::move(*server), std::move(request),
                         std::make_shared<RedirectRefusal>(exchange), unreachable);
 }
 

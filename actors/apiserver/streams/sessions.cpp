@@ -35,6 +35,13 @@ std::string encoded_path(const api::ProxyTarget& target, const http::Request& re
   return (target.path.starts_with('/') ? "" : "/") + http::percent_encode(target.path, true);
 }
 
+// Returns an empty string if the path names no namespace.
+std::string namespace_of(const http::Request& request) {
+  constexpr std::string_view prefix = "/api/v1/namespaces/";
+  if (!request.path.starts_with(prefix)) return {};
+  return request.path.substr(prefix.size(), request.path.find('/', prefix.size()) - prefix.size());
+}
+
 }  // namespace
 
 std::function<void(const Status&)> report_unreachable(std::string context,
@@ -84,7 +91,8 @@ void connect_to_runtime(http::Proxy& proxy, std::string_view url, const http::Re
     client = http::over_websocket(request, translation.websocket,
                                   std::move(translation.subprotocol), std::move(client));
   }
-  proxy.forward(std::move(server), std::move(out), std::move(client), unreachable);
+  proxy.forward(namespace_of(request), std::move(server), std::move(out), std::move(client),
+                unreachable);
 }
 
 void proxy_to_pod(http::Proxy& proxy, const api::ProxyTarget& target, const http::Request& request,
@@ -106,7 +114,8 @@ void proxy_to_pod(http::Proxy& proxy, const api::ProxyTarget& target, const http
   server.tls = target.tls;
   server.insecure = true;  // as in Kubernetes: pods have no known CA, and get no credentials
   Links links{target.prefix, {request.authority, target.host + ":" + std::to_string(target.port)}};
-  proxy.forward(std::move(server), std::move(out), rewriting_links(std::move(links), client),
+  proxy.forward(namespace_of(request), std::move(server), std::move(out),
+                rewriting_links(std::move(links), client),
                 report_unreachable("error trying to reach service", client));
 }
 

@@ -197,22 +197,23 @@ class Proxy::Impl {
   // Starts a request, and calls `release` when it has ended.
   using Job = std::function<void(Client& server, std::function<void()> release)>;
 
-  // With `shares`, a host gets another session only while it has fewer than are free. It therefore
-  // holds at most half of them.
-  Status submit(size_t sessions_max, bool shares, ClientOptions options, Job job) {
+  // A tenant gets another session only while it has fewer than three times as many as are free.
+  // The requests of this node itself have no tenant.
+  Status submit(size_t sessions_max, const std::optional<std::string>& tenant,
+                ClientOptions options, Job job) {
     std::lock_guard lock(mutex_);
     if (closed_) return {Code::unavailable, "this node is shutting down"};
-    if (hosts_.size() + (shares ? hosts_.count(options.host) : 0) >= sessions_max)
+    if (tenants_.size() + (tenant ? tenants_.count(tenant) / 3 : 0) >= sessions_max)
       return {Code::too_many_requests, "this node forwards too many requests; try again"};
     if (!std::exchange(started_, true)) loop->run_in_thread("http-proxy");
-    const auto host = hosts_.insert(options.host);
-    loop->post([this, host, options = std::move(options), job = std::move(job)]() mutable {
+    const auto session = tenants_.insert(tenant);
+    loop->post([this, session, options = std::move(options), job = std::move(job)]() mutable {
       Pooled& server = find(std::move(options));
       ++server.requests;
-      job(*server.client, [this, host, &server] {
+      job(*server.client, [this, session, &server] {
         --server.requests;
         std::lock_guard lock(mutex_);
-        hosts_.erase(host);
+        tenants_.erase(session);
       });
     });
     return {};
@@ -253,10 +254,10 @@ class Proxy::Impl {
     return servers_[std::move(key)] = {0, std::make_unique<Client>(std::move(options))};
   }
 
-  std::mutex mutex_;  // guards the two flags and hosts_
+  std::mutex mutex_;  // guards the two flags and tenants_
   bool started_ = false;
   bool closed_ = false;
-  std::multiset<std::string> hosts_;                    // one element for each session
+  std::multiset<std::optional<std::string>> tenants_;   // one element for each session
   std::map<std::vector<std::string>, Pooled> servers_;  // used on the I/O thread only
 };
 
@@ -274,14 +275,14 @@ void Proxy::close() {
   impl_->close();
 }
 
-std::weak_ptr<Forwarding> Proxy::forward(ClientOptions server, ClientRequest request,
-                                         std::shared_ptr<Exchange> client,
+std::weak_ptr<Forwarding> Proxy::forward(std::string tenant, ClientOptions server,
+                                         ClientRequest request, std::shared_ptr<Exchange> client,
                                          std::function<void(const Status&)> on_unreachable) {
   auto session = std::make_shared<ProxySession>(impl_->loop, std::move(client), on_unreachable);
   // Only the aggregator states an identity; forwarded_request() removes that of a client.
   const size_t reserved = request.headers.has("x-remote-user") ? aggregated_requests_reserved : 0;
   const Status accepted =
-      impl_->submit(proxy_sessions_max + reserved, true, std::move(server),
+      impl_->submit(proxy_sessions_max + reserved, std::move(tenant), std::move(server),
                     [session, request = std::move(request)](Client& to, auto release) {
                       session->run(to, request, std::move(release));
                     });
@@ -292,7 +293,7 @@ std::weak_ptr<Forwarding> Proxy::forward(ClientOptions server, ClientRequest req
 void Proxy::send(ClientOptions server, ClientRequest request,
                  std::function<void(Result<Response>)> done) {
   const Status accepted =
-      impl_->submit(proxy_sessions_max + own_requests_reserved, false, std::move(server),
+      impl_->submit(proxy_sessions_max + own_requests_reserved, std::nullopt, std::move(server),
                     [done, request = std::move(request)](Client& to, auto release) {
                       (void)to.send(request, [done, release](Result<Response> response) {
                         release();

@@ -41,7 +41,9 @@ class Proxy {
 
   // If the server gives no answer, `on_unreachable` is called and must answer the exchange. If the
   // client disconnects, the request is cancelled. The result expires after the request has ended.
-  std::weak_ptr<Forwarding> forward(ClientOptions server, ClientRequest request,
+  // Requests with the same `tenant`, such as a namespace, hold at most three quarters of the
+  // sessions that other tenants leave free.
+  std::weak_ptr<Forwarding> forward(std::string tenant, ClientOptions server, ClientRequest request,
                                     std::shared_ptr<Exchange> client,
                                     std::function<void(const Status&)> on_unreachable);
   // Like Client::send, with the connections of the proxy. `done` must not block.

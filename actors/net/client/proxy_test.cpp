@@ -56,7 +56,7 @@ class Relayed : public testing::Test {
       : first_([this](Request&&, std::shared_ptr<Exchange> exchange) { answer(exchange); }),
         second_([this, to_first = first_.client_options()](
                     Request&& request, const std::shared_ptr<Exchange>& exchange) {
-          proxy_.forward(to_first, forwarded_request(request), exchange,
+          proxy_.forward("", to_first, forwarded_request(request), exchange,
                          [exchange](const Status& why) {
                            exchange->respond({503, {}, Bytes::copy(why.message())});
                          });
@@ -197,7 +197,7 @@ TEST_F(Relayed, an_unreachable_server_is_reported) {
   EXPECT_EQ(response->status, 503);
 }
 
-TEST_F(Relayed, hosts_that_hang_leave_sessions_for_others_and_for_aggregated_apis) {
+TEST_F(Relayed, tenants_whose_servers_hang_leave_sessions_for_others_and_for_aggregated_apis) {
   std::promise<std::shared_ptr<Exchange>> asked;
   answer = [&](std::shared_ptr<Exchange> exchange) { asked.set_value(std::move(exchange)); };
   const auto call = read();
@@ -216,12 +216,12 @@ TEST_F(Relayed, hosts_that_hang_leave_sessions_for_others_and_for_aggregated_api
   const auto accepted = [&](int n, size_t count, const ClientRequest& request = {}) {
     refused = 0;
     for (size_t i = 0; i < count; ++i)
-      proxy.forward(host(n), request, client,
+      proxy.forward(std::to_string(n), host(1 + static_cast<int>(i % 20)), request, client,
                     [&](const Status& why) { refused += why.code() == Code::too_many_requests; });
     return count - refused;
   };
-  EXPECT_EQ(accepted(1, proxy_sessions_max), proxy_sessions_max / 2);
-  EXPECT_EQ(accepted(2, proxy_sessions_max), proxy_sessions_max / 4);
+  EXPECT_EQ(accepted(1, proxy_sessions_max), proxy_sessions_max / 4 * 3);
+  EXPECT_EQ(accepted(2, proxy_sessions_max), proxy_sessions_max / 16 * 3);
   for (int n = 3; n < 15; ++n) accepted(n, proxy_sessions_max >> (n - 3));
   EXPECT_EQ(accepted(15, 1), 0u);
   EXPECT_EQ(accepted(15, 1, {.headers = {{"x-remote-user", "alice"}}}), 1u);
