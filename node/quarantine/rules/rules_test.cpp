@@ -183,12 +183,9 @@ spec: {defaultBackend: {service: {name: s, port: {number: 80}}}, rules: [{host: 
   EXPECT_TRUE(serves());
 }
 
-TEST_F(Quarantined, an_update_cannot_take_the_host_of_another_namespace) {
-  const std::string group(routing::gateway_group);
-  for (const auto& [plural, kind, scope] : {std::tuple("gatewayclasses", "GatewayClass", "Cluster"),
-                                            std::tuple("gateways", "Gateway", "Namespaced"),
-                                            std::tuple("httproutes", "HTTPRoute", "Namespaced")})
-    run(fmt::format(R"(given
+std::string gateway_definition(std::string_view plural, std::string_view kind,
+                               std::string_view scope) {
+  return fmt::format(R"(given
 kind: CustomResourceDefinition
 metadata: {{name: {0}.{3}, annotations: {{api-approved.kubernetes.io: unapproved}}}}
 spec:
@@ -204,7 +201,14 @@ status:
   acceptedNames: {{plural: {0}, kind: {1}}}
   conditions: [{{type: Established, status: "True"}}]
 )",
-                    plural, kind, scope, group));
+                     plural, kind, scope, routing::gateway_group);
+}
+
+TEST_F(Quarantined, an_update_cannot_take_the_host_of_another_namespace) {
+  const std::string group(routing::gateway_group);
+  run(gateway_definition("gatewayclasses", "GatewayClass", "Cluster"));
+  run(gateway_definition("gateways", "Gateway", "Namespaced"));
+  run(gateway_definition("httproutes", "HTTPRoute", "Namespaced"));
   run(R"(given
 apiVersion: gateway.networking.k8s.io/v1
 kind: GatewayClass
