@@ -140,8 +140,9 @@ std::string Stage::remove(const Words& words) {
   }
   api::RemoveOptions options;
   if (words.size() > 3)
-    options.propagation =
-        words[3] == "orphan" ? objects::Propagation::orphan : objects::Propagation::foreground;
+    options.propagation = words[3] == "orphan"       ? objects::Propagation::orphan
+                          : words[3] == "background" ? objects::Propagation::background
+                                                     : objects::Propagation::foreground;
   return reported(model.commit(api::plan_remove(model.context(), model.view(), *place->kind,
                                                 place->namespace_, place->name, options)));
 }
