@@ -9,7 +9,7 @@
 //   run [DURATION]                     runs all controllers until they are at rest, or that long
 //   patch KIND NS/NAME                 applies a merge patch in YAML as an administrator
 //   status KIND NS/NAME                applies a merge patch to the status, without admission
-//   delete KIND NS/NAME [foreground|orphan]
+//   delete KIND NS/NAME [background|foreground|orphan]
 //   drop KIND NS/NAME                  deletes an object, ignoring its finalizers
 //   crash                              crashes all controllers' actors
 //   kubelet on|off                     whether a node runs the pods (World::set_kubelet)
