@@ -21,7 +21,7 @@ struct Usage {
   int64_t oom_kills = 0;
 };
 
-// What the guard has measured during one mark.
+// Holds the guard's measurements for one mark.
 struct Observed {
   uint64_t serial = 0;  // of the mark; 0: there is none
   bool sampled = false;

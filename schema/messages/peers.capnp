@@ -174,7 +174,7 @@ struct GetRaftReport {
 }
 
 struct RaftReport {
-  # What a node knows about its log and its Raft group. The API serves it as a RaftStatus.
+  # Describes a node's log and its Raft group. The API serves it as a RaftStatus.
   node @0 :Text;  # The name of the node.
   id @1 :Mail.MemberId;  # Its member id.
   raft @2 :Raft.RaftStatus $Mail.optional;

@@ -1,6 +1,6 @@
 @0xc0e9bdb0b16c9d9d;
-# What a container runtime is asked to run (node/runtime/spec.hpp). Shims read these structs, so
-# the rules of shim.capnp apply to their changes.
+# These structs describe pods and containers to a runtime (node/runtime/spec.hpp). Shims read them,
+# so the rules of shim.capnp apply to their changes.
 
 using Mail = import "mail.capnp";
 using State = import "runtime_state.capnp";

@@ -20,7 +20,7 @@ struct Envelope {
 
 struct Request {
   id @0 :UInt32;  # The client chooses it. Never 0.
-  call @1 :Call;  # What the shim should do.
+  call @1 :Call;  # The shim carries out this call.
 }
 
 struct Call {
