@@ -276,31 +276,17 @@ function(shoal_check_layers)
   endforeach()
 endfunction()
 
-# shoal_embed(VARIABLE NAMESPACE::FUNCTION file...): writes a source file that defines the function
-#   std::span<const std::string_view> FUNCTION();
-# which returns the contents of the files, and sets the variable to its path.
+# shoal_embed(VARIABLE NAMESPACE::FUNCTION file...): sets the variable to a generated source file that defines
+#   std::span<const std::string_view> FUNCTION();        the contents of the text files
+#   std::span<const std::string_view> FUNCTION_names();  their names, without folders
 function(shoal_embed VARIABLE FUNCTION)
-  string(REGEX MATCH "^(.*)::([^:]+)$" matched ${FUNCTION})
-  set(space ${CMAKE_MATCH_1})
-  set(name ${CMAKE_MATCH_2})
-  set(texts)
-  foreach(file IN LISTS ARGN)
-    file(READ ${file} text)
-    string(APPEND texts "R\"embedded(${text})embedded\",\n")
-    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})
-  endforeach()
+  string(REGEX REPLACE "^.*::" "" name ${FUNCTION})
   set(source ${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp)
-  file(CONFIGURE OUTPUT ${source} @ONLY CONTENT
-       "#include <span>
-#include <string_view>
-namespace ${space} {
-std::span<const std::string_view> ${name}() {
-static constexpr std::string_view texts[] = {
-${texts}};
-return texts;
-}
-}
-")
+  set(script ${PROJECT_SOURCE_DIR}/tools/cmake/embed.cmake)
+  add_custom_command(
+    OUTPUT ${source}
+    COMMAND ${CMAKE_COMMAND} -DSOURCE=${source} -DFUNCTION=${FUNCTION} "-DFILES=${ARGN}" -P ${script}
+    DEPENDS ${ARGN} ${script} COMMENT "embed ${name}" VERBATIM)
   set(${VARIABLE} ${source} PARENT_SCOPE)
 endfunction()
 
