@@ -136,6 +136,16 @@ Result<TokenClaims> read_claims(std::string_view json) {
   return claims;
 }
 
+std::optional<Account> account_of(std::string_view user) {
+  constexpr std::string_view account_prefix = "system:serviceaccount:";
+  if (!user.starts_with(account_prefix)) return std::nullopt;
+  user.remove_prefix(account_prefix.size());
+  const auto colon = user.find(':');
+  if (colon == user.npos || colon == 0 || colon + 1 == user.size()) return std::nullopt;
+  if (user.find(':', colon + 1) != user.npos) return std::nullopt;
+  return Account{std::string(user.substr(0, colon)), std::string(user.substr(colon + 1))};
+}
+
 std::string account_user(std::string_view namespace_, std::string_view name) {
   return "system:serviceaccount:" + std::string(namespace_) + ":" + std::string(name);
 }

@@ -45,5 +45,10 @@ Result<TokenClaims> read_claims(std::string_view json);
 
 // The name under which a service account sends requests.
 std::string account_user(std::string_view namespace_, std::string_view name);
+struct Account {
+  std::string namespace_, name;
+};
+// The inverse. Returns nothing for another user.
+std::optional<Account> account_of(std::string_view user);
 
 }  // namespace shoal::api

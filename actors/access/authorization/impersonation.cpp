@@ -3,26 +3,13 @@
 #include <algorithm>
 
 #include "actors/access/auth/client_trust.hpp"
+#include "actors/access/auth/token_claims.hpp"
 
 namespace shoal::api {
 namespace {
 
 constexpr std::string_view header_prefix = "impersonate-", extra_prefix = "impersonate-extra-";
-constexpr std::string_view account_prefix = "system:serviceaccount:";
 constexpr std::string_view anonymous = "system:anonymous";
-
-struct Account {
-  std::string namespace_, name;
-};
-
-std::optional<Account> account_of(std::string_view user) {
-  if (!user.starts_with(account_prefix)) return std::nullopt;
-  user.remove_prefix(account_prefix.size());
-  const auto colon = user.find(':');
-  if (colon == user.npos || colon == 0 || colon + 1 == user.size()) return std::nullopt;
-  if (user.find(':', colon + 1) != user.npos) return std::nullopt;
-  return Account{std::string(user.substr(0, colon)), std::string(user.substr(colon + 1))};
-}
 
 Attributes to_impersonate(std::string resource, std::string name) {
   Attributes wanted;

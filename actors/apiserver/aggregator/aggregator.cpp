@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/access/auth/token_claims.hpp"
 #include "actors/apiserver/server/answer.hpp"
 #include "actors/apiserver/server/request_id.hpp"
 #include "actors/apiserver/streams/sessions.hpp"
@@ -14,6 +15,12 @@ namespace {
 
 constexpr Duration short_request_timeout = std::chrono::seconds(60);
 constexpr std::string_view openapi_root = "/openapi/v3";
+
+// Anyone who may write a namespace can create service accounts, so they share its sessions.
+std::string tenant_of(const std::string& user) {
+  const auto account = api::account_of(user);
+  return account ? account->namespace_ : "user " + user;
+}
 
 struct GroupPath {
   std::string group, version;  // empty if the path ends before them
@@ -128,7 +135,7 @@ void Aggregator::forward(const APIService& api, const api::Call& call,
   const auto unreachable = streams::report_unreachable("error trying to reach service", exchange);
   auto server = server_of(api, request);
   if (!server.ok()) return unreachable(server.status());
-  setup_.proxy->forward("user " + call.caller.user, std::move(*server), std::move(request),
+  setup_.proxy->forward(tenant_of(call.caller.user), std::move(*server), std::move(request),
                         std::make_shared<RedirectRefusal>(exchange), unreachable);
 }
 

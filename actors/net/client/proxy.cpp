@@ -1,6 +1,4 @@
 #include "actors/net/client/proxy.hpp"
-#include "actors/runtime/services/io_loop.hpp"
-#include "schema/actor/actor_spec.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -9,6 +7,9 @@
 #include <optional>
 #include <set>
 
+#include "actors/net/client/session_shares.hpp"
+#include "actors/runtime/services/io_loop.hpp"
+#include "schema/actor/actor_spec.hpp"
 #include "schema/base/text.hpp"
 
 namespace shoal::http {
@@ -16,8 +17,11 @@ namespace {
 
 constexpr size_t unsent_input_bytes_max = 256 * 1024;
 constexpr size_t own_requests_reserved = 256;  // so that clients cannot make send() fail
-constexpr size_t aggregated_requests_reserved = 128;  // a part of the former
 constexpr size_t proxy_servers_max = 64;       // above this, servers without requests are forgotten
+
+Status too_many_sessions() {
+  return {Code::too_many_requests, "this node forwards too many requests; try again"};
+}
 
 // Removes the headers that describe one connection and not the message (RFC 9110, 7.6.1).
 Headers end_to_end(const Headers& headers, bool upgrades) {
@@ -83,6 +87,11 @@ class ProxySession final : public Forwarding, public std::enable_shared_from_thi
     });
   }
 
+  void evict() {
+    evicted_ = true;
+    if (call_) call_->cancel();
+  }
+
  private:
   std::function<void()> on_own_thread(void (ProxySession::*function)()) {
     return [weak = weak_from_this(), function] {
@@ -140,7 +149,7 @@ class ProxySession final : public Forwarding, public std::enable_shared_from_thi
 
   void end(const Status& status) {
     call_ = nullptr;
-    if (!started_) return on_unreachable_(status);
+    if (!started_) return on_unreachable_(evicted_ ? too_many_sessions() : status);
     if (!status.ok()) return client_->abort();
     if (!waiting_.empty()) client_->on_close([self = shared_from_this()] {});
     flush();
@@ -151,6 +160,7 @@ class ProxySession final : public Forwarding, public std::enable_shared_from_thi
   const std::function<void(const Status&)> on_unreachable_;
   std::shared_ptr<Call> call_;  // null after its end
   bool started_ = false;
+  bool evicted_ = false;
   std::string waiting_;                   // output that the client has no room for
   std::atomic<size_t> unsent_bytes_ = 0;  // input on its way to the server
   size_t written_bytes_ = 0;              // the part of it that the call already has
@@ -197,23 +207,25 @@ class Proxy::Impl {
   // Starts a request, and calls `release` when it has ended.
   using Job = std::function<void(Client& server, std::function<void()> release)>;
 
-  // A tenant gets another session only while it has fewer than three times as many as are free.
-  // The requests of this node itself have no tenant.
-  Status submit(size_t sessions_max, const std::optional<std::string>& tenant,
-                ClientOptions options, Job job) {
+  // The requests of this node itself have no tenant and no `session`.
+  Status submit(size_t sessions_max, const SessionShares::Tenant& tenant,
+                std::weak_ptr<ProxySession> session, ClientOptions options, Job job) {
     std::lock_guard lock(mutex_);
     if (closed_) return {Code::unavailable, "this node is shutting down"};
-    if (tenants_.size() + (tenant ? tenants_.count(tenant) / 3 : 0) >= sessions_max)
-      return {Code::too_many_requests, "this node forwards too many requests; try again"};
+    const auto admission = shares_.admit(tenant, sessions_max);
+    if (!admission) return too_many_sessions();
     if (!std::exchange(started_, true)) loop->run_in_thread("http-proxy");
-    const auto session = tenants_.insert(tenant);
-    loop->post([this, session, options = std::move(options), job = std::move(job)]() mutable {
+    if (admission->evicted) loop->post([this, id = *admission->evicted] { evict(id); });
+    loop->post([this, id = admission->session, session = std::move(session),
+                options = std::move(options), job = std::move(job)]() mutable {
+      sessions_.emplace(id, std::move(session));
       Pooled& server = find(std::move(options));
       ++server.requests;
-      job(*server.client, [this, session, &server] {
+      job(*server.client, [this, id, &server] {
         --server.requests;
+        sessions_.erase(id);
         std::lock_guard lock(mutex_);
-        tenants_.erase(session);
+        shares_.release(id);
       });
     });
     return {};
@@ -245,6 +257,12 @@ class Proxy::Impl {
     std::unique_ptr<Client> client;
   };
 
+  void evict(uint64_t id) {
+    const auto found = sessions_.find(id);
+    if (found == sessions_.end()) return;
+    if (const auto session = found->second.lock()) session->evict();
+  }
+
   Pooled& find(ClientOptions options) {
     auto key = pool_key(options);
     if (const auto found = servers_.find(key); found != servers_.end()) return found->second;
@@ -254,11 +272,13 @@ class Proxy::Impl {
     return servers_[std::move(key)] = {0, std::make_unique<Client>(std::move(options))};
   }
 
-  std::mutex mutex_;  // guards the two flags and tenants_
+  std::mutex mutex_;  // guards the two flags and shares_
   bool started_ = false;
   bool closed_ = false;
-  std::multiset<std::optional<std::string>> tenants_;   // one element for each session
-  std::map<std::vector<std::string>, Pooled> servers_;  // used on the I/O thread only
+  SessionShares shares_;
+  // These two are used on the I/O thread only.
+  std::map<uint64_t, std::weak_ptr<ProxySession>> sessions_;
+  std::map<std::vector<std::string>, Pooled> servers_;
 };
 
 Proxy::Proxy() : impl_(std::make_unique<Impl>()) {}
@@ -279,10 +299,8 @@ std::weak_ptr<Forwarding> Proxy::forward(std::string tenant, ClientOptions serve
                                          ClientRequest request, std::shared_ptr<Exchange> client,
                                          std::function<void(const Status&)> on_unreachable) {
   auto session = std::make_shared<ProxySession>(impl_->loop, std::move(client), on_unreachable);
-  // Only the aggregator states an identity; forwarded_request() removes that of a client.
-  const size_t reserved = request.headers.has("x-remote-user") ? aggregated_requests_reserved : 0;
   const Status accepted =
-      impl_->submit(proxy_sessions_max + reserved, std::move(tenant), std::move(server),
+      impl_->submit(proxy_sessions_max, std::move(tenant), session, std::move(server),
                     [session, request = std::move(request)](Client& to, auto release) {
                       session->run(to, request, std::move(release));
                     });
@@ -293,7 +311,7 @@ std::weak_ptr<Forwarding> Proxy::forward(std::string tenant, ClientOptions serve
 void Proxy::send(ClientOptions server, ClientRequest request,
                  std::function<void(Result<Response>)> done) {
   const Status accepted =
-      impl_->submit(proxy_sessions_max + own_requests_reserved, std::nullopt, std::move(server),
+      impl_->submit(proxy_sessions_max + own_requests_reserved, std::nullopt, {}, std::move(server),
                     [done, request = std::move(request)](Client& to, auto release) {
                       (void)to.send(request, [done, release](Result<Response> response) {
                         release();

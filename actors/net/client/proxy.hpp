@@ -41,8 +41,8 @@ class Proxy {
 
   // If the server gives no answer, `on_unreachable` is called and must answer the exchange. If the
   // client disconnects, the request is cancelled. The result expires after the request has ended.
-  // Requests with the same `tenant`, such as a namespace, hold at most three quarters of the
-  // sessions that other tenants leave free.
+  // SessionShares divides the sessions by `tenant`, such as a namespace. A request that it refuses
+  // or evicts fails with too_many_requests, or is aborted if its response has begun.
   std::weak_ptr<Forwarding> forward(std::string tenant, ClientOptions server, ClientRequest request,
                                     std::shared_ptr<Exchange> client,
                                     std::function<void(const Status&)> on_unreachable);

@@ -197,7 +197,7 @@ TEST_F(Relayed, an_unreachable_server_is_reported) {
   EXPECT_EQ(response->status, 503);
 }
 
-TEST_F(Relayed, tenants_whose_servers_hang_leave_sessions_for_others_and_for_aggregated_apis) {
+TEST_F(Relayed, tenants_whose_servers_hang_leave_sessions_for_others) {
   std::promise<std::shared_ptr<Exchange>> asked;
   answer = [&](std::shared_ptr<Exchange> exchange) { asked.set_value(std::move(exchange)); };
   const auto call = read();
@@ -206,27 +206,27 @@ TEST_F(Relayed, tenants_whose_servers_hang_leave_sessions_for_others_and_for_agg
     return ClientOptions{.host = "127.0.0." + std::to_string(n), .port = 1, .tls = false};
   };
   std::promise<void> blocked, resume;
-  size_t refused = 0;
+  std::atomic<size_t> refused = 0;
   Proxy proxy;
   proxy.send(host(1), {}, [&](const auto&) {  // no session ends while its thread is blocked
     blocked.set_value();
     resume.get_future().wait();
   });
   blocked.get_future().wait();
-  const auto accepted = [&](int n, size_t count, const ClientRequest& request = {}) {
+  const auto accepted = [&](int n, size_t count) {
     refused = 0;
     for (size_t i = 0; i < count; ++i)
-      proxy.forward(std::to_string(n), host(1 + static_cast<int>(i % 20)), request, client,
+      proxy.forward(std::to_string(n), host(1 + static_cast<int>(i % 20)), {}, client,
                     [&](const Status& why) { refused += why.code() == Code::too_many_requests; });
     return count - refused;
   };
   EXPECT_EQ(accepted(1, proxy_sessions_max), proxy_sessions_max / 4 * 3);
   EXPECT_EQ(accepted(2, proxy_sessions_max), proxy_sessions_max / 16 * 3);
-  for (int n = 3; n < 15; ++n) accepted(n, proxy_sessions_max >> (n - 3));
-  EXPECT_EQ(accepted(15, 1), 0u);
-  EXPECT_EQ(accepted(15, 1, {.headers = {{"x-remote-user", "alice"}}}), 1u);
+  for (int n = 3; n < 15; ++n) accepted(n, proxy_sessions_max);
+  EXPECT_EQ(accepted(15, 1), 1u);
   resume.set_value();
   proxy.close();
+  EXPECT_GT(refused, 0u) << "the evicted sessions have ended with too_many_requests";
   client->respond({200, {}, {}});
   EXPECT_TRUE(wait_for_end().ok());
 }
