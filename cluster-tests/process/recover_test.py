@@ -230,7 +230,9 @@ class Recover(group.Group):
                 self.assertIn("MiB are needed", output.stderr)
             self.assertEqual(before, bytes_of(node.data))
         needed = int(re.search(r"(\d+) MiB are needed", shoal("recover", "--yes", node.data).stderr)[1]) << 20
-        os.truncate(ballast, ballast.stat().st_size + ROOMS[-1] - needed)
+        # The disk grows, because the size of the databases varies, and the ballast may be smaller than `needed`.
+        size = DISK_BYTES - ROOMS[-1] + needed
+        subprocess.run(["mount", "-o", f"remount,size={size}", str(node.data)], check=True)
         output = shoal("recover", "--yes", node.data)
         self.assertEqual(0, output.returncode, output.stderr)
         ballast.unlink()
