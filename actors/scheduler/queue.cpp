@@ -135,14 +135,14 @@ void Queue::give_back() {
   for (const auto& key : keys) move(key, entries_.at(key), Where::ready);
 }
 
-void Queue::wake(MonoTime now, PodSet pods) {
+void Queue::activate(MonoTime now, PodSet pods) {
   const auto keys = pods == PodSet::all           ? parked_
                     : pods == PodSet::with_claims ? parked_with_claims_
                                                   : parked_dependent_;
-  for (const auto& key : keys) wake(now, key);
+  for (const auto& key : keys) activate(now, key);
 }
 
-void Queue::wake(MonoTime now, const std::string& key) {
+void Queue::activate(MonoTime now, const std::string& key) {
   if (!parked_.contains(key)) return;
   auto& entry = entries_.at(key);
   if (entry.parked.due <= now)

@@ -50,9 +50,9 @@ class Queue {
   // Call this after a change that may help parked pods: all of them, those that depend on where
   // other pods are placed, or those that have claims.
   enum class PodSet : uint8_t { all, depending_on_other_pods, with_claims };
-  void wake(MonoTime now, PodSet pods = PodSet::all);
+  void activate(MonoTime now, PodSet pods = PodSet::all);
   // Requeues one pod, if it is parked.
-  void wake(MonoTime now, const std::string& key);
+  void activate(MonoTime now, const std::string& key);
   // Returns the pods that take() has returned since the last call, if they still wait.
   std::vector<PendingPod> take_tried();
 

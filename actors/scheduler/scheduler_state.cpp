@@ -161,12 +161,12 @@ void SchedulerState::see(std::string_view key, const objects::BoxPtr& now_is, Mo
   } else if (parts.plural == "nodes") {
     bool differs =
         now_is ? cluster.put_node(now_is->as<core::Node>()) : cluster.remove_node(parts.name);
-    if (differs) queue.wake(now);
+    if (differs) queue.activate(now);
   } else if (parts.plural == "namespaces") {
     if (!now_is)
       cluster.remove_namespace(parts.name);
     else if (cluster.put_namespace(parts.name, now_is->as<core::Namespace>().metadata.labels))
-      queue.wake(now);
+      queue.activate(now);
   } else if (parts.plural == "poddisruptionbudgets") {
     const auto name = pod_key(parts.namespace_, parts.name);
     cluster.budgets.erase(name);
@@ -174,14 +174,14 @@ void SchedulerState::see(std::string_view key, const objects::BoxPtr& now_is, Mo
   } else if (watched_kind(key)) {
     see_storage(cluster.storage, parts, now_is);
     see_devices(cluster.devices, parts, now_is);
-    queue.wake(now, Queue::PodSet::with_claims);
+    queue.activate(now, Queue::PodSet::with_claims);
   }
 }
 
 void SchedulerState::see_pod(const core::Pod& pod, MonoTime now) {
   auto key = pod_key(pod.metadata.namespace_, pod.metadata.name);
   if (has_ended(pod)) return pod_gone(key, now);
-  if (replacements_.see(key, &pod)) queue.wake(now);
+  if (replacements_.see(key, &pod)) queue.activate(now);
   bool bound = !pod.spec.nodeName.empty();
   if (!bound && !waits_for_us(pod, profiles)) return pod_gone(key, now);
   auto cls = cluster.classes().of(pod);
@@ -192,7 +192,7 @@ void SchedulerState::see_pod(const core::Pod& pod, MonoTime now) {
       waited ? !nominated.empty() &&
                    nominated != (bound ? pod.spec.nodeName : pod.status.nominatedNodeName)
              : !bound && cluster.knows(key);
-  if (frees_room) queue.wake(now);
+  if (frees_room) queue.activate(now);
   if (!bound) {
     auto waiting = pending(pod, std::move(cls));
     keep_room(waiting);
@@ -206,9 +206,9 @@ void SchedulerState::see_pod(const core::Pod& pod, MonoTime now) {
                                      started.is_zero() ? INT64_MAX : started.unix_s());
   queue.drop(key);
   if (new_here || (changed && leaving))
-    queue.wake(now, Queue::PodSet::depending_on_other_pods);
+    queue.activate(now, Queue::PodSet::depending_on_other_pods);
   else if (changed)  // it was resized or has other labels
-    queue.wake(now);
+    queue.activate(now);
 }
 
 // Makes the cluster agree with the nomination in the pod's status.
@@ -223,14 +223,14 @@ void SchedulerState::keep_room(const PendingPod& pod) {
 }
 
 void SchedulerState::pod_gone(const std::string& key, MonoTime now) {
-  if (replacements_.see(key, nullptr)) queue.wake(now);
+  if (replacements_.see(key, nullptr)) queue.activate(now);
   const auto* waited = queue.waiting_pod(key);
   // The other members of a group may have waited because of this pod.
   const bool held_others =
       waited && (!waited->nomination.node.empty() || !waited->cls->group.empty());
   queue.drop(key);
   const bool was_nominated = cluster.nominate(key, nullptr, {});
-  if (cluster.remove_pod(key) || was_nominated || held_others) queue.wake(now);
+  if (cluster.remove_pod(key) || was_nominated || held_others) queue.activate(now);
 }
 
 std::vector<PendingPod> SchedulerState::take(MonoTime now, size_t max) {

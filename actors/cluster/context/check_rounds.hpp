@@ -13,7 +13,7 @@ namespace shoal::cluster {
 class CheckTimer {
  public:
   CheckTimer(Context& context, Duration soon, Duration seldom, std::function<void()> reconcile)
-      : context_(context), soon_(soon), seldom_(seldom), look_(std::move(reconcile)) {}
+      : context_(context), soon_(soon), seldom_(seldom), reconcile_(std::move(reconcile)) {}
 
   void begin() { requeue_within(soon_); }
   // Call this in the callback if something is still pending.
@@ -30,7 +30,7 @@ class CheckTimer {
         [this, number = ++number_] {
           if (number != number_) return;
           next_ = {};
-          look_();
+          reconcile_();
           requeue_within(seldom_);
         },
         "look");
@@ -38,7 +38,7 @@ class CheckTimer {
 
   Context& context_;
   const Duration soon_, seldom_;
-  const std::function<void()> look_;
+  const std::function<void()> reconcile_;
   MonoTime next_{};  // when the active timer fires
   uint64_t number_ = 0;
 };

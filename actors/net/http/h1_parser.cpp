@@ -71,7 +71,7 @@ struct H1Parser::Impl {
   std::unique_ptr<Parser<true>> request;
   std::unique_ptr<Parser<false>> response;
   bool started = false;
-  bool header_fault = false;
+  bool header_too_large = false;
   bool head_taken = false;
   size_t head_bytes_left = 0;
 
@@ -123,7 +123,7 @@ Result<size_t> H1Parser::Impl::put(std::string_view bytes) {
     if (!head_taken && n > head_bytes_left) error = beast::http::error::header_limit;
     head_bytes_left -= std::min(n, head_bytes_left);
     if (error && error != beast::http::error::need_more) {
-      header_fault = error == beast::http::error::header_limit;
+      header_too_large = error == beast::http::error::header_limit;
       return fault_of(error);
     }
     bool head_done = visit([](auto& parser) { return parser.is_header_done(); });
@@ -142,8 +142,8 @@ Result<size_t> H1Parser::put(std::string_view bytes) {
 bool H1Parser::head_done() const {
   return impl_->head_taken;
 }
-bool H1Parser::header_fault() const {
-  return impl_->header_fault;
+bool H1Parser::header_too_large() const {
+  return impl_->header_too_large;
 }
 bool H1Parser::started() const {
   return impl_->started;

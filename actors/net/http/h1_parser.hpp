@@ -36,12 +36,12 @@ class H1Parser {
   ~H1Parser();
 
   // Returns how many bytes were consumed. Pass the rest again, followed by more input. Parsing
-  // stops after the header and after the message. The error is too_large, with header_fault(), if
-  // the header exceeds its limit.
+  // stops after the header and after the message. The error is too_large, with header_too_large(),
+  // if the header exceeds its limit.
   Result<size_t> put(std::string_view bytes);
   bool head_done() const;
   bool done() const;
-  bool header_fault() const;
+  bool header_too_large() const;
   bool started() const;  // at least one byte of the message was read
   H1Head& head();
   // Call this before the first put() for a response to HEAD, which never has a body.

@@ -101,7 +101,7 @@ void H1Protocol::parse(MonoTime now) {
     auto used = parser_->put(input_);
     if (!used) {
       bool too_large = used.status().code() == Code::too_large;
-      int status = !too_large ? 400 : parser_->header_fault() ? 431 : 413;
+      int status = !too_large ? 400 : parser_->header_too_large() ? 431 : 413;
       return refuse(status, used.status().message());
     }
     if (out_of_memory_) return refuse(429, "too many large requests are being received");

@@ -326,7 +326,7 @@ void SchedulerActor::propose(Proposal proposal) {
     } else if (!proposal.binds) {
       // The pod is parked, and would wait for effects that this transaction does not have.
       const auto& pod = s.round.batch[proposal.pods.front()];
-      s.scheduler_state.queue.wake(context().now(), pod_key(pod.namespace_, pod.name));
+      s.scheduler_state.queue.activate(context().now(), pod_key(pod.namespace_, pod.name));
     }
     // Another node hosts the shard now; take over again only if the placement says so.
     if (outcome.ok() && outcome->refusal == store::Refusal::shard_epoch) s.epoch.reset();

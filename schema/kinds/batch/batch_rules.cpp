@@ -233,7 +233,7 @@ void validate_cron_job(const batch::CronJob& job, const std::string&, FieldError
     errors.push_back(schema::invalid("metadata.name", schema::quoted(job.metadata.name),
                                      "must be no more than 52 characters"));
   if (!spec.schedule.empty())
-    if (const auto error = schedule_fault(spec.schedule); !error.empty())
+    if (const auto error = schedule_error(spec.schedule); !error.empty())
       errors.push_back(schema::invalid(schedule, schema::quoted(spec.schedule), error));
   if (spec.schedule.find("TZ") != std::string::npos)
     errors.push_back(

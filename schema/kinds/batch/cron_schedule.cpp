@@ -144,7 +144,7 @@ std::string read_schedule(std::string_view text, CronSchedule& schedule) {
   return text.starts_with('@') ? read_descriptor(text, schedule) : read_fields(text, schedule);
 }
 
-std::string schedule_fault(std::string_view text) {
+std::string schedule_error(std::string_view text) {
   CronSchedule schedule;
   return read_schedule(text, schedule);
 }

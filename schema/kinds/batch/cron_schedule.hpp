@@ -18,6 +18,6 @@ struct CronSchedule {
 
 // Returns why the schedule is not valid, in the words of Kubernetes, or an empty string.
 std::string read_schedule(std::string_view text, CronSchedule& schedule);
-std::string schedule_fault(std::string_view text);
+std::string schedule_error(std::string_view text);
 
 }  // namespace shoal

@@ -8,7 +8,7 @@ namespace {
 TEST(CronSchedule, accepts_fields_and_descriptors) {
   for (const char* schedule : {"* * * * *", "*/5 0-6/2 1,15 jan-MAR Mon", "0 22 ? * 1-5", "@daily",
                                "@every 1h30m", "TZ=UTC 0 0 * * *", "5/15 * * * *"})
-    EXPECT_EQ(schedule_fault(schedule), "") << schedule;
+    EXPECT_EQ(schedule_error(schedule), "") << schedule;
 }
 
 TEST(CronSchedule, explains_faults_in_the_words_of_kubernetes) {
@@ -24,7 +24,7 @@ TEST(CronSchedule, explains_faults_in_the_words_of_kubernetes) {
       {"0 0 * * funday",
        "failed to parse int from funday: strconv.Atoi: parsing \"funday\": invalid syntax"},
       {"@fortnightly", "unrecognized descriptor: @fortnightly"}};
-  for (const auto& [schedule, error] : cases) EXPECT_EQ(schedule_fault(schedule), error);
+  for (const auto& [schedule, error] : cases) EXPECT_EQ(schedule_error(schedule), error);
 }
 
 uint64_t bits(std::initializer_list<int> values) {

@@ -81,7 +81,7 @@ std::string go_name(const Field& field) {
   return name;
 }
 
-std::string join_faults(const FieldReport& report, size_t first) {
+std::string join_errors(const FieldReport& report, size_t first) {
   std::string text;
   for (size_t i = first; i < report.errors.size(); ++i) {
     if (i != first) text += ", ";

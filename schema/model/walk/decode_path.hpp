@@ -44,6 +44,6 @@ std::string go_name(const Struct& type);
 std::string go_name(const Field& field);
 
 // Returns the errors from number `first` on, separated by commas.
-std::string join_faults(const FieldReport& report, size_t first);
+std::string join_errors(const FieldReport& report, size_t first);
 
 }  // namespace shoal::schema

@@ -386,7 +386,7 @@ Status decode_tree(Node root, const Struct& type, void* value, DecodeOptions opt
   if (Status status = TreeDecoder<Node>(options, report).decode(type, value, root); !status.ok())
     return status;
   if (options.strictness != Strictness::strict || report->errors.size() == before) return {};
-  return {Code::bad_request, "strict decoding error: " + join_faults(*report, before)};
+  return {Code::bad_request, "strict decoding error: " + join_errors(*report, before)};
 }
 
 }  // namespace shoal::schema
