@@ -25,7 +25,7 @@ class NodeContract(ContainerTest):
         self.assertIn(f"/kubepods/besteffort/pod{uid}/{container_id}",
                       self.cluster.on_node(f"cat /proc/$(ctr -n k8s.io tasks ls | awk '/^{container_id}/ {{print $2}}')/cgroup"))
         self.assertFalse(os.path.lexists(link), "the node has written to the folder of the host")
-        self.assertEqual(self.cluster.on_node(f"find /var/log /var/lib/kubelet -name '*{uid}'", "n2"), "")
+        until("n2 has no files of the pod", lambda: not self.cluster.on_node(f"find /var/log /var/lib/kubelet -name '*{uid}'", "n2"))
 
     def test_a_chained_network_plugin_survives_a_restart(self):
         path = self.cluster.folder / "nodes/n3/cni/90-shoal.conflist"

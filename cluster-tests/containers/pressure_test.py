@@ -122,8 +122,7 @@ class Pressure(ContainerTest):
         deep = "/v" + "/d" * 300
         self.cluster.create(writer("deep", f"mkdir -p {deep}; {fill(deep + '/f', 2)}", {"sizeLimit": "1Mi"}))
         self.evicted("deep", "exceeds the limit")
-        # find complains about files that are deleted while it runs, which counts as "not yet".
-        until("the files deleted", lambda: not self.cluster.on_node(f"find {PODS_DIR} -name d -prune 2>&1; true"))
+        until("the files deleted", lambda: not self.cluster.on_node(f"find {PODS_DIR} -name d -prune"))
         self.evicted("volume", 'Usage of EmptyDir volume "v" exceeds the limit "1Mi"')
         for name in "total", "hosts", "message":
             self.evicted(name, "exceeds the total limit of containers 1Mi")

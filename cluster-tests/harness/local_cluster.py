@@ -15,7 +15,7 @@ import tempfile
 
 from harness.api import Api, Refused, Unsure, tls_of
 from harness.processes import Process
-from harness.waiting import PATIENCE_S, until
+from harness.waiting import PATIENCE_S, CommandFailed, until
 
 API_PORT, PEER_PORT = 6443, 6444  # inside the network namespace of each node
 LIBC = ctypes.CDLL(None, use_errno=True)
@@ -146,7 +146,7 @@ class LocalCluster:
 
 
 def output_of(done):
-    """Returns the output of a CompletedProcess. Raises AssertionError if it has failed."""
+    """Returns the output of a CompletedProcess. Raises CommandFailed if it has failed."""
     if done.returncode != 0:
-        raise AssertionError(f"{' '.join(map(str, done.args))}: exit code {done.returncode}\n{done.stderr}")
+        raise CommandFailed(f"{' '.join(map(str, done.args))}: exit code {done.returncode}\n{done.stderr}")
     return done.stdout

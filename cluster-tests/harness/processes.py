@@ -18,7 +18,7 @@ def pids_of(word):
     found = set()
     for pid in filter(str.isdigit, os.listdir("/proc")):
         try:
-            with open(f"/proc/{pid}/cmdline") as file:
+            with open(f"/proc/{pid}/cmdline", errors="replace") as file:
                 words = file.read().split("\0")
         except OSError:
             continue

@@ -6,16 +6,21 @@ from harness.api import Refused, Unsure
 PATIENCE_S = 180  # only tests that hang wait that long; a busy machine can need a minute
 
 
+class CommandFailed(AssertionError):
+    """A command has ended with an exit code other than 0."""
+
+
 def until(what, read, accept=bool, timeout_s=PATIENCE_S, every_s=0.02):
     """Calls read() until accept() is true for its result, and returns that result.
 
-    A request that is refused or gets no answer counts as "not yet". So does a LookupError in accept(), which means
-    that a field is not set yet. Raises AssertionError after `timeout_s`."""
+    A request that is refused or gets no answer counts as "not yet". So do a failed command and a missing file, since
+    both may race with the change that is awaited, and a LookupError in accept(), which means that a field is not set
+    yet. Raises AssertionError after `timeout_s`."""
     deadline = time.monotonic() + timeout_s
     while True:
         try:
             seen = read()
-        except (Refused, Unsure) as error:
+        except (Refused, Unsure, CommandFailed, FileNotFoundError) as error:
             seen = error
         else:
             try:

@@ -11,6 +11,7 @@ import socket
 import subprocess
 
 from harness import api, group
+from harness.live_files import files_with
 from harness.shoald_node import Node, USAGE
 from harness.waiting import PATIENCE_S, until
 
@@ -72,9 +73,8 @@ class Tokens(Access):
         self.assertIn(f"https://127.0.0.1:{self.nodes['n5'].api_port}", kubeconfig.read_text())
         self.assertRegex(self.must("raft", "status", kubeconfig=kubeconfig), "n1 +does not answer")
         until("n1 is removed", lambda: shoal("raft", "remove", "n1", kubeconfig=kubeconfig).returncode == 0)
-        secret = made.stdout.split(".")[3].encode()
-        for file in pathlib.Path(self.folder).glob("n[12]*/**/*"):
-            self.assertFalse(file.is_file() and secret in file.read_bytes(), file)
+        for folder in pathlib.Path(self.folder).glob("n[12]*"):
+            self.assertEqual([], files_with(folder, made.stdout.split(".")[3]))
 
     def test_expired_revoked_and_rotated_tokens_are_refused(self):
         (revoked, revoked_file), (kept, kept_file) = self.token("n1"), self.token("n1", "--ttl", "30d")

@@ -16,6 +16,7 @@ import time
 import unittest
 
 from harness import api, shoald_node
+from harness.live_files import read_each
 from harness.privileges import needs_root
 from harness.shoald_node import MAPS, Node, PEERS, USAGE
 from harness.waiting import PATIENCE_S
@@ -188,12 +189,8 @@ class BadInput(unittest.TestCase):
         secrets = [(node.data / "join-token").read_text().strip().split(".")[3],
                    "correct-horse-battery", "PRIVATE KEY"]
         time.sleep(0.2)
-        open_to_others = []
-        for path in [node.data, *node.data.rglob("*")]:
-            mode = path.lstat().st_mode
-            if not stat.S_ISLNK(mode) and not stat.S_ISDIR(mode) and mode & 0o077:
-                open_to_others.append(f"{path} {mode:o}")
-        self.assertEqual([], open_to_others)
+        modes = read_each(node.data, lambda path: path.lstat().st_mode)
+        self.assertEqual([], [f"{path} {mode:o}" for path, mode in modes.items() if not stat.S_ISLNK(mode) and mode & 0o077])
         self.assertEqual(0, node.data.stat().st_mode & 0o077)
         output = node.log.read_text()
         self.assertEqual([], [secret for secret in secrets if secret in output])

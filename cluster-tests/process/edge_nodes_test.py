@@ -10,6 +10,7 @@ import signal
 import subprocess
 
 from harness import group, local_nodes
+from harness.live_files import files_with
 from harness.local_nodes import PODS
 from harness.processes import pids_of, process_runs
 from harness.shoald_node import MAPS, PEERS
@@ -55,8 +56,8 @@ class EdgeNodes(local_nodes.LocalNodes):
             made = self.links[writer].call("POST", MAPS, body)
             self.assertEqual(self.links[reader].get(f"{MAPS}/map-{number}"), made)
         for name, expected in (("n1", True), (edge, False)):
-            files = [*(self.folder / name).glob("data/log/*"), *(self.folder / name).glob("data/state/*")]
-            self.assertEqual(any(b"default/map-0" in file.read_bytes() for file in files if file.is_file()), expected)
+            found = [files_with(self.folder / name / "data" / database, "default/map-0") for database in ("log", "state")]
+            self.assertEqual(any(found), expected)
         self.check_commands_find_the_cluster(edge)
         refused = self.cluster.attempt("snapshot", "save", self.folder / "backup", "--node", edge)
         self.assertIn("this is an edge node", refused.stderr)

@@ -56,7 +56,7 @@ def traces(name):
     found += [line for line in pathlib.Path("/proc/mounts").read_text().splitlines() if f"/{name}/" in line]
     for folder in pathlib.Path("/proc").glob("[0-9]*"):
         try:
-            words = (folder / "cmdline").read_bytes().replace(b"\0", b" ").decode()
+            words = (folder / "cmdline").read_bytes().replace(b"\0", b" ").decode(errors="replace")
             environment = (folder / "environ").read_bytes()
         except OSError:
             continue

@@ -3,22 +3,19 @@
     secrets_at_rest_test.py SHOALD-BINARY
 """
 import base64
-import pathlib
 import secrets
 import shutil
 import tempfile
 import unittest
 
-from harness import shoald_node
+from harness import live_files, shoald_node
 
 SPACE = "/api/v1/namespaces/default/"
 
 
 def files_with(folder, text):
     """Returns the files that contain the text. Skips its first 8 bytes, after which packed encoding inserts a byte."""
-    text = text[8:]
-    return [str(path) for path in pathlib.Path(folder).rglob("*")
-            if path.is_file() and text.encode() in path.read_bytes()]
+    return live_files.files_with(folder, text[8:])
 
 
 class SecretsAtRest(unittest.TestCase):

@@ -22,7 +22,7 @@ GONE = 410
 
 def watch_from(link, version):
     """Resumes a watch at `version`. Returns the code of its error, or the type of its first event."""
-    channel = http.client.HTTPSConnection(link.host, context=link.tls, timeout=5)
+    channel = http.client.HTTPSConnection(link.host, context=link.tls, timeout=60)
     try:
         channel.request("GET", f"{MAPS}?watch=1&resourceVersion={version}&timeoutSeconds=2")
         answer = channel.getresponse()

@@ -66,7 +66,7 @@ class WebhookTest(unittest.TestCase):
 
     def events(self, path):
         """Starts a watch, and returns an iterator over its events."""
-        link = http.client.HTTPSConnection(self.client.host, context=self.client.tls, timeout=10)
+        link = http.client.HTTPSConnection(self.client.host, context=self.client.tls, timeout=60)
         self.addCleanup(link.close)
         link.request("GET", path)
         return map(json.loads, link.getresponse())

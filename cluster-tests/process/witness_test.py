@@ -16,6 +16,7 @@ import threading
 import unittest
 
 from harness import api, shoald_node
+from harness.live_files import files_with
 from harness.shoald_node import MAPS, Node, RAFT, USAGE
 
 SHOAL = ""
@@ -113,9 +114,7 @@ class Witness(unittest.TestCase):
         self.assertEqual("Witness", self.own_status(status)["role"])
         witness.end()
         self.assertNotIn("event=elected", witness.log.read_text())
-        for path in witness.data.rglob("*"):
-            if path.is_file():
-                self.assertNotIn(b"correct-horse", path.read_bytes(), path)
+        self.assertEqual([], files_with(witness.data, "correct-horse"))
 
     def test_the_disk_of_a_replica_cannot_be_used_for_a_witness(self):
         self.nodes["n2"].end(signal.SIGKILL)
