@@ -1,32 +1,47 @@
 // `shoal why` explains why an object is not ready.
 
-#include "tools/advice/why.hpp"
+#include "tools/cli/why.hpp"
 
 #include "tools/advice/trial.hpp"
-#include "tools/cli/api_session.hpp"
 #include "tools/cli/command.hpp"
 
 namespace shoal::cli {
 namespace {
 
-Result<advice::Diagnosis> ask_why(ApiSession& session, const schema::Kind& kind,
-                                  const std::string& name) {
-  const std::string& namespace_ = session.current_namespace();
+Status run_why(const Arguments& arguments) {
+  SHOAL_ASSIGN(const auto object, kind_and_name(arguments));
+  SHOAL_ASSIGN(const auto* kind, advice::diagnosed_kind(object.first));
+  SHOAL_ASSIGN(auto session, ApiSession::open(arguments));
+  const auto get = [&](const std::string& target) { return session.send("GET", target); };
+  std::string warning;
+  SHOAL_ASSIGN(const auto diagnosis,
+               ask_why(get, *kind, session.current_namespace(), object.second, warning));
+  if (!warning.empty()) say(warning);
+  print(arguments.json() ? advice::to_json(diagnosis) : advice::to_text(diagnosis));
+  return {};
+}
+
+}  // namespace
+
+Result<advice::Diagnosis> ask_why(const GetBody& get, const schema::Kind& kind,
+                                  const std::string& namespace_, const std::string& name,
+                                  std::string& warning) {
   advice::ObjectCopies copies;
-  SHOAL_TRY(session.copy(kind, namespace_, copies));
+  SHOAL_TRY(copy_objects(get, kind, namespace_, copies));
   std::string unread;
   for (const auto* related : advice::related_kinds(kind)) {
-    const Status status = session.copy(*related, namespace_, copies);
+    const Status status = copy_objects(get, *related, namespace_, copies);
     if (status.code() == Code::forbidden)
       unread += (unread.empty() ? "" : ", ") + std::string(related->plural);
     else if (!status.ok())
       return status;
   }
-  if (!unread.empty()) say("you may not list " + unread + ", so they can be reported as missing");
+  if (!unread.empty())
+    warning = "you may not list " + unread + ", so they can be reported as missing";
   SHOAL_ASSIGN(auto first, advice::diagnose(copies.view(), kind, namespace_, name));
   if (!first.needs_nodes) return first;
   for (const auto* needed : advice::scheduling_kinds()) {
-    const Status status = session.copy(*needed, "", copies);
+    const Status status = copy_objects(get, *needed, "", copies);
     if (status.ok()) continue;
     if (status.code() != Code::forbidden) return status;
     first.details.push_back(
@@ -35,22 +50,6 @@ Result<advice::Diagnosis> ask_why(ApiSession& session, const schema::Kind& kind,
   }
   return advice::diagnose(copies.view(), kind, namespace_, name);
 }
-
-Status run_why(const Arguments& arguments) {
-  std::vector<std::string> words = arguments.words();
-  if (const size_t slash = words.size() == 1 ? words[0].find('/') : std::string::npos;
-      slash != std::string::npos)
-    words = {words[0].substr(0, slash), words[0].substr(slash + 1)};
-  if (words.size() != 2 || words[1].empty())
-    return {Code::bad_request, "name one object, such as pod/web-1"};
-  SHOAL_ASSIGN(const auto* kind, advice::diagnosed_kind(words[0]));
-  SHOAL_ASSIGN(auto session, ApiSession::open(arguments));
-  SHOAL_ASSIGN(const auto diagnosis, ask_why(session, *kind, words[1]));
-  print(arguments.json() ? advice::to_json(diagnosis) : advice::to_text(diagnosis));
-  return {};
-}
-
-}  // namespace
 
 Command why_command() {
   return {
