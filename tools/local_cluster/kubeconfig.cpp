@@ -114,6 +114,7 @@ Result<Access> access_of(const std::string& kubeconfig, const std::string& conte
     YAML::Node user = named(config["users"], chosen["user"].as<std::string>())["user"];
     SHOAL_TRY(check_supported(cluster, user));
     Access access;
+    access.context = name;
     SHOAL_ASSIGN(access.ca_pem, decode_base64(text_of(cluster, ca_key)));
     SHOAL_ASSIGN(access.certificate_pem, decode_base64(text_of(user, certificate_key)));
     SHOAL_ASSIGN(access.key_pem, decode_base64(text_of(user, private_key_key)));

@@ -24,6 +24,7 @@ struct Access {
   uint16_t port = 0;
   std::string server_name;  // the name in the server's certificate, if it is not `host`
   std::string namespace_;
+  std::string context;  // its name
 };
 // An empty context means the current one. The credentials must be embedded in the kubeconfig.
 Result<Access> access_of(const std::string& kubeconfig, const std::string& context);

@@ -1,0 +1,68 @@
+#pragma once
+// CallerLog reads the log of the caller pods of one node (manifests.hpp), and converts its times to
+// those of the run. Pure. Not thread safe. The lines are:
+//
+//   STARTED NUMBER NOW call TARGET ASKED ANSWERED EXIT_CODE [ERROR]
+//   STARTED NUMBER NOW ran UID AT
+//
+// Times are the machine's uptime in seconds. STARTED identifies the container, and NUMBER counts
+// its lines. No wall clock is used: a line is written before it arrives, so the smallest difference
+// between arrival and NOW is the offset between the clocks, plus the shortest delay of the log.
+
+#include <deque>
+#include <string_view>
+
+#include "tools/chaos/run/run.hpp"
+
+namespace shoal::chaos {
+
+// A converted time may be later than the true one by this much.
+inline constexpr Duration caller_time_error = 500ms;
+inline constexpr size_t caller_lines_held_max = 20'000;
+
+struct CallerEvent {
+  Uid ran;  // the instance of the singleton that ran at result.asked; empty for a call
+  size_t target = 0;
+  ProbeResult result;  // without a node
+};
+
+class CallerLog {
+ public:
+  // Returns the events whose times are known now. Lines that are late are held back until it is
+  // clear whether the log was delayed or the machine's clock stood still. Lines that were read
+  // before, and lines of another form, are ignored.
+  std::vector<CallerEvent> read(std::string_view line, Duration arrived);
+  // The time of the last line that read() has returned.
+  Moment read_until() const { return read_until_; }
+
+ private:
+  struct Line {
+    Duration written{0};  // uptime, like the times of the event
+    Duration lag{0};      // arrival minus `written`
+    CallerEvent event;
+  };
+  std::optional<Duration> steady_lag() const;
+
+  std::string container_;
+  uint64_t number_ = 0;
+  std::optional<Duration> offset_;  // add it to an uptime
+  Duration offset_from_{0};         // the uptime at which it was last updated
+  std::deque<Line> held_;
+  Moment read_until_;
+};
+
+// Joins the reports of the singleton's instances to periods in which they have provably run.
+class Lifetimes {
+ public:
+  void ran(const Uid& uid, const std::string& node, Duration at, std::vector<PodLifetime>& into);
+
+ private:
+  struct Open {
+    Duration first{0};
+    Duration last{0};
+    std::optional<size_t> index;  // in `into`
+  };
+  std::map<Uid, Open> open_;
+};
+
+}  // namespace shoal::chaos

@@ -1,0 +1,23 @@
+#pragma once
+// Single attempts of probes that run on this machine. They block for at most the probe's timeout.
+
+#include <functional>
+#include <stop_token>
+
+#include "tools/chaos/workload/connections.hpp"
+#include "tools/chaos/workload/probe.hpp"
+
+namespace shoal::chaos {
+
+// Returns why the attempt has failed, in a few words, or an empty string.
+using Attempt = std::function<std::string(const std::stop_token&)>;
+
+// Runs the command with /bin/sh. It succeeds with exit code 0. Processes that it leaves in its
+// process group are killed.
+Attempt command_attempt(const Probe& probe);
+// A GET succeeds with a status below 400.
+Attempt url_attempt(const Probe& probe);
+// The same for a path of the API, such as the proxy of a Service, on any node.
+Attempt api_attempt(Connections& connections, std::string target, Duration timeout);
+
+}  // namespace shoal::chaos

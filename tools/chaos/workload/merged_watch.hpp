@@ -1,0 +1,53 @@
+#pragma once
+// MergedWatch watches one collection on several nodes at once, and reports each event once and in
+// order, as soon as any node has sent it. A fault on one node therefore delays nothing. Thread
+// safe.
+
+#include <thread>
+
+#include "tools/chaos/workload/connections.hpp"
+#include "tools/chaos/workload/recorder.hpp"
+
+namespace shoal::chaos {
+
+class MergedWatch {
+ public:
+  // They are called one at a time, on any thread, and must not block.
+  struct Events {
+    // At the start, and again if no node could resume the watch. Events in between are lost.
+    std::function<void(const json::Value& list)> listed;
+    // Also for bookmarks.
+    std::function<void(const json::Value& event)> received;
+  };
+
+  // `target` is the path of the collection and a query, which may be empty: "/api/v1/nodes?".
+  MergedWatch(Connections& connections, const Recorder& recorder, std::string target, Events events)
+      : connections_(connections),
+        recorder_(recorder),
+        target_(std::move(target)),
+        events_(std::move(events)) {}
+
+  // Lists the collection, and starts the threads.
+  Status start(const std::stop_token& interrupt);
+  void stop() { threads_.clear(); }
+
+ private:
+  Status list(const std::stop_token& stop);
+  void follow(size_t route, size_t stride, const std::stop_token& stop);
+  void receive(const json::Value& event);
+  bool is_lost();
+
+  Connections& connections_;
+  const Recorder& recorder_;
+  const std::string target_;
+  const Events events_;
+  std::mutex mutex_;
+  Revision position_;     // all events up to here have been reported
+  Moment expired_since_;  // when a node first answered 410 at this position
+  std::vector<std::jthread> threads_;
+};
+
+// Returns the code of the Status in an ERROR event, or 0 for other events.
+int error_code_of(const json::Value& event);
+
+}  // namespace shoal::chaos

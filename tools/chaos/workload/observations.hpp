@@ -1,0 +1,53 @@
+#pragma once
+// Derives the state of the cluster and of the workload from lists of objects, as the API returns
+// them. A list that could not be read is null, and counts as empty. Pure.
+
+#include <map>
+
+#include "tools/chaos/run/run.hpp"
+
+namespace shoal::chaos {
+
+// Returns whether the object has this condition with the status True.
+bool has_condition(const json::Value& object, std::string_view type);
+bool has_unreachable_taint(const json::Value& node);
+
+struct SampledLists {
+  json::Value nodes, peers;
+  json::Value slices;                           // of the Service web
+  json::Value deployments, replica_sets, pods;  // of tick
+};
+// Sets the leader, the term, the nodes and the waiting work. NodeState::responds is the answering
+// node's opinion. A member without a Node object, such as a witness, is ready unless it is dead.
+void describe_cluster(const SampledLists& lists, const std::vector<std::string>& members,
+                      Sample& sample);
+
+// The pods with one value of the label `app`.
+struct PodGroup {
+  size_t ready = 0;
+  size_t total = 0;     // including those that are being deleted
+  std::string trouble;  // why one of them cannot start; empty if they only need time
+};
+PodGroup pod_group(const json::Value& pods, const json::Value& events, const std::string& app);
+
+// Returns the pods that the workload deletes before it waits for convergence. Containers that
+// faults have killed several times would wait for minutes. And failovers gather the web pods on few
+// nodes, so that later faults would miss them.
+std::vector<std::string> pods_in_backoff(const json::Value& pods);
+std::vector<std::string> crowded_pods(const json::Value& pods, size_t nodes);
+
+// The conditions for convergence.
+struct Conditions {
+  uint64_t checks = 0;
+  std::map<std::string, std::string> unmet;  // a sentence, by the subject of the condition
+
+  void require(bool met, const std::string& subject, std::string otherwise);
+};
+void require_healthy_nodes(const Sample& sample, Conditions& conditions);
+// `actors` lists those that do not run.
+void require_running_actors(const json::Value& actors, Conditions& conditions);
+// `wanted` has the number of pods for each app.
+void require_ready_pods(const json::Value& pods, const json::Value& slices,
+                        const std::map<std::string, size_t>& wanted, Conditions& conditions);
+
+}  // namespace shoal::chaos

@@ -1,0 +1,63 @@
+#pragma once
+// Observer records samples of the cluster's state, and each verdict about a node. It also keeps
+// scaling the Deployment tick, so that a controller or a scheduler that is stuck shows in the
+// samples. Thread safe, except for start() and stop().
+
+#include <atomic>
+
+#include "tools/chaos/workload/merged_watch.hpp"
+
+namespace shoal::chaos {
+
+// The path of a collection in a namespace. `resource` may end with a name or a query.
+std::string core_path(const std::string& namespace_, std::string_view resource);
+std::string apps_path(const std::string& namespace_, std::string_view resource);
+std::string web_slices_path(const std::string& namespace_);
+// Lists the Nodes of the members, without the thousands of simulated nodes that they may host.
+std::string member_nodes_path(const std::vector<std::string>& members);
+
+class Observer {
+ public:
+  // It takes four samples a second, divided by `slowdown`, and fewer with more than 10 members.
+  Observer(Connections& connections, Recorder& recorder, std::string namespace_, int slowdown);
+
+  Status start(const std::stop_token& interrupt);
+  void stop();
+
+  // The newest complete sample; it has no nodes if there is none yet.
+  Sample latest() const;
+  // Stops scaling tick and reporting its waiting work, if that cannot succeed on this cluster.
+  void give_up_ticks() { ticks_ = false; }
+  bool has_ticks() const { return ticks_; }
+
+ private:
+  struct Pings {
+    bool answered = true;  // the last one that has ended
+    Moment failed;         // when the last failure became known
+  };
+  void run_pinger(const std::string& node, const std::stop_token& stop);
+  void run_sampler(const std::stop_token& stop);
+  void run_ticker(const std::stop_token& stop);
+  Sample take_sample(const std::stop_token& stop);
+  void note_verdict(const json::Value& node);
+
+  Connections& connections_;
+  Recorder& recorder_;
+  const std::string namespace_;
+  const std::string nodes_path_;
+  const Duration interval_;
+  std::atomic<bool> ticks_ = true;
+  std::atomic<uint64_t> work_done_ = 0;
+
+  mutable std::mutex mutex_;
+  Duration next_sample_{0};
+  std::string reader_;  // the node that answered the last sample
+  std::map<std::string, Pings> pings_;
+  Sample latest_;
+
+  std::map<std::string, bool> dead_;  // used only by the events of nodes_
+  MergedWatch nodes_;
+  std::vector<std::jthread> threads_;
+};
+
+}  // namespace shoal::chaos

@@ -1,0 +1,38 @@
+#pragma once
+// A probe is a user's own check of their application, which runs while faults are injected. Pure.
+//
+//   http://web/ gap<2s                      a Service of the cluster: NAME[.NAMESPACE][:PORT]
+//   https://shop.example.com/ errors<1%     a URL outside of the cluster
+//   ./check.sh --quick p99<200ms every=1s   anything else is a shell command on this machine
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "schema/base/result.hpp"
+#include "schema/base/time.hpp"
+
+namespace shoal::chaos {
+
+struct Probe {
+  std::string text;     // as the user wrote it
+  std::string command;  // empty for a URL
+  bool tls = false;
+  std::string host;
+  uint16_t port = 0;  // 0 if the URL has none
+  std::string path;   // with the query
+
+  // The conditions. A probe without any must always succeed.
+  std::optional<Duration> gap;      // the longest time between two successes stays below this
+  std::optional<double> errors;     // the share of failed attempts, from 0 to 1, stays below this
+  std::optional<Duration> latency;  // `latency_share` of the successful attempts are faster
+  double latency_share = 1;
+
+  Duration every{};    // from the start of one attempt to that of the next
+  Duration timeout{};  // of one attempt
+};
+
+// bad_request: the message quotes the text and says how to correct it.
+Result<Probe> parse_probe(std::string_view text);
+
+}  // namespace shoal::chaos

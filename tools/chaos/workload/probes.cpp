@@ -1,0 +1,278 @@
+#include "tools/chaos/workload/probes.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "schema/base/ipv4.hpp"
+#include "schema/base/json/lookup.hpp"
+#include "schema/base/text.hpp"
+#include "tools/chaos/workload/observer.hpp"
+#include "tools/local_cluster/addresses.hpp"
+
+namespace shoal::chaos {
+namespace {
+
+constexpr size_t probes_max = 16;
+constexpr size_t probe_results_max = 500'000;  // of one probe
+constexpr Duration first_success_max = 5s;
+// A log from a machine that has lost its power has no other end.
+constexpr Duration log_stream_lasts = 5s;
+// A call that lasts this much longer than its timeout shows that the caller itself was frozen.
+constexpr Duration frozen_after = 1500ms;
+
+struct ServiceName {
+  std::string name, namespace_;
+  bool certain = false;  // it cannot be a host outside of the cluster
+};
+
+std::optional<ServiceName> service_name_of(const std::string& host, const std::string& otherwise) {
+  if (host == "localhost" || parse_ipv4(host) || host.find(':') != host.npos) return std::nullopt;
+  const auto labels = split_at(host, '.');
+  if (labels.size() == 1) return ServiceName{host, otherwise, true};
+  if (labels.size() > 2 && labels[2] != "svc") return std::nullopt;
+  return ServiceName{std::string(labels[0]), std::string(labels[1]), labels.size() > 2};
+}
+
+// Without a port in the URL, this is that of the scheme, or else the only one.
+Result<int64_t> service_port(const Probe& probe, const json::Value& service) {
+  const auto& ports = json::list_at(json::at(service, "spec"), "ports");
+  const int64_t wanted = probe.port ? probe.port : probe.tls ? 443 : 80;
+  std::string known;
+  for (const auto& port : ports) {
+    const int64_t number = json::integer_at(port, "port");
+    if (number == wanted || (!probe.port && ports.size() == 1)) return number;
+    known += fmt::format("{}{}", known.empty() ? "; it has " : ", ", number);
+  }
+  if (ports.empty()) return wanted;  // headless, or an external name
+  return Status(Code::bad_request, fmt::format("its Service has no port {}{}", wanted, known));
+}
+
+ProbeRecord probe_record(const Probe& probe) {
+  ProbeRecord record;
+  record.name = probe.text;
+  record.gap_max = probe.gap;
+  record.latency_max = probe.latency;
+  record.latency_share = probe.latency_share;
+  if (probe.errors) record.success_min = 1 - *probe.errors;
+  return record;
+}
+
+}  // namespace
+
+Probes::Probes(Connections& connections, Recorder& recorder, std::string namespace_name,
+               int slowdown)
+    : connections_(connections),
+      recorder_(recorder),
+      namespace_(std::move(namespace_name)),
+      targets_{{.probe = {.text = "Service web", .every = 250ms * slowdown, .timeout = 1s}}} {}
+
+Status Probes::resolve(const std::vector<Probe>& probes, const std::string& default_namespace,
+                       const std::stop_token& interrupt) {
+  if (probes.size() > probes_max)
+    return {Code::bad_request, fmt::format("a run can have at most {} probes", probes_max)};
+  for (const auto& probe : probes) {
+    Target& target = targets_.emplace_back(Target{.probe = probe});
+    if (const Status found = resolve_one(target, default_namespace, interrupt); !found.ok())
+      return {found.code(),
+              fmt::format("the probe '{}' cannot be used: {}", probe.text, found.message())};
+  }
+  return {};
+}
+
+Status Probes::resolve_one(Target& target, const std::string& default_namespace,
+                           const std::stop_token& interrupt) {
+  const Probe& probe = target.probe;
+  if (!probe.command.empty()) {
+    target.attempt = command_attempt(probe);
+    return {};
+  }
+  const auto get = [&](std::string path) {
+    return connections_.send_any({.target = std::move(path), .stop = interrupt});
+  };
+  const auto name = service_name_of(probe.host, default_namespace);
+  if (!name || (!name->certain && get("/api/v1/namespaces/" + name->namespace_).status == 404)) {
+    if (const Status route = local::check_route(probe.host); !route.ok())
+      return {Code::bad_request, route.message()};
+    target.attempt = url_attempt(probe);
+    return {};
+  }
+  const Reply reply = get(core_path(name->namespace_, "services/" + name->name));
+  if (reply.status == 404)
+    return {Code::bad_request,
+            fmt::format("the namespace {} has no Service {}; name a Service as NAME.NAMESPACE",
+                        name->namespace_, name->name)};
+  if (!reply.ok()) return reply.error();
+  const auto service = json::parse_or_null(reply.body);
+  SHOAL_ASSIGN(const int64_t port, service_port(probe, service));
+  const auto proxy = fmt::format("services/{}:{}:{}/proxy{}", probe.tls ? "https" : "http",
+                                 name->name, port, probe.path);
+  target.attempt = api_attempt(connections_, core_path(name->namespace_, proxy), probe.timeout);
+  if (probe.tls) return {};  // not every busybox has TLS
+  auto address = json::text_at(json::at(service, "spec"), "clusterIP");
+  if (!parse_ipv4(address)) address = fmt::format("{}.{}.svc", name->name, name->namespace_);
+  target.inside = {fmt::format("http://{}:{}{}", address, port, probe.path),
+                   probe.port ? fmt::format("{}:{}", probe.host, port) : probe.host, probe.every,
+                   probe.timeout};
+  return {};
+}
+
+std::vector<CallerTarget> Probes::caller_targets(const std::string& web_ip) {
+  const Probe& web = targets_[0].probe;
+  targets_[0].inside = {fmt::format("http://{}:{}/", web_ip, web_port), "web", web.every,
+                        web.timeout};
+  std::vector<CallerTarget> found;
+  for (size_t i = 0; i < targets_.size(); ++i) {
+    if (!targets_[i].inside) continue;
+    inside_.push_back(i);
+    found.push_back(*targets_[i].inside);
+  }
+  return found;
+}
+
+void Probes::follow_callers(const std::vector<std::string>& nodes) {
+  for (const auto& node : nodes) callers_[node];
+  for (const auto& node : nodes)
+    followers_.emplace_back([this, node](std::stop_token stop) { follow_caller(node, stop); });
+}
+
+void Probes::give_up_callers() {
+  followers_.clear();
+  callers_.clear();
+  for (auto& target : targets_) {
+    target.inside.reset();
+    target.has_succeeded = false;
+  }
+}
+
+// The pod's own node is asked first, because that also works while its links are cut.
+void Probes::follow_caller(const std::string& node, const std::stop_token& stop) {
+  const auto& routes = connections_.routes();
+  CallerLog log;
+  std::string pod;
+  size_t failures = 0;
+  for (Duration began{0}; recorder_.sleep_until(began + 300ms, stop);) {
+    began = recorder_.now();
+    if (pod.empty()) {
+      const auto own = "pods?labelSelector=app%3Dcaller&fieldSelector=spec.nodeName%3D" + node;
+      const auto pods = json::parse_or_null(
+          connections_.send_any({.target = core_path(namespace_, own), .stop = stop}).body);
+      for (const auto& item : json::list_at(pods, "items"))
+        pod = json::text_at(json::at(item, "metadata"), "name");
+      if (pod.empty()) continue;
+    }
+    // The margin covers a step of the node's wall clock. CallerLog drops repeated lines.
+    const auto since_s = (began - log.read_until().value_or(0s)) / 1s + 3;
+    const auto path = fmt::format("pods/{}/log?follow=true&sinceSeconds={}", pod, since_s);
+    const auto& route = failures % 2 ? routes[failures / 2 % routes.size()] : node;
+    bool received = false;
+    const Reply reply = connections_.stream(
+        route, {.target = core_path(namespace_, path), .timeout = log_stream_lasts, .stop = stop},
+        [&](std::string_view line) {
+          for (auto& event : log.read(line, recorder_.now())) note(node, std::move(event));
+          return received = true;
+        });
+    failures = received ? 0 : failures + 1;
+    if (reply.status == 404) pod.clear();
+  }
+}
+
+void Probes::note(const std::string& node, CallerEvent event) {
+  const std::lock_guard lock(mutex_);
+  ProbeResult& result = event.result;
+  if (!event.ran.empty()) {
+    singleton_ran_ = std::max<Moment>(singleton_ran_, result.asked);
+    if (result.asked < 0s) return;
+    return recorder_.with(
+        [&](Run& run) { lifetimes_.ran(event.ran, node, result.asked, run.lifetimes); });
+  }
+  if (event.target >= inside_.size()) return;
+  Target& target = targets_[inside_[event.target]];
+  if (result.answered - result.asked > target.probe.timeout + frozen_after) return;
+  if (event.target == 0 && result.ok) callers_[node].reached_web = result.asked;
+  if (event.target == 0) callers_[node].error = result.ok ? "its log has ended" : result.error;
+  result.node = node;
+  note_result(target, std::move(result));
+}
+
+// Call this with mutex_ held.
+void Probes::note_result(Target& target, ProbeResult result) {
+  target.has_succeeded = target.has_succeeded || result.ok;
+  if (!result.ok) target.error = result.error;
+  if (!recording_since_ || result.asked < *recording_since_) return;
+  ++calls_;
+  failures_ += !result.ok;
+  recorder_.with([&](Run& run) {
+    auto& results = run.probes[target.record].results;
+    if (results.size() < probe_results_max) insert_by_asked(results, std::move(result));
+  });
+}
+
+void Probes::run_local(Target& target, const std::stop_token& stop) {
+  ProbeResult result;
+  do {
+    result.asked = recorder_.now();
+    result.error = target.attempt(stop);
+    result.answered = recorder_.now();
+    result.ok = result.error.empty();
+    const std::lock_guard lock(mutex_);
+    if (!stop.stop_requested()) note_result(target, result);
+  } while (recorder_.sleep_until(result.asked + target.probe.every, stop));
+}
+
+Status Probes::try_all(const std::stop_token& interrupt) {
+  for (auto& target : targets_)
+    if (target.attempt && !target.inside)
+      locals_.emplace_back([this, &target](std::stop_token stop) { run_local(target, stop); });
+  for (size_t i = 1; i < targets_.size(); ++i) {
+    const Target& target = targets_[i];
+    if (recorder_.wait_for(first_success_max + target.probe.timeout, 20ms, interrupt, [&] {
+          const std::lock_guard lock(mutex_);
+          return target.has_succeeded;
+        }))
+      continue;
+    const std::lock_guard lock(mutex_);
+    return {Code::bad_request,
+            fmt::format("the probe '{}' fails before any fault was injected: {}{}",
+                        target.probe.text, target.error,
+                        target.inside ? "; it is called from pods in another namespace" : "")};
+  }
+  return {};
+}
+
+void Probes::record() {
+  const std::lock_guard lock(mutex_);
+  recording_since_ = recorder_.now();
+  recorder_.with([&](Run& run) {
+    for (size_t i = callers_.empty() ? 1 : 0; i < targets_.size(); ++i) {
+      targets_[i].record = run.probes.size();
+      run.probes.push_back(probe_record(targets_[i].probe));
+      run.probes.back().built_in = i == 0;
+    }
+  });
+}
+
+void Probes::require_service_answers(Duration since, Conditions& conditions) const {
+  const std::lock_guard lock(mutex_);
+  for (const auto& [node, caller] : callers_)
+    conditions.require(
+        caller.reached_web >= since, "caller " + node,
+        fmt::format("the caller on {} does not reach the Service web: {}", node, caller.error));
+}
+
+bool Probes::singleton_ran_since(Duration since) const {
+  const std::lock_guard lock(mutex_);
+  return singleton_ran_ >= since;
+}
+
+std::pair<uint64_t, uint64_t> Probes::calls_and_failures() const {
+  const std::lock_guard lock(mutex_);
+  return {calls_, failures_};
+}
+
+void Probes::stop() {
+  followers_.clear();
+  locals_.clear();
+}
+
+}  // namespace shoal::chaos

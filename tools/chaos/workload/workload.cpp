@@ -1,0 +1,247 @@
+#include "tools/chaos/workload/workload.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "schema/base/json/lookup.hpp"
+#include "tools/chaos/verdict/report.hpp"
+#include "tools/chaos/workload/api_clients.hpp"
+#include "tools/chaos/workload/observer.hpp"
+#include "tools/chaos/workload/pods.hpp"
+
+namespace shoal::chaos {
+namespace {
+
+constexpr const char* namespace_prefix = "shoal-chaos-";
+// A longer run records as much as one of this length, at a lower rate.
+constexpr Duration full_rate_lasts = 4h;
+constexpr Duration first_tick_max = 20s, baseline_max = 10s;
+constexpr Duration check_interval = 250ms;
+constexpr size_t checked_routes_max = 16;
+
+Reply delete_namespace(Connections& connections, const std::string& name) {
+  return connections.send_any({.method = "DELETE", .target = "/api/v1/namespaces/" + name}, "",
+                              true);
+}
+
+// 409 means that the namespace is already being deleted.
+bool is_deleting(const Reply& reply) {
+  return reply.ok() || reply.status == 404 || reply.status == 409;
+}
+
+class RunningWorkload final : public Workload {
+ public:
+  RunningWorkload(Connections& connections, WorkloadOptions options)
+      : connections_(connections),
+        options_(std::move(options)),
+        namespace_(namespace_prefix + Random(entropy()).suffix(5)),
+        slowdown_(1 + static_cast<int>(options_.length / (full_rate_lasts + 1s))),
+        recorder_(options_.origin),
+        probes_(connections, recorder_, namespace_, slowdown_),
+        pods_(connections, recorder_, probes_, options_, namespace_),
+        observer_(connections, recorder_, namespace_, slowdown_),
+        clients_(connections, recorder_, namespace_, options_.seed, slowdown_) {}
+
+  Status resolve_probes(const std::stop_token& interrupt) {
+    return probes_.resolve(options_.probes, options_.probe_namespace, interrupt);
+  }
+  Status set_up(const std::stop_token& interrupt);
+
+  const std::string& namespace_name() const override { return namespace_; }
+  ClusterNow cluster() const override;
+  std::vector<std::string> converge(Duration limit, std::stop_token interrupt) override;
+  void stop() override;
+  void fill(Run& run) const override;
+  Status remove(Duration limit) override;
+
+ private:
+  void await_ticks(const std::stop_token& interrupt);
+  Conditions check(Duration since, uint64_t work_done, const std::stop_token& stop);
+  Conditions await_conditions(Duration limit, const std::stop_token& stop);
+  std::vector<std::string> record_convergence(Duration limit, const std::stop_token& interrupt);
+
+  Connections& connections_;
+  const WorkloadOptions options_;
+  const std::string namespace_;
+  const int slowdown_;
+  mutable Recorder recorder_;
+  Probes probes_;
+  WorkloadPods pods_;
+  Observer observer_;
+  ApiClients clients_;
+  std::map<std::string, std::string> baseline_;  // the conditions that were unmet before the run
+};
+
+Status RunningWorkload::set_up(const std::stop_token& interrupt) {
+  if (connections_.routes()[0] == Connections::server && connections_.members().size() > 1)
+    options_.say("no node can be reached directly, so all requests go to the kubeconfig's server");
+  options_.say("starting the workload in the namespace " + namespace_);
+  SHOAL_TRY(pods_.create(interrupt));
+  SHOAL_TRY(observer_.start(interrupt));
+  pods_.await(interrupt);
+  await_ticks(interrupt);
+  SHOAL_TRY(probes_.try_all(interrupt));
+  SHOAL_TRY(clients_.start(interrupt));
+  baseline_ = await_conditions(baseline_max, interrupt).unmet;
+  if (interrupt.stop_requested()) return {};
+  for (const auto& [subject, sentence] : baseline_)
+    options_.say(fmt::format("before any fault, {}; the run does not wait for that", sentence));
+  probes_.record();
+  return {};
+}
+
+void RunningWorkload::await_ticks(const std::stop_token& interrupt) {
+  std::string why = pods_.tick_refusal();
+  if (why.empty() && recorder_.wait_for(first_tick_max, 50ms, interrupt,
+                                        [&] { return observer_.latest().work_done > 0; }))
+    return;
+  if (interrupt.stop_requested()) return;
+  if (why.empty())
+    why = fmt::format("the Deployment tick makes no progress before any fault: {}",
+                      fmt::join(observer_.latest().waiting, "; "));
+  observer_.give_up_ticks();
+  options_.say("this run cannot check the progress of controllers: " + why);
+  recorder_.with([&](Run& run) { run.unavailable[property::controllers_progress] = why; });
+}
+
+ClusterNow RunningWorkload::cluster() const {
+  const Sample sample = observer_.latest();
+  ClusterNow now{sample.leader, {}, clients_.requests(), clients_.failed_requests()};
+  for (const auto& node : sample.nodes)
+    if (!node.responds || (sample.current && node.health != "Healthy"))
+      now.unhealthy.push_back(node.name);
+  std::tie(now.service_calls, now.failed_service_calls) = probes_.calls_and_failures();
+  return now;
+}
+
+Conditions RunningWorkload::check(Duration since, uint64_t work_done, const std::stop_token& stop) {
+  Conditions conditions;
+  Sample sample = observer_.latest();
+  sample.current = sample.current && sample.asked >= since;
+  require_healthy_nodes(sample, conditions);
+  if (!sample.current) return conditions;
+  if (observer_.has_ticks())
+    conditions.require(sample.waiting.empty() || sample.work_done > work_done, "ticks",
+                       fmt::format("{}", fmt::join(sample.waiting, "; ")));
+  const auto& routes = connections_.routes();
+  for (const auto& route : std::span(routes).first(std::min(routes.size(), checked_routes_max))) {
+    const Reply reply = connections_.send(
+        route, {.target = "/api/v1/namespaces/" + namespace_, .timeout = 1s, .stop = stop});
+    conditions.require(reply.ok(), "node " + route,
+                       fmt::format("a read on {} fails: {}", route, reply.failure()));
+  }
+  const Reply actors = connections_.send_any(
+      {.target = "/apis/shoal.dev/v1alpha1/actors?fieldSelector=status.state!%3Drunning",
+       .timeout = 5s,
+       .stop = stop});
+  require_running_actors(actors.ok() ? json::parse_or_null(actors.body) : json::Value(),
+                         conditions);
+  pods_.require_recovered(since, conditions, stop);
+  return conditions;
+}
+
+Conditions RunningWorkload::await_conditions(Duration limit, const std::stop_token& stop) {
+  const Duration since = recorder_.now();
+  const uint64_t work_done = observer_.latest().work_done;
+  Conditions conditions;
+  recorder_.wait_for(limit, check_interval, stop, [&] {
+    conditions = check(since, work_done, stop);
+    for (const auto& [subject, sentence] : baseline_) conditions.unmet.erase(subject);
+    return conditions.unmet.empty();
+  });
+  return conditions;
+}
+
+std::vector<std::string> RunningWorkload::converge(Duration limit, std::stop_token interrupt) {
+  auto remaining = record_convergence(limit, interrupt);
+  if (remaining.empty() && pods_.spread(interrupt)) return record_convergence(limit, interrupt);
+  return remaining;
+}
+
+std::vector<std::string> RunningWorkload::record_convergence(Duration limit,
+                                                             const std::stop_token& interrupt) {
+  Convergence convergence{.began = recorder_.now()};
+  const Conditions conditions = await_conditions(limit, interrupt);
+  convergence.ended = recorder_.now();
+  convergence.checks = conditions.checks;
+  for (const auto& [subject, sentence] : conditions.unmet)
+    convergence.remaining.push_back(sentence);
+  if (interrupt.stop_requested()) return convergence.remaining;
+  recorder_.with([&](Run& run) { run.convergences.push_back(convergence); });
+  return convergence.remaining;
+}
+
+void RunningWorkload::stop() {
+  clients_.finish();
+  observer_.stop();
+  probes_.stop();
+}
+
+void RunningWorkload::fill(Run& run) const {
+  recorder_.with([&](const Run& own) {
+    run.calls = own.calls;
+    run.history = own.history;
+    run.watches = own.watches;
+    run.samples = own.samples;
+    run.verdicts = own.verdicts;
+    run.lifetimes = own.lifetimes;
+    run.probes = own.probes;
+    run.convergences = own.convergences;
+    run.unavailable = own.unavailable;
+  });
+}
+
+Status RunningWorkload::remove(Duration limit) {
+  const Duration end = recorder_.now() + limit;
+  Reply reply;
+  if (!recorder_.wait_for(limit, check_interval, {}, [&] {
+        return is_deleting(reply = delete_namespace(connections_, namespace_));
+      }))
+    return {reply.error().code(),
+            fmt::format("cannot delete the namespace {}: {}; the next run removes it", namespace_,
+                        reply.failure())};
+  recorder_.wait_for(end - recorder_.now(), 100ms, {}, [&] {
+    return connections_.send_any({.target = "/api/v1/namespaces/" + namespace_}).status == 404;
+  });
+  return {};
+}
+
+}  // namespace
+
+Result<std::unique_ptr<Workload>> Workload::start(Connections& connections, WorkloadOptions options,
+                                                  std::stop_token interrupt) {
+  if (!options.say) options.say = [](const std::string&) {};
+  const auto say = options.say;
+  auto workload = std::make_unique<RunningWorkload>(connections, std::move(options));
+  SHOAL_TRY(workload->resolve_probes(interrupt));
+  SHOAL_ASSIGN(const auto leftovers, remove_workloads(connections));
+  for (const auto& name : leftovers) say("removing " + name + ", which an earlier run has left");
+  Status status = workload->set_up(interrupt);
+  if (interrupt.stop_requested())
+    status = {Code::unavailable, "the run was interrupted while the workload started"};
+  if (status.ok()) return std::unique_ptr<Workload>(std::move(workload));
+  workload->stop();
+  (void)workload->remove(0s);
+  return status;
+}
+
+Result<std::vector<std::string>> remove_workloads(Connections& connections) {
+  const Reply reply = connections.send_any(
+      {.target = fmt::format("/api/v1/namespaces?labelSelector={}%3Dtrue", workload_label)});
+  if (!reply.ok())
+    return Status(reply.error().code(), "cannot list namespaces: " + reply.failure());
+  std::vector<std::string> names;
+  const auto list = json::parse_or_null(reply.body);
+  for (const auto& item : json::list_at(list, "items")) {
+    const auto& metadata = json::at(item, "metadata");
+    const auto name = json::text_at(metadata, "name");
+    if (!name.starts_with(namespace_prefix) || metadata.find("deletionTimestamp")) continue;
+    if (const Reply deleted = delete_namespace(connections, name); !is_deleting(deleted))
+      return Status(deleted.error().code(),
+                    fmt::format("cannot delete the namespace {}: {}", name, deleted.failure()));
+    names.push_back(name);
+  }
+  return names;
+}
+
+}  // namespace shoal::chaos
