@@ -1,12 +1,12 @@
 #include "node/fencing/pod_leases.hpp"
 
-#include <signal.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <cstdlib>
 
 #include "node/guard/page.hpp"
+#include "node/guard/process_id.hpp"
 #include "node/runtime/host/cgroup.hpp"
 #include "node/runtime/host/files.hpp"
 
@@ -55,7 +55,7 @@ Status PodLeases::check(const Uid& pod) const {
   const std::string cgroup = cgroup_folder(driver_, shim::pod_cgroup(cgroup_parent_, pod));
   const std::string limit_file =
       std::string(table_->folder()) + cgroup.substr(cgroup.rfind('/')) + "/pids.max";
-  if (left < lease_left_min_ns || fence <= 0 || kill(fence, 0) != 0 ||
+  if (left < lease_left_min_ns || guard::identify(fence).pid == 0 ||
       shim::read_file(limit_file) == "0\n")
     return {Code::unavailable, "the pod has no lease"};
   return {};

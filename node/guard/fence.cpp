@@ -73,6 +73,16 @@ void reopen_pod(int cgroup) {
   close(fd);
 }
 
+// Tells shoald that no fence runs, which a guard that is stopped cannot do. Returns false if a
+// lease was granted meanwhile, because its pod may have started.
+bool retire(LeaseTable& table) {
+  int32_t own = getpid(), none = 0;
+  const bool withdrawn = table.fence_pid.compare_exchange_strong(own, none);
+  if (table.count_valid(boot_now_ns()) == 0) return true;
+  if (withdrawn) table.fence_pid.compare_exchange_strong(none, own);
+  return false;
+}
+
 }  // namespace
 
 size_t enforce_leases(const LeaseTable& table, bool reopen) {
@@ -94,7 +104,7 @@ size_t enforce_leases(const LeaseTable& table, bool reopen) {
   return killed;
 }
 
-pid_t start_fence(const LeaseTable& table) {
+pid_t start_fence(LeaseTable& table) {
   const pid_t guard = getpid();
   if (const pid_t child = fork(); child != 0) return child > 0 ? child : 0;
   closefrom(0);  // shoald notices the end of the guard by a pipe that nobody else may keep open
@@ -104,7 +114,8 @@ pid_t start_fence(const LeaseTable& table) {
   mlockall(MCL_CURRENT | MCL_FUTURE);
   for (unsigned tick = 0;; ++tick, usleep(fence_tick_us)) {
     const bool leased = table.count_valid(boot_now_ns()) > 0;
-    if (enforce_leases(table, tick % reopen_every_ticks == 0) == 0 && !leased) _exit(0);
+    if (enforce_leases(table, tick % reopen_every_ticks == 0) == 0 && !leased && retire(table))
+      _exit(0);
     const pid_t current = table.fence_pid;
     if (getppid() != guard && current > 0 && current != getpid() && kill(current, 0) == 0) _exit(0);
   }

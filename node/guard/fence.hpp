@@ -16,6 +16,6 @@ size_t enforce_leases(const LeaseTable& table, bool reopen);
 
 // Starts the child process and returns its id, or 0. It ends when no lease and no process is left,
 // or when its guard has ended and table.fence_pid names a successor.
-pid_t start_fence(const LeaseTable& table);
+pid_t start_fence(LeaseTable& table);
 
 }  // namespace shoal::guard
