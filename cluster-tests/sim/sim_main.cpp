@@ -1,4 +1,5 @@
-// sim: runs seeds, shrinks those that fail, and says how to run them again; hunts planted bugs.
+// The program sim runs seeds, shrinks those that fail, and prints how to replay them. It also hunts
+// planted bugs.
 
 #include <algorithm>
 #include <boost/program_options.hpp>
@@ -52,7 +53,7 @@ RunOptions options_of(const po::variables_map& given) {
   return options;
 }
 
-// Faults that make the same checker cry.
+// Shrinks the faults to a few that cause a violation of the same checker.
 Report shrunk(RunOptions& options, const Report& failed) {
   Report best = failed;
   auto still_fails = [&](const std::vector<size_t>& only) {
@@ -92,7 +93,7 @@ void explain(const Report& failed, RunOptions options, bool shrinks) {
   std::printf("again: %s\n", replay_command(options, planted_now()).c_str());
 }
 
-// To people who wait; never into what a program reads.
+// Shows progress to the user, apart from the output that programs read.
 class Progress {
  public:
   explicit Progress(uint64_t wanted) : wanted_(wanted) {}
@@ -147,7 +148,7 @@ int run(const po::variables_map& given) {
   const uint64_t from = given["from"].as<uint64_t>();
   if (!hunts) return run_seeds(given, from, seeds);
   const auto name = given["plant"].as<std::string>();
-  // One seed with a plant is a replay.
+  // A single seed with a planted bug is a replay.
   if (seeds == 1 && plant(name)) return run_seeds(given, from, seeds);
   HuntOptions options{options_of(given), name, from, seeds, given.count("json") > 0};
   return hunt(options);

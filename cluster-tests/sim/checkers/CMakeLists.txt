@@ -1,2 +1,2 @@
-# What must hold of any run, checked on what was recorded: pure, and tried on histories that are wrong.
-shoal_module(sim_checkers PURE LINKS base raft store EXTERNAL xxhash)
+# The checkers that need the simulator's view of the replicas. The others are in actors/chaos/checkers.
+shoal_module(sim_checkers PURE LINKS base chaos_checkers raft store EXTERNAL xxhash)

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "cluster-tests/sim/checkers/violations.hpp"
+#include "cluster-tests/sim/checkers/shared.hpp"
 #include "schema/base/ids.hpp"
 
 namespace shoal::sim {

@@ -13,7 +13,7 @@
 #include <optional>
 #include <string>
 
-#include "cluster-tests/sim/checkers/violations.hpp"
+#include "cluster-tests/sim/checkers/shared.hpp"
 #include "schema/base/ids.hpp"
 #include "schema/base/time.hpp"
 

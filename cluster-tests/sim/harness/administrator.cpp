@@ -15,7 +15,7 @@ constexpr Duration again_after = 20ms;
 constexpr Duration wise_again = 200ms;
 constexpr int wise_tries_max = 40;
 constexpr Duration timeout = 3s;
-constexpr Duration farewell = 1500ms;  // a member that left is stopped after it
+constexpr Duration farewell = 1500ms;  // a member that has left runs this much longer
 constexpr Duration disk_replaced = 150ms;
 constexpr Duration token_life = 10'000h;
 
@@ -88,7 +88,7 @@ size_t Administrator::members() const {
   return count;
 }
 
-// A machine comes back into use only when raft has forgotten who it was.
+// A machine is used again only after Raft has removed its old member.
 void Administrator::join(const Done& done) {
   auto attempt = [this, done] {
     for (size_t i = 0; i < cluster_.size(); ++i) {
@@ -118,7 +118,7 @@ void Administrator::leave(uint64_t dice, const Done& done) {
   soon(attempt, wise_tries_max);
 }
 
-// Asked of whoever is there until somebody knows that it is done.
+// Asks running nodes until one confirms that the member has left.
 void Administrator::ask_to_leave(SimNode& node, const Done& done) {
   auto finished = std::make_shared<bool>(false);
   auto again = [this, &node, done, finished] {
@@ -143,7 +143,7 @@ void Administrator::gone(SimNode& node, const Done& done) {
   });
 }
 
-// As an operator does whose machine is gone for good: its pods are garbage from then on.
+// An operator does this when a machine is gone for good. Its pods are then garbage.
 void Administrator::delete_node(const NodeName& name) {
   auto again = [this, name](const http::Response& response) {
     if (response.status == 200 || response.status == 404) return;
@@ -162,7 +162,7 @@ bool Administrator::all_up(const std::vector<MemberId>& members) const {
   });
 }
 
-// Not while a voter's disk is replaced: of two that remain neither could be lost.
+// Waits while the disk of a voter is replaced, because the group could not lose another voter.
 void Administrator::swap_voters(uint64_t dice, const Done& done) {
   SimNode* leads = cluster_.leader();
   if (!leads) return;

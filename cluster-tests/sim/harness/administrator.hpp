@@ -1,7 +1,7 @@
 #pragma once
-// Administrator: what people do to a cluster while it runs: they write its first members in, let
-// machines join and leave, swap voters, and replace disks that are lost. Each is tried until it is
-// done or found not to be wise now. One thread.
+// Administrator does the work of a cluster's operators: it registers the first members, lets
+// machines join and leave, swaps voters, and replaces lost disks. It retries each task until the
+// task is done or turns out to be unsafe. One thread.
 
 #include <functional>
 #include <string_view>
@@ -18,13 +18,13 @@ class Administrator {
  public:
   explicit Administrator(SimCluster& cluster) : cluster_(cluster) {}
 
-  // The founders' records, and a token for those who come later.
+  // Writes the records of the founders, and a join token.
   void register_members();
-  // In a restored cluster, which has no token, and whose founder writes its own record.
+  // For a restored cluster, which has no token. Its founder writes its own record.
   void register_token();
   bool registered() const { return registered_; }
   bool busy() const { return busy_ > 0; }
-  void stop() { running_ = false; }  // nothing new is begun; what is under way ends
+  void stop() { running_ = false; }  // tasks in progress still finish
 
   using Done = std::function<void()>;
   void join(const Done& done);                  // a spare machine; its disks are new
@@ -36,7 +36,7 @@ class Administrator {
 
  private:
   void commit_first(const log::Transaction& transaction);
-  // Tries until it says true, for a while.
+  // Repeats the attempt until it returns true.
   void soon(std::function<bool()> attempt, int tries_left);
   void ask_to_leave(SimNode& node, const Done& done);
   void gone(SimNode& node, const Done& done);

@@ -11,10 +11,10 @@ namespace {
 constexpr Duration retry_time_max = 2ms;  // half of all requests follow the last answer at once
 constexpr Duration namespace_again = 100ms;
 constexpr std::string_view namespaces[] = {"east", "west", "north"};
-constexpr std::string_view short_lived = "north";  // is deleted and made again
+constexpr std::string_view short_lived = "north";  // is deleted and created repeatedly
 constexpr Duration namespace_lifetime_max = 8s;
 constexpr std::string_view colors[] = {"red", "blue"};
-constexpr uint64_t values = 3;  // few, so that writes ask for what is there already
+constexpr uint64_t values = 3;  // few, so that some writes change nothing
 
 template <size_t n>
 std::string one_of(const std::string_view (&choices)[n], Random& random) {
@@ -32,7 +32,7 @@ struct ApiClients::Client {
   Random random;
   std::map<std::string, ApiObject> seen;  // the last answer about each object, by key
   std::optional<ApiRequest> next;         // the next page of a list
-  Revision listed;                        // the last list's
+  Revision listed;                        // the revision of the last list
 };
 
 ApiClients::ApiClients(SimCluster& cluster, ApiClientsOptions options)
@@ -76,7 +76,7 @@ void ApiClients::start() {
   }
 }
 
-// Until it is there; the clients do not wait for it.
+// Retries until the namespace exists. The clients do not wait for it.
 void ApiClients::make_namespace(const std::string& name) {
   if (!running_ || history_.at(store::namespace_key(name), cluster_.replicas().last())) return;
   if (SimNode* node = any_node(cluster_, random_))
@@ -84,7 +84,7 @@ void ApiClients::make_namespace(const std::string& name) {
   cluster_.loop().after(namespace_again, [this, name] { make_namespace(name); });
 }
 
-// Again and again; what is in it ends with it.
+// Deletes the namespace repeatedly, and with it its objects.
 void ApiClients::delete_namespace() {
   if (!running_) return;
   const std::string name(short_lived);
@@ -143,7 +143,7 @@ void ApiClients::choose_state(Client& client, ApiRequest& request) {
   if (dice == 0) request.at_least = Revision{};
   if (dice == 1) request.at_least = client.listed;
   if (dice == 2 && list && client.listed) request.exactly = client.listed;
-  if (request.at_least == Revision{}) request.limit = 0;  // such a list is never cut
+  if (request.at_least == Revision{}) request.limit = 0;  // such a list is not paged
 }
 
 void ApiClients::choose_change(Client& client, ApiRequest& request) {

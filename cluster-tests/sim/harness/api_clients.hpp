@@ -1,13 +1,13 @@
 #pragma once
-// ApiClients: clients of the API that read and write a few ConfigMaps, each request through another
-// node, and write down what they were answered. The judge is checkers/api_answers.hpp. One thread.
+// ApiClients read and write a few ConfigMaps through changing nodes, and record the answers.
+// cluster-tests/sim/checkers/shared.hpp checks them. One thread.
 
 #include <map>
 #include <memory>
 #include <string>
 #include <vector>
 
-#include "cluster-tests/sim/checkers/api_answers.hpp"
+#include "cluster-tests/sim/checkers/shared.hpp"
 #include "cluster-tests/sim/harness/send_request.hpp"
 #include "storage/objects/view.hpp"
 
@@ -15,29 +15,29 @@ namespace shoal::sim {
 
 struct ApiClientsOptions {
   size_t clients = 5;
-  size_t names = 4;  // objects in each namespace: few, so that clients meet
+  size_t names = 4;  // per namespace; few, to cause conflicts
   Duration think_max = 600ms;
 };
 
 class ApiClients {
  public:
-  // Follows what the cluster commits from now on: make it before the cluster starts.
+  // Observes all later commits, so construct it before the cluster starts.
   ApiClients(SimCluster& cluster, ApiClientsOptions options);
   ~ApiClients();
 
   void start();
-  void stop() { running_ = false; }  // what is under way still ends
+  void stop() { running_ = false; }  // requests in progress still finish
   size_t under_way() const { return under_way_.size(); }
   size_t answered() const { return answered_; }
   const std::vector<ApiCall>& calls() const { return calls_; }
   const ApiHistory& history() const { return history_; }
-  // Requests under way are given up; then every answer is judged.
+  // Abandons the requests in progress, and checks all answers.
   void judge();
 
-  // All up to here was in an answer by now: who asks for the newest state is shown no older one.
+  // The highest revision in any answer. A later strong read must not return an older state.
   Revision acknowledged() const { return acknowledged_; }
 
-  // One request, for stories. It is among calls() when it ends.
+  // Sends one request, for stories. It is added to calls() when it ends.
   using Then = std::function<void(const ApiCall&)>;
   void ask(SimNode& node, ApiRequest request, Then then);
 

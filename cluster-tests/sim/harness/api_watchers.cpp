@@ -8,8 +8,8 @@ namespace shoal::sim {
 namespace {
 
 constexpr Duration again_max = 200ms;
-constexpr Duration way_max = 300us;       // of a chunk to its client
-constexpr Duration slow_read_max = 2s;    // of a client in eight
+constexpr Duration way_max = 300us;       // the delay of a chunk
+constexpr Duration slow_read_max = 2s;    // one client in eight is slow
 constexpr Duration watch_lasts_max = 9s;  // then it moves to another node
 constexpr int gone = 410;
 
@@ -18,9 +18,9 @@ constexpr int gone = 410;
 struct ApiWatchers::Watcher {
   ApiWatch watch;
   Random random;
-  bool listed = false;      // its position is worth resuming from
+  bool listed = false;      // it can resume from its position
   bool asks_state = false;  // by initial events, instead of a list
-  uint64_t life = 0;        // of its watch: what belongs to an earlier one is not heard
+  uint64_t life = 0;        // counts its watches; output of earlier ones is ignored
   std::weak_ptr<SimExchange> exchange;
   std::string unread;  // the beginning of a line
   Duration heard{0};   // chunks arrive in order
@@ -59,7 +59,7 @@ uint64_t ApiWatchers::events() const {
   return sum;
 }
 
-// Its watch is over, or never began.
+// Is called when the watch has ended or could not start.
 void ApiWatchers::again(Watcher& watcher) {
   const auto life = ++watcher.life;
   const Duration wait(static_cast<int64_t>(watcher.random.below(again_max.count()) + 1));

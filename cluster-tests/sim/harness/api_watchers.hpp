@@ -1,12 +1,12 @@
 #pragma once
-// ApiWatchers: clients that follow ConfigMaps through watches of the API, as informers do: they
-// list and watch from there, or ask for the state as initial events; when a watch ends they resume
-// where they were, at another node. Each is held to checkers/api_watch.hpp. One thread.
+// ApiWatchers follow ConfigMaps through watches of the API, as informers do. Each lists and then
+// watches, or asks for initial events. When its watch ends, it resumes at another node.
+// cluster-tests/sim/checkers/shared.hpp checks the events. One thread.
 
 #include <memory>
 #include <vector>
 
-#include "cluster-tests/sim/checkers/api_watch.hpp"
+#include "cluster-tests/sim/checkers/shared.hpp"
 #include "cluster-tests/sim/harness/api_clients.hpp"
 #include "cluster-tests/sim/harness/sim_exchange.hpp"
 
@@ -18,7 +18,7 @@ class ApiWatchers {
   ~ApiWatchers();
 
   void start();
-  // Every watch has been told all that was committed.
+  // Whether every watch has received all committed changes.
   bool caught_up() const;
   uint64_t events() const;
 

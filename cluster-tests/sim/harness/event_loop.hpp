@@ -1,7 +1,7 @@
 #pragma once
-// EventLoop: simulated time and what will happen in it. Events at one moment run in the order in
-// which they were asked for. It keeps the run's trace: a hash over all that happened, equal for
-// equal seeds. One thread.
+// EventLoop keeps the simulated time and the scheduled events. Events for the same moment run in
+// the order in which they were scheduled. Its trace is a hash of all events, and is equal for equal
+// seeds. One thread.
 
 #include <cstdint>
 #include <functional>
@@ -20,8 +20,8 @@ class EventLoop {
   void after(Duration delay, std::function<void()> event) { at(now_ + delay, std::move(event)); }
 
   std::optional<Duration> next() const;
-  void advance(Duration to);  // never back
-  size_t run_due();           // those due now, also what they add at this moment
+  void advance(Duration to);  // time never goes back
+  size_t run_due();           // also runs events that these add for now
 
   void trace(uint64_t word);
   uint64_t trace_hash() const { return trace_; }

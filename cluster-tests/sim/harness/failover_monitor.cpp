@@ -117,7 +117,7 @@ bool FailoverMonitor::is_calm(const std::vector<NodeSample>& nodes) {
     return false;
   for (size_t i = 0; i < nodes.size(); ++i) {
     if (nodes[i].health == Health::dead) continue;
-    // A slow leader slows everybody down. The trial of its hung disk has its own limit.
+    // A slow leader slows all nodes down. The trial of its hung disk has its own limit.
     if (nodes[i].health == Health::impaired && &cluster_.node(i) == cluster_.leader()) return false;
     for (const auto& other : nodes)
       if (other.health != Health::dead && cluster_.network().blocked(nodes[i].name, other.name))

@@ -3,8 +3,8 @@
 // checkers/pod_lifetimes.hpp) with facts. It samples the real health of the machines and what the
 // cluster believes about them, and follows the committed changes of pods and members. One thread.
 
-#include "cluster-tests/sim/checkers/failover.hpp"
 #include "cluster-tests/sim/checkers/pod_lifetimes.hpp"
+#include "cluster-tests/sim/checkers/shared.hpp"
 #include "cluster-tests/sim/harness/administrator.hpp"
 #include "cluster-tests/sim/harness/standing_workloads.hpp"
 
@@ -14,7 +14,7 @@ inline constexpr Duration sample_every = 100ms;
 
 class FailoverMonitor {
  public:
-  // Follows what the cluster commits from now on: make it before the cluster starts.
+  // Observes all later commits, so construct it before the cluster starts.
   FailoverMonitor(SimCluster& cluster, const Administrator& administrator,
                   const StandingWorkloads& workloads);
 

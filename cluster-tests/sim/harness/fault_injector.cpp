@@ -6,7 +6,7 @@ namespace shoal::sim {
 namespace {
 
 constexpr uint64_t full_writes_max = 4;
-constexpr uint64_t everybody_slower = 20;  // times: what is asked of a disk is answered late
+constexpr uint64_t everybody_slower = 20;  // a factor for the latency of all disks
 constexpr Duration stranded_longer = 400ms;
 constexpr Duration boot_time = 200ms;
 constexpr Duration burst_before = 200ms;  // so that writes are under way when leadership moves
@@ -49,7 +49,7 @@ void FaultInjector::inject(const Fault& fault) {
   if (kind >= pause) return ++done_[kind], of_machines(fault);
   if (kind >= bit_flip && kind != clock_jump && kind != clock_drift && kind != transfer &&
       kind != compaction)
-    return of_members(fault);  // counts what is really done
+    return of_members(fault);  // counts only faults that take effect
   ++done_[kind];
   if (kind <= kill_any) return of_actors(fault);
   if (kind <= power_loss_all) return of_processes(fault);
@@ -156,7 +156,7 @@ void FaultInjector::of_processes(const Fault& fault) {
   }
   size_t which = fault.dice % cluster_.size();
   if (fault.kind == FaultKind::crash_leader) which = leader_or(which);
-  // Half of them are back as fast as the guard can do it.
+  // Half of the processes return as fast as the guard restarts them.
   Duration away = fault.dice / 8 % 2 ? 150ms : fault.lasting;
   cluster_.node(which).restart(away, fault.kind == FaultKind::power_loss);
 }

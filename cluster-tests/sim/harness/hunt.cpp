@@ -25,7 +25,7 @@ struct Found {
   uint64_t seeds = 0;  // 0: not found
 };
 
-// A process of its own: a broken core may end it, which is a finding too, or never come to an end.
+// Runs the seed in a child process, because a planted bug may crash it or make it loop.
 std::string seen_by(const RunOptions& run) {
   int ends[2];
   if (pipe(ends) != 0) return "";
@@ -39,8 +39,8 @@ std::string seen_by(const RunOptions& run) {
     if (!report.violations.empty())
       text = report.violations.front().checker + ": " + report.violations.front().what;
     text.resize(std::min(text.size(), reported_bytes_max));
-    const bool told = write(ends[1], text.data(), text.size()) >= 0;
-    _exit(told ? 0 : 1);
+    const bool written = write(ends[1], text.data(), text.size()) >= 0;
+    _exit(written ? 0 : 1);
   }
   close(ends[1]);
   std::string text(reported_bytes_max, '\0');

@@ -1,7 +1,7 @@
 #pragma once
-// Hunt: switches planted bugs on, one after another, and counts the seeds until a checker cries;
-// then the same seeds with none. Only in a build with -DSHOAL_PLANTED_BUGS=ON is there anything to
-// find.
+// Switches the planted bugs on, one after another, and counts the seeds until a checker reports a
+// violation. Then it runs the same seeds without a bug. It needs a build with
+// -DSHOAL_PLANTED_BUGS=ON.
 
 #include <string>
 
@@ -17,10 +17,10 @@ struct HuntOptions {
   bool json = false;
 };
 
-// The exit status: 0 when every bug was found, and without them nothing.
+// Returns the exit status: 0 if every bug was found and the runs without a bug were clean.
 int hunt(const HuntOptions& options);
 
-// Switches this one on; false when there is none of this name.
+// Switches a bug on. Returns false if there is none of this name.
 bool plant(const std::string& name);
 std::string planted_now();  // "": none
 

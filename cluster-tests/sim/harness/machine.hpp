@@ -12,7 +12,7 @@
 
 namespace shoal::sim {
 
-// Every machine booted at another moment, and its wall clock may be wrong and jump.
+// Each machine has another boot time, and its wall clock may be wrong or jump.
 class SimClock final : public Clock {
  public:
   SimClock(const EventLoop& loop, Duration booted) : loop_(loop), booted_(booted) {}
@@ -23,7 +23,7 @@ class SimClock final : public Clock {
   // The first simulated moment at which mono() is `t` or later.
   Duration simulated(MonoTime t) const;
   void jump(Duration by) { wrong_ += by; }
-  // From now on it gains so many microseconds in each second (or loses).
+  // From now on, the clock gains `ppm` microseconds per second. Negative values slow it down.
   void drift(int64_t ppm);
 
  private:
@@ -31,26 +31,26 @@ class SimClock final : public Clock {
   const EventLoop& loop_;
   Duration booted_;
   Duration wrong_{0};
-  Duration since_{0};   // the drift began
-  Duration before_{0};  // what the clock had counted by then
+  Duration since_{0};   // when the drift began
+  Duration before_{0};  // the reading of the clock at that time
   int64_t ppm_ = 0;
 };
 
 struct DiskSpeed {
-  Duration typical = 200us;  // of one job; drawn from half of it to one and a half
+  Duration typical = 200us;  // of one job, which takes 0.5 to 1.5 times as long
   uint64_t slowness = 1;
   Duration hung_until{0};    // for jobs that start from now on
   Duration paused_until{0};  // for all jobs
 };
 
-// Jobs in order, each after a delay; none once its process is gone.
+// Runs jobs in order, each after a delay, until its process ends.
 class SimExecutor final : public Executor {
  public:
   SimExecutor(EventLoop& loop, Random& random, const DiskSpeed& speed)
       : loop_(loop), random_(random), speed_(speed) {}
   ~SimExecutor() override { *alive_ = false; }
   void post(std::function<void()> job) override;
-  // Finishes the job under way at once: it was done when the power went, and nobody heard.
+  // Completes the job in progress, as if the power had failed just before its acknowledgement.
   void run_front();
 
  private:

@@ -19,7 +19,7 @@
 
 namespace shoal::sim {
 
-// Far above what faults and clients make; whoever sends more answers its own questions.
+// Far above the traffic of faults and clients. More than this indicates a message loop.
 inline constexpr uint64_t deliveries_max = 100'000;  // in one simulated second
 
 inline constexpr Duration suspect_after = 300ms;
@@ -30,7 +30,7 @@ struct PathQuality {
   Duration delay_max = 500us;
   uint64_t loss_permille = 0;
   uint64_t twice_permille = 0;
-  uint64_t late_permille = 0;  // come a second time after up to `late_max`
+  uint64_t late_permille = 0;  // arrive again after up to `late_max`
   Duration late_max = 4s;
   bool reorder = false;
   bool operator==(const PathQuality&) const = default;
@@ -47,7 +47,7 @@ class Network {
 
   void set_blocked(const NodeName& from, const NodeName& to, bool blocked);
   void set_quality(PathQuality quality) { quality_ = quality; }
-  void heal();  // no path is blocked, all are good
+  void heal();  // unblocks and repairs all paths
   bool blocked(const NodeName& from, const NodeName& to) const;
   // No path is impaired, and no node still waits for a bulk frame that was lost.
   bool good() const { return quality_ == PathQuality{} && loop_.now() >= bulk_loss_noticed_; }
@@ -55,13 +55,13 @@ class Network {
   // ends with resume() or with its next process.
   void silence(const NodeName& node);
   void resume(const NodeName& node);
-  // Presents a token at `to`; answered also when nobody does.
+  // Presents a token to the node `to`. The callback also runs if that node does not answer.
   void join(const NodeName& from, const NodeName& to, const JoinHello& hello,
             std::function<void(Result<Bytes>)> done);
-  // The connection between two live processes ends and is made again at once: a flap.
+  // Closes the connection between two live processes, and opens it again at once.
   void flap(const NodeName& a, const NodeName& b);
   uint64_t delivered() const { return delivered_; }
-  // More than deliveries_max came in one second; from then on nothing arrives.
+  // Whether more than deliveries_max frames arrived in one second. Delivery then stops.
   bool stormy() const { return stormy_; }
 
  private:
@@ -121,7 +121,7 @@ class SimLinks final : public Links {
  public:
   SimLinks(Network& network, size_t place, LinkCallbacks callbacks);
   ~SimLinks() override;
-  void remember(const PeerAddress&) override {}  // everybody knows everybody
+  void remember(const PeerAddress&) override {}  // all addresses are known
   void forget(const NodeName&) override {}
   void beats_began() override;
   bool is_up(const NodeName& peer, LinkClass) const override;

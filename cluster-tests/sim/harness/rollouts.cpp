@@ -53,7 +53,7 @@ WorkloadFacts workloads_in(const objects::View& view) {
     const auto* owner = controllers::controller_of(one->metadata);
     facts.replica_sets.push_back({one->metadata.uid, owner ? owner->uid : ""});
   }
-  // Pods that have finished are kept for people to look at.
+  // Finished pods stay for inspection.
   for (const auto& one : view.list<core::Pod>(namespace_))
     if (!controllers::is_finished(*one)) facts.pods.push_back(facts_of(*one));
   return facts;
@@ -130,7 +130,7 @@ void Rollouts::ask(User& user, uint64_t generation, http::Request request) {
                [this, &user, generation](const http::Response&) { check_later(user, generation); });
 }
 
-// Also when all is well: a request that was never answered may still be carried out.
+// Checks even if all is well, because an unanswered request may still take effect.
 void Rollouts::check_later(User& user, uint64_t generation) {
   cluster_.loop().after(requeue_after,
                         [this, &user, generation] { retry_until_done(user, generation); });

@@ -1,7 +1,7 @@
 #pragma once
-// Rollouts: users who run Deployments through any node: they create, scale, update and delete them
-// while the cluster suffers, and in the end wait for what they asked for last. What must hold is in
-// checkers/deployments.hpp. One thread.
+// Rollouts simulates users who create, scale, update and delete Deployments through any node during
+// the faults. In the end, they wait for their last requested state. checkers/deployments.hpp has
+// the properties. One thread.
 
 #include <memory>
 #include <string>
@@ -26,7 +26,7 @@ class Rollouts {
   void stop() { changing_ = false; }
   // Describes the Deployments that have not reached their last requested state; empty if all have.
   std::string unsettled();
-  size_t changes() const { return changes_; }  // that users wanted
+  size_t changes() const { return changes_; }  // that users have requested
 
  private:
   struct User {
@@ -36,7 +36,7 @@ class Rollouts {
     Random random;
   };
   void decide(User& user);
-  // Looks at what is there, and asks for what is missing, until the user wants something else.
+  // Reads the Deployment and requests what is missing, until the user makes another change.
   void retry_until_done(User& user, uint64_t generation);
   void compare(User& user, uint64_t generation, const http::Response& seen);
   void ask(User& user, uint64_t generation, http::Request request);

@@ -15,8 +15,8 @@ namespace {
 
 constexpr Duration simulated_max = 180s;  // when faults leave too little time for the operations
 constexpr Duration quiet_max = 30s;
-constexpr Duration settle_max = 90s;  // for Deployments, after lost nodes were told of
-constexpr Duration last_words = 5s;   // of controllers: statuses follow what they speak of
+constexpr Duration settle_max = 90s;  // for Deployments, after lost nodes were deleted
+constexpr Duration last_words = 5s;   // the time that controllers get to update statuses
 constexpr Duration still_for = 10s;
 constexpr Duration settle_check_every = 250ms;
 constexpr Duration upgrade_at = 25s;
@@ -67,7 +67,7 @@ bool agree(Operated& scene) {
   return false;
 }
 
-// Nodes tell that they live, and people are told what happened; nobody else has anything to write.
+// Heartbeats of nodes and Events are the only writes of an idle cluster.
 bool is_routine(const std::string& key) {
   return key.starts_with("coordination.k8s.io/leases/") || key.starts_with("/events/") ||
          key.starts_with("events.k8s.io/") || key.starts_with("/nodes/");
@@ -124,8 +124,8 @@ void converges_when_quiet(Scene& scene) {
   if (answered != asked)
     fail(scene, "only " + std::to_string(answered) + " of " + std::to_string(asked) +
                     " nodes take a write");
-  auto told = [&] { return scene.watchers.caught_up() && scene.api_watchers.caught_up(); };
-  if (!cluster.run_until(quiet_max, [&] { return cluster.converged() && told(); }))
+  auto caught_up = [&] { return scene.watchers.caught_up() && scene.api_watchers.caught_up(); };
+  if (!cluster.run_until(quiet_max, [&] { return cluster.converged() && caught_up(); }))
     fail(scene, "replicas or watches stay behind");
   workloads_settle(scene);
 }
@@ -145,7 +145,7 @@ void enough_happened(const Report& report, Violations& violations) {
                                           std::to_string(report.deaths_checked) + " dead nodes");
 }
 
-// The plan, shortened to what was asked for.
+// Returns the plan, reduced to the faults that the options select.
 std::vector<Fault> plan_of(const RunOptions& options, SimCluster& cluster) {
   if (options.plan) return *options.plan;
   auto all = plan_faults(Random(cluster.random().next()), {.count = options.faults});

@@ -1,7 +1,7 @@
 #pragma once
-// One seed: a cluster under clients, watches and faults for a minute or more, then quiet in which
-// everything must converge. If a fault took a backup, a second cluster then begins from it.
-// The report is equal for equal options.
+// Runs one seed: a minute or more with clients, watches and faults, and then a quiet phase in which
+// everything must converge. If a fault took a backup, a second cluster then starts from it. Equal
+// options give equal reports.
 
 #include <map>
 #include <optional>
@@ -22,8 +22,8 @@ struct RunOptions {
   size_t nodes = 0;  // 0: 3, 5 or 7, by the seed
   size_t edges = 0;  // additional nodes without a replica
   size_t faults = 20;
-  bool stop_at_first = false;               // violation
-  std::optional<std::vector<size_t>> only;  // these of the plan, by number: to find what matters
+  bool stop_at_first = false;               // stop at the first violation
+  std::optional<std::vector<size_t>> only;  // the numbers of the faults to keep
   std::optional<std::vector<Fault>> plan;   // in place of the seed's plan, for stories
   std::vector<std::string> show;            // see show.hpp
 };
@@ -52,7 +52,7 @@ struct Report {
 
 size_t nodes_of(const RunOptions& options);
 Report run_seed(const RunOptions& options);
-// How fast a cluster without clients and faults passes its time.
+// Measures how many seconds of an idle cluster are simulated per real second.
 double idle_seconds_per_s(size_t nodes, Duration lasting);
 
 }  // namespace shoal::sim

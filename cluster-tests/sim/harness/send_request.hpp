@@ -7,9 +7,9 @@
 namespace shoal::sim {
 
 inline constexpr Duration request_timeout = 4s;
-inline constexpr int no_answer = 0;  // the status when the node went, or time was up
+inline constexpr int no_answer = 0;  // the status if the node died or the request timed out
 
-// `then` is called once, later; also when nobody answers. `node` is up.
+// Calls `then` once and never synchronously, also without an answer. `node` must be up.
 void send_request(SimCluster& cluster, SimNode& node, http::Request request,
                   std::function<void(const http::Response&)> then);
 

@@ -1,5 +1,5 @@
 #pragma once
-// Prints what happens in a run, for somebody who investigates a failing seed. One thread.
+// Prints the events of a run, to help with investigating a failing seed. One thread.
 
 #include <memory>
 #include <string>

@@ -12,7 +12,7 @@ namespace shoal::sim {
 namespace {
 
 constexpr Duration doubt_lasts = 1s;
-constexpr uint64_t appended_ahead_max = 64;  // entries; a change further on came later
+constexpr uint64_t appended_ahead_max = 64;  // entries; a later change cannot have been known yet
 constexpr size_t scan_bytes_max = 4 << 20;
 
 }  // namespace
@@ -33,7 +33,7 @@ SimCluster::SimCluster(uint64_t seed, size_t nodes, size_t spares, size_t edges)
     member.port = 7443;
     member.zone = std::string(1, static_cast<char>('a' + std::min(i / 2, size_t{2})));
     member.pod_cidr = "10.244." + std::to_string(i) + ".0/24";
-    // An upgrade begins: some run the program of before until they are started again.
+    // The run begins during an upgrade: some nodes run the old program until they restart.
     const bool of_before = i < nodes && i % 2 == 0;
     member.set_levels({log::level_first, of_before ? log::level_first : log::Levels{}.highest});
     members.push_back(member);
@@ -90,8 +90,7 @@ NodeEvents SimCluster::events() {
   return events;
 }
 
-// At the first from where chance leads it to that is up and another, as people would; the caller
-// tries again.
+// Asks another running node, chosen at random. The caller retries.
 void SimCluster::join(const cluster::Member& self,
                       std::function<void(Result<cluster::Members>)> done) {
   auto place = random_.below(nodes_.size());
@@ -134,7 +133,7 @@ void SimCluster::settle() {
   for (auto& node : nodes_) loop_.trace(node->run_ready());
 }
 
-// To the next moment at which anything is due, and what is due then; at most to `end`.
+// Advances to the next moment with an event, at most to `end`, and runs its events.
 void SimCluster::step(Duration end) {
   settle();
   judge_doubts(loop_.now() - doubt_lasts);
@@ -274,12 +273,12 @@ bool SimCluster::quorum_holds(const raft::Membership& membership, LogIndex index
   return raft::quorum_vote(membership, holds) == raft::VoteResult::won;
 }
 
-// Whoever committed it did so under the membership in force there, or under a later one that its
-// log held already.
+// The leader committed the entry under the membership in force at that index, or under a later one
+// that was already in its log.
 bool SimCluster::on_quorum(LogIndex index, Term term) {
   if (quorum_holds(replicas_.membership_at(index), index, term)) return true;
   for (const auto& node : nodes_) {
-    const auto* log = node->log_on_disk();  // of the dead too: the committer may be one of them
+    const auto* log = node->log_on_disk();  // also of dead nodes, since the leader may have died
     if (!log) continue;
     auto membership = replicas_.membership_at(index);
     for (const auto& entry : log->entries(index.next(), log->last_index().next(), scan_bytes_max)) {

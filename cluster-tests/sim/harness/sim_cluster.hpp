@@ -1,7 +1,6 @@
 #pragma once
-// SimCluster: the machines, the network between them and the checkers that look on while it runs.
-// The one loop: whatever is ready at this moment, then the next moment at which something is due.
-// One thread.
+// SimCluster holds the machines, their network, and the checkers that observe them. Its loop runs
+// everything that is ready, and then advances to the next moment with an event. One thread.
 
 #include <deque>
 #include <functional>
@@ -31,9 +30,9 @@ class SimCluster {
   size_t size() const { return nodes_.size(); }  // with the spare ones
   size_t founders() const { return founders_; }
   SimNode& node(size_t i) { return *nodes_[i]; }
-  // The running node that leads in the highest term, as it believes; null when none does.
+  // Returns the running node that considers itself the leader of the highest term, or null.
   SimNode* leader();
-  // Everything that is committed; nothing while no running replica has applied all of it.
+  // Returns a view of all committed changes, or nothing if no running replica has applied them all.
   std::optional<objects::View> newest_view();
   objects::Cache& cache() { return *cache_; }  // of such views
   // Whether the nodes for which `counts` is true are a majority of the voters.
@@ -41,40 +40,41 @@ class SimCluster {
   uint64_t deaths() const { return deaths_; }
   uint64_t snapshots() const { return snapshots_; }  // installed
 
-  // In place of the founders, `node` begins the cluster alone, from a state that ends at `index`.
+  // Lets `node` start the cluster alone instead of the founders, from a state that ends at `index`.
   void found_from_disks(SimNode& node, LogIndex index);
   void start();
-  // From then on no time passes once something is found wrong.
+  // Stops the simulated time at the first violation.
   void stop_at_first() { stop_at_first_ = true; }
   void run_for(Duration d);
-  // Until `done`, at most `limit`; false when it was not done by then.
+  // Runs until `done` is true, for at most `limit`. Returns false after a timeout.
   bool run_until(Duration limit, const std::function<bool()>& done);
-  // All members are up and agree on a leader, and nobody is behind.
+  // Whether all members are up, agree on a leader and have caught up.
   bool converged();
-  // And raft's group is those who are members, none of them between two roles.
+  // Like converged(). In addition, Raft's group equals the members, and no role is changing.
   bool membership_settled();
   // Describes the state of the nodes, for error messages.
   std::string describe();
-  // No member is away, in doubt or counted twice: one disk can be lost, and nothing with it.
+  // Whether one disk can be lost safely: no member is down, in doubt or counted twice.
   bool can_lose_a_disk();
-  // The disks of a node that is down are to be lost; what it held counts as having been there.
+  // Call this before a stopped node loses its disks. Their entries still count as saved.
   void note_lost_disks(SimNode& node);
-  // Told of each entry once, when the first replica has applied it. The listener outlives all
-  // processes.
+  // Is called once for each entry, when the first replica has applied it. The listener must outlive
+  // all processes.
   using Committed = std::function<void(const raft::Entry&, const store::Applied&)>;
   void on_committed(Committed listener) { on_committed_.push_back(std::move(listener)); }
   using Started = std::function<void(const std::string& node)>;
   void on_started(Started listener) { on_started_ = std::move(listener); }
-  // Every actor of every tree runs.
+  // Checks that all actors of all nodes are running.
   void every_death_is_answered();
-  // Judges what is still in doubt.
+  // Checks the entries whose durability is still in doubt.
   void durable() { judge_doubts(loop_.now()); }
-  // The current logs and states of the members.
+  // Compares the current logs and states of the members.
   void compare();
 
  private:
-  // Applied, and not on the disks of a quorum of any membership known then. A leader counts by a
-  // membership that it has appended and that no disk has yet: soon some log tells of it.
+  // An entry that was applied but is not on the disks of a quorum of any known membership. The
+  // leader may have used a membership that it has appended but not saved yet; a log will soon show
+  // it.
   struct Doubt {
     LogIndex index;
     Duration since{0};
@@ -86,7 +86,7 @@ class SimCluster {
   bool on_quorum(LogIndex index, Term term);
   void doubt(LogIndex index, Term term);
   void judge_doubts(Duration before);
-  std::string who_holds(LogIndex index, Term term);  // for people
+  std::string who_holds(LogIndex index, Term term);  // for error messages
   bool quorum_holds(const raft::Membership& membership, LogIndex index, Term term);
   void settle();
   void step(Duration end);
@@ -107,8 +107,8 @@ class SimCluster {
   std::shared_ptr<objects::Cache> cache_ = std::make_shared<objects::Cache>();
   std::vector<Committed> on_committed_;
   Started on_started_ = [](const std::string&) {};
-  LogIndex committed_;                      // told to on_committed_
-  std::map<MemberId, LogIndex> lost_logs_;  // of those whose disks are gone: how far they reached
+  LogIndex committed_;                      // the last index passed to on_committed_
+  std::map<MemberId, LogIndex> lost_logs_;  // the last index of each lost log
   uint64_t deaths_ = 0;
   uint64_t snapshots_ = 0;
 };

@@ -6,12 +6,12 @@ namespace shoal::sim {
 namespace {
 
 constexpr size_t buffered_max = 1 << 20;  // bytes of a stream that a client has not read
-constexpr int dropped = 500;              // what a request is answered that the server forgot
+constexpr int dropped = 500;              // the status of a request that the server dropped
 
 }  // namespace
 
 SimExchange::~SimExchange() {
-  on_close_.clear();  // whoever waits for it may be gone
+  on_close_.clear();  // the listeners may no longer exist
   respond({dropped, {}, {}});
   if (state_ != State::over) over();
 }

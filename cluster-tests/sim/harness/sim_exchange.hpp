@@ -1,6 +1,6 @@
 #pragma once
-// SimExchange: one request's way back to a simulated client, instead of a socket. What the server
-// says goes to the callbacks at once; the client decides when it has read it. One thread.
+// SimExchange carries the response of one request to a simulated client, in place of a socket. The
+// callbacks get the server's output at once; the client decides when it has read it. One thread.
 
 #include <functional>
 #include <vector>
@@ -20,7 +20,7 @@ class SimExchange final : public http::Exchange {
   ~SimExchange() override;
 
   // The client's side.
-  void took(size_t bytes);  // has read so much of the stream
+  void took(size_t bytes);  // the client has read this much of the stream
   void hang_up();
 
   void respond(http::Response response) override;
@@ -40,7 +40,7 @@ class SimExchange final : public http::Exchange {
   Client client_;
   State state_ = State::waiting;
   size_t buffered_ = 0;
-  bool refused_ = false;  // a write, since the buffer was last half empty
+  bool refused_ = false;  // a write was refused since the buffer was half empty
   std::vector<std::function<void()>> on_close_;
   std::function<void()> on_drained_;
 };

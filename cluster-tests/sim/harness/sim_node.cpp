@@ -50,7 +50,7 @@ void SimNode::join() {
 
 void SimNode::start() {
   if (process_ || !wanted_) return;
-  // It comes back as the program that an upgrade has put there meanwhile.
+  // After an upgrade, the node restarts with the new program.
   if (life_ > 0) upgrade_program();
   if (!joined_) return join();
   parts_.self = cluster::with_known_role(parts_.self, known_);
@@ -79,7 +79,7 @@ void SimNode::lose_disks() {
   state_disk_ = std::make_unique<engine::MemoryDisk>(engine::Durability::state);
   founder_ = joined_ = false;
   known_.clear();
-  // A new log is a new member: it has promised nothing.
+  // A node with a new log is a new member, because it has forgotten its votes.
   if (!planted::on(planted::Bug::vote_of_wiped_node)) parts_.self.id = {random_.next() | 1};
 }
 
@@ -96,7 +96,7 @@ void SimNode::found_from_disks() {
 const log::LogStore* SimNode::log_on_disk() {
   if (process_) return &log();
   if (log_of_the_dead_) return log_of_the_dead_.get();
-  if (!joined_) return nullptr;  // nothing was written, and looking must not write
+  if (!joined_) return nullptr;  // nothing was written, and opening the log would write
   auto opened = log::LogStore::open(log_disk_->open(), id());
   if (opened.ok()) log_of_the_dead_ = std::move(*opened);
   return log_of_the_dead_.get();
@@ -117,7 +117,7 @@ void SimNode::end() {
   for (auto& [id, then] : gone) then();
 }
 
-// The write under way is torn, and so not there; or it is there, and nobody heard of it.
+// The write in progress is either torn, or complete but not acknowledged.
 void SimNode::lose_power() {
   if (process_ && random_.below(2)) process_->log_executor().run_front();
   parts_.network->silence(name());
@@ -141,14 +141,14 @@ void SimNode::pause(Duration lasting) {
   });
 }
 
-// A disk that failed once is of no more use to this process: it ends, and opens it again.
+// After a disk error, the process ends. The next one opens the disk again.
 void SimNode::fault(const Status&) {
   parts_.loop->after(1us, [this, life = life_] {
     if (life == life_ && wanted_) restart(guard_restart, false);
   });
 }
 
-// As node/daemon/data_directory.hpp: nothing of its state is served any more.
+// As in node/daemon/data_directory.hpp, the node stops serving its state.
 void SimNode::rebuild(const std::string& why) {
   parts_.loop->after(0us, [this, why, life = life_] {
     if (life != life_ || !wanted_ || !process_) return;
@@ -207,7 +207,7 @@ void SimNode::applied(const store::Applied& applied) {
   auto entries = log().entries(applied.index, applied.index.next(), 1);
   raft::Entry entry;
   if (!entries.empty()) entry = entries.front();
-  // The store may be further: several entries are applied before the first of them is told.
+  // The store may be ahead, because several entries are applied before the first is reported.
   parts_.loop->trace(applied.state_hash);
   if (edge())
     parts_.events.followed(name(), applied);

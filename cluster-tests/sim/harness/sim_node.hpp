@@ -37,14 +37,14 @@ struct NodeEvents {
   // A snapshot has replaced the state.
   std::function<void(const std::string& node, const store::Store&)> installed;
   std::function<void(const std::string& node, const CrashReport&)> crashed;
-  // Entries are handed to the applier under this membership.
+  // Raft has passed entries to the applier under this membership.
   std::function<void(const std::string& node, const std::vector<raft::Entry>&,
                      const raft::SnapshotMeta&)>
       membership;
   std::function<void(const std::string& node, const std::string& why)> cannot_start;
-  // It has found its own state to be wrong; before its disks go.
+  // The node has found its state to be wrong, and is about to discard its disks.
   std::function<void(const std::string& node, const std::string& why)> rebuilt;
-  // Asks a member to let this one in; answered with the members that it then knows.
+  // Asks a member to admit this node. The callback gets the members that it knows afterwards.
   std::function<void(const cluster::Member& self, std::function<void(Result<cluster::Members>)>)>
       join;
 };
@@ -69,33 +69,33 @@ class SimNode {
   const cluster::Member& self() const { return parts_.self; }
   bool edge() const { return parts_.self.edge; }
   bool up() const { return process_ != nullptr; }
-  // Is to be a member of the cluster; one that is not stays down.
+  // Whether the node should be a member. Other nodes stay down.
   bool wanted() const { return wanted_; }
   void want(bool member) { wanted_ = member; }
   SimClock& clock() { return clock_; }
   DiskSpeed& speed() { return speed_; }
-  void heal_disks();  // as fast again as this machine's are
+  void heal_disks();  // restores the normal speed of its disks
   engine::MemoryDisk& log_disk() { return *log_disk_; }
   engine::MemoryDisk& state_disk() { return *state_disk_; }
 
   void start();       // joins first, when its log is a new one
-  void end();         // as SIGKILL: nothing is said to anybody
+  void end();         // like SIGKILL
   void lose_power();  // the same, and the disks lose what was not synced
   // Ends it now and starts it again after `away`.
   void restart(Duration away, bool power);
-  // Nothing runs and nothing is answered for so long, but the clock goes on.
+  // Stops the node for this time. Its clock keeps running.
   void pause(Duration lasting);
   bool paused() const { return paused_; }
   // Empties both disks of a node that is down. It returns with the same name, as a new member.
   void lose_disks();
-  void lose_state();  // of a node that is down: its log is all it has
+  void lose_state();  // the node must be down; it keeps its log
   // Before its first start: it is the only voter of the cluster that its disks now contain.
   void found_from_disks();
   void upgrade_program() { parts_.self.set_levels({}); }  // for its next start
-  // The state of the running process, or the one that the dead process has left; null when that
-  // cannot be read.
+  // Returns the log of the running process, or the one that the dead process has left. Returns null
+  // if it cannot be read.
   const log::LogStore* log_on_disk();
-  // The log holds this entry, or a snapshot that covers it; also of a node that is down.
+  // Whether the log has this entry or a snapshot that covers it. The node may be down.
   bool holds(LogIndex index, Term term);
 
   // These belong to the running process; call them only while up().

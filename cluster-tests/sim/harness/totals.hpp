@@ -1,5 +1,5 @@
 #pragma once
-// Totals: what the seeds of one command came to, printed as text or as one JSON object.
+// Totals sums up the runs of one command, and prints them as text or as one JSON object.
 
 #include <map>
 #include <string>

@@ -7,11 +7,11 @@ constexpr Duration probe_every = 50ms;
 constexpr Duration loss_lasts_min = 3500ms;
 constexpr Duration loss_lasts_more_max = 4s;
 constexpr Duration hang_lasts = 8s;
-constexpr size_t chain_max = 5;  // in a longer line nobody reaches a majority
+constexpr size_t chain_max = 5;  // in a longer line, no node reaches a majority
 constexpr std::string_view names[trials] = {"hung_disk", "broken_link", "everybody_reaches_one",
                                             "chain"};
 
-// Writes through every node, for as long as it lives, and notes the longest time without success.
+// While it exists, it writes through every node and records the longest time without success.
 struct Probe {
   SimCluster& cluster;
   Workload& workload;

@@ -1,6 +1,6 @@
 #pragma once
-// Trials: one thing goes wrong in a cluster that is well, and it must go on serving. What the
-// faults before cannot tell, because several of them may have stopped it together. One thread.
+// A trial injects one fault into a healthy cluster, which must keep serving. The random faults
+// cannot check this, because several of them together may stop a cluster. One thread.
 
 #include "cluster-tests/sim/harness/workload.hpp"
 
@@ -8,8 +8,8 @@ namespace shoal::sim {
 
 enum class Trial : uint8_t {
   hung_disk,              // of the leader
-  broken_link,            // between the leader and another: nobody is deposed
-  everybody_reaches_one,  // and the leader is another
+  broken_link,            // between the leader and a follower; the leader must stay
+  everybody_reaches_one,  // all nodes reach only one follower
   chain,                  // a line of nodes
 };
 inline constexpr size_t trials = 4;

@@ -43,8 +43,8 @@ void Watchers::reconcile(Watcher& watcher) {
       window.changes_since(guarantees.position(), watcher.prefix, 1 + watcher.random.below(64));
   if (changes.ok()) return guarantees.saw(*changes, cluster_.replicas(), cluster_.violations());
   guarantees.expired(cluster_.replicas(), cluster_.violations());
-  // Its history is gone: it lists. A replica that is behind would show an older world than it has
-  // seen.
+  // The history was compacted, so the client lists. It must not use a replica that is behind its
+  // position.
   auto revision = node.store().snapshot().revision();
   if (revision >= guarantees.position()) guarantees.listed(revision);
 }

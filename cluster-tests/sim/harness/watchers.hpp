@@ -1,6 +1,6 @@
 #pragma once
-// Watchers: clients that follow the changes, one at every node and some that move between nodes,
-// each held to the watch guarantees. One thread.
+// Watchers follow the changes of the store: one at every node, and some that move between nodes.
+// Their events are checked against the guarantees of watches. One thread.
 
 #include <memory>
 #include <vector>
@@ -14,7 +14,7 @@ class Watchers {
  public:
   Watchers(SimCluster& cluster, size_t roaming);
   void start();
-  // Every watch has reached what the replicas reached.
+  // Whether every watch has reached the revision of the replicas.
   bool caught_up() const;
   uint64_t events() const;
 

@@ -4,13 +4,13 @@ namespace shoal::sim {
 namespace {
 
 constexpr Duration read_timeout = 2s;
-constexpr Duration write_timeout = 3s;       // what the proposer is given
-constexpr Duration write_timeout_more = 4s;  // what the client gives the node
+constexpr Duration write_timeout = 3s;       // the timeout of the proposer
+constexpr Duration write_timeout_more = 4s;  // the timeout of the client
 constexpr Duration hop_max = 200us;          // from a node to its client
 constexpr Duration burst_lasts = 900ms;
 constexpr Duration burst_every = 3ms;
-constexpr uint64_t burst_reads = 4;   // and then a write
-constexpr Duration retry_max = 60ms;  // a client that was not answered is in a hurry
+constexpr uint64_t burst_reads = 4;   // reads before each write
+constexpr Duration retry_max = 60ms;  // the longest wait before a retry
 
 log::Transaction transaction_of(const Operation& op, Revision at) {
   log::Transaction transaction;
@@ -23,7 +23,7 @@ log::Transaction transaction_of(const Operation& op, Revision at) {
     transaction.preconditions.push_back(log::precondition::AtRevision{op.key, at});
   if (op.action != Action::remove) write.body = Bytes::copy(std::to_string(op.id));
   transaction.writes.push_back(std::move(write));
-  // Now and then a second object in the same transaction, so that there is something to tear apart.
+  // Some transactions write a second object, to test their atomicity.
   if (op.action != Action::remove && op.id % 5 == 0) {
     log::Write pair;
     pair.key = "/pairs" + op.key;
@@ -47,7 +47,7 @@ struct Workload::Call {
 struct Workload::Client {
   Random random;
   size_t node = 0;
-  std::string retry;  // a key; "": nothing is to be repeated
+  std::string retry;  // the key to retry, if any
   Action retried = Action::read;
 };
 
@@ -78,7 +78,7 @@ void Workload::think(Client& client) {
                         [this, &client] { act(client); });
 }
 
-// The client stays where it is as long as somebody is there.
+// The client keeps its node as long as that is up.
 SimNode* Workload::pick(Client& client) {
   if (client.random.below(8) == 0) client.node = client.random.below(cluster_.size());
   for (size_t i = 0; i < cluster_.size(); ++i) {
@@ -119,7 +119,7 @@ void Workload::act(Client& client) {
   }
 }
 
-// Whoever got no answer, or was told to try again, does so soon and maybe elsewhere.
+// A client without an answer, or with a temporary error, retries soon, maybe at another node.
 void Workload::answered(Client& client, const Operation& op) {
   bool again = op.answer == Answer::none || op.answer == Answer::failed;
   if (!again || !running_) return think(client);
@@ -145,7 +145,7 @@ void Workload::burst_on(const std::string& key, Duration until, uint64_t number)
                         [this, key, until, number] { burst_on(key, until, number + 1); });
 }
 
-// Reads, and changes what it read; somebody else may have been faster.
+// Reads an object and then changes it. Another client may change it in between.
 void Workload::change(Client& client, SimNode& node, Action action, const std::string& key) {
   read(node, key, [this, &client, &node, action, key](const Operation& seen) {
     auto then = [this, &client](const Operation&) { think(client); };

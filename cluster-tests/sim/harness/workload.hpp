@@ -1,8 +1,8 @@
 #pragma once
-// Workload: clients that create, change, delete and read a few dozen objects through any node, and
-// write down what they were told. A client does one thing at a time, moves to another node when one
-// is gone, and repeats what failed; a write without an answer stays unknown, and the repeated one
-// is another. One thread.
+// Workload has clients that create, change, delete and read a few dozen objects through any node,
+// and record the answers. A client sends one request at a time, moves to another node when its node
+// dies, and retries after a failure. A retry is a new operation; the result of the unanswered one
+// stays unknown. One thread.
 
 #include <map>
 #include <memory>
@@ -26,17 +26,17 @@ class Workload {
   ~Workload();
 
   void start();
-  // Many reads and writes of one object, through all nodes, for a moment.
+  // Starts a short burst of reads and writes of one object, through all nodes.
   void burst();
-  void stop() { running_ = false; }  // those under way still end
-  // Those under way go into the history as unknown: what they wrote may have been read.
+  void stop() { running_ = false; }  // operations in progress still finish
+  // Records the operations in progress as unknown, because their writes may have been read.
   void give_up();
   size_t under_way() const { return calls_.size(); }
   size_t answered() const { return answered_; }
   size_t retries() const { return retries_; }
   const std::vector<Operation>& history() const { return history_; }
 
-  // One call, for stories: goes through this node, and is in the history when it ends.
+  // Makes one call through this node, for stories. It is added to the history when it ends.
   using Then = std::function<void(const Operation&)>;
   void read(SimNode& node, const std::string& key, Then then);
   // `at` is the revision of the version expected (update, remove).

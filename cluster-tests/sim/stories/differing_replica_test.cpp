@@ -71,11 +71,11 @@ TEST_P(DifferingReplica, detects_its_difference_and_is_rebuilt) {
     found = true;
   }
   EXPECT_TRUE(found);
-  const auto told = cluster.violations().all().size();
+  const auto reported = cluster.violations().all().size();
   scene.put_many(other, 150);
   ASSERT_TRUE(cluster.run_until(10s, [&] { return cluster.converged(); }));
   cluster.compare();
-  EXPECT_EQ(cluster.violations().all().size(), told) << cluster.violations().all().back().what;
+  EXPECT_EQ(cluster.violations().all().size(), reported) << cluster.violations().all().back().what;
 }
 
 }  // namespace

@@ -18,7 +18,7 @@ constexpr std::array stage_names = {"mailbox", "batch", "log_write", "replicatio
 class KilledInFlight : public testing::TestWithParam<std::tuple<std::string, int, uint64_t, bool>> {
 };
 
-struct Told {
+struct Answers {
   size_t answers = 0;
   Operation operation;
 };
@@ -82,7 +82,7 @@ TEST_P(KilledInFlight, one_outcome_and_at_most_one_write) {
   auto [actor, number, seed, through_leader] = GetParam();
   auto stage = static_cast<Stage>(number);
   SimCluster cluster(seed, 3);
-  Told told;
+  Answers received;
   Workload clients(cluster, {});
   settle_on(cluster);
   SimNode* node = cluster.leader();
@@ -92,24 +92,24 @@ TEST_P(KilledInFlight, one_outcome_and_at_most_one_write) {
   LogIndex base = cluster.leader()->log().last_index();
   if (stage == Stage::batch) fill_the_log_writer(cluster, clients, *node);
   clients.write(*node, Action::create, "/sim/story", 0, {}, [&](const Operation& op) {
-    ++told.answers;
-    told.operation = op;
+    ++received.answers;
+    received.operation = op;
   });
   if (stage == Stage::batch) cluster.run_for(10ms);
   // The write is in the mailbox before any actor has run.
   if (stage != Stage::mailbox) {
     ASSERT_TRUE(cluster.run_until(1s, [&] { return reached(stage, cluster, *node, base); }));
   }
-  ASSERT_EQ(told.answers, 0u);
+  ASSERT_EQ(received.answers, 0u);
   // Kill Raft on the leader, or the proposer on the node that received the write.
   SimNode& victim = actor == "raft" ? *cluster.leader() : *node;
   ASSERT_TRUE(victim.system().kill(victim.name() + "/" + actor).ok());
 
-  ASSERT_TRUE(cluster.run_until(10s, [&] { return told.answers > 0 && cluster.converged(); }));
+  ASSERT_TRUE(cluster.run_until(10s, [&] { return received.answers > 0 && cluster.converged(); }));
   cluster.run_for(2s);
-  EXPECT_EQ(told.answers, 1u);
-  EXPECT_EQ(told.operation.answer, Answer::done) << "a patient client is told that it happened";
-  EXPECT_EQ(times_made(cluster, told.operation.id), 1u);
+  EXPECT_EQ(received.answers, 1u);
+  EXPECT_EQ(received.operation.answer, Answer::done) << "a patient client is told that it happened";
+  EXPECT_EQ(times_made(cluster, received.operation.id), 1u);
   EXPECT_EQ(cluster.deaths(), 1u);
   cluster.every_death_is_answered();
   cluster.compare();

@@ -1,6 +1,6 @@
 #pragma once
-// FailoverChecker compares what the cluster believes about its nodes with what the simulator did to
-// them. It reports these violations:
+// FailoverChecker compares what the cluster believes about its nodes with the faults that were
+// injected. It reports these violations:
 //
 //   dead_node_is_noticed    a dead node is Ready or in an endpoint after dead_noticed_max
 //   living_node_is_alive    a healthy node is declared dead, or still counts as dead after
@@ -15,10 +15,10 @@
 #include <string>
 #include <vector>
 
-#include "cluster-tests/sim/checkers/violations.hpp"
+#include "actors/chaos/checkers/violations.hpp"
 #include "schema/base/time.hpp"
 
-namespace shoal::sim {
+namespace shoal::chaos {
 
 inline constexpr Duration dead_noticed_max = 3s;
 inline constexpr Duration return_noticed_max = 5s;
@@ -26,6 +26,13 @@ inline constexpr Duration return_noticed_max = 5s;
 inline constexpr Duration late_verdict_max = 2s;
 // Shards leave a stalled node within 3 s. Their new host then has to start and do the work.
 inline constexpr Duration progress_max = 4s;
+
+// The defaults are for the simulator. Real machines get more time.
+struct FailoverLimits {
+  Duration dead_noticed = dead_noticed_max;
+  Duration return_noticed = return_noticed_max;
+  Duration progress = progress_max;
+};
 
 enum class Health : uint8_t {
   healthy,
@@ -54,7 +61,8 @@ struct ClusterSample {
 
 class FailoverChecker {
  public:
-  explicit FailoverChecker(Violations& violations) : violations_(violations) {}
+  explicit FailoverChecker(Violations& violations, FailoverLimits limits = {})
+      : violations_(violations), limits_(limits) {}
 
   void sample(const ClusterSample& sample);
   // The cluster has committed the verdict that this node is dead.
@@ -67,14 +75,17 @@ class FailoverChecker {
     Health health = Health::healthy;
     Duration since{0};  // since when it has had this health in a calm cluster
     bool checked = false;
+    bool counted = false;  // its current death counts as a check
   };
   void note_health(const ClusterSample& sample);
+  void count_death(const NodeSample& node);
   void check_dead(const NodeSample& node);
   void check_living(const NodeSample& node);
   void check_progress(const ClusterSample& sample);
-  void report(const char* checker, const std::string& what);
+  void report(const char* checker, const std::string& what, std::vector<WitnessLine> witness = {});
 
   Violations& violations_;
+  FailoverLimits limits_;
   std::map<std::string, Known> nodes_;
   std::map<std::string, Duration> waiting_since_;
   Duration now_{0};
@@ -82,4 +93,4 @@ class FailoverChecker {
   size_t deaths_checked_ = 0;
 };
 
-}  // namespace shoal::sim
+}  // namespace shoal::chaos

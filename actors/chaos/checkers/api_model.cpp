@@ -1,8 +1,8 @@
-#include "cluster-tests/sim/checkers/api_model.hpp"
+#include "actors/chaos/checkers/api_model.hpp"
 
 #include <algorithm>
 
-namespace shoal::sim {
+namespace shoal::chaos {
 namespace {
 
 constexpr int ok = 200, created = 201, forbidden = 403, not_found = 404, conflict = 409;
@@ -110,4 +110,4 @@ std::string print(const ApiAnswer& answer) {
   return out;
 }
 
-}  // namespace shoal::sim
+}  // namespace shoal::chaos

@@ -1,8 +1,9 @@
-#include "cluster-tests/sim/checkers/failover.hpp"
+#include "actors/chaos/checkers/failover.hpp"
 
 #include <algorithm>
+#include <utility>
 
-namespace shoal::sim {
+namespace shoal::chaos {
 
 void FailoverChecker::sample(const ClusterSample& sample) {
   note_health(sample);
@@ -12,9 +13,12 @@ void FailoverChecker::sample(const ClusterSample& sample) {
   });
   for (const auto& node : sample.nodes) {
     const Duration stable = now_ - stable_since_;
-    if (node.health == Health::dead && stable >= (impaired ? progress_max : dead_noticed_max))
+    if (node.health == Health::dead && !node.ready && !node.serves) count_death(node);
+    if (node.health == Health::healthy && sample.calm) violations_.checked("living_node_is_alive");
+    if (node.health == Health::dead &&
+        stable >= (impaired ? limits_.progress : limits_.dead_noticed))
       check_dead(node);
-    if (node.health == Health::healthy && stable >= return_noticed_max) check_living(node);
+    if (node.health == Health::healthy && stable >= limits_.return_noticed) check_living(node);
   }
   check_progress(sample);
 }
@@ -24,12 +28,18 @@ void FailoverChecker::note_health(const ClusterSample& sample) {
   for (const auto& node : sample.nodes) {
     auto [known, added] = nodes_.try_emplace(node.name);
     if (!added && sample.calm && known->second.health == node.health) continue;
-    known->second = {node.health, now_};
+    known->second = {node.health, now_, false,
+                     known->second.counted && node.health == Health::dead};
     stable_since_ = now_;
   }
 }
 
+void FailoverChecker::count_death(const NodeSample& node) {
+  if (!std::exchange(nodes_[node.name].counted, true)) violations_.checked("dead_node_is_noticed");
+}
+
 void FailoverChecker::check_dead(const NodeSample& node) {
+  count_death(node);
   if (!std::exchange(nodes_[node.name].checked, true)) ++deaths_checked_;
   if (node.ready || node.serves)
     report("dead_node_is_noticed",
@@ -58,16 +68,23 @@ void FailoverChecker::check_progress(const ClusterSample& sample) {
     const auto known = before.find(work);
     const Duration since = known == before.end() ? now_ : known->second;
     waiting_since_.emplace(work, since);
-    if (now_ - std::max(since, stable_since_) >= progress_max)
-      report("controllers_progress", work + " since " + seconds_text(since));
+    if (now_ - std::max(since, stable_since_) >= limits_.progress)
+      report("controllers_progress", work, {{since, work}});
   }
 }
 
 // The limits start again, so that the next sample does not report the same violation.
-void FailoverChecker::report(const char* checker, const std::string& what) {
-  violations_.add(checker, what + " at " + seconds_text(now_) + "; no fault began or ended since " +
-                               seconds_text(stable_since_));
+void FailoverChecker::report(const char* checker, const std::string& what,
+                             std::vector<WitnessLine> witness) {
+  witness.push_back(
+      {stable_since_, "from now on a majority is healthy, and no fault begins or ends"});
+  witness.push_back({now_, what});
+  std::ranges::stable_sort(witness, {}, &WitnessLine::at);
+  violations_.add({checker,
+                   what + " at " + seconds_text(now_) + "; no fault began or ended since " +
+                       seconds_text(stable_since_),
+                   now_, std::move(witness)});
   stable_since_ = now_;
 }
 
-}  // namespace shoal::sim
+}  // namespace shoal::chaos

@@ -1,10 +1,10 @@
-#include "cluster-tests/sim/checkers/api_history.hpp"
+#include "actors/chaos/checkers/api_history.hpp"
 
 #include <algorithm>
 
 #include "storage/store/key.hpp"
 
-namespace shoal::sim {
+namespace shoal::chaos {
 
 void ApiHistory::changed(const std::string& key, Version version) {
   auto& versions = keys_[key];
@@ -71,4 +71,4 @@ std::string config_maps_prefix(const std::string& namespace_) {
   return store::key_prefix("", "configmaps", namespace_);
 }
 
-}  // namespace shoal::sim
+}  // namespace shoal::chaos

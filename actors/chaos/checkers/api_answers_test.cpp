@@ -1,12 +1,12 @@
 // Tests the checker of API answers with each kind of violation and a similar correct answer.
 
-#include "cluster-tests/sim/checkers/api_answers.hpp"
+#include "actors/chaos/checkers/api_answers.hpp"
 
 #include <gtest/gtest.h>
 
 #include "storage/store/key.hpp"
 
-namespace shoal::sim {
+namespace shoal::chaos {
 namespace {
 
 constexpr const char* namespace_ = "east";
@@ -92,6 +92,21 @@ TEST_F(Judged, a_read_returns_a_state_from_the_time_of_the_call) {
             "api_reads_are_fresh");
 }
 
+TEST_F(Judged, a_violation_names_the_state_and_the_earlier_answer_that_contradict_it) {
+  put(5, "x");
+  put(9, "y", 3);
+  Violations violations;
+  api_answers_explained({patch(3, 9, "y", object({9}, "y")), get(5, 9, object({5}, "x")),
+                         refused(ApiVerb::get, 7, 9, 503, "ServiceUnavailable")},
+                        history_, violations);
+  EXPECT_EQ(violations.total("api_").checks, 2u);
+  const auto& witness = violations.all().at(0).witness;
+  ASSERT_EQ(witness.size(), 3u);
+  EXPECT_EQ(witness[0].text, "revision 9: a at 9 { k=y }, by call 3");
+  EXPECT_EQ(witness[1].at, Duration(3));
+  EXPECT_EQ(witness[2].at, Duration(5));
+}
+
 TEST_F(Judged, a_read_with_a_version_returns_a_real_state_at_least_that_new) {
   put(5, "x");
   put(9, "y");
@@ -123,7 +138,7 @@ TEST_F(Judged, all_pages_belong_to_one_revision) {
   put(9, "y");
   auto first = list(1, 6, 6, {a});
   first.request.limit = 1;
-  EXPECT_EQ(verdict({first}), "api_reads_are_fresh") << "it does not say that more follows";
+  EXPECT_EQ(verdict({first}), "api_reads_are_fresh") << "the continue token is missing";
   first.answer.token = "t";
   EXPECT_EQ(verdict({first}), "");
   auto second = list(3, 9, 6, {b});
@@ -134,7 +149,7 @@ TEST_F(Judged, all_pages_belong_to_one_revision) {
   second.answer.items = {changed, b};
   EXPECT_EQ(verdict({first, second}), "api_reads_are_real");
   second.answer = {410, "Expired", {}, {}, {}, {}};
-  EXPECT_EQ(verdict({first, second}), "api_reads_are_real") << "its history is there";
+  EXPECT_EQ(verdict({first, second}), "api_reads_are_real") << "the revision was not compacted";
   second.horizon = {7};
   EXPECT_EQ(verdict({first, second}), "");
 }
@@ -191,7 +206,8 @@ TEST_F(Judged, refused_writes_and_dry_runs_have_no_effect) {
   EXPECT_EQ(verdict({refused(ApiVerb::remove, 3, 9, 409, "Conflict")}), "api_refusals_are_true");
   EXPECT_EQ(verdict({refused(ApiVerb::remove, 3, 9, 429, "TooManyRequests")}),
             "api_refusals_are_true");
-  EXPECT_EQ(verdict({refused(ApiVerb::remove, 3, 9, 504, "Timeout")}), "") << "nobody knows";
+  EXPECT_EQ(verdict({refused(ApiVerb::remove, 3, 9, 504, "Timeout")}), "")
+      << "the result is unknown";
   auto tried = refused(ApiVerb::remove, 3, 9, 200, "");
   EXPECT_EQ(verdict({tried}), "");
   tried.request.dry_run = true;
@@ -213,7 +229,7 @@ TEST_F(Judged, only_active_namespaces_take_new_objects) {
   put(2, "w");
   put(5, "x", 1);
   const auto x = patch(1, 5, "x", object({5}, "x"));
-  EXPECT_EQ(verdict({missing}), "") << "it was not there at first";
+  EXPECT_EQ(verdict({missing}), "") << "the namespace did not exist at first";
   EXPECT_EQ(verdict({x, missing}), "api_refusals_are_true");
   EXPECT_EQ(verdict({x, ending}), "api_refusals_are_true");
   history_.changed(key, {{7}, ApiObject{"", "u", {7}, "", {{"ending", "true"}}}, 0});
@@ -250,4 +266,4 @@ TEST_F(Judged, deleting_a_collection_removes_all_objects_that_existed_throughout
 }
 
 }  // namespace
-}  // namespace shoal::sim
+}  // namespace shoal::chaos

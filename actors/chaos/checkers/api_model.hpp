@@ -10,7 +10,7 @@
 
 #include "schema/base/ids.hpp"
 
-namespace shoal::sim {
+namespace shoal::chaos {
 
 struct ApiObject {
   std::string name;
@@ -83,4 +83,4 @@ std::string print(const ApiObject& object);
 std::string print(const ApiRequest& request);
 std::string print(const ApiAnswer& answer);
 
-}  // namespace shoal::sim
+}  // namespace shoal::chaos

@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
-#include "cluster-tests/sim/checkers/api_model.hpp"
+#include "actors/chaos/checkers/api_model.hpp"
 
-namespace shoal::sim {
+namespace shoal::chaos {
 
 class ApiHistory {
  public:
@@ -52,4 +52,4 @@ class ApiHistory {
 std::string config_map_key(const std::string& namespace_, const std::string& name);
 std::string config_maps_prefix(const std::string& namespace_);
 
-}  // namespace shoal::sim
+}  // namespace shoal::chaos

@@ -15,14 +15,15 @@
 // Each answer is assigned the earliest revision that explains it, so one pass over the calls is
 // enough. Pure.
 
+#include <map>
 #include <string>
 #include <vector>
 
-#include "cluster-tests/sim/checkers/api_history.hpp"
-#include "cluster-tests/sim/checkers/violations.hpp"
+#include "actors/chaos/checkers/api_history.hpp"
+#include "actors/chaos/checkers/violations.hpp"
 #include "schema/base/time.hpp"
 
-namespace shoal::sim {
+namespace shoal::chaos {
 
 struct ApiCall {
   uint64_t id = 0;
@@ -31,12 +32,40 @@ struct ApiCall {
   std::string node;  // the node that received the request
   Duration asked{0};
   Duration answered{0};  // ignored without an answer
-  Revision newest;       // the newest revision on any replica at the time of the answer
-  Revision horizon;      // history below this revision had been compacted by then
+  Revision newest;       // no newer revision existed at the time of the answer
+  Revision horizon;      // history below this revision may have been compacted by then
 };
+
+// Takes calls in the order in which they were sent.
+class ApiAnswerChecker {
+ public:
+  // The revision `committed` was committed before the first call.
+  explicit ApiAnswerChecker(Revision committed = {}) : known_{committed, std::nullopt} {}
+
+  // Returns the newest revision that the answers before this time prove to be committed.
+  Revision earliest_at(Duration asked);
+  // The history must be complete from earliest_at(call.asked) to call.newest. Returns false for a
+  // violation.
+  bool check(ApiCall call, const ApiHistory& history, Violations& violations);
+  // Takes a call for which the history is not complete. Its answer still restricts later calls.
+  void skip(ApiCall call);
+
+ private:
+  struct Proof {
+    Revision revision;
+    std::optional<ApiCall> call;
+  };
+  void proves(ApiCall call, Revision revision);
+
+  Proof known_;
+  std::multimap<Duration, Proof> coming_;  // by the time of the answer
+};
+
+// Describes a call and its answer in one line.
+WitnessLine witness_of(const ApiCall& call);
 
 void namespaces_end_empty(const ApiHistory& history, Violations& violations);
 void api_answers_explained(std::vector<ApiCall> calls, const ApiHistory& history,
                            Violations& violations);
 
-}  // namespace shoal::sim
+}  // namespace shoal::chaos

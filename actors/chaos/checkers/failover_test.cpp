@@ -1,10 +1,10 @@
 // Tests each guarantee of failover with samples that keep it and samples that violate it.
 
-#include "cluster-tests/sim/checkers/failover.hpp"
+#include "actors/chaos/checkers/failover.hpp"
 
 #include <gtest/gtest.h>
 
-namespace shoal::sim {
+namespace shoal::chaos {
 namespace {
 
 class Failover : public testing::Test {
@@ -30,6 +30,7 @@ TEST_F(Failover, a_dead_node_that_is_noticed_in_time_passes) {
   pass(10s);
   EXPECT_EQ(found(), "");
   EXPECT_EQ(checker.deaths_checked(), 1u);
+  EXPECT_EQ(violations.total("dead_node_is_noticed").checks, 1u);
 }
 
 TEST_F(Failover, a_dead_node_that_stays_ready_is_reported) {
@@ -96,4 +97,4 @@ TEST_F(Failover, work_that_waits_for_an_impaired_minority_is_reported) {
 }
 
 }  // namespace
-}  // namespace shoal::sim
+}  // namespace shoal::chaos

@@ -1,10 +1,10 @@
 // Tests that the checker detects a violation of each guarantee of watches.
 
-#include "cluster-tests/sim/checkers/api_watch.hpp"
+#include "actors/chaos/checkers/api_watch.hpp"
 
 #include <gtest/gtest.h>
 
-namespace shoal::sim {
+namespace shoal::chaos {
 namespace {
 
 // Object a is created red at revision 2. It changes at 4, turns blue at 6 and red at 7, and is
@@ -95,4 +95,4 @@ TEST_F(Watched, a_watch_is_refused_only_when_its_history_is_gone) {
 }
 
 }  // namespace
-}  // namespace shoal::sim
+}  // namespace shoal::chaos

@@ -12,10 +12,10 @@
 #include <string>
 #include <vector>
 
-#include "cluster-tests/sim/checkers/api_history.hpp"
-#include "cluster-tests/sim/checkers/violations.hpp"
+#include "actors/chaos/checkers/api_history.hpp"
+#include "actors/chaos/checkers/violations.hpp"
 
-namespace shoal::sim {
+namespace shoal::chaos {
 
 struct ApiEvent {
   std::string type;  // ADDED, MODIFIED, DELETED or BOOKMARK
@@ -27,7 +27,9 @@ class ApiWatch {
  public:
   // Only the namespace and the color of `selection` are used.
   ApiWatch(std::string name, ApiRequest selection)
-      : name_(std::move(name)), selection_(std::move(selection)) {}
+      : name_(std::move(name)),
+        selection_(std::move(selection)),
+        prefix_(config_maps_prefix(selection_.namespace_)) {}
 
   const ApiRequest& selection() const { return selection_; }
   Revision position() const { return position_; }  // the revision at which it resumes
@@ -40,6 +42,9 @@ class ApiWatch {
   // Announces initial events, whose state must include the revision `at_least`.
   void begins_with_state(Revision at_least);
   void saw(const ApiEvent& event, const ApiHistory& history, Violations& violations);
+  // Takes an event for which the history is not complete, and checks only its order.
+  void skip(const ApiEvent& event, Violations& violations);
+  bool awaits_state() const { return initial_; }
   void expired(Revision horizon, Violations& violations) const;
   // Returns whether the watch has received all selected changes.
   bool caught_up(const ApiHistory& history) const;
@@ -49,12 +54,14 @@ class ApiWatch {
   ApiEvent event_of(const ApiHistory::Change& change, const ApiHistory& history) const;
   // Returns the first selected change in (after, through].
   std::optional<Revision> missed(Revision after, Revision through, const ApiHistory& history) const;
+  bool in_order(const ApiEvent& event, Violations& violations) const;
   void initial(const ApiEvent& event, const ApiHistory& history, Violations& violations);
   void wrong(const char* checker, const ApiEvent& event, const std::string& why,
-             Violations& violations) const;
+             Violations& violations, const std::string& fact = "") const;
 
   std::string name_;
   ApiRequest selection_;
+  std::string prefix_;
   Revision position_;
   bool initial_ = false;  // initial events are still arriving
   Revision at_least_;
@@ -62,4 +69,4 @@ class ApiWatch {
   uint64_t events_ = 0;
 };
 
-}  // namespace shoal::sim
+}  // namespace shoal::chaos
