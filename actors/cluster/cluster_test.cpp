@@ -95,11 +95,14 @@ TEST(Cluster, a_leader_whose_log_device_hangs_is_replaced_and_returns) {
   auto* hung = three.leader();
   ASSERT_NE(hung, nullptr);
   NodeName writer;
-  std::string fault;
-  for (auto* m : {&three.m1, &three.m2, &three.m3})
-    (three.nodes.at(m->name).get() == hung ? fault : writer) =
-        three.nodes.at(m->name).get() == hung ? m->data_dir + "/log-fault" : m->name;
-  std::ofstream(fault) << "hang";
+  engine::FaultyDisk* disk = nullptr;
+  for (auto* m : {&three.m1, &three.m2, &three.m3}) {
+    if (three.nodes.at(m->name).get() == hung)
+      disk = &m->log_faults;
+    else
+      writer = m->name;
+  }
+  disk->inject({.delay = Duration::max()});
   auto begun = std::chrono::steady_clock::now();
   ASSERT_TRUE(three[writer].put("demo/k/during", "v").ok());
   EXPECT_TRUE(eventually([&] {
@@ -110,7 +113,7 @@ TEST(Cluster, a_leader_whose_log_device_hangs_is_replaced_and_returns) {
          std::chrono::duration<double>(std::chrono::steady_clock::now() - begun).count() * 1e3);
   EXPECT_TRUE(three[writer].put("demo/k/after", "v").ok());
   EXPECT_EQ(hung->value("demo/k/after"), "") << "what is not on its disk is not applied";
-  std::filesystem::remove(fault);
+  disk->heal();
   EXPECT_TRUE(eventually([&] { return hung->value("demo/k/after") == "v"; }));
 }
 
@@ -217,10 +220,16 @@ TEST(Cluster, any_node_lists_peers_and_actors_and_kills_one_elsewhere) {
     return listed.ok() && peers.find(R"("connected":false)") == std::string::npos;
   })) << peers;
   EXPECT_NE(peers.find(R"("role":"Leader")"), std::string::npos) << peers;
-  auto actors = TestNode::wait<std::string>([&](auto r) { three["n3"].cluster->list_actors(r); });
+  auto actors =
+      TestNode::wait<std::string>([&](auto r) { three["n3"].cluster->list_actors("", r); });
   ASSERT_TRUE(actors.ok());
   for (const char* path : {"n1/raft", "n2/cluster/watch", "n3/proposer"})
     EXPECT_NE(actors->find(path), std::string::npos) << path;
+  actors = TestNode::wait<std::string>(
+      [&](auto r) { three["n3"].cluster->list_actors("n2/cluster", r); });
+  ASSERT_TRUE(actors.ok());
+  EXPECT_NE(actors->find("n2/cluster/watch"), std::string::npos);
+  EXPECT_EQ(actors->find("/raft"), std::string::npos);
   auto killed =
       TestNode::wait<Done>([&](auto r) { three["n3"].cluster->kill_actor("n2:raft", r); });
   EXPECT_TRUE(killed.ok()) << killed.status().to_string();

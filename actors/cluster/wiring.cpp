@@ -16,6 +16,7 @@
 #include "actors/cluster/rules/senders.hpp"
 #include "actors/cluster/rules/upgrade.hpp"
 #include "actors/cluster/transport.hpp"
+#include "actors/net/link/link_faults.hpp"
 #include "schema/actor/remote.hpp"
 #include "schema/base/log/logging.hpp"
 
@@ -91,6 +92,7 @@ class RealCluster final : public Cluster {
   std::vector<ActorSpec> link_actors() override {
     return real_links_ ? real_links_->actors() : std::vector<ActorSpec>();
   }
+  std::shared_ptr<link::LinkFaults> link_faults() const override { return link_faults_; }
   ActorSpec upstream(Ref<replica::RaftActor::Mail> mailbox) override {
     return worker<UpstreamActor>("upstream", std::move(mailbox), cluster_).on(Scheduler::consensus);
   }
@@ -109,9 +111,22 @@ class RealCluster final : public Cluster {
   void leave(const NodeName& node, Reply<Done> reply) override;
   Held held() const override { return {cluster_->setup.disk->held_at(), cluster_->readable}; }
   void list_peers(Reply<std::string> reply) override { cluster::list_peers(cluster_, reply); }
-  void list_actors(Reply<std::string> reply) override { cluster::list_actors(cluster_, reply); }
+  void list_actors(const std::string& under, Reply<std::string> reply) override {
+    cluster::list_actors(cluster_, under, reply);
+  }
   void ask_usage(const usage::Namespaces& namespaces, Reply<usage::Samples> reply) override {
     cluster::ask_usage(cluster_, namespaces, reply);
+  }
+  void read_journals(const std::string& namespace_,
+                     std::function<void(std::map<NodeName, journal::Page>)> done) override {
+    cluster::read_journals(cluster_, namespace_, std::move(done));
+  }
+  void poll_trace(tap::Poll poll, Reply<tap::Page> reply) override {
+    cluster::poll_trace(cluster_, std::move(poll), reply);
+  }
+  void ask_faults(const NodeName& node, const FaultRequest& request, Duration deadline) override {
+    if (node == cluster_->name()) return cluster_->setup.serve_faults(request);
+    cluster_->inspect(node, request, deadline);
   }
   void list_raft(Reply<std::string> reply) override { cluster::list_raft(cluster_, reply); }
   void raft_status(Reply<std::string> reply) override { cluster::raft_status(cluster_, reply); }
@@ -131,6 +146,7 @@ class RealCluster final : public Cluster {
   Ref<DiskActor::Mail> disk_;
   Ref<RetentionActor::Mail> retention_;
   uint16_t port_ = 0;
+  const std::shared_ptr<link::LinkFaults> link_faults_ = std::make_shared<link::LinkFaults>();
   RealLinks* real_links_ = nullptr;  // owned by cluster_; null in the simulator
   MemberId logged_leader_;  // used only by the Raft actor
 };
@@ -189,7 +205,10 @@ struct Inbox {
   void on(const Member& from, ChangesRequest& m) const { edges->take(from.name, std::move(m)); }
   void on(const Member&, ForwardedRead& m) const { edges->take(m); }
   void on(const Member&, Relay& m) const { edges->take(std::move(m)); }
-  void on(const Member&, Inspection& m) const { answer_inspection(cluster, m); }
+  void on(const Member& from, Inspection& m) const {
+    if (auto* request = std::get_if<FaultRequest>(&m)) request->sender = from.name;
+    answer_inspection(cluster, m);
+  }
   void on(const Member& from, Observation& m) const {
     if (cluster->directory.find(m.peer) &&
         cluster->peer_observations.note(from.name, m.peer, m.health, cluster->setup.clock->mono()))
@@ -277,6 +296,7 @@ Status RealCluster::open() {
   options.control_queue_bytes_max = control_queue_bytes;
   options.log = [](const std::string& line) { log_info("link", {{"message", line}}); };
   options.metrics = setup.metrics;
+  options.faults = link_faults_;
   SHOAL_ASSIGN(auto links, make_links(std::move(options), callbacks()));
   port_ = links->port();
   real_links_ = links.get();

@@ -4,24 +4,20 @@
 
 #include "actors/access/request/errors.hpp"
 #include "actors/cluster/rules/no_leader.hpp"
+#include "schema/base/actor_path.hpp"
 
 namespace shoal::node {
 namespace {
 
 using AnswerDone = std::function<void(api::Answer)>;
 
-Reply<std::string> document_to(AnswerDone done) {
-  return Reply<std::string>([done](Result<std::string> text) {
-    if (!text.ok()) return done(api::status_answer(text.status(), {}));
-    api::Answer answer;
-    answer.body = std::move(*text);
-    done(std::move(answer));
-  });
-}
-
 void answer_actors(cluster::Cluster& cluster, const api::Call& call, AnswerDone done) {
-  if (call.target.verb != api::Verb::remove)
-    return cluster.list_actors(document_to(std::move(done)));
+  if (call.target.verb != api::Verb::remove) {
+    const std::string under = call.target.name.empty()
+                                  ? std::string(api::query_value(call.query, "under"))
+                                  : actor_path(call.target.name);
+    return cluster.list_actors(under, document_to(std::move(done)));
+  }
   const auto answer = [done](Result<Done> killed) {
     done(api::status_answer(killed.status(), {}));
   };
@@ -72,6 +68,15 @@ class ClusterViews final : public api::LiveViews {
 };
 
 }  // namespace
+
+Reply<std::string> document_to(AnswerDone done) {
+  return Reply<std::string>([done](Result<std::string> text) {
+    if (!text.ok()) return done(api::status_answer(text.status(), {}));
+    api::Answer answer;
+    answer.body = std::move(*text);
+    done(std::move(answer));
+  });
+}
 
 std::shared_ptr<api::LiveViews> make_live_views(cluster::Cluster& cluster,
                                                 Ref<replica::RaftMail> raft, NodeName self) {

@@ -86,6 +86,15 @@ TEST_F(Blame, a_lack_of_memory_is_charged_to_the_thread_that_took_it) {
   EXPECT_EQ(culprit(by_user), "nobody");
 }
 
+TEST_F(Blame, an_injected_spin_gives_no_object_a_strike) {
+  begin(1, "pod");
+  begin(1, "");
+  sample(1, {.user_ns = 20 * second_ns});
+  const auto found = find_culprit(*table_, *observations_, by_guard);
+  EXPECT_TRUE(table_->add_strike(*found->work, found->failure, 7));
+  EXPECT_FALSE(table_->strikes[0].is_valid());
+}
+
 TEST_F(Blame, strikes_are_bounded_and_survive_the_process) {
   Work work;
   work.set("agent", std::string(1000, 'x'));

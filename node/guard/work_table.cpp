@@ -26,6 +26,7 @@ std::string_view Work::key() const {
 }
 
 bool WorkTable::add_strike(const Work& work, Failure failure, int64_t now_ns) {
+  if (work.key().empty()) return true;  // an injected fault has marked its work like this
   for (uint32_t at = 0; at < strikes_max; ++at) {
     StrikeEntry& entry = strikes[at];
     uint64_t expected = StrikeEntry::unused;

@@ -10,4 +10,9 @@ namespace shoal {
 std::string actor_name(std::string_view path);
 std::string actor_path(std::string_view name);
 
+// Returns true if `path` is `top` or a path below it.
+inline bool is_at_or_below(std::string_view path, std::string_view top) {
+  return path.starts_with(top) && (path.size() == top.size() || path[top.size()] == '/');
+}
+
 }  // namespace shoal

@@ -52,6 +52,32 @@ struct ActorStatus {
   # Type of the message that the actor is handling now.
   lastCrash @11 :Text $Api.proto(12);
   # Reason of the last crash.
+  cpuSeconds @12 :Float64 $Api.proto(13) $Api.always;
+  # CPU time of its handlers and of its own threads, over all restarts.
+  handlingSeconds @13 :Float64 $Api.proto(14) $Api.always;
+  # Total time that its handlers have taken, over all restarts.
+  waitedSeconds @14 :Float64 $Api.proto(15) $Api.always;
+  # Total time that the handled messages have waited in the mailbox, over all restarts.
+  lastDeath @15 :ActorDeath $Api.proto(16);
+  # The last death and the recovery from it. Absent if the actor has not died.
+}
+
+struct ActorDeath {
+  # The death of an actor. Each duration counts from the death, and is absent until its step is done.
+  generation @0 :Int64 $Api.proto(1) $Api.always;
+  # The generation that died.
+  time @1 :Api.MicroTime $Api.proto(2);
+  # When it died, by the clock of its machine.
+  detectSeconds :union $Api.proto(3) { unset @2 :Void; value @3 :Float64; }
+  # Seconds until its supervisor noticed the death.
+  restartSeconds :union $Api.proto(4) { unset @4 :Void; value @5 :Float64; }
+  # Seconds until the actor had started again.
+  workSeconds :union $Api.proto(5) { unset @6 :Void; value @7 :Float64; }
+  # Seconds until it did useful work again: it had handled a message to its end, and was able to do
+  # its job. For that, a supervisor must have started its children, Raft must know a leader, and a
+  # controller or the scheduler must have taken over its shard.
+  idle @8 :Bool $Api.proto(6);
+  # True if no message was waiting, so that workSeconds ends when the actor was ready for one.
 }
 
 struct Peer
@@ -102,6 +128,13 @@ struct PeerStatus {
   # What the cluster believes: Dead if declaredDead is set, else Stalled or Healthy.
   controllers @12 :List(Text) $Api.proto(13);
   # The shards of controllers that are placed on the member, such as deployment-0 or scheduler.
+  faultsAllowed @13 :Bool $Api.proto(14) $Api.always;
+  # Whether the member has answered and runs with --allow-faults.
+  faultsStoppedAt @14 :Api.MicroTime $Api.proto(15);
+  # When a user last ended all faults of the member at once, as shoal chaos stop does. A chaos run
+  # ends when this time changes.
+  faultsStoppedBy @15 :Text $Api.proto(16);
+  # The user who did so.
 }
 
 struct RaftStatus

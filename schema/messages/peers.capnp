@@ -4,7 +4,9 @@
 
 using Mail = import "mail.capnp";
 using Cluster = import "cluster.capnp";
+using Journal = import "journal.capnp";
 using Raft = import "raft.capnp";
+using Tap = import "tap.capnp";
 using Usage = import "usage.capnp";
 $Mail.folder("actors/cluster/rules");
 $Mail.namespace("cluster");
@@ -150,6 +152,9 @@ struct Inspection {
     actors @2 :ListActors;  # The actors of the node.
     killActor @3 :KillActor;  # Kill one of them.
     podUsage @4 :SampleUsage;  # The CPU and memory that its pods use.
+    pollTrace @5 :PollTrace;  # The messages that its actors handle.
+    journal @6 :Journal.Read;  # Its last writes and their causes.
+    faults @7 :FaultRequest;  # Create, list or end its faults.
   }
 }
 
@@ -167,6 +172,9 @@ struct NodeStatus {
   notified @5 :Mail.LogIndex;
   # The last entry that it has applied, saved and told its actors about.
   unheard @6 :List(Observation) $Mail.max(1024);  # The members that it does not hear.
+  faultsAllowed @7 :Bool;  # It runs with --allow-faults.
+  faultsStoppedAt @8 :Mail.WallTime;  # When a user last ended all of its faults. 0: never.
+  faultsStoppedBy @9 :Text;  # That user.
 }
 
 struct GetRaftReport {
@@ -207,6 +215,7 @@ struct ReportedMember {
 
 struct ListActors {
   reply @0 :Mail.Reply(List(ActorRow));  # Answered at once.
+  under @1 :Text;  # If it is not empty, only this path and those below it.
 }
 
 struct ActorRow {
@@ -222,6 +231,19 @@ struct ActorRow {
   quarantined @9 :UInt64;  # The number of messages that were removed because they crashed it.
   lastCrash @10 :Text;  # The reason of its last crash.
   handling @11 :Text;  # The type of the message that it is handling.
+  cpuTime @12 :Mail.Duration;  # Of its handlers and its threads.
+  handlerTime @13 :Mail.Duration;  # The total time of its handlers.
+  waitTime @14 :Mail.Duration;  # The total time that the handled messages have waited.
+  lastDeath @15 :DeathRow $Mail.optional;  # Absent if it has not died.
+}
+
+struct DeathRow {
+  generation @0 :UInt64;  # The generation that died.
+  time @1 :Mail.WallTime;  # When it died.
+  noticed @2 :Mail.Duration $Mail.optional;  # The time until its supervisor noticed that.
+  started @3 :Mail.Duration $Mail.optional;  # The time until the actor had started again.
+  working @4 :Mail.Duration $Mail.optional;  # The time until it did useful work, or was ready to.
+  idle @5 :Bool;  # No message was waiting then.
 }
 
 struct KillActor {
@@ -229,8 +251,34 @@ struct KillActor {
   reply @1 :Mail.Reply(Mail.Done);  # notFound if there is no such actor.
 }
 
+struct PollTrace {
+  poll @0 :Tap.Poll;  # The trace.
+  reply @1 :Mail.Reply(Tap.Page);  # Answered at once.
+}
+
 struct SampleUsage {
   namespaces @0 :List(Text) $Mail.type("usage::Namespaces");  # An empty list asks for all.
   reply @1 :Mail.Reply(List(Mail.Entry(Text, Usage.PodSample)));
   # The samples, by the uid of the pod.
+}
+
+struct FaultRequest {
+  # The sender has authorized the user. The receiver checks everything else.
+  verb @0 :FaultVerb;  # What to do.
+  fault @1 :Text;  # For create: the Fault as JSON.
+  dryRun @2 :Bool;  # For create: only check the fault.
+  name @3 :Text;  # Selects the fault with this name. Empty: any name.
+  uid @4 :Text;  # For remove: the uid that the fault must have. Empty: any.
+  labelSelector @5 :Text;  # Selects faults, as in a query.
+  fieldSelector @6 :Text;  # Selects faults, as in a query.
+  user @7 :Text;  # The user who asks.
+  sender @8 :Text;  # The node from which the request has arrived. The receiver sets it.
+  reply @9 :Mail.Reply(List(Text));  # The faults that were found, created or ended, as JSON.
+}
+
+enum FaultVerb {
+  list @0;
+  create @1;
+  end @2;  # End the selected faults, and keep their records.
+  remove @3;  # End the named fault, and forget it.
 }

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <atomic>
+#include <cstddef>
 
 namespace shoal::replica {
 namespace {
@@ -19,14 +20,17 @@ struct Layout {
   uint64_t killer;
   uint64_t program;
   std::atomic<uint64_t> applying;
+  uint8_t excused;
 };
 static_assert(std::atomic<uint64_t>::is_always_lock_free);
 
 class MappedPage final : public ApplyPage {
  public:
   MappedPage(Layout* layout, uint64_t program) : layout_(layout) {
-    const ApplyTrace left = layout->magic == page_magic ? trace() : ApplyTrace{};
+    ApplyTrace left = layout->magic == page_magic ? trace() : ApplyTrace{};
+    if (layout->excused) left.applying = {};
     put(after_start(left, program));
+    layout_->excused = 0;
     layout_->magic = page_magic;
   }
   ~MappedPage() override { munmap(layout_, sizeof(Layout)); }
@@ -72,6 +76,14 @@ LogIndex held_at(const ApplyTrace& trace) {
 ApplyTrace after_applied(const ApplyTrace& trace, LogIndex index) {
   if (trace.killer > index) return {{}, trace.killer, trace.deaths, trace.program};
   return {{}, {}, 0, trace.program};
+}
+
+void excuse_death(const std::string& page_file, bool excused) {
+  const int fd = ::open(page_file.c_str(), O_WRONLY | O_CLOEXEC);
+  if (fd < 0) return;  // this node applies no log
+  const uint8_t byte = excused;
+  [[maybe_unused]] const ssize_t written = pwrite(fd, &byte, 1, offsetof(Layout, excused));
+  ::close(fd);
 }
 
 Result<std::unique_ptr<ApplyPage>> ApplyPage::open(const std::string& file, uint64_t program) {

@@ -1,14 +1,22 @@
 #include "storage/replica/handles.hpp"
 
+#include "schema/actor/write_gate.hpp"
 #include "storage/replica/applied_gate.hpp"
 #include "storage/replica/replica.capnp.hpp"
+#include "storage/replica/write_journal.hpp"
 
 namespace shoal::replica {
 
-void Proposer::operator()(log::Transaction transaction, Reply<store::Outcome> reply) const {
+void Proposer::operator()(log::Transaction transaction, Reply<store::Outcome> reply,
+                          const journal::Cause& cause) const {
   if (check_)
     if (Status checked = check_(transaction); !checked.ok())
       return reply.answer(std::move(checked));
+  if (journal_) reply = journal_->record(transaction, cause, std::move(reply));
+  // Nobody waits for the result of an Event, which is not a step of the writer's work.
+  if (current_write_gate && reply && !transaction.writes.empty() &&
+      !current_write_gate->allows_write())
+    return reply.answer(Status(Code::unavailable, "a fault has killed the writer"));
   if (actor_.send(Propose{.transaction = std::move(transaction), .reply = reply}) !=
       Delivery::accepted)
     reply.answer(Status(Code::too_many_requests, "this node has too many writes under way"));

@@ -111,6 +111,10 @@ bool RaftActor::awake() {
   return raft_ != nullptr;
 }
 
+bool RaftActor::warm() const {
+  return raft_ && raft_->leader();
+}
+
 void RaftActor::wake_in_time() {
   const int ticks = waiting_.empty() ? raft_->idle_ticks() : 1;
   const auto due = std::max(ticked_ + setup_->timing.tick * ticks, context().now());

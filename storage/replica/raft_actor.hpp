@@ -12,6 +12,7 @@
 #include <optional>
 
 #include "schema/actor/actor.hpp"
+#include "schema/actor/warms_up.hpp"
 #include "schema/base/executor.hpp"
 #include "storage/replica/interfaces.hpp"
 #include "storage/replica/leadership.hpp"
@@ -63,12 +64,13 @@ inline constexpr size_t entry_bytes_max = 1u << 20;
 // entries would only become smaller.
 inline constexpr size_t writes_under_way_max = 1;
 
-class RaftActor final : public Actor<RaftActor, RaftMail> {
+class RaftActor final : public Actor<RaftActor, RaftMail>, public WarmsUp {
  public:
   RaftActor(Context& context, std::shared_ptr<const RaftSetup> setup);
   ~RaftActor() override;
 
   Status start() override;
+  bool warm() const override;  // the log is open and a leader is known
   void on(const PeerMessage& m);
   void on(const Submit& m);
   void on(const ReadIndex& m);

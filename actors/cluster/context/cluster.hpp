@@ -27,15 +27,18 @@
 #include "actors/cluster/identity/identity.hpp"
 #include "actors/cluster/keys/key_rotation.capnp.hpp"
 #include "actors/cluster/rules/cluster_actors.capnp.hpp"
+#include "actors/cluster/rules/peers.capnp.hpp"
 #include "actors/cluster/rules/retention.hpp"
 #include "actors/cluster/rules/roles.hpp"
 #include "actors/cluster/rules/state_hashes.hpp"
 #include "actors/runtime/supervision/tree.hpp"
+#include "actors/runtime/tap/tap.capnp.hpp"
 #include "actors/usage/usage.hpp"
 #include "schema/actor/actor_spec.hpp"
 #include "schema/base/executor.hpp"
 #include "schema/base/link.hpp"
 #include "storage/disk_pressure/disk_pressure.hpp"
+#include "storage/journal/journal.capnp.hpp"
 #include "storage/replica/disk.hpp"
 #include "storage/replica/handles.hpp"
 #include "storage/replica/proposer_actor.hpp"
@@ -43,6 +46,9 @@
 
 namespace shoal {
 class System;
+}
+namespace shoal::link {
+class LinkFaults;
 }
 
 namespace shoal::cluster {
@@ -71,6 +77,17 @@ struct ClusterSetup {
   std::function<void(uint32_t level)> on_feature_level;
   System* system = nullptr;  // runs this node's actors, which administrators can list and kill
   Ref<SamplerMail> sampler;  // null if this node runs no pods
+  // Records the writes of the cluster's own actors. Null on a witness, which does not write.
+  replica::WriteJournal* writes = nullptr;
+  // Answers another node from the journal, on a thread that may be busy for some milliseconds.
+  std::function<void(const journal::Read&)> read_journal = [](const journal::Read& read) {
+    read.reply.answer(journal::Page{});
+  };
+  // Serves requests about this node's faults, and adds their fields to its status.
+  std::function<void(const FaultRequest&)> serve_faults = [](const FaultRequest& request) {
+    request.reply.answer(Status(Code::method_not_allowed, "this node has no faults"));
+  };
+  std::function<void(NodeStatus&)> describe_faults = [](NodeStatus&) {};
   // Called if this replica's state must not be used any more. It must then be rebuilt from other
   // members, after a restart of the process. Called at most once, from any thread.
   std::function<void(const std::string& why)> rebuild;
@@ -124,6 +141,8 @@ class Cluster : public replica::LeaderRoute {
   virtual std::vector<ActorSpec> actors() = 0;
   // Returns the actors of real links (RealLinks::actors()). Call it once, before close().
   virtual std::vector<ActorSpec> link_actors() = 0;
+  // Faults that are set here affect only real links.
+  virtual std::shared_ptr<link::LinkFaults> link_faults() const = 0;
   // Returns the actor that an edge node runs instead of RaftActor.
   virtual ActorSpec upstream(Ref<replica::RaftActor::Mail> mailbox) = 0;
 
@@ -151,9 +170,17 @@ class Cluster : public replica::LeaderRoute {
   // answer within a second are missing in the list of actors, and are shown as not connected in the
   // list of peers.
   virtual void list_peers(Reply<std::string> reply) = 0;
-  virtual void list_actors(Reply<std::string> reply) = 0;
+  // Unless `under` is empty, it asks only one node, for that path and those below it.
+  virtual void list_actors(const std::string& under, Reply<std::string> reply) = 0;
   // Merges the answers of the samplers of this node and of all that answer within a second.
   virtual void ask_usage(const usage::Namespaces& namespaces, Reply<usage::Samples> reply) = 0;
+  // Asks the journals of all other nodes. Those that do not answer in time are missing.
+  virtual void read_journals(const std::string& namespace_,
+                             std::function<void(std::map<NodeName, journal::Page>)> done) = 0;
+  // Asks the node of the traced actor. Returns not_found if there is no such node.
+  virtual void poll_trace(tap::Poll poll, Reply<tap::Page> reply) = 0;
+  // Passes the request to a member, which may be this node.
+  virtual void ask_faults(const NodeName& node, const FaultRequest& request, Duration deadline) = 0;
   // The state of Raft on every node that answers, and on this node alone.
   virtual void list_raft(Reply<std::string> reply) = 0;
   virtual void raft_status(Reply<std::string> reply) = 0;

@@ -6,6 +6,7 @@
 #include "actors/cluster/rules/documents.hpp"
 #include "actors/cluster/rules/placement.hpp"
 #include "actors/cluster/rules/raft_document.hpp"
+#include "actors/runtime/supervision/message_tap.hpp"
 #include "actors/runtime/supervision/system.hpp"
 #include "schema/base/actor_path.hpp"
 
@@ -33,26 +34,34 @@ ActorRow row_of(const ActorView& view) {
                view.handled,
                view.quarantined,
                "",
-               view.handling_message};
+               view.handling_message,
+               view.cpu_time,
+               view.handler_time,
+               view.wait_time};
   if (view.last_crash) row.last_crash = view.last_crash->reason;
+  if (const auto& last = view.recovery)
+    row.last_death = DeathRow{last->generation, last->died_wall, last->noticed,
+                              last->started,    last->working,   last->idle};
   return row;
 }
 
-std::vector<ActorRow> local_rows(const ClusterContext& cluster) {
+std::vector<ActorRow> local_rows(const ClusterContext& cluster, const std::string& under) {
   std::vector<ActorRow> rows;
-  for (const auto& view : cluster.setup.system->tree()) rows.push_back(row_of(view));
+  for (const auto& view : cluster.setup.system->tree(under)) rows.push_back(row_of(view));
   if (rows.size() > actor_rows_max) rows.resize(actor_rows_max);
   return rows;
 }
 
 NodeStatus status_of(const ClusterContext& cluster) {
-  return {cluster.setup.self.id,
-          role_of(cluster),
-          cluster.setup.leadership->term(),
-          cluster.setup.disk->store().applied(),
-          cluster.setup.disk->held_at(),
-          LogIndex{cluster.notified.load()},
-          cluster.peer_observations.unheard_by(cluster.name())};
+  NodeStatus status{cluster.setup.self.id,
+                    role_of(cluster),
+                    cluster.setup.leadership->term(),
+                    cluster.setup.disk->store().applied(),
+                    cluster.setup.disk->held_at(),
+                    LogIndex{cluster.notified.load()},
+                    cluster.peer_observations.unheard_by(cluster.name())};
+  cluster.setup.describe_faults(status);
+  return status;
 }
 
 void ask_sampler(const ClusterContext& cluster, const SampleUsage& request) {
@@ -64,16 +73,39 @@ struct InspectionAnswers {
   const ClusterContextPtr& cluster;
   void operator()(const GetNodeStatus& m) const { m.reply.answer(status_of(*cluster)); }
   void operator()(const GetRaftReport& m) const { report_raft(cluster, m.reply); }
-  void operator()(const ListActors& m) const { m.reply.answer(local_rows(*cluster)); }
+  void operator()(const ListActors& m) const { m.reply.answer(local_rows(*cluster, m.under)); }
+  void operator()(const journal::Read& m) const { cluster->setup.read_journal(m); }
+  void operator()(const PollTrace& m) const {
+    if (m.poll.must_exist && !cluster->setup.system->find(m.poll.path))
+      return m.reply.answer(Status(Code::not_found, "there is no actor " + m.poll.path));
+    m.reply.answer(cluster->setup.system->tap().poll(m.poll, cluster->setup.clock->mono()));
+  }
   void operator()(const SampleUsage& m) const {
     // Only the reply holds the link's credit, which bounds the calls to the runtime.
     if (m.reply) ask_sampler(*cluster, m);
   }
+  void operator()(const FaultRequest& m) const { cluster->setup.serve_faults(m); }
   void operator()(const KillActor& m) const {
     const Status status = cluster->setup.system->kill(m.path);
     m.reply.answer(status.ok() ? Result<Done>(Done{}) : status);
   }
 };
+
+void list_subtree(const ClusterContextPtr& cluster, const std::string& under,
+                  const Reply<std::string>& reply) {
+  using Rows = std::vector<ActorRow>;
+  const NodeName node = under.substr(0, under.find('/'));
+  const auto answer = [cluster, under, node, reply](Result<Rows> rows) {
+    if (!rows.ok())
+      return reply.answer(Status(Code::unavailable, "node " + node + " does not answer"));
+    // An older node sends all of its actors.
+    std::erase_if(*rows, [&](const ActorRow& row) { return !is_at_or_below(row.path, under); });
+    reply.answer(actors_document(*rows, cluster->setup.clock->wall()));
+  };
+  if (node == cluster->name()) return answer(local_rows(*cluster, under));
+  if (!cluster->directory.find(node)) return answer(Rows());
+  cluster->inspect(node, ListActors{Reply<Rows>(answer), under}, view_deadline);
+}
 
 }  // namespace
 
@@ -99,10 +131,12 @@ void list_peers(const ClusterContextPtr& cluster, Reply<std::string> reply) {
   });
 }
 
-void list_actors(const ClusterContextPtr& cluster, Reply<std::string> reply) {
+void list_actors(const ClusterContextPtr& cluster, const std::string& under,
+                 Reply<std::string> reply) {
+  if (!under.empty()) return list_subtree(cluster, under, reply);
   gather(cluster, ListActors{},
          [cluster, reply](const std::map<NodeName, std::vector<ActorRow>>& answers) {
-           auto rows = local_rows(*cluster);
+           auto rows = local_rows(*cluster, "");
            for (const auto& [name, theirs] : answers)
              rows.insert(rows.end(), theirs.begin(), theirs.end());
            std::sort(rows.begin(), rows.end(),
@@ -168,6 +202,20 @@ void ask_usage(const ClusterContextPtr& cluster, const usage::Namespaces& namesp
            });
   };
   ask_sampler(*cluster, {namespaces, Reply<usage::Samples>(with_own)});
+}
+
+void read_journals(const ClusterContextPtr& cluster, const std::string& namespace_,
+                   std::function<void(std::map<NodeName, journal::Page>)> done) {
+  gather(cluster, journal::Read{namespace_}, std::move(done));
+}
+
+void poll_trace(const ClusterContextPtr& cluster, tap::Poll poll, Reply<tap::Page> reply) {
+  const NodeName node = poll.path.substr(0, poll.path.find('/'));
+  const PollTrace request{std::move(poll), reply};
+  if (node == cluster->name()) return answer_inspection(cluster, request);
+  if (!cluster->directory.find(node))
+    return reply.answer(Status(Code::not_found, "there is no node " + node));
+  cluster->inspect(node, request, view_deadline);
 }
 
 void kill_actor(const ClusterContextPtr& cluster, const std::string& name, Reply<Done> reply) {

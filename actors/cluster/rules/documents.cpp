@@ -5,12 +5,31 @@
 #include "actors/cluster/rules/document_writer.hpp"
 #include "schema/base/actor_path.hpp"
 #include "schema/base/text.hpp"
+#include "schema/model/values/time.hpp"
 
 namespace shoal::cluster {
 namespace {
 
 double seconds(Duration d) {
   return std::chrono::duration<double>(d).count();
+}
+
+void write_seconds(json::Writer& out, std::string_view key, std::optional<Duration> time) {
+  if (!time) return;
+  out.plain_key(key);
+  out.number(seconds(*time));
+}
+
+void write_death(json::Writer& out, const DeathRow& death) {
+  out.plain_key("lastDeath");
+  out.begin_object();
+  member(out, "generation", death.generation);
+  member(out, "time", api::MicroTime::from_unix_ns(to_unix_ns(death.time)).to_string());
+  write_seconds(out, "detectSeconds", death.noticed);
+  write_seconds(out, "restartSeconds", death.started);
+  write_seconds(out, "workSeconds", death.working);
+  member(out, "idle", death.idle);
+  out.end_object();
 }
 
 }  // namespace
@@ -32,6 +51,11 @@ std::string peers_document(const std::vector<PeerRow>& rows) {
     member(out, "declaredDead", row.member.dead);
     member(out, "stalled", row.member.stalled);
     member(out, "health", row.member.dead ? "Dead" : row.member.stalled ? "Stalled" : "Healthy");
+    member(out, "faultsAllowed", row.status.faults_allowed);
+    if (const int64_t stopped = to_unix_ns(row.status.faults_stopped_at)) {
+      member(out, "faultsStoppedAt", api::MicroTime::from_unix_ns(stopped).to_string());
+      member(out, "faultsStoppedBy", row.status.faults_stopped_by);
+    }
     out.plain_key("controllers");
     out.begin_array();
     for (const auto& shard : row.shards) out.text(shard);
@@ -54,12 +78,15 @@ std::string actors_document(const std::vector<ActorRow>& rows, WallTime now) {
     member(out, "mailboxDepth", row.mailbox_depth);
     out.plain_key("ageSeconds");
     out.number(row.started == WallTime{} ? 0 : std::max(0.0, seconds(now - row.started)));
-    out.plain_key("oldestMessageSeconds");
-    out.number(seconds(row.oldest_message));
+    write_seconds(out, "oldestMessageSeconds", row.oldest_message);
     member(out, "handled", row.handled);
     member(out, "quarantined", row.quarantined);
     if (!row.handling.empty()) member(out, "handling", row.handling);
     if (!row.last_crash.empty()) member(out, "lastCrash", row.last_crash);
+    write_seconds(out, "cpuSeconds", row.cpu_time);
+    write_seconds(out, "handlingSeconds", row.handler_time);
+    write_seconds(out, "waitedSeconds", row.wait_time);
+    if (row.last_death) write_death(out, *row.last_death);
     end_item(out);
   }
   return end_list(out);

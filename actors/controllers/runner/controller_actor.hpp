@@ -24,6 +24,7 @@
 #include "actors/controllers/runner/workload_actor.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "schema/actor/actor.hpp"
+#include "schema/actor/warms_up.hpp"
 #include "storage/objects/quarantine.hpp"
 
 namespace shoal::controllers {
@@ -34,7 +35,7 @@ class QueueMeasures;
 // incarnations of the controller, as the actors do.
 using Workloads = std::map<ObjectName, std::pair<WorkloadRef, MonoTime>>;
 
-class ControllerActor final : public Actor<ControllerActor, ControllerMail> {
+class ControllerActor final : public Actor<ControllerActor, ControllerMail>, public WarmsUp {
  public:
   struct World {
     std::shared_ptr<const ControllersSetup> setup;
@@ -46,6 +47,7 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail> {
   ControllerActor(Context& context, World world);
   ~ControllerActor() override;
   Status start() override;
+  bool warm() const override { return phase_ == Phase::hosting || !world_.setup->hosts(shard_); }
   void on(const Changed&);
 
  private:
@@ -57,6 +59,8 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail> {
     MonoTime began{};
     LastPlan last;
     std::optional<Duration> requeue_after;
+    journal::Wake wake;  // why the object is reconciled
+    Revision written;    // the last write of the job
   };
   // A unit that was proposed and has no outcome yet.
   struct Unit {
@@ -89,11 +93,12 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail> {
   void looked(const ObjectName& name, Result<ReconciliationPtr> result);
   void propose_waiting();
   bool may_propose(const Unit& unit, const log::Transaction& transaction);
-  void propose(std::shared_ptr<const Unit> unit, log::Transaction transaction);
+  void propose(std::shared_ptr<const Unit> unit, log::Transaction transaction, journal::Wake wake);
   void outcome(const Unit& unit, Result<store::Outcome> result);
   void note_outcome(Job& job, const Unit& unit, const Result<store::Outcome>& result);
   void finish_if_done(const ObjectName& name);
   void finish(const ObjectName& name, bool failed);
+  void note_next_wake(const ObjectName& name, const Job& job, bool failed);
   void passivate();
   void write_events();
   void write_events_later();
@@ -119,6 +124,7 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail> {
   MonoTime next_sweep_ = MonoTime::min();
   WorkQueue queue_;
   std::map<ObjectName, Job> jobs_;
+  std::map<ObjectName, journal::Wake> wakes_;  // why objects are in the queue; absent: a scan
   std::map<ObjectName, LastPlan> last_;    // of failed objects, until their next reconcile
   std::map<ObjectName, FactTimes> times_;  // only for objects that have facts
   std::set<ObjectName> unseen_;            // not reconciled since this node became the host

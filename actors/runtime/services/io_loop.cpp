@@ -6,6 +6,8 @@
 #include <future>
 #include <optional>
 
+#include "actors/runtime/services/thread_time.hpp"
+
 namespace shoal {
 
 struct IoLoop::Core {
@@ -22,9 +24,10 @@ struct IoLoop::Core {
     scope.emplace(owner);
   }
 
-  // These two belong to the thread that runs the handlers.
+  // These three belong to the thread that runs the handlers.
   OwningActor owner;
   std::optional<OwnerScope> scope;
+  bool has_own_thread = false;
   boost::asio::io_context context{1};
 };
 
@@ -46,13 +49,17 @@ void IoLoop::run_in_thread(const std::string& name) {
   thread_ = Thread(name, [this, core = core_] {
     thread_id_ = std::this_thread::get_id();
     const auto work = boost::asio::make_work_guard(core->context);
+    core->has_own_thread = true;
     core->run_as_owner([&core] { core->context.run(); });
+    core->has_own_thread = false;
   });
 }
 
 void IoLoop::adopt() {
   post([core = core_.get(), owner = OwningActor()] {
-    if (core->scope) core->work_for(owner);
+    if (!core->scope) return;
+    core->work_for(owner);
+    if (core->has_own_thread) charge_thread_to(owner.path);
   });
 }
 

@@ -3,6 +3,7 @@
 #include <pthread.h>
 
 #include "actors/runtime/services/cpu.hpp"
+#include "actors/runtime/services/thread_time.hpp"
 
 namespace shoal {
 
@@ -39,6 +40,7 @@ Thread::Thread(std::string name, std::function<void()> body)
         name_this_thread(name);
         use_normal_priority();
         const OwnerScope scope(owner);
+        charge_thread_to(owner.path);
         run_supervised(body);
       }) {}
 

@@ -1,4 +1,4 @@
 # Runs actors under supervisors on CAF's scheduler.
-shoal_module(supervision LINKS supervision_rules services actor base EXTERNAL caf
+shoal_module(supervision LINKS supervision_rules tap services actor base EXTERNAL caf
              MESSAGES supervision.capnp TEST_MESSAGES supervision_test.capnp)
 add_subdirectory(rules)

@@ -3,7 +3,9 @@
 #include <caf/all.hpp>
 #include <vector>
 
+#include "actors/runtime/services/cpu.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
+#include "schema/actor/warms_up.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/work_mark.hpp"
 
@@ -32,16 +34,19 @@ class Handle final : public IncarnationHandle {
       end->what = ChildEvent::What::end_yourself;
       return SupervisorRef(mailbox_).send_unbounded(std::shared_ptr<const ChildEvent>(end));
     }
-    if (auto incarnation = caf::actor_cast<caf::actor>(incarnation_)) {
+    if (auto incarnation = cell()) {
       caf::anon_send<caf::message_priority::high>(incarnation, StopAtom::value);
     }
   }
   void kill() override {
     // The high priority lets this message overtake all waiting ones.
-    if (auto incarnation = caf::actor_cast<caf::actor>(incarnation_)) {
+    if (auto incarnation = cell()) {
       caf::anon_send<caf::message_priority::high>(
           incarnation, caf::exit_msg{incarnation.address(), caf::exit_reason::kill});
     }
+  }
+  void wake() override {
+    if (auto incarnation = cell()) caf::anon_send(incarnation, WakeAtom::value);
   }
   void dismiss() override {
     dismissed_ = true;
@@ -54,6 +59,7 @@ class Handle final : public IncarnationHandle {
   }
 
  private:
+  caf::actor cell() const { return caf::actor_cast<caf::actor>(incarnation_); }
   void notify(ChildEvent::What what, Exit exit, std::string reason) {
     if (notified_[static_cast<int>(what)].exchange(true)) return;
     ChildEvent child_event = news_;
@@ -84,8 +90,11 @@ class Incarnation : public caf::event_based_actor {
   void on_wake();
   bool start();
   void process();
-  bool handle(const Letter& letter);
+  // These return false if the incarnation has ended.
+  bool handle(FaultyTurn* turn);
+  bool handle_under_faults(const Injections::List& faults, uint8_t stage);
   void run(const Letter& letter);
+  void note_if_working();
   void end(Exit exit, std::string reason);
   void report(const std::string& reason);
   // Runs `action`. Returns false if it threw an exception, which ended this incarnation.
@@ -98,7 +107,9 @@ class Incarnation : public caf::event_based_actor {
   Reentry self_;
   std::unique_ptr<ActorBase> body_;
   const WorksOnObject* object_ = nullptr;  // a base of body_, if it has one
+  const WarmsUp* warms_up_ = nullptr;      // the same
   std::unique_ptr<Letter> in_hand_;
+  MonoTime now_;  // in process(): the end of the last handler
   // For a crash report. A process can have 100,000 cells, so these are smaller than HandledMessage.
   struct Recent {
     std::string_view name;
@@ -107,6 +118,8 @@ class Incarnation : public caf::event_based_actor {
   };
   std::vector<Recent> last_;  // oldest first
   bool quarantined_ = false;
+  bool has_handled_ = false;  // a message; jobs of earlier incarnations do not count
+  bool working_ = false;
   bool ended_ = false;
 };
 
@@ -125,8 +138,12 @@ caf::behavior Incarnation::make_behavior() {
 void Incarnation::on_wake() {
   const ActorScope scope(self_);
   const LogScope log_scope(world_.path);
-  if (ended_ || (!body_ && !start())) return;
-  process();
+  if (ended_) return;
+  // Reading this clock is a system call, so it measures whole batches.
+  const bool measures = !world_.injections->world.deterministic;
+  const MonoTime before = measures ? thread_cpu_clock().mono() : MonoTime{};
+  if (body_ || start()) process();
+  if (measures) world_.record->add_cpu_time(thread_cpu_clock().mono() - before);
 }
 
 template <class Action>
@@ -154,10 +171,12 @@ bool Incarnation::start() {
       Context::World{world_.path, world_.spec.mailbox, *generation, world_.clock, world_.timers,
                      world_.spawner, world_.seed, world_.blocking_pool, world_.scheduler});
   self_ = context_->reentry();
+  const TraceScope scope({{}, world_.record->message_id(0)});
   Status started;
   if (!guarded([&] {
         body_ = world_.spec.make(*context_);
         object_ = dynamic_cast<const WorksOnObject*>(body_.get());
+        warms_up_ = dynamic_cast<const WarmsUp*>(body_.get());
         const WorkMark mark(object_);
         started = body_->start();
       })) {
@@ -168,6 +187,7 @@ bool Incarnation::start() {
     return false;
   }
   world_.record->running(*generation, world_.clock->wall());
+  world_.injections->reach(*world_.record, Milestone::started, *generation);
   if (world_.spec.rules.type == ChildType::worker) handle_->announce();
   if (context_->stopping()) end(Exit::normal, "done");
   return !ended_;
@@ -175,38 +195,69 @@ bool Incarnation::start() {
 
 void Incarnation::process() {
   RunningPage* page = world_.running_page;
-  const MonoTime until = world_.clock->mono() + batch_time_max;
-  for (size_t i = 0; i < batch_messages_max && world_.clock->mono() < until; ++i) {
-    in_hand_ = world_.spec.mailbox->take();
-    if (!in_hand_) return;
+  now_ = world_.clock->mono();
+  const MonoTime until = now_ + batch_time_max;
+  for (size_t i = 0; i < batch_messages_max && now_ < until; ++i) {
+    // Read before the letter is taken, so that the letter cannot overtake those which an ending
+    // fault returns.
+    auto faults = world_.injections->any() ? world_.injections->list() : nullptr;
+    auto [returned, stage] = world_.record->take_returned();
+    if (returned) faults = world_.injections->list();  // it may come from a new fault
+    in_hand_ = returned ? std::move(returned) : world_.spec.mailbox->take();
+    if (!in_hand_) return note_if_working();
     if (page) page->begin(world_.path, in_hand_->id);
-    bool alive = handle(*in_hand_);
+    const bool alive = faults ? handle_under_faults(*faults, stage) : handle(nullptr);
     if (page) page->end();
     if (!alive) return;
     in_hand_ = nullptr;
+    note_if_working();
   }
   caf::anon_send(this, WakeAtom::value);
 }
 
-bool Incarnation::handle(const Letter& letter) {
-  MonoTime now = world_.clock->mono();
+bool Incarnation::handle(FaultyTurn* turn) {
+  const Letter& letter = *in_hand_;
+  const MonoTime began = world_.clock->mono();
   if (last_.size() == crash_messages_max) last_.erase(last_.begin());
-  last_.push_back({letter.name, letter.trace, now});
-  world_.record->begin(letter.name, now);
-  TraceScope scope({letter.trace, letter.id});
+  last_.push_back({letter.name, letter.trace, began});
+  world_.record->begin(letter, began);
+  const TraceScope scope({letter.trace, world_.record->message_id(letter.id)});
+  if (world_.tap->active())
+    world_.tap->observe(world_.path, context_->generation(), letter,
+                        *world_.injections->world.registry, *world_.clock);
+  if (turn) turn->in_handler();
   if (!guarded([&] { run(letter); })) return false;
-  world_.record->finish();
+  now_ = world_.clock->mono();
+  world_.record->finish(now_);
   if (!context_->stopping()) return true;
   in_hand_ = nullptr;
   end(Exit::normal, "done");
   return false;
 }
 
+bool Incarnation::handle_under_faults(const Injections::List& faults, uint8_t stage) {
+  FaultyTurn turn(faults, world_.record, stage);
+  turn.before_handler(in_hand_);
+  if (in_hand_ && !handle(&turn)) return false;
+  if (turn.death().empty()) return turn.after_handler(in_hand_), true;
+  in_hand_ = nullptr;  // its handler has returned
+  end(Exit::failure, turn.death());
+  return false;
+}
+
 void Incarnation::run(const Letter& letter) {
   const WorkMark mark(object_);
   auto* job = dynamic_cast<const JobLetter*>(&letter);
-  if (!job) return body_->receive(letter);
-  if (job->generation == context_->generation()) job->run();
+  if (job && job->generation != context_->generation()) return;
+  job ? job->run() : body_->receive(letter);
+  has_handled_ = true;
+}
+
+void Incarnation::note_if_working() {
+  if (working_ || (warms_up_ && !warms_up_->warm())) return;
+  if (!has_handled_ && world_.record->waiting() > 0) return;
+  working_ = true;
+  world_.injections->reach(*world_.record, has_handled_ ? Milestone::working : Milestone::idle);
 }
 
 void Incarnation::report(const std::string& reason) {
@@ -235,7 +286,11 @@ void Incarnation::end(Exit exit, std::string reason) {
     quarantined_ = world_.spec.mailbox->put_back(std::move(in_hand_));
   }
   in_hand_ = nullptr;
-  if (exit == Exit::failure) report(reason);
+  if (exit == Exit::failure) {
+    world_.injections->reach(*world_.record, Milestone::died,
+                             context_ ? context_->generation() : 0);
+    report(reason);
+  }
   // The destructor of a service joins threads, so it can hang like a handler.
   if (world_.running_page) world_.running_page->begin(world_.path, 0);
   body_ = nullptr;
@@ -254,10 +309,12 @@ std::shared_ptr<IncarnationHandle> spawn_incarnation(caf::actor_system& system,
                                                      IncarnationSetup world) {
   auto handle = std::make_shared<Handle>(world.spec.rules.type == ChildType::supervisor,
                                          world.spec.mailbox, world.child_event, world.notify);
-  world.record->starting(handle);
+  const auto record = world.record;
   world.alive->fetch_add(1);
   caf::actor incarnation = system.spawn<Incarnation, caf::lazy_init>(std::move(world), handle);
+  // A kill must find the cell as soon as it finds the handle.
   handle->set(incarnation);
+  record->starting(handle);
   caf::anon_send(incarnation, WakeAtom::value);
   return handle;
 }

@@ -10,6 +10,8 @@
 #include <memory>
 #include <string>
 
+#include "actors/runtime/supervision/injections.hpp"
+#include "actors/runtime/supervision/message_tap.hpp"
 #include "actors/runtime/supervision/running_page.hpp"
 #include "actors/runtime/supervision/spawner.hpp"
 
@@ -32,6 +34,8 @@ struct IncarnationSetup {
   BlockingPool* blocking_pool = nullptr;
   Scheduler scheduler = Scheduler::control;
   RunningPage* running_page = nullptr;
+  Injections* injections = nullptr;
+  MessageTap* tap = nullptr;
   const std::function<void(const CrashReport&)>* on_crash = nullptr;
   std::atomic<size_t>* alive = nullptr;  // number of cells that have not ended yet
 };

@@ -3,7 +3,15 @@
 #include <algorithm>
 #include <utility>
 
+#include "schema/base/actor_path.hpp"
+
 namespace shoal {
+namespace {
+
+// A message id has the number of the record above these bits, and the id of the letter in them.
+constexpr int letter_id_bits = 32;
+
+}  // namespace
 
 std::string_view actor_state_name(ActorState state) {
   switch (state) {
@@ -21,9 +29,13 @@ std::string_view actor_state_name(ActorState state) {
   return "unknown";
 }
 
-Record::Record(std::string path, std::string_view kind, bool supervisor,
+Record::Record(uint32_t number, std::string path, std::string_view kind, bool supervisor,
                std::shared_ptr<Mailbox> mailbox)
-    : path_(std::move(path)), kind_(kind), supervisor_(supervisor), mailbox_(std::move(mailbox)) {}
+    : number_(number),
+      path_(std::move(path)),
+      kind_(kind),
+      supervisor_(supervisor),
+      mailbox_(std::move(mailbox)) {}
 
 void Record::starting(std::shared_ptr<IncarnationHandle> incarnation) {
   std::lock_guard lock(mutex_);
@@ -52,15 +64,17 @@ void Record::degraded(bool degraded) {
   degraded_ = degraded;
 }
 
-void Record::begin(std::string_view message, MonoTime now) {
+void Record::begin(const Letter& letter, MonoTime now) {
   std::lock_guard lock(mutex_);
-  handling_ = message;
+  if (letter.posted != MonoTime{}) wait_time_ += std::max(now - letter.posted, 0ns);
+  handling_ = letter.name;
   handling_since_ = now;
   ++handled_;
 }
 
-void Record::finish() {
+void Record::finish(MonoTime now) {
   std::lock_guard lock(mutex_);
+  handler_time_ += now - handling_since_;
   handling_since_ = {};
 }
 
@@ -70,13 +84,73 @@ void Record::crashed(CrashReport report) {
   last_crash_ = std::move(report);
 }
 
+void Record::died(Recovery recovery) {
+  std::lock_guard lock(mutex_);
+  recovery_ = recovery;
+  started_at_ = working_at_ = std::nullopt;
+}
+
+void Record::reach(Milestone milestone, MonoTime now) {
+  std::lock_guard lock(mutex_);
+  if (recovery_) recovery_->reach(milestone, now);
+  if (milestone == Milestone::started) started_at_ = now, working_at_.reset();
+  if (milestone >= Milestone::working) working_at_ = now;
+}
+
+Record::Returned Record::take_returned() {
+  if (!has_returned_.load(std::memory_order_acquire) || mailbox_->suspended()) return {};
+  std::lock_guard lock(mutex_);
+  if (returned_.empty()) return {};
+  Returned first = std::move(returned_.front());
+  returned_.pop_front();
+  has_returned_ = !returned_.empty();
+  return first;
+}
+
+void Record::give_back(Returned letter, End end) {
+  {
+    std::lock_guard lock(mutex_);
+    returned_.insert(end == End::front ? returned_.begin() : returned_.end(), std::move(letter));
+    has_returned_ = true;
+  }
+  if (const auto running = incarnation()) running->wake();
+}
+
+// Destroying a letter may call back, so it happens after the lock is released.
+void Record::close() {
+  mailbox_->close();
+  std::list<Returned> gone;
+  std::lock_guard lock(mutex_);
+  gone.swap(returned_);
+  has_returned_ = false;
+}
+
+size_t Record::waiting() const {
+  const size_t in_mailbox = mailbox_->depth();
+  std::lock_guard lock(mutex_);
+  return in_mailbox + returned_.size();
+}
+
+void Record::update_mailbox(int pauses, std::optional<bool> suspended) {
+  std::lock_guard lock(pause_mutex_);
+  pauses_ += pauses;
+  suspended_ = suspended.value_or(suspended_);
+  mailbox_->suspend(suspended_ || pauses_ > 0);
+  // The mailbox wakes the actor only for its own letters.
+  if (const auto running = incarnation(); running && has_returned_) running->wake();
+}
+
+uint64_t Record::message_id(uint64_t letter_id) const {
+  return uint64_t{number_} << letter_id_bits | static_cast<uint32_t>(letter_id);
+}
+
 ActorView Record::view(MonoTime now) const {
   ActorView view;
   view.path = path_;
   if (auto slash = path_.rfind('/'); slash != path_.npos) view.parent = path_.substr(0, slash);
   view.kind = kind_;
   view.supervisor = supervisor_;
-  view.mailbox_depth = mailbox_->depth();
+  view.mailbox_depth = waiting();
   if (auto oldest = mailbox_->oldest_posted(); oldest && oldest->time_since_epoch().count()) {
     view.oldest_message = std::max<Duration>(now - *oldest, 0ns);
   }
@@ -88,6 +162,12 @@ ActorView Record::view(MonoTime now) const {
   view.handled = handled_;
   view.quarantined = quarantined_;
   view.last_crash = last_crash_;
+  view.cpu_time = Duration(cpu_ns_.load(std::memory_order_relaxed));
+  view.handler_time = handler_time_;
+  view.wait_time = wait_time_;
+  view.recovery = recovery_;
+  view.started_at = started_at_;
+  view.working_at = working_at_;
   if (handling_since_ != MonoTime{}) {
     view.handling = std::max<Duration>(now - handling_since_, 0ns);
     view.handling_message = handling_;
@@ -113,7 +193,12 @@ std::shared_ptr<Record> Registry::record(const std::string& path, std::string_vi
   std::lock_guard lock(mutex_);
   auto& record = records_[path];
   if (!record || record->mailbox() != mailbox) {
-    old = std::exchange(record, std::make_shared<Record>(path, kind, supervisor, mailbox));
+    do ++last_number_;
+    while (last_number_ == 0 || by_number_.contains(last_number_));
+    old = std::exchange(record,
+                        std::make_shared<Record>(last_number_, path, kind, supervisor, mailbox));
+    by_number_[last_number_] = record.get();
+    if (old) by_number_.erase(old->number());
   }
   return record;
 }
@@ -128,13 +213,23 @@ void Registry::forget(const std::string& path) {
   decltype(records_)::node_type gone;
   std::lock_guard lock(mutex_);
   gone = records_.extract(path);
+  if (gone) by_number_.erase(gone.mapped()->number());
 }
 
-std::vector<std::shared_ptr<Record>> Registry::all() const {
+std::vector<std::shared_ptr<Record>> Registry::all(const std::string& under) const {
   std::vector<std::shared_ptr<Record>> all;
   std::lock_guard lock(mutex_);
-  for (const auto& [path, record] : records_) all.push_back(record);
+  for (auto at = records_.lower_bound(under); at != records_.end(); ++at) {
+    if (!at->first.starts_with(under)) break;
+    if (under.empty() || is_at_or_below(at->first, under)) all.push_back(at->second);
+  }
   return all;
+}
+
+std::string Registry::sender_of(const Letter& letter) const {
+  std::lock_guard lock(mutex_);
+  const auto at = by_number_.find(static_cast<uint32_t>(letter.cause >> letter_id_bits));
+  return at == by_number_.end() ? "" : at->second->path();
 }
 
 }  // namespace shoal

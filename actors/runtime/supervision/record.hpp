@@ -1,14 +1,16 @@
 #pragma once
 // Record holds what is known about the actor at one path, across incarnations, from its first start
-// until it is forgotten. Registry holds all records of a System. Both are thread safe and call no
-// other code while they hold a lock.
+// until it is forgotten. Registry holds all records of a System. Both are thread safe.
 
+#include <atomic>
+#include <list>
 #include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
 #include "actors/runtime/supervision/tree.hpp"
@@ -23,28 +25,58 @@ class IncarnationHandle {
   virtual void stop() = 0;  // lets the current message finish
   virtual void kill() = 0;
   virtual void dismiss() = 0;   // as kill, by its supervisor's plan: no death, and not reported
+  virtual void wake() = 0;      // makes it look for letters
   virtual void announce() = 0;  // tells the supervisor that the actor has started; called once
 };
 
 class Record {
  public:
-  Record(std::string path, std::string_view kind, bool supervisor,
+  // A letter that a fault has taken from the mailbox and given back.
+  struct Returned {
+    std::unique_ptr<Letter> letter;
+    uint8_t stage = 0;  // see FaultyTurn
+  };
+  enum class End : uint8_t { front, back };
+
+  Record(uint32_t number, std::string path, std::string_view kind, bool supervisor,
          std::shared_ptr<Mailbox> mailbox);
 
   void starting(std::shared_ptr<IncarnationHandle> incarnation);
   void running(uint64_t generation, WallTime now);
   void ended(const IncarnationHandle* incarnation);
   void degraded(bool degraded);
-  void begin(std::string_view message, MonoTime now);
-  void finish();
+  void begin(const Letter& letter, MonoTime now);
+  void finish(MonoTime now);
+  void add_cpu_time(Duration time) { cpu_ns_.fetch_add(time.count(), std::memory_order_relaxed); }
   void crashed(CrashReport report);
+  void died(Recovery recovery);
+  void reach(Milestone milestone, MonoTime now);
+
+  // The actor handles these letters before those of the mailbox. The result may have no letter.
+  Returned take_returned();
+  void give_back(Returned letter, End end);
+  void close();  // drops all letters
+  size_t waiting() const;
+  // The actor takes no letter until each pause() has had its unpause(), and while it is suspended.
+  void pause() { update_mailbox(1, std::nullopt); }
+  void unpause() { update_mailbox(-1, std::nullopt); }
+  void suspend(bool suspended) { update_mailbox(0, suspended); }
+
+  // Makes the id of a letter unique in the System. It is the `cause` of the letters that its
+  // handler sends, and so names their sender.
+  uint64_t message_id(uint64_t letter_id) const;
 
   ActorView view(MonoTime now) const;
   std::shared_ptr<IncarnationHandle> incarnation() const;
   const std::shared_ptr<Mailbox>& mailbox() const { return mailbox_; }
   bool supervisor() const { return supervisor_; }
+  const std::string& path() const { return path_; }
+  uint32_t number() const { return number_; }
 
  private:
+  void update_mailbox(int pauses, std::optional<bool> suspended);
+
+  const uint32_t number_;
   const std::string path_;
   const std::string_view kind_;
   const bool supervisor_;
@@ -62,6 +94,16 @@ class Record {
   MonoTime handling_since_{};
   std::string_view handling_;
   std::optional<CrashReport> last_crash_;
+  Duration handler_time_{}, wait_time_{};
+  std::atomic<int64_t> cpu_ns_{0};
+  std::optional<Recovery> recovery_;
+  std::optional<MonoTime> started_at_, working_at_;
+  std::list<Returned> returned_;
+  std::atomic<bool> has_returned_{false};
+
+  std::mutex pause_mutex_;  // held while the mailbox is told, so that it gets the changes in order
+  int pauses_ = 0;
+  bool suspended_ = false;
 };
 
 class Registry {
@@ -72,11 +114,17 @@ class Registry {
                                  const std::shared_ptr<Mailbox>& mailbox);
   std::shared_ptr<Record> find(const std::string& path) const;
   void forget(const std::string& path);
-  std::vector<std::shared_ptr<Record>> all() const;  // sorted by path
+  // Sorted by path. Unless `under` is empty, it returns only that path and those below it.
+  std::vector<std::shared_ptr<Record>> all(const std::string& under = "") const;
+  // Returns the path of the actor whose handler has sent the letter. It is empty if another thread
+  // has sent it, or if that actor is gone.
+  std::string sender_of(const Letter& letter) const;
 
  private:
   mutable std::mutex mutex_;
   std::map<std::string, std::shared_ptr<Record>> records_;
+  std::unordered_map<uint32_t, const Record*> by_number_;
+  uint32_t last_number_ = 0;
 };
 
 }  // namespace shoal

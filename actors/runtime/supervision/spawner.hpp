@@ -35,6 +35,7 @@ class Spawner {
                                                    uint64_t seed, Scheduler inherited) = 0;
   // Call this when the supervisor has tried to start all its children.
   virtual void supervisor_started(const std::string& path) = 0;
+  virtual void death_noticed(const std::string& path) = 0;
   virtual void mark_degraded(const std::string& path, bool degraded) = 0;
   virtual void forget(const std::string& path) = 0;
 };

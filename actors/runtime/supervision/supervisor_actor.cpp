@@ -98,6 +98,8 @@ void SupervisorActor::on(const std::shared_ptr<const ChildEvent>& child_event) {
   }
   run->second.incarnation = nullptr;
   run->second.number = 0;
+  if (child_event->exit == Exit::failure)
+    context().spawner().death_noticed(path_of(child_event->id));
   step(ChildEnded{child_event->id, child_event->exit});
 }
 

@@ -10,10 +10,11 @@
 
 #include "actors/runtime/supervision/spawner.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
+#include "schema/actor/warms_up.hpp"
 
 namespace shoal {
 
-class SupervisorActor final : public Actor<SupervisorActor, SupervisorMail> {
+class SupervisorActor final : public Actor<SupervisorActor, SupervisorMail>, public WarmsUp {
  public:
   // The specs of all children, with the order in which they were added. Only one incarnation uses
   // it at a time.
@@ -26,6 +27,7 @@ class SupervisorActor final : public Actor<SupervisorActor, SupervisorMail> {
   ~SupervisorActor() override;
 
   Status start() override;
+  bool warm() const override { return announced_; }
   void on(const StartChild& m);
   void on(const StopChild& m);
   void on(const std::shared_ptr<const ChildEvent>& child_event);

@@ -1,12 +1,12 @@
 #include <caf/all.hpp>
 #include <caf/scheduler/test_coordinator.hpp>
 #include <chrono>
-#include <csignal>
 #include <deque>
 #include <thread>
 
 #include "actors/runtime/services/blocking_pool.hpp"
 #include "actors/runtime/services/thread.hpp"
+#include "actors/runtime/services/thread_time.hpp"
 #include "actors/runtime/supervision/incarnation.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "actors/runtime/supervision/system.hpp"
@@ -93,21 +93,15 @@ std::unique_ptr<TimerQueue> make_timers(const SystemOptions& options) {
   return std::make_unique<TimerThread>(*options.clock);
 }
 
-void fault() {
-  std::raise(SIGSEGV);
-}
-
-void spin_for_ever() {
-  static std::atomic<uint64_t> turns{0};
-  for (;;) turns.fetch_add(1, std::memory_order_relaxed);
-}
-
 class RealSystem final : public System, public Spawner {
  public:
   explicit RealSystem(SystemOptions options)
       : options_(std::move(options)),
         random_(options_.seed),
         timers_(make_timers(options_)),
+        injections_({&registry_, timers_.get(), options_.clock,
+                     options_.deterministic ? options_.clock : &system_clock(),
+                     options_.deterministic}),
         workers_(make_workers(options_)) {
     if (options_.blocking_pool) return;
     if (!options_.deterministic) own_pool_ = make_blocking_pool(options_.threads.blocking_max);
@@ -117,19 +111,19 @@ class RealSystem final : public System, public Spawner {
 
   void run(SupervisorFlags flags, std::vector<ActorSpec> children) override;
   void stop(Duration grace) override;
-  std::vector<ActorView> tree() const override;
+  std::vector<ActorView> tree(const std::string& under) const override;
   std::optional<ActorView> find(const std::string& path) const override;
   Status kill(const std::string& path) override;
   Status suspend(const std::string& path) override { return set_suspended(path, true); }
   Status resume(const std::string& path) override { return set_suspended(path, false); }
-  Status crash(const std::string& path) override { return inject(path, fault, "chaos.crash"); }
-  Status spin(const std::string& path) override {
-    if (options_.deterministic) return {Code::invalid, "a spin would stop the simulation"};
-    return inject(path, spin_for_ever, "chaos.spin");
+  std::shared_ptr<Injection> inject(InjectionSpec spec) override {
+    return injections_.add(std::move(spec), options_.seed + ++injected_);
   }
+  MessageTap& tap() override { return tap_; }
   Timers& timers() override { return *timers_; }
   BlockingPool& blocking_pool() override { return *options_.blocking_pool; }
   const Clock& clock() const override { return *options_.clock; }
+  const Clock& true_clock() const override { return *injections_.world.true_clock; }
   bool run_one() override;
   size_t run_ready(size_t jobs_max) override;
   std::optional<MonoTime> next_timer() const override { return timers_->next(); }
@@ -139,8 +133,9 @@ class RealSystem final : public System, public Spawner {
                                            ChildEvent child_event, NotifyParent notify,
                                            uint64_t seed, Scheduler inherited) override;
   void supervisor_started(const std::string& path) override;
+  void death_noticed(const std::string& path) override;
   void mark_degraded(const std::string& path, bool degraded) override;
-  void forget(const std::string& path) override { registry_.forget(path); }
+  void forget(const std::string& path) override;
 
  private:
   caf::scheduler::test_coordinator& coordinator() {
@@ -149,7 +144,6 @@ class RealSystem final : public System, public Spawner {
   }
   Result<std::shared_ptr<Record>> target(const std::string& path) const;
   Status set_suspended(const std::string& path, bool suspended);
-  Status inject(const std::string& path, std::function<void()> job, std::string_view name);
   void start_root();
   void wait_for_end(Duration limit);
   void kill_all();
@@ -161,6 +155,9 @@ class RealSystem final : public System, public Spawner {
   Registry registry_;
   ActorSpec root_;
   std::unique_ptr<TimerQueue> timers_;
+  Injections injections_;
+  std::atomic<uint64_t> injected_{0};
+  MessageTap tap_;
   ManualPool manual_pool_;
   std::unique_ptr<BlockingPool> own_pool_;
   std::map<Scheduler, std::unique_ptr<Workers>> workers_;
@@ -200,6 +197,7 @@ void RealSystem::start_root() {
 
 void RealSystem::stop(Duration grace) {
   if (stopping_.exchange(true)) return;
+  injections_.end_all();
   if (auto root = registry_.find(options_.node)) {
     if (auto incarnation = root->incarnation()) incarnation->stop();
   }
@@ -208,7 +206,8 @@ void RealSystem::stop(Duration grace) {
     kill_all();
     wait_for_end(1s);
   }
-  for (const auto& record : registry_.all()) record->mailbox()->close();
+  injections_.end_all();  // those that began meanwhile
+  for (const auto& record : registry_.all()) record->close();
 }
 
 void RealSystem::wait_for_end(Duration limit) {
@@ -224,15 +223,20 @@ void RealSystem::wait_for_end(Duration limit) {
 
 void RealSystem::kill_all() {
   for (const auto& record : registry_.all()) {
-    record->mailbox()->suspend(false);
+    record->suspend(false);
     if (auto incarnation = record->incarnation()) incarnation->kill();
   }
 }
 
-std::vector<ActorView> RealSystem::tree() const {
+std::vector<ActorView> RealSystem::tree(const std::string& under) const {
   std::vector<ActorView> views;
   MonoTime now = options_.clock->mono();
-  for (const auto& record : registry_.all()) views.push_back(record->view(now));
+  for (const auto& record : registry_.all(under)) views.push_back(record->view(now));
+  if (options_.deterministic) return views;
+  for (const auto& [path, time] : thread_time_by_actor()) {
+    const auto at = std::ranges::lower_bound(views, path, {}, &ActorView::path);
+    if (at != views.end() && at->path == path) at->cpu_time += time;
+  }
   return views;
 }
 
@@ -245,7 +249,10 @@ std::optional<ActorView> RealSystem::find(const std::string& path) const {
 Result<std::shared_ptr<Record>> RealSystem::target(const std::string& path) const {
   auto record = registry_.find(path);
   if (!record) return Status(Code::not_found, "no actor at " + path);
-  if (path == options_.node) return Status(Code::forbidden, "the root is left alone");
+  if (path == options_.node)
+    return Status(
+        Code::forbidden,
+        path + " is the root of its node; name an actor below it, or kill shoald instead");
   return record;
 }
 
@@ -260,16 +267,7 @@ Status RealSystem::kill(const std::string& path) {
 Status RealSystem::set_suspended(const std::string& path, bool suspended) {
   SHOAL_ASSIGN(auto record, target(path));
   if (record->supervisor()) return {Code::invalid, "a supervisor cannot be suspended"};
-  record->mailbox()->suspend(suspended);
-  return {};
-}
-
-Status RealSystem::inject(const std::string& path, std::function<void()> job,
-                          std::string_view name) {
-  SHOAL_ASSIGN(auto record, target(path));
-  auto letter = std::make_unique<JobLetter>(record->mailbox()->generation(), std::move(job));
-  letter->name = name;
-  record->mailbox()->post_unbounded(std::move(letter));
+  record->suspend(suspended);
   return {};
 }
 
@@ -311,6 +309,8 @@ std::shared_ptr<IncarnationHandle> RealSystem::spawn(const ActorSpec& spec, cons
   world.timers = timers_.get();
   world.spawner = this;
   world.running_page = options_.running_page;
+  world.injections = &injections_;
+  world.tap = &tap_;
   world.on_crash = &options_.on_crash;
   world.alive = &alive_;
   world.blocking_pool = options_.blocking_pool;
@@ -325,6 +325,15 @@ void RealSystem::supervisor_started(const std::string& path) {
   auto record = registry_.find(path);
   if (!record) return;
   if (auto incarnation = record->incarnation()) incarnation->announce();
+}
+
+void RealSystem::death_noticed(const std::string& path) {
+  if (auto record = registry_.find(path)) injections_.reach(*record, Milestone::noticed);
+}
+
+void RealSystem::forget(const std::string& path) {
+  registry_.forget(path);
+  forget_thread_time(path);
 }
 
 void RealSystem::mark_degraded(const std::string& path, bool degraded) {

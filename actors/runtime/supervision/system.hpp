@@ -19,7 +19,10 @@
 
 namespace shoal {
 
-class RunningPage;  // actors/runtime/supervision/running_page.hpp
+class Injection;  // injection.hpp
+struct InjectionSpec;
+class MessageTap;   // message_tap.hpp
+class RunningPage;  // running_page.hpp
 
 struct SystemOptions {
   NodeName node = "n1";
@@ -44,7 +47,8 @@ class System {
   // Stops all children in reverse order. With threads: waits for at most `grace`, then kills them.
   virtual void stop(Duration grace = 10s) = 0;
 
-  virtual std::vector<ActorView> tree() const = 0;  // sorted by path
+  // Sorted by path. Unless `under` is empty, it has only that actor and the paths below it.
+  virtual std::vector<ActorView> tree(const std::string& under = "") const = 0;
   virtual std::optional<ActorView> find(const std::string& path) const = 0;
 
   // For fault injection and operators. These return not_found for an unknown path. The root actor
@@ -52,12 +56,16 @@ class System {
   virtual Status kill(const std::string& path) = 0;  // overtakes all waiting messages
   virtual Status suspend(const std::string& path) = 0;
   virtual Status resume(const std::string& path) = 0;
-  virtual Status crash(const std::string& path) = 0;  // SIGSEGV in the actor; ends the process
-  virtual Status spin(const std::string& path) = 0;   // the actor's handler never returns
+
+  // Begins a fault. Its target need not exist yet.
+  virtual std::shared_ptr<Injection> inject(InjectionSpec spec) = 0;
+  virtual MessageTap& tap() = 0;
 
   virtual Timers& timers() = 0;
   virtual BlockingPool& blocking_pool() = 0;
   virtual const Clock& clock() const = 0;
+  // The clock that no clock fault changes: system_clock(), or clock() in deterministic mode.
+  virtual const Clock& true_clock() const = 0;
 
   // The following functions are for deterministic mode only.
   virtual bool run_one() = 0;  // runs one job; false if none is ready

@@ -4,6 +4,8 @@
 
 #include <vector>
 
+#include "actors/runtime/services/skewed_clock.hpp"
+
 namespace shoal {
 
 TimerId TimerQueue::schedule(MonoTime at, std::function<void()> fire) {
@@ -61,6 +63,7 @@ TimerThread::~TimerThread() {
 }
 
 void TimerThread::run() {
+  const auto* skewed = dynamic_cast<const SkewedClock*>(&clock_);
   for (;;) {
     fire_due(clock_.mono());
     std::unique_lock lock(mutex_);
@@ -70,6 +73,7 @@ void TimerThread::run() {
       continue;
     }
     Duration wait = pending_.begin()->first.first - clock_.mono();
+    if (skewed) wait = skewed->true_span(wait);
     if (wait > Duration::zero()) earlier_.wait_for(lock, wait);
   }
 }

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/runtime/supervision/recovery.hpp"
 #include "schema/base/ids.hpp"
 #include "schema/base/time.hpp"
 
@@ -52,6 +53,16 @@ struct ActorView {
   uint64_t handled = 0;
   uint64_t quarantined = 0;
   std::optional<CrashReport> last_crash;
+
+  // Sums over all incarnations.
+  Duration cpu_time{};      // of its handlers and its own threads; 0 in deterministic mode
+  Duration handler_time{};  // of the handlers that have returned
+  Duration wait_time{};     // that the handled messages spent in the mailbox
+
+  // These use System::true_clock().
+  std::optional<Recovery> recovery;  // from the last death
+  // When the current incarnation reached Milestone::started, and `working` or `idle`.
+  std::optional<MonoTime> started_at, working_at;
 };
 
 }  // namespace shoal

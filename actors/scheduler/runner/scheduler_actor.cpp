@@ -184,6 +184,10 @@ Status SchedulerActor::start() {
   return {};
 }
 
+bool SchedulerActor::warm() const {
+  return !state_->hosts() || (state_->epoch && state_->drawn && !state_->target);
+}
+
 void SchedulerActor::on(const Changed&) {
   state_->missed_change |= state_->target.has_value();
   reconcile();
@@ -317,6 +321,7 @@ void SchedulerActor::park_failed(const std::vector<std::pair<size_t, Status>>& i
 
 void SchedulerActor::propose(Proposal proposal) {
   auto& s = *state_;
+  const journal::Cause cause = cause_of(proposal);
   auto transaction = std::exchange(proposal.transaction, {});
   auto then = [this, proposal = std::move(proposal)](Result<store::Outcome> outcome) {
     auto& s = *state_;
@@ -340,7 +345,8 @@ void SchedulerActor::propose(Proposal proposal) {
     s.round.trouble ? check_later(after_trouble) : reconcile();
   };
   s.setup->propose(std::move(transaction),
-                   reply_here<store::Outcome>(s.setup->bounds.outcome_deadline, std::move(then)));
+                   reply_here<store::Outcome>(s.setup->bounds.outcome_deadline, std::move(then)),
+                   cause);
 }
 
 void SchedulerActor::measure(const std::vector<size_t>& pods,

@@ -21,6 +21,7 @@
 #include "actors/scheduler/model/explanation.hpp"
 #include "actors/scheduler/runner/scheduler.capnp.hpp"
 #include "schema/actor/actor.hpp"
+#include "schema/actor/warms_up.hpp"
 #include "storage/objects/local_replica.hpp"
 #include "storage/objects/plan.hpp"
 #include "storage/objects/report.capnp.hpp"
@@ -71,12 +72,13 @@ struct SchedulerSetup {
   objects::View view() const { return replica->view(); }
 };
 
-class SchedulerActor final : public Actor<SchedulerActor, SchedulerMail> {
+class SchedulerActor final : public Actor<SchedulerActor, SchedulerMail>, public WarmsUp {
  public:
   SchedulerActor(Context& context, std::shared_ptr<const SchedulerSetup> setup);
   ~SchedulerActor() override;
   static store::Resources watched_resources();  // kinds whose changes the scheduler uses
   Status start() override;
+  bool warm() const override;  // it has taken over the shard and read the state, or is not the host
   void on(const Changed& m);
   void on(const Explain& m);
 

@@ -1,0 +1,70 @@
+#pragma once
+// The active faults of a System, and their hook in the message loop. For this folder only.
+
+#include <vector>
+
+#include "actors/runtime/supervision/injection.hpp"
+#include "schema/actor/write_gate.hpp"
+
+namespace shoal {
+
+// Thread safe.
+class Injections {
+ public:
+  using List = std::vector<std::shared_ptr<Injection>>;  // sorted by effect
+  struct World {
+    Registry* registry = nullptr;
+    Timers* timers = nullptr;
+    const Clock* timer_clock = nullptr;
+    const Clock* true_clock = nullptr;
+    bool deterministic = false;
+  };
+  explicit Injections(World system) : world(system) {}
+
+  bool any() const { return any_.load(std::memory_order_acquire); }
+  std::shared_ptr<const List> list() const;
+  std::shared_ptr<Injection> add(InjectionSpec spec, uint64_t seed);
+  void remove(const Injection& injection);
+  void end_all();
+  // Notes a step of a recovery in the record, and in the faults that may have caused it.
+  void reach(Record& record, Milestone milestone, uint64_t generation = 0);
+
+  const World world;
+
+ private:
+  void replace(List list);
+
+  std::atomic<bool> any_{false};
+  mutable std::mutex mutex_;
+  std::shared_ptr<const List> list_ = std::make_shared<const List>();
+};
+
+// Applies the faults to one message. It is the thread's write gate while it exists.
+class FaultyTurn final : public WriteGate {
+ public:
+  // The message has already passed the faults whose effects are less than `stage`.
+  FaultyTurn(const Injections::List& all, const std::shared_ptr<Record>& record, uint8_t stage);
+  ~FaultyTurn() { current_write_gate = nullptr; }
+  FaultyTurn(const FaultyTurn&) = delete;
+  FaultyTurn& operator=(const FaultyTurn&) = delete;
+
+  // Call these in this order. The first and the last may take the letter.
+  void before_handler(std::unique_ptr<Letter>& letter);
+  void in_handler();
+  void after_handler(std::unique_ptr<Letter>& letter);
+  // If it is not empty, the actor must die for this reason.
+  const std::string& death() const { return death_; }
+
+  bool allows_write() override;
+
+ private:
+  void strike(Injection& fault, const std::string& moment);
+
+  const std::shared_ptr<Record>& record_;
+  const uint8_t stage_;
+  std::vector<Injection*> faults_;  // those that target the actor
+  std::string_view message_;
+  std::string death_;
+};
+
+}  // namespace shoal

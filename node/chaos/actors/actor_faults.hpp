@@ -1,0 +1,28 @@
+#pragma once
+// The family of the faults of actors and messages. It turns each Fault into an Injection
+// (actors/runtime/supervision/injection.hpp), and its report into evidence.
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "actors/chaos/faults/family.hpp"
+
+namespace shoal {
+class System;
+}
+
+namespace shoal::chaos {
+
+struct ActorFaultsSetup {
+  std::function<System&()> system;  // called only from the functions of the Family
+  // A private folder on a tmpfs. Its files tell the next process which faults have struck.
+  std::string memory_folder;
+  std::string apply_page;  // the file of replica::ApplyPage; it need not exist
+  // Ends the process. The default is SIGKILL, which leaves no core dump with secrets.
+  std::function<void()> crash = {};
+};
+
+std::unique_ptr<Family> make_actor_faults(ActorFaultsSetup setup);
+
+}  // namespace shoal::chaos

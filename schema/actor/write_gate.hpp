@@ -1,0 +1,19 @@
+#pragma once
+// Lets a fault strike between two writes of one handler. While a fault is armed, the actor runtime
+// sets a gate for the thread of the handler, and the code that proposes transactions asks it.
+
+namespace shoal {
+
+class WriteGate {
+ public:
+  // Called before each write of objects. If it returns false, the write must not be sent; the actor
+  // then dies when its handler returns.
+  virtual bool allows_write() = 0;
+
+ protected:
+  ~WriteGate() = default;
+};
+
+inline constinit thread_local WriteGate* current_write_gate = nullptr;
+
+}  // namespace shoal
