@@ -99,7 +99,9 @@ class LocalCluster:
             shutil.rmtree(self.environment["SHOAL_LOCAL_STATE"], ignore_errors=True)
 
     def command(self, verb, *words):
-        """Returns the command line of `shoal VERB` for this cluster."""
+        """Returns the command line of `shoal VERB` for this cluster. Tests watch the recovery from a kill themselves."""
+        if verb == "kill" and "--wait" not in words:
+            words += ("--wait", 0)
         return [self.program, verb, "--name", self.name, *map(str, words)]
 
     def attempt(self, verb, *words):

@@ -153,7 +153,7 @@ class Commands(Access):
         self.on("n2", "snapshot", "save", f"{self.folder}/running.backup")
         self.assertIn("only nodes of a local cluster", shoal("kill", "--node", "n2", kubeconfig=administrator).stderr)
         self.assertIn("ends every kubeconfig", shoal("rotate", "all", kubeconfig=administrator).stderr)
-        self.must("kill", "--process", "n2", kubeconfig=administrator)
+        self.must("kill", "--process", "n2", "--wait", "0", kubeconfig=administrator)
         self.assertEqual(-signal.SIGKILL, self.nodes["n2"].process.wait(PATIENCE_S))
         audit = pathlib.Path(self.folder, "n1.audit")
         until("the request is recorded", lambda: "/shoal/admin/kill-process" in audit.with_name("n2.audit").read_text())

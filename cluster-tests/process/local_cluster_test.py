@@ -115,7 +115,7 @@ class LocalCluster(unittest.TestCase):
 
     def test_a_killed_process_restarts_and_its_pod_keeps_running(self):
         before, pod = self.node("n2"), self.pod_of("n2")
-        self.shoal("kill", "--process", "n2")
+        self.shoal("kill", "--process", "n2", "--wait", "0")
         until("a new shoald", lambda: self.node("n2")["pid"] not in (0, before["pid"]))
         self.assertEqual(before["guard_pid"], self.node("n2")["guard_pid"])
         until("its API", lambda: connects(port_of(before)))
@@ -123,7 +123,7 @@ class LocalCluster(unittest.TestCase):
 
     def test_a_killed_node_stays_down_and_the_others_answer(self):
         dead, pod = self.node("n1"), self.pod_of("n1")
-        self.shoal("kill", "--node", "n1")
+        self.shoal("kill", "--node", "n1", "--wait", "0")
         self.assertFalse(process_runs(dead["pid"]) or process_runs(dead["guard_pid"]) or process_runs(pod))
         self.assertEqual("killed", self.node("n1")["state"])
         self.assertFalse(connects(port_of(dead)))
@@ -172,7 +172,7 @@ class AsRoot(LocalCluster):
         self.assertIn(self.node("n3")["address"], out)
 
     def test_a_killed_node_refuses_connections_at_once(self):
-        self.shoal("kill", "--node", "n2")
+        self.shoal("kill", "--node", "n2", "--wait", "0")
         address = self.node("n2")["address"]
         program = f"import socket,time; t=time.monotonic()\ntry: socket.create_connection(('{address}',6443))\n" \
                   "except ConnectionRefusedError: print(time.monotonic()-t)"

@@ -2,40 +2,141 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <thread>
+
 #include "actors/cluster/admin/requests.hpp"
-#include "schema/base/actor_path.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/model/values/time.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/local_cluster/api.hpp"
 #include "tools/local_cluster/cluster.hpp"
+#include "tools/local_cluster/kill_actor.hpp"
 
 namespace shoal::cli {
 namespace {
 
-constexpr Duration kill_timeout = std::chrono::seconds(5);
+using SteadyClock = std::chrono::steady_clock;
+constexpr Duration kill_timeout = 5s;
+constexpr Duration default_wait = 10s, wait_max = 1h;
+constexpr Duration poll_pause = 20ms;
+constexpr int poll_timeout_ms = 2000;
 
-Status kill_actor(const ClusterAccess& cluster, const std::string& path) {
+struct Outcome {
+  bool recovered = false;
+  std::string text;
+  std::string json;
+};
+
+double seconds_since(SteadyClock::time_point start) {
+  return std::chrono::duration<double>(SteadyClock::now() - start).count();
+}
+
+// Returns the seconds from `start` until `holds` returned true, or nothing if `wait` has passed.
+std::optional<double> time_until(SteadyClock::time_point start, Duration wait,
+                                 const std::function<bool()>& holds) {
+  for (; SteadyClock::now() < start + wait; std::this_thread::sleep_for(poll_pause))
+    if (holds()) return seconds_since(start);
+  return std::nullopt;
+}
+
+Result<Outcome> kill_actor(const ClusterAccess& cluster, const std::string& path, Duration wait) {
   SHOAL_ASSIGN(auto call, cluster.api());
-  call.method = "DELETE";
-  call.target = "/apis/shoal.dev/v1alpha1/actors/" + actor_name(path);
-  SHOAL_ASSIGN(local::ApiAnswer answer, local::call_api(call));
-  if (answer.status >= 200 && answer.status < 300) return {};
-  return Status(Code::unavailable, local::failure_of(answer));
+  const auto send = [&](const std::string& method, const std::string& target) {
+    call.method = method;
+    call.target = target;
+    return local::call_api(call);
+  };
+  SHOAL_ASSIGN(const auto report, local::kill_actor(send, path, wait));
+  return Outcome{report.recovered, local::to_text(report), local::to_json(report)};
 }
 
-Status kill_node(local::ClusterRecord& record, const Arguments& arguments) {
-  std::string node = arguments.get("node");
-  SHOAL_ASSIGN(int64_t at_ns, local::kill_node(record, node));
-  if (arguments.json()) {
-    print(fmt::format("{{\"killed\":{},\"monotonic_ns\":{}}}\n", local::json_quoted(node), at_ns));
+// The node stays down, so the cluster has recovered when it works without the node.
+Result<Outcome> kill_node(ClusterAccess& cluster, const std::string& node, Duration wait) {
+  auto& record = cluster.local_record();
+  if (!record)
+    return Status(Code::conflict,
+                  "only nodes of a local cluster can be killed; power the machine off, or "
+                  "kill its shoald with --process");
+  SHOAL_ASSIGN(const int64_t at_ns, local::kill_node(*record, node));
+  const SteadyClock::time_point start{Duration(at_ns)};
+  if (std::ranges::all_of(record->nodes, &local::NodeRecord::killed)) wait = 0s;
+  std::string leader;
+  const auto led = time_until(start, wait, [&] {
+    for (const auto& peer : local::peers_of(*record))
+      if (peer.leader) leader = peer.name;
+    return !leader.empty();
+  });
+  const auto declared = time_until(start, wait, [&] {
+    return std::ranges::any_of(local::peers_of(*record), [&](const local::Peer& peer) {
+      return peer.name == node && peer.health == "Dead";
+    });
+  });
+  json::Value out =
+      json::Members{{"killed", node}, {"monotonic_ns", at_ns}, {"recovered", declared.has_value()}};
+  std::string text = fmt::format("Killed node {} with its pods.\n", node);
+  if (led) {
+    out.set("leader", leader), out.set("leaderSeconds", *led);
+    text += fmt::format("{} was the leader after {}.\n", leader, local::format_seconds(*led));
+  } else if (wait > 0s) {
+    text += "The cluster has no leader; `shoal status` says why.\n";
   }
-  return {};
+  if (declared) {
+    out.set("recoverySeconds", *declared);
+    text += fmt::format("The cluster declared {} dead after {}, and moves its work elsewhere.\n",
+                        node, local::format_seconds(*declared));
+  }
+  text += fmt::format("It stays down until `shoal start --node {}`.\n", node);
+  return Outcome{declared.has_value(), text, json::print(out)};
 }
 
-Status kill_shoald(ClusterAccess& cluster, const std::string& node) {
+Status send_kill(ClusterAccess& cluster, const std::string& node) {
   if (const auto& record = cluster.local_record()) return local::kill_process(*record, node);
   SHOAL_ASSIGN(auto link, cluster.link(node));
   return cluster::ask_node(*link, cluster::KillProcess{node}, kill_timeout).status();
+}
+
+// The first actor is the root, which is as old as the process.
+std::vector<local::ActorView> actors_of(Result<local::ApiCall> call, const std::string& node) {
+  if (!call.ok()) return {};
+  call->timeout_ms = poll_timeout_ms;
+  auto actors = local::list_actors(*call, node);
+  return actors.ok() ? std::move(*actors) : std::vector<local::ActorView>();
+}
+
+Result<Outcome> kill_shoald(ClusterAccess& cluster, const std::string& node, Duration wait) {
+  const auto call = wait > 0s ? cluster.api() : local::ApiCall();
+  const auto before = wait > 0s ? actors_of(call, node) : std::vector<local::ActorView>();
+  const auto start = SteadyClock::now();
+  SHOAL_TRY(send_kill(cluster, node));
+  const double old_age_s = before.empty() ? 0 : before.front().age_s;
+  const auto back = time_until(start, wait, [&] {
+    const double elapsed_s = seconds_since(start);
+    const auto actors = actors_of(call, node);
+    // The old process would be older than this, and the new one is younger.
+    return !actors.empty() && actors.front().age_s < elapsed_s + old_age_s / 2 &&
+           std::ranges::count(actors, "starting", &local::ActorView::state) == 0;
+  });
+  json::Value out = json::Members{{"killed", node}, {"recovered", back.has_value()}};
+  std::string text = "Killed shoald of " + node;
+  if (!before.empty()) text += fmt::format(" with {} actors", before.size());
+  text += "; its pods keep running.\n";
+  if (back) {
+    out.set("recoverySeconds", *back);
+    text += fmt::format("A new shoald had started its actors and answered after {}.\n",
+                        local::format_seconds(*back));
+  } else if (wait > 0s) {
+    text += "No new shoald has answered yet.\n";
+  }
+  return Outcome{back.has_value(), text, json::print(out)};
+}
+
+Result<Duration> wait_of(const Arguments& arguments) {
+  if (!arguments.has("wait")) return default_wait;
+  const auto wait = api::Duration::parse(arguments.get("wait"));
+  if (wait.ok() && wait->ns() >= 0 && wait->ns() <= wait_max.count()) return Duration(wait->ns());
+  return Status(Code::bad_request, "--wait takes a duration from 0 to 1h, such as 30s, not '" +
+                                       arguments.get("wait") + "'");
 }
 
 Status run_kill(const Arguments& arguments) {
@@ -43,13 +144,15 @@ Status run_kill(const Arguments& arguments) {
   if (targets != 1) {
     return Status(Code::bad_request, "name one thing to kill: --node N, --process N, or a path");
   }
+  SHOAL_ASSIGN(const Duration wait, wait_of(arguments));
   SHOAL_ASSIGN(auto cluster, ClusterAccess::find(arguments));
-  if (arguments.has("process")) return kill_shoald(cluster, arguments.get("process"));
-  if (!arguments.has("node")) return kill_actor(cluster, arguments.words()[0]);
-  if (auto& record = cluster.local_record()) return kill_node(*record, arguments);
-  return {Code::conflict,
-          "only nodes of a local cluster can be killed; power the machine off, or "
-          "kill its shoald with --process"};
+  SHOAL_ASSIGN(const Outcome outcome,
+               arguments.has("process") ? kill_shoald(cluster, arguments.get("process"), wait)
+               : arguments.has("node")  ? kill_node(cluster, arguments.get("node"), wait)
+                                        : kill_actor(cluster, arguments.words()[0], wait));
+  print(arguments.json() ? outcome.json + "\n" : outcome.text);
+  if (outcome.recovered || wait == 0s || !arguments.has("wait")) return {};
+  return {Code::timeout, "the recovery was not complete after " + arguments.get("wait")};
 }
 
 Status run_start(const Arguments& arguments) {
@@ -76,18 +179,26 @@ Command start_command() {
 }
 
 Command kill_command() {
-  return {"kill",
-          "(--node N | --process N | PATH)",
-          "Kills a node, a node's shoald, or one actor",
-          "--node: SIGKILL for everything in the node, its guard and its pods included. It stays\n"
-          "down. Only for local clusters.\n"
-          "--process: SIGKILL for shoald alone; its guard brings it back and pods run on.\n"
-          "PATH: one actor, as `shoal tree` shows it; its supervisor brings it back.\n\n"
-          "  shoal kill --node n2\n"
-          "  shoal kill n1/controllers/deployment\n",
-          with_cluster_options(
-              {{"node", "N", "kill this node"}, {"process", "N", "kill shoald of this node"}}),
-          run_kill};
+  return {
+      "kill",
+      "(--node N | --process N | PATH) [--wait DURATION]",
+      "Kills a node, a node's shoald, or one actor, and measures the recovery",
+      "PATH: one actor, as `shoal tree` shows it. A supervisor takes its children with it.\n"
+      "For each dead actor, the node measures the time until its supervisor detects the\n"
+      "death, until it has restarted, and until it is working: it can do its job and has\n"
+      "handled a message. \"idle\" means that it was ready, but no message was waiting.\n"
+      "--process: SIGKILL for shoald alone; its guard brings it back and pods run on.\n"
+      "--node: SIGKILL for everything in the node, its guard and its pods included. It stays\n"
+      "down. The command waits until the cluster declares it dead. Only for local clusters.\n\n"
+      "The exit code is 0 if the kill worked. With --wait, it is 1 if the recovery took longer.\n\n"
+      "  shoal kill n1/controllers/deployment\n"
+      "  shoal kill --process n1 --wait 30s -o json\n"
+      "  shoal kill --node n2 --wait 0\n",
+      with_cluster_options(
+          {{"node", "N", "kill this node"},
+           {"process", "N", "kill shoald of this node"},
+           {"wait", "DURATION", "wait this long for the recovery (default 10s; 0: do not wait)"}}),
+      run_kill};
 }
 
 }  // namespace shoal::cli

@@ -6,6 +6,7 @@
 #include <chrono>
 
 #include "actors/net/client/client.hpp"
+#include "actors/net/http/uri.hpp"
 #include "tools/local_cluster/kubeconfig.hpp"
 
 namespace shoal::local {
@@ -95,8 +96,9 @@ Result<std::vector<Peer>> list_peers(const ApiCall& call) {
   return list(call, "peers", read_peer);
 }
 
-Result<std::vector<ActorView>> list_actors(const ApiCall& call) {
-  return list(call, "actors", read_actor);
+Result<std::vector<ActorView>> list_actors(const ApiCall& call, const std::string& node) {
+  return list(call, node.empty() ? "actors" : "actors?under=" + http::percent_encode(node, false),
+              read_actor);
 }
 
 }  // namespace shoal::local

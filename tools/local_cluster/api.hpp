@@ -49,6 +49,7 @@ struct ActorView {
   uint64_t mailbox = 0;
   double age_s = 0;
 };
-Result<std::vector<ActorView>> list_actors(const ApiCall& call);
+// Sorted by path. With `node`, only that node is asked.
+Result<std::vector<ActorView>> list_actors(const ApiCall& call, const std::string& node = "");
 
 }  // namespace shoal::local
