@@ -11,6 +11,7 @@
 #include "schema/base/json/extent.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
+#include "schema/codec/yaml/line.hpp"
 
 namespace shoal::yaml {
 namespace {
@@ -249,7 +250,56 @@ std::optional<Value> parse_as_json(std::string_view text, const Limits& limits) 
   return std::move(*value);
 }
 
+bool opens(const yaml_event_t& event) {
+  return event.type == YAML_SEQUENCE_START_EVENT || event.type == YAML_MAPPING_START_EVENT;
+}
+
+bool closes(const yaml_event_t& event) {
+  return event.type == YAML_SEQUENCE_END_EVENT || event.type == YAML_MAPPING_END_EVENT ||
+         event.type == YAML_STREAM_END_EVENT;
+}
+
+// Reads the rest of the value that begins with `event`, and returns the event after it.
+const yaml_event_t* after_value(EventReader& reader, const yaml_event_t* event) {
+  for (int depth = 0; event; event = reader.next()) {
+    depth += opens(*event) - closes(*event);
+    if (depth <= 0) return reader.next();
+  }
+  return nullptr;
+}
+
+// `event` opens a list or a map. Returns the first event of the element or the key `name`, if any.
+const yaml_event_t* find_child(EventReader& reader, const yaml_event_t* event,
+                               std::string_view name) {
+  const bool is_map = event->type == YAML_MAPPING_START_EVENT;
+  event = reader.next();
+  for (size_t index = 0; event && !closes(*event); ++index) {
+    const bool is_key = is_map && index % 2 == 0 && event->type == YAML_SCALAR_EVENT;
+    if (is_key ? text_at(event->data.scalar.value) == name
+               : !is_map && std::to_string(index) == name)
+      return event;
+    event = after_value(reader, event);
+  }
+  return nullptr;
+}
+
 }  // namespace
+
+size_t line_of(std::string_view text, const std::vector<std::string>& path) {
+  EventReader reader(text);
+  const yaml_event_t* event = reader.next();
+  while (event && !opens(*event) && !closes(*event)) event = reader.next();
+  size_t line = event && opens(*event) ? event->start_mark.line : 0;
+  for (const auto& name : path) {
+    if (!event || !opens(*event)) break;
+    const bool is_map = event->type == YAML_MAPPING_START_EVENT;
+    event = find_child(reader, event, name);
+    if (!event) break;
+    line = event->start_mark.line;
+    if (is_map) event = reader.next();
+  }
+  return line + 1;
+}
 
 Result<std::vector<Value>> parse_all(std::string_view text, const Limits& limits,
                                      std::vector<std::string>* repeated) {

@@ -1,6 +1,7 @@
 #include <gtest/gtest.h>
 
 #include "schema/base/json/writer.hpp"
+#include "schema/codec/yaml/line.hpp"
 #include "schema/codec/yaml/yaml.hpp"
 
 namespace shoal::yaml {
@@ -150,6 +151,17 @@ TEST(Yaml, texts_of_the_maximum_size_are_refused_before_they_are_read_to_the_end
   EXPECT_EQ(
       read("%TAG !a! " + std::string(1'000'000, 'p') + "\n--- [" + repeated("!a!b 1,", 100'000)),
       "refused: yaml: line 2: document has too many values");
+}
+
+TEST(Yaml, a_path_has_the_line_of_its_last_part_that_exists) {
+  const char* text = "# c\na: b\nb:\n- [1, {c: 2}]\n- x: &y {c: 1}\n  c:\n    d: *y\n";
+  EXPECT_EQ(line_of(text, {}), 2u);
+  EXPECT_EQ(line_of(text, {"b"}), 3u);
+  EXPECT_EQ(line_of(text, {"b", "0", "1", "c"}), 4u);
+  EXPECT_EQ(line_of(text, {"b", "1", "c"}), 6u);
+  EXPECT_EQ(line_of(text, {"b", "1", "c", "d", "c"}), 7u);
+  EXPECT_EQ(line_of(text, {"b", "2"}), 3u);
+  EXPECT_EQ(line_of("", {"a"}), 1u);
 }
 
 TEST(Yaml, a_comma_outside_of_a_list_is_an_error) {
