@@ -22,6 +22,8 @@ po::options_description describe(const std::vector<Option>& options) {
   for (const auto& option : options) {
     if (option.value.empty()) {
       description.add_options()(option.name.c_str(), option.help.c_str());
+    } else if (option.repeated) {
+      description.add_options()(option.name.c_str(), po::value<std::vector<std::string>>());
     } else {
       auto* value = po::value<std::string>()->value_name(option.value);
       if (!option.otherwise.empty()) value->default_value(option.otherwise);
@@ -52,7 +54,9 @@ Result<Arguments> Arguments::parse(const std::vector<Option>& options,
     for (const auto& option : options) {
       std::string name = long_name(option);
       if (!values.count(name)) continue;
-      arguments.values_[name] = option.value.empty() ? "" : values[name].as<std::string>();
+      const bool single = !option.value.empty() && !option.repeated;
+      arguments.values_[name] = single ? values[name].as<std::string>() : "";
+      if (option.repeated) arguments.repeated_[name] = values[name].as<std::vector<std::string>>();
     }
     if (values.count("word")) arguments.words_ = values["word"].as<std::vector<std::string>>();
   } catch (const po::error& error) {
@@ -64,6 +68,11 @@ Result<Arguments> Arguments::parse(const std::vector<Option>& options,
 std::string Arguments::get(const std::string& name) const {
   auto found = values_.find(name);
   return found == values_.end() ? "" : found->second;
+}
+
+std::vector<std::string> Arguments::all(const std::string& name) const {
+  const auto found = repeated_.find(name);
+  return found == repeated_.end() ? std::vector<std::string>() : found->second;
 }
 
 Result<int> Arguments::number(const std::string& name) const {

@@ -15,6 +15,7 @@ struct Option {
   std::string value;  // the name of the value in the help text, such as "N"; empty for a switch
   std::string help;
   std::string otherwise = "";  // the default value
+  bool repeated = false;       // may be given several times; see Arguments::all()
 };
 
 class Arguments {
@@ -26,6 +27,7 @@ class Arguments {
 
   bool has(const std::string& name) const { return values_.count(name) > 0; }
   std::string get(const std::string& name) const;
+  std::vector<std::string> all(const std::string& name) const;  // of a repeated option
   Result<int> number(const std::string& name) const;
   Result<int64_t> seconds(const std::string& name) const;  // of 90s, 1h30m or 7d
   bool json() const { return has("json") || get("output") == "json"; }
@@ -34,6 +36,7 @@ class Arguments {
 
  private:
   std::map<std::string, std::string> values_;
+  std::map<std::string, std::vector<std::string>> repeated_;
   std::vector<std::string> words_;
   std::vector<std::string> rest_;
 };

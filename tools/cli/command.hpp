@@ -9,7 +9,8 @@
 
 namespace shoal::cli {
 
-// Exit codes. 0: success. 1: failure, with the reason on stderr. 2: invalid command line.
+// Exit codes. 0: success. 1: failure, with the reason on stderr. 2: invalid command line. A command
+// with run_with_code defines its own.
 constexpr int exit_failed = 1;
 constexpr int exit_usage = 2;
 
@@ -21,6 +22,9 @@ struct Command {
   std::vector<Option> options;
   Status (*run)(const Arguments& arguments);
   bool hidden = false;  // for internal use
+  // Replaces `run` for a command whose exit code is its result. Each error ends with exit_usage, so
+  // that it cannot be taken for a result.
+  Result<int> (*run_with_code)(const Arguments& arguments) = nullptr;
 };
 
 Command up_command();
@@ -30,7 +34,11 @@ Command start_command();
 Command list_command();
 Command status_command();
 Command tree_command();
+Command top_command();
+Command trace_command();
+Command timeline_command();
 Command why_command();
+Command ui_command();
 Command rebalance_command();
 Command token_command();
 Command kubeconfig_command();
@@ -40,6 +48,8 @@ Command rotate_command();
 Command snapshot_command();
 Command recover_command();
 Command witness_command();
+Command chaos_command();
+Command power_on_command();
 Command enter_command();
 Command forward_command();
 
@@ -47,6 +57,9 @@ Command forward_command();
 Option cluster_name_option();
 Option output_option();
 Option node_option();
+
+// Reads the words KIND/NAME or KIND NAME. The error is bad_request.
+Result<std::pair<std::string, std::string>> kind_and_name(const Arguments& arguments);
 
 // Parses HOST:PORT. The error is bad_request.
 Status split_address(const std::string& text, std::string& host, uint16_t& port);

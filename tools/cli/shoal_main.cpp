@@ -13,11 +13,13 @@ using namespace shoal::cli;
 
 const std::vector<Command>& commands() {
   static const std::vector<Command> table = {
-      up_command(),     down_command(),       list_command(),    status_command(),
-      why_command(),    rebalance_command(),  raft_command(),    upgrade_command(),
-      rotate_command(), snapshot_command(),   recover_command(), tree_command(),
-      kill_command(),   start_command(),      witness_command(), enter_command(),
-      token_command(),  kubeconfig_command(), forward_command(),
+      up_command(),       down_command(),       list_command(),      status_command(),
+      why_command(),      ui_command(),         rebalance_command(), raft_command(),
+      upgrade_command(),  rotate_command(),     snapshot_command(),  recover_command(),
+      tree_command(),     top_command(),        trace_command(),     timeline_command(),
+      kill_command(),     start_command(),      witness_command(),   enter_command(),
+      token_command(),    kubeconfig_command(), forward_command(),   chaos_command(),
+      power_on_command(),
   };
   return table;
 }
@@ -38,6 +40,12 @@ std::string help_of(const Command& command) {
                      finds_cluster ? "\n" + std::string(cluster_help) : "");
 }
 
+shoal::Result<int> exit_code_of(const Command& command, const Arguments& arguments) {
+  if (command.run_with_code) return command.run_with_code(arguments);
+  SHOAL_TRY(command.run(arguments));
+  return 0;
+}
+
 int run(const Command& command, const std::vector<std::string>& words) {
   std::vector<Option> options = command.options;
   options.push_back({"help,h", "", ""});
@@ -46,10 +54,11 @@ int run(const Command& command, const std::vector<std::string>& words) {
     print(help_of(command));
     return 0;
   }
-  shoal::Status status = arguments.ok() ? command.run(*arguments) : arguments.status();
-  if (status.ok()) return 0;
-  say(status.message());
-  if (status.code() != shoal::Code::bad_request) return exit_failed;
+  const auto code = arguments.ok() ? exit_code_of(command, *arguments) : arguments.status();
+  if (code.ok()) return *code;
+  say(code.status().message());
+  if (code.status().code() != shoal::Code::bad_request)
+    return command.run_with_code ? exit_usage : exit_failed;
   say(fmt::format("usage: shoal {} {}", command.name, command.usage));
   return exit_usage;
 }
