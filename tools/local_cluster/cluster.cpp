@@ -6,9 +6,11 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <climits>
 #include <filesystem>
 #include <thread>
 
+#include "node/guard/memory_folder.hpp"
 #include "schema/base/files.hpp"
 #include "tools/local_cluster/api.hpp"
 #include "tools/local_cluster/cgroups.hpp"
@@ -145,6 +147,14 @@ Status kill_everything_in(const NodeRecord& node) {
   return kill_marked(node_marker(node.plan));
 }
 
+// A guard that was killed has left its folder on the tmpfs, with the node's ledger of faults.
+void remove_memory_folder(const NodePlan& node) {
+  char path[PATH_MAX];
+  std::error_code ignored;
+  if (guard::make_memory_folder((data_folder(node) + "/guard").c_str(), path, sizeof path))
+    fs::remove_all(path, ignored);
+}
+
 Status remove_everything(const ClusterRecord& record) {
   Status first;
   auto note = [&](Status status) {
@@ -159,6 +169,8 @@ Status remove_everything(const ClusterRecord& record) {
     note(remove_networks(record.plan));
     for (const auto& node : record.nodes) note(remove_cgroup(node.plan.cgroup));
   }
+  for (const auto& node : record.nodes)
+    if (first.ok()) remove_memory_folder(node.plan);
   std::error_code error;
   if (first.ok()) fs::remove_all(record.plan.folder, error);
   if (error) note(Status(Code::internal, record.plan.folder + ": " + error.message()));
@@ -279,7 +291,7 @@ Result<int64_t> kill_node(ClusterRecord& record, const std::string& node) {
   return static_cast<int64_t>(at);
 }
 
-Status start_killed(ClusterRecord& record, const std::string& node) {
+Status start_killed(ClusterRecord& record, const std::string& node, const std::string& programs) {
   NodeRecord* found = record.find(node);
   if (!found) return no_such_node(record, node);
   if (is_alive(found->guard)) return Status(Code::conflict, fmt::format("{} runs", node));
@@ -288,6 +300,7 @@ Status start_killed(ClusterRecord& record, const std::string& node) {
   options.simulated_nodes = record.simulated_nodes;
   options.flags = record.flags;
   options.edge_nodes = record.edge_nodes;
+  options.programs = programs;
   SHOAL_TRY(check_programs(options));
   found->killed = false;
   return start_node(record, *found, node_options(options, record.plan));

@@ -39,9 +39,10 @@ Status down(const std::string& name, const Progress& progress);
 // (CLOCK_MONOTONIC in nanoseconds).
 Result<int64_t> kill_node(ClusterRecord& record, const std::string& node);
 
-// Starts a node that kill_node() killed. It keeps its data and runs the programs next to this one.
-// Returns before the node is ready.
-Status start_killed(ClusterRecord& record, const std::string& node);
+// Starts a node that kill_node() killed. It keeps its data, and runs the programs in the folder
+// `programs`, or else those next to this one. Returns before the node is ready.
+Status start_killed(ClusterRecord& record, const std::string& node,
+                    const std::string& programs = "");
 
 // Kills the node's shoald with SIGKILL. Its guard restarts it.
 Status kill_process(const ClusterRecord& record, const std::string& node);

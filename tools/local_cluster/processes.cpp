@@ -167,7 +167,7 @@ Result<ProcessId> launch(const Launch& launch) {
     waitpid(pid, nullptr, 0);
     return Status(Code::internal, failure);
   }
-  return identify(pid);
+  return ProcessId{pid, identify(pid).start_ticks};  // the program may have ended already
 }
 
 Result<std::string> run(const std::vector<std::string>& command, const std::string& input) {

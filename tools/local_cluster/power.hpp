@@ -1,0 +1,30 @@
+#pragma once
+// Powers a node of a local cluster off for a limited time. A process of its own, `shoal power-on`,
+// starts the node again, so that also happens if the caller is killed. A file in the node's folder
+// holds the deadline. The functions block briefly, and are thread safe.
+
+#include <string>
+#include <vector>
+
+#include "schema/base/result.hpp"
+#include "schema/base/time.hpp"
+
+namespace shoal::local {
+
+// Kills everything on the node, and returns the number of its processes. conflict: it does not run.
+Result<size_t> power_off(const std::string& cluster, const std::string& node, Duration duration);
+
+// Whether power_off() has stopped the node, and it has not been started since.
+bool is_powered_off(const std::string& cluster, const std::string& node);
+
+// Starts the node now, and waits until its guard runs. Does nothing unless is_powered_off().
+Status power_on(const std::string& cluster, const std::string& node);
+
+// The nodes that are down because of `shoal kill --node`.
+std::vector<std::string> killed_nodes(const std::string& cluster);
+
+// The work of `shoal power-on`: waits for the deadline, and starts the node with the programs that
+// it had before. The process must have a single thread.
+Status power_on_at_deadline(const std::string& cluster, const std::string& node);
+
+}  // namespace shoal::local
