@@ -1,7 +1,7 @@
 # shoald and its guard share this library. The guard itself is small and static, and uses no other module.
 shoal_module(guard_page)
 shoal_program(shoal-guard SMALL SOURCES guard_main.cpp page.cpp decide.cpp fence.cpp lease_table.cpp memory_folder.cpp
-                                        blame.cpp thread_usage.cpp work_table.cpp)
+                                        blame.cpp thread_usage.cpp work_table.cpp fault_table.cpp process_id.cpp)
 if(TARGET guard_page_test)
   add_executable(guard-child guard_child_main.cpp)
   target_link_libraries(guard-child PRIVATE guard_page)

@@ -1,7 +1,8 @@
 // Replaces shoald in the guard's tests. Records each start in FILE, then behaves as requested:
-//   guard-child FILE live|deaf|spin|exit0|exit5|store
+//   guard-child FILE live|deaf|spin|exit0|exit5|store|stop
 // live: updates the heartbeat until SIGTERM, then exits with 0. deaf: updates the heartbeat and
 // ignores all signals. spin: updates the heartbeat once, then handles one message forever.
+// stop: stops itself for a second as a fault does, while it handles a message; then exits with 0.
 // store: fails while it finds the message of its predecessor in the socket store.
 
 #include <fcntl.h>
@@ -12,12 +13,21 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "node/guard/fault_table.hpp"
 #include "node/guard/page.hpp"
 
 static int use_store(unsigned incarnation) {
   char byte = 0;
   if (incarnation == 1) send(shoal::guard::store_write_fd, &byte, 1, 0);
   return recv(shoal::guard::store_read_fd, &byte, 1, MSG_PEEK | MSG_DONTWAIT) == 1 ? 5 : 0;
+}
+
+static void announce_stop() {
+  using namespace shoal::guard;
+  Injection injection;
+  injection.deadline_ns = boot_now_ns() + 1'000'000'000;
+  injection.stopped[0] = identify(getpid());
+  map_faults(getenv(faults_variable))->add(injection);
 }
 
 int main(int argc, char** argv) {
@@ -28,6 +38,9 @@ int main(int argc, char** argv) {
   const bool deaf = strcmp(argv[2], "deaf") == 0;
   if (deaf) signal(SIGTERM, SIG_IGN);
   if (deaf) page->shutdown_s = 1;
+  const bool stops = strcmp(argv[2], "stop") == 0;
+  if (stops && page->incarnation > 1) return 0;
+  if (stops) announce_stop();
   page->beat();
   page->slots[3].begin("n1/controllers/deployment/default/web", 4711, shoal::guard::boot_now_ns());
   char line[64];
@@ -36,6 +49,7 @@ int main(int argc, char** argv) {
   int fd = open(argv[1], O_WRONLY | O_APPEND | O_CREAT, 0600);
   if (write(fd, line, size_t(size)) != size) return 2;
   close(fd);
+  if (stops) return raise(SIGSTOP);
   if (strcmp(argv[2], "store") == 0) return use_store(page->incarnation);
   if (strncmp(argv[2], "exit", 4) == 0) return atoi(argv[2] + 4);
   for (; deaf || strcmp(argv[2], "live") == 0; page->beat()) usleep(10'000);

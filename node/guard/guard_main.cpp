@@ -7,7 +7,8 @@
 // do_not_restart. Enforces the leases of fence.hpp and the watchdog of page.hpp, even while PROGRAM
 // is stopped or hangs in a loop. To keep failures of the guard itself unlikely, it allocates no
 // memory after its start and has no threads. It keeps the socket store of page.hpp open, and
-// charges a failure to the object that has caused it (blame.hpp).
+// charges a failure to the object that has caused it (blame.hpp). It ends injected faults at their
+// deadline, and all of them when it is told to stop (fault_table.hpp).
 
 #include <errno.h>
 #include <fcntl.h>
@@ -26,6 +27,7 @@
 
 #include "node/guard/crash_record.hpp"
 #include "node/guard/decide.hpp"
+#include "node/guard/fault_table.hpp"
 #include "node/guard/fence.hpp"
 #include "node/guard/memory_folder.hpp"
 #include "node/guard/page.hpp"
@@ -41,6 +43,9 @@ constexpr int shutdown_restarts_max = 2;
 struct Guard {
   Page* page = nullptr;
   LeaseTable* leases = nullptr;
+  FaultTable* faults = nullptr;
+  SignalTimer continue_timer;
+  ProcessId own_id, child_id;
   pid_t fence_child = 0;
   char** program = nullptr;
   char memory_folder[4000];
@@ -65,6 +70,7 @@ struct Guard {
   int wait_for_signal(long timeout_ns);
   void tick();
   void fence(int64_t now);
+  void follow_faults(int64_t now);
   void observe_work();
   void charge_culprit(int status, int64_t now);
   void record(int status, int64_t now);
@@ -90,6 +96,7 @@ bool Guard::start() {
   spun = false;
   started_ns = boot_now_ns();
   child = fork();
+  if (child > 0) child_id = identify(child);
   if (child != 0) return child > 0;
   fcntl(alive_read, F_SETFD, 0);
   // SIGPWR stays pending until the program waits for it.
@@ -118,9 +125,18 @@ void Guard::fence(int64_t now) {
   if (needed && fence_child == 0) leases->fence_pid = fence_child = start_fence(*leases);
 }
 
+void Guard::follow_faults(int64_t now) {
+  if (faults == nullptr) return;
+  // The watchdog treats an injected stop like a pause of the machine.
+  if (faults->stops(child_id)) watch = Watch();
+  faults->enforce(stopping_ns != 0 || shutdown_ns != 0 ? INT64_MAX : now, now);
+  faults->prepare_for_stop(own_id, continue_timer);
+}
+
 void Guard::tick() {
   int64_t now = boot_now_ns();
-  fence(now);
+  fence(now);  // a pod whose lease has expired must be killed before it is thawed
+  follow_faults(now);
   const int64_t allowed_ns = page->shutdown_s.load() * int64_t{1'000'000'000};
   if (shutdown_ns != 0 && stopping_ns == 0 && allowed_ns != 0 && now - shutdown_ns >= allowed_ns)
     stopping_ns = now;
@@ -150,7 +166,8 @@ void Guard::observe_work() {
 void Guard::charge_culprit(int status, int64_t now) {
   observe_work();
   WorkTable& table = page->work;
-  const bool killed = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
+  const bool killed = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL &&
+                      !(faults != nullptr && faults->has_killed(child_id));
   const auto culprit =
       find_culprit(table, observations, {spun, killed, read_oom_kills(), watchdog_ns});
   observations = {};
@@ -235,17 +252,20 @@ int Guard::run() {
 void Guard::remove_files() const {
   unlink(page_file);
   if (leases != nullptr && leases->count_valid(boot_now_ns()) == 0) unlink(getenv(leases_variable));
+  if (faults != nullptr) unlink(getenv(faults_variable));
   if (on_tmpfs) rmdir(memory_folder);
 }
 
-// A guard that replaces a lost one continues with its table. Without a table, the node runs no
-// lease-bound pods.
-LeaseTable* open_leases(const char* dir) {
+// A guard that replaces a lost one continues with its tables. Without them, the node runs no
+// lease-bound pods, and refuses some faults. The number in `name` is the version of the layout.
+template <class Table>
+Table* open_table(const char* dir, const char* name, const char* variable,
+                  Table* (*map)(const char*)) {
   char file[4096];
-  snprintf(file, sizeof file, "%s/leases-1", dir);  // the number is the version of the layout
-  setenv(leases_variable, file, 0);
-  LeaseTable* table = map_leases(getenv(leases_variable));
-  if (table == nullptr) unsetenv(leases_variable);
+  snprintf(file, sizeof file, "%s/%.32s", dir, name);
+  setenv(variable, file, 0);
+  Table* table = map(getenv(variable));
+  if (table == nullptr) unsetenv(variable);
   return table;
 }
 
@@ -267,7 +287,9 @@ bool prepare(Guard& guard, const char* dir) {
   guard.on_tmpfs = make_memory_folder(dir, guard.memory_folder, sizeof guard.memory_folder);
   if (!guard.on_tmpfs)
     fprintf(stderr, "shoal-guard: no tmpfs at /run or /dev/shm; shoald stops if %s hangs\n", dir);
-  guard.leases = open_leases(guard.memory_folder);
+  guard.leases = open_table(guard.memory_folder, "leases-1", leases_variable, map_leases);
+  guard.faults = open_table(guard.memory_folder, "injections-1", faults_variable, map_faults);
+  guard.own_id = identify(getpid());
   snprintf(guard.page_file, sizeof guard.page_file, "%s/guard.page", guard.memory_folder);
   snprintf(guard.crashes, sizeof guard.crashes, "%s/%s", dir, crashes_file);
   // Always creates a new file. If the previous guard died, its shoald may still write to the old
@@ -316,6 +338,7 @@ int main(int argc, char** argv) {
     return 1;
   }
   const int code = guard.run();
+  if (guard.faults != nullptr) guard.faults->enforce(INT64_MAX, shoal::guard::boot_now_ns());
   guard.remove_files();
   return code;
 }

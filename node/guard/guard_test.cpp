@@ -13,6 +13,7 @@
 
 #include "node/guard/crash_record.hpp"
 #include "node/guard/decide.hpp"
+#include "node/guard/fault_table.hpp"
 #include "node/guard/lease_table.hpp"
 #include "node/guard/memory_folder.hpp"
 #include "node/guard/page.hpp"
@@ -44,7 +45,7 @@ class Guarded : public testing::Test {
   }
   void guard(const std::string& behaviour) {
     // A limit is short only in the test that exceeds it.
-    const char* watchdog_ms = behaviour == "spin" ? "300" : "60000";
+    const char* watchdog_ms = behaviour == "spin" || behaviour == "stop" ? "300" : "60000";
     const char* stop_ms = behaviour == "deaf" ? "300" : "60000";
     std::vector<std::string> words{SHOAL_GUARD, "--dir",          dir_,     "--watchdog-ms",
                                    watchdog_ms, "--stop-ms",      stop_ms,  "--",
@@ -140,6 +141,81 @@ TEST_F(Guarded, a_message_handler_that_never_returns_counts_as_a_busy_loop) {
   ASSERT_GE(deaths().size(), 1u);
   EXPECT_EQ(deaths()[0].kind, "spin");
   EXPECT_GE(deaths()[0].lived_ms, 300);
+}
+
+bool eventually(const std::function<bool()>& condition) {
+  for (int waited_ms = 0; waited_ms < 120'000; waited_ms += 5, usleep(5000))
+    if (condition()) return true;
+  return false;
+}
+
+bool is_stopped(const ProcessId& process) {
+  return state_of(process).value_or(ProcessState()).stopped;
+}
+
+// On a busy machine, the watchdog may kill the child after its stop has ended, but never before.
+TEST_F(Guarded, an_injected_stop_is_not_a_busy_loop) {
+  guard("stop");
+  EXPECT_EQ(end(), 0);
+  for (const Death& death : deaths()) EXPECT_GE(death.lived_ms, 1000);
+}
+
+TEST_F(Guarded, the_kernel_continues_a_stopped_guard_which_then_continues_its_child) {
+  guard("live");
+  const ProcessId child = identify(starts(1).at(0).pid), own = identify(guard_);
+  FaultTable* table = map_faults((memory_folder() + "/injections-1").c_str());
+  ASSERT_TRUE(send_signal(child, SIGSTOP));
+  ASSERT_TRUE(eventually([&] { return is_stopped(child); }));
+  const int64_t deadline_ns = boot_now_ns() + 500'000'000;
+  auto* entry = table->add({.deadline_ns = deadline_ns, .stopped = {child, own}});
+  ASSERT_TRUE(eventually([&] { return entry->guard_prepared || !entry->active; }));
+  if (entry->active) send_signal(own, SIGSTOP);
+  ASSERT_TRUE(eventually([&] { return !entry->active && !is_stopped(own); }));
+  EXPECT_FALSE(is_stopped(child));
+  EXPECT_TRUE(entry->seen_stopped[0]);
+  EXPECT_GE(entry->undone_ns, deadline_ns);
+}
+
+TEST_F(Guarded, a_guard_that_is_told_to_stop_ends_all_faults) {
+  guard("live");
+  const ProcessId child = identify(starts(1).at(0).pid);
+  map_faults((memory_folder() + "/injections-1").c_str())
+      ->add({.deadline_ns = INT64_MAX - 1, .stopped = {child}});
+  send_signal(child, SIGSTOP);
+  kill(guard_, SIGTERM);
+  EXPECT_EQ(end(), 0) << "the child had to be killed";
+}
+
+TEST_F(Guarded, a_fence_that_ends_while_its_guard_is_stopped_is_not_taken_for_running) {
+  guard("live");
+  ASSERT_EQ(starts(1).size(), 1u);
+  LeaseTable* table = map_leases((memory_folder() + "/leases-1").c_str());
+  table->grant("a", INT64_MAX, boot_now_ns());
+  ASSERT_TRUE(eventually([&] { return table->fence_pid > 0; }));
+  kill(guard_, SIGSTOP);
+  EXPECT_TRUE(eventually([&] { return is_stopped(identify(guard_)); }));
+  table->leases[0].deadline_ns = 0;
+  EXPECT_TRUE(eventually([&] { return table->fence_pid == 0; }));
+  kill(guard_, SIGCONT);
+}
+
+TEST(ProcessIds, a_later_process_with_the_same_pid_gets_no_signal) {
+  const ProcessId own = identify(getpid());
+  EXPECT_TRUE(send_signal(own, 0));
+  EXPECT_FALSE(send_signal({own.pid, own.start_ticks - 1}, SIGKILL));
+  EXPECT_FALSE(send_signal({}, SIGKILL));
+}
+
+TEST(FaultTables, an_entry_is_replaced_only_after_it_was_undone) {
+  const auto table = std::make_unique<FaultTable>();
+  for (uint64_t fault = 1; fault <= injections_max; ++fault)
+    ASSERT_NE(table->add({.fault = fault, .deadline_ns = int64_t(fault)}), nullptr);
+  EXPECT_EQ(table->add({}), nullptr);
+  table->enforce(1, 10);
+  table->enforce(2, 20);
+  EXPECT_NE(table->add({}), nullptr);
+  EXPECT_EQ(table->find(1, 1), nullptr);
+  EXPECT_EQ(table->find(2, 2)->undone_ns, 20);
 }
 
 TEST_F(Guarded, the_socket_store_is_kept_until_the_backoff_begins) {

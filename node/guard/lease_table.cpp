@@ -1,11 +1,10 @@
 #include "node/guard/lease_table.hpp"
 
-#include <fcntl.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <unistd.h>
 
 #include <algorithm>
+
+#include "node/guard/memory_folder.hpp"
 
 namespace shoal::guard {
 namespace {
@@ -77,25 +76,7 @@ uint32_t LeaseTable::count_valid(int64_t now_ns) const {
 }
 
 LeaseTable* map_leases(const char* file) {
-  char boot_id[sizeof LeaseTable::boot_id] = {};
-  int fd = open("/proc/sys/kernel/random/boot_id", O_RDONLY | O_CLOEXEC);
-  if (fd < 0) return nullptr;
-  const bool known = read(fd, boot_id, sizeof boot_id - 1) > 0;
-  close(fd);
-  fd = known ? open(file, O_RDWR | O_CREAT | O_CLOEXEC, 0600) : -1;
-  if (fd < 0) return nullptr;
-  // Without allocated blocks, a write would raise SIGBUS when the disk is full.
-  void* memory = posix_fallocate(fd, 0, sizeof(LeaseTable)) == 0
-                     ? mmap(nullptr, sizeof(LeaseTable), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0)
-                     : MAP_FAILED;
-  close(fd);
-  if (memory == MAP_FAILED) return nullptr;
-  auto* table = static_cast<LeaseTable*>(memory);
-  if (text_in(table->boot_id) != text_in(boot_id)) {
-    memset(memory, 0, sizeof(LeaseTable));
-    put_text(table->boot_id, text_in(boot_id));
-  }
-  return table;
+  return static_cast<LeaseTable*>(map_until_reboot(file, sizeof(LeaseTable)));
 }
 
 }  // namespace shoal::guard

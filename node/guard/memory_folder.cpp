@@ -1,9 +1,12 @@
 #include "node/guard/memory_folder.hpp"
 
+#include <fcntl.h>
 #include <limits.h>
 #include <linux/magic.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/vfs.h>
 #include <unistd.h>
@@ -41,6 +44,27 @@ bool make_memory_folder(const char* guard_dir, char* path, size_t path_bytes) {
   }
   snprintf(path, path_bytes, "%s", guard_dir);
   return false;
+}
+
+void* map_until_reboot(const char* file, size_t bytes) {
+  char boot_id[40] = {};
+  int fd = open("/proc/sys/kernel/random/boot_id", O_RDONLY | O_CLOEXEC);
+  if (fd < 0) return nullptr;
+  const bool known = read(fd, boot_id, sizeof boot_id - 1) > 0;
+  close(fd);
+  fd = known ? open(file, O_RDWR | O_CREAT | O_CLOEXEC, 0600) : -1;
+  if (fd < 0) return nullptr;
+  // Without allocated blocks, a write would raise SIGBUS when the disk is full.
+  void* memory = posix_fallocate(fd, 0, off_t(bytes)) == 0
+                     ? mmap(nullptr, bytes, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0)
+                     : MAP_FAILED;
+  close(fd);
+  if (memory == MAP_FAILED) return nullptr;
+  if (memcmp(memory, boot_id, sizeof boot_id) != 0) {
+    memset(memory, 0, bytes);
+    memcpy(memory, boot_id, sizeof boot_id);
+  }
+  return memory;
 }
 
 }  // namespace shoal::guard

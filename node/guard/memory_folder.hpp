@@ -11,4 +11,9 @@ namespace shoal::guard {
 // no tmpfs, stores `guard_dir` and returns false.
 bool make_memory_folder(const char* guard_dir, char* path, size_t path_bytes);
 
+// Maps a file of this size until the process ends. Its first 40 bytes are the machine's boot id.
+// Creates the file if needed, and clears it if it was written before the last reboot. Returns null
+// after an error.
+void* map_until_reboot(const char* file, size_t bytes);
+
 }  // namespace shoal::guard

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <poll.h>
+#include <signal.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -9,11 +10,13 @@
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
+#include <mutex>
 
 #include "actors/runtime/services/service.hpp"
 #include "actors/runtime/tasks/waits.hpp"
 #include "node/guard/crash_record.hpp"
 #include "node/guard/page.hpp"
+#include "node/guard/process_id.hpp"
 #include "node/guard/watchdog/work_recorder.hpp"
 #include "node/runtime/process/process_runtime.hpp"
 #include "schema/base/files.hpp"
@@ -63,6 +66,9 @@ struct GuardWatch {
 };
 
 GuardWatch* running_watch = nullptr;  // a process has one guard, and watches it until its end
+
+// exec() deletes the timers of a process but keeps a pending stop, which would then never end.
+std::mutex exec_or_stop;
 
 void set_store_flags(int flags) {
   if (!getenv(guard::store_variable)) return;
@@ -143,6 +149,7 @@ void replace_lost_guard(const std::string& data_dir, int argc, char** argv) {
   const char* main_process = getenv("SYSTEMD_EXEC_PID");
   const bool supervised = main_process && std::atoi(main_process) == getppid();
   const auto replace = [supervised, data_dir, argc, argv] {
+    std::lock_guard lock(exec_or_stop);
     unsetenv(guard::page_variable);
     unsetenv(guard::alive_variable);
     set_store_flags(0);  // the next guard inherits it
@@ -158,6 +165,17 @@ std::optional<ActorSpec> guard_watch(std::string id) {
   if (!running_watch) return std::nullopt;
   return loop_service(std::move(id), "GuardWatch", running_watch->loop,
                       [] { running_watch->watch(); });
+}
+
+Status stop_process_until(MonoTime deadline) {
+  std::lock_guard lock(exec_or_stop);
+  guard::SignalTimer timer;
+  if (!timer.set(SIGCONT, deadline.time_since_epoch().count()))
+    return {Code::internal, std::string("cannot set a timer: ") + std::strerror(errno)};
+  if (system_clock().mono() >= deadline)
+    return {Code::timeout, "the duration has passed before shoald could stop; choose a longer one"};
+  raise(SIGSTOP);
+  return {};
 }
 
 Status GuardActor::start() {

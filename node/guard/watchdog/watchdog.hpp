@@ -51,6 +51,10 @@ void replace_lost_guard(const std::string& data_dir, int argc, char** argv);
 // actors, because a node without a guard must get one also while they have not started or hang.
 std::optional<ActorSpec> guard_watch(std::string id);
 
+// Stops this process, and returns when it continues. The kernel continues it at `deadline`, a time
+// of system_clock().
+Status stop_process_until(MonoTime deadline);
+
 // The actor "guard" in the node's tree. It updates the heartbeat from the actors' own scheduler.
 // The guard therefore sees that messages are handled, and not only that a thread is alive.
 class GuardActor final : public Actor<GuardActor, GuardMail> {
