@@ -15,6 +15,8 @@ namespace {
 
 // The connection ends if data is not acknowledged for this long.
 constexpr int tcp_user_timeout_ms = 3000;
+// A fault that is ended early releases its messages within this time.
+constexpr Duration held_check_gap = 50ms;
 
 std::string text_of(const boost::system::error_code& error) {
   return error ? error.message() : "end of stream";
@@ -23,7 +25,7 @@ std::string text_of(const boost::system::error_code& error) {
 }  // namespace
 
 Connection::Connection(asio::io_context& io, asio::ssl::context& tls, Duration handshake_max)
-    : stream_(io, tls), deadline_(io), handshake_max_(handshake_max) {}
+    : stream_(io, tls), deadline_(io), handshake_max_(handshake_max), release_(io) {}
 
 void Connection::connect(const Tcp::endpoint& to) {
   auto self = shared_from_this();
@@ -117,12 +119,17 @@ void Connection::parse() {
     if (!zeros || type < uint8_t(Wire::hello) || type > uint8_t(Wire::heartbeat)) {
       return close(CloseReason::protocol, "not a message");
     }
-    if (length > message_max_) {
+    // The end of the handshake, which raises the limit, may be among the held messages.
+    if (length > message_max_ && (held(Direction::incoming).empty() || length > peer_message_max)) {
       return close(CloseReason::protocol, "message of " + std::to_string(length) + " bytes");
     }
     if (received_.size() - parsed_ - wire_header_bytes < length) return;
     auto body = Bytes::copy(std::string_view(head + wire_header_bytes, length));
     parsed_ += wire_header_bytes + length;
+    if (must_hold(Direction::incoming)) {
+      hold(Direction::incoming, static_cast<Wire>(type), std::move(body));
+      continue;
+    }
     auto events = events_;
     events->on_message(static_cast<Wire>(type), std::move(body));
   }
@@ -130,11 +137,17 @@ void Connection::parse() {
 
 void Connection::write(Wire type, std::string_view head, std::string_view body) {
   if (!open_ || closed_) return;
+  wrote_ = true;
+  if (must_hold(Direction::outgoing))
+    return hold(Direction::outgoing, type, Bytes::copy(std::string(head).append(body)));
+  append(type, head, body);
+}
+
+void Connection::append(Wire type, std::string_view head, std::string_view body) {
   auto length = static_cast<uint32_t>(head.size() + body.size());
   char prefix[wire_header_bytes] = {};
   std::memcpy(prefix, &length, sizeof length);
   prefix[4] = static_cast<char>(type);
-  wrote_ = true;
   pending_.append(prefix, sizeof prefix).append(head).append(body);
   flush();
 }
@@ -156,6 +169,51 @@ void Connection::flush() {
                     });
 }
 
+void Connection::subject_to(std::shared_ptr<LinkFaults> faults, NodeName peer) {
+  faults_ = std::move(faults);
+  peer_ = std::move(peer);
+}
+
+void Connection::hold(Direction direction, Wire type, Bytes body) {
+  held_bytes_ += sizeof(HeldMessage) + body.size();
+  held(direction).push_back({system_clock().mono(), type, std::move(body)});
+  if (held_bytes_ <= held_bytes_max && held(direction).size() > 1) return;
+  // The caller may hold a lock that the receiver of a message needs.
+  asio::post(stream_.get_executor(), [self = shared_from_this()] { self->release_held(); });
+}
+
+void Connection::release_held() {
+  if (held_bytes_ > held_bytes_max)
+    return close(CloseReason::closed, "a fault holds too much data");
+  const MonoTime now = system_clock().mono();
+  MonoTime next = now + held_check_gap;
+  for (const Direction direction : {Direction::incoming, Direction::outgoing}) {
+    while (!closed_ && !held(direction).empty()) {
+      const auto due =
+          faults_->release_time(peer_, direction, held(direction).front().arrived, now);
+      if (due > now) {
+        next = std::min(next, due);
+        break;
+      }
+      const HeldMessage message = std::move(held(direction).front());
+      held(direction).pop_front();
+      held_bytes_ -= sizeof(HeldMessage) + message.body.size();
+      const auto deliver = [&, events = events_] {
+        events->on_message(message.type, message.body);
+      };
+      if (direction == Direction::outgoing)
+        append(message.type, message.body.view(), {});
+      else if (const Status handled = run_contained(deliver); !handled.ok())
+        close(CloseReason::protocol, handled.message());
+    }
+  }
+  if (closed_ || held_bytes_ == 0) return;
+  release_.expires_after(next - now);
+  release_.async_wait([self = shared_from_this()](boost::system::error_code error) {
+    if (!error) self->release_held();
+  });
+}
+
 void Connection::close_after_write(CloseReason why, std::string text) {
   if (writing_.empty()) return close(why, std::move(text));
   close_when_written_ = true;
@@ -169,6 +227,7 @@ void Connection::close(CloseReason why, std::string text) {
   auto self = shared_from_this();
   boost::system::error_code ignored;
   deadline_.cancel();
+  release_.cancel();
   stream_.lowest_layer().close(ignored);
   auto events = std::exchange(events_, std::make_shared<Events>());
   // The caller may be in the middle of an operation, so the callback runs later.

@@ -11,11 +11,13 @@
 #include <boost/asio/ssl/stream.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <functional>
+#include <list>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
 
+#include "actors/net/link/link_faults.hpp"
 #include "schema/base/bytes.hpp"
 #include "schema/base/link.hpp"
 
@@ -32,6 +34,7 @@ constexpr size_t chunk_bytes = 256 * 1024;        // larger frames are split int
 constexpr size_t peer_message_max = chunk_bytes;  // after the Hello was accepted
 constexpr size_t write_buffer_max = 256 * 1024;   // small messages are collected up to this size
 constexpr size_t read_buffer_bytes = 64 * 1024;
+constexpr size_t held_bytes_max = 160 << 20;  // by a fault; more than a frame in each direction
 
 class Connection : public std::enable_shared_from_this<Connection> {
  public:
@@ -52,6 +55,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   // Call this after the handshake: ends its deadline and allows messages up to `message_max`.
   void trust(size_t message_max);
   void allow(size_t message_max) { message_max_ = message_max; }
+  // From now on, the faults of this peer hold messages back. `faults` may be null.
+  void subject_to(std::shared_ptr<LinkFaults> faults, NodeName peer);
 
   void write(Wire type, std::string_view head, std::string_view body = {});
   bool writable() const { return open_ && pending_.size() < write_buffer_max; }
@@ -74,7 +79,21 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void handshake(asio::ssl::stream_base::handshake_type type);
   void read();
   void parse();
+  void append(Wire type, std::string_view head, std::string_view body);
   void flush();
+  bool must_hold(Direction direction) {
+    return faults_ &&
+           ((faults_->any() && faults_->holds(peer_, direction, system_clock().mono())) ||
+            !held(direction).empty());
+  }
+  void hold(Direction direction, Wire type, Bytes body);
+  void release_held();
+  struct HeldMessage {
+    MonoTime arrived;
+    Wire type;
+    Bytes body;
+  };
+  std::list<HeldMessage>& held(Direction direction) { return held_[size_t(direction)]; }
 
   asio::ssl::stream<Tcp::socket> stream_;
   asio::steady_timer deadline_;
@@ -95,6 +114,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
   bool close_when_written_ = false;
   CloseReason close_reason_ = CloseReason::local;
   std::string last_text_;
+  std::shared_ptr<LinkFaults> faults_;
+  NodeName peer_;
+  std::list<HeldMessage> held_[2];
+  size_t held_bytes_ = 0;
+  asio::steady_timer release_;
 };
 
 }  // namespace shoal::link

@@ -17,6 +17,7 @@
 #include <thread>
 
 #include "actors/net/link/hello.hpp"
+#include "actors/net/link/link_faults.hpp"
 #include "actors/net/link/links.hpp"
 #include "actors/runtime/supervision/system.hpp"
 #include "schema/base/metrics/metrics.hpp"
@@ -147,6 +148,20 @@ Frame frame(const std::string& payload) {
   f.trace = TraceId{99};
   f.payload = Bytes::copy(payload);
   return f;
+}
+
+TEST(Link, a_fault_holds_frames_in_order_until_it_is_cleared) {
+  Pair p;
+  const auto faults = p.a.options.faults = std::make_shared<link::LinkFaults>();
+  p.a.options.silence_max = p.b.options.silence_max = 1h;
+  p.open();
+  faults->set("b", {.ends = MonoTime::max(), .incoming = false});
+  for (const char* text : {"1", "2"}) (void)p.a.links->send("b", frame(text), LinkClass::bulk);
+  (void)p.b.links->send("a", frame("back"), LinkClass::bulk);
+  p.a.await("frame b back");
+  p.b.note("cleared");
+  faults->clear("b");
+  for (const char* note : {"cleared", "frame a 1", "frame a 2"}) p.b.await(note);
 }
 
 TEST(Link, idle_connections_do_not_keep_a_member_out) {

@@ -16,6 +16,9 @@
 namespace shoal::metrics {
 class Registry;
 }
+namespace shoal::link {
+class LinkFaults;
+}
 
 namespace shoal {
 
@@ -50,6 +53,7 @@ struct LinkOptions {
   bool client = false;
   std::function<void(const std::string&)> log = [](const std::string&) {};
   metrics::Registry* metrics = nullptr;  // may be null
+  std::shared_ptr<link::LinkFaults> faults;  // may be null
 };
 
 class RealLinks : public Links {

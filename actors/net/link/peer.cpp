@@ -128,6 +128,7 @@ void Peer::dial(LinkClass lane) {
   l.greeted = false;
   auto connection = std::make_shared<Connection>(context_.io, context_.client_tls,
                                                  context_.options.handshake_max);
+  connection->subject_to(context_.options.faults, name_);
   l.dialing = connection;
   Connection::Events events;
   auto self = shared_from_this();

@@ -345,7 +345,9 @@ void Impl::receive(Tcp::socket socket) {
   auto guest = std::make_shared<Connection>(io_, server_tls_, options_.handshake_max);
   std::weak_ptr<Connection> weak = guest;
   Connection::Events events;
-  events.on_ready = [] {};
+  events.on_ready = [this, raw = guest.get()] {
+    if (options_.faults) raw->subject_to(options_.faults, callbacks_.is_pinned(raw->pin()));
+  };
   events.on_message = [this, weak](Wire type, Bytes body) {
     if (auto g = weak.lock()) greeted(g, type, body);
   };

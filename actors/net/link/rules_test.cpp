@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/net/link/hello.hpp"
+#include "actors/net/link/link_faults.hpp"
 #include "actors/net/link/suspicion.hpp"
 #include "schema/base/random.hpp"
 #include "schema/base/text.hpp"
@@ -17,6 +18,19 @@ Hello hello() {
   h.purpose = Purpose::join;
   h.token = Bytes::copy("token");
   return h;
+}
+
+TEST(LinkFault, holds_a_message_for_its_delay_or_while_the_link_is_down) {
+  const auto release = [](Duration delay, Duration period, Duration arrived, Duration now) {
+    const link::LinkFault fault{MonoTime(1s), MonoTime(10s), true, true, delay, period};
+    return fault.release_time(link::Direction::incoming, MonoTime(arrived), MonoTime(now))
+        .time_since_epoch();
+  };
+  EXPECT_EQ(release(0s, 0s, 2s, 3s), 10s);
+  EXPECT_EQ(release(2s, 0s, 2s, 3s), 4s);
+  EXPECT_EQ(release(2s, 0s, 9s, 9s), 10s) << "nothing is held beyond the end";
+  EXPECT_EQ(release(0s, 4s, 6s, 6s), 7s);
+  EXPECT_LE(release(0s, 4s, 6s, 8s), 8s);
 }
 
 TEST(Hello, survives_a_round_trip) {
