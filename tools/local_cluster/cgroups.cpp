@@ -112,8 +112,9 @@ std::vector<fs::path> groups_below(const Hierarchy& hierarchy, const std::string
 
 void set_frozen(const std::string& path, bool frozen) {
   for (const auto& hierarchy : hierarchies()) {
-    std::string file = fmt::format("{}/{}/freezer.state", hierarchy.mount, path);
-    if (!hierarchy.v2 && fs::exists(file)) write_file(file, frozen ? "FROZEN" : "THAWED");
+    if (hierarchy.v2 || !fs::exists(fs::path(hierarchy.mount) / path / "freezer.state")) continue;
+    for (const auto& group : groups_below(hierarchy, path))
+      write_file(group / "freezer.state", frozen ? "FROZEN" : "THAWED");
   }
 }
 
@@ -169,7 +170,7 @@ Status kill_cgroup(const std::string& path) {
   // Frozen processes cannot create new processes while they are being killed.
   if (!by_kernel) set_frozen(path, true);
   for (pid_t pid : cgroup_members(path)) kill(pid, SIGKILL);
-  if (!by_kernel) set_frozen(path, false);
+  set_frozen(path, false);  // also for groups that a fault has frozen, whose processes cannot die
   for (int attempt = 0; attempt < gone_attempts_max; ++attempt) {
     auto members = cgroup_members(path);
     if (members.empty()) return {};
