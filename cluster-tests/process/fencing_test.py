@@ -13,6 +13,7 @@ import signal
 import subprocess
 import tempfile
 
+from fault_effects import FAULTS, inject
 from harness import api, local_nodes
 from harness.local_nodes import PODS
 from harness.processes import process_runs
@@ -22,7 +23,8 @@ ANNOTATION = "shoal.dev/lease-bound"
 IMAGE = "local.test/busybox:1"
 MERGE = "application/merge-patch+json"
 # n1 to n3 have replicas; the others are edge nodes. The pods of n1 and n2 must survive.
-FENCED = {"cut": "n3", "stopped": "n4", "stopped-with-guard": "n5", "killed-with-guard": "n6"}
+FENCED = {"cut": "n3", "stopped": "n4", "stopped-with-guard": "n5", "killed-with-guard": "n6",
+          "frozen": "n7"}
 SURVIVORS = {"restarted": "n1", "new-guard": "n2"}
 
 
@@ -57,7 +59,7 @@ class Fencing(local_nodes.LocalNodes):
     def start_pods(self):
         self.out = pathlib.Path(tempfile.mkdtemp(prefix="shoal-test-"))
         self.addCleanup(shutil.rmtree, self.out)
-        self.up(6, ["--lease-bound-statefulsets"], ["--edge-nodes", 3])
+        self.up(7, ["--lease-bound-statefulsets"], ["--edge-nodes", 4])
         self.until("three nodes vote", lambda: [node["role"] for node in self.cluster.status().values()].count("Voter") == 2)
         for node in self.links:
             self.until(f"{node} is ready", lambda: self.is_ready(node, at="n1"))
@@ -94,6 +96,8 @@ class Fencing(local_nodes.LocalNodes):
         stopped = [nodes["n5"]["guard_pid"], nodes["n5"]["pid"], nodes["n4"]["pid"]]
         self.set_port("n3", "down")
         self.set_port("n4", "down")  # the guard may take the stopped shoald for a busy loop and restart it
+        inject(self.links["n7"], "freeze", type="FreezePod", node="n7", pod={"name": "frozen-0"}, duration="1h")
+        inject(self.links["n7"], "cut", type="CutLink", node="n7", duration="1h")
         for pid in stopped + killed:
             os.kill(pid, signal.SIGSTOP)
         for pid in killed:
@@ -106,6 +110,8 @@ class Fencing(local_nodes.LocalNodes):
         self.until("a pod that is deleted by force runs twice", lambda: len(self.runs("unfenced")) > 2)
 
         written = self.runs("staying")
+        for fault in ("freeze", "cut"):  # the old pod must not write when it is thawed
+            self.links["n7"].call("DELETE", f"{FAULTS}/{fault}")
         self.set_port("n3", "up")
         self.set_port("n4", "up")
         for pid in filter(process_runs, stopped):

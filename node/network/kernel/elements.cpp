@@ -9,6 +9,8 @@
 
 #include <sstream>
 
+#include "node/network/kernel/scripts.hpp"
+
 namespace shoal::network {
 namespace {
 
@@ -106,6 +108,22 @@ Status change_elements(const std::string& table, std::span<const ElementChange> 
   if (recv(link.fd, &answer, sizeof answer, MSG_DONTWAIT) >= 0)
     return outcome(-answer.body.error, action);
   return outcome(errno == EAGAIN ? 0 : errno, action);
+}
+
+Result<int64_t> read_counter(const std::string& table, const std::string& counter) {
+  Netlink netlink(NETLINK_NETFILTER);
+  auto* request = netlink.begin(nftables | NFT_MSG_GETOBJ, NLM_F_ACK, nfgenmsg{NFPROTO_INET});
+  mnl_attr_put_strz(request, NFTA_OBJ_TABLE, table.c_str());
+  mnl_attr_put_strz(request, NFTA_OBJ_NAME, counter.c_str());
+  mnl_attr_put_u32(request, NFTA_OBJ_TYPE, htonl(NFT_OBJECT_COUNTER));
+  int64_t packets = 0;
+  const int error = netlink.send([&](const nlmsghdr* message) {
+    const Payload data = Payload::of(message, sizeof(nfgenmsg))[NFTA_OBJ_DATA];
+    for (const uint8_t byte : data[NFTA_COUNTER_PACKETS].bytes) packets = packets << 8 | byte;
+  });
+  if (error == ENOENT) return Status(Code::not_found, "there is no counter in the table " + table);
+  SHOAL_TRY(outcome(error, "read a counter of the table " + table));
+  return packets;
 }
 
 std::string save_dynamic_sets(const std::string& table, std::span<const std::string> sets) {

@@ -9,6 +9,7 @@
 #include <cstring>
 
 #include "node/network/kernel/netlink.hpp"
+#include "node/network/kernel/scripts.hpp"
 
 namespace shoal::network {
 namespace {
@@ -33,6 +34,8 @@ Result<pid_t> start_nft(int input, int errors) {
   return pid;
 }
 
+}  // namespace
+
 // The script is complete before nft starts, so a crash of shoald cannot make it apply only a part.
 Status run_nft(const std::string& script) {
   const OwnedFd input(memfd_create("script", MFD_CLOEXEC)),
@@ -52,7 +55,10 @@ Status run_nft(const std::string& script) {
   return {Code::unavailable, text.empty() ? "nft has crashed or timed out" : "nft: " + text};
 }
 
-}  // namespace
+bool can_run_nft() {
+  return access(nft_path, X_OK) == 0 &&
+         read_counter("shoal-none", "none").status().code() == Code::not_found;
+}
 
 Status apply_table(Table& table, bool verify) {
   if (verify && !has_rules(table, Table::probe_chain)) table.reset();

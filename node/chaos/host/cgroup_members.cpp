@@ -1,0 +1,48 @@
+#include "node/chaos/host/cgroup_members.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <set>
+#include <sstream>
+
+#include "node/runtime/host/files.hpp"
+
+namespace shoal::chaos {
+namespace {
+
+// A privileged container can create any number of sub-groups.
+constexpr size_t groups_read_max = 4096;
+
+std::set<pid_t> pids_below(const std::string& top) {
+  std::set<pid_t> pids;
+  std::vector<std::string> folders{top};
+  for (size_t at = 0; at < std::min(folders.size(), groups_read_max); ++at) {
+    std::istringstream lines(shim::read_file(folders[at] + "/cgroup.procs"));
+    for (pid_t pid = 0; lines >> pid;) pids.insert(pid);
+    for (const auto& name : subfolders(folders[at])) folders.push_back(folders[at] + "/" + name);
+  }
+  return pids;
+}
+
+}  // namespace
+
+std::vector<std::string> subfolders(const std::string& folder) {
+  std::vector<std::string> names;
+  std::error_code error, ignored;
+  for (std::filesystem::directory_iterator at(folder, error), end; !error && at != end;
+       at.increment(error))
+    if (at->is_directory(ignored)) names.push_back(at->path().filename());
+  return names;
+}
+
+// A PID may be reused before its process is identified, so the cgroup is read again afterwards.
+std::vector<guard::ProcessId> cgroup_members(const std::string& folder) {
+  std::vector<guard::ProcessId> members;
+  for (const pid_t pid : pids_below(folder)) members.push_back(guard::identify(pid));
+  const std::set<pid_t> still = pids_below(folder);
+  std::erase_if(members, [&](const auto& each) { return each.pid <= 1 || !still.count(each.pid); });
+  std::ranges::stable_sort(members, {}, &guard::ProcessId::start_ticks);
+  return members;
+}
+
+}  // namespace shoal::chaos
