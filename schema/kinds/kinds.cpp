@@ -15,6 +15,7 @@
 #include "schema/kinds/autoscaling/autoscaling_v2.hpp"
 #include "schema/kinds/batch/batch.hpp"
 #include "schema/kinds/certificates/certificates.hpp"
+#include "schema/kinds/chaos/fault.hpp"
 #include "schema/kinds/common/behaviour.hpp"
 #include "schema/kinds/coordination/coordination.hpp"
 #include "schema/kinds/core/component.hpp"
@@ -26,6 +27,7 @@
 #include "schema/kinds/events/events.hpp"
 #include "schema/kinds/flowcontrol/flowcontrol.hpp"
 #include "schema/kinds/live.hpp"
+#include "schema/kinds/live_inspection.hpp"
 #include "schema/kinds/networking/networking.hpp"
 #include "schema/kinds/node/runtime_class.hpp"
 #include "schema/kinds/policy/disruption.hpp"
@@ -114,8 +116,11 @@ constexpr schema::Kind (*served[])() = {
     flowcontrol::PriorityLevelConfiguration::kind_row,
     storagemigration::StorageVersionMigration::kind_row,
     live::Actor::kind_row,
+    live::ActorTrace::kind_row,
+    live::Fault::kind_row,
     live::Peer::kind_row,
     live::RaftStatus::kind_row,
+    live::Timeline::kind_row,
 };
 
 std::vector<schema::Kind> read_rows() {
