@@ -6,6 +6,7 @@
 #include "actors/apiserver/rest/warnings.hpp"
 #include "actors/apiserver/server/answer.hpp"
 #include "actors/runtime/services/cpu.hpp"
+#include "actors/runtime/services/skewed_clock.hpp"
 #include "actors/runtime/services/thread.hpp"
 #include "schema/actor/trace.hpp"
 
@@ -78,7 +79,7 @@ void RequestWork::work_soon() {
 
 void RequestWork::work() {
   // A simulation must not depend on the real CPU time.
-  const bool simulated = &context_.clock() != &system_clock();
+  const bool simulated = !is_real_clock(context_.clock());
   const Clock& charged = simulated ? context_.clock() : thread_cpu_clock();
   std::optional<LowPriority> low_priority;
   if (is_long() && !simulated) low_priority.emplace();
