@@ -18,6 +18,7 @@
 #include "node/options/options.hpp"
 #include "node/services/node.hpp"
 #include "schema/base/log/logging.hpp"
+#include "storage/planted/planted.hpp"
 
 namespace shoal::node {
 namespace {
@@ -56,6 +57,20 @@ int wait_for_signal(const sigset_t& signals) {
   return signal;
 }
 
+// Only a build with planted bugs reads this variable (docs/reference/chaos.md).
+Status plant_bug() {
+#ifdef SHOAL_PLANTED_BUGS
+  const char* name = std::getenv("SHOAL_PLANTED_BUG");
+  if (!name || !*name) return {};
+  for (const auto& each : planted::all)
+    if (each.name == name) planted::active = each.bug;
+  if (planted::active == planted::Bug::none)
+    return {Code::bad_request, std::string("SHOAL_PLANTED_BUG: there is no bug ") + name};
+  std::fprintf(stderr, "shoald: running with the planted bug %s\n", name);
+#endif
+  return {};
+}
+
 void prepare_machine(Options& options) {
   announce_shutdown_time(agent::shutdown_time_max(options.resources.shutdown_grace_max));
   if (options.unsafe_no_fsync)
@@ -89,11 +104,12 @@ Status run(int argc, char** argv) {
     return {};
   }
   Options& options = invocation.options;
+  SHOAL_TRY(plant_bug());
   umask(077);
   const sigset_t signals = block_stop_signals();
   SHOAL_TRY(settle_runtime(options));
   if (!options.no_guard && !under_guard()) return exec_under_guard(options.data_dir, argc, argv);
-  record_work_for_guard(options.disk_faults ? options.data_dir + "/work-fault" : "");
+  record_work_for_guard(options.allow_faults ? options.data_dir + "/work-fault" : "");
   replace_lost_guard(options.data_dir, argc, argv);
   log_thread();
   log_to_stderr(options.log_level);

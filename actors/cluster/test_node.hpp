@@ -18,7 +18,7 @@
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "actors/runtime/supervision/system.hpp"
 #include "schema/base/log/logging.hpp"
-#include "storage/engine/fault/fault_file.hpp"
+#include "storage/engine/fault/faulty_disk.hpp"
 #include "storage/engine/memory_engine.hpp"
 #include "storage/log/directory/version_file.hpp"
 #include "storage/store/held_body.hpp"
@@ -65,6 +65,7 @@ struct TestMachine {
       std::make_unique<engine::MemoryDisk>(engine::Durability::log);
   std::unique_ptr<engine::MemoryDisk> state =
       std::make_unique<engine::MemoryDisk>(engine::Durability::state);
+  engine::FaultyDisk log_faults;
   // Bound but not listening: while the node is down, the kernel gives its port to no other socket.
   std::vector<int> port_reservations;
   uint16_t port = 0;   // the port of its last start
@@ -116,9 +117,7 @@ class TestNode {
       : machine_(machine) {
     entered = log::check_directory(machine.data_dir, machine.levels);
     if (!entered.ok()) return;
-    auto log = log::LogStore::open(
-        engine::follow_fault_file(machine.log->open(), machine.data_dir + "/log-fault"),
-        {next_id()});
+    auto log = log::LogStore::open(machine.log_faults.wrap(machine.log->open()), {next_id()});
     EntryOptions entry;
     entry.data_dir = machine.data_dir;
     entry.self = {machine.name, (*log)->state().member, {}, "127.0.0.1", free_port()};
@@ -139,7 +138,7 @@ class TestNode {
   // Stops everything: first the links, then the actors.
   void stop() {
     // Otherwise its writer would never end.
-    std::filesystem::remove(machine_.data_dir + "/log-fault");
+    machine_.log_faults.heal();
     if (cluster) cluster->close();
     if (system) system->stop(100ms);
     system.reset();

@@ -32,15 +32,17 @@ TEST(Verdicts, shards_leave_a_follower_whose_log_disk_hangs_and_return) {
   three.three_voters();
   TestMachine& hung = three["n2"].leads() ? three.m3 : three.m2;
   ASSERT_TRUE(eventually([&] { return !hung.shards_hosted().empty(); }));
-  std::ofstream(hung.data_dir + "/log-fault") << "hang";
+  hung.log_faults.inject({.delay = Duration::max()});
   ASSERT_TRUE(three["n1"].put("demo/k/during", "v").ok());
   EXPECT_TRUE(eventually([&] { return shards_have_left(three, hung); }));
   EXPECT_TRUE(three.m1.reported("event=node_stalled node=" + hung.name));
   const auto peers =
       TestNode::wait<std::string>([&](auto r) { three["n1"].cluster->list_peers(r); });
   ASSERT_TRUE(peers.ok());
-  EXPECT_NE(peers->find(R"("health":"Stalled","controllers":[])"), std::string::npos) << *peers;
-  std::filesystem::remove(hung.data_dir + "/log-fault");
+  EXPECT_NE(peers->find(R"("health":"Stalled","faultsAllowed":false,"controllers":[])"),
+            std::string::npos)
+      << *peers;
+  hung.log_faults.heal();
   EXPECT_TRUE(eventually([&] { return !hung.shards_hosted().empty(); }));
 }
 

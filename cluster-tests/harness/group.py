@@ -10,7 +10,7 @@ import threading
 import unittest
 
 from harness import api, shoald_node
-from harness.shoald_node import MAPS, Node, PEERS, RAFT
+from harness.shoald_node import FAULTS, MAPS, Node, PEERS, RAFT
 from harness.waiting import PATIENCE_S, until
 
 COMMAND_S = 30
@@ -128,8 +128,12 @@ class Group(unittest.TestCase):
         if number == signal.SIGSTOP:
             until(f"{name} stands still", lambda: os.waitid(os.P_PID, pid, os.WSTOPPED | os.WNOHANG))
 
+    def create_fault(self, at, name, **spec):
+        """Creates a Fault through the node `at`. By default, it lasts until it is deleted."""
+        return self.link(at).call("POST", FAULTS, {"metadata": {"name": name}, "spec": {"duration": "1h", **spec}})
+
     def inject(self, name, file, text):
-        """Injects a fault into a node that runs with --disk-faults. Deleting the returned file ends the fault."""
+        """Plants a bug in a node that runs with --allow-faults. Deleting the returned file removes it."""
         fault = self.nodes[name].data / file
         fault.with_suffix(".new").write_text(text)
         return fault.with_suffix(".new").rename(fault)

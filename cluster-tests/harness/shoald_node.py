@@ -14,6 +14,7 @@ from harness.waiting import PATIENCE_S
 
 MAPS = "/api/v1/namespaces/default/configmaps"
 PEERS = "/apis/shoal.dev/v1alpha1/peers"
+FAULTS = "/apis/shoal.dev/v1alpha1/faults"
 RAFT = "/apis/shoal.dev/v1alpha1/raftstatuses"
 DISK_FAILED = 74  # exit code after a disk error, which a restart by the guard may fix
 USAGE = 78  # exit code after an error that a restart cannot fix

@@ -97,7 +97,7 @@ class BadInput(unittest.TestCase):
         applying, certificate = node.data / "apply-fault", node.data / "certificate"
         os.mkfifo(applying)
         os.mkfifo(certificate)
-        node.start("--disk-faults", "--tls-cert-file", str(certificate), "--tls-private-key-file", os.devnull)
+        node.start("--allow-faults", "--tls-cert-file", str(certificate), "--tls-private-key-file", os.devnull)
         with open(applying, "w"):
             applying.unlink()
             certificate.write_text("")

@@ -23,7 +23,7 @@ class PoisonedEntry(group.Group):
         (self.nodes["n1"].data / "join-token").unlink()
 
     def common_flags(self, name):
-        return ("--disk-faults",)
+        return ("--allow-faults",)
 
     def eventually(self, condition):
         """Waits for a condition. Meanwhile, restarts nodes that have crashed, as the guard would."""

@@ -30,7 +30,7 @@ class GuardedNode(shoald_node.Node):
         (self.data / "work-fault").write_text(FAULTS)
 
     def command(self, *more):
-        own = [word for word in super().command(*more, "--disk-faults") if word != "--no-guard"]
+        own = [word for word in super().command(*more, "--allow-faults") if word != "--no-guard"]
         guard = pathlib.Path(shoald_node.SHOALD).with_name("shoal-guard")
         return [guard, "--dir", self.data / "guard", "--watchdog-ms", str(WATCHDOG_MS), "--", *own]
 

@@ -7,7 +7,7 @@ import signal
 
 from harness import group
 from harness.group import shoal
-from harness.shoald_node import MAPS
+from harness.shoald_node import FAULTS, MAPS
 from harness.waiting import until
 
 SAME_ON_ALL = ("term", "leader")
@@ -16,7 +16,7 @@ SAME_ON_ALL = ("term", "leader")
 class RaftStatus(group.Group):
     def setUp(self):
         super().setUp()
-        self.grow(3, "--disk-faults")
+        self.grow(3, "--allow-faults")
 
     def others(self, name):
         return [other for other in self.nodes if other != name]
@@ -107,8 +107,8 @@ class RaftStatus(group.Group):
 
     def test_a_lagging_node_reports_its_lag(self):
         leader = self.leader()
-        name = next(each for each in self.others(leader) if each != "n1")  # n1 runs without --disk-faults
-        fault = self.inject(name, "log-fault", "hang")
+        name = next(each for each in self.others(leader) if each != "n1")  # n1 runs without --allow-faults
+        self.create_fault(name, "hang", type="HangDisk", node=name)
         for i in range(20):
             self.link(leader).call("POST", MAPS, {"metadata": {"name": f"m-{i}"}})
         _, ahead, _ = self.settled(leader)
@@ -119,7 +119,7 @@ class RaftStatus(group.Group):
         peer = next(one for one in ahead["peers"] if one["name"] == name)
         self.assertEqual(ahead["log"]["last"] - peer["match"], peer["lag"])
         self.assertGreater(peer["lag"], 15)
-        fault.unlink()
+        self.link(name).call("DELETE", FAULTS)
         until("it has caught up",
                    lambda: self.status_of(name)[1]["log"]["applied"] >= ahead["log"]["applied"])
 

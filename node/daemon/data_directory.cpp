@@ -11,7 +11,6 @@
 #include "schema/base/log/logging.hpp"
 #include "schema/base/random.hpp"
 #include "storage/engine/discarding/discarding_engine.hpp"
-#include "storage/engine/fault/fault_file.hpp"
 #include "storage/engine/measured/measured_engine.hpp"
 #include "storage/engine/rocks/rocks_engine.hpp"
 #include "storage/log/directory/version_file.hpp"
@@ -90,7 +89,7 @@ uint64_t this_program() {
 Status watch_apply(replica::DiskParts& parts, const Options& options) {
   SHOAL_ASSIGN(parts.page,
                replica::ApplyPage::open(options.data_dir + "/apply.page", this_program()));
-  if (options.disk_faults)
+  if (options.allow_faults)
     parts.before_apply = replica::follow_apply_fault(options.data_dir + "/apply-fault");
   return {};
 }
@@ -162,10 +161,10 @@ Status use_no_databases(StateParts& parts) {
   return {};
 }
 
-Status open_databases(const Options& options, metrics::Registry& metrics, StateParts& parts) {
+Status open_databases(const Options& options, metrics::Registry& metrics,
+                      engine::FaultyDisk& faults, StateParts& parts) {
   SHOAL_ASSIGN(auto log_engine, open_log(options.data_dir));
-  if (options.disk_faults)
-    log_engine = engine::follow_fault_file(std::move(log_engine), options.data_dir + "/log-fault");
+  if (options.allow_faults) log_engine = faults.wrap(std::move(log_engine));
   log_engine = measured_log(std::move(log_engine), metrics);
   parts.log_engine = log_engine.get();
   const MemberId fresh_id{entropy()};  // for a new log
@@ -198,10 +197,11 @@ void start_executors(metrics::Registry& metrics, StateParts& parts) {
   parts.scrub_executor = start("scrub", {});
 }
 
-Result<std::unique_ptr<State>> load_state(const Options& options, metrics::Registry& metrics) {
+Result<std::unique_ptr<State>> load_state(const Options& options, metrics::Registry& metrics,
+                                          engine::FaultyDisk& faults) {
   SHOAL_TRY(log::check_directory(options.data_dir, options.levels));
   StateParts parts;
-  SHOAL_TRY(open_databases(options, metrics, parts));
+  SHOAL_TRY(open_databases(options, metrics, faults, parts));
   start_executors(metrics, parts);
   replica::DiskParts& disk = parts.disk;
   disk.witness = options.witness;
@@ -254,7 +254,8 @@ Status check_lost_state(const Options& options, State& state) {
   return {};
 }
 
-Result<std::unique_ptr<State>> load_or_rejoin(const Options& options, metrics::Registry& metrics) {
+Result<std::unique_ptr<State>> load_or_rejoin(const Options& options, metrics::Registry& metrics,
+                                              engine::FaultyDisk& faults) {
   std::error_code error;
   const bool asked = fs::exists(options.data_dir + rebuild_file, error);
   const bool others = cluster::others_are_a_group(options.data_dir, options.name);
@@ -262,7 +263,7 @@ Result<std::unique_ptr<State>> load_or_rejoin(const Options& options, metrics::R
     // There are no other members, so the node keeps its data. The request must not take effect
     // later.
     if (asked) fs::remove(options.data_dir + rebuild_file, error);
-    auto state = load_state(options, metrics);
+    auto state = load_state(options, metrics, faults);
     if (state.ok() && (*state)->disk().state_missing())
       SHOAL_TRY(check_lost_state(options, **state));
     if (state.ok() || !engine::is_damaged(state.status()) || !others) return state;
@@ -270,15 +271,16 @@ Result<std::unique_ptr<State>> load_or_rejoin(const Options& options, metrics::R
               {{"reason", state.status().message()}, {"kept_at", options.data_dir + "/damaged"}});
   }
   SHOAL_TRY(set_aside(options.data_dir));
-  return load_state(options, metrics);
+  return load_state(options, metrics, faults);
 }
 
 }  // namespace
 
 Result<std::unique_ptr<State>> open_data_directory(const Options& options,
-                                                   metrics::Registry& metrics) {
+                                                   metrics::Registry& metrics,
+                                                   engine::FaultyDisk& faults) {
   release_disk_reserve(options.data_dir);
-  auto state = load_or_rejoin(options, metrics);
+  auto state = load_or_rejoin(options, metrics, faults);
   if (state.ok()) keep_disk_reserve(options.data_dir);
   return state;
 }

@@ -15,14 +15,16 @@
 #include "node/options/options.hpp"
 #include "node/state/state.hpp"
 #include "schema/base/metrics/metrics.hpp"
+#include "storage/engine/fault/faulty_disk.hpp"
 
 namespace shoal::node {
 
 // Returns forbidden, without opening anything, if the directory has a newer format or a feature
 // level that this program does not support. If a disk fails later, the process ends. The arguments
-// must outlive the result.
+// must outlive the result. With --allow-faults, `faults` sees the writes of the log.
 Result<std::unique_ptr<State>> open_data_directory(const Options& options,
-                                                   metrics::Registry& metrics);
+                                                   metrics::Registry& metrics,
+                                                   engine::FaultyDisk& faults);
 
 // For damage to data that is also in memory. If other members have the data, the process ends and
 // rejoins. Otherwise the node continues and reports the problem.

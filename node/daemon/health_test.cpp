@@ -130,11 +130,7 @@ TEST(NodeHealth, the_answer_waits_for_the_default_objects_for_a_second) {
 }
 
 TEST(NodeHealth, is_served_and_a_hanging_disk_makes_the_node_unready_but_live) {
-  std::string data;
-  OneNode node([&](Options& options) {
-    options.disk_faults = true;
-    data = options.data_dir;
-  });
+  OneNode node([](Options& options) { options.allow_faults = true; });
   ASSERT_TRUE(node.started().ok()) << node.started().message();
   auto ready = [](const auto& response) { return response.status == 200; };
   ASSERT_TRUE(node.until("/readyz", ready)) << node.last();
@@ -144,7 +140,10 @@ TEST(NodeHealth, is_served_and_a_hanging_disk_makes_the_node_unready_but_live) {
             "readyz check passed\n");
   EXPECT_EQ(node.get("/livez?verbose").body.view(), "[+]ping ok\n[+]raft ok\nlivez check passed\n");
   EXPECT_EQ(node.get("/readyz/replica").body.view(), "ok");
-  std::ofstream(data + "/log-fault") << "hang";
+  const std::string faults = "/apis/shoal.dev/v1alpha1/faults";
+  const auto* hang = R"({"metadata": {"name": "hang"},
+                         "spec": {"type": "HangDisk", "node": "n1", "duration": "1h"}})";
+  ASSERT_EQ(node.post(faults, hang).status, 201) << node.last();
   // The fault has an effect when something is written. That request gets no answer.
   EXPECT_TRUE(node.until("/readyz", [&](const auto& response) {
     (void)node.post("/api/v1/namespaces",
@@ -155,7 +154,7 @@ TEST(NodeHealth, is_served_and_a_hanging_disk_makes_the_node_unready_but_live) {
            body.find("[-]disk failed: the log or the state makes no progress") != body.npos;
   })) << node.last();
   EXPECT_EQ(node.get("/livez").status, 200);
-  std::ofstream(data + "/log-fault") << "";
+  EXPECT_EQ(node.remove(faults + "/hang").status, 200) << node.last();
   EXPECT_TRUE(node.until("/readyz", ready)) << node.last();
 }
 

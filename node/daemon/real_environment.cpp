@@ -54,11 +54,13 @@ SystemOptions RealEnvironment::system_options() {
 
 Result<std::unique_ptr<State>> RealEnvironment::open_state(metrics::Registry& metrics) {
   SHOAL_TRY(make_private_directory(options_.data_dir));
-  return open_data_directory(options_, metrics);
+  return open_data_directory(options_, metrics, disk_);
 }
 
 disk_pressure::DiskSpace RealEnvironment::disk_space() const {
-  return disk_space_of(options_.data_dir);
+  auto space = disk_space_of(options_.data_dir);
+  if (disk_.is_full()) space.free = 0;
+  return space;
 }
 
 void RealEnvironment::set_links(cluster::ClusterSetup& setup) {

@@ -3,10 +3,12 @@
 
 #include <memory>
 
+#include "actors/runtime/services/skewed_clock.hpp"
 #include "actors/runtime/supervision/running_page.hpp"
 #include "node/options/options.hpp"
 #include "node/services/environment.hpp"
 #include "schema/actor/blocking.hpp"
+#include "storage/engine/fault/faulty_disk.hpp"
 
 namespace shoal::node {
 
@@ -15,8 +17,9 @@ class RealEnvironment final : public Environment {
   explicit RealEnvironment(Options options);
 
   Needs provides() const override { return needs_sockets | needs_host | needs_cryptography; }
-  const Clock& clock() const override { return system_clock(); }
+  const Clock& clock() const override { return options_.allow_faults ? clock_ : system_clock(); }
   uint64_t random() override { return entropy(); }
+  FaultyParts faulty_parts() override { return {&disk_, &clock_}; }
   SystemOptions system_options() override;
 
   Result<std::unique_ptr<State>> open_state(metrics::Registry& metrics) override;
@@ -33,6 +36,8 @@ class RealEnvironment final : public Environment {
 
  private:
   const Options options_;
+  SkewedClock clock_{system_clock()};
+  mutable engine::FaultyDisk disk_;
   const std::unique_ptr<RunningPage> running_page_;  // null without a guard
   const std::unique_ptr<BlockingPool> pool_;
 };

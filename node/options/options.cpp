@@ -163,9 +163,8 @@ void add_disk_flags(po::options_description& flags) {
       "log-kept", text(),
       "size of the log that is kept for members which were away; those that need more are sent the "
       "whole state (default: 512MiB, of a small disk 6%)")(
-      "disk-faults", po::bool_switch(),
-      "tests: inject the faults that DATA/log-fault, DATA/apply-fault and DATA/work-fault "
-      "describe");
+      "allow-faults", po::bool_switch(),
+      "let users who may create Faults inject failures into this node, as `shoal chaos run` does");
 }
 
 po::options_description described() {
@@ -508,7 +507,7 @@ Result<Options> from_flags(const po::variables_map& given) {
   o.witness = given["witness"].as<bool>();
   o.edge = given["edge"].as<bool>();
   o.lease_bound_statefulsets = given["lease-bound-statefulsets"].as<bool>();
-  o.disk_faults = given["disk-faults"].as<bool>();
+  o.allow_faults = given["allow-faults"].as<bool>();
   o.no_guard = given["no-guard"].as<bool>();
   o.api_only = given["api-only"].as<bool>();
   o.unsafe_no_fsync = given["unsafe-no-fsync"].as<bool>();

@@ -99,8 +99,8 @@ struct Options {
   log::Levels levels;  // the feature levels that this program supports; tests lower them
   disk_pressure::DiskLimits disk_limits;
   disk_pressure::DiskLimit log_kept = disk_pressure::log_kept_default;
-  // For tests: DATA/log-fault and DATA/apply-fault define the faults to inject.
-  bool disk_faults = false;
+  // The node accepts Faults. Tests can also plant bugs with DATA/apply-fault and DATA/work-fault.
+  bool allow_faults = false;
   // Admission plugins, by their names in Kubernetes.
   std::vector<std::string> enabled_plugins, disabled_plugins;
   std::string token_auth_file;  // static bearer tokens in the format of kube-apiserver; empty: none

@@ -13,6 +13,8 @@
 #include "node/api/api_files.hpp"
 #include "node/api/health.hpp"
 #include "node/api/live_views.hpp"
+#include "node/inspection/inspection_views.hpp"
+#include "node/inspection/timeline_actor.hpp"
 #include "node/services/services.hpp"
 #include "schema/base/log/logging.hpp"
 
@@ -106,6 +108,7 @@ Status add_api(Parts& node) {
   setup->leadership = &state.leadership();
   setup->raft = node.raft;
   setup->proposer = node.proposer;
+  setup->writes = &node.writes;
   setup->applied = &state.gate();
   setup->clock = &node.clock;
   setup->advertise = options.advertise + ":" + std::to_string(options.listen_api.port);
@@ -126,6 +129,15 @@ Status add_api(Parts& node) {
                        const store::Resources&, Revision revision) {
     if (open->load() > 0) (void)watches.send(api::Changed{revision});
   });
+  return {};
+}
+
+// `shoal trace` and `shoal timeline`.
+Status add_inspection(Parts& node) {
+  node.api->live = with_inspection(node.api->live, *node.cluster, node.timeline);
+  node.add(worker<TimelineActor>(
+      "timeline", node.timeline,
+      TimelineSetup{node.options.name, node.cluster.get(), &node.writes, node.view()}));
   return {};
 }
 

@@ -13,6 +13,13 @@
 #include "node/state/state.hpp"
 #include "schema/base/metrics/metrics.hpp"
 
+namespace shoal {
+class SkewedClock;
+}
+namespace shoal::engine {
+class FaultyDisk;
+}
+
 namespace shoal::node {
 
 // Some services need one of these. They do not run in an environment that lacks it.
@@ -32,6 +39,12 @@ struct Tuning {
   size_t raft_cache_bytes = replica::RaftSetup().cache_bytes_max;
 };
 
+// The parts of an environment that faults can disturb. The node uses them only with --allow-faults.
+struct FaultyParts {
+  engine::FaultyDisk* disk = nullptr;
+  SkewedClock* clock = nullptr;
+};
+
 class Environment {
  public:
   virtual ~Environment() = default;
@@ -40,6 +53,7 @@ class Environment {
   virtual Tuning tuning() const { return {}; }
   virtual const Clock& clock() const = 0;
   virtual uint64_t random() = 0;
+  virtual FaultyParts faulty_parts() { return {}; }  // not null if it provides needs_host
   // How actors run. The node adds its name, the clock and a seed.
   virtual SystemOptions system_options() = 0;
 

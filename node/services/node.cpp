@@ -1,6 +1,7 @@
 #include "node/services/node.hpp"
 
 #include "actors/access/auth/external_tokens.hpp"
+#include "node/chaos/injector/injector.hpp"
 #include "node/services/services.hpp"
 #include "node/state/hand_over.hpp"
 
@@ -28,11 +29,13 @@ Result<std::unique_ptr<Node>> Node::start(const Options& options, Environment& e
 }
 
 void Node::stop_pods() {
+  if (parts_.faults) parts_.faults->stop();  // a frozen pod cannot shut down
   if (parts_.runs_pods) parts_.agents->stop_pods(parts_.clock);
 }
 
 void Node::stop() {
   parts_.stopping = true;
+  if (parts_.faults) parts_.faults->stop();
   hand_over(parts_.raft, parts_.state->leadership(), parts_.state->member(), hand_over_timeout);
   if (parts_.listeners) parts_.listeners->stop();
   parts_.cluster->close();
@@ -43,6 +46,7 @@ void Node::stop() {
 // First stop what accepts requests, then what handles them, and finally the state they use. Any
 // part is missing if the start has failed.
 Node::~Node() {
+  if (parts_.faults) parts_.faults->close();
   if (parts_.certificates) parts_.certificates->close();
   parts_.listeners.reset();
   if (parts_.proxy) parts_.proxy->close();

@@ -16,12 +16,13 @@ replica::Proposer Parts::propose() {
   auto* refused = &metrics.counter("shoal_growth_refused_total",
                                    "Writes of controllers, agents and Events that were refused "
                                    "because a disk is low on space");
-  return replica::Proposer(proposer, [this, refused](const log::Transaction& transaction) {
+  const auto check = [this, refused](const log::Transaction& transaction) {
     const std::string short_of = cluster::creates_objects(transaction) ? shortage() : "";
     if (short_of.empty()) return Status();
     refused->add();
     return Status(Code::too_many_requests, disk_pressure::refusal(short_of));
-  });
+  };
+  return replica::Proposer(proposer, check, &writes);
 }
 
 // Checks this node's disk now. For other members, uses their last reports.

@@ -13,11 +13,15 @@
 #include "actors/runtime/services/io_loop.hpp"
 #include "node/api/api_listeners.hpp"
 #include "node/control_plane/control_plane.hpp"
+#include "node/inspection/timeline.capnp.hpp"
 #include "node/services/environment.hpp"
 #include "node/streams/pod_streams.hpp"
 #include "node/sync/sync.hpp"
+#include "storage/replica/write_journal.hpp"
 
 namespace shoal::node {
+
+class FaultInjector;
 
 struct Parts {
   Parts(Options node_options, Environment& node_environment)
@@ -37,6 +41,7 @@ struct Parts {
   Environment& environment;
   const Clock& clock = environment.clock();
   metrics::Registry metrics;
+  replica::WriteJournal writes{clock};
   std::atomic<bool> stopping{false};
   std::atomic<bool> runs_pods{false};
 
@@ -46,6 +51,7 @@ struct Parts {
   Ref<keys::KeysActor::Mail> keys_actor = make_ref<keys::KeysActor>();
   Ref<cluster::SamplerMail> sampler{std::make_shared<Mailbox>()};
   Ref<aggregator::AvailabilityMail> api_services{std::make_shared<Mailbox>()};
+  Ref<TimelineMail> timeline{std::make_shared<Mailbox>(64)};
   api::ApiActors api_actors = api::make_api_actors(environment.system_options().threads);
 
   api::DisabledPlugins disabled_plugins;
@@ -55,6 +61,7 @@ struct Parts {
   std::unique_ptr<NodeCertificates> certificates;
   std::shared_ptr<IoLoop> webhook_loop;
   webhook::Webhooks webhooks;
+  std::shared_ptr<FaultInjector> faults;
   std::unique_ptr<cluster::Cluster> cluster;
   std::unique_ptr<ControlPlane> control_plane;
   std::unique_ptr<Agents> agents;

@@ -44,7 +44,7 @@ Status open_metrics(Parts& node) {
   measure_process(node.metrics);
   measure_replica(node.metrics, *node.state);
   measure_disk(node.metrics, std::bind_front(&Environment::disk_space, &node.environment));
-  measure_actors(node.metrics, std::bind_front(&System::tree, node.system.get()));
+  measure_actors(node.metrics, [system = node.system.get()] { return system->tree(); });
   node.state->on_applied(
       std::bind_front(&ApplyMeasures::count, std::make_shared<ApplyMeasures>(node.metrics)));
   return {};

@@ -5,6 +5,7 @@
 #include "actors/cluster/identity/cluster_epoch.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "node/api/health.hpp"
+#include "node/chaos/injector/injector.hpp"
 #include "node/identity/credentials.hpp"
 #include "node/services/exits.hpp"
 #include "node/services/services.hpp"
@@ -24,6 +25,11 @@ void connect_to_state(Parts& node, cluster::ClusterSetup& setup) {
   setup.shards = node.control_plane->shards();
   setup.catch_up = node.catch_up();
   if (!node.options.api_only) setup.sampler = node.sampler;
+  setup.writes = &node.writes;
+  // If the mailbox is full, the message is destroyed, and its reply reports the error.
+  setup.read_journal = [actor = node.timeline](const journal::Read& read) {
+    (void)actor.send(read);
+  };
   setup.rebuild = std::bind_front(&Environment::rebuild, &node.environment);
   setup.change_role = std::bind_front(&Environment::change_role, &node.environment);
   setup.metrics = &node.metrics;
@@ -79,6 +85,10 @@ Status open_links(Parts& node) {
   setup.spread_after = node.environment.tuning().spread_after;
   if (node.control_plane) connect_to_state(node, setup);
   if (node.keys) connect_to_keys(node, setup);
+  if (node.faults) {
+    setup.serve_faults = std::bind_front(&FaultInjector::serve, node.faults);
+    setup.describe_faults = std::bind_front(&FaultInjector::describe, node.faults);
+  }
   node.environment.set_links(setup);
   SHOAL_ASSIGN(node.cluster, cluster::Cluster::create(std::move(setup)));
   if (node.options.witness) return {};

@@ -24,6 +24,7 @@ constexpr Service service_table[] = {
     {open_metrics,             serving_roles},
     {open_webhooks,            serving_roles, needs_sockets},
     {open_control_plane,       serving_roles},
+    {open_faults,              all_roles,     needs_host},
     {open_links,               all_roles},
     {open_agents,              serving_roles},
 
@@ -47,13 +48,17 @@ constexpr Service service_table[] = {
     {add_scrub,                all_roles},
     {add_streams,              serving_roles, needs_cryptography | needs_sockets},
     {add_extensions,           serving_roles, needs_cryptography | needs_sockets},
+    {add_inspection,           serving_roles, needs_sockets},
     {add_controllers,          serving_roles},
     {add_machine,              serving_roles, needs_pods | needs_host},
     {add_agents,               serving_roles, needs_pods},
+    {add_faults,               all_roles,     needs_host},
+    {add_fault_api,            serving_roles, needs_host},
 
     // The node begins to work.
     {await_first_state,        role_edge,     needs_host},
     {run_actors,               all_roles},
+    {start_faults,             all_roles,     needs_host},
     {open_api_ports,           serving_roles, needs_cryptography | needs_sockets},
 };
 // clang-format on

@@ -39,6 +39,7 @@ Status choose_admission_plugins(Parts& node);
 Status open_webhooks(Parts& node);
 Status add_webhooks(Parts& node);
 Status add_api(Parts& node);
+Status add_inspection(Parts& node);
 Status add_streams(Parts& node);
 Status add_extensions(Parts& node);
 Status open_api_ports(Parts& node);
@@ -52,6 +53,11 @@ Status add_agents(Parts& node);
 // quarantine_services.cpp
 Status skip_charged_objects(Parts& node);
 Status add_quarantine(Parts& node);
+// chaos_services.cpp
+Status open_faults(Parts& node);
+Status add_faults(Parts& node);
+Status add_fault_api(Parts& node);
+Status start_faults(Parts& node);
 // process_services.cpp
 Status open_actor_system(Parts& node);
 Status open_metrics(Parts& node);

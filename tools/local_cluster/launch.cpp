@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
+
 #include "schema/base/files.hpp"
 #include "tools/local_cluster/cgroups.hpp"
 #include "tools/local_cluster/containerd.hpp"
@@ -52,6 +54,7 @@ std::vector<std::string> shoald_flags(const ClusterPlan& plan, const NodePlan& n
       "--advertise",   node.address,
       "--runtime",     options.runtime,
       "--pod-cidr",    node.pod_cidr};
+  if (std::ranges::count(options.flags, "--allow-faults") == 0) flags.push_back("--allow-faults");
   if (!node.cgroup.empty()) flags.insert(flags.end(), {"--cgroup-root", node.cgroup});
   if (!node.network_namespace.empty() && options.runtime != "simulated")
     flags.push_back("--manage-network");

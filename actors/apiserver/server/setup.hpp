@@ -34,6 +34,7 @@ class Registry;
 }
 namespace shoal::replica {
 class AppliedGate;
+class WriteJournal;
 }
 
 namespace shoal::api {
@@ -86,6 +87,7 @@ struct ApiSetup {
   const replica::Leadership* leadership = nullptr;
   Ref<replica::RaftActor::Mail> raft;
   replica::ProposerRef proposer;
+  replica::WriteJournal* writes = nullptr;  // null: writes are not recorded
   replica::AppliedGate* applied = nullptr;
   const Clock* clock = nullptr;
   std::shared_ptr<const Tokens> tokens;             // null: no tokens are accepted
@@ -108,6 +110,9 @@ struct ApiSetup {
   // Returns the reason if this node has stopped applying entries. Not set: this never happens.
   std::function<std::optional<HeldState>()> held_state;
   std::shared_ptr<LiveViews> live;         // may be null
+  // Serves the resource `faults`. It calls its last argument once, on any thread. May be unset.
+  std::function<void(const ApiSetup&, Call, std::string_view accept, std::function<void(Answer)>)>
+      answer_faults;
   const Streams* streams = nullptr;        // may be null
   std::shared_ptr<Extensions> extensions;  // may be null
   webhook::Webhooks webhooks;

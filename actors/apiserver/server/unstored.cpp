@@ -33,7 +33,9 @@ bool answer_unstored(const ApiSetup& setup, const Call& call, const DocumentHead
     if (setup.extensions) setup.extensions->add_to_document(call, found);
     answer(std::move(found));
   } else if (call.target.group == live_group) {
-    if (setup.live && setup.live->serves(call.target.plural))
+    if (setup.answer_faults && call.target.plural == "faults")
+      setup.answer_faults(setup, call, headers.accept, answer);
+    else if (setup.live && setup.live->serves(call.target.plural))
       answer_live(setup, call, headers.accept, answer);
     else
       answer(status_answer(no_such_resource(), {}));

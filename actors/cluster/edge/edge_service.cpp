@@ -102,8 +102,11 @@ void EdgeService::take(const ForwardedRead& read) {
 }
 
 void EdgeService::take(Relay relay) {
+  // Injecting or undoing a fault may take longer than reading a status.
+  const Duration deadline =
+      std::holds_alternative<FaultRequest>(relay.inspection) ? 3 * view_deadline : view_deadline;
   if (cluster_->setup.self.has_replica())
-    return cluster_->inspect(relay.to, std::move(relay.inspection), view_deadline);
+    return cluster_->inspect(relay.to, std::move(relay.inspection), deadline);
   std::visit([](const auto& asked) { asked.reply.answer(no_replica()); }, relay.inspection);
 }
 

@@ -13,8 +13,13 @@ bool holds_one_of(const Union& message) {
 LinkClass lane_of(const PeerMail& message) {
   const auto* relay = std::get_if<Relay>(&message);
   const Inspection* inspection = relay ? &relay->inspection : std::get_if<Inspection>(&message);
-  const bool large = inspection ? holds_one_of<ListActors, SampleUsage>(*inspection)
-                                : holds_one_of<Chunk, MemberList, ChangesRequest>(message);
+  // Other requests about faults must not wait behind a snapshot.
+  if (const auto* request = std::get_if<FaultRequest>(inspection))
+    return request->verb == FaultVerb::list && request->name.empty() ? LinkClass::bulk
+                                                                     : LinkClass::control;
+  const bool large =
+      inspection ? holds_one_of<ListActors, SampleUsage, PollTrace, journal::Read>(*inspection)
+                 : holds_one_of<Chunk, MemberList, ChangesRequest>(message);
   return large ? LinkClass::bulk : LinkClass::control;
 }
 

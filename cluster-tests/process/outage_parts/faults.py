@@ -214,7 +214,6 @@ class DownToTwo(KillNode):
 class DiskHang(Fault):
     """Makes all writes to the leader's log hang."""
     trials, gate, hold_s = 20, "a new leader within 2 s", 3
-    flags = ("--disk-faults",)
     node = None
 
     def begin(self, system, leader):

@@ -10,6 +10,7 @@ import tempfile
 from harness.api import Refused, Unsure, credentials_of
 from harness.local_cluster import API_PORT
 from harness.measuring import measured_cluster
+from harness.shoald_node import FAULTS
 from harness.waiting import until
 
 from .machine import Broken, Network, now_ns
@@ -149,15 +150,16 @@ class Shoal:
         return at
 
     def hang_disk(self, node):
-        """Makes writes to the node's log hang. Needs the flag --disk-faults."""
-        at, data = now_ns(), self.cluster.data_dir(node)
-        with open(os.path.join(data, "log-fault.new"), "w", encoding="ascii") as file:
-            file.write("hang\n")
-        os.rename(file.name, os.path.join(data, "log-fault"))
+        """Makes writes to the node's log hang."""
+        api = self.api(node)
+        api.get(FAULTS + "?fieldSelector=spec.node=" + node)  # opens the connection
+        at = now_ns()
+        api.call("POST", FAULTS, {"metadata": {"generateName": "hang-"},
+                                  "spec": {"type": "HangDisk", "node": node, "duration": "10m"}})
         return at
 
     def release_disk(self, node):
-        os.unlink(os.path.join(self.cluster.data_dir(node), "log-fault"))
+        self.api(node).call("DELETE", FAULTS + "?fieldSelector=spec.node=" + node)
 
     def is_down(self, node):
         try:

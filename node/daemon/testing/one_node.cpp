@@ -70,6 +70,13 @@ http::Response OneNode::get(const std::string& target) {
   return ask(std::move(request));
 }
 
+http::Response OneNode::remove(const std::string& target) {
+  http::ClientRequest request;
+  request.method = "DELETE";
+  request.target = target;
+  return ask(std::move(request));
+}
+
 http::Response OneNode::post(const std::string& target, const std::string& json, Duration timeout) {
   http::ClientRequest request;
   request.timeout = timeout;

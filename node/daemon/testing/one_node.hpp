@@ -20,6 +20,7 @@ class OneNode {
 
   const Status& started() const { return started_; }
   http::Response get(const std::string& target);
+  http::Response remove(const std::string& target);
   http::Response post(const std::string& target, const std::string& json,
                       Duration timeout = std::chrono::seconds(30));
   // Repeats a GET every few milliseconds until `pleases` accepts the response. Returns false if

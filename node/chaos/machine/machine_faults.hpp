@@ -1,0 +1,29 @@
+#pragma once
+// The families of disk faults and of clock faults (docs/reference/faults.md). Both exist only
+// within the process, and end by themselves at their deadline.
+
+#include <memory>
+
+#include "actors/chaos/faults/family.hpp"
+
+namespace shoal {
+class SkewedClock;
+}
+namespace shoal::engine {
+class FaultyDisk;
+}
+
+namespace shoal::node {
+
+struct DiskFaultSetup {
+  engine::FaultyDisk* disk = nullptr;  // of the log; must outlive the family
+  bool has_log = true;                 // false on an edge node
+  bool is_restarted = true;            // a guard restarts the process when a write has failed
+  std::string folder;                  // an existing folder that survives the process
+};
+std::unique_ptr<chaos::Family> make_disk_faults(DiskFaultSetup setup);
+
+// `clock` must outlive the result.
+std::unique_ptr<chaos::Family> make_clock_faults(SkewedClock& clock);
+
+}  // namespace shoal::node
