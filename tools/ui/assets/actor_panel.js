@@ -35,11 +35,19 @@ function sparkline(history) {
 // `death` has the seconds of recoverySteps. A step that was not reached is absent.
 function recoveryBars(death) {
   const longest = Math.max(1e-6, ...recoverySteps.map(([key]) => death[key] ?? 0));
-  return h("dl.steps", null, recoverySteps.map(([key, label]) => [
-    h("dt", null, key === "workSeconds" && death.idle ? "Ready for work" : label),
-    h("dd.bar", null, h("i", { style: `width: ${Math.max(((death[key] ?? 0) / longest) * 100, 1)}%` })),
-    h("dd.number", null, death[key] === undefined ? "not yet" : duration(death[key] * 1000)),
-  ]));
+  return h(
+    "dl.steps",
+    null,
+    recoverySteps.map(([key, label]) => [
+      h("dt", null, key === "workSeconds" && death.idle ? "Ready for work" : label),
+      h(
+        "dd.bar",
+        null,
+        h("i", { style: `width: ${Math.max(((death[key] ?? 0) / longest) * 100, 1)}%` }),
+      ),
+      h("dd.number", null, death[key] === undefined ? "not yet" : duration(death[key] * 1000)),
+    ]),
+  );
 }
 
 function killOutcome({ recoverySeconds }, own) {
@@ -59,17 +67,32 @@ function killResult({ error, report }) {
   const own = report.actors.find(({ path }) => path === report.killed);
   const others = report.actors.filter((actor) => actor !== own);
   const measured = own && own.state !== "gone" && own.state !== "replaced";
-  return h("div.recovery", null, killOutcome(report, own), measured && recoveryBars(own),
-    h("small", null,
+  return h(
+    "div.recovery",
+    null,
+    killOutcome(report, own),
+    measured && recoveryBars(own),
+    h(
+      "small",
+      null,
       own?.generation > own?.generationBefore &&
         `Generation ${own.generationBefore} → ${own.generation}. `,
-      others.length > 0 && `${plural(others.length, "other actor")} died with it.`));
+      others.length > 0 && `${plural(others.length, "other actor")} died with it.`,
+    ),
+  );
 }
 
 function lastDeath({ lastDeath: death, lastCrash }) {
-  return death && h("div.recovery", null,
-    h("h4", null, `Last death, at ${new Date(death.time).toLocaleTimeString()}`),
-    recoveryBars(death), h("small", null, lastCrash));
+  return (
+    death &&
+    h(
+      "div.recovery",
+      null,
+      h("h4", null, `Last death, at ${new Date(death.time).toLocaleTimeString()}`),
+      recoveryBars(death),
+      h("small", null, lastCrash),
+    )
+  );
 }
 
 function measurements(actor) {
@@ -89,17 +112,41 @@ function measurements(actor) {
 export function actorPanel(path, actor, kill, { onKill, onClose }) {
   const below = actor ? actor.total.actors - 1 : 0;
   return [
-    h("div.panel-head", null,
-      h("div", null, h("h2", null, path), h("p.quiet", null, actor?.kind ?? "This actor does not run.")),
-      h("button.small.plain", { "aria-label": "Close", onclick: onClose }, icon("close"))),
-    actor && h("div.measurements", { "data-key": "measurements" }, sparkline(actor.history),
-      measurements(actor)),
-    h("div.kill", { "data-key": "kill" },
-      actor && h("div.kill-head", null, stateBadge(actor.state),
-        h("button.danger", { onclick: onKill, "aria-disabled": String(Boolean(kill?.pending)) },
-          icon(kill?.pending ? "busy" : "bolt"),
-          kill?.pending ? "Measuring" : below > 0 ? `Kill with ${count(below)} below` : "Kill")),
+    h(
+      "div.panel-head",
+      null,
+      h(
+        "div",
+        null,
+        h("h2", null, path),
+        h("p.quiet", null, actor?.kind ?? "This actor does not run."),
+      ),
+      h("button.small.plain", { "aria-label": "Close", onclick: onClose }, icon("close")),
+    ),
+    actor &&
+      h(
+        "div.measurements",
+        { "data-key": "measurements" },
+        sparkline(actor.history),
+        measurements(actor),
+      ),
+    h(
+      "div.kill",
+      { "data-key": "kill" },
+      actor &&
+        h(
+          "div.kill-head",
+          null,
+          stateBadge(actor.state),
+          h(
+            "button.danger",
+            { onclick: onKill, "aria-disabled": String(Boolean(kill?.pending)) },
+            icon(kill?.pending ? "busy" : "bolt"),
+            kill?.pending ? "Measuring" : below > 0 ? `Kill with ${count(below)} below` : "Kill",
+          ),
+        ),
       h("div", { "aria-live": "polite", "data-key": "result" }, kill && killResult(kill)),
-      !kill && actor && lastDeath(actor)),
+      !kill && actor && lastDeath(actor),
+    ),
   ];
 }

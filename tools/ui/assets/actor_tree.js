@@ -15,7 +15,8 @@ function parentOf(path, actors) {
 function ratesOf(now, before, seconds) {
   if (!before || now.handled < before.handled) return { rate: null, cpu: null, history: [] };
   const handled = now.handled - before.handled;
-  const mean = (key) => (handled > 0 ? ((now[key] - before[key]) * 1000) / handled : before.means?.[key]);
+  const mean = (key) =>
+    handled > 0 ? ((now[key] - before[key]) * 1000) / handled : before.means?.[key];
   return {
     rate: handled / seconds,
     cpu: Math.max(0, now.cpuSeconds - before.cpuSeconds) / seconds,
@@ -27,9 +28,14 @@ function ratesOf(now, before, seconds) {
 // Sorts the children, and sets `total` to the sums over the actor and all actors below it.
 function addUp(actor) {
   actor.children.sort((a, b) => collator.compare(a.name, b.name)).forEach(addUp);
-  actor.own = { rate: actor.rate, cpu: actor.cpu, mailbox: actor.mailboxDepth,
-    restarts: actor.restarts, actors: 1, troubled: +(actor.state !== "running") };
-  actor.total = { ...actor.own };
+  actor.total = {
+    rate: actor.rate,
+    cpu: actor.cpu,
+    mailbox: actor.mailboxDepth,
+    restarts: actor.restarts,
+    actors: 1,
+    troubled: +(actor.state !== "running"),
+  };
   for (const { total } of actor.children) {
     for (const key in total) if (total[key] !== null) actor.total[key] += total[key];
   }
@@ -44,8 +50,12 @@ export class ActorTree {
     if (readAt === this.#readAt) return;
     const seconds = (readAt - this.#readAt) / 1000;
     this.#readAt = readAt;
-    this.actors = new Map(statuses.map((status) => [status.path,
-      { ...status, ...ratesOf(status, this.actors.get(status.path), seconds), children: [] }]));
+    this.actors = new Map(
+      statuses.map((status) => [
+        status.path,
+        { ...status, ...ratesOf(status, this.actors.get(status.path), seconds), children: [] },
+      ]),
+    );
     this.roots = [];
     for (const actor of this.actors.values()) {
       actor.parent = parentOf(actor.path, this.actors);
@@ -65,10 +75,13 @@ export class ActorTree {
       const matches = words.every((word) => text.includes(word));
       const chosen = opened.get(actor.path);
       const open = actor.children.length > 0 && (chosen ?? (depth === 0 || !matches));
-      const below = open || !matches ? actor.children.flatMap((each) => visit(each, depth + 1)) : [];
+      const below =
+        open || !matches ? actor.children.flatMap((each) => visit(each, depth + 1)) : [];
       if (!matches && below.length === 0) return [];
       return [{ actor, depth, open, matches }, ...(open ? below : [])];
     };
-    return this.roots.filter((root) => !node || root.path === node).flatMap((root) => visit(root, 0));
+    return this.roots
+      .filter((root) => !node || root.path === node)
+      .flatMap((root) => visit(root, 0));
   }
 }

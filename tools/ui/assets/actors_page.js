@@ -21,23 +21,46 @@ export class ActorsPage {
 
   #head = h("div");
   #nodeChoice = h("select", { "aria-label": "Node", onchange: (event) => this.#filterBy(event) });
-  #list = h("div.tree-rows", { role: "tree", tabindex: 0, "aria-label": "Actors",
-    onkeydown: (event) => this.#onKey(event) });
+  #list = h("div.tree-rows", {
+    role: "tree",
+    tabindex: 0,
+    "aria-label": "Actors",
+    onkeydown: (event) => this.#onKey(event),
+  });
   #panel = h("aside.card.panel");
 
   constructor({ parameters: { path = "", search = "", node = "" }, signal }) {
     this.#selected = path;
     this.#filter = { search, node, opened: new Map() };
-    const field = searchField("Search by path, type or state", search, (event) => this.#filterBy(event));
+    const field = searchField("Search by path, type or state", search, (event) =>
+      this.#filterBy(event),
+    );
     const heading = (text, extra = "") => h(`span.number${extra}`, null, text);
-    this.element = h("section", null, this.#head, h("div.filters", null, field, this.#nodeChoice),
-      h("div.split", null,
-        h("div.card.tree", null,
-          h("div.tree-row.tree-head", { "aria-hidden": "true" }, h("span", null, "Actor"),
-            heading("Messages/s"), heading("CPU", ".optional"), heading("Mailbox", ".optional"),
-            heading("Restarts")),
-          this.#list),
-        this.#panel));
+    this.element = h(
+      "section",
+      null,
+      this.#head,
+      h("div.filters", null, field, this.#nodeChoice),
+      h(
+        "div.split",
+        null,
+        h(
+          "div.card.tree",
+          null,
+          h(
+            "div.tree-row.tree-head",
+            { "aria-hidden": "true" },
+            h("span", null, "Actor"),
+            heading("Messages/s"),
+            heading("CPU", ".optional"),
+            heading("Mailbox", ".optional"),
+            heading("Restarts"),
+          ),
+          this.#list,
+        ),
+        this.#panel,
+      ),
+    );
     const changed = () => {
       if (this.#source.value) this.#tree.update(this.#source.value, this.#source.readAt);
       this.#draw();
@@ -80,8 +103,8 @@ export class ActorsPage {
       Home: () => go(0),
       End: () => go(Infinity),
       ArrowRight: () => (actor && !open ? this.#setOpen(actor.path, true) : go(index + 1)),
-      ArrowLeft: () => (open ? this.#setOpen(actor.path, false)
-        : actor?.parent && this.#select(actor.parent.path)),
+      ArrowLeft: () =>
+        open ? this.#setOpen(actor.path, false) : actor?.parent && this.#select(actor.parent.path),
       Escape: () => this.#select(""),
     }[event.key];
     if (!action || this.#rows.length === 0 || event.altKey) return;
@@ -95,44 +118,79 @@ export class ActorsPage {
     this.#kills.set(path, { pending: true });
     this.#draw();
     const result = call("POST", "kill", { path });
-    this.#kills.set(path, await result.then((report) => ({ report }), (error) => ({ error })));
+    this.#kills.set(
+      path,
+      await result.then(
+        (report) => ({ report }),
+        (error) => ({ error }),
+      ),
+    );
     this.#source.refresh();
     this.#draw();
   }
 
   #row({ actor, depth, open, matches }) {
     const { path, children } = actor;
-    const sums = open ? actor.own : actor.total;
-    const cell = (value, text, extra = "") => h(`span.number${extra}`, { class: !value && "zero" }, text);
+    const sums = actor.total;
+    const cell = (value, text, extra = "") =>
+      h(`span.number${extra}`, { class: !value && "zero" }, text);
     const toggle = (event) => {
       event.stopPropagation();
       this.#setOpen(path, !open);
     };
-    return h("div.tree-row", { role: "treeitem", "data-key": path, "aria-level": depth + 1,
-      "aria-expanded": children.length > 0 && String(open), id: path === this.#selected && "selected",
-      "aria-selected": String(path === this.#selected), onclick: () => this.#select(path) },
-    h("span.tree-name", { style: `padding-left: ${depth * 16}px`, title: path },
-      h("span.toggle", { onclick: children.length > 0 && toggle }, children.length > 0 && icon("chevron")),
-      h("span.cut", { class: !matches && "quiet" }, actor.name),
-      h("small.cut.optional", null, children.length > 0 ? count(actor.total.actors - 1) : actor.kind),
-      actor.state !== "running" ? stateBadge(actor.state)
-        : sums.troubled > 0 && badge("warn", `${count(sums.troubled)} not running`)),
-    cell(sums.rate, rateText(sums.rate)),
-    cell(sums.cpu >= 0.0005, cpuText(sums.cpu), ".optional"),
-    cell(sums.mailbox, count(sums.mailbox), ".optional"),
-    cell(sums.restarts, count(sums.restarts)));
+    return h(
+      "div.tree-row",
+      {
+        role: "treeitem",
+        "data-key": path,
+        "aria-level": depth + 1,
+        "aria-expanded": children.length > 0 && String(open),
+        id: path === this.#selected && "selected",
+        "aria-selected": String(path === this.#selected),
+        onclick: () => this.#select(path),
+      },
+      h(
+        "span.tree-name",
+        { style: `padding-left: ${depth * 16}px`, title: path },
+        h(
+          "span.toggle",
+          { onclick: children.length > 0 && toggle },
+          children.length > 0 && icon("chevron"),
+        ),
+        h("span.cut", { class: !matches && "quiet" }, actor.name),
+        h(
+          "small.cut.optional",
+          null,
+          children.length > 0 ? count(actor.total.actors - 1) : actor.kind,
+        ),
+        actor.state !== "running"
+          ? stateBadge(actor.state)
+          : !open && sums.troubled > 0 && badge("warn", `${count(sums.troubled)} not running`),
+      ),
+      cell(sums.rate, rateText(sums.rate)),
+      cell(sums.cpu >= 0.0005, cpuText(sums.cpu), ".optional"),
+      cell(sums.mailbox, count(sums.mailbox), ".optional"),
+      cell(sums.restarts, count(sums.restarts)),
+    );
   }
 
   #drawHead() {
     const { actors, roots } = this.#tree;
     const silent = roots.length > 0 ? this.#nodes.filter((name) => !actors.has(name)) : [];
     const size = `${plural(actors.size, "actor")} on ${plural(roots.length, "node")}. `;
-    render(this.#head,
-      pageHead("Actors", `${roots.length > 0 ? size : ""}A closed branch shows the sums of its actors.`),
-      this.#source.staleNotice() ?? (silent.length > 0 &&
-        notice("warn", `The actors of ${listed(silent)} are missing.`, "There was no answer.")));
-    render(this.#nodeChoice, ["", ...this.#nodes].map((name) =>
-      h("option", { value: name, selected: name === this.#filter.node }, name || "All nodes")));
+    render(
+      this.#head,
+      pageHead("Actors", `${roots.length > 0 ? size : ""}A branch shows the sums of its actors.`),
+      this.#source.staleNotice() ??
+        (silent.length > 0 &&
+          notice("warn", `The actors of ${listed(silent)} are missing.`, "There was no answer.")),
+    );
+    render(
+      this.#nodeChoice,
+      ["", ...this.#nodes].map((name) =>
+        h("option", { value: name, selected: name === this.#filter.node }, name || "All nodes"),
+      ),
+    );
   }
 
   #draw() {
@@ -145,20 +203,33 @@ export class ActorsPage {
     const all = this.#tree.rows(this.#filter);
     this.#rows = all.slice(0, shownRowsMax);
     this.#drawHead();
-    render(this.#list, this.#source.placeholder("the actors") ?? [
-      this.#rows.map((row) => this.#row(row)),
-      all.length === 0 && empty("No actor matches", "Try a part of a path, such as raft or n1/api."),
-      all.length > shownRowsMax &&
-        empty(`${count(all.length - shownRowsMax)} more rows`, "Search, or choose a node, to see them."),
-    ]);
+    render(
+      this.#list,
+      this.#source.placeholder("the actors") ?? [
+        this.#rows.map((row) => this.#row(row)),
+        all.length === 0 &&
+          empty("No actor matches", "Try a part of a path, such as raft or n1/api."),
+        all.length > shownRowsMax &&
+          empty(
+            `${count(all.length - shownRowsMax)} more rows`,
+            "Search, or choose a node, to see them.",
+          ),
+      ],
+    );
     const row = this.#list.querySelector("#selected");
     this.#list.setAttribute("aria-activedescendant", row?.id ?? "");
     if (reveal && row) this.#list.scrollTop = row.offsetTop - this.#list.clientHeight / 3;
     if (reveal) this.#revealPending = false;
     const actions = { onKill: () => this.#kill(path), onClose: () => this.#select("") };
     this.#panel.classList.toggle("open", Boolean(path));
-    render(this.#panel, path && this.#source.value
-      ? actorPanel(path, actor, this.#kills.get(path), actions)
-      : empty("Select an actor", "See its load, kill it, and measure how long it takes to recover."));
+    render(
+      this.#panel,
+      path && this.#source.value
+        ? actorPanel(path, actor, this.#kills.get(path), actions)
+        : empty(
+            "Select an actor",
+            "See its load, kill it, and measure how long it takes to recover.",
+          ),
+    );
   }
 }

@@ -88,8 +88,11 @@ export class Source {
   // banner already tells when `shoal ui` itself is gone.
   staleNotice() {
     if (!this.error?.status || this.value === undefined) return null;
-    return notice("warn", `This is the state of ${duration(Date.now() - this.readAt)} ago.`,
-      sentence(this.error.message));
+    return notice(
+      "warn",
+      `This is the state of ${duration(Date.now() - this.readAt)} ago.`,
+      sentence(this.error.message),
+    );
   }
 }
 

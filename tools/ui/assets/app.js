@@ -24,21 +24,37 @@ let leaving = new AbortController();
 
 // Returns the badge for the top bar, and the banner.
 function clusterState() {
-  const since = lastAnswered &&
-    `You see the state of ${duration(Date.now() - lastAnswered.at)} ago.`;
+  const since =
+    lastAnswered && `You see the state of ${duration(Date.now() - lastAnswered.at)} ago.`;
   if (source.error) {
-    return [badge("muted", "Offline"), notice("bad", `${sentence(source.error.message)}`,
-      since, source.error.status === 0 && " Start it again and open its new link.")];
+    return [
+      badge("muted", "Offline"),
+      notice(
+        "bad",
+        sentence(source.error.message),
+        since,
+        source.error.status === 0 && " Start it again and open its new link.",
+      ),
+    ];
   }
   if (!cluster) return [null, null];
   if (!cluster.answered) {
-    return [badge("bad", "No answer"),
-      notice("bad", "No node answers.", since, " ", sentence(cluster.problem))];
+    return [
+      badge("bad", "No answer"),
+      notice("bad", "No node answers.", since, " ", sentence(cluster.problem)),
+    ];
   }
   if (cluster.leader) return [badge("good", "Live"), null];
-  return [badge("bad", "No quorum"), notice("warn", "What you see may be out of date.",
-    `The cluster has no quorum, so objects come from the replica of ${cluster.freshest || "one node"}.`,
-    " Actors and links are live.")];
+  const lack = cluster.spare < 0 ? "quorum" : "leader";
+  return [
+    badge("bad", `No ${lack}`),
+    notice(
+      "warn",
+      "Objects may be out of date.",
+      `The cluster has no ${lack}, so they come from the replica of ${cluster.freshest || "one node"}.`,
+      " Actors and links are live.",
+    ),
+  ];
 }
 
 function showFrame() {
@@ -47,8 +63,22 @@ function showFrame() {
     page = null;
     render(byId("status"));
     render(byId("banner"));
-    byId("page").replaceChildren(h("section", null, h("div.card", null, empty("This page is locked",
-      "Open the link that ", h("code", null, "shoal ui"), " has printed. Each start has a new one."))));
+    byId("page").replaceChildren(
+      h(
+        "section",
+        null,
+        h(
+          "div.card",
+          null,
+          empty(
+            "This page is locked",
+            "Open the link that ",
+            h("code", null, "shoal ui"),
+            " has printed. Each start has a new one.",
+          ),
+        ),
+      ),
+    );
     return;
   }
   const [status, banner] = clusterState();
@@ -76,17 +106,21 @@ function showPage() {
 }
 
 adoptToken();
-const source = new Source("cluster", {}, {
-  everyMs: 1500,
-  changed() {
-    if (!source.error) {
-      cluster = summarize(source.value);
-      if (cluster.answered) lastAnswered = { ...cluster, at: Date.now() };
-      preferNode(cluster.freshest);
-    }
-    showFrame();
+const source = new Source(
+  "cluster",
+  {},
+  {
+    everyMs: 1500,
+    changed() {
+      if (!source.error) {
+        cluster = summarize(source.value);
+        if (cluster.answered) lastAnswered = { ...cluster, at: Date.now() };
+        preferNode(cluster.freshest);
+      }
+      showFrame();
+    },
   },
-});
+);
 addEventListener("hashchange", () => {
   adoptToken();
   source.refresh();

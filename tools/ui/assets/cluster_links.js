@@ -16,7 +16,8 @@ function placed(nodes) {
     const values = points.map((point) => point[key]);
     const [low, range] = [Math.min(...values), Math.max(...values) - Math.min(...values)];
     for (const point of points) {
-      point[key] = range < 0.01 ? size / 2 : margin + ((point[key] - low) / range) * (size - 2 * margin);
+      point[key] =
+        range < 0.01 ? size / 2 : margin + ((point[key] - low) / range) * (size - 2 * margin);
     }
   };
   stretch("x", width, nodes.length > 4 ? 48 : 72);
@@ -26,28 +27,37 @@ function placed(nodes) {
 
 function linkLine({ a, b, state }) {
   const [x, y] = [(a.x + b.x) / 2, (a.y + b.y) / 2];
-  return svg("g", { class: `edge ${state}` },
+  return svg(
+    "g",
+    { class: `edge ${state}` },
     svg("path", { d: `M${a.x} ${a.y}L${b.x} ${b.y}` }),
-    state === "down" && [svg("circle", { cx: x, cy: y, r: 9 }),
-      svg("path", { class: "cross", d: `M${x - 4} ${y - 4}l8 8m0 -8l-8 8` })]);
+    state === "down" && [
+      svg("circle", { cx: x, cy: y, r: 9 }),
+      svg("path", { class: "cross", d: `M${x - 4} ${y - 4}l8 8m0 -8l-8 8` }),
+    ],
+  );
 }
 
 function nodeDot({ node, x, y }, { tone, label }) {
   const name = node.name.length > 12 ? `…${node.name.slice(-11)}` : node.name;
   const size = Math.max(44, name.length * 7 + 20);
   const note = node.role === "Leader" ? "Leader" : tone !== "good" && label;
-  return svg("g", { class: `vertex ${node.role === "Leader" ? "info" : tone}` },
+  return svg(
+    "g",
+    { class: `vertex ${node.role === "Leader" ? "info" : tone}` },
     svg("title", null, `${node.name}: ${node.role}, ${label}`),
     svg("rect", { x: x - size / 2, y: y - 15, width: size, height: 30, rx: 15 }),
     svg("text", { x, y: y + 4 }, name),
-    note && svg("text", { x, y: y < height / 2 ? y - 21 : y + 29, class: "note" }, note));
+    note && svg("text", { x, y: y < height / 2 ? y - 21 : y + 29, class: "note" }, note),
+  );
 }
 
 function caption(links, nodes) {
   const down = links.filter(({ state }) => state === "down");
   const names = down.slice(0, 4).map(({ a, b }) => `${a.node.name} – ${b.node.name}`);
   if (down.length > 4) names.push(`${down.length - 4} more`);
-  const rest = nodes.length > drawnNodesMax ? ` ${drawnNodesMax} of ${nodes.length} are drawn.` : "";
+  const rest =
+    nodes.length > drawnNodesMax ? ` ${drawnNodesMax} of ${nodes.length} are drawn.` : "";
   if (down.length > 0) return `Down: ${listed(names)}.${rest}`;
   if (links.length === 0) return "A single node has no links.";
   if (links.every(({ state }) => state === "up")) return `All links are up.${rest}`;
@@ -58,9 +68,17 @@ function caption(links, nodes) {
 export function linkFigure({ nodes, link }, healthOf) {
   const points = placed(nodes.slice(0, drawnNodesMax));
   const links = points.flatMap((a, i) =>
-    points.slice(i + 1).map((b) => ({ a, b, state: link(a.node.name, b.node.name) })));
-  return h("figure.card.links", null,
-    svg("svg", { viewBox: `0 0 ${width} ${height}`, "aria-hidden": "true" },
-      links.map(linkLine), points.map((point) => nodeDot(point, healthOf(point.node)))),
-    h("figcaption", null, caption(links, nodes)));
+    points.slice(i + 1).map((b) => ({ a, b, state: link(a.node.name, b.node.name) })),
+  );
+  return h(
+    "figure.card.links",
+    null,
+    svg(
+      "svg",
+      { viewBox: `0 0 ${width} ${height}`, "aria-hidden": "true" },
+      links.map(linkLine),
+      points.map((point) => nodeDot(point, healthOf(point.node))),
+    ),
+    h("figcaption", null, caption(links, nodes)),
+  );
 }

@@ -3,7 +3,7 @@
 import { objectLink, pageLink, Source } from "./api.js";
 import { linkFigure } from "./cluster_links.js";
 import { h, render } from "./dom.js";
-import { count, listed, plural } from "./format.js";
+import { count, plural } from "./format.js";
 import { columnOf, statusOf } from "./object_status.js";
 import { badge, empty, hero, icon, loading, sectionHead } from "./widgets.js";
 
@@ -17,65 +17,132 @@ const healths = {
 };
 const healthOf = (node) => healths[node.health];
 
-function quorumHero({ leader, term, spare, voters, workingVoters, nodes, outdated }) {
+function quorumHero({ leader, term, spare, voters, workingVoters, nodes, link, outdated }) {
   const majority = (voters.length >> 1) + 1;
-  const working = `${workingVoters.length} of ${plural(voters.length, "voter")} ` +
-    `${workingVoters.length === 1 ? "works" : "work"}, and a quorum needs ${majority}.`;
-  if (outdated) return hero("muted", "State unknown", "The rest of this page is the last known state.");
+  const cut = workingVoters.some((a) => workingVoters.some((b) => a < b && link(a, b) === "down"));
+  const working =
+    `${workingVoters.length} of ${plural(voters.length, "voter")} ` +
+    `${workingVoters.length === 1 ? "works" : "work"}, and a quorum needs ${majority}.` +
+    (cut ? " Links between them are down." : "");
+  if (outdated)
+    return hero("muted", "State unknown", "The rest of this page is the last known state.");
   if (spare === null) {
-    return hero(leader ? "info" : "bad", leader ? `${leader} leads` : "No leader",
-      "The number of voters is unknown. It needs the permission to read raftstatuses.");
+    return hero(
+      leader ? "info" : "bad",
+      leader ? `${leader} leads` : "No leader",
+      "The number of voters is unknown. It needs the permission to read raftstatuses.",
+    );
   }
-  if (spare < 0) {
-    const missing = listed(voters.filter((name) => !workingVoters.includes(name)));
-    return hero("bad", "No quorum", `${working} Pods keep running, but writes wait for ${missing}.`);
-  }
+  if (spare < 0) return hero("bad", "No quorum", `${working} No object can be written.`);
   if (!leader) return hero("warn", "Electing a leader", working);
   const learners = nodes.filter((node) => node.role === "Learner" && node.health === "healthy");
-  return hero(spare > 0 ? "good" : "warn",
+  return hero(
+    spare > 0 ? "good" : "warn",
     spare > 0 ? `Survives ${plural(spare, "more failure")}` : "Survives no more failures",
-    [`${working} ${leader} leads in term ${term}.`,
-      learners.length > 0 && ` ${plural(learners.length, "learner")} can replace a voter.`]);
+    [
+      `${working} ${leader} leads in term ${term}.`,
+      learners.length > 0 && ` ${plural(learners.length, "learner")} can replace a voter.`,
+    ],
+  );
 }
 
 function nodeTable(nodes) {
   const newest = Math.max(0, ...nodes.map((node) => node.appliedIndex ?? 0));
-  const applied = ({ appliedIndex }) => (appliedIndex ? [count(appliedIndex),
-    newest - appliedIndex > 100 && h("small.line", null, `${count(newest - appliedIndex)} behind`),
-  ] : "–");
-  const row = (node) => h("tr", { "data-key": node.name },
-    h("th", { scope: "row" },
-      h("a", { href: objectLink({ resource: "nodes", name: node.name }) }, node.name),
-      h("small.line.optional", null, [node.address, node.zone].filter(Boolean).join(" · "))),
-    h("td", null, node.role === "Leader" ? badge("info", "Leader", "crown") : node.role),
-    h("td", null, badge(healthOf(node).tone, healthOf(node).label)),
-    h("td.number", null, applied(node)));
-  return h("div.card.nodes", null, h("table", null,
-    h("thead", null, h("tr", null, h("th", null, "Node"), h("th", null, "Role"),
-      h("th", null, "Health"), h("th.number", null, "Applied"))),
-    h("tbody", null, nodes.map(row))));
+  const applied = ({ appliedIndex }) =>
+    appliedIndex
+      ? [
+          count(appliedIndex),
+          newest - appliedIndex > 100 &&
+            h("small.line", null, `${count(newest - appliedIndex)} behind`),
+        ]
+      : "–";
+  const row = (node) =>
+    h(
+      "tr",
+      { "data-key": node.name },
+      h(
+        "th",
+        { scope: "row" },
+        h("a", { href: objectLink({ resource: "nodes", name: node.name }) }, node.name),
+        h("small.line.optional", null, [node.address, node.zone].filter(Boolean).join(" · ")),
+      ),
+      h("td", null, node.role === "Leader" ? badge("info", "Leader", "crown") : node.role),
+      h("td", null, badge(healthOf(node).tone, healthOf(node).label)),
+      h("td.number", null, applied(node)),
+    );
+  return h(
+    "div.card.nodes",
+    null,
+    h(
+      "table",
+      null,
+      h(
+        "thead",
+        null,
+        h(
+          "tr",
+          null,
+          h("th", null, "Node"),
+          h("th", null, "Role"),
+          h("th", null, "Health"),
+          h("th.number", null, "Applied"),
+        ),
+      ),
+      h("tbody", null, nodes.map(row)),
+    ),
+  );
 }
 
 function faultSection(faults) {
-  const row = ({ metadata, spec, status }) => h("div.verdict", { "data-key": metadata.name },
-    h("div", null,
-      h("h3", null, `${spec.type} on ${spec.actor ?? spec.pod?.name ?? spec.node}`),
-      h("p", null, [metadata.name, status.evidence.summary].filter(Boolean).join(" · "))),
-    badge("info", `${status.remaining?.replace(/\.\d+/, "") ?? "0s"} left`, "bolt"));
-  return h("section", { "data-key": "faults" },
+  const row = ({ metadata, spec, status }) =>
+    h(
+      "div.verdict",
+      { "data-key": metadata.name },
+      h(
+        "div",
+        null,
+        h("h3", null, `${spec.type} on ${spec.actor ?? spec.pod?.name ?? spec.node}`),
+        h("p", null, [metadata.name, status.evidence.summary].filter(Boolean).join(" · ")),
+      ),
+      badge("info", `${status.remaining?.replace(/\.\d+/, "") ?? "0s"} left`, "bolt"),
+    );
+  return h(
+    "section",
+    { "data-key": "faults" },
     sectionHead("Active faults", [h("code", null, "shoal chaos stop"), " ends all of them."]),
-    h("div.card.rows", null, faults.map(row)));
+    h("div.card.rows", null, faults.map(row)),
+  );
 }
 
-function podList(pods) {
-  const rank = (pod) => (statusOf(pod)?.tone === "good" ? 1 : 0);
-  const row = (pod) => h("li", { "data-key": pod.uid },
-    h("span.mark", { class: statusOf(pod).tone, title: statusOf(pod).text }, icon(statusOf(pod).tone)),
-    h("a.cut", { href: objectLink(pod) }, h("span.quiet", null, `${pod.namespace}/`), pod.name),
-    rank(pod) === 0 && h("small", null, statusOf(pod).text));
-  return h("ul.pods", null, pods.toSorted((a, b) => rank(a) - rank(b)).slice(0, shownPodsMax).map(row),
-    pods.length > shownPodsMax && h("li", null, h("a", { href: pageLink("object", { resource: "pods" }) },
-      `and ${count(pods.length - shownPodsMax)} more`)));
+function podList(pods, node) {
+  const status = (pod) => statusOf(pod, [node]);
+  const rank = (pod) => (status(pod).tone === "good" ? 1 : 0);
+  const row = (pod) =>
+    h(
+      "li",
+      { "data-key": pod.uid },
+      h("span.mark", { class: status(pod).tone, title: status(pod).text }, icon(status(pod).tone)),
+      h("a.cut", { href: objectLink(pod) }, h("span.quiet", null, `${pod.namespace}/`), pod.name),
+      rank(pod) === 0 && h("small", null, status(pod).text),
+    );
+  return h(
+    "ul.pods",
+    null,
+    pods
+      .toSorted((a, b) => rank(a) - rank(b))
+      .slice(0, shownPodsMax)
+      .map(row),
+    pods.length > shownPodsMax &&
+      h(
+        "li",
+        null,
+        h(
+          "a",
+          { href: pageLink("object", { resource: "pods" }) },
+          `and ${count(pods.length - shownPodsMax)} more`,
+        ),
+      ),
+  );
 }
 
 function hostCard(node, pods) {
@@ -86,13 +153,20 @@ function hostCard(node, pods) {
     return h("a.chip", { href: pageLink("actors", { path }) }, shard.replace(/-0$/, ""));
   };
   const heading = (text, number) => h("h4", null, text, h("span", null, number));
-  return h("div.card.host", { "data-key": node.name },
-    h("div.host-head", null, h("h3", null, node.name),
-      node.health !== "healthy" && badge(healthOf(node).tone, healthOf(node).label)),
+  return h(
+    "div.card.host",
+    { "data-key": node.name },
+    h(
+      "div.host-head",
+      null,
+      h("h3", null, node.name),
+      node.health !== "healthy" && badge(healthOf(node).tone, healthOf(node).label),
+    ),
     heading("Pods", own && `${count(own.length)}${pods.value.truncated ? " or more" : ""}`),
-    pods.placeholder("pods") ?? podList(own),
+    pods.placeholder("pods") ?? podList(own, node),
     heading("Controllers", count(node.controllers.length)),
-    h("div.chips", null, node.controllers.map(chip)));
+    h("div.chips", null, node.controllers.map(chip)),
+  );
 }
 
 export class ClusterPage {
@@ -110,13 +184,26 @@ export class ClusterPage {
     if (!cluster.answered) {
       return render(this.element, empty("Nothing to show yet", "The page keeps asking the nodes."));
     }
-    render(this.element,
-      h("section", null, quorumHero(cluster),
-        h("div.overview", null, nodeTable(cluster.nodes), linkFigure(cluster, healthOf))),
+    render(
+      this.element,
+      h(
+        "section",
+        null,
+        quorumHero(cluster),
+        h("div.overview", null, nodeTable(cluster.nodes), linkFigure(cluster, healthOf)),
+      ),
       cluster.faults.length > 0 && faultSection(cluster.faults),
-      h("section", { "data-key": "hosts" },
+      h(
+        "section",
+        { "data-key": "hosts" },
         sectionHead("Who hosts what", "When a node dies, its controllers move to the other nodes."),
         !cluster.outdated && this.#pods.staleNotice(),
-        h("div.hosts", { "data-key": "" }, cluster.nodes.map((node) => hostCard(node, this.#pods)))));
+        h(
+          "div.hosts",
+          { "data-key": "" },
+          cluster.nodes.map((node) => hostCard(node, this.#pods)),
+        ),
+      ),
+    );
   }
 }

@@ -7,8 +7,12 @@ export function columnOf(object, name) {
   return object.columns?.find(([heading]) => heading === name)?.[1];
 }
 
-// Returns { tone, text }, or null if the kind has no such columns.
-export function statusOf(object) {
+// Returns { tone, text }, or null if the kind has no such columns. `nodes` are those of
+// summarize(): a pod keeps its last status while its node is away.
+export function statusOf(object, nodes = []) {
+  const host =
+    object.resource === "pods" && nodes.find(({ name }) => name === columnOf(object, "Node"));
+  if (host && !host.answers) return { tone: "muted", text: "Unknown" };
   if (object.deleting) return { tone: "warn", text: "Terminating" };
   const status = columnOf(object, "Status");
   const desired = columnOf(object, "Desired");
@@ -19,5 +23,8 @@ export function statusOf(object) {
     return { tone, text: status };
   }
   if (want === undefined) return null;
-  return { tone: want === "0" ? "muted" : +have >= +want ? "good" : "warn", text: `${ready} ready` };
+  return {
+    tone: want === "0" ? "muted" : +have >= +want ? "good" : "warn",
+    text: `${ready} ready`,
+  };
 }

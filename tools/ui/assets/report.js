@@ -2,7 +2,7 @@
 // docs/reference/chaos-verdicts.md, once in report.html and repeatedly on the Chaos page.
 
 import { h, render } from "./dom.js";
-import { count, dateAndTime, duration, offset, plural, sentence } from "./format.js";
+import { capitalized, count, dateAndTime, duration, offset, plural, sentence } from "./format.js";
 import { faultList, recoveryTable } from "./report_tables.js";
 import { Timeline } from "./timeline.js";
 import { badge, disclosure, facts, hero, notice, sectionHead } from "./widgets.js";
@@ -16,23 +16,37 @@ const results = {
 
 function runSummary({ result, headline, reasons, run }) {
   const [tone, title, iconName] = results[result];
-  const failed = run.failedCalls > 0 && h("span.quiet", null, ` · ${count(run.failedCalls)} failed`);
+  const failed =
+    run.failedCalls > 0 && h("span.quiet", null, ` · ${count(run.failedCalls)} failed`);
   const endedEarly = run.end === "interrupted" || run.end === "aborted";
   return [
     hero(tone, title, headline, iconName),
-    endedEarly && notice("warn", `The run was ${run.end}, so this report is partial.`,
-      run.endReason && sentence(run.endReason)),
-    result !== "running" && reasons.length > 0 &&
-      notice("warn", "", reasons.map((reason) => h("span.line", null, sentence(reason)))),
-    h("div.card", { "data-key": "facts" }, facts([
-      ["Plan", run.name],
-      ["Cluster", `${run.cluster} · ${plural(run.nodes.length, "node")}`],
-      ["Started", dateAndTime(run.started)],
-      ["Duration", duration(run.elapsedMs)],
-      ["Faults", count(run.faults)],
-      ["Requests", [count(run.calls), failed]],
-      ["Seed", h("code", null, run.seed)],
-    ])),
+    endedEarly &&
+      notice(
+        "warn",
+        `The run was ${run.end}, so this report is partial.`,
+        run.endReason && sentence(capitalized(run.endReason)),
+      ),
+    result !== "running" &&
+      reasons.length > 0 &&
+      notice(
+        "warn",
+        "",
+        reasons.map((reason) => h("span.line", null, sentence(capitalized(reason)))),
+      ),
+    h(
+      "div.card",
+      { "data-key": "facts" },
+      facts([
+        ["Plan", run.name],
+        ["Cluster", `${run.cluster} · ${plural(run.nodes.length, "node")}`],
+        ["Started", dateAndTime(run.started)],
+        ["Duration", duration(run.elapsedMs)],
+        ["Faults", count(run.faults)],
+        ["Requests", [count(run.calls), failed]],
+        ["Seed", h("code", null, run.seed)],
+      ]),
+    ),
   ];
 }
 
@@ -45,31 +59,54 @@ function outcomeBadge(verdict, running) {
 
 function findingView(finding, timeline) {
   const show = () => timeline.showMoment(finding.atMs);
-  return h("div.finding", null,
-    h("div.finding-head", null, h("p", null, finding.summary),
+  return h(
+    "div.finding",
+    null,
+    h(
+      "div.finding-head",
+      null,
+      h("p", null, sentence(capitalized(finding.summary))),
       finding.atMs !== null &&
-        h("button.small", { onclick: show }, `Show ${offset(finding.atMs, 1)} in the timeline`)),
-    finding.witness.length > 0 && h("ol.witness", { "aria-label": "History that shows it" },
-      finding.witness.map((line) => h("li", null,
-        h("span.quiet", null, line.atMs === null ? "" : offset(line.atMs, 3)),
-        h("span", null, line.text)))));
+        h("button.small", { onclick: show }, `Show ${offset(finding.atMs, 1)} in the timeline`),
+    ),
+    finding.witness.length > 0 &&
+      h(
+        "ol.witness",
+        { "aria-label": "History that shows it" },
+        finding.witness.map((line) =>
+          h(
+            "li",
+            null,
+            h("span.quiet", null, line.atMs === null ? "" : offset(line.atMs, 3)),
+            h("span", null, line.text),
+          ),
+        ),
+      ),
+  );
 }
 
 function verdictRow(verdict, running) {
   const notes = [
     verdict.violations > 0 && plural(verdict.violations, "violation"),
-    verdict.detail,
-    verdict.unchecked > 0 && `${count(verdict.unchecked)} could not be checked`,
+    capitalized(verdict.detail),
   ];
-  return h("div.verdict", { "data-key": verdict.id, "data-outcome": verdict.outcome },
+  return h(
+    "div.verdict",
+    { "data-key": verdict.id, "data-outcome": verdict.outcome },
     h("div", null, h("h3", null, verdict.title), h("p", null, notes.filter(Boolean).join(" · "))),
-    outcomeBadge(verdict, running));
+    outcomeBadge(verdict, running),
+  );
 }
 
 function violationCard(verdict, timeline) {
   const [first, ...others] = verdict.findings.map((finding) => findingView(finding, timeline));
-  return h("div.card.violation", { "data-key": verdict.id }, verdictRow(verdict), first,
-    others.length > 0 && disclosure(plural(others.length, "more example"), others));
+  return h(
+    "div.card.violation",
+    { "data-key": verdict.id },
+    verdictRow(verdict),
+    first,
+    others.length > 0 && disclosure(plural(others.length, "more example"), others),
+  );
 }
 
 function verdictList({ verdicts, result }, timeline) {
@@ -80,8 +117,12 @@ function verdictList({ verdicts, result }, timeline) {
   return [
     sectionHead("Verdicts", "Each property is checked against the recorded history of the run."),
     violated.map((verdict) => violationCard(verdict, timeline)),
-    others.length > 0 && h("div.card.verdicts", { "data-key": "" },
-      others.sort((a, b) => rank(a) - rank(b)).map((verdict) => verdictRow(verdict, running))),
+    others.length > 0 &&
+      h(
+        "div.card.verdicts",
+        { "data-key": "" },
+        others.sort((a, b) => rank(a) - rank(b)).map((verdict) => verdictRow(verdict, running)),
+      ),
   ];
 }
 
@@ -92,14 +133,23 @@ export class Report {
   #faults = h("div");
   #timeline = new Timeline();
 
-  element = h("div.report", null, this.#summary, this.#verdicts, this.#recovery,
-    h("section", { id: "timeline" }, this.#timeline.element, this.#faults));
+  element = h(
+    "div.report",
+    null,
+    this.#summary,
+    this.#verdicts,
+    this.#recovery,
+    h("section", { id: "timeline" }, this.#timeline.element, this.#faults),
+  );
 
   update(report) {
     render(this.#summary, runSummary(report));
     render(this.#verdicts, verdictList(report, this.#timeline));
     render(this.#recovery, recoveryTable(report.recovery));
-    render(this.#faults, faultList(report.timeline, (fault) => this.#timeline.showFault(fault)));
+    render(
+      this.#faults,
+      faultList(report.timeline, (fault) => this.#timeline.showFault(fault)),
+    );
     this.#timeline.update(report);
   }
 }

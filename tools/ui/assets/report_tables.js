@@ -1,10 +1,14 @@
 // The tables of a report: recovery by type of fault, and the list of all faults.
 
 import { h } from "./dom.js";
-import { clamp, count, duration, offset, plural, sentence } from "./format.js";
+import { capitalized, clamp, count, duration, offset, plural, sentence } from "./format.js";
 import { badge, disclosure, empty, facts, sectionHead } from "./widgets.js";
 
-const recoverySteps = [["detect", "Detected"], ["restart", "Restarted"], ["useful", "Working again"]];
+const recoverySteps = [
+  ["detect", "Detected"],
+  ["restart", "Restarted"],
+  ["useful", "Working again"],
+];
 
 // The bars have a logarithmic scale from 0.1 ms to 100 s.
 function barWidth(ms) {
@@ -13,34 +17,74 @@ function barWidth(ms) {
 
 function spreadCell(spread, label) {
   if (!spread) return h("td.quiet", { "data-label": label }, "–");
-  return h("td", { "data-label": label },
-    h("div.spread", null, duration(spread.p50Ms),
+  return h(
+    "td",
+    { "data-label": label },
+    h(
+      "div.spread",
+      null,
+      duration(spread.p50Ms),
       spread.worstMs > spread.p50Ms && h("span.quiet", null, ` / ${duration(spread.worstMs)}`),
-      h("div.bar", null, h("i.worst", { style: barWidth(spread.worstMs) }),
-        h("i", { style: barWidth(spread.p50Ms) }))));
+      h(
+        "div.bar",
+        null,
+        h("i.worst", { style: barWidth(spread.worstMs) }),
+        h("i", { style: barWidth(spread.p50Ms) }),
+      ),
+    ),
+  );
 }
 
 function recoveryRow(row) {
-  return h("tr", null,
-    h("th", { scope: "row" }, row.fault, " ", h("span.quiet", null, row.target), " ",
-      row.withoutEffect > 0 && badge("warn", `${count(row.withoutEffect)} without effect`)),
+  return h(
+    "tr",
+    null,
+    h(
+      "th",
+      { scope: "row" },
+      row.fault,
+      " ",
+      h("span.quiet", null, row.target),
+      " ",
+      row.withoutEffect > 0 && badge("warn", `${count(row.withoutEffect)} without effect`),
+    ),
     h("td.number", { "data-label": "Count" }, count(row.count)),
     recoverySteps.map(([key, label]) => spreadCell(row[key], label)),
-    h("td.number", { "data-label": "Client errors", class: row.clientErrors === 0 && "quiet" },
-      count(row.clientErrors)));
+    h(
+      "td.number",
+      { "data-label": "Client errors", class: row.clientErrors === 0 && "quiet" },
+      count(row.clientErrors),
+    ),
+  );
 }
 
 export function recoveryTable(rows) {
   const byName = (a, b) => a.fault.localeCompare(b.fault) || a.target.localeCompare(b.target);
-  const head = h("tr", null, h("th", null, "Fault and target"), h("th.number", null, "Count"),
-    recoverySteps.map(([, label]) => h("th", null, label)), h("th.number", null, "Client errors"));
+  const head = h(
+    "tr",
+    null,
+    h("th", null, "Fault and target"),
+    h("th.number", null, "Count"),
+    recoverySteps.map(([, label]) => h("th.time", null, label)),
+    h("th.number", null, "Client errors"),
+  );
   return [
-    sectionHead("Recovery",
-      "Time from the start of a fault, as median / worst. The bars have a logarithmic scale."),
-    h("div.card", null, rows.length === 0
-      ? empty("No fault has been injected")
-      : h("table.stacking.recovery-table", null, h("thead", null, head),
-        h("tbody", null, rows.toSorted(byName).map(recoveryRow)))),
+    sectionHead(
+      "Recovery",
+      "Time from the start of a fault, as median / worst. The bars have a logarithmic scale.",
+    ),
+    h(
+      "div.card",
+      null,
+      rows.length === 0
+        ? empty("No fault has been injected")
+        : h(
+            "table.stacking.recovery-table",
+            null,
+            h("thead", null, head),
+            h("tbody", null, rows.toSorted(byName).map(recoveryRow)),
+          ),
+    ),
   ];
 }
 
@@ -53,9 +97,17 @@ function effectBadge(fault) {
 export function faultDetails(fault) {
   const evidence = fault.refusal || fault.evidence;
   return [
-    h("div.verdict", null,
-      h("div", null, h("h3", null, fault.description), evidence && h("p", null, sentence(evidence))),
-      effectBadge(fault)),
+    h(
+      "div.verdict",
+      null,
+      h(
+        "div",
+        null,
+        h("h3", null, capitalized(fault.description)),
+        evidence && h("p", null, sentence(capitalized(evidence))),
+      ),
+      effectBadge(fault),
+    ),
     facts([
       ["Began", offset(fault.fromMs, 3)],
       ["Lasted", duration(fault.toMs - fault.fromMs)],
@@ -68,15 +120,36 @@ export function faultDetails(fault) {
 
 export function faultList({ faults, faultsOmitted }, show) {
   if (faults.length === 0) return null;
-  const row = (fault) => h("tr", null,
-    h("th", { scope: "row" }, h("button.link", { onclick: () => show(fault) }, fault.description)),
-    h("td.number", { "data-label": "Began" }, offset(fault.fromMs, 1)),
-    h("td.number", { "data-label": "Lasted" }, duration(fault.toMs - fault.fromMs)),
-    h("td.wide", { "data-label": "Evidence" }, fault.refusal || fault.evidence),
-    h("td.wide", null, effectBadge(fault)));
-  const head = h("tr", null, h("th", null, "Fault"), h("th.number", null, "Began"),
-    h("th.number", null, "Lasted"), h("th", null, "Evidence"), h("th", null, "Effect"));
+  const row = (fault) =>
+    h(
+      "tr",
+      null,
+      h(
+        "th",
+        { scope: "row" },
+        h("button.link", { onclick: () => show(fault) }, capitalized(fault.description)),
+      ),
+      h("td.number", { "data-label": "Began" }, offset(fault.fromMs, 1)),
+      h("td.number", { "data-label": "Lasted" }, duration(fault.toMs - fault.fromMs)),
+      h("td.wide", { "data-label": "Evidence" }, fault.refusal || fault.evidence),
+      h("td.wide", null, effectBadge(fault)),
+    );
+  const head = h(
+    "tr",
+    null,
+    h("th", null, "Fault"),
+    h("th.number", null, "Began"),
+    h("th.number", null, "Lasted"),
+    h("th", null, "Evidence"),
+    h("th", null, "Effect"),
+  );
   const omitted = faultsOmitted > 0 ? ` (${count(faultsOmitted)} more are in run.json)` : "";
-  return h("div.card", null, disclosure(`Evidence of ${plural(faults.length, "fault")}${omitted}`,
-    h("table.stacking", null, h("thead", null, head), h("tbody", null, faults.map(row)))));
+  return h(
+    "div.card",
+    null,
+    disclosure(
+      `Evidence of ${plural(faults.length, "fault")}${omitted}`,
+      h("table.stacking", null, h("thead", null, head), h("tbody", null, faults.map(row))),
+    ),
+  );
 }

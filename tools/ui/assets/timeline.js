@@ -11,8 +11,10 @@ import { icon, sectionHead } from "./widgets.js";
 const axisHeight = 30;
 const groupPadding = 5;
 const visibleMsMin = 20;
-const tickSteps = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1e3, 2e3, 5e3, 1e4, 15e3, 3e4, 6e4, 12e4,
-  3e5, 6e5, 18e5, 36e5, 72e5, 216e5];
+const tickSteps = [
+  1, 2, 5, 10, 20, 50, 100, 200, 500, 1e3, 2e3, 5e3, 1e4, 15e3, 3e4, 6e4, 12e4, 3e5, 6e5, 18e5,
+  36e5, 72e5, 216e5,
+];
 
 function axis(scale, height) {
   const step = tickSteps.find((ms) => ms / scale.msPerPixel >= 72) ?? tickSteps.at(-1);
@@ -20,8 +22,10 @@ function axis(scale, height) {
   const ticks = [];
   for (let ms = Math.ceil(scale.from / step) * step; ms <= scale.to; ms += step) {
     const x = Math.round(scale.x(ms)) + 0.5;
-    ticks.push(svg("path", { d: `M${x} 8V${height}`, class: "grid" }),
-      x < scale.width - 44 && svg("text", { x: x + 5, y: 19, class: "tick" }, offset(ms, decimals)));
+    ticks.push(
+      svg("path", { d: `M${x} 8V${height}`, class: "grid" }),
+      x < scale.width - 44 && svg("text", { x: x + 5, y: 19, class: "tick" }, offset(ms, decimals)),
+    );
   }
   return ticks;
 }
@@ -50,12 +54,27 @@ function hatchPattern() {
 function legend() {
   const key = (className, text) => h("span", null, h(`i.key.${className}`), text);
   const keys = (...names) => names.map((name) => h("kbd", null, name));
-  return h("div.timeline-foot", null,
-    h("div.legend", null, key("steady", "Healthy"), key("warn", "Impaired"),
-      key("bad", "Down"), key("fault", "Fault"), key("violation", "Violation")),
-    h("div.legend.keys", { id: "timeline-keys" },
-      h("span", null, keys("+", "−"), "zoom"), h("span", null, keys("←", "→"), "pan"),
-      h("span", null, keys("n", "p"), "next, previous fault")));
+  return h(
+    "div.timeline-foot",
+    null,
+    h(
+      "div.legend",
+      null,
+      key("steady", "Healthy"),
+      key("warn", "Impaired"),
+      key("bad", "Down"),
+      key("gap", "Unknown"),
+      key("fault", "Fault"),
+      key("violation", "Violation"),
+    ),
+    h(
+      "div.legend.keys",
+      { id: "timeline-keys" },
+      h("span", null, keys("+", "−"), "zoom"),
+      h("span", null, keys("←", "→"), "pan"),
+      h("span", null, keys("n", "p"), "next, previous fault"),
+    ),
+  );
 }
 
 export class Timeline {
@@ -73,18 +92,44 @@ export class Timeline {
   #tooltip = h("div.tooltip", { hidden: true });
   #rangeText = h("output.quiet");
   #details = h("div.fault-details", { "aria-live": "polite" });
-  #plot = h("div.plot", { tabindex: 0, role: "application", "aria-label": "Timeline of the run",
-    "aria-describedby": "timeline-keys" }, this.#canvas, this.#cursor, this.#tooltip);
+  #plot = h(
+    "div.plot",
+    {
+      tabindex: 0,
+      role: "application",
+      "aria-label": "Timeline of the run",
+      "aria-describedby": "timeline-keys",
+    },
+    this.#canvas,
+    this.#cursor,
+    this.#tooltip,
+  );
 
-  element = h("div", null,
-    sectionHead("Timeline", "Drag to pan. Pinch, or hold Ctrl and scroll, to zoom. Select a fault.",
-      h("div.toolbar", null, this.#rangeText,
-        h("button.small", { "aria-label": "Zoom out", onclick: () => this.zoom(0.5, 0.5) },
-          icon("minus")),
-        h("button.small", { "aria-label": "Zoom in", onclick: () => this.zoom(2, 0.5) },
-          icon("plus")),
-        h("button.small", { onclick: () => this.reset() }, "Whole run"))),
-    h("div.card", null, h("div.timeline", null, this.#labels, this.#plot), this.#details, legend()));
+  element = h(
+    "div",
+    null,
+    sectionHead(
+      "Timeline",
+      "Drag to pan. Pinch, or hold Ctrl and scroll, to zoom. Select a fault.",
+      h(
+        "div.toolbar",
+        null,
+        this.#rangeText,
+        h(
+          "button.small",
+          { "aria-label": "Zoom out", onclick: () => this.zoom(0.5, 0.5) },
+          icon("minus"),
+        ),
+        h(
+          "button.small",
+          { "aria-label": "Zoom in", onclick: () => this.zoom(2, 0.5) },
+          icon("plus"),
+        ),
+        h("button.small", { onclick: () => this.reset() }, "Whole run"),
+      ),
+    ),
+    h("div.card", null, h("div.timeline", null, this.#labels, this.#plot), this.#details, legend()),
+  );
 
   constructor() {
     listenToTimeline(this.#plot, this);
@@ -143,10 +188,19 @@ export class Timeline {
     const violated = this.#timeline.violations
       .filter(({ atMs }) => Math.abs(this.#scale.x(atMs) - x) <= 5)
       .map(({ property }) => this.#titles.get(property) ?? property);
-    const rows = [...[...new Set(violated)].map((title) => ["Violated", title]),
-      ...this.#layout.lanes.map((lane) => [lane.label, lane.describe(ms, this.#scale)])];
-    render(this.#tooltip, h("strong", null, offset(ms, 3)), h("dl", null,
-      rows.map(([label, text]) => text && [h("dt", null, label), h("dd", null, text)])));
+    const rows = [
+      ...[...new Set(violated)].map((title) => ["Violated", title]),
+      ...this.#layout.lanes.map((lane) => [lane.label, lane.describe(ms, this.#scale)]),
+    ];
+    render(
+      this.#tooltip,
+      h("strong", null, offset(ms, 3)),
+      h(
+        "dl",
+        null,
+        rows.map(([label, text]) => text && [h("dt", null, label), h("dd", null, text)]),
+      ),
+    );
     const width = this.#tooltip.offsetWidth;
     const left = x + 14 + width <= this.#scale.width ? x + 14 : x - 14 - width;
     this.#cursor.style.left = `${x}px`;
@@ -180,18 +234,26 @@ export class Timeline {
     const selected = faults.find(({ name }) => name === this.#selected);
     const shade = selected && scale.box(selected);
     this.#canvas.setAttribute("height", height);
-    render(this.#canvas, hatchPattern(),
+    render(
+      this.#canvas,
+      hatchPattern(),
       shade && svg("rect", { ...shade, y: axisHeight, height, class: "shade" }),
       axis(scale, height),
-      violations.map(({ atMs }) => svg("path", {
-        class: "violation-mark",
-        d: `M${scale.x(atMs)} ${height}V${axisHeight}l-4 -6h8l-4 6`,
-      })),
-      lanes.map((lane) => svg("g", { transform: `translate(0 ${lane.top})` }, lane.draw(scale))));
-    render(this.#labels,
+      violations.map(({ atMs }) =>
+        svg("path", {
+          class: "violation-mark",
+          d: `M${scale.x(atMs)} ${height}V${axisHeight}l-4 -6h8l-4 6`,
+        }),
+      ),
+      lanes.map((lane) => svg("g", { transform: `translate(0 ${lane.top})` }, lane.draw(scale))),
+    );
+    render(
+      this.#labels,
       borders.map((y) => h("hr", { style: `top: ${y}px` })),
       lanes.map(({ label, top, height }) =>
-        h("div", { title: label, style: `top: ${top}px; line-height: ${height}px` }, label)));
+        h("div", { title: label, style: `top: ${top}px; line-height: ${height}px` }, label),
+      ),
+    );
     render(this.#details, selected && faultDetails(selected));
     const decimals = scale.to - scale.from < 1000 ? 3 : scale.to - scale.from < 20_000 ? 1 : 0;
     render(this.#rangeText, `${offset(scale.from, decimals)} – ${offset(scale.to, decimals)}`);

@@ -64,12 +64,16 @@ export function listenToTimeline(plot, actions) {
   listenToKeys(plot, actions);
   plot.addEventListener("dblclick", (event) => actions.zoom(3, positionOf(event.clientX)));
   // The wheel alone scrolls the page. A pinch on a touchpad arrives as a wheel event with Ctrl.
-  plot.addEventListener("wheel", (event) => {
-    const zooms = event.ctrlKey || event.metaKey;
-    if (!zooms && Math.abs(event.deltaX) <= Math.abs(event.deltaY)) return;
-    event.preventDefault();
-    const amount = Math.sign(event.deltaY) * Math.min(Math.abs(event.deltaY), 40);
-    if (zooms) actions.zoom(Math.exp(-amount / 100), positionOf(event.clientX));
-    else actions.pan(event.deltaX / plot.clientWidth);
-  }, { passive: false });
+  plot.addEventListener(
+    "wheel",
+    (event) => {
+      const zooms = event.ctrlKey || event.metaKey;
+      if (!zooms && Math.abs(event.deltaX) <= Math.abs(event.deltaY)) return;
+      event.preventDefault();
+      const amount = Math.sign(event.deltaY) * Math.min(Math.abs(event.deltaY), 40);
+      if (zooms) actions.zoom(Math.exp(-amount / 100), positionOf(event.clientX));
+      else actions.pan(event.deltaX / plot.clientWidth);
+    },
+    { passive: false },
+  );
 }

@@ -7,7 +7,6 @@ import { capitalized, count, duration, sum } from "./format.js";
 const rowHeight = 26;
 const letterWidth = 6.4; // of the labels, on average
 const columnWidthMin = 4;
-const nodeTones = { healthy: "good", dead: "bad", unknown: "muted" }; // all others: warn
 
 // Maps the times from `from` to `to` to the pixels from 0 to `width`.
 export class Scale {
@@ -39,17 +38,23 @@ function spanAt(spans, ms) {
 
 function block(box, tone, texts) {
   const shape = { ...box, y: 4, height: 18, rx: 3 };
-  return svg("g", { class: tone },
+  return svg(
+    "g",
+    { class: tone },
     svg("rect", { ...shape, class: "block" }),
     fittingLabel(texts, box.x, 17, box.width, "block-label") ??
-      (tone === "bad" && svg("rect", { ...shape, fill: "url(#hatch)" })));
+      (tone === "bad" && svg("rect", { ...shape, fill: "url(#hatch)" })),
+  );
 }
 
 function nodeLane({ name, spans }) {
   const stateText = (span) => capitalized(span.state.replace("-", " "));
-  const drawSpan = (span, box) => (span.state === "healthy"
-    ? svg("rect", { ...box, y: 11, height: 4, class: "steady" })
-    : block(box, nodeTones[span.state] ?? "warn", [stateText(span)]));
+  const drawSpan = (span, box) => {
+    if (span.state === "healthy") return svg("rect", { ...box, y: 11, height: 4, class: "steady" });
+    if (span.state === "unknown")
+      return svg("path", { d: `M${box.x} 13h${box.width}`, class: "gap" });
+    return block(box, span.state === "dead" ? "bad" : "warn", [stateText(span)]);
+  };
   return {
     label: name,
     height: rowHeight,
@@ -88,22 +93,34 @@ function faultLane(faults, selected) {
     const box = scale.box(fault, 4);
     if (!box) return null;
     const room = Math.min(next ? scale.x(next.fromMs) : Infinity, scale.width) - box.x;
-    const classes = ["fault", fault.name === selected && "selected",
-      !fault.hadEffect && !fault.active && "ineffective"];
-    const texts = [fault.description, `${fault.type} ${fault.node}`, fault.type];
-    return svg("g", { class: classes.filter(Boolean).join(" "), "data-fault": fault.name },
+    const classes = [
+      "fault",
+      fault.name === selected && "selected",
+      !fault.hadEffect && !fault.active && "ineffective",
+    ];
+    const texts = [capitalized(fault.description), `${fault.type} ${fault.node}`, fault.type];
+    return svg(
+      "g",
+      { class: classes.filter(Boolean).join(" "), "data-fault": fault.name },
       svg("rect", { x: box.x - 4, width: box.width + 8, y, height: rowHeight, class: "target" }),
       svg("rect", { ...box, y: y + 20, height: 9, rx: 2, class: "fault-bar" }),
-      fittingLabel(texts, box.x - 5, y + 15, room, "fault-label"));
+      fittingLabel(texts, box.x - 5, y + 15, room, "fault-label"),
+    );
   };
   const near = (fault, ms, slack) => fault.fromMs - slack <= ms && ms <= fault.toMs + slack;
   return {
     label: "Faults",
     height: rows.length * rowHeight,
-    draw: (scale) => rows.map((row, index) =>
-      row.map((fault, i) => drawFault(scale, fault, row[i + 1], index * rowHeight))),
-    describe: (ms, scale) => faults.filter((fault) => near(fault, ms, 4 * scale.msPerPixel))
-      .slice(0, 4).map((fault) => fault.description).join("\n"),
+    draw: (scale) =>
+      rows.map((row, index) =>
+        row.map((fault, i) => drawFault(scale, fault, row[i + 1], index * rowHeight)),
+      ),
+    describe: (ms, scale) =>
+      faults
+        .filter((fault) => near(fault, ms, 4 * scale.msPerPixel))
+        .slice(0, 4)
+        .map((fault) => capitalized(fault.description))
+        .join("\n"),
   };
 }
 
@@ -193,7 +210,7 @@ function latencyLane(requests, bucketMs) {
   return bucketLane("Latency", 56, requests, bucketMs, {
     draw(columns, scale) {
       const most = Math.max(0, ...columns.map(worst));
-      const height = (ms) => (Math.log1p(ms) / Math.log1p(Math.max(most, 10))) * 36;
+      const height = (ms) => Math.sqrt(ms / Math.max(most, 10)) * 36;
       const extent = (ms) => [base - height(ms), height(ms)];
       return [
         bars(columns, "worst", (column) => extent(worst(column))),
@@ -201,8 +218,8 @@ function latencyLane(requests, bucketMs) {
         most > 0 && scaleNote(scale, `median and worst, up to ${duration(most)}`),
       ];
     },
-    describe: (column) => worst(column) > 0 &&
-      `median ${duration(median(column))}, worst ${duration(worst(column))}`,
+    describe: (column) =>
+      worst(column) > 0 && `median ${duration(median(column))}, worst ${duration(worst(column))}`,
   });
 }
 

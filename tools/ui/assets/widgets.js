@@ -30,8 +30,12 @@ export function badge(tone, text, iconName = tone) {
 }
 
 export function notice(tone, title, ...text) {
-  return h(`div.notice.${tone}`, null, icon(tone),
-    h("p", null, title && h("strong", null, title, " "), text));
+  return h(
+    `div.notice.${tone}`,
+    null,
+    icon(tone),
+    h("p", null, title && h("strong", null, title, " "), text),
+  );
 }
 
 export function empty(title, ...text) {
@@ -43,20 +47,33 @@ export function loading(text) {
 }
 
 export function sectionHead(title, note, ...extras) {
-  return h("div.section-head", null,
-    h("div", null, h("h2", null, title), note && h("p", null, note)), extras);
+  return h(
+    "div.section-head",
+    null,
+    h("div", null, h("h2", null, title), note && h("p", null, note)),
+    extras,
+  );
 }
 
 // `pairs` is a list of [label, value]. Entries that are false are left out.
 export function facts(pairs) {
-  return h("dl.facts", null, pairs.filter(Boolean).map(([label, value]) =>
-    h("div", null, h("dt", null, label), h("dd", null, value))));
+  return h(
+    "dl.facts",
+    null,
+    pairs
+      .filter(Boolean)
+      .map(([label, value]) => h("div", null, h("dt", null, label), h("dd", null, value))),
+  );
 }
 
 // The large statement at the top of a page.
 export function hero(tone, title, text, iconName = tone) {
-  return h(`div.hero.${tone}`, null, h("div.hero-mark", null, icon(iconName)),
-    h("div", null, h("h1", null, title), h("p", null, text)));
+  return h(
+    `div.hero.${tone}`,
+    null,
+    h("div.hero-mark", null, icon(iconName)),
+    h("div", null, h("h1", null, title), h("p", null, text)),
+  );
 }
 
 export function disclosure(summary, content, open = false) {
@@ -68,6 +85,17 @@ export function pageHead(title, text) {
 }
 
 export function searchField(label, value, oninput) {
-  return h("label.search", null, icon("search"), h("input", { type: "search", value, oninput,
-    placeholder: label, "aria-label": label, spellcheck: "false" }));
+  return h(
+    "label.search",
+    null,
+    icon("search"),
+    h("input", {
+      type: "search",
+      value,
+      oninput,
+      placeholder: label,
+      "aria-label": label,
+      spellcheck: "false",
+    }),
+  );
 }

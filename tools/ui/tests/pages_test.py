@@ -116,18 +116,22 @@ class HealthyClusterTest(PageTest):
         self.browser.wait_for("#banner", "shoal ui does not answer")
 
     def test_spare_failures_follow_the_configuration(self):
-        def spare(voters, down=(), stalled=(), outgoing=""):
+        def spare(voters, down=(), stalled=(), outgoing="", cut=""):
             peers = [{"metadata": {"name": name}, "status": {"role": "Leader" if name == "a" else "Voter", "term": 1,
                                                              "connected": name not in down, "stalled": name in stalled}}
                      for name in "abcdefg"]
             group = {"index": 1, "voters": list(voters), "votersOutgoing": list(outgoing), "witnesses": [], "learners": []}
-            answer = {"views": [{"node": "a", "peers": peers, "raft": [{"status": {"configuration": group}}]}]}
+            views = [{"node": "a", "peers": peers, "raft": [{"status": {"configuration": group}}]}]
+            if cut:
+                views.append({"node": cut[0], "raft": [], "peers": [{"metadata": {"name": cut[1]}, "status": {"connected": False}}]})
+            answer = {"views": views}
             return self.browser.evaluate(f"import('./cluster_model.js').then((m) => m.summarize({json.dumps(answer)}).spare)")
 
         self.assertEqual([spare(voters) for voters in ("a", "ab", "abc", "abcd", "abcde")], [0, 0, 1, 1, 2])
         self.assertEqual(spare("abcde", down="bfg", stalled="c"), 0)
         self.assertEqual(spare("abc", down="bc"), -1)
         self.assertEqual(spare("abc", down="d", outgoing="abd"), 0)
+        self.assertEqual([spare(voters, cut="bc") for voters in ("abc", "abcde")], [0, 2])
 
 
 class ChaosPageTest(PageTest):
@@ -165,6 +169,7 @@ class FailingClusterTest(PageTest):
         self.cluster.shoal("kill", "--node", "n2")
         self.browser.wait_for("h1", "No quorum")
         self.browser.wait_for("#banner", "the replica of n3")
+        self.assertEqual(self.browser.texts(".host:is([data-key=n1], [data-key=n2]) .mark.good"), [])
         self.visit("object?resource=deployments.apps&namespace=default&name=stuck")
         for selector, text in (("#banner", "may be out of date"), (".relative", "Pod"), (".why-part", ""), (".chains", "")):
             self.browser.wait_for(selector, text)

@@ -93,7 +93,7 @@ class ReportTest(unittest.TestCase):
             self.assertEqual(self.visible(), expected, keys)
         self.browser.press("n", "n", "p")
         first = min(self.sample["timeline"]["faults"], key=lambda fault: fault["fromMs"])
-        self.browser.wait_for(".fault-details", first["description"])
+        self.browser.wait_for(".fault-details", first["description"][1:])
 
     def test_the_mouse_zooms_pans_and_explains(self):
         middle = self.show_two_minutes()
