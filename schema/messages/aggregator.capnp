@@ -15,6 +15,6 @@ struct AvailabilityMail $Mail.mailbox {
 
 struct ReadPath {
   caller @0 :Call.Caller;  # The user whom the server authorizes.
-  path @1 :Text;  # A path below /apis/GROUP/VERSION/, with its query.
+  path @1 :Text $Mail.secret;  # A path below /apis/GROUP/VERSION/, with its query.
   reply @2 :Mail.Reply(Text);  # The body of a successful response.
 }

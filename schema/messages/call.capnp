@@ -40,14 +40,14 @@ struct HttpRequest $Mail.handle("std::shared_ptr<const http::Request>") { id @0 
 struct Target $Mail.cpp("api::Target") {
   resource @0 :Bool;  # The path is below /api/VERSION or /apis/GROUP/VERSION.
   verb @1 :Verb;  # The verb that RBAC checks.
-  path @2 :Text;  # The path as it was sent, without the query.
+  path @2 :Text $Mail.secret;  # The path as it was sent, without the query.
   group @3 :Text;  # The API group. Empty: core.
   version @4 :Text;  # The API version.
   namespace @5 :Text;  # Empty: the cluster, or all namespaces.
   plural @6 :Text;  # The resource, such as pods.
   name @7 :Text;  # The object. Empty: the collection.
   subresource @8 :Text;  # The subresource, such as status.
-  rest @9 :Text;  # The path after the subresource, for proxies.
+  rest @9 :Text $Mail.secret;  # The path after the subresource, for proxies.
 }
 
 enum Verb $Mail.cpp("api::Verb") {
@@ -84,14 +84,15 @@ struct Caller $Mail.cpp("api::Caller") {
   user @0 :Text;  # The name of the user.
   uid @1 :Text;  # The id of the user, if the authenticator has one.
   groups @2 :List(Text);  # The groups of the user.
-  extra @3 :List(Mail.Entry(Text, List(Text)));  # Further attributes from the authenticator.
+  extra @3 :List(Mail.Entry(Text, List(Text))) $Mail.secret;
+  # Further attributes from the authenticator.
 }
 
 struct Impersonation $Mail.cpp("api::Impersonation") {
   user @0 :Text;  # The header Impersonate-User.
   uid @1 :Text;  # The header Impersonate-Uid.
   groups @2 :List(Text);  # The headers Impersonate-Group.
-  extra @3 :List(Mail.Entry(Text, List(Text)));  # The headers Impersonate-Extra-*.
+  extra @3 :List(Mail.Entry(Text, List(Text))) $Mail.secret;  # The headers Impersonate-Extra-*.
 }
 
 struct WriteStep $Mail.converts("std::shared_ptr<api::WriteStep>") {
@@ -105,6 +106,6 @@ struct Answer $Mail.cpp("api::Answer") {
   cacheControl @2 :Text;  # The header Cache-Control.
   body @3 :Data $Mail.secret;  # The body, or its first part.
   rest @4 :List(Data) $Mail.secret;  # The further parts of the body.
-  warnings @5 :List(Text);  # The texts of the headers Warning.
-  headers @6 :List(Mail.Entry(Text, Text));  # Other headers.
+  warnings @5 :List(Text) $Mail.secret;  # The texts of the headers Warning.
+  headers @6 :List(Mail.Entry(Text, Text)) $Mail.secret;  # Other headers.
 }

@@ -36,7 +36,7 @@ struct Members $Mail.converts("cluster::Members") {
 
 struct StoredToken $Mail.cpp("cluster::StoredToken") {
   # The body of the object shoal.dev/jointokens/ID.
-  hash @0 :Text;  # SHA-256 of the secret, in hexadecimal.
+  hash @0 :Text $Mail.secret;  # SHA-256 of the secret, in hexadecimal.
   expires @1 :Int64;  # The end of its validity, as Unix time in nanoseconds.
   issuer @2 :Text;
   # The hash of the join key at the time of creation. The token ends when that key changes.

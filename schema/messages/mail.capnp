@@ -111,7 +111,8 @@ struct BoxedUInt64 $boxed("uint64_t") { value @0 :UInt64; }
 
 struct Status $converts("Status") {
   code @0 :Code;  # The kind of error, or ok.
-  message @1 :Text;  # What happened, to which object, and what to do next.
+  message @1 :Text $secret;
+  # What happened, to which object, and what to do next. It may quote any value.
   details @2 :StatusDetails $optional;  # The object and the fields that the error is about.
 }
 
@@ -147,6 +148,6 @@ struct StatusDetails $cpp("StatusDetails") {
 
 struct Cause $cpp("Cause") {
   reason @0 :Text;  # The kind of error, such as FieldValueRequired.
-  message @1 :Text;  # The error in words.
+  message @1 :Text $secret;  # The error in words, often with the value of the field.
   field @2 :Text;  # The path of the field, such as spec.replicas.
 }

@@ -158,7 +158,7 @@ struct ProbePlan $Mail.cpp("agent::ProbePlan") {
 struct Check $Mail.cpp("agent::Check") {
   command @0 :List(Text) $Mail.secret;  # Runs in the container, unless `network` is set.
   network @1 :NetworkCheck $Mail.optional;  # A request from the node.
-  error @2 :Text;  # If it is not empty, the check fails with this message.
+  error @2 :Text $Mail.secret;  # If it is not empty, the check fails with this message.
 }
 
 struct NetworkCheck $Mail.cpp("agent::NetworkCheck") {

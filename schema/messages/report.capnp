@@ -9,7 +9,7 @@ $Mail.includes(["storage/objects/plan.hpp"]);
 struct Report $Mail.cpp("objects::Report") {
   warning @0 :Bool;  # The Event has the type Warning instead of Normal.
   reason @1 :Text;  # One word, such as SuccessfulCreate.
-  message @2 :Text;  # The text for users.
+  message @2 :Text $Mail.secret;  # The text for users. It may quote an error.
   field @3 :Text;  # The part of the object that it is about, if any.
 }
 

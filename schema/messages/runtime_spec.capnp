@@ -114,11 +114,11 @@ struct ContainerSpec $Mail.cpp("runtime::ContainerSpec") {
 }
 
 struct Mount $Mail.cpp("runtime::Mount") {
-  hostPath @0 :Text;  # The source.
+  hostPath @0 :Text $Mail.secret;  # The source. With subPathExpr, it contains variables.
   containerPath @1 :Text;  # The place in the container.
   readOnly @2 :Bool;  # The container cannot write to it.
   propagation @3 :Propagation;  # The directions in which later mounts below it become visible.
-  subPath @4 :Text;  # The end of hostPath that lies inside a volume.
+  subPath @4 :Text $Mail.secret;  # The end of hostPath that lies inside a volume.
   image @5 :Text;  # The id of an image whose files are mounted instead of hostPath.
   recursiveReadOnly @6 :Bool;  # Mounts below it are read-only too.
   volume @7 :Text;  # The name of the pod's volume, if it is one.

@@ -68,7 +68,7 @@ struct Execute {
 struct Response {
   id @0 :UInt32;  # The id of the request, or 0 for an event.
   code @1 :AnswerCode;  # Whether the call has succeeded.
-  message @2 :Text $Mail.max(8192);  # Why it has failed.
+  message @2 :Text $Mail.max(8192) $Mail.secret;  # Why it has failed.
   content @3 :Content;  # The result of the call, or the event.
 }
 

@@ -6,6 +6,7 @@ import doc_names
 import includes
 import log_events
 import purity
+import secrets_in_messages
 import sizes
 import stories
 import words
@@ -64,6 +65,7 @@ class Rules(unittest.TestCase):
         self.keeps(includes.direction, "storage/a.cpp", '#include "schema/base/ids.hpp"\n')
         self.breaks(includes.direction, "storage/a.cpp", '#include "actors/x.hpp"\n')
         self.breaks(includes.direction, "tools/a.cpp", '#include "cluster-tests/x.hpp"\n')
+        self.breaks(includes.direction, "cluster-tests/sim/a.cpp", '#include "tools/x.hpp"\n')
 
     def test_caf_stays_in_the_runtime(self):
         self.keeps(includes.caf_only_in_the_runtime, "actors/runtime/system.cpp", "#include <caf/all.hpp>\n")
@@ -190,6 +192,12 @@ class Rules(unittest.TestCase):
         self.breaks(rule, "node/a.cpp", "log_error(name);")
         self.breaks(purity.no_effects_in_decisions, "storage/raft/a.cpp", 'log_info("up");')
         self.breaks(purity.no_effects_in_decisions, "storage/raft/a.cpp", '#include "schema/base/files.hpp"')
+
+    def test_texts_that_may_be_secret_are_marked(self):
+        rule, path = secrets_in_messages.suspect_texts_are_marked, "schema/messages/a.capnp"
+        self.breaks(rule, path, "struct A {\n  bearerToken @0 :Text;  # A secret.\n}")
+        self.breaks(rule, path, "struct A {\n  env @0 :List(Mail.Entry(Text, Text));\n}")
+        self.keeps(rule, path, "struct A {\n  token @0 :Text $Mail.secret;\n  tokenId @1 :Text;\n  body @2 :Data;\n}")
 
     def test_stories_have_no_gap(self):
         self.assertEqual(61, len(stories.missing([])))
