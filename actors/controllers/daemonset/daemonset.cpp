@@ -31,7 +31,7 @@ void write_status(const apps::DaemonSet& set, apps::DaemonSetStatus status, Plan
   apps::DaemonSet next = set;
   next.status = std::move(status);
   plan.units.push_back(
-      objects::unit_of(objects::update_status_of(std::move(next)), "tell the status"));
+      objects::unit_of(objects::update_status_of(std::move(next)), "update the status"));
 }
 
 // Returns true if the revisions must be written before anything else can be decided.

@@ -116,7 +116,7 @@ void write_deployment(const Observed& observed, std::optional<std::string> revis
   } else if (!(status == deployment.status)) {
     next.status = std::move(status);
     plan.units.push_back(
-        objects::unit_of(objects::update_status_of(std::move(next)), "tell the status"));
+        objects::unit_of(objects::update_status_of(std::move(next)), "update the status"));
   }
 }
 

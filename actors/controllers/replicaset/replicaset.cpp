@@ -193,7 +193,7 @@ objects::Plan ReplicaSetController::reconcile(const Observed& seen, const Inputs
     next.status.replicas = std::max(next.status.replicas, std::min(with_lost, wanted(set)));
   if (!(next.status == set.status))
     plan.units.push_back(
-        objects::unit_of(observed.write_status(std::move(next)), "tell the status"));
+        objects::unit_of(observed.write_status(std::move(next)), "update the status"));
   wait_for_availability(observed, pods, inputs, plan);
   wait_for_availability(observed, stand_ins, inputs, plan);
   if (!terminating && back_off > Duration::zero())

@@ -33,7 +33,7 @@ void write_status(const apps::StatefulSet& set, apps::StatefulSetStatus status, 
   apps::StatefulSet next = set;
   next.status = std::move(status);
   plan.units.push_back(
-      objects::unit_of(objects::update_status_of(std::move(next)), "tell the status"));
+      objects::unit_of(objects::update_status_of(std::move(next)), "update the status"));
 }
 
 // Plans changes of the owners of pods and revisions.
