@@ -280,6 +280,20 @@ void combine_bindings(std::vector<Proposal>& proposals, size_t nodes_max) {
   }
 }
 
+journal::Cause cause_of(const Proposal& proposal) {
+  const auto bound = [](const log::Write& write) -> std::string {
+    const auto node = std::ranges::find(write.indexes, "node", &store::IndexKey::index);
+    return node == write.indexes.end() ? "reserved for a pod" : "bound to " + node->value;
+  };
+  if (proposal.binds) return {{journal::Trigger::version}, "", bound};
+  // The first precondition on a version is that of the pod that waits.
+  for (const auto& precondition : proposal.transaction.preconditions)
+    if (const auto* pod = std::get_if<log::precondition::AtRevision>(&precondition))
+      return {{journal::Trigger::change, pod->revision},
+              proposal.victims.empty() ? "the pod cannot be bound yet" : "preemption"};
+  return {};
+}
+
 std::string assigned_message(const PendingPod& pod, const NodeName& node) {
   return "Successfully assigned " + pod_key(pod.namespace_, pod.name) + " to " + node;
 }

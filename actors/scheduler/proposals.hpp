@@ -10,6 +10,7 @@
 
 #include "actors/scheduler/schedule.hpp"
 #include "actors/writes/registry/write.hpp"
+#include "storage/journal/cause.hpp"
 #include "storage/log/transaction.hpp"
 
 namespace shoal::scheduler {
@@ -48,6 +49,9 @@ Proposals plan_round(const api::WriteContext& context, const objects::View& view
 
 // Puts the bindings of up to `nodes_max` nodes into one transaction, with all their preconditions.
 void combine_bindings(std::vector<Proposal>& proposals, size_t nodes_max);
+
+// For `shoal timeline`: the cause of a write is the version of the pod that was scheduled.
+journal::Cause cause_of(const Proposal& proposal);
 
 // "Successfully assigned default/web-1 to n1"
 std::string assigned_message(const PendingPod& pod, const NodeName& node);

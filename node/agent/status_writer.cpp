@@ -1,5 +1,6 @@
 #include "node/agent/status_writer.hpp"
 
+#include "node/agent/lifecycle/status_cause.hpp"
 #include "node/agent/parts/node_writes.hpp"
 
 namespace shoal::agent {
@@ -39,7 +40,8 @@ void StatusWriter::write_next() {
   gauge_.show(waiting_.size(), inflight_);
 }
 
-Result<std::optional<log::Transaction>> StatusWriter::plan(const PodStatusReport& report) {
+Result<std::optional<log::Transaction>> StatusWriter::plan(const PodStatusReport& report,
+                                                           journal::Cause& cause) {
   if (!epoch_) return Status(Code::unavailable, "the node has not taken its epoch yet");
   const objects::View view = setup().view();
   auto pod = view.get<core::Pod>(report.namespace_, report.name);
@@ -52,11 +54,13 @@ Result<std::optional<log::Transaction>> StatusWriter::plan(const PodStatusReport
   if (!report.status) {
     operation.verb = objects::Operation::Verb::remove;
     operation.grace_s = 0;
+    cause = {{journal::Trigger::version}, "its containers have stopped"};
   } else {
     // Others write parts of the status too, such as the conditions of readiness gates.
     if (pod->metadata.resourceVersion != report.based_on)
       return Status(Code::conflict, "the pod has changed");
     operation.verb = objects::Operation::Verb::update_status;
+    cause = status_cause(*pod, *report.status);
     core::Pod next = *pod;
     next.status = *report.status;
     operation.object = schema::Box::of(std::move(next));
@@ -65,7 +69,8 @@ Result<std::optional<log::Transaction>> StatusWriter::plan(const PodStatusReport
 }
 
 void StatusWriter::write(const PodStatusReport& report) {
-  auto transaction = plan(report);
+  journal::Cause cause;
+  auto transaction = plan(report, cause);
   if (!transaction.ok()) {
     // The object was deleted; the next check finds this out.
     if (transaction.status().code() == Code::not_found) return report.reply.answer(Done{});
@@ -86,7 +91,7 @@ void StatusWriter::write(const PodStatusReport& report) {
           (void)node_.agent.send(Changed{});
         write_next();
       });
-  setup().propose(std::move(**transaction), answer);
+  setup().propose(std::move(**transaction), answer, cause);
 }
 
 }  // namespace shoal::agent

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "schema/model/descriptor/descriptor.hpp"
+#include "storage/store/key.hpp"
 
 namespace shoal::objects {
 
@@ -16,13 +17,7 @@ std::string key_of(const schema::Kind& kind, std::string_view namespace_, std::s
 // all.
 std::string prefix_of(const schema::Kind& kind, std::string_view namespace_);
 
-struct KeyParts {
-  std::string_view group;  // empty for core
-  std::string_view plural;
-  std::string_view namespace_;  // empty: cluster-scoped
-  std::string_view name;
-};
-// The parts refer to the memory of `key`.
-KeyParts split_key(std::string_view key);
+using store::KeyParts;
+using store::split_key;
 
 }  // namespace shoal::objects

@@ -6,6 +6,7 @@
 
 #include "schema/actor/ref.hpp"
 #include "schema/actor/reply.hpp"
+#include "storage/journal/cause.hpp"
 #include "storage/log/transaction.hpp"
 #include "storage/store/outcome.hpp"
 
@@ -14,6 +15,7 @@ namespace shoal::replica {
 class AppliedGate;
 struct ProposerMail;
 struct RaftMail;
+class WriteJournal;
 
 class Proposer {
  public:
@@ -21,17 +23,20 @@ class Proposer {
   using Check = std::function<Status(const log::Transaction&)>;
 
   Proposer() = default;  // refuses everything
-  explicit Proposer(Ref<ProposerMail> actor, Check check = {})
-      : actor_(std::move(actor)), check_(std::move(check)) {}
+  // `writes` records the committed writes. It may be null, and must outlive all copies.
+  explicit Proposer(Ref<ProposerMail> actor, Check check = {}, WriteJournal* writes = nullptr)
+      : actor_(std::move(actor)), check_(std::move(check)), journal_(writes) {}
 
   // The reply is the outcome, sent after the local replica has applied the transaction. The error
   // `timeout` or `unavailable` means that the outcome will never be known; after any other error,
-  // the transaction was not written to the log.
-  void operator()(log::Transaction transaction, Reply<store::Outcome> reply) const;
+  // the transaction was not written to the log. `shoal timeline` shows the cause.
+  void operator()(log::Transaction transaction, Reply<store::Outcome> reply,
+                  const journal::Cause& cause = {}) const;
 
  private:
   Ref<ProposerMail> actor_;
   Check check_;
+  WriteJournal* journal_ = nullptr;
 };
 
 class CatchUp {

@@ -1,6 +1,16 @@
 #include "storage/store/key.hpp"
 
 namespace shoal::store {
+namespace {
+
+std::string_view take(std::string_view& rest) {
+  auto slash = rest.find('/');
+  auto part = rest.substr(0, slash);
+  rest = slash == std::string_view::npos ? std::string_view() : rest.substr(slash + 1);
+  return part;
+}
+
+}  // namespace
 
 std::string key_prefix(std::string_view group, std::string_view resource, std::string_view ns) {
   std::string out;
@@ -17,6 +27,20 @@ std::string object_key(std::string_view group, std::string_view resource, std::s
 
 std::string namespace_key(std::string_view name) {
   return object_key("", "namespaces", "", name);
+}
+
+KeyParts split_key(std::string_view key) {
+  KeyParts parts;
+  parts.group = take(key);
+  parts.plural = take(key);
+  auto first = take(key);
+  if (key.empty()) {
+    parts.name = first;
+  } else {
+    parts.namespace_ = first;
+    parts.name = key;
+  }
+  return parts;
 }
 
 }  // namespace shoal::store

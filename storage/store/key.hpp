@@ -15,4 +15,13 @@ std::string object_key(std::string_view group, std::string_view resource, std::s
 std::string key_prefix(std::string_view group, std::string_view resource, std::string_view ns = "");
 std::string namespace_key(std::string_view name);  // for log::precondition::NamespaceActive
 
+struct KeyParts {
+  std::string_view group;  // empty for core
+  std::string_view plural;
+  std::string_view namespace_;  // empty: cluster-scoped
+  std::string_view name;
+};
+// The parts refer to the memory of `key`.
+KeyParts split_key(std::string_view key);
+
 }  // namespace shoal::store

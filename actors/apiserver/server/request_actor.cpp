@@ -18,6 +18,7 @@
 #include "actors/writes/webhook/client/ask_all.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "storage/replica/applied_gate.hpp"
+#include "storage/replica/write_journal.hpp"
 
 namespace shoal::api {
 
@@ -52,6 +53,16 @@ size_t written_bytes(const std::vector<log::Transaction>& transactions) {
 
 void refuse(const Call& call, http::Exchange& exchange, const HeldState& still) {
   respond(exchange, status_answer({Code::unavailable, still.why}, call.response_format));
+}
+
+// The reason is, for example, "patch scale by kubectl".
+journal::Cause cause_of(const Call& call) {
+  constexpr size_t program_bytes_max = 40;
+  std::string reason(verb_name(call.target.verb));
+  if (!call.target.subresource.empty()) reason.append(" ").append(call.target.subresource);
+  const size_t program = std::min(call.user_agent.find_first_of("/ "), program_bytes_max);
+  if (!call.user_agent.empty()) reason.append(" by ").append(call.user_agent, 0, program);
+  return {{journal::Trigger::request}, std::move(reason)};
 }
 
 }  // namespace
@@ -176,10 +187,12 @@ void RequestActor::propose(const WritePtr& write, std::vector<log::Transaction> 
   // The write may have waited for a slot until its client gave up.
   const bool expired =
       context().now() >= std::max(write->deadline, write->planned_at + propose_timeout_min);
+  const journal::Cause cause = cause_of(write->step->call());
   for (size_t i = 0; i < transactions.size(); ++i) {
     auto reply = reply_here<store::Outcome>(
         timeout + std::chrono::seconds(1),
         [this, write, i](Result<store::Outcome> result) { outcome(write, i, std::move(result)); });
+    if (setup_->writes) reply = setup_->writes->record(transactions[i], cause, std::move(reply));
     replica::Propose propose{std::move(transactions[i]), timeout, reply};
     if (expired || setup_->proposer.send(std::move(propose)) != Delivery::accepted)
       reply.answer(Status(Code::too_many_requests, "this node has too many writes under way"));

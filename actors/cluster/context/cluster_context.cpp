@@ -5,6 +5,7 @@
 #include "actors/cluster/rules/senders.hpp"
 #include "schema/actor/remote.hpp"
 #include "schema/base/log/logging.hpp"
+#include "storage/replica/write_journal.hpp"
 
 namespace shoal::cluster {
 
@@ -271,12 +272,15 @@ bool ClusterContext::submit(std::vector<Bytes> transactions) const {
 }
 
 void ClusterContext::propose(log::Transaction transaction, Duration timeout,
-                             std::function<void(Result<store::Outcome>)> done) const {
+                             std::function<void(Result<store::Outcome>)> done,
+                             const journal::Cause& cause) const {
   transaction.user = "system:shoal:cluster";
   replica::Propose message;
   message.transaction = std::move(transaction);
   message.timeout = timeout;
   message.reply = Reply<store::Outcome>(std::move(done));
+  if (setup.writes)
+    message.reply = setup.writes->record(message.transaction, cause, std::move(message.reply));
   // If this fails, the reply is destroyed and reports the error.
   (void)setup.proposer.send(std::move(message));
 }

@@ -97,7 +97,8 @@ struct ClusterContext {
   // Proposes a transaction through this node's proposer. `done` gets the outcome after this replica
   // has applied it.
   void propose(log::Transaction transaction, Duration timeout,
-               std::function<void(Result<store::Outcome>)> done) const;
+               std::function<void(Result<store::Outcome>)> done,
+               const journal::Cause& cause = {}) const;
 
  private:
   void remember(const Member& member);

@@ -225,8 +225,13 @@ void FailureDetectorActor::propose(const NodeName& host, log::Transaction transa
         writes = {false, !committed, context().now(), writes.backoff};
         rounds_.soon();
       });
+  const char* reason = verdict == Verdict::dead         ? "declared dead"
+                       : verdict == Verdict::back       ? "declared alive again"
+                       : verdict == Verdict::not_member ? "no longer a member"
+                                                        : "health of the member recorded";
   cluster_->propose(std::move(transaction), write_timeout,
-                    [reply](Result<store::Outcome> outcome) { reply.answer(std::move(outcome)); });
+                    [reply](Result<store::Outcome> outcome) { reply.answer(std::move(outcome)); },
+                    {{journal::Trigger::observation}, reason});
 }
 
 }  // namespace shoal::cluster

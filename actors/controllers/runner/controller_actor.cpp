@@ -73,8 +73,10 @@ void ControllerActor::reconcile_object(const ObjectName& name) {
                                     [this, name, round](Result<ReconciliationPtr> result) {
                                       if (round == round_) looked(name, std::move(result));
                                     });
-  jobs_[name] = {};
-  jobs_[name].began = context().now();
+  Job& job = jobs_[name] = {};
+  job.began = context().now();
+  const auto wake = wakes_.extract(name);
+  job.wake = wake ? wake.mapped() : journal::Wake{journal::Trigger::scan};
   // If the mailbox is full, the message is destroyed, and its reply reports the error.
   (void)workload(name).send(std::move(request));
 }
@@ -135,8 +137,9 @@ void ControllerActor::propose_waiting() {
               std::move(next.target)};
     if (may_propose(unit, next.transaction)) {
       ++job.in_flight;
-      propose(std::make_shared<const Unit>(std::move(unit)), std::move(next.transaction));
+      propose(std::make_shared<const Unit>(std::move(unit)), std::move(next.transaction), job.wake);
     } else {
+      wakes_[name] = job.wake;  // the next plan does the same work
       finish_if_done(name);
     }
   }
@@ -151,7 +154,9 @@ bool ControllerActor::may_propose(const Unit& unit, const log::Transaction& tran
   return under_way_.begin(unit.name, unit.keys);
 }
 
-void ControllerActor::propose(std::shared_ptr<const Unit> unit, log::Transaction transaction) {
+void ControllerActor::propose(std::shared_ptr<const Unit> unit, log::Transaction transaction,
+                              journal::Wake wake) {
+  const journal::Cause cause{wake, unit->why};
   ++in_flight_;
   transaction.preconditions.push_back(log::precondition::AtShardEpoch{shard_, epoch_});
   auto round = round_;
@@ -160,7 +165,7 @@ void ControllerActor::propose(std::shared_ptr<const Unit> unit, log::Transaction
       [this, unit = std::move(unit), round](Result<store::Outcome> result) {
         if (round == round_) outcome(*unit, std::move(result));
       });
-  world_.setup->propose(std::move(transaction), std::move(reply));
+  world_.setup->propose(std::move(transaction), std::move(reply), cause);
 }
 
 void ControllerActor::outcome(const Unit& unit, Result<store::Outcome> result) {
@@ -185,6 +190,7 @@ void ControllerActor::note_outcome(Job& job, const Unit& unit,
     return;
   }
   ++job.last.committed;
+  if (result->first <= result->last) job.written = std::max(job.written, result->last);
   for (auto report : unit.reports) {
     const bool of_target = report.field == about_target;
     if (of_target) report.field.clear();
@@ -211,9 +217,21 @@ void ControllerActor::finish(const ObjectName& name, bool failed) {
   // Requeue the object, because the plan's changes may call for another step and may not have been
   // read yet.
   if (progress && !failed) queue_.add(name, context().now());
+  note_next_wake(name, job, failed);
   if (failed || progress) last_[name] = std::move(job.last);
   queue_.done(name, context().now(), done);
   pump();
+}
+
+// A change that has arrived meanwhile, or that arrives before the next reconcile, takes precedence.
+void ControllerActor::note_next_wake(const ObjectName& name, const Job& job, bool failed) {
+  using journal::Trigger;
+  if (failed)
+    wakes_.try_emplace(name, journal::Wake{Trigger::retry, job.wake.first, job.wake.last});
+  else if (job.written)
+    wakes_.try_emplace(name, journal::Wake{Trigger::progress, job.written});
+  else if (job.requeue_after)
+    wakes_.try_emplace(name, journal::Wake{Trigger::timer, job.wake.first, job.wake.last});
 }
 
 }  // namespace shoal::controllers

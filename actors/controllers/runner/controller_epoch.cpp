@@ -124,6 +124,7 @@ void ControllerActor::lose() {
   ++round_;
   phase_ = Phase::idle;
   jobs_.clear();
+  wakes_.clear();
   looked_ahead_.clear();
   last_.clear();
   times_.clear();
@@ -217,9 +218,13 @@ void ControllerActor::enqueue(const store::Change& change, const objects::View& 
   if (!seen.before && !seen.after) return;
   for (const auto& name : keys_to_enqueue(*world_.row, seen, view)) {
     const auto reconciliation = looked_ahead_.find(name);
-    if (reconciliation != looked_ahead_.end() && reconciliation->second >= change.revision)
-      continue;
-    if (mine(name)) queue_.add(name, context().now());
+    if (reconciliation != looked_ahead_.end() && reconciliation->second >= change.revision) {
+      if (const auto job = jobs_.find(name); job != jobs_.end())
+        job->second.wake.add_change(change.revision);
+    } else if (mine(name)) {
+      wakes_[name].add_change(change.revision);
+      queue_.add(name, context().now());
+    }
   }
 }
 

@@ -1,0 +1,69 @@
+#include "node/agent/lifecycle/status_cause.hpp"
+
+#include <algorithm>
+
+namespace shoal::agent {
+namespace {
+
+struct Changes {
+  std::string text;
+  bool failure = false;
+  void add(const std::string& words) { text.append(text.empty() ? "" : ", ").append(words); }
+};
+
+bool is_ready(const core::PodStatus& status) {
+  return std::ranges::any_of(status.conditions, [](const auto& condition) {
+    return condition.type == "Ready" && condition.status == "True";
+  });
+}
+
+// The end of the newest attempt that has ended; null if there is none.
+const core::ContainerStateTerminated* last_end(const core::ContainerStatus& status) {
+  if (status.state.terminated) return &*status.state.terminated;
+  return status.lastState.terminated ? &*status.lastState.terminated : nullptr;
+}
+
+void compare(const core::ContainerStatus& before, const core::ContainerStatus& after,
+             Changes& changes) {
+  const auto *ended = last_end(after), *ended_before = last_end(before);
+  if (ended && (!ended_before || ended_before->containerID != ended->containerID)) {
+    changes.add("container " + after.name + " exited with " + std::to_string(ended->exitCode));
+    changes.failure |= ended->exitCode != 0 || before.ready;
+  }
+  if (after.state.running && (!before.state.running || before.restartCount != after.restartCount))
+    changes.add("container " + after.name + " started");
+  if (after.state.waiting &&
+      (!before.state.waiting || before.state.waiting->reason != after.state.waiting->reason))
+    changes.add("container " + after.name + " waits: " + after.state.waiting->reason);
+}
+
+void compare(const std::vector<core::ContainerStatus>& before,
+             const std::vector<core::ContainerStatus>& after, Changes& changes) {
+  static const core::ContainerStatus none;
+  for (size_t i = 0; i < after.size(); ++i)
+    compare(i < before.size() && before[i].name == after[i].name ? before[i] : none, after[i],
+            changes);
+}
+
+}  // namespace
+
+journal::Cause status_cause(const core::Pod& pod, const core::PodStatus& next) {
+  const core::PodStatus& before = pod.status;
+  Changes changes;
+  compare(before.initContainerStatuses, next.initContainerStatuses, changes);
+  compare(before.containerStatuses, next.containerStatuses, changes);
+  if (const bool ready = is_ready(next); ready != is_ready(before)) {
+    changes.add(ready ? "ready" : "not ready");
+    changes.failure |= !ready;
+  }
+  if (next.phase != before.phase && next.phase != "Running") changes.add(next.phase);
+  if (changes.text.empty()) changes.add("status");
+  using journal::Trigger;
+  const bool deleting = !pod.metadata.deletionTimestamp.is_zero();
+  const Trigger trigger = next.observedGeneration != before.observedGeneration ? Trigger::version
+                          : changes.failure && !deleting ? Trigger::observation
+                                                         : Trigger::progress;
+  return {{trigger}, std::move(changes.text)};
+}
+
+}  // namespace shoal::agent

@@ -1,0 +1,104 @@
+#include "storage/journal/journal.hpp"
+
+#include <algorithm>
+
+#include "storage/store/key.hpp"
+
+namespace shoal::journal {
+namespace {
+
+bool is_recorded(std::string_view key) {
+  return !key.starts_with("/events/") && !key.starts_with("coordination.k8s.io/leases/");
+}
+
+// Maps each key that has a precondition on its version to this version; 0: it must not exist.
+using Versions = std::vector<std::pair<std::string_view, Revision>>;
+
+Versions replaced_versions(const log::Transaction& transaction) {
+  Versions versions;
+  for (const auto& precondition : transaction.preconditions) {
+    if (const auto* at = std::get_if<log::precondition::AtRevision>(&precondition))
+      versions.emplace_back(at->key, at->revision);
+    else if (const auto* absent = std::get_if<log::precondition::Absent>(&precondition))
+      versions.emplace_back(absent->key, Revision{});
+  }
+  std::ranges::sort(versions);
+  return versions;
+}
+
+void describe_write(const log::Write& write, const Versions& versions, Record& record) {
+  record.key = write.key;
+  record.uid = write.uid;
+  for (const auto& index : write.indexes)
+    if (index.index == "owner" && record.owners.size() < owners_max)
+      record.owners.push_back(index.value);
+  const auto version = std::ranges::lower_bound(versions, std::string_view(write.key), {},
+                                                &Versions::value_type::first);
+  const bool known = version != versions.end() && version->first == write.key;
+  if (known) record.previous = version->second;
+  const bool creates = known && !record.previous;
+  record.verb = !write.body ? Verb::remove : creates ? Verb::create : Verb::update;
+}
+
+}  // namespace
+
+std::vector<Draft> drafts_of(const log::Transaction& transaction, const Cause& cause,
+                             std::string_view actor, WallTime now) {
+  std::vector<Draft> drafts;
+  Versions versions;
+  for (size_t position = 0; position < transaction.writes.size(); ++position) {
+    const log::Write& write = transaction.writes[position];
+    if (!is_recorded(write.key)) continue;
+    if (drafts.empty()) versions = replaced_versions(transaction);
+    auto record = std::make_shared<Record>();
+    describe_write(write, versions, *record);
+    record->trigger = cause.wake.trigger;
+    record->cause = cause.wake.first;
+    record->later_cause = cause.wake.last;
+    record->actor = actor;
+    if (cause.wake.trigger == Trigger::request) {
+      record->user = transaction.user.substr(0, reason_bytes_max);
+      record->trace = transaction.trace.value;
+    }
+    record->reason = cause.reason_of ? cause.reason_of(write).substr(0, reason_bytes_max)
+                                     : cause.reason.substr(0, reason_bytes_max);
+    record->proposed = now;
+    drafts.push_back({position, std::move(record)});
+  }
+  return drafts;
+}
+
+void Journal::add(RecordPtr record) {
+  const std::string_view namespace_ = store::split_key(record->key).namespace_;
+  auto share = shares_.find(namespace_);
+  if (share == shares_.end()) share = shares_.emplace(std::string(namespace_), Share{}).first;
+  share->second.records.push_back(records_.insert(records_.end(), std::move(record)));
+  if (share->second.records.size() > bounds_.namespace_records_max) {
+    const Revision dropped = drop_oldest(share);
+    share->second.forgotten = std::max(share->second.forgotten, dropped);
+  } else if (records_.size() > bounds_.records_max) {
+    const auto oldest = shares_.find(store::split_key(records_.front()->key).namespace_);
+    forgotten_ = std::max(forgotten_, drop_oldest(oldest));
+    if (oldest->second.records.empty()) shares_.erase(oldest);
+  }
+}
+
+Revision Journal::drop_oldest(Shares::iterator share) {
+  const auto oldest = share->second.records.front();
+  const Revision revision = (*oldest)->revision;
+  share->second.records.pop_front();
+  records_.erase(oldest);
+  return revision;
+}
+
+Journal::Selection Journal::select(std::string_view namespace_) const {
+  Selection selection{{}, forgotten_};
+  for (const auto& [name, share] : shares_) {
+    if (!namespace_.empty() && !name.empty() && name != namespace_) continue;
+    for (const auto& record : share.records) selection.records.push_back(*record);
+    selection.forgotten = std::max(selection.forgotten, share.forgotten);
+  }
+  return selection;
+}
+
+}  // namespace shoal::journal

@@ -1,0 +1,88 @@
+#include "storage/journal/journal.hpp"
+
+#include <gtest/gtest.h>
+
+namespace shoal::journal {
+namespace {
+
+log::Write put(std::string key) {
+  log::Write write;
+  write.key = std::move(key);
+  write.body = Bytes::copy("content");
+  return write;
+}
+
+TEST(Drafts, describe_each_write_but_not_events_and_leases) {
+  log::Transaction transaction;
+  transaction.user = "alice";
+  transaction.writes = {put("/events/a/e"),
+                        put("/pods/a/new"),
+                        put("coordination.k8s.io/leases/a/l"),
+                        put("/pods/a/old"),
+                        {.key = "/pods/a/gone"}};
+  transaction.writes[1].indexes = {{"node", "n1"}, {"owner", "uid-of-set"}};
+  transaction.preconditions = {log::precondition::AtRevision{"/pods/a/old", {7}},
+                               log::precondition::Absent{"/pods/a/new"}};
+  const Cause cause{{Trigger::change, {5}}, std::string(1000, 'x')};
+  const auto drafts = drafts_of(transaction, cause, "n1/actor", {});
+  ASSERT_EQ(drafts.size(), 3u);
+  EXPECT_EQ(drafts[0].position, 1u);
+  EXPECT_EQ(drafts[0].record->verb, Verb::create);
+  EXPECT_EQ(drafts[0].record->owners, std::vector<std::string>{"uid-of-set"});
+  EXPECT_EQ(drafts[0].record->cause.value, 5u);
+  EXPECT_EQ(drafts[0].record->reason.size(), reason_bytes_max);
+  EXPECT_EQ(drafts[1].position, 3u);
+  EXPECT_EQ(drafts[1].record->verb, Verb::update);
+  EXPECT_EQ(drafts[1].record->previous.value, 7u);
+  EXPECT_EQ(drafts[2].record->verb, Verb::remove);
+}
+
+TEST(Wake, keeps_the_first_and_the_last_change) {
+  Wake wake{Trigger::timer, {3}, {4}};
+  wake.add_change({8});
+  EXPECT_TRUE(wake.trigger == Trigger::change && wake.first.value == 8 && !wake.last);
+  wake.add_change({9});
+  wake.add_change({12});
+  EXPECT_TRUE(wake.first.value == 8 && wake.last.value == 12);
+}
+
+class SmallJournal : public testing::Test {
+ protected:
+  void add(const std::string& key, int count = 1) {
+    for (int i = 0; i < count; ++i) {
+      auto record = std::make_shared<Record>();
+      record->key = key;
+      record->revision = last_ = last_.next();
+      journal_.add(record);
+    }
+  }
+  // The revisions of the records, and then the one that was forgotten last.
+  std::string read(std::string_view namespace_) const {
+    const auto selection = journal_.select(namespace_);
+    std::string text;
+    for (const auto& record : selection.records)
+      text += std::to_string(record->revision.value) + " ";
+    return text + "forgotten " + std::to_string(selection.forgotten.value);
+  }
+
+ private:
+  Journal journal_{{.records_max = 6, .namespace_records_max = 2}};
+  Revision last_;
+};
+
+TEST_F(SmallJournal, a_flood_pushes_out_only_its_own_records) {
+  add("/nodes/n1");
+  add("/pods/quiet/p", 2);
+  add("/pods/loud/p", 100);
+  EXPECT_EQ(read("quiet"), "1 2 3 forgotten 0");
+  EXPECT_EQ(read("loud"), "1 102 103 forgotten 101");
+}
+
+TEST_F(SmallJournal, a_full_journal_drops_the_oldest_record) {
+  for (const char* name : {"a", "b", "c", "d"}) add("/pods/" + std::string(name) + "/p", 2);
+  EXPECT_EQ(read(""), "3 4 5 6 7 8 forgotten 2");
+  EXPECT_EQ(read("a"), "forgotten 2");
+}
+
+}  // namespace
+}  // namespace shoal::journal

@@ -1,0 +1,33 @@
+#pragma once
+// WriteJournal records the committed writes of this process (storage/journal/journal.hpp). It
+// belongs to the process, so it survives the restart of any actor. Thread safe. It must outlive the
+// replies that it returns.
+
+#include <mutex>
+
+#include "schema/actor/reply.hpp"
+#include "storage/journal/journal.hpp"
+#include "storage/store/outcome.hpp"
+
+namespace shoal::replica {
+
+class WriteJournal {
+ public:
+  explicit WriteJournal(const Clock& clock) : clock_(clock), started_(clock.wall()) {}
+
+  // Returns the reply to propose the transaction with. It records the writes if they are committed,
+  // in the name of the calling actor, and passes the outcome on to `reply`.
+  Reply<store::Outcome> record(const log::Transaction& transaction, const journal::Cause& cause,
+                               Reply<store::Outcome> reply);
+
+  // Takes milliseconds, but keeps the writers waiting only while it copies pointers.
+  journal::Page read(std::string_view namespace_) const;
+
+ private:
+  const Clock& clock_;
+  const WallTime started_;
+  mutable std::mutex mutex_;
+  journal::Journal journal_;
+};
+
+}  // namespace shoal::replica
