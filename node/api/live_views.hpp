@@ -6,6 +6,9 @@
 
 namespace shoal::node {
 
+// Returns a reply that answers a request with a JSON document, or with its error.
+Reply<std::string> document_to(std::function<void(api::Answer)> done);
+
 // `cluster` must outlive the result.
 std::shared_ptr<api::LiveViews> make_live_views(cluster::Cluster& cluster,
                                                 Ref<replica::RaftMail> raft, NodeName self);

@@ -39,6 +39,13 @@ const schema::Subresource* find_subresource(const schema::Kind& kind, std::strin
   return nullptr;
 }
 
+// The answer contains only objects that the user may get, so it needs no permission of its own.
+bool reads_timeline(const Call& call, const Caller& caller) {
+  return call.target.plural == "timelines" && call.target.verb == Verb::get && call.kind &&
+         call.kind.get() == find_kind("shoal.dev", "v1alpha1", "timelines") &&
+         caller.in_group(group_authenticated);
+}
+
 bool opens_session(const Call& call) {
   return is_connect(call) && call.target.subresource != "proxy";
 }
@@ -98,6 +105,10 @@ Status authorize(Call& call, const std::function<objects::View()>& view) {
   const Authorizer authorizer(view());
   auto wanted = attributes_of(call.method, call.target, call.query);
   const auto check = [&](const Caller& caller) {
+    if (reads_timeline(call, caller)) {
+      if (call.audit) call.audit->decided(true, "the permission is checked for each object");
+      return Status();
+    }
     // A WebSocket begins with GET. Permission to read must not be enough to run commands.
     if (opens_session(call) && authorizer.check(caller, wanted).ok()) wanted.verb = "create";
     if (call.audit) {
