@@ -18,6 +18,16 @@ Option node_option() {
   return {"node", "N", "the node that answers (default: this machine's, or any)"};
 }
 
+Result<std::pair<std::string, std::string>> kind_and_name(const Arguments& arguments) {
+  std::vector<std::string> words = arguments.words();
+  if (const size_t slash = words.size() == 1 ? words[0].find('/') : std::string::npos;
+      slash != std::string::npos)
+    words = {words[0].substr(0, slash), words[0].substr(slash + 1)};
+  if (words.size() != 2 || words[1].empty())
+    return Status(Code::bad_request, "name one object, such as pod/web-1");
+  return std::pair(words[0], words[1]);
+}
+
 Status split_address(const std::string& text, std::string& host, uint16_t& port) {
   const size_t colon = text.rfind(':');
   const char* last = text.data() + text.size();
