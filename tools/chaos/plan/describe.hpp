@@ -1,0 +1,22 @@
+#pragma once
+// Describes faults in a few words, for the plan, the progress and the report. Pure.
+
+#include <string>
+
+#include "tools/chaos/plan/game_day.hpp"
+
+namespace shoal::chaos {
+
+// For example "cut n1 from n2 and n3 for 5s".
+std::string describe_fault(const live::FaultSpec& spec);
+// For example "cut the leader from a follower for 5s".
+std::string describe_template(const FaultTemplate& fault);
+std::string describe_step(const GameStep& step);
+
+// Returns seconds with one decimal, such as "12.0s".
+std::string tenths_text(Duration duration);
+
+// Whether the fault happens once, so that its duration only limits the wait for its effect.
+bool happens_once(std::string_view type);
+
+}  // namespace shoal::chaos

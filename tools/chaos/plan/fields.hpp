@@ -1,0 +1,47 @@
+#pragma once
+// YamlFields reads one map of a game day strictly. Every error names its line. Pure.
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "schema/base/json/value.hpp"
+#include "schema/base/result.hpp"
+#include "schema/base/time.hpp"
+
+namespace shoal::chaos {
+
+// Refers to the text and to its tree, which must outlive it. Each read() leaves `into` unchanged if
+// the key is absent.
+class YamlFields {
+ public:
+  YamlFields(std::string_view text, const json::Value& value, std::vector<std::string> path = {})
+      : text_(text), value_(&value), path_(std::move(path)) {}
+
+  const json::Value& value() const { return *value_; }
+  bool has(std::string_view key) const { return value_->find(key) != nullptr; }
+  size_t line() const;
+  // Returns bad_request with the line of a key, which may be nested: "moment.handling".
+  Status error(std::string_view key, std::string_view why) const;
+
+  // Fails unless this is a map that has only these keys. `what` names it in the message.
+  Status allow_only(std::string_view what, const std::vector<std::string_view>& keys) const;
+  YamlFields child(const std::string& key) const;  // the key must exist
+  // Fails unless the key has a list that is not empty.
+  Result<std::vector<YamlFields>> list(const std::string& key) const;
+
+  Status read(std::string_view key, std::string& into) const;  // not empty
+  Status read(std::string_view key, bool& into) const;
+  Status read(std::string_view key, std::vector<std::string>& into) const;  // a text or a list
+  Status read(std::string_view key, std::optional<uint64_t>& into, uint64_t least,
+              uint64_t most) const;
+  Status read(std::string_view key, Duration& into, Duration least, Duration most) const;
+
+ private:
+  std::string_view text_;
+  const json::Value* value_;
+  std::vector<std::string> path_;
+};
+
+}  // namespace shoal::chaos

@@ -1,0 +1,81 @@
+#pragma once
+// A game day describes a chaos run: which faults, on which targets, in which order and within which
+// limits. Users write it as YAML (docs/reference/chaos.md), and so do the presets. Pure.
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "schema/base/json/value.hpp"
+#include "schema/base/result.hpp"
+#include "schema/base/time.hpp"
+#include "schema/kinds/chaos/fault_types.hpp"
+
+namespace shoal::chaos {
+
+// The only type of fault that is not a Fault object: the runner injects it itself.
+inline constexpr const char* power_off_type = "PowerOff";
+
+inline constexpr size_t game_day_bytes_max = 64 * 1024;
+inline constexpr size_t game_day_steps_max = 1000;  // after repeats are expanded
+inline constexpr size_t step_targets_max = 64;
+inline constexpr Duration run_length_max = 24h;
+
+// An empty field does not restrict the choice.
+struct TargetSelector {
+  static constexpr size_t all = SIZE_MAX;
+
+  std::string node;                 // leader, follower, or a name
+  std::string node_labels;          // a label selector
+  std::string hosts;                // the node hosts a shard of this controller
+  std::vector<std::string> actors;  // patterns of paths; one of them must match
+  std::string pods;                 // a label selector
+  std::string pod_namespace;        // empty: that of the kubeconfig
+  bool own_pods = false;            // the pods are those of the run's workload
+  std::vector<std::string> peers;   // names, leader or follower; empty: all other nodes
+  size_t count = 1;                 // of targets
+};
+
+struct FaultTemplate {
+  live::FaultSpec spec;  // valid and with its defaults, but without node, actor, pod and peers
+  TargetSelector select;
+  Duration after{0};    // from the beginning of the step
+  size_t line = 0;      // in the game day
+  json::Value written;  // as in the game day
+};
+
+// Either faults that are injected together, or a wait.
+struct GameStep {
+  std::vector<FaultTemplate> faults;
+  Duration wait{0};
+};
+
+struct DamageLimits {
+  // Nodes that one step may take out of service. By default, as many as the quorum can spare.
+  std::optional<size_t> nodes;
+  std::optional<size_t> pods;  // that one step may affect
+  Duration recovery = 60s;     // after each step
+  bool stop_on_violation = false;
+};
+
+struct GameDay {
+  std::string name = "game day";
+  std::optional<Duration> length;  // if set, the steps are repeated for this long
+  std::optional<uint64_t> seed;
+  bool shuffled = false;
+  Duration pause = 1s;  // the average time between a recovery and the next step
+  DamageLimits limits;
+  std::vector<std::string> probes;
+  std::vector<GameStep> steps;
+  // Set for presets: a step that the cluster cannot carry out is left out, and is not an error.
+  bool adapts = false;
+};
+
+// Accepts any bytes. bad_request: "line 7: ...", which also says how to correct the mistake.
+Result<GameDay> parse_game_day(std::string_view text);
+
+// Returns a duration as users write it: 2m, 1m30s, 250ms.
+std::string duration_text(Duration duration);
+
+}  // namespace shoal::chaos

@@ -1,0 +1,36 @@
+#pragma once
+// ChaosPlan is the sequence of steps that follows from a game day and a seed. Selectors stay in it,
+// because the leader and the pods change; a step has the random number that decides between their
+// matches. Pure.
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tools/chaos/plan/game_day.hpp"
+
+namespace shoal::chaos {
+
+struct ChaosPlan {
+  GameDay day;
+  uint64_t seed = 0;
+  std::vector<std::string> left_out;  // steps of a preset, each with its reason
+};
+
+struct PlannedStep {
+  const GameStep* step = nullptr;  // belongs to the plan
+  uint64_t choice = 0;             // for choose_targets()
+  Duration pause{0};               // before the step
+};
+
+// Returns the step with this index, from 0. A plan with a length repeats its steps without an end.
+std::optional<PlannedStep> planned_step(const ChaosPlan& plan, size_t index);
+
+// The length of the game day, or else the time that its steps take without recoveries.
+Duration planned_length(const ChaosPlan& plan);
+
+// Both list the steps that fit into the length if the cluster recovers at once, at most 2,000.
+std::string plan_text(const ChaosPlan& plan);
+json::Value plan_json(const ChaosPlan& plan);
+
+}  // namespace shoal::chaos

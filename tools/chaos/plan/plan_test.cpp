@@ -1,0 +1,130 @@
+#include "tools/chaos/plan/plan.hpp"
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include <set>
+#include <sstream>
+
+#include "schema/base/golden/golden.hpp"
+#include "tools/chaos/plan/describe.hpp"
+#include "tools/chaos/plan/fit.hpp"
+#include "tools/chaos/plan/presets.hpp"
+
+namespace shoal::chaos {
+namespace {
+
+// Each word is the role of a node n1, n2, ..., or "local", or "off" for faults on the last node.
+// Node number N is in zone zN and runs the pod shop/web-N. Only n1 hosts controllers.
+ClusterShape cluster_of(const std::string& words) {
+  ClusterShape cluster;
+  std::istringstream in(words);
+  for (std::string word; in >> word;) {
+    cluster.local |= word == "local";
+    if (word == "off") cluster.nodes.back().allows_faults = false;
+    if (word == "local" || word == "off") continue;
+    const std::string number = std::to_string(cluster.nodes.size() + 1), name = "n" + number;
+    cluster.nodes.push_back({name, word});
+    cluster.nodes.back().labels["zone"] = "z" + number;
+    for (const char* path : {"agent", "api/watches", "controllers/deployment/shard-0",
+                             "controllers/replicaset/shard-0", "controllers/endpointslice/shard-0",
+                             "disk/apply", "peer-listener", "proposer", "raft", "scheduler"})
+      cluster.actors.push_back({name + "/" + path, "Actor"});
+    cluster.pods.push_back({"shop", "web-" + number, "uid", name});
+    cluster.pods.back().labels["app"] = "web";
+  }
+  cluster.nodes.front().shards = {"deployment-0", "replicaset-0", "endpointslice-0", "scheduler"};
+  return cluster;
+}
+
+Status without_containerd(const live::FaultSpec& spec) {
+  return spec.process == "containerd" ? Status(Code::invalid, "the node has no containerd")
+                                      : Status();
+}
+
+// cluster ROLES       sets the cluster
+// plan                prints the plan of the game day in the next lines
+// targets [force]     fits it to the cluster, and prints the targets of each step
+// left-out PRESET     prints the steps that the cluster cannot carry out
+class PlanStory {
+ public:
+  std::string run(const golden::Block& block) {
+    const std::string& command = block.command();
+    const std::string rest = command.substr(command.find(' ') + 1);
+    if (command.starts_with("cluster ")) {
+      cluster_ = cluster_of(rest);
+      return "ok\n";
+    }
+    auto day =
+        command.starts_with("left-out ") ? preset_game_day(rest) : parse_game_day(block.body());
+    if (!day.ok()) return day.status().message() + "\n";
+    ChaosPlan plan{std::move(*day), 1};
+    if (command == "plan") return plan_text(plan);
+    const Status fitted = fit_to_cluster(plan, cluster_, rest == "force", without_containerd);
+    if (!fitted.ok()) return fitted.message() + "\n";
+    if (!plan.day.adapts) return targets_text(plan);
+    std::string text = fmt::format("{} steps remain\n", plan.day.steps.size());
+    for (const auto& line : plan.left_out) text += line + "\n";
+    return text;
+  }
+
+ private:
+  std::string targets_text(const ChaosPlan& plan) const {
+    std::string text;
+    for (size_t index = 0; const auto planned = planned_step(plan, index); ++index) {
+      const auto targets = choose_targets(*planned->step, cluster_, planned->choice);
+      for (const auto& target : targets.value())
+        text += fmt::format("{}: {}\n", index + 1, describe_fault(target.spec));
+    }
+    return text;
+  }
+
+  ClusterShape cluster_;
+};
+
+TEST(ChaosPlan, stories) {
+  EXPECT_EQ(golden::check_stories<PlanStory>("testdata"), "");
+}
+
+TEST(ChaosPlan, the_presets_have_every_type_of_fault_and_touch_only_their_own_pods) {
+  const auto all = preset_game_day("all");
+  ASSERT_TRUE(all.ok()) << all.status().message();
+  std::set<std::string> missing = {power_off_type};
+  for (const auto& type : live::fault_types()) missing.emplace(type.name);
+  for (const auto& step : all->steps)
+    for (const auto& fault : step.faults) {
+      missing.erase(fault.spec.type);
+      EXPECT_EQ(fault.select.own_pods, !fault.select.pods.empty()) << describe_step(step);
+    }
+  EXPECT_EQ(missing, std::set<std::string>());
+  size_t steps = 0;
+  for (const auto& preset : presets())
+    if (preset.name != "all") steps += preset_game_day(preset.name)->steps.size();
+  EXPECT_EQ(steps, all->steps.size());
+}
+
+TEST(ChaosPlan, a_seed_repeats_its_plan_and_its_choices) {
+  GameDay day = *preset_game_day("all");
+  day.shuffled = true;
+  const ChaosPlan one{day, 1}, again{day, 1}, other{day, 2};
+  EXPECT_EQ(plan_json(one), plan_json(again));
+  EXPECT_EQ(planned_step(one, 500)->choice, planned_step(again, 500)->choice);
+  EXPECT_NE(*plan_json(one).find("steps"), *plan_json(other).find("steps"));
+  std::set<const GameStep*> second_round;
+  for (size_t i = 0; i < day.steps.size(); ++i)
+    second_round.insert(planned_step(one, day.steps.size() + i)->step);
+  EXPECT_EQ(second_round.size(), day.steps.size());
+}
+
+TEST(ChaosPlan, patterns_match_names_and_paths) {
+  EXPECT_TRUE(matches_path("api/requests-*", "api/requests-0"));
+  EXPECT_TRUE(matches_path("*/*/shard-0", "controllers/job/shard-0"));
+  EXPECT_TRUE(matches_path("**/shard-0", "controllers/job/shard-0"));
+  EXPECT_TRUE(matches_path("raft*", "raft"));
+  EXPECT_FALSE(matches_path("*/shard-0", "controllers/job/shard-0"));
+  EXPECT_FALSE(matches_path("api", "api/watches"));
+  EXPECT_FALSE(matches_path("watches", "api/watches"));
+}
+
+}  // namespace
+}  // namespace shoal::chaos

@@ -1,0 +1,68 @@
+#include "tools/chaos/plan/presets.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+namespace shoal::chaos {
+
+std::span<const std::string_view> preset_texts();  // generated from presets/*.yaml
+
+namespace {
+
+constexpr Duration preset_length = 2min;
+constexpr Preset preset_table[] = {
+    {"actors", "kills, suspends and slows actors, and disturbs their messages"},
+    {"leader", "pauses, kills and powers off the leader, and changes clocks"},
+    {"network", "cuts, delays and flaps the links between nodes"},
+    {"disk", "makes disks hang, slow, full and failing"},
+    {"pods", "kills, freezes, isolates and stresses the run's own pods"},
+    {"all", "all of these, in turns"},
+};
+
+// The presets take turns, and each type of fault comes once before any type comes again. A short
+// run therefore has the first steps of each preset, and as many types as possible.
+Result<GameDay> combined_presets() {
+  std::vector<std::pair<size_t, GameStep>> turns;
+  for (const auto text : preset_texts()) {
+    SHOAL_ASSIGN(GameDay day, parse_game_day(text));
+    for (size_t i = 0; i < day.steps.size(); ++i) turns.emplace_back(i, std::move(day.steps[i]));
+  }
+  std::stable_sort(turns.begin(), turns.end(),
+                   [](const auto& a, const auto& b) { return a.first < b.first; });
+  GameDay all;
+  std::vector<GameStep> later;
+  std::set<std::string> types;
+  for (auto& [turn, step] : turns) {
+    const size_t known = types.size();
+    for (const auto& fault : step.faults) types.insert(fault.spec.type);
+    (turn == 0 || types.size() > known ? all.steps : later).push_back(std::move(step));
+  }
+  all.steps.insert(all.steps.end(), later.begin(), later.end());
+  return all;
+}
+
+}  // namespace
+
+std::span<const Preset> presets() {
+  return preset_table;
+}
+
+Result<GameDay> preset_game_day(std::string_view name) {
+  std::vector<std::string_view> names;
+  for (const auto& preset : preset_table) names.push_back(preset.name);
+  const size_t index = std::ranges::find(names, name) - names.begin();
+  if (index == names.size())
+    return Status(Code::bad_request, fmt::format("there is no preset \"{}\"; the presets are {}",
+                                                 name, fmt::join(names, ", ")));
+  const auto texts = preset_texts();
+  SHOAL_ASSIGN(GameDay day,
+               index < texts.size() ? parse_game_day(texts[index]) : combined_presets());
+  day.name = name;
+  day.length = preset_length;
+  day.adapts = true;
+  return day;
+}
+
+}  // namespace shoal::chaos

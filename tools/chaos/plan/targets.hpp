@@ -1,0 +1,59 @@
+#pragma once
+// Chooses the targets of a step. Pure.
+
+#include <string>
+#include <vector>
+
+#include "schema/model/walk/select.hpp"
+#include "tools/chaos/plan/game_day.hpp"
+
+namespace shoal::chaos {
+
+struct ShapeNode {
+  std::string name;
+  std::string role;     // Leader, Voter, Learner, Edge or Witness, if it has answered
+  std::string problem;  // empty if it is healthy; otherwise such as "is stalled"
+  bool allows_faults = true;
+  std::vector<std::string> shards;
+  schema::Labels labels;
+  std::string stopped_at, stopped_by;  // of the last `shoal chaos stop` that has reached it
+};
+
+struct ShapeActor {
+  std::string path;
+  std::string type;
+};
+
+struct ShapePod {
+  std::string namespace_, name, uid, node;
+  schema::Labels labels;
+};
+
+// The cluster at one moment. Each list is sorted by name, so that a seed repeats its choices.
+struct ClusterShape {
+  std::vector<ShapeNode> nodes;
+  std::vector<ShapeActor> actors;
+  std::vector<ShapePod> pods;  // only running ones
+  bool local = false;          // its nodes can be powered off
+  std::string current_namespace = "default";
+  std::string workload_namespace;
+};
+
+struct FaultTarget {
+  live::FaultSpec spec;  // complete
+  std::string actor_type;
+  Duration after{0};
+  bool may_be_voter = false;  // another seed or another leader could make it one
+};
+
+std::string namespace_of(const TargetSelector& select, const ClusterShape& cluster);
+
+// In a pattern, * stands for any part of one name, and ** for any part of the path.
+bool matches_path(std::string_view pattern, std::string_view path);
+
+// `choice` is a random number. The faults of a step avoid each other's nodes where they can.
+// not_found: a selector has too few matches; the message says which.
+Result<std::vector<FaultTarget>> choose_targets(const GameStep& step, const ClusterShape& cluster,
+                                                uint64_t choice);
+
+}  // namespace shoal::chaos
