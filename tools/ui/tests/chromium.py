@@ -127,6 +127,12 @@ class Chromium:
         self.send("Input.dispatchMouseEvent", type=kind, **parameters)
 
     def click(self, selector, text=""):
+        """Waits for an element and activates it. A live page may move it at any time, so this uses no position."""
+        element = FIND.format(json.dumps(selector), json.dumps(text))
+        until(f"{selector} with {text!r} exists", lambda: self.evaluate(
+            f"{{ const found = {element}; found?.focus(); found?.click(); Boolean(found); }}"), every_s=0.1)
+
+    def click_with_mouse(self, selector, text=""):
         position = self.middle_of(selector, text)
         for kind in ("mousePressed", "mouseReleased"):
             self.mouse(kind, button="left", clickCount=1, **position)

@@ -30,6 +30,7 @@ class PageTest(unittest.TestCase):
             cls.cluster.api.call("POST", "/apis/apps/v1/namespaces/default/deployments", each)
 
     def setUp(self):
+        self.cluster.api.close()  # the node may have closed the idle connection
         self.browser.open(self.ui.link)
         self.browser.wait_for("#status", "Live")
 
@@ -59,7 +60,7 @@ class HealthyClusterTest(PageTest):
         self.browser.type("input[type=search]", "N2/ raftactor")
         keys = "[...document.querySelectorAll('[role=treeitem]')].map((row) => row.dataset.key)"
         until("only the match and its parent remain", lambda: self.browser.evaluate(keys) == ["n2", "n2/raft"])
-        self.browser.evaluate("document.querySelector('[role=tree]').focus()")
+        self.browser.click("[role=tree]")
         self.browser.press("ArrowDown", "ArrowDown")
         self.browser.wait_for(".panel h2", "n2/raft")
         until("Raft has a rate", lambda: self.browser.texts("#selected .number:not(.zero)"))
@@ -69,7 +70,7 @@ class HealthyClusterTest(PageTest):
     def test_the_kill_button_shows_the_recovery(self):
         self.visit("actors?path=n3/agent")
         self.browser.wait_for(".panel", "Restarts0")
-        self.browser.evaluate("document.querySelector('button.danger').click()")
+        self.browser.click("button.danger")
         self.assertRegex(self.browser.wait_for(".recovery", "Recovered in"), r"Restarted[\d.]+ .?s.*Generation 1 → 2")
         self.browser.wait_for(".panel", "Restarts1")
 
@@ -149,7 +150,7 @@ class ChaosPageTest(PageTest):
         self.browser.click("button", "Stop run")
         self.browser.wait_for(".progress", "Finished")
         self.browser.wait_for(".report .notice", "this report is partial")
-        self.assertEqual(self.cluster.api.get(f"{FAULTS}?fieldSelector=status.phase%3DActive")["items"], [])
+        until("no fault is left", lambda: self.cluster.api.get(f"{FAULTS}?fieldSelector=status.phase%3DActive")["items"] == [])
         [folder] = self.ui.folder.iterdir()
         self.assertEqual(sorted(file.name for file in folder.iterdir()), ["report.html", "run.json"])
 

@@ -107,7 +107,7 @@ class ReportTest(unittest.TestCase):
         self.assertGreater(self.visible()[0], start + 5)
         self.assertAlmostEqual(self.visible()[1], length, delta=1)
         self.browser.click("button", "Whole run")
-        self.browser.click(".fault .target")
+        self.browser.click_with_mouse(".fault .target")
         self.browser.wait_for(".fault-details", "Lasted")
 
     def test_two_fingers_zoom(self):
@@ -134,7 +134,7 @@ class ReportTest(unittest.TestCase):
                                        requests={"ok": [], "failed": [], "p50Ms": [], "worstMs": []})
         self.show(self.sample)
         self.browser.wait_for("#recovery", "No fault has been injected")
-        self.browser.click(".plot")
+        self.browser.click_with_mouse(".plot")
         self.browser.press("+", "n")
 
 
