@@ -1,0 +1,221 @@
+#include "tools/chaos/runner/background_run.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "schema/base/json/lookup.hpp"
+#include "tools/chaos/runner/preflight.hpp"
+#include "tools/chaos/runner/run_lock.hpp"
+#include "tools/chaos/runner/stepper.hpp"
+#include "tools/chaos/runner/waiting.hpp"
+#include "tools/local_cluster/kubeconfig.hpp"
+
+namespace shoal::chaos {
+namespace {
+
+constexpr Duration counters_gap = 250ms;
+constexpr Duration judge_gap_min = 2s;
+constexpr int judge_gap_factor = 20;  // judging takes at most a twentieth of the time
+constexpr Duration removal_patience = 30s;
+
+// Errors that the user can correct keep their code.
+Status failure_to_begin(const Status& status) {
+  const bool of_cluster = code_facts(status.code()).http >= 429;
+  return of_cluster ? Status(Code::unavailable, status.message()) : status;
+}
+
+class Runner final : public BackgroundRun {
+ public:
+  Runner(RunRequest request, ChaosPlan plan, OnJudged on_judged)
+      : request_(std::move(request)),
+        plan_(std::move(plan)),
+        on_judged_(std::move(on_judged)),
+        thread_([this] { work(); }) {}
+  ~Runner() override { interrupt("its program ended"); }
+
+  RunState state() const override { return control_.state(); }
+  void interrupt(const std::string& reason) override { control_.halt(RunEnd::interrupted, reason); }
+  void hurry() override { control_.hurry(); }
+
+ private:
+  void work();
+  Status prepare_and_run();
+  Result<std::unique_ptr<Workload>> start_workload(const ClusterShape& cluster);
+  void describe_run(const ClusterShape& cluster);
+  void finish(const Injector& injector, Workload& workload);
+  void record(Run& run, const Injector& injector, const Workload& workload) const;
+  void judge_meanwhile(const Injector& injector, const Workload& workload,
+                       const std::stop_token& stop);
+  void publish(const Run& run, const Report& report);
+
+  const RunRequest request_;
+  ChaosPlan plan_;
+  const OnJudged on_judged_;
+  RunControl control_;
+  std::unique_ptr<Connections> connections_;
+  Run description_;  // the parts that do not change while faults are injected
+  std::jthread thread_;
+};
+
+void Runner::work() {
+  Status status = prepare_and_run();
+  if (!status.ok() && control_.halted().stop_requested())
+    status = {Code::unavailable, "the run has not begun: " + control_.ending().second};
+  if (!status.ok())
+    control_.change([&](RunState& state) { state.failure = failure_to_begin(status); });
+  control_.enter(RunPhase::finished);
+}
+
+Status Runner::prepare_and_run() {
+  SHOAL_ASSIGN(connections_, connect_for_faults(request_));
+  SHOAL_ASSIGN(const auto lock,
+               RunLock::acquire(
+                   *connections_, lock_holder(control_.id()),
+                   [this](const auto& line) { control_.say(line); }, control_.halted(),
+                   [this] { control_.halt(RunEnd::aborted, "somebody else has taken its lock"); }));
+  SHOAL_ASSIGN(ClusterShape cluster,
+               check_before_run(*connections_, request_, plan_, control_.halted()));
+  describe_run(cluster);
+  Injector injector(*connections_, control_, request_.local_cluster);
+  std::optional<Lookout> lookout;
+  lookout.emplace(*connections_, control_, injector, cluster.nodes, request_.local_cluster);
+  SHOAL_ASSIGN(const auto workload, start_workload(cluster));
+  cluster.workload_namespace = workload->namespace_name();
+  {
+    const std::jthread judge_thread(
+        [&](std::stop_token stop) { judge_meanwhile(injector, *workload, stop); });
+    const auto left_out = Stepper{plan_,    request_.force, std::move(cluster), *connections_,
+                                  control_, injector,       *lookout,           *workload}
+                              .run();
+    plan_.left_out.insert(plan_.left_out.end(), left_out.begin(), left_out.end());
+  }
+  lookout.reset();
+  finish(injector, *workload);
+  return {};
+}
+
+void Runner::describe_run(const ClusterShape& cluster) {
+  Run& run = description_;
+  run.name = plan_.day.name;
+  run.cluster = request_.local_cluster.empty() ? request_.context : request_.local_cluster;
+  if (const auto access = local::access_of(request_.kubeconfig, ""); run.cluster.empty() && access)
+    run.cluster = fmt::format("{}:{}", access->host, access->port);
+  const Reply version = connections_->send_any({.target = "/version"});
+  run.version = json::text_at(json::parse_or_null(version.body), "gitVersion");
+  run.seed = plan_.seed;
+  run.started = control_.started();
+  run.planned = planned_length(plan_);
+  run.plan = plan_json(plan_);
+  for (const auto& node : cluster.nodes) {
+    run.nodes.push_back({node.name, node.role != "Learner" && node.role != "Edge"});
+    if (!node.allows_faults && node.role != "Witness" && node.problem.empty())
+      control_.say("faults are off on " + node.name + ", which runs without --allow-faults");
+  }
+  control_.change([&](RunState& state) { state.length = run.planned; });
+  control_.say(fmt::format("running \"{}\" for {} on {}, with --seed {}", run.name,
+                           duration_text(std::chrono::ceil<std::chrono::seconds>(run.planned)),
+                           run.cluster, run.seed));
+  for (const auto& line : plan_.left_out) control_.say("left out: " + line);
+}
+
+Result<std::unique_ptr<Workload>> Runner::start_workload(const ClusterShape& cluster) {
+  WorkloadOptions options;
+  options.origin = control_.origin();
+  options.seed = plan_.seed;
+  options.length = description_.planned;
+  options.image = request_.image;
+  options.probe_namespace = cluster.current_namespace;
+  options.say = [this](const std::string& line) { control_.say(line); };
+  for (const auto& text : plan_.day.probes) {
+    SHOAL_ASSIGN(options.probes.emplace_back(), parse_probe(text));
+  }
+  auto workload = Workload::start(*connections_, std::move(options), control_.halted());
+  if (workload.ok()) return workload;
+  return Status(workload.status().code(), "cannot start the workload, so nothing was injected: " +
+                                              workload.status().message());
+}
+
+void Runner::record(Run& run, const Injector& injector, const Workload& workload) const {
+  run = description_;
+  workload.fill(run);
+  run.faults = injector.records();  // afterwards, so that no effect is there without its fault
+  run.elapsed = control_.now();
+}
+
+void Runner::publish(const Run& run, const Report& report) {
+  std::string document = report_json(run, report);
+  control_.change([&](RunState& state) {
+    state.report = std::move(document);
+    state.violations = std::ranges::count(report.verdicts, Outcome::violated, &Verdict::outcome);
+  });
+}
+
+void Runner::judge_meanwhile(const Injector& injector, const Workload& workload,
+                             const std::stop_token& stop) {
+  std::set<std::string> announced;
+  MonoTime due = runner_now();
+  do {
+    const ClusterNow seen = workload.cluster();
+    control_.change([&](RunState& state) {
+      state.leader = seen.leader;
+      state.requests = seen.requests;
+      state.failed_requests = seen.failed_requests;
+    });
+    const MonoTime began = runner_now();
+    if (began < due) continue;
+    Run run;
+    record(run, injector, workload);
+    const Report report = judge(run);
+    publish(run, report);
+    for (const auto& verdict : report.verdicts) {
+      if (verdict.outcome != Outcome::violated || !announced.insert(verdict.id).second) continue;
+      control_.say("VIOLATED: " + verdict.title +
+                   (verdict.findings.empty() ? "" : ": " + verdict.findings.front().summary));
+      if (plan_.day.limits.stop_on_violation)
+        control_.halt(RunEnd::aborted, "it stops at the first violation");
+    }
+    due = runner_now() + std::max(judge_gap_min, judge_gap_factor * (runner_now() - began));
+  } while (rest_for(counters_gap, stop));
+}
+
+void Runner::finish(const Injector& injector, Workload& workload) {
+  const auto [end, reason] = control_.ending();
+  control_.enter(RunPhase::cleaning_up);
+  workload.stop();
+  Run run;
+  record(run, injector, workload);
+  run.plan = plan_json(plan_);
+  run.end = end;
+  run.end_reason = reason;
+  const Report report = judge(run);
+  publish(run, report);
+  on_judged_(run, report);
+  const std::string name = workload.namespace_name();
+  control_.say("removing the namespace " + name);
+  Status removed = workload.remove(0s);
+  for (const MonoTime limit = runner_now() + removal_patience;
+       removed.ok() && runner_now() < limit && rest_for(counters_gap, control_.hurried());)
+    if (!connections_->send_any({.target = "/api/v1/namespaces/" + name}).ok()) break;
+  if (!removed.ok())
+    control_.say(fmt::format("cannot remove it ({}); `shoal chaos stop` or the next run does so",
+                             removed.message()));
+}
+
+}  // namespace
+
+std::string_view name_of(RunPhase phase) {
+  constexpr std::string_view names[] = {"preparing", "injecting", "recovering", "cleaning up",
+                                        "finished"};
+  return names[static_cast<size_t>(phase)];
+}
+
+Result<std::unique_ptr<BackgroundRun>> BackgroundRun::start(RunRequest request,
+                                                            OnJudged on_judged) {
+  SHOAL_ASSIGN(ChaosPlan plan, requested_plan(request));
+  return std::unique_ptr<BackgroundRun>(
+      std::make_unique<Runner>(std::move(request), std::move(plan), std::move(on_judged)));
+}
+
+}  // namespace shoal::chaos

@@ -1,0 +1,111 @@
+#include "tools/chaos/runner/preflight.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "schema/base/json/lookup.hpp"
+#include "tools/chaos/plan/describe.hpp"
+#include "tools/chaos/plan/fit.hpp"
+#include "tools/chaos/runner/fault_api.hpp"
+#include "tools/chaos/runner/survey.hpp"
+#include "tools/chaos/runner/waiting.hpp"
+#include "tools/local_cluster/kubeconfig.hpp"
+
+namespace shoal::chaos {
+namespace {
+
+constexpr Duration calm_patience = 15s;
+constexpr Duration calm_poll_gap = 250ms;
+constexpr int try_attempts = 3;
+constexpr const char* permissions_advice =
+    "; a run needs the ClusterRole shoal:chaos-tester and the permissions for its workload "
+    "(docs/reference/chaos.md), or cluster-admin";
+
+Status not_ready(const std::string& why) {
+  return {Code::unavailable, "the cluster is not ready for a run: " + why};
+}
+
+// A review that is refused decides nothing: the requests themselves are refused later.
+Status check_permission(Connections& connections, std::string_view verb) {
+  const std::string review = fmt::format(
+      R"({{"apiVersion":"authorization.k8s.io/v1","kind":"SelfSubjectAccessReview","spec":)"
+      R"({{"resourceAttributes":{{"group":"shoal.dev","resource":"faults","verb":"{}"}}}}}})",
+      verb);
+  const Reply reply = connections.send_any(
+      {"POST", "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", review, "", 5s}, "", true);
+  const json::Value answer = json::parse_or_null(reply.body);
+  if (reply.status == 0 || reply.status >= 500) return not_ready(reply.failure());
+  if (!reply.ok() || json::at(json::at(answer, "status"), "allowed") == json::Value(true))
+    return {};
+  return {Code::forbidden,
+          fmt::format("your user may not {} faults.shoal.dev{}", verb, permissions_advice)};
+}
+
+// A run would take the effects of another fault for violations. This needs no quorum, which the
+// other fault may have taken away.
+Status check_no_faults(Connections& connections) {
+  const Reply reply = connections.send_any({.target = faults_path, .timeout = 5s});
+  for (const auto& fault : faults_in(reply.body))
+    if (!live::is_over(fault.status))
+      return {
+          Code::conflict,
+          fmt::format("{}the fault {} ({}) has not ended; wait for it, or end it with `shoal "
+                      "chaos stop`",
+                      fault.metadata.labels.contains(run_label) ? "another run is active: " : "",
+                      fault.metadata.name, describe_fault(fault.spec))};
+  return {};
+}
+
+Status check_calm(Connections& connections, bool force) {
+  SHOAL_ASSIGN(const auto nodes, survey_members(connections));
+  const std::string problems = health_problems(nodes);
+  if (!std::ranges::count(nodes, "Leader", &ShapeNode::role)) return not_ready(problems);
+  if (problems.empty() || force) return {};
+  return {Code::conflict, "faults could destroy the quorum of this cluster, because " + problems +
+                              "; repair it first, or pass --force"};
+}
+
+Status try_fault_on_node(Connections& connections, const live::FaultSpec& spec) {
+  Reply reply;
+  for (int attempt = 0; attempt < try_attempts && reply.status == 0; ++attempt)
+    reply = post_fault(connections, "chaos-dry-run", "dry-run", spec, true);
+  if (reply.ok()) return {};
+  return {reply.status == 0 ? Code::unavailable : Code::invalid, refusal_of(reply).message()};
+}
+
+}  // namespace
+
+Result<std::unique_ptr<Connections>> connect_for_faults(const RunRequest& request) {
+  auto opened = Connections::open(request.kubeconfig, request.context);
+  if (opened.status().code() == Code::forbidden)
+    return Status(Code::forbidden, opened.status().message() + permissions_advice);
+  SHOAL_ASSIGN(auto connections, std::move(opened));
+  SHOAL_TRY(check_no_faults(*connections));
+  for (const char* verb : {"create", "list", "deletecollection"})
+    SHOAL_TRY(check_permission(*connections, verb));
+  return connections;
+}
+
+Result<ClusterShape> check_before_run(Connections& connections, const RunRequest& request,
+                                      ChaosPlan& plan, std::stop_token interrupt) {
+  const MonoTime limit = runner_now() + calm_patience;
+  for (Status calm; !(calm = check_calm(connections, request.force)).ok();)
+    if (calm.code() == Code::forbidden || runner_now() > limit ||
+        !rest_for(calm_poll_gap, interrupt))
+      return calm;
+  SHOAL_TRY(check_no_faults(connections));  // a run that held the lock may have left one
+  ClusterShape cluster;
+  cluster.local = !request.local_cluster.empty();
+  SHOAL_ASSIGN(const auto access, local::access_of(request.kubeconfig, request.context));
+  if (!access.namespace_.empty()) cluster.current_namespace = access.namespace_;
+  SHOAL_TRY(survey_for(plan.day.steps, connections, cluster));
+  const Status fitted = fit_to_cluster(plan, cluster, request.force, [&](const auto& spec) {
+    return try_fault_on_node(connections, spec);
+  });
+  if (!fitted.ok())
+    return fitted.message().starts_with("line ") ? in_game_day(request, fitted) : fitted;
+  return cluster;
+}
+
+}  // namespace shoal::chaos

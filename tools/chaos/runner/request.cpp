@@ -1,0 +1,49 @@
+#include "tools/chaos/runner/request.hpp"
+
+#include <fmt/format.h>
+
+#include "schema/base/random.hpp"
+#include "schema/codec/yaml/line.hpp"
+#include "tools/chaos/plan/presets.hpp"
+#include "tools/chaos/workload/probe.hpp"
+
+namespace shoal::chaos {
+namespace {
+
+constexpr uint64_t random_seed_bound = 1'000'000'000;  // short enough to type
+
+Result<GameDay> own_game_day(const std::string& text) {
+  SHOAL_ASSIGN(GameDay day, parse_game_day(text));
+  for (size_t i = 0; i < day.probes.size(); ++i)
+    if (const auto probe = parse_probe(day.probes[i]); !probe.ok())
+      return Status(Code::bad_request,
+                    fmt::format("line {}: {}", yaml::line_of(text, {"probes", std::to_string(i)}),
+                                probe.status().message()));
+  return day;
+}
+
+}  // namespace
+
+Status in_game_day(const RunRequest& request, const Status& status) {
+  if (request.game_day_file.empty()) return status;
+  return {Code::invalid, request.game_day_file + ": " + status.message()};
+}
+
+Result<ChaosPlan> requested_plan(const RunRequest& request) {
+  auto day =
+      request.preset.empty() ? own_game_day(request.game_day) : preset_game_day(request.preset);
+  if (!day.ok()) return in_game_day(request, day.status());
+  if (request.length) day->length = request.length;
+  if (day->length && (*day->length < 1s || *day->length > run_length_max))
+    return Status(Code::bad_request,
+                  "a run must last between 1s and " + duration_text(run_length_max));
+  for (const auto& text : request.probes) {
+    SHOAL_TRY(parse_probe(text));
+    day->probes.push_back(text);
+  }
+  day->limits.stop_on_violation |= request.stop_on_violation;
+  const uint64_t seed = request.seed.value_or(day->seed.value_or(entropy() % random_seed_bound));
+  return ChaosPlan{std::move(*day), seed};
+}
+
+}  // namespace shoal::chaos

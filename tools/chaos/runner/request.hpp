@@ -1,0 +1,34 @@
+#pragma once
+// RunRequest is what a user asks of `shoal chaos run`.
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tools/chaos/plan/plan.hpp"
+
+namespace shoal::chaos {
+
+struct RunRequest {
+  std::string kubeconfig;     // its text
+  std::string context;        // empty: the current one
+  std::string local_cluster;  // its name, if the cluster is one of `shoal up`
+  // Either the name of a preset (tools/chaos/plan/presets.hpp), or a game day as YAML.
+  std::string preset;
+  std::string game_day;
+  std::string game_day_file;        // for messages
+  std::optional<Duration> length;   // replaces that of the game day
+  std::optional<uint64_t> seed;     // the same; random if neither has one
+  std::vector<std::string> probes;  // in addition to those of the game day
+  std::string image;                // of the workload; empty: the default
+  bool force = false;
+  bool stop_on_violation = false;
+};
+
+// Returns the plan before it is fitted to a cluster. bad_request or invalid: the request is wrong.
+Result<ChaosPlan> requested_plan(const RunRequest& request);
+
+// Puts the name of the game day's file before an error that names a line.
+Status in_game_day(const RunRequest& request, const Status& status);
+
+}  // namespace shoal::chaos

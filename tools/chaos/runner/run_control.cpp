@@ -1,0 +1,65 @@
+#include "tools/chaos/runner/run_control.hpp"
+
+#include <fmt/format.h>
+
+#include "schema/base/random.hpp"
+#include "tools/chaos/plan/describe.hpp"
+#include "tools/chaos/runner/waiting.hpp"
+
+namespace shoal::chaos {
+namespace {
+
+constexpr size_t progress_lines_max = 200;
+
+}  // namespace
+
+RunControl::RunControl()
+    : id_(Random(entropy()).suffix(5)), origin_(runner_now()), started_(system_clock().wall()) {}
+
+Duration RunControl::now() const {
+  return runner_now() - origin_;
+}
+
+void RunControl::halt(RunEnd end, const std::string& reason) {
+  {
+    const std::lock_guard lock(mutex_);
+    if (end_ != RunEnd::completed) return;
+    end_ = end;
+    end_reason_ = reason;
+  }
+  say("ending the run: " + reason);
+  halted_.request_stop();
+}
+
+std::pair<RunEnd, std::string> RunControl::ending() const {
+  const std::lock_guard lock(mutex_);
+  return {end_, end_reason_};
+}
+
+void RunControl::say(const std::string& line) {
+  const std::lock_guard lock(mutex_);
+  if (state_.lines.size() == progress_lines_max) state_.lines.erase(state_.lines.begin());
+  state_.lines.push_back(fmt::format("{:>7}  {}", tenths_text(now()), line));
+  ++state_.lines_total;
+}
+
+void RunControl::enter(RunPhase phase) {
+  const std::lock_guard lock(mutex_);
+  if (phase == RunPhase::injecting && !first_step_) first_step_ = now();
+  if (first_step_ && state_.phase < RunPhase::cleaning_up) state_.elapsed = now() - *first_step_;
+  state_.phase = phase;
+}
+
+void RunControl::change(const std::function<void(RunState&)>& edit) {
+  const std::lock_guard lock(mutex_);
+  edit(state_);
+}
+
+RunState RunControl::state() const {
+  const std::lock_guard lock(mutex_);
+  RunState state = state_;
+  if (first_step_ && state.phase < RunPhase::cleaning_up) state.elapsed = now() - *first_step_;
+  return state;
+}
+
+}  // namespace shoal::chaos

@@ -1,0 +1,44 @@
+#pragma once
+// RunLock lets one run at a time use a cluster. It is the Lease kube-system/shoal-chaos, which a
+// thread renews every second. It has expired when it stays unchanged for ten seconds in which the
+// cluster answers, so no two clocks are compared.
+
+#include <functional>
+#include <memory>
+#include <thread>
+
+#include "tools/chaos/workload/connections.hpp"
+
+namespace shoal::chaos {
+
+using SayLine = std::function<void(const std::string&)>;
+
+class RunLock {
+ public:
+  // Waits until it knows whether another holder is alive. `holder` must be unique. `on_lost` is
+  // called on the lock's thread if somebody takes or deletes the Lease. Errors: conflict if another
+  // run is active, forbidden, unavailable.
+  static Result<std::unique_ptr<RunLock>> acquire(Connections& connections,
+                                                  const std::string& holder, const SayLine& say,
+                                                  std::stop_token interrupt,
+                                                  std::function<void()> on_lost = {});
+  // False also if the cluster does not answer.
+  static bool exists(Connections& connections);
+
+  RunLock(Connections& connections, std::string holder, std::function<void()> on_lost);
+  // Tries for some seconds to delete the Lease.
+  ~RunLock();
+
+ private:
+  void renew_until(const std::stop_token& stop);
+
+  Connections& connections_;
+  std::string holder_;
+  std::function<void()> on_lost_;
+  std::jthread renewer_;
+};
+
+// Returns "USER@HOST, pid 123, run ID".
+std::string lock_holder(const std::string& run);
+
+}  // namespace shoal::chaos

@@ -1,0 +1,90 @@
+#include "tools/chaos/runner/stepper.hpp"
+
+#include <fmt/format.h>
+
+#include <set>
+
+#include "tools/chaos/plan/damage.hpp"
+#include "tools/chaos/plan/describe.hpp"
+#include "tools/chaos/runner/survey.hpp"
+#include "tools/chaos/runner/waiting.hpp"
+
+namespace shoal::chaos {
+namespace {
+
+constexpr Duration target_patience = 10s;
+constexpr Duration target_poll_gap = 250ms;
+constexpr Duration remarkable_recovery = 1s;
+
+}  // namespace
+
+// A selector can match nothing for a moment, for example during an election.
+Result<std::vector<FaultTarget>> Stepper::find_targets(const PlannedStep& planned) {
+  const MonoTime limit = runner_now() + target_patience;
+  for (;;) {
+    const Status surveyed = survey_for({planned.step, 1}, connections, cluster);
+    lookout.check_stops(cluster.nodes);
+    auto targets =
+        surveyed.ok() ? choose_targets(*planned.step, cluster, planned.choice) : surveyed;
+    // The limits of the damage assume that all nodes are healthy.
+    const std::string problems = force ? "" : health_problems(cluster.nodes);
+    if (surveyed.ok() && !problems.empty())
+      targets = Status(Code::unavailable, problems);
+    else if (targets.ok() || (surveyed.ok() && plan.day.adapts))
+      return targets;
+    if (runner_now() > limit || !rest_for(target_poll_gap, control.halted())) return targets;
+  }
+}
+
+Status Stepper::inject_step(const PlannedStep& planned) {
+  SHOAL_ASSIGN(const auto targets, find_targets(planned));
+  SHOAL_TRY(check_damage(targets, cluster, plan.day.limits, force));
+  return injector.inject(targets);
+}
+
+void Stepper::await_recovery() {
+  if (control.halted().stop_requested()) return;
+  control.enter(RunPhase::recovering);
+  const Duration began = control.now();
+  const auto remaining = workload.converge(plan.day.limits.recovery, control.halted());
+  lookout.check_kills();
+  if (control.halted().stop_requested()) return;
+  if (!remaining.empty())
+    control.halt(RunEnd::aborted,
+                 fmt::format("the cluster has not recovered within {}: {}",
+                             duration_text(plan.day.limits.recovery), fmt::join(remaining, "; ")));
+  else if (const Duration took = control.now() - began; took >= remarkable_recovery)
+    control.say("     recovered after " + tenths_text(took));
+}
+
+std::vector<std::string> Stepper::run() {
+  std::vector<std::string> left_out;
+  std::set<const GameStep*> reported;
+  const Duration ends = plan.day.length ? control.now() + *plan.day.length : Duration::max();
+  size_t skipped = 0;  // in a row
+  for (size_t index = 0; const auto planned = planned_step(plan, index); ++index) {
+    control.enter(RunPhase::injecting);
+    const Duration pause = skipped > 0 ? Duration{0} : planned->pause + planned->step->wait;
+    if (!rest_for(std::min(pause, ends - control.now()), control.halted()) || control.now() >= ends)
+      break;
+    if (planned->step->faults.empty()) continue;
+    const Status status = inject_step(*planned);
+    if (control.halted().stop_requested()) break;
+    skipped = status.ok() ? 0 : skipped + 1;
+    const std::string refusal = describe_step(*planned->step) + ": " + status.message();
+    if (status.ok()) {
+      await_recovery();
+    } else if (!plan.day.adapts) {
+      control.halt(RunEnd::aborted,
+                   fmt::format("line {}: {}", planned->step->faults.front().line, refusal));
+    } else if (reported.insert(planned->step).second) {
+      control.say("left out: " + refusal);
+      left_out.push_back(refusal);
+    }
+    if (skipped >= plan.day.steps.size())
+      control.halt(RunEnd::aborted, "the cluster cannot carry out any step of the preset");
+  }
+  return left_out;
+}
+
+}  // namespace shoal::chaos

@@ -1,0 +1,31 @@
+#pragma once
+// Stepper carries out the steps of a plan: it chooses the targets, has them injected, and waits for
+// the recovery. A step that fails halts the run. Not thread safe.
+
+#include "tools/chaos/runner/lookout.hpp"
+#include "tools/chaos/workload/workload.hpp"
+
+namespace shoal::chaos {
+
+// All members must outlive the call of run().
+struct Stepper {
+  const ChaosPlan& plan;
+  bool force = false;
+  ClusterShape cluster;
+  Connections& connections;
+  RunControl& control;
+  Injector& injector;
+  const Lookout& lookout;
+  Workload& workload;
+
+  // Blocks until the plan is finished or the run is halted. Returns the steps of a preset that it
+  // had to leave out, each with its reason.
+  std::vector<std::string> run();
+
+ private:
+  Result<std::vector<FaultTarget>> find_targets(const PlannedStep& planned);
+  Status inject_step(const PlannedStep& planned);
+  void await_recovery();
+};
+
+}  // namespace shoal::chaos

@@ -1,0 +1,133 @@
+#include "tools/chaos/runner/survey.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "actors/net/http/uri.hpp"
+#include "schema/base/json/lookup.hpp"
+
+namespace shoal::chaos {
+namespace {
+
+constexpr Duration members_timeout = 3s;  // a node waits a second for those that do not answer
+constexpr Duration survey_timeout = 10s;
+
+Result<json::Array> items_of(const Reply& reply) {
+  if (!reply.ok()) return reply.error();
+  SHOAL_ASSIGN(json::Value list, json::parse(reply.body));
+  json::Value* items = list.find("items");
+  return items && items->is_array() ? std::move(items->elements()) : json::Array();
+}
+
+Result<json::Array> list_items(Connections& connections, const std::string& target) {
+  return items_of(connections.send_any({"GET", target, "", "", survey_timeout}));
+}
+
+schema::Labels labels_in(const json::Value& object) {
+  schema::Labels labels;
+  if (const auto& map = json::at(json::at(object, "metadata"), "labels"); map.is_object())
+    for (const auto& label : map.members()) labels[label.key] = label.value.text_or_empty();
+  return labels;
+}
+
+std::string name_in(const json::Value& object) {
+  return json::text_at(json::at(object, "metadata"), "name");
+}
+
+ShapeNode node_of_peer(const json::Value& peer) {
+  const json::Value& status = json::at(peer, "status");
+  ShapeNode node{name_in(peer), json::text_at(status, "role")};
+  const std::string health = json::text_at(status, "health");
+  if (json::at(status, "connected") != json::Value(true)) node.problem = "does not answer";
+  if (health == "Stalled") node.problem = "is stalled";
+  if (health == "Dead") node.problem = "is dead";
+  node.allows_faults = json::at(status, "faultsAllowed") == json::Value(true);
+  for (const auto& shard : json::list_at(status, "controllers"))
+    node.shards.emplace_back(shard.text_or_empty());
+  node.stopped_at = json::text_at(status, "faultsStoppedAt");
+  node.stopped_by = json::text_at(status, "faultsStoppedBy");
+  return node;
+}
+
+Status survey_labels(Connections& connections, ClusterShape& cluster) {
+  SHOAL_ASSIGN(const auto items, list_items(connections, "/api/v1/nodes"));
+  for (const auto& item : items) {
+    const auto node = std::ranges::find(cluster.nodes, name_in(item), &ShapeNode::name);
+    if (node != cluster.nodes.end()) node->labels = labels_in(item);
+  }
+  return {};
+}
+
+Status survey_actors(Connections& connections, ClusterShape& cluster) {
+  SHOAL_ASSIGN(const auto items, list_items(connections, "/apis/shoal.dev/v1alpha1/actors"));
+  for (const auto& item : items) {
+    const json::Value& status = json::at(item, "status");
+    cluster.actors.push_back({json::text_at(status, "path"), json::text_at(status, "kind")});
+  }
+  std::ranges::sort(cluster.actors, {}, &ShapeActor::path);
+  return {};
+}
+
+Status survey_pods(Connections& connections, const std::string& namespace_,
+                   const std::string& selector, ClusterShape& cluster) {
+  SHOAL_ASSIGN(const auto items,
+               list_items(connections, fmt::format("/api/v1/namespaces/{}/pods?labelSelector={}",
+                                                   http::percent_encode(namespace_, false),
+                                                   http::percent_encode(selector, false))));
+  for (const auto& item : items) {
+    const json::Value& metadata = json::at(item, "metadata");
+    const std::string uid = json::text_at(metadata, "uid");
+    if (json::text_at(json::at(item, "status"), "phase") == "Running" &&
+        !metadata.find("deletionTimestamp") &&
+        !std::ranges::count(cluster.pods, uid, &ShapePod::uid))
+      cluster.pods.push_back({namespace_, name_in(item), uid,
+                              json::text_at(json::at(item, "spec"), "nodeName"), labels_in(item)});
+  }
+  std::ranges::sort(cluster.pods, {},
+                    [](const ShapePod& pod) { return pod.node + "/" + pod.name; });
+  return {};
+}
+
+}  // namespace
+
+Result<std::vector<ShapeNode>> survey_members(Connections& connections, std::stop_token stop) {
+  const Request request{"GET", "/apis/shoal.dev/v1alpha1/peers", "", "", members_timeout, stop};
+  SHOAL_ASSIGN(const auto items, items_of(connections.send_any(request)));
+  std::vector<ShapeNode> nodes;
+  for (const auto& item : items) nodes.push_back(node_of_peer(item));
+  std::ranges::sort(nodes, {}, &ShapeNode::name);
+  return nodes;
+}
+
+Status survey_for(std::span<const GameStep> steps, Connections& connections,
+                  ClusterShape& cluster) {
+  bool labels = false, actors = false;
+  std::set<std::pair<std::string, std::string>> pods;
+  for (const auto& step : steps)
+    for (const auto& fault : step.faults) {
+      labels |= !fault.select.node_labels.empty();
+      actors |= !fault.select.actors.empty();
+      const std::string namespace_ = namespace_of(fault.select, cluster);
+      if (!fault.select.pods.empty() && !namespace_.empty())
+        pods.emplace(namespace_, fault.select.pods);
+    }
+  cluster.actors.clear();
+  cluster.pods.clear();
+  if (actors) SHOAL_TRY(survey_actors(connections, cluster));
+  for (const auto& [namespace_, selector] : pods)
+    SHOAL_TRY(survey_pods(connections, namespace_, selector, cluster));
+  SHOAL_ASSIGN(cluster.nodes, survey_members(connections));
+  return labels ? survey_labels(connections, cluster) : Status();
+}
+
+std::string health_problems(const std::vector<ShapeNode>& nodes) {
+  std::vector<std::string> problems;
+  for (const auto& node : nodes)
+    if (!node.problem.empty()) problems.push_back(node.name + " " + node.problem);
+  if (!std::ranges::count(nodes, "Leader", &ShapeNode::role)) problems.push_back("no node leads");
+  return fmt::format("{}", fmt::join(problems, ", "));
+}
+
+}  // namespace shoal::chaos

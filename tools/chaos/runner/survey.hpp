@@ -1,0 +1,21 @@
+#pragma once
+// Reads the state of a cluster that a run needs for its decisions. The functions block for a few
+// seconds at most. Thread safe.
+
+#include <span>
+
+#include "tools/chaos/plan/targets.hpp"
+#include "tools/chaos/workload/connections.hpp"
+
+namespace shoal::chaos {
+
+// Needs no quorum. The nodes have no labels.
+Result<std::vector<ShapeNode>> survey_members(Connections& connections, std::stop_token stop = {});
+
+// Renews the nodes of `cluster`, and the labels, actors and pods that these steps select.
+Status survey_for(std::span<const GameStep> steps, Connections& connections, ClusterShape& cluster);
+
+// Returns what is wrong, such as "n2 is stalled", or an empty text.
+std::string health_problems(const std::vector<ShapeNode>& nodes);
+
+}  // namespace shoal::chaos

@@ -1,0 +1,118 @@
+// `shoal chaos` and its table of subcommands.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "tools/chaos/plan/presets.hpp"
+#include "tools/cli/chaos_check.hpp"
+#include "tools/cli/chaos_commands.hpp"
+#include "tools/cli/cluster_access.hpp"
+#include "tools/cli/command.hpp"
+#include "tools/local_cluster/power.hpp"
+
+namespace shoal::cli {
+namespace {
+
+struct ChaosVerb {
+  std::string_view name;
+  Result<int> (*run)(const Arguments& arguments);
+  bool finds_cluster;
+  std::vector<std::string_view> options;
+};
+
+std::vector<Option> chaos_options() {
+  return {{"preset", "NAME", "run: the faults to inject, instead of a file"},
+          {"for", "DURATION", "run: repeat the steps for this long (presets: 2m)"},
+          {"seed", "N", "run: repeat the plan of an earlier run"},
+          {"dry-run", "", "run: check and print the plan, and inject nothing"},
+          {"probe", "PROBE", "run: check your application; may be repeated", "", true},
+          {"stop-on-violation", "", "run: inject no more faults after a violation"},
+          {"force", "", "run: allow faults that could destroy the quorum"},
+          {"image", "IMAGE", "run: an image with busybox for the workload"},
+          {"out", "DIR", "run, check: the folder for the files (run: the current one)"},
+          {"junit", "FILE", "run, check: also write the verdicts as JUnit XML"},
+          {"export-history", "FILE", "check: write the history for other checkers"}};
+}
+
+Status check_verb_options(const ChaosVerb& verb, const Arguments& arguments) {
+  const auto own = chaos_options();
+  for (const auto& option : with_cluster_options(own)) {
+    const bool applies = std::ranges::count(own, option.name, &Option::name)
+                             ? std::ranges::count(verb.options, std::string_view(option.name)) > 0
+                             : verb.finds_cluster;
+    if (!applies && arguments.has(option.name))
+      return {Code::bad_request,
+              fmt::format("`shoal chaos {}` has no option --{}", verb.name, option.name)};
+  }
+  if (arguments.has("output") && !arguments.json())
+    return {Code::bad_request, "the only format of --output is json"};
+  if (!arguments.rest().empty())
+    return {Code::bad_request, fmt::format("'{}' is not understood", arguments.rest().front())};
+  return {};
+}
+
+Result<int> run_chaos(const Arguments& arguments) {
+  const ChaosVerb verbs[] = {{"run",
+                              run_chaos_run,
+                              true,
+                              {"preset", "for", "seed", "dry-run", "probe", "stop-on-violation",
+                               "force", "image", "out", "junit"}},
+                             {"stop", run_chaos_stop, true, {}},
+                             {"check", run_chaos_check, false, {"out", "junit", "export-history"}}};
+  for (const auto& verb : verbs) {
+    if (arguments.words().empty() || arguments.words().front() != verb.name) continue;
+    SHOAL_TRY(check_verb_options(verb, arguments));
+    return verb.run(arguments);
+  }
+  return Status(Code::bad_request, "the first word must be run, stop or check");
+}
+
+std::string chaos_help() {
+  std::string text =
+      "run    starts a workload in a namespace of its own, injects faults, and checks that the\n"
+      "       cluster keeps its guarantees. It prints a summary, and writes report.html and\n"
+      "       run.json. FILE is a game day of your own (docs/reference/chaos.md). Ctrl-C ends\n"
+      "       the faults and writes a partial report. Nodes need --allow-faults, which those\n"
+      "       of `shoal up` have.\n"
+      "stop   ends all faults, and the run that injects them. It needs no quorum.\n"
+      "check  judges a saved run again, without a cluster.\n\n"
+      "Presets:\n";
+  for (const auto& preset : chaos::presets())
+    text += fmt::format("  {:<8} {}\n", preset.name, preset.summary);
+  return text +
+         "\nExit codes: 0 all properties held, 1 one was violated, 2 wrong use, 3 inconclusive.\n"
+         "stop exits with 3 if it could not reach every node.\n\n"
+         "  shoal chaos run --preset all --for 2m\n"
+         "  shoal chaos run --preset network --probe 'http://web/ gap<2s' --junit chaos.xml\n"
+         "  shoal chaos run game-day.yaml --dry-run\n"
+         "  shoal chaos check run.json\n";
+}
+
+Status run_power_on(const Arguments& arguments) {
+  return local::power_on_at_deadline(arguments.get("name"), arguments.get("node"));
+}
+
+}  // namespace
+
+Command chaos_command() {
+  return {.name = "chaos",
+          .usage = "(run (--preset NAME | FILE) [--for 2m] | stop | check run.json)",
+          .summary = "Injects faults, and judges whether the cluster keeps its guarantees",
+          .help = chaos_help(),
+          .options = with_cluster_options(chaos_options()),
+          .run = nullptr,
+          .run_with_code = run_chaos};
+}
+
+Command power_on_command() {
+  return {"power-on",
+          "--name X --node N",
+          "Starts a node that `shoal chaos run` has powered off, when its time is up",
+          "",
+          {cluster_name_option(), {"node", "N", "the node"}},
+          run_power_on,
+          true};
+}
+
+}  // namespace shoal::cli
