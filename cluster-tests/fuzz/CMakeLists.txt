@@ -9,12 +9,17 @@ set(sources schema/base/metrics/page.cpp actors/apiserver/oidc/authentication_co
             actors/apiserver/rest/continue_token.cpp actors/cluster/rules/join_token.cpp
             actors/controllers/autoscaler/adapter_metrics.cpp actors/controllers/cronjob/cron_times.cpp
             actors/routing/http_route.cpp actors/routing/route.cpp actors/writes/webhook/review.cpp
-            node/ingress/acme/order.cpp node/runtime/cri/messages/responses.cpp cluster-tests/fuzz/canary_fuzz.cpp)
+            node/ingress/acme/order.cpp node/runtime/cri/messages/responses.cpp cluster-tests/fuzz/canary_fuzz.cpp
+            tools/chaos/plan/fault_template.cpp tools/chaos/plan/fields.cpp tools/chaos/plan/game_day.cpp
+            tools/chaos/run/json_tokens.cpp tools/chaos/run/packed_list.cpp tools/chaos/run/read_run.cpp)
 set(their_modules metrics oidc rest cluster_rules autoscaler_controller cronjob_controller routing webhook acme
-                  cri_messages)
+                  cri_messages chaos_plan chaos_verdict)
 
-shoal_module(fuzzers LINKS ${parsers} ${their_modules} apiserver cluster_admin golden EXTERNAL asio xxhash)
+shoal_module(fuzzers LINKS ${parsers} ${their_modules} apiserver cluster_admin golden chaos_verdict_testing
+             EXTERNAL asio xxhash)
 shoal_program(fuzz-seeds SOURCES seeds_main.cpp LINKS fuzzers)
+set_property(GLOBAL PROPERTY SHOAL_LAYER_fuzzers tools)  # the table includes parsers of the command-line tool
+set_property(GLOBAL PROPERTY SHOAL_LAYER_fuzz-seeds tools)
 add_library(fuzz_hooks OBJECT engine_main.cpp)
 target_precompile_headers(fuzz_hooks REUSE_FROM shoal_headers)
 

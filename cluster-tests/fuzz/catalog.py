@@ -57,6 +57,11 @@ FUZZERS = {
                   (*JSON, *PATCH, *words("/status /scale dryRun=All& force=true& fieldValidation=Strict& "
                                          "application/yaml application/vnd.kubernetes.protobuf"),
                    "\nDELETE ", "\nPUT ")),
+    "chaos": Fuzzer("the game days of `shoal chaos run`", 4096,
+                    (*JSON, "&a ", "*a", "\n- ", "\n  ", *words("repeat: steps: parallel: wait: count: all moment: 1h -1s"))),
+    "chaos-run": Fuzzer("run.json of shoal chaos, with its verdicts and reports", 16384,
+                    (*JSON, *words('"atLeast": "exactly": "limit": "dryRun":true "deleted":true "initialEnd":true '
+                                   '"refusal": "partial":true "withState" "BOOKMARK" "PowerOff" "running"'))),
     "node": Fuzzer("container logs, CRI and shim messages, answers of webhooks and metrics servers, routes, HTML",
                    2048, (*JSON, " stdout P ", " stderr F ", "NaN", "+Inf", "# TYPE ", " href=", "%2f", "%0a")),
 }

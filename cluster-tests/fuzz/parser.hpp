@@ -33,6 +33,8 @@ Parsers document_parsers();
 Parsers value_parsers();
 Parsers api_parsers();
 Parsers node_parsers();
+Parsers chaos_parsers();
+Parsers chaos_run_parsers();
 
 // Returns false if the input names no parser or is refused. An exception is a finding, even if the
 // production code catches it at the boundary of a connection.
