@@ -1,0 +1,119 @@
+#include "tools/chaos/run/packed_list.hpp"
+
+#include "tools/chaos/run/fields.hpp"
+
+namespace shoal::chaos {
+namespace {
+
+constexpr size_t block_bytes = 1 << 20;
+
+// Numbers have seven bits in each byte. Texts and lists begin with their size.
+struct Packer {
+  std::string& out;
+
+  void number(uint64_t value) {
+    for (; value >= 0x80; value >>= 7) out += static_cast<char>(value | 0x80);
+    out += static_cast<char>(value);
+  }
+  template <class T>
+  void put(const T& value) {
+    if constexpr (HasFields<T>)
+      fields(value, [this](std::string_view, const auto& field) { this->put(field); });
+    else
+      number(static_cast<uint64_t>(value));
+  }
+  void put(Revision value) { number(value.value); }
+  void put(Duration value) { number(static_cast<uint64_t>(value.count())); }
+  void put(const std::string& text) {
+    number(text.size());
+    if (!text.empty()) out += text;
+  }
+  void put(const std::map<std::string, std::string>& entries) {
+    number(entries.size());
+    for (const auto& [key, value] : entries) {
+      put(key);
+      put(value);
+    }
+  }
+  template <class T>
+  void put(const std::optional<T>& value) {
+    number(value.has_value());
+    if (value) put(*value);
+  }
+  template <class T>
+  void put(const std::vector<T>& list) {
+    number(list.size());
+    for (const T& element : list) put(element);
+  }
+};
+
+// Reads only bytes that a Packer has written, into a record with default values.
+struct Unpacker {
+  const char* next;
+
+  uint64_t number() {
+    uint64_t value = 0;
+    for (int shift = 0;; shift += 7) {
+      const auto byte = static_cast<unsigned char>(*next++);
+      value |= uint64_t{byte & 0x7fu} << shift;
+      if (byte < 0x80) return value;
+    }
+  }
+  template <class T>
+  void get(T& value) {
+    if constexpr (HasFields<T>)
+      fields(value, [this](std::string_view, auto& field) { this->get(field); });
+    else
+      value = static_cast<T>(number());
+  }
+  void get(Revision& value) { value = {number()}; }
+  void get(Duration& value) { value = Duration(static_cast<int64_t>(number())); }
+  void get(std::string& text) {
+    const size_t size = number();
+    if (size) text.append(next, size);
+    next += size;
+  }
+  void get(std::map<std::string, std::string>& entries) {
+    for (uint64_t left = number(); left; --left) {
+      std::string key;
+      get(key);
+      get(entries[std::move(key)]);
+    }
+  }
+  template <class T>
+  void get(std::optional<T>& value) {
+    if (number()) get(value.emplace());
+  }
+  template <class T>
+  void get(std::vector<T>& list) {
+    list.resize(number());
+    for (T& element : list) get(element);
+  }
+};
+
+}  // namespace
+
+template <class Record>
+void PackedList<Record>::push_back(const Record& record) {
+  if (blocks_.empty() || blocks_.back().size() >= block_bytes) {
+    if (!blocks_.empty()) blocks_.back().shrink_to_fit();
+    blocks_.emplace_back();
+  }
+  places_.push_back(
+      {static_cast<uint32_t>(blocks_.size() - 1), static_cast<uint32_t>(blocks_.back().size())});
+  Packer{blocks_.back()}.put(record);
+}
+
+template <class Record>
+Record PackedList<Record>::operator[](size_t index) const {
+  const Place place = places_[index];
+  Record record;
+  Unpacker{blocks_[place.block].data() + place.offset}.get(record);
+  return record;
+}
+
+template class PackedList<Call>;
+template class PackedList<Change>;
+template class PackedList<WatchStep>;
+
+}  // namespace shoal::chaos

@@ -1,0 +1,227 @@
+#pragma once
+// Run is everything that was recorded during a chaos run. The runner and the workload append to
+// it, and pure functions judge it (tools/chaos/verdict/report.hpp), also while it grows.
+//
+// All times are on the runner's monotonic clock, and count from the start of the run. Lists are in
+// the order in which their records became complete. Pure. Not thread safe.
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "actors/chaos/checkers/api_watch.hpp"
+#include "schema/base/json/value.hpp"
+#include "schema/base/time.hpp"
+#include "tools/chaos/run/packed_list.hpp"
+
+namespace shoal::chaos {
+
+using Moment = std::optional<Duration>;  // empty if it has not happened, or was not observed
+
+struct RunNode {
+  std::string name;
+  bool voter = true;
+};
+
+// One injected fault. The runner adds it before it sends the request, and updates it in place.
+struct FaultRecord {
+  std::string name;  // of the Fault object
+  std::string type;  // spec.type, or PowerOff
+  std::string node;
+  // An actor's path, a process (shoald, guard, containerd) or a pod as NAMESPACE/NAME.
+  std::string target;
+  std::string actor_type;          // groups actors in the recovery table, for example "raft"
+  std::vector<std::string> peers;  // of a link fault; empty means all other nodes
+  bool partial = false;            // a CutLink in one direction, or with less than 100% loss
+  std::string description;         // for example "cut n1 from n2 and n3 for 5s"
+
+  Duration requested{0};  // before the request was sent; the fault cannot have begun earlier
+  Duration duration{0};   // spec.duration
+  std::string refusal;    // why the node did not accept the fault, which then never began
+  Moment began;           // when it was triggered
+  Moment ended;           // when it was undone; for PowerOff, when the node was started again
+  // By how much it ended after its deadline, on its node's clock. 0 if it ended in time.
+  Duration overrun{0};
+  Moment seen_active;    // when the last request was sent that still found it active
+  std::string ended_by;  // as in its status
+
+  bool had_effect = false;
+  std::string evidence;  // a sentence
+  std::map<std::string, int64_t> counters;
+
+  // The recovery of an actor, a process or a pod. For faults of whole nodes, links and disks, the
+  // report derives missing times from the samples and the calls.
+  Moment detected;   // its supervisor noticed the failure
+  Moment restarted;  // its next incarnation started
+  Moment useful;     // that incarnation handled a message, or the pod was ready
+  Moment seen_down;  // when the last request was sent that found it not yet restarted
+};
+
+// One request for the workload's ConfigMaps. The history must show which call made a change:
+//  - each create, update and patch that can change the object sets data[writer_field] to its ID;
+//  - each delete has a precondition, `expected` or `expected_uid`;
+//  - there is no deletecollection, and a call is never sent twice.
+// Record every call that may have been sent, also those that are open when the run ends.
+inline constexpr const char* writer_field = "by";
+struct Call {
+  uint64_t id = 0;  // unique, and not 0
+  uint64_t client = 0;
+  std::string node;      // the node that received it
+  Duration asked{0};     // before it was sent
+  Duration answered{0};  // after the answer arrived, or when the client gave up
+  ApiRequest request;    // its namespace is not kept: it is that of the History
+  ApiAnswer answer;      // without an answer, the status is 0 and `reason` may say why
+};
+
+// One event of the watch that records the true history of the workload's ConfigMaps.
+struct Change {
+  bool deleted = false;
+  ApiObject object;  // its revision is that of the change, also for a deletion
+};
+
+// A range of revisions of which all changes were recorded. It begins with a list. If the recorder
+// cannot resume its watch, it lists again and begins a new span. Calls in a gap are not checked.
+// The first list is made before the first call.
+struct HistorySpan {
+  Revision from;                 // the revision of the list
+  std::vector<ApiObject> state;  // its objects
+  Revision through;              // the last event or bookmark; at least `from`
+};
+
+struct History {
+  std::string namespace_;  // exists and is not being deleted while calls are made
+  std::vector<HistorySpan> spans;
+  PackedList<Change> changes;  // of all spans, by ascending revision
+  // When a linearizable list was sent whose revision the last span has reached. Set it after the
+  // clients have stopped; otherwise the last calls are not checked.
+  Moment complete_at;
+};
+
+enum class WatchStepKind : uint8_t {
+  listed,      // the client listed, and watches from event.object.revision
+  with_state,  // it asked for initial events, not older than event.object.revision
+  event,       // it received `event`
+  expired,     // the server answered 410
+};
+struct WatchStep {
+  WatchStepKind kind = WatchStepKind::event;
+  Duration at{0};
+  std::string node;
+  ApiEvent event;
+};
+// One client's watch, which resumes on any node after its last event or bookmark.
+struct WatchRecord {
+  std::string name;
+  std::string color;  // its label selector; empty selects all
+  PackedList<WatchStep> steps;
+};
+
+struct NodeState {
+  std::string name;
+  bool responds = true;  // its own API answered a request that needs no quorum, within a second
+  // The remaining fields are the cluster's view, and count only in a current sample.
+  std::string health;   // of its Peer: Healthy, Stalled or Dead; empty if unknown
+  bool ready = true;    // its Node is Ready
+  bool serves = false;  // one of its pods is a ready endpoint of the workload's Service
+  uint64_t shards = 0;  // the number of controller shards that it hosts
+};
+
+// The state of the cluster. Take about four samples a second, also when the reads fail.
+struct Sample {
+  Duration asked{0};     // before the first request
+  Duration answered{0};  // after the last answer
+  bool current = false;  // all linearizable reads succeeded, so nothing is older than `asked`
+  std::string leader;    // empty if there is none or it is unknown
+  uint64_t term = 0;
+  std::vector<NodeState> nodes;
+  // Work that waits for a controller or the scheduler, for example "Deployment tick-3 is still
+  // observed at generation 7". The text stays the same while it waits, and changes with progress.
+  std::vector<std::string> waiting;
+  uint64_t work_done = 0;  // how many pieces of such work were finished since the run began
+};
+
+// From a watch of Nodes: a Node has got or lost the taint node.kubernetes.io/unreachable. A wrong
+// verdict is revoked too quickly for samples to show it.
+struct NodeVerdict {
+  Duration seen{0};
+  Revision revision;  // of the event
+  std::string node;
+  bool dead = false;
+};
+
+// A period in which an instance of a lease-bound pod has provably run, at `first` and at `last`.
+// Instances with the same name and different uids must not overlap.
+struct PodLifetime {
+  std::string pod;
+  Uid uid;
+  std::string node;
+  Duration first{0};
+  Duration last{0};
+};
+
+struct ProbeResult {
+  Duration asked{0};
+  Duration answered{0};
+  bool ok = false;
+  std::string node;   // the node from or through which it was made, if any
+  std::string error;  // short; empty if ok
+};
+// A probe without any limit must always succeed.
+struct ProbeRecord {
+  std::string name;  // as the user wrote it, for example "http://web/ gap<2s"
+  // The workload's own probe for "Services answer". It needs no limits: it must succeed when the
+  // cluster has had time to react to the last fault.
+  bool built_in = false;
+  std::optional<Duration> gap_max;      // the longest time for which it may keep failing
+  std::optional<Duration> latency_max;  // of a successful attempt
+  double latency_share = 1;           // the share of successful attempts that must keep latency_max
+  std::optional<double> success_min;  // the share of attempts, from 0 to 1
+  std::vector<ProbeResult> results;
+};
+
+// A wait for the cluster and the workload to be healthy again, while no fault is active: after a
+// step of the plan, or at the end. Do not record a wait that was interrupted.
+struct Convergence {
+  Duration began{0};
+  Duration ended{0};                   // when everything had converged, or the runner gave up
+  uint64_t checks = 0;                 // the number of conditions that it waited for
+  std::vector<std::string> remaining;  // a sentence for each condition that was not met
+};
+
+enum class RunEnd : uint8_t {
+  running,
+  completed,
+  interrupted,  // by the user
+  aborted,      // by the runner, for example because it lost the cluster
+};
+
+struct Run {
+  std::string name;     // of the preset or the game day
+  std::string cluster;  // the context or the server
+  std::string version;  // of shoal
+  uint64_t seed = 0;
+  WallTime started;
+  Duration planned{0};  // the time in which faults are injected
+  json::Value plan;     // as --dry-run prints it; only shown
+  std::vector<RunNode> nodes;
+  // Parts of the workload that cannot run on this cluster: the reason, by the ID of the property
+  // (report.hpp). For example, simulated pods cannot answer requests.
+  std::map<std::string, std::string> unavailable;
+
+  std::vector<FaultRecord> faults;
+  PackedList<Call> calls;
+  History history;
+  std::vector<WatchRecord> watches;
+  std::vector<Sample> samples;  // by ascending `asked`
+  std::vector<NodeVerdict> verdicts;
+  std::vector<PodLifetime> lifetimes;
+  std::vector<ProbeRecord> probes;
+  std::vector<Convergence> convergences;
+
+  Duration elapsed{0};  // keep it up to date while the run grows
+  RunEnd end = RunEnd::running;
+  std::string end_reason;  // a sentence, unless it completed
+};
+
+}  // namespace shoal::chaos

@@ -1,0 +1,126 @@
+#include "schema/base/json/writer.hpp"
+#include "tools/chaos/run/fields.hpp"
+#include "tools/chaos/run/run_file.hpp"
+
+namespace shoal::chaos {
+namespace {
+
+constexpr size_t piece_bytes = 1 << 16;
+
+// Writes a line for each field of the Run, and for each element of its lists.
+class RunWriter {
+ public:
+  explicit RunWriter(const TextSink& sink) : sink_(sink) {}
+
+  void write(const Run& run) {
+    out_.begin_object();
+    out_.plain_key("format");
+    out_.text(run_file_format);
+    out_.plain_key("version");
+    put(run_file_version);
+    fields(run, [this](std::string_view name, const auto& field) {
+      this->new_line(true);
+      out_.plain_key(name);
+      this->put(field);
+    });
+    out_.end_object();
+    out_.put('\n');
+    sink_(out_.view());
+  }
+
+  void write_lines(const PackedList<Call>& calls) {
+    for (size_t i = 0; i < calls.size(); ++i) {
+      put(calls[i]);
+      new_line(false);
+    }
+    sink_(out_.view());
+  }
+
+ private:
+  void new_line(bool after_value) {
+    if (after_value) out_.put(',');
+    out_.put('\n');
+    if (out_.size() < piece_bytes) return;
+    sink_(out_.view());
+    out_.clear();
+  }
+
+  template <class T>
+  static bool is_omitted(const T& value) {
+    if constexpr (HasFields<T> || std::is_enum_v<T>)
+      return false;
+    else if constexpr (requires { value.empty(); })
+      return value.empty();
+    else if constexpr (requires { value.has_value(); })
+      return !value.has_value();
+    else
+      return value == T{};
+  }
+
+  template <class T>
+  void put(const T& value) {
+    if constexpr (HasFields<T>) {
+      out_.begin_object();
+      fields(value, [this](std::string_view name, const auto& field) {
+        if (is_omitted(field)) return;
+        out_.plain_key(name);
+        this->put(field);
+      });
+      out_.end_object();
+    } else if constexpr (std::is_enum_v<T>) {
+      out_.text(enum_names(value)[static_cast<size_t>(value)]);
+    } else if constexpr (std::is_integral_v<T>) {
+      out_.raw(std::to_string(value));
+    } else {
+      put_list(value);
+    }
+  }
+  void put(bool value) { out_.boolean(value); }
+  void put(double value) { out_.number(value); }
+  void put(Revision value) { put(value.value); }
+  void put(Duration value) { out_.integer(value.count()); }
+  void put(WallTime value) { out_.integer(to_unix_ns(value)); }
+  void put(const std::string& value) { out_.text(value); }
+  void put(const json::Value& value) { out_.value(value); }
+  template <class T>
+  void put(const std::optional<T>& value) {
+    put(*value);
+  }
+  template <class T>
+  void put(const std::map<std::string, T>& entries) {
+    out_.begin_object();
+    for (const auto& [key, value] : entries) {
+      out_.key(key);
+      put(value);
+    }
+    out_.end_object();
+  }
+
+  template <class List>
+  void put_list(const List& list) {
+    using Element = std::decay_t<decltype(list[0])>;
+    constexpr bool own_lines = HasFields<Element> && !std::same_as<Element, ApiObject> &&
+                               !std::same_as<Element, NodeState>;
+    out_.begin_array();
+    for (size_t i = 0; i < list.size(); ++i) {
+      if (own_lines) new_line(i > 0);
+      put(list[i]);
+    }
+    out_.end_array();
+  }
+
+  const TextSink& sink_;
+  json::Writer out_;
+};
+
+}  // namespace
+
+void write_run(const Run& run, const TextSink& sink) {
+  RunWriter(sink).write(run);
+}
+
+void export_history(const Run& run, const TextSink& sink) {
+  RunWriter(sink).write_lines(run.calls);
+}
+
+}  // namespace shoal::chaos

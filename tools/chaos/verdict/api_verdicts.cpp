@@ -1,0 +1,189 @@
+// Judges the calls and the watches with the checkers of the simulator.
+
+#include <algorithm>
+
+#include "actors/chaos/checkers/api_answers.hpp"
+#include "tools/chaos/verdict/properties.hpp"
+#include "tools/chaos/verdict/wording.hpp"
+
+namespace shoal::chaos {
+namespace {
+
+// Returns whether the history is known to include every revision that existed at this time.
+bool is_complete(const Run& run, const HistoryWindow& window, Duration time) {
+  return !window.next && run.history.complete_at && time < *run.history.complete_at;
+}
+
+// Checks the calls in the order in which they were sent, one window after another.
+class CallCursor {
+ public:
+  CallCursor(const Run& run, const CallIndex& index, ApiVerdicts& verdicts, Violations& violations)
+      : run_(run),
+        index_(index),
+        verdicts_(verdicts),
+        violations_(violations),
+        checker_(run.history.spans.empty() ? Revision{} : run.history.spans.front().from) {}
+
+  void check_in(const HistoryWindow& window) {
+    for (; next_ < index_.entries().size(); ++next_) {
+      const auto& entry = index_.entries()[next_];
+      const Revision earliest = checker_.earliest_at(entry.asked);
+      if (window.next && earliest >= *window.next) return;
+      Call call = run_.calls[entry.place];
+      call.request.namespace_ = run_.history.namespace_;
+      check(entry,
+            {call.id, std::move(call.request), std::move(call.answer), std::move(call.node),
+             entry.asked, entry.answered},
+            earliest, window);
+    }
+  }
+
+  void leave_the_rest_unchecked() {
+    for (; next_ < index_.entries().size(); ++next_) count_unchecked(index_.entries()[next_]);
+  }
+
+ private:
+  void count_unchecked(const CallIndex::Entry& entry) {
+    verdicts_.linearizable.unchecked += !entry.failed;
+    verdicts_.writes_kept.unchecked += entry.wrote;
+  }
+
+  // Returns the newest revision that the call may have seen, if the window reaches that far.
+  std::optional<Revision> newest_for(const ApiCall& call, Revision earliest,
+                                     const HistoryWindow& window) const {
+    auto newest = index_.newest_at(call.answered);
+    // If these contradict the bound, the write that caused it is reported as too early.
+    if (newest) newest = std::max({*newest, earliest, proved_by(call.answer)});
+    if (newest && *newest <= window.through) return newest;
+    if (is_complete(run_, window, call.answered)) return window.through;
+    return std::nullopt;
+  }
+
+  static Revision oldest_for(const ApiCall& call, Revision earliest) {
+    if (call.request.exactly) return *call.request.exactly;
+    if (!call.request.at_least) return earliest;
+    return std::max(*call.request.at_least, proved_by(call.answer));
+  }
+
+  void check(const CallIndex::Entry& entry, ApiCall call, Revision earliest,
+             const HistoryWindow& window) {
+    const bool changed = !window.history.made_by(call.id).empty();
+    // An error such as 401 or 429 says nothing about the state, only that nothing was written.
+    if (entry.failed && !changed) return;
+    // A call that has made a change is compared only with that change.
+    const auto newest = changed ? window.through : newest_for(call, earliest, window);
+    if (!newest || (!changed && oldest_for(call, earliest) < window.from) ||
+        call.request.verb == ApiVerb::remove_collection) {
+      count_unchecked(entry);
+      return checker_.skip(std::move(call));
+    }
+    call.newest = *newest;
+    call.horizon = {UINT64_MAX};  // a client cannot know what was compacted
+    verdicts_.writes_kept.checks += entry.wrote;
+    if (checker_.check(std::move(call), window.history, violations_)) return;
+    if (entry.wrote && !changed) report_lost(run_.calls[entry.place], window);
+  }
+
+  void report_lost(Call call, const HistoryWindow& window) {
+    call.request.namespace_ = run_.history.namespace_;
+    const ApiCall lost{call.id, call.request, call.answer, call.node, call.asked, call.answered};
+    add_finding(verdicts_.writes_kept,
+                {call.asked,
+                 print(call.request) + " was acknowledged by " + call.node +
+                     ", but it is not in the history",
+                 {witness_of(lost),
+                  {std::nullopt, "no change from revision " +
+                                     std::to_string(checker_.earliest_at(call.asked).value) +
+                                     " to " + std::to_string(window.through.value) +
+                                     " was made by call " + std::to_string(call.id)}}});
+  }
+
+  const Run& run_;
+  const CallIndex& index_;
+  ApiVerdicts& verdicts_;
+  Violations& violations_;
+  ApiAnswerChecker checker_;
+  size_t next_ = 0;
+};
+
+// Checks the steps of one watch, one window after another.
+class WatchCursor {
+ public:
+  WatchCursor(const Run& run, const WatchRecord& record)
+      : run_(run),
+        record_(record),
+        watch_(record.name, {ApiVerb::list, run.history.namespace_, "", record.color}) {}
+
+  void check_in(const HistoryWindow& window, Verdict& verdict) {
+    Violations violations;
+    for (; next_ < record_.steps.size(); ++next_) {
+      const WatchStep step = record_.steps[next_];
+      const Revision revision = step.event.object.revision;
+      if (step.kind == WatchStepKind::listed) watch_.resumes_after_list(revision);
+      if (step.kind == WatchStepKind::with_state) watch_.begins_with_state(revision);
+      if (step.kind != WatchStepKind::event) continue;
+      if (watch_.awaits_state() && step.event.type == "ADDED") {
+        watch_.skip(step.event, violations);
+        continue;
+      }
+      if (window.next && revision > std::max(*window.next, window.through)) return;
+      const Revision oldest = watch_.awaits_state() ? revision : watch_.position();
+      if (oldest >= window.from &&
+          (revision <= window.through || is_complete(run_, window, step.at))) {
+        ++verdict.checks;
+        watch_.saw(step.event, window.history, violations);
+      } else {
+        ++verdict.unchecked;
+        watch_.skip(step.event, violations);
+      }
+      if (!violations.empty()) report(std::exchange(violations, {}).all().front(), step, verdict);
+    }
+  }
+
+ private:
+  static void report(Violation violation, const WatchStep& step, Verdict& verdict) {
+    violation.witness.back().at = step.at;
+    violation.witness.back().text += " from " + step.node;
+    add_finding(verdict, {step.at, violation.what, violation.witness});
+  }
+
+  const Run& run_;
+  const WatchRecord& record_;
+  ApiWatch watch_;
+  size_t next_ = 0;
+};
+
+}  // namespace
+
+ApiVerdicts judge_api(const Run& run, const CallIndex& calls, WindowSize size) {
+  ApiVerdicts verdicts{{property::writes_kept, "No acknowledged write is lost"},
+                       {property::linearizable, "Answers are linearizable"},
+                       {property::watches, "Watches keep their guarantees"}};
+  Violations of_calls, of_history;
+  HistoryWindows windows(run, calls, of_history, size);
+  CallCursor call_cursor(run, calls, verdicts, of_calls);
+  std::vector<WatchCursor> watches;
+  for (const WatchRecord& record : run.watches) watches.emplace_back(run, record);
+  while (windows.advance()) {
+    call_cursor.check_in(windows.window());
+    for (WatchCursor& watch : watches) watch.check_in(windows.window(), verdicts.watches);
+  }
+  call_cursor.leave_the_rest_unchecked();
+
+  auto& [writes, answers, events] = verdicts;
+  add_results(answers, of_calls, "api_");
+  add_results(answers, of_history, "api_answers");
+  add_results(answers, of_history, "api_writes");
+  add_results(events, of_history, "api_watch");
+  const bool no_history = run.history.spans.empty();
+  const auto why = [&](const char* text) { return no_history ? "no history was recorded" : text; };
+  return {concluded(writes, count_of(writes.checks, "acknowledged write"),
+                    why("no write was acknowledged")),
+          concluded(answers, count_of(answers.checks, "answer"), why("no call was answered")),
+          concluded(events,
+                    count_of(events.checks, "event") + " of " +
+                        count_of(run.watches.size(), "watch", "watches"),
+                    why("no watch received an event"))};
+}
+
+}  // namespace shoal::chaos

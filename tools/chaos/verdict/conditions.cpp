@@ -1,0 +1,137 @@
+#include "tools/chaos/verdict/conditions.hpp"
+
+#include <algorithm>
+
+namespace shoal::chaos {
+namespace {
+
+// The runner may learn this late that a fault was deleted.
+constexpr Duration end_noticed_max = 250ms;
+// Without a current sample for this long, the cluster may have had no leader.
+constexpr Duration sample_gap_max = 2500ms;
+
+struct FaultFamilyRow {
+  std::string_view type_part;
+  std::string_view family;
+};
+constexpr FaultFamilyRow fault_family_rows[] = {
+    {"Actor", "actors"}, {"Messages", "actors"}, {"CrashProcess", "actors"},
+    {"Link", "network"}, {"Disk", "disk"},       {"Clock", "clock"},
+    {"Pod", "pods"},     {"Stress", "pods"},     {"DNS", "pods"}};
+
+bool isolates(const FaultRecord& fault, const Run& run) {
+  if (fault.type != "CutLink" || fault.partial) return false;
+  return fault.peers.empty() || std::ranges::all_of(run.nodes, [&](const RunNode& node) {
+           return node.name == fault.node || std::ranges::count(fault.peers, node.name) > 0;
+         });
+}
+
+bool is_certain(const FaultRecord& fault, const Sample& sample) {
+  // The evidence of an active fault may be incomplete.
+  return fault.had_effect && fault.began && *fault.began <= sample.asked &&
+         sample.answered <= certainly_active_until(fault);
+}
+
+// Sets the node's health from its faults. Returns false if that health is not certain.
+bool find_health(const NodeState& state, const Sample& sample, const Run& run,
+                 const std::vector<const FaultRecord*>& active, Health& health) {
+  bool certain = true;
+  for (const FaultRecord* fault : active) {
+    if (fault->node != state.name) continue;
+    const Impact impact = impact_of(*fault, run);
+    // The guard replaces a shoald that is stopped for long.
+    const bool replaced = fault->type == "StopProcess" && state.responds;
+    if (!is_certain(*fault, sample) || replaced)
+      certain = false;
+    else if (impact == Impact::dead)
+      health = Health::dead;
+    else if (impact == Impact::hung_disk)
+      health = std::max(health, Health::impaired);
+  }
+  // A node that is silent without a fault is overloaded, or the runner has lost it.
+  return certain && (state.responds || health != Health::healthy);
+}
+
+Condition condition_of(const Sample& sample, const Run& run,
+                       const std::vector<const FaultRecord*>& active) {
+  Condition condition{&sample, {sample.asked, true, {}, sample.waiting}};
+  ClusterSample& cluster = condition.cluster;
+  cluster.calm = std::ranges::all_of(active, [&](const FaultRecord* fault) {
+    const Impact impact = impact_of(*fault, run);
+    return impact == Impact::dead || impact == Impact::hung_disk;
+  });
+  size_t healthy_voters = 0;
+  for (const NodeState& state : sample.nodes) {
+    NodeSample node{state.name, Health::healthy, state.ready, state.health == "Dead", state.serves};
+    cluster.calm &= find_health(state, sample, run, active, node.health);
+    if (node.health == Health::impaired && state.shards > 0)
+      cluster.waiting.push_back(state.name + " hosts controller shards although its disk hangs");
+    const auto member = std::ranges::find(run.nodes, state.name, &RunNode::name);
+    healthy_voters += node.health == Health::healthy && member != run.nodes.end() && member->voter;
+    cluster.nodes.push_back(std::move(node));
+  }
+  const size_t voters = std::ranges::count(run.nodes, true, &RunNode::voter);
+  cluster.calm &= 2 * healthy_voters > voters;
+  return condition;
+}
+
+}  // namespace
+
+std::string_view lane_family(const FaultRecord& fault) {
+  for (const auto& [type_part, family] : fault_family_rows)
+    if (fault.type.find(type_part) != std::string::npos) return family;
+  return "processes";
+}
+
+Impact impact_of(const FaultRecord& fault, const Run& run) {
+  const bool stops_shoald =
+      fault.type == "StopProcess" && (fault.target.empty() || fault.target == "shoald");
+  if (fault.type == "PauseNode" || fault.type == "PowerOff" || stops_shoald || isolates(fault, run))
+    return Impact::dead;
+  if (fault.type == "HangDisk") return Impact::hung_disk;
+  // Stress also slows down the pod's neighbours.
+  return lane_family(fault) == "pods" && !fault.type.starts_with("Stress") ? Impact::pod
+                                                                           : Impact::unknown;
+}
+
+bool may_be_active(const FaultRecord& fault, Duration from, Duration to) {
+  return fault.refusal.empty() && fault.requested <= to && (!fault.ended || from <= *fault.ended);
+}
+
+Duration certainly_active_until(const FaultRecord& fault) {
+  const Duration deadline = fault.requested + fault.duration;
+  return fault.ended ? std::min(deadline, *fault.ended - end_noticed_max) : deadline;
+}
+
+bool was_alone(const FaultRecord& fault, const Run& run) {
+  return std::ranges::none_of(run.faults, [&](const FaultRecord& other) {
+    return &other != &fault &&
+           may_be_active(other, fault.requested, fault.ended.value_or(run.elapsed));
+  });
+}
+
+bool node_had_fault(const Run& run, const std::string& node, Duration from, Duration to,
+                    const FaultRecord* except) {
+  return std::ranges::any_of(run.faults, [&](const FaultRecord& fault) {
+    return may_be_active(fault, from, to) && &fault != except && fault.node == node &&
+           impact_of(fault, run) != Impact::pod;
+  });
+}
+
+std::vector<Condition> conditions_of(const Run& run) {
+  std::vector<Condition> conditions;
+  std::vector<const FaultRecord*> active;
+  for (const Sample& sample : run.samples) {
+    if (!sample.current) continue;
+    const Duration previous = conditions.empty() ? sample.asked : conditions.back().cluster.now;
+    // A short fault between two samples counts for the second one.
+    active.clear();
+    for (const FaultRecord& fault : run.faults)
+      if (may_be_active(fault, previous, sample.answered)) active.push_back(&fault);
+    conditions.push_back(condition_of(sample, run, active));
+    conditions.back().cluster.calm &= sample.asked - previous <= sample_gap_max;
+  }
+  return conditions;
+}
+
+}  // namespace shoal::chaos

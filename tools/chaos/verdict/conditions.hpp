@@ -1,0 +1,44 @@
+#pragma once
+// Derives from the recorded faults how each node really was during a run. The runner knows the
+// beginning and the end of a fault only approximately. A fault therefore excuses the cluster for
+// all the time in which it may have been active, but it demands a reaction only for the time in
+// which it certainly was. Pure.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "actors/chaos/checkers/failover.hpp"
+#include "tools/chaos/run/run.hpp"
+
+namespace shoal::chaos {
+
+// What a fault does to its node.
+enum class Impact : uint8_t {
+  pod,        // it affects one pod
+  dead,       // no other node hears the node
+  hung_disk,  // the node is heard, but cannot apply the log
+  unknown,    // anything may be slow or fail, also on other nodes
+};
+Impact impact_of(const FaultRecord& fault, const Run& run);
+// Returns actors, processes, network, disk, clock or pods.
+std::string_view lane_family(const FaultRecord& fault);
+
+bool may_be_active(const FaultRecord& fault, Duration from, Duration to);
+// Returns the time until which the fault was certainly active, since it began.
+Duration certainly_active_until(const FaultRecord& fault);
+// Returns whether no other fault may have been active at the same time.
+bool was_alone(const FaultRecord& fault, const Run& run);
+// Returns whether a fault other than `except` may have affected the node itself in this period.
+bool node_had_fault(const Run& run, const std::string& node, Duration from, Duration to,
+                    const FaultRecord* except = nullptr);
+
+// The real state of the cluster during a current sample, and its beliefs.
+struct Condition {
+  const Sample* sample = nullptr;
+  ClusterSample cluster;  // its nodes are in the order of the sample's
+};
+// Returns a condition for each current sample. They point into the run.
+std::vector<Condition> conditions_of(const Run& run);
+
+}  // namespace shoal::chaos

@@ -1,0 +1,100 @@
+#include "tools/chaos/verdict/document.hpp"
+
+#include <algorithm>
+
+#include "schema/base/json/writer.hpp"
+#include "schema/model/values/time.hpp"
+#include "tools/chaos/run/fields.hpp"
+#include "tools/chaos/verdict/wording.hpp"
+
+namespace shoal::chaos {
+namespace {
+
+constexpr int64_t document_version = 1;
+
+json::Value run_json(const Run& run, const Report& report) {
+  json::Array nodes;
+  for (const RunNode& node : run.nodes) nodes.push_back(node.name);
+  return json::Members{{"name", run.name},
+                       {"cluster", run.cluster},
+                       {"shoalVersion", run.version},
+                       {"seed", std::to_string(run.seed)},  // too large for JavaScript's numbers
+                       {"started", api::Time::from_unix_ns(to_unix_ns(run.started)).to_string()},
+                       {"plannedMs", json_ms(run.planned)},
+                       {"elapsedMs", json_ms(run.elapsed)},
+                       {"end", enum_names(run.end)[static_cast<size_t>(run.end)]},
+                       {"endReason", run.end_reason},
+                       {"nodes", std::move(nodes)},
+                       {"calls", json_count(run.calls.size())},
+                       {"failedCalls", json_count(report.failed_calls)},
+                       {"faults", json_count(run.faults.size())},
+                       {"plan", run.plan}};
+}
+
+json::Value finding_json(const Finding& finding) {
+  json::Array witness;
+  for (const WitnessLine& line : finding.witness)
+    witness.push_back(json::Members{{"atMs", json_ms(line.at)}, {"text", line.text}});
+  return json::Members{
+      {"atMs", json_ms(finding.at)}, {"summary", finding.summary}, {"witness", std::move(witness)}};
+}
+
+json::Value verdict_json(const Verdict& verdict) {
+  json::Array findings;
+  for (const Finding& finding : verdict.findings) findings.push_back(finding_json(finding));
+  return json::Members{{"id", verdict.id},
+                       {"title", verdict.title},
+                       {"outcome", outcome_name(verdict.outcome)},
+                       {"expected", verdict.expected},
+                       {"checks", json_count(verdict.checks)},
+                       {"unchecked", json_count(verdict.unchecked)},
+                       {"violations", json_count(verdict.violations)},
+                       {"detail", verdict.detail},
+                       {"findings", std::move(findings)}};
+}
+
+json::Value spread_json(const std::optional<Spread>& spread) {
+  if (!spread) return {};
+  return json::Members{{"p50Ms", json_ms(spread->p50)}, {"worstMs", json_ms(spread->worst)}};
+}
+
+json::Value row_json(const RecoveryRow& row) {
+  return json::Members{{"fault", row.fault},
+                       {"target", row.target},
+                       {"count", json_count(row.count)},
+                       {"withoutEffect", json_count(row.without_effect)},
+                       {"detect", spread_json(row.detect)},
+                       {"restart", spread_json(row.restart)},
+                       {"useful", spread_json(row.useful)},
+                       {"clientErrors", json_count(row.client_errors)}};
+}
+
+}  // namespace
+
+json::Value json_ms(std::optional<Duration> time) {
+  json::Value ms;
+  if (time) ms = static_cast<double>(*time / 1us) / 1000;
+  return ms;
+}
+
+json::Value json_count(uint64_t count) {
+  return static_cast<int64_t>(std::min<uint64_t>(count, INT64_MAX));
+}
+
+std::string report_json(const Run& run, const Report& report) {
+  json::Array verdicts, recovery;
+  for (const Verdict& verdict : report.verdicts) verdicts.push_back(verdict_json(verdict));
+  for (const RecoveryRow& row : report.recovery) recovery.push_back(row_json(row));
+  const json::Value document =
+      json::Members{{"version", document_version},
+                    {"result", result_name(report.result)},
+                    {"headline", report.headline},
+                    {"reasons", json::Array(report.reasons.begin(), report.reasons.end())},
+                    {"run", run_json(run, report)},
+                    {"verdicts", std::move(verdicts)},
+                    {"recovery", std::move(recovery)},
+                    {"timeline", timeline_json(run, report)}};
+  return json::print(document) + "\n";
+}
+
+}  // namespace shoal::chaos

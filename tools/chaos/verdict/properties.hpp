@@ -1,0 +1,45 @@
+#pragma once
+// The functions that judge single properties of a run. judge() combines them. Pure.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "tools/chaos/verdict/conditions.hpp"
+#include "tools/chaos/verdict/history_windows.hpp"
+#include "tools/chaos/verdict/report.hpp"
+
+namespace shoal::chaos {
+
+inline constexpr size_t findings_max = 5;  // for one property
+
+// Counts a violation, and keeps it if it is among the first ones.
+void add_finding(Verdict& verdict, Finding finding);
+// Takes the checks and the violations of the checkers whose names begin with `prefix`.
+void add_results(Verdict& verdict, const Violations& violations, std::string_view prefix);
+// Sets the outcome. `checked` describes the checks; `otherwise` says why there were none.
+Verdict concluded(Verdict verdict, std::string checked, std::string otherwise);
+
+struct ApiVerdicts {
+  Verdict writes_kept, linearizable, watches;
+};
+ApiVerdicts judge_api(const Run& run, const CallIndex& calls, WindowSize size = {});
+
+struct FailoverVerdicts {
+  Verdict dead_nodes_leave, living_nodes_stay, controllers_progress;
+};
+FailoverVerdicts judge_failover(const Run& run, const CallIndex& calls,
+                                const std::vector<Condition>& conditions);
+
+Verdict judge_lease_bound_pods(const Run& run);
+Verdict judge_actors_return(const Run& run);
+Verdict judge_convergence(const Run& run);
+Verdict judge_fault_ends(const Run& run);
+
+Verdict judge_services(const Run& run, const std::vector<Condition>& conditions);
+Verdict judge_probe(const Run& run, const ProbeRecord& probe, size_t number);
+
+// Fills in the recovery table, the recovery of each fault, and the buckets of calls.
+void measure_recovery(const Run& run, const CallIndex& calls, Report& report);
+
+}  // namespace shoal::chaos

@@ -1,0 +1,159 @@
+// Measures how long the cluster took to recover from each fault, and what clients saw of it.
+
+#include <algorithm>
+#include <map>
+
+#include "tools/chaos/verdict/properties.hpp"
+
+namespace shoal::chaos {
+namespace {
+
+constexpr int64_t buckets_max = 2000;
+constexpr Duration bucket_min = 250ms;
+// An error that begins this soon after a recovery still counts for the fault.
+constexpr Duration errors_linger = 500ms;
+constexpr Duration useful_search_max = 5min;
+
+std::optional<Spread> spread_of(std::vector<Duration> times) {
+  if (times.empty()) return std::nullopt;
+  std::ranges::sort(times);
+  return Spread{times[(times.size() - 1) / 2], times.back()};
+}
+
+// The failed calls and probes.
+class ClientErrors {
+ public:
+  ClientErrors(const Run& run, const CallIndex& calls) {
+    for (const auto& entry : calls.entries())
+      if (entry.failed) add(entry.asked, entry.answered);
+    for (const ProbeRecord& probe : run.probes)
+      for (const ProbeResult& result : probe.results)
+        if (!result.ok) add(result.asked, result.answered);
+    std::ranges::sort(asked_);
+    std::ranges::sort(answered_);
+  }
+  uint64_t during(Duration from, Duration to) const {
+    const auto begun = std::ranges::upper_bound(asked_, to) - asked_.begin();
+    const auto over = std::ranges::lower_bound(answered_, from) - answered_.begin();
+    return begun > over ? begun - over : 0;
+  }
+
+ private:
+  void add(Duration asked, Duration answered) {
+    asked_.push_back(asked);
+    answered_.push_back(answered);
+  }
+  std::vector<Duration> asked_, answered_;
+};
+
+// Returns when the cluster was first seen to regard the fault's node as dead or stalled.
+Moment first_suspicion(const Run& run, const FaultRecord& fault) {
+  const Duration until = fault.ended.value_or(run.elapsed);
+  for (const NodeVerdict& verdict : run.verdicts)
+    if (verdict.dead && verdict.node == fault.node && verdict.seen >= *fault.began &&
+        verdict.seen <= until)
+      return verdict.seen;
+  auto sample = std::ranges::lower_bound(run.samples, *fault.began, {}, &Sample::asked);
+  for (; sample != run.samples.end() && sample->asked <= until; ++sample)
+    for (const NodeState& state : sample->nodes)
+      if (sample->current && state.name == fault.node &&
+          (state.health == "Dead" || state.health == "Stalled"))
+        return sample->answered;
+  return std::nullopt;
+}
+
+// Returns when the first write was acknowledged that was sent after this time, to this node or,
+// if the name is empty, to any node.
+Moment first_write_after(const Run& run, const CallIndex& calls, Duration time,
+                         const std::string& node) {
+  Moment first;
+  for (auto entry = calls.sent_after(time); entry != calls.entries().end(); ++entry) {
+    if (entry->asked >= first.value_or(time + useful_search_max)) break;
+    if (!entry->wrote || (first && entry->answered >= *first)) continue;
+    if (node.empty() || run.calls[entry->place].node == node) first = entry->answered;
+  }
+  return first;
+}
+
+FaultRecovery recovery_of(const FaultRecord& fault, const Run& run, const CallIndex& calls,
+                          const ClientErrors& errors) {
+  if (!fault.began) return {};
+  Moment detected = fault.detected, useful = fault.useful;
+  const std::string_view family = lane_family(fault);
+  if (family != "actors" && family != "pods") {
+    if (!detected) detected = first_suspicion(run, fault);
+    if (!useful)
+      useful = fault.restarted ? first_write_after(run, calls, *fault.restarted, fault.node)
+                               : first_write_after(run, calls, *fault.began, "");
+  }
+  const auto since_beginning = [&](Moment time) -> std::optional<Duration> {
+    if (!time) return std::nullopt;
+    return std::max(*time - *fault.began, Duration(0));
+  };
+  const Duration over = std::max(fault.ended.value_or(run.elapsed), useful.value_or(Duration(0)));
+  return {since_beginning(detected), since_beginning(fault.restarted), since_beginning(useful),
+          errors.during(*fault.began, over + errors_linger)};
+}
+
+std::string target_type_of(const FaultRecord& fault) {
+  if (!fault.actor_type.empty()) return fault.actor_type;
+  const std::string_view family = lane_family(fault);
+  if (family == "pods") return "pod";
+  return fault.target.empty() ? "node" : fault.target;
+}
+
+std::vector<RecoveryRow> recovery_table(const Run& run, const std::vector<FaultRecovery>& faults) {
+  std::map<std::pair<std::string, std::string>, std::vector<size_t>> groups;
+  for (size_t i = 0; i < run.faults.size(); ++i)
+    if (run.faults[i].refusal.empty())
+      groups[{run.faults[i].type, target_type_of(run.faults[i])}].push_back(i);
+  std::vector<RecoveryRow> rows;
+  for (const auto& [key, members] : groups) {
+    RecoveryRow row{key.first, key.second, members.size()};
+    std::vector<Duration> detect, restart, useful;
+    for (const size_t i : members) {
+      row.client_errors += faults[i].client_errors;
+      row.without_effect += run.faults[i].ended && !run.faults[i].had_effect;
+      if (!run.faults[i].had_effect) continue;
+      if (faults[i].detect) detect.push_back(*faults[i].detect);
+      if (faults[i].restart) restart.push_back(*faults[i].restart);
+      if (faults[i].useful) useful.push_back(*faults[i].useful);
+    }
+    row.detect = spread_of(detect);
+    row.restart = spread_of(restart);
+    row.useful = spread_of(useful);
+    rows.push_back(std::move(row));
+  }
+  return rows;
+}
+
+void fill_buckets(const Run& run, const CallIndex& calls, Report& report) {
+  const Duration elapsed = std::max(run.elapsed, Duration(0));
+  for (report.bucket = bucket_min; elapsed / report.bucket >= buckets_max;) report.bucket *= 2;
+  report.calls.resize(elapsed / report.bucket + 1);
+  auto entry = calls.entries().begin();
+  for (size_t i = 0; i < report.calls.size(); ++i) {
+    CallBucket& bucket = report.calls[i];
+    const Duration end = i + 1 == report.calls.size() ? Duration::max()
+                                                      : report.bucket * static_cast<int64_t>(i + 1);
+    std::vector<Duration> latencies;
+    for (; entry != calls.entries().end() && entry->asked < end; ++entry) {
+      ++(entry->failed ? bucket.failed : bucket.ok);
+      if (!entry->failed) latencies.push_back(entry->answered - entry->asked);
+    }
+    bucket.latency = spread_of(std::move(latencies));
+    report.failed_calls += bucket.failed;
+  }
+}
+
+}  // namespace
+
+void measure_recovery(const Run& run, const CallIndex& calls, Report& report) {
+  const ClientErrors errors(run, calls);
+  for (const FaultRecord& fault : run.faults)
+    report.faults.push_back(recovery_of(fault, run, calls, errors));
+  report.recovery = recovery_table(run, report.faults);
+  fill_buckets(run, calls, report);
+}
+
+}  // namespace shoal::chaos

@@ -1,0 +1,118 @@
+#include "tools/chaos/verdict/report.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "tools/chaos/verdict/properties.hpp"
+#include "tools/chaos/verdict/wording.hpp"
+
+namespace shoal::chaos {
+namespace {
+
+constexpr size_t fault_reasons_max = 10;
+
+std::vector<Verdict> verdicts_of(const Run& run, const CallIndex& calls) {
+  const auto conditions = conditions_of(run);
+  const ApiVerdicts api = judge_api(run, calls);
+  const FailoverVerdicts failover = judge_failover(run, calls, conditions);
+  std::vector<Verdict> verdicts = {api.writes_kept,
+                                   api.linearizable,
+                                   api.watches,
+                                   judge_lease_bound_pods(run),
+                                   judge_actors_return(run),
+                                   failover.dead_nodes_leave,
+                                   failover.living_nodes_stay,
+                                   failover.controllers_progress,
+                                   judge_services(run, conditions),
+                                   judge_convergence(run),
+                                   judge_fault_ends(run)};
+  size_t probes = 0;
+  for (const ProbeRecord& probe : run.probes)
+    if (!probe.built_in) verdicts.push_back(judge_probe(run, probe, ++probes));
+  for (Verdict& verdict : verdicts) {
+    const auto reason = run.unavailable.find(verdict.id);
+    if (verdict.outcome != Outcome::never_exercised) {
+      verdict.expected = true;
+    } else if (reason != run.unavailable.end()) {
+      verdict.expected = false;
+      verdict.detail = reason->second;
+    }
+  }
+  return verdicts;
+}
+
+// Returns why a fault leaves the run inconclusive, or an empty string.
+std::string doubt_about(const FaultRecord& fault, bool run_is_over) {
+  if (!fault.refusal.empty()) return "was refused: " + fault.refusal;
+  if (!fault.ended) return run_is_over ? "is not known to have ended" : "";
+  if (fault.had_effect) return "";
+  return "shows no effect" + (fault.evidence.empty() ? "" : ": " + fault.evidence);
+}
+
+std::vector<std::string> doubts_about(const Run& run, const std::vector<Verdict>& verdicts) {
+  std::vector<std::string> reasons;
+  const std::string why = run.end_reason.empty() ? "." : ": " + run.end_reason;
+  if (run.end == RunEnd::interrupted) reasons.push_back("The run was interrupted" + why);
+  if (run.end == RunEnd::aborted) reasons.push_back("The run was aborted" + why);
+  size_t faults = 0;
+  for (const FaultRecord& fault : run.faults) {
+    const std::string doubt = doubt_about(fault, run.end != RunEnd::running);
+    if (!doubt.empty() && ++faults <= fault_reasons_max)
+      reasons.push_back(fmt::format("The fault {} ({}) {}", fault.name, fault_label(fault), doubt));
+  }
+  if (faults > fault_reasons_max)
+    reasons.push_back(fmt::format("There is no evidence for {} either.",
+                                  count_of(faults - fault_reasons_max, "other fault")));
+  // A run that did not complete is expected to have missed properties.
+  if (run.end != RunEnd::completed) return reasons;
+  if (run.faults.empty()) reasons.push_back("No fault was injected.");
+  for (const Verdict& verdict : verdicts) {
+    if (verdict.outcome == Outcome::never_exercised && verdict.expected)
+      reasons.push_back(
+          fmt::format("\"{}\" was never exercised: {}.", verdict.title, verdict.detail));
+    if (verdict.outcome == Outcome::held && verdict.unchecked > verdict.checks)
+      reasons.push_back(
+          fmt::format("\"{}\" is mostly unchecked: {}.", verdict.title, verdict.detail));
+  }
+  return reasons;
+}
+
+void set_result(const Run& run, Report& report) {
+  const auto count = [&](Outcome outcome) -> uint64_t {
+    return std::ranges::count(report.verdicts, outcome, &Verdict::outcome);
+  };
+  const std::string held = count_of(count(Outcome::held), "property", "properties");
+  if (const uint64_t violated = count(Outcome::violated)) {
+    report.result = RunResult::violated;
+    report.headline = fmt::format("{} of {} properties {} violated.", violated,
+                                  report.verdicts.size(), violated == 1 ? "was" : "were");
+  } else if (run.end == RunEnd::running) {
+    report.result = RunResult::running;
+    report.headline = fmt::format("The run has not ended. So far, {} held.", held);
+  } else if (!report.reasons.empty()) {
+    report.result = RunResult::inconclusive;
+    report.headline = "No property was violated, but the run does not prove that all of them hold.";
+  } else {
+    report.result = RunResult::held;
+    report.headline = fmt::format("{} held under {}.", held, count_of(run.faults.size(), "fault"));
+  }
+}
+
+}  // namespace
+
+Report judge(const Run& run) {
+  const CallIndex calls(run.calls);
+  Report report;
+  report.verdicts = verdicts_of(run, calls);
+  report.reasons = doubts_about(run, report.verdicts);
+  set_result(run, report);
+  measure_recovery(run, calls, report);
+  return report;
+}
+
+int exit_code(const Report& report) {
+  return report.result == RunResult::held ? 0 : report.result == RunResult::violated ? 1 : 3;
+}
+
+}  // namespace shoal::chaos

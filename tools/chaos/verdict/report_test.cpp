@@ -1,0 +1,237 @@
+// Tests the verdicts about nodes, faults and probes, the result of a run, and its presentations.
+
+#include "tools/chaos/verdict/report.hpp"
+
+#include <gtest/gtest.h>
+
+#include "schema/base/golden/golden.hpp"
+#include "tools/chaos/run/run_file.hpp"
+#include "tools/chaos/verdict/testing/invented_run.hpp"
+
+namespace shoal::chaos {
+namespace {
+
+class Judging : public testing::Test {
+ protected:
+  // Returns the IDs of the violated properties, or else the result.
+  std::string result() {
+    report = judge(run);
+    std::string ids;
+    for (const Verdict& verdict : report.verdicts)
+      if (verdict.outcome == Outcome::violated) ids += (ids.empty() ? "" : " ") + verdict.id;
+    EXPECT_EQ(ids.empty(), exit_code(report) != 1);
+    return !ids.empty() ? ids : exit_code(report) == 0 ? "held" : "inconclusive";
+  }
+  const Verdict& verdict(std::string_view id) {
+    return *std::ranges::find(report.verdicts, id, &Verdict::id);
+  }
+  // n3 is paused from 10 s to 20 s, and the cluster reacts correctly.
+  void pause_n3() {
+    add_fault(run, "PauseNode", "n3", 10s, 20s).evidence = "paused 4 processes";
+    change_node(run, "n3", 10s, 20s, [](NodeState& state) { state.responds = false; });
+    change_node(run, "n3", 11500ms, 21s, mark_dead);
+    declare_dead("n3", 11300ms, 11300ms);
+  }
+  void declare_dead(const std::string& node, Duration made, Duration seen) {
+    Revision revision;
+    for (size_t i = 0; run.calls[i].answered < made; ++i)
+      revision = std::max(revision, proved_by(run.calls[i].answer));
+    run.verdicts.push_back({seen, revision.next(), node, true});
+  }
+  FaultRecord& kill_raft(Duration at) {
+    FaultRecord& fault = add_fault(run, "KillActor", "n1", at, at + 20ms);
+    fault.target = "n1/raft";
+    fault.actor_type = "raft";
+    fault.detected = at + 300us;
+    fault.restarted = at + at / 1000;
+    fault.useful = at + 15ms;
+    return fault;
+  }
+  ProbeRecord& add_probe(ProbeRecord probe) {
+    probe.results = run.probes[0].results;
+    return run.probes.emplace_back(std::move(probe));
+  }
+
+  chaos::Run run = invented_run(60s, 200ms);
+  Report report;
+};
+
+TEST_F(Judging, properties_that_the_plan_cannot_exercise_do_not_matter) {
+  kill_raft(2s);
+  EXPECT_EQ(result(), "held");
+  EXPECT_EQ(verdict(property::dead_nodes_leave).outcome, Outcome::never_exercised);
+  run.probes.clear();
+  EXPECT_EQ(result(), "inconclusive");
+  run.unavailable[property::services_answer] = "the pods are simulated";
+  EXPECT_EQ(result(), "held");
+}
+
+TEST_F(Judging, a_run_needs_faults_with_evidence_and_an_end) {
+  EXPECT_EQ(result(), "inconclusive");
+  pause_n3();
+  EXPECT_EQ(result(), "held");
+  run.end = RunEnd::interrupted;
+  EXPECT_EQ(result(), "inconclusive");
+  run.end = RunEnd::running;
+  EXPECT_EQ(judge(run).result, RunResult::running);
+  run.end = RunEnd::completed;
+  kill_raft(40s).had_effect = false;
+  EXPECT_EQ(result(), "inconclusive");
+  run.faults.back() = {.name = "refused", .refusal = "faults are not allowed"};
+  EXPECT_EQ(result(), "inconclusive");
+}
+
+TEST_F(Judging, a_dead_node_must_leave_the_endpoints_while_the_cluster_can_act) {
+  pause_n3();
+  change_node(run, "n3", 10s, 20s, [](NodeState& state) { state.serves = true; });
+  EXPECT_EQ(result(), "dead-nodes-leave");
+  for (const char* type : {"PauseNode", "SuspendActor"}) {
+    add_fault(run, type, "n2", 12s, 19s);
+    EXPECT_EQ(result(), "held") << type;
+    run.faults.pop_back();
+  }
+  for (Sample& sample : run.samples) sample.current = sample.asked < 10s || sample.asked > 21s;
+  EXPECT_EQ(result(), "inconclusive");
+}
+
+TEST_F(Judging, a_partial_cut_is_no_death) {
+  add_fault(run, "CutLink", "n3", 10s, 20s).peers = {"n2"};
+  declare_dead("n2", 12s, 12s);
+  EXPECT_EQ(result(), "held");
+  run.faults[0].peers = {"n1", "n2"};
+  EXPECT_EQ(result(), "dead-nodes-leave living-nodes-stay");
+}
+
+TEST_F(Judging, a_node_that_resumes_must_not_declare_another_dead) {
+  pause_n3();
+  declare_dead("n3", 12s, 50s);
+  EXPECT_EQ(result(), "held") << "this event only arrived late";
+  declare_dead("n1", 20100ms, 20100ms);
+  EXPECT_EQ(result(), "living-nodes-stay");
+  change_node(run, "n1", 19s, 20s, [](NodeState& state) { state.responds = false; });
+  EXPECT_EQ(result(), "held") << "n1 was overloaded";
+}
+
+TEST_F(Judging, a_node_that_has_returned_must_not_stay_dead) {
+  pause_n3();
+  change_node(run, "n3", 20s, 34s, mark_dead);
+  EXPECT_EQ(result(), "held");
+  change_node(run, "n3", 20s, 40s, mark_dead);
+  EXPECT_EQ(result(), "living-nodes-stay");
+}
+
+TEST_F(Judging, shards_must_leave_a_node_whose_disk_hangs) {
+  add_fault(run, "HangDisk", "n2", 10s, 20s);
+  EXPECT_EQ(result(), "controllers-progress");
+  change_node(run, "n2", 13s, 23s, [](NodeState& state) { state.shards = 0; });
+  EXPECT_EQ(result(), "held");
+  for (Sample& sample : run.samples)
+    if (sample.asked > 30s) sample.waiting = {"Deployment tick is observed at generation 7"};
+  EXPECT_EQ(result(), "controllers-progress");
+}
+
+TEST_F(Judging, a_killed_actor_must_return) {
+  kill_raft(2s).restarted.reset();
+  run.faults[0].seen_down = 3s;
+  EXPECT_EQ(result(), "inconclusive");
+  run.faults[0].seen_down = 12s;
+  EXPECT_EQ(result(), "actors-return");
+  kill_raft(1s);
+  EXPECT_EQ(result(), "held") << "it may be degraded";
+}
+
+TEST_F(Judging, a_restarted_process_is_useful_when_its_own_node_acknowledges_a_write) {
+  add_fault(run, "KillProcess", "n2", 10s, 12s).restarted = 12s;
+  rewrite(run.calls, [](const Call& call) { return call.node != "n2" || call.asked > 20s; });
+  EXPECT_GT(judge(run).faults.at(0).useful, 10s);
+}
+
+TEST_F(Judging, a_fault_must_end_on_time_unless_its_node_was_down) {
+  add_fault(run, "SlowDisk", "n2", 10s, 17s).overrun = 4s;
+  EXPECT_EQ(result(), "faults-end");
+  add_fault(run, "PowerOff", "n2", 12s, 16s);
+  EXPECT_EQ(result(), "held");
+  run.faults.resize(1);
+  run.faults[0].ended.reset();
+  run.faults[0].seen_active = 30s;
+  EXPECT_EQ(result(), "faults-end");
+}
+
+TEST_F(Judging, instances_of_a_lease_bound_pod_must_not_overlap) {
+  pause_n3();
+  run.lifetimes = {{"db-0", "b", "n1", 18s, 60s}, {"db-1", "c", "n1", 0s, 60s}};
+  run.lifetimes.push_back({"db-0", "a", "n3", 0s, 14s});
+  EXPECT_EQ(result(), "held");
+  EXPECT_EQ(verdict(property::lease_bound_pods).checks, 1u);
+  run.lifetimes.push_back({"db-0", "a", "n3", 20s, 20s});
+  EXPECT_EQ(result(), "lease-bound-pods");
+}
+
+TEST_F(Judging, a_service_must_answer_once_the_cluster_has_reacted) {
+  pause_n3();
+  fail_attempts(run.probes[0], 10s, 16s);
+  fail_attempts(run.probes[0], 40s, 41s);
+  EXPECT_EQ(result(), "held");
+  fail_attempts(run.probes[0], 40s, 46s);
+  EXPECT_EQ(result(), "services-answer");
+}
+
+TEST_F(Judging, a_wait_that_gives_up_is_a_violation) {
+  pause_n3();
+  run.convergences.push_back({21s, 51s, 5, {"Deployment web has 2 of 3 ready pods"}});
+  EXPECT_EQ(result(), "converges");
+}
+
+TEST_F(Judging, each_limit_of_a_probe_is_checked) {
+  pause_n3();
+  const auto with = [&](ProbeRecord probe, const char* origin = "n1") {
+    run.probes.resize(1);
+    ProbeRecord& added = add_probe(std::move(probe));
+    fail_attempts(added, 10s, 13s);
+    added.results[0].answered += 200ms;
+    for (ProbeResult& attempt : added.results) attempt.node = origin;
+    return result();
+  };
+  EXPECT_EQ(with({}), "probe-1");
+  EXPECT_EQ(with({}, "n3"), "held") << "its origin was paused";
+  EXPECT_EQ(with({.gap_max = 3s}), "held");
+  EXPECT_EQ(with({.gap_max = 2s}), "probe-1");
+  EXPECT_EQ(with({.success_min = 0.95}), "held");
+  EXPECT_EQ(with({.success_min = 0.96}), "probe-1");
+  EXPECT_EQ(with({.latency_max = 100ms, .latency_share = 0.99}), "held");
+  EXPECT_EQ(with({.latency_max = 100ms}), "probe-1");
+}
+
+TEST_F(Judging, the_document_of_a_long_and_restless_run_is_bounded) {
+  run = invented_run(1h, 10s);
+  for (size_t i = 0; i < run.samples.size(); i += 2) run.samples[i].current = false;
+  EXPECT_LT(report_json(run, judge(run)).size(), 400'000u);
+  EXPECT_FALSE(report_json({}, judge({})).empty());
+}
+
+TEST_F(Judging, the_presentations_show_the_whole_report) {
+  for (const Duration at : {2s, 4s, 6s}) kill_raft(at);
+  pause_n3();
+  add_fault(run, "HangDisk", "n2", 30s, 40s).description = "hang the disk of n2 for 10s";
+  add_fault(run, "DelayLink", "n1", 45s, 50s).had_effect = false;
+  fail_attempts(add_probe({.name = "http://web/ gap<2s", .gap_max = 2s}), 10s, 13s);
+  for (uint64_t id : {200, 201})
+    run.calls.push_back(
+        {id + 1000, 0, "n3", 21s, 21002ms, {ApiVerb::create, "", "k9"}, {409, "AlreadyExists"}});
+  std::string saved;
+  write_run(run, [&](std::string_view piece) { saved += piece; });
+  run = read_run(saved).value();
+  EXPECT_EQ(result(), "linearizable controllers-progress probe-1");
+  EXPECT_EQ(golden::check_text("testdata/summary.txt", report_text(run, report)), "");
+  EXPECT_EQ(golden::check_text("testdata/junit.xml", report_junit(run, report)), "");
+  EXPECT_EQ(golden::check_text("testdata/sample_report.json", report_json(run, report)), "");
+}
+
+TEST_F(Judging, texts_of_a_run_cannot_control_the_terminal_or_break_the_xml) {
+  run.name = "\x1b[2J<\xff";
+  EXPECT_TRUE(report_text(run, judge(run)).starts_with("Run ?[2J<\uFFFD "));
+  EXPECT_NE(report_junit(run, judge(run)).find("?[2J&#60;\uFFFD"), std::string::npos);
+}
+
+}  // namespace
+}  // namespace shoal::chaos

@@ -1,0 +1,25 @@
+#pragma once
+// The words and number formats that all presentations of a report share. Pure.
+
+#include <string>
+#include <string_view>
+
+#include "tools/chaos/verdict/report.hpp"
+
+namespace shoal::chaos {
+
+std::string_view outcome_name(Outcome outcome);
+std::string_view result_name(RunResult result);
+
+std::string grouped_digits(uint64_t number);  // 12,345
+// Returns for example "1 kill" or "1,200 kills".
+std::string count_of(uint64_t number, std::string_view singular, std::string_view plural = "");
+std::string short_duration(Duration time);  // 0.4 ms, 12 ms, 1.3 s
+// Returns the fault's description, or else its type and its node.
+std::string fault_label(const FaultRecord& fault);
+// Returns the time and the text of a line, aligned with other such lines.
+std::string witness_text(const WitnessLine& line);
+// Replaces control characters other than line breaks, and invalid UTF-8.
+std::string printable_text(std::string_view text);
+
+}  // namespace shoal::chaos
