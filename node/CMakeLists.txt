@@ -2,5 +2,5 @@
 shoal_subfolders()
 
 # One program, the same on every node.
-shoal_program(shoald SOURCES main.cpp heap.cpp LINKS node_daemon options watchdog logging EXTERNAL jemalloc)
-add_dependencies(shoald shoal-guard shoal-shim)
+shoal_program(shoald SOURCES main.cpp heap.cpp LINKS node_daemon options watchdog logging planted EXTERNAL jemalloc)
+add_dependencies(shoald shoal-guard shoal-shim shoal-stress)

@@ -122,7 +122,10 @@ TransactionOutcome Store::Machine::apply_transaction(const Bytes& bytes, Applied
   const auto* origin = find_record(state.records, record_key::origin, transaction.origin.name);
   const uint64_t instance = origin ? origin->number : 0;
   const bool opening = opens_itself(transaction, instance);
-  if (!opening && !planted::on(planted::Bug::write_repeated_after_retry)) {
+  // The planted bug spares the opening of an origin; otherwise no node could write after it joined.
+  const bool forgets =
+      planted::on(planted::Bug::write_repeated_after_retry) && transaction.sequence.value > 1;
+  if (!opening && !forgets) {
     if (const auto known = origins.known(transaction.origin, transaction.sequence)) {
       out.outcome = *known;
       // After a restore no instance is open, but the next one must still exceed the last one.
