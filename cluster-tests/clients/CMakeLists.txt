@@ -99,6 +99,12 @@ add_test(NAME go_clients CONFIGURATIONS Clients
 set_tests_properties(go_clients PROPERTIES FIXTURES_REQUIRED go_clients TIMEOUT 1200
                      ENVIRONMENT PROGRAMS=${bin})
 
+# Porcupine and `shoal chaos check` must agree on the history of a real run, and on falsified copies of it.
+add_test(NAME porcupine CONFIGURATIONS Clients
+         COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/porcupine_agrees
+                 --programs $<TARGET_FILE_DIR:shoald>)
+set_tests_properties(porcupine PROPERTIES TIMEOUT 1800)
+
 # The programs of tools/envtest, without and with controller-runtime.
 add_test(NAME envtest COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/envtest_test.py)
 add_test(NAME controller_runtime CONFIGURATIONS Clients
