@@ -9,9 +9,10 @@ namespace {
 constexpr Duration grace_max = std::chrono::hours(24 * 365);  // keeps deadlines from overflowing
 
 // Errors of the runtime itself keep their code, because the agent retries them without backoff.
+// It does the same for not_found, and replaces the sandbox.
 Status failed_as(Code code, const Status& failure) {
   if (failure.ok() || failure.code() == Code::unavailable) return failure;
-  return {code, failure.message()};
+  return {has_lost_sandbox(failure) ? Code::not_found : code, failure.message()};
 }
 
 // Older runtimes ignore the fields of a mount that they do not know.

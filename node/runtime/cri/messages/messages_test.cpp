@@ -125,5 +125,12 @@ TEST(CriRequests, a_sandbox_keeps_the_ids_of_its_user_namespace) {
   EXPECT_EQ(first_id_of(sandbox_config({}, "n1", "/logs", {}, 1u << 30)), 1u << 30);
 }
 
+TEST(CriResponses, tell_a_dead_sandbox_from_a_container_that_cannot_start) {
+  EXPECT_TRUE(has_lost_sandbox(
+      {Code::not_found, "failed to get sandbox container task: no running task found"}));
+  EXPECT_TRUE(has_lost_sandbox({Code::internal, "sandbox container \"7b61\" is not running"}));
+  EXPECT_FALSE(has_lost_sandbox({Code::not_found, "failed to resolve image \"a\": not found"}));
+}
+
 }  // namespace
 }  // namespace shoal::runtime::cri

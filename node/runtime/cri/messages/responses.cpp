@@ -209,6 +209,13 @@ Protections read_protections(const v1::StatusResponse& verbose_status, std::stri
   return offered;
 }
 
+// The codes of these errors are also those of a missing image or a wrong command.
+bool has_lost_sandbox(const Status& failure) {
+  const std::string& text = failure.message();
+  return text.starts_with("failed to get sandbox container task") ||
+         (text.starts_with("sandbox container ") && text.ends_with(" is not running"));
+}
+
 std::string read_problem(const v1::StatusResponse& status) {
   for (const auto& [type, holds, reason, message] : status.status.conditions) {
     if (holds || (type != "RuntimeReady" && type != "NetworkReady")) continue;

@@ -71,4 +71,8 @@ Protections read_protections(const v1::StatusResponse& verbose_status, std::stri
 // Returns why the runtime or its network is not ready; empty if they are.
 std::string read_problem(const v1::StatusResponse& status);
 
+// Returns whether a container could not be created or started because its sandbox has died. For a
+// moment, containerd still lists such a sandbox as ready.
+bool has_lost_sandbox(const Status& failure);
+
 }  // namespace shoal::runtime::cri
