@@ -84,19 +84,20 @@ std::vector<CallerEvent> CallerLog::read(std::string_view line, Duration arrived
 
   if (offset_) *offset_ += std::max<Duration>(written - offset_from_, 0s) / drift_divisor;
   offset_from_ = written;
-  const std::optional<Duration> before = offset_;
   if (offset_ && held_.back().lag <= *offset_ + caller_time_error) {
     offset_ = std::min(*offset_, held_.back().lag);
   } else if (const auto lag = steady_lag()) {
+    // The clock has stood still. Earlier lines may belong to either offset.
+    if (offset_)
+      std::erase_if(held_, [&](const Line& held) {
+        return written - held.written >= steady_for - steady_within;
+      });
     offset_ = lag;
   } else {
     return {};
   }
-  // If the offset has grown, the lines before the steady ones may belong to either offset.
-  const bool stood_still = before && *offset_ > *before;
   std::vector<CallerEvent> events;
   for (Line& held : std::exchange(held_, {})) {
-    if (stood_still && std::chrono::abs(held.lag - *offset_) > steady_within) continue;
     held.event.result.asked += *offset_;
     held.event.result.answered += *offset_;
     events.push_back(std::move(held.event));

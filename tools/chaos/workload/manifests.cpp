@@ -11,7 +11,12 @@ namespace {
 
 // The process runtime has no image, so the scripts call every program through busybox. They avoid
 // `wget -T`, which crashes in Debian's build.
+// The web pods keep looking up the name in their argument, so that a fault of DNS has an effect.
 constexpr const char* web_script = R"(echo ok > /srv/chaos/index.html
+while [ -n "$1" ]; do
+  busybox timeout 1 busybox wget -q -Y off -O /dev/null "http://$1/" 2>/dev/null
+  busybox sleep 0.5
+done &
 exec busybox httpd -f -p "$POD_IP:8080" -h /srv/chaos
 )";
 
@@ -116,7 +121,9 @@ void add_site(const json::Value& node, PodSites& sites) {
   for (const auto& address : json::list_at(json::at(node, "status"), "addresses"))
     if (json::text_at(address, "type") == "InternalIP" &&
         json::text_at(address, "address").starts_with("127."))
-      sites.no_calls = "the nodes have no pod network, as in a local cluster without root";
+      sites.loopback = true;
+  if (sites.loopback)
+    sites.no_calls = "the nodes have no pod network, as in a local cluster without root";
 }
 
 }  // namespace
@@ -165,8 +172,8 @@ size_t web_replicas(const PodSettings& settings) {
   return std::max<size_t>(settings.hostnames.size(), 2);
 }
 
-std::string web_manifest(const PodSettings& settings) {
-  auto spec = pod_spec(settings, web_script);
+std::string web_manifest(const PodSettings& settings, bool uses_dns) {
+  auto spec = pod_spec(settings, web_script, {uses_dns ? "web" : ""});
   container_in(spec).set("readinessProbe", json::parse_or_null(R"({
     "httpGet": {"path": "/", "port": 8080}, "periodSeconds": 1, "failureThreshold": 2})"));
   spec.set("topologySpreadConstraints", json::parse_or_null(R"([{

@@ -26,6 +26,7 @@ struct PodSites {
   std::vector<std::string> nodes;      // at most pod_nodes_max; empty if none is usable
   std::vector<std::string> hostnames;  // their labels kubernetes.io/hostname
   bool processes = false;              // one of them has the process runtime
+  bool loopback = false;               // their pods have addresses that cannot be endpoints
   std::string no_calls;                // why their pods cannot call Services, or empty
 };
 // Chooses ready nodes without taints from a list of Nodes, and prefers real ones to simulated ones.
@@ -52,7 +53,7 @@ std::string web_service_manifest();
 // Leads to the caller on the client's own node.
 std::string witness_service_manifest();
 size_t web_replicas(const PodSettings& settings);
-std::string web_manifest(const PodSettings& settings);
+std::string web_manifest(const PodSettings& settings, bool uses_dns);
 std::string caller_manifest(const PodSettings& settings, const std::vector<CallerTarget>& targets);
 std::string singleton_manifest(const PodSettings& settings, const std::string& witness_ip);
 std::string tick_manifest(const PodSettings& settings);

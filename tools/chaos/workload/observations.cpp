@@ -16,7 +16,7 @@ using json::integer_at;
 using json::list_at;
 using json::text_at;
 
-constexpr size_t trouble_bytes_max = 300;
+constexpr size_t trouble_bytes_max = 400;
 
 std::string object_name(const json::Value& object) {
   return text_at(at(object, "metadata"), "name");
@@ -76,7 +76,8 @@ std::vector<std::string> waiting_work(const SampledLists& lists) {
 }
 
 std::string reason_and_message(const json::Value& state) {
-  std::string message(trim(text_at(state, "message")).substr(0, trouble_bytes_max));
+  std::string message(trim(text_at(state, "message")));
+  if (message.size() > trouble_bytes_max) message = message.substr(0, trouble_bytes_max) + "...";
   std::ranges::replace_if(
       message, [](unsigned char c) { return c < ' '; }, ' ');
   return text_at(state, "reason") + (message.empty() ? "" : ": " + message);
@@ -185,8 +186,14 @@ void Conditions::require(bool met, const std::string& subject, std::string other
   if (!met) unmet.try_emplace(subject, std::move(otherwise));
 }
 
+void excuse_earlier_problems(std::map<std::string, std::string>& earlier, Conditions& conditions) {
+  if (conditions.unmet.contains(reads_subject)) return;
+  std::erase_if(earlier,
+                [&](const auto& problem) { return !conditions.unmet.erase(problem.first); });
+}
+
 void require_healthy_nodes(const Sample& sample, Conditions& conditions) {
-  conditions.require(sample.current, "reads", "no node answers linearizable reads");
+  conditions.require(sample.current, reads_subject, "no node answers linearizable reads");
   if (!sample.current) return;
   conditions.require(!sample.leader.empty(), "leader", "the cluster has no leader");
   for (const auto& node : sample.nodes) {
@@ -210,20 +217,22 @@ void require_running_actors(const json::Value& actors, Conditions& conditions) {
   }
 }
 
-void require_ready_pods(const json::Value& pods, const json::Value& slices,
-                        const std::map<std::string, size_t>& wanted, Conditions& conditions) {
+void require_ready_pods(const json::Value& pods, const std::map<std::string, size_t>& wanted,
+                        Conditions& conditions) {
   for (const auto& [app, count] : wanted) {
     const PodGroup group = pod_group(pods, {}, app);
     conditions.require(group.ready == count && group.total == count, "pods " + app,
                        fmt::format("{} has {} pods, of which {} are ready, and should have {}{}{}",
                                    app, group.total, group.ready, count,
                                    group.trouble.empty() ? "" : ": ", group.trouble));
-    if (app != "web") continue;
-    const size_t endpoints = serving_nodes(slices).size();
-    conditions.require(endpoints == count, "endpoints",
-                       fmt::format("the Service web has {} ready endpoints, and should have {}",
-                                   endpoints, count));
   }
+}
+
+void require_endpoints(const json::Value& slices, size_t wanted, Conditions& conditions) {
+  const size_t ready = serving_nodes(slices).size();
+  conditions.require(
+      ready == wanted, "endpoints",
+      fmt::format("the Service web has {} ready endpoints, and should have {}", ready, wanted));
 }
 
 }  // namespace shoal::chaos

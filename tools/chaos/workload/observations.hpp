@@ -43,11 +43,18 @@ struct Conditions {
 
   void require(bool met, const std::string& subject, std::string otherwise);
 };
+// If this condition is not met, the others are unknown.
+inline constexpr const char* reads_subject = "reads";
+// Removes the conditions that have never been met since before the first fault. A condition that is
+// met now leaves `earlier`, so that it counts from now on.
+void excuse_earlier_problems(std::map<std::string, std::string>& earlier, Conditions& conditions);
+
 void require_healthy_nodes(const Sample& sample, Conditions& conditions);
 // `actors` lists those that do not run.
 void require_running_actors(const json::Value& actors, Conditions& conditions);
 // `wanted` has the number of pods for each app.
-void require_ready_pods(const json::Value& pods, const json::Value& slices,
-                        const std::map<std::string, size_t>& wanted, Conditions& conditions);
+void require_ready_pods(const json::Value& pods, const std::map<std::string, size_t>& wanted,
+                        Conditions& conditions);
+void require_endpoints(const json::Value& slices, size_t wanted, Conditions& conditions);
 
 }  // namespace shoal::chaos

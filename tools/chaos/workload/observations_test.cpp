@@ -62,6 +62,20 @@ TEST(Observations, take_the_leader_of_the_highest_term_and_require_healthy_nodes
                                                 {"node n2", "node n2 is Stalled"}}));
 }
 
+TEST(Observations, excuse_an_earlier_problem_only_until_it_has_been_solved_once) {
+  std::map<std::string, std::string> earlier{{"node n3", ""}};
+  const auto counts = [&](const std::string& subject) {
+    Conditions conditions;
+    conditions.require(false, subject, "");
+    excuse_earlier_problems(earlier, conditions);
+    return !conditions.unmet.empty();
+  };
+  EXPECT_TRUE(counts(reads_subject));
+  EXPECT_FALSE(counts("node n3"));
+  EXPECT_TRUE(counts("node n2"));
+  EXPECT_TRUE(counts("node n3"));
+}
+
 TEST(Observations, tell_pods_that_need_time_from_those_that_cannot_start) {
   const auto trouble = [](const std::string& waiting, const std::string& events = "") {
     const auto pods = list_of(
@@ -107,7 +121,8 @@ TEST(Manifests, prefer_real_nodes_and_call_no_service_without_a_pod_network) {
   EXPECT_EQ(sites.nodes, Texts{"a"});
   EXPECT_EQ(sites.no_calls, "");
   EXPECT_EQ(choose_sites(list_of(simulated)).no_calls, "the pods of this cluster are simulated");
-  EXPECT_NE(choose_sites(list_of(node("p", "process", "127.11.0.1"))).no_calls, "");
+  const auto rootless = choose_sites(list_of(node("p", "process", "127.11.0.1")));
+  EXPECT_TRUE(rootless.loopback && rootless.processes && !rootless.no_calls.empty());
 }
 
 TEST(Manifests, pass_a_url_unchanged_to_the_callers) {

@@ -65,6 +65,9 @@ Status WorkloadPods::create(const std::stop_token& interrupt) {
       post(apps_path(namespace_, "deployments"), tick_manifest(settings_), "tick", interrupt)
           .status()
           .message();
+  if (sites_.loopback)
+    recorder_.with(
+        [&](Run& run) { run.unavailable[property::dead_nodes_leave] = sites_.no_calls; });
   if (const Status web = create_web(interrupt); !web.ok()) {
     give_up("web", web.message(), interrupt);
   } else if (const Status callers = create_callers(interrupt); !callers.ok()) {
@@ -78,7 +81,8 @@ Status WorkloadPods::create_web(const std::stop_token& stop) {
   SHOAL_ASSIGN(const auto service,
                post(core_path(namespace_, "services"), web_service_manifest(), "web", stop));
   web_ip_ = cluster_ip_of(service);
-  SHOAL_TRY(post(apps_path(namespace_, "deployments"), web_manifest(settings_), "web", stop));
+  const auto manifest = web_manifest(settings_, sites_.no_calls.empty());
+  SHOAL_TRY(post(apps_path(namespace_, "deployments"), manifest, "web", stop));
   wanted_["web"] = web_replicas(settings_);
   return {};
 }
@@ -107,7 +111,9 @@ void WorkloadPods::give_up(const std::string& app, const std::string& why,
   const Part* first = std::ranges::find(parts, app, &Part::app);
   options_.say(fmt::format("this run cannot check {}: {}", first->loss, why));
   for (const Part& part : std::span(first, std::end(parts))) {
-    recorder_.with([&](Run& run) { run.unavailable.try_emplace(part.property, why); });
+    const bool repeats = &part != first && why != sites_.no_calls;
+    const auto reason = repeats ? fmt::format("it needs the {} pods, which do not work", app) : why;
+    recorder_.with([&](Run& run) { run.unavailable.try_emplace(part.property, reason); });
     if (wanted_.erase(part.app))
       remove(apps_path(namespace_, fmt::format("{}/{}", part.resource, part.app)), stop);
   }
@@ -164,7 +170,9 @@ void WorkloadPods::require_recovered(Duration since, Conditions& conditions,
   if (wanted_.empty()) return;
   const auto pods = get(core_path(namespace_, "pods"), stop);
   for (const auto& pod : pods_in_backoff(pods)) remove(core_path(namespace_, "pods/" + pod), stop);
-  require_ready_pods(pods, get(web_slices_path(namespace_), stop), wanted_, conditions);
+  require_ready_pods(pods, wanted_, conditions);
+  if (!sites_.loopback)
+    require_endpoints(get(web_slices_path(namespace_), stop), wanted_.at("web"), conditions);
   probes_.require_service_answers(since, conditions);
   if (wanted_.contains("singleton"))
     conditions.require(probes_.singleton_ran_since(since), "pods singleton",

@@ -140,6 +140,7 @@ void Probes::give_up_callers() {
   followers_.clear();
   callers_.clear();
   for (auto& target : targets_) {
+    if (!target.inside) continue;
     target.inside.reset();
     target.has_succeeded = false;
   }
@@ -161,8 +162,9 @@ void Probes::follow_caller(const std::string& node, const std::stop_token& stop)
         pod = json::text_at(json::at(item, "metadata"), "name");
       if (pod.empty()) continue;
     }
-    // The margin covers a step of the node's wall clock. CallerLog drops repeated lines.
-    const auto since_s = (began - log.read_until().value_or(0s)) / 1s + 3;
+    // A paused node handles the request late, and its wall clock may step. CallerLog drops the
+    // lines that are repeated because of this margin.
+    const auto since_s = (began - log.read_until().value_or(0s) + log_stream_lasts) / 1s + 3;
     const auto path = fmt::format("pods/{}/log?follow=true&sinceSeconds={}", pod, since_s);
     const auto& route = failures % 2 ? routes[failures / 2 % routes.size()] : node;
     bool received = false;
@@ -174,6 +176,9 @@ void Probes::follow_caller(const std::string& node, const std::stop_token& stop)
         });
     failures = received ? 0 : failures + 1;
     if (reply.status == 404) pod.clear();
+    const std::lock_guard lock(mutex_);
+    if (failures > 1 && !reply.ok())
+      callers_[node].error = "its log cannot be read: " + reply.failure();
   }
 }
 
@@ -222,10 +227,11 @@ void Probes::run_local(Target& target, const std::stop_token& stop) {
 
 Status Probes::try_all(const std::stop_token& interrupt) {
   for (auto& target : targets_)
-    if (target.attempt && !target.inside)
+    if (target.attempt && !target.inside && !std::exchange(target.runs_here, true))
       locals_.emplace_back([this, &target](std::stop_token stop) { run_local(target, stop); });
   for (size_t i = 1; i < targets_.size(); ++i) {
     const Target& target = targets_[i];
+    if (target.inside && callers_.empty()) continue;
     if (recorder_.wait_for(first_success_max + target.probe.timeout, 20ms, interrupt, [&] {
           const std::lock_guard lock(mutex_);
           return target.has_succeeded;

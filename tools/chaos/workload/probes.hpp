@@ -27,7 +27,8 @@ class Probes {
   // Call this if there are no callers, or if they cannot reach the Service web. The user's Services
   // are then called through the proxy of the API server.
   void give_up_callers();
-  // Waits until each of the user's probes has succeeded once. bad_request: one keeps failing.
+  // Waits until each of the user's probes has succeeded once. bad_request: one keeps failing. It
+  // may also be called before there are callers, and leaves their probes out then.
   Status try_all(const std::stop_token& interrupt);
   // Results are recorded from now on.
   void record();
@@ -44,6 +45,7 @@ class Probes {
     std::optional<CallerTarget> inside;  // for the callers
     Attempt attempt;                     // otherwise
     size_t record = 0;                   // its index in Run::probes
+    bool runs_here = false;              // its thread has been started
     bool has_succeeded = false;
     std::string error = "its callers have reported nothing";  // the last one
   };

@@ -16,7 +16,7 @@ constexpr const char* namespace_prefix = "shoal-chaos-";
 // A longer run records as much as one of this length, at a lower rate.
 constexpr Duration full_rate_lasts = 4h;
 constexpr Duration first_tick_max = 20s, baseline_max = 10s;
-constexpr Duration check_interval = 250ms;
+constexpr Duration check_interval = 250ms, tell_after = 12s;
 constexpr size_t checked_routes_max = 16;
 
 Reply delete_namespace(Connections& connections, const std::string& name) {
@@ -76,6 +76,7 @@ Status RunningWorkload::set_up(const std::stop_token& interrupt) {
   if (connections_.routes()[0] == Connections::server && connections_.members().size() > 1)
     options_.say("no node can be reached directly, so all requests go to the kubeconfig's server");
   options_.say("starting the workload in the namespace " + namespace_);
+  SHOAL_TRY(probes_.try_all(interrupt));
   SHOAL_TRY(pods_.create(interrupt));
   SHOAL_TRY(observer_.start(interrupt));
   pods_.await(interrupt);
@@ -84,6 +85,8 @@ Status RunningWorkload::set_up(const std::stop_token& interrupt) {
   SHOAL_TRY(clients_.start(interrupt));
   baseline_ = await_conditions(baseline_max, interrupt).unmet;
   if (interrupt.stop_requested()) return {};
+  if (baseline_.contains(reads_subject))
+    return {Code::unavailable, "before any fault, " + baseline_[reads_subject]};
   for (const auto& [subject, sentence] : baseline_)
     options_.say(fmt::format("before any fault, {}; the run does not wait for that", sentence));
   probes_.record();
@@ -143,10 +146,15 @@ Conditions RunningWorkload::check(Duration since, uint64_t work_done, const std:
 Conditions RunningWorkload::await_conditions(Duration limit, const std::stop_token& stop) {
   const Duration since = recorder_.now();
   const uint64_t work_done = observer_.latest().work_done;
+  Duration told = since;
   Conditions conditions;
   recorder_.wait_for(limit, check_interval, stop, [&] {
     conditions = check(since, work_done, stop);
-    for (const auto& [subject, sentence] : baseline_) conditions.unmet.erase(subject);
+    excuse_earlier_problems(baseline_, conditions);
+    if (!conditions.unmet.empty() && recorder_.now() - told >= tell_after) {
+      options_.say("still waiting: " + conditions.unmet.begin()->second);
+      told = recorder_.now();
+    }
     return conditions.unmet.empty();
   });
   return conditions;
