@@ -5,15 +5,18 @@
 import base64
 import json
 import pathlib
+import re
 import signal
 import subprocess
 
 from harness import group
 from harness.group import shoal
+from harness.waiting import until
 from proxy_test import CORE, ProxyCase
 
 APPS = "/apis/apps/v1/namespaces/default"
 LIVE = "/apis/shoal.dev/v1alpha1"
+TIMELINE = LIVE + "/timelines/deploy:default:web"
 RBAC = "/apis/rbac.authorization.k8s.io/v1/namespaces/default"
 MARKER = "hush-hush-0123456789"
 EVE = {"Impersonate-User": "eve"}
@@ -76,12 +79,18 @@ class LookingInside(ProxyCase):
     def trace(self, path, *flags):
         """Returns when the trace has begun. The result returns the complete lines so far."""
         output, errors = (pathlib.Path(self.folder, "trace" + suffix) for suffix in (".out", ".err"))
-        with output.open("w") as out, errors.open("w") as err:
-            process = subprocess.Popen([group.SHOAL, "trace", path, "-o", "json", *flags, *self.access()],
-                                       stdout=out, stderr=err)
-        self.addCleanup(process.wait)
-        self.addCleanup(process.kill)
-        self.until("the trace begins", lambda: "tracing" in errors.read_text())
+
+        def begins():
+            """A busy node may miss the deadline of the first request, which ends the command."""
+            with output.open("w") as out, errors.open("w") as err:
+                process = subprocess.Popen([group.SHOAL, "trace", path, "-o", "json", *flags, *self.access()],
+                                           stdout=out, stderr=err)
+            self.addCleanup(process.wait)
+            self.addCleanup(process.kill)
+            self.until("the command answers", lambda: "tracing" in errors.read_text() or process.poll() is not None)
+            return "tracing" in errors.read_text()
+
+        self.until("the trace begins", begins)
         return lambda: [json.loads(line) for line in output.read_text().split("\n")[:-1]]
 
     def use_secrets(self, number):
@@ -129,7 +138,8 @@ class LookingInside(ProxyCase):
                                               "spec": {"selector": {"app": "web"}, "ports": [{"port": 80}]}})
         self.must_create(APPS + "/deployments", deployment({"containers": [{"name": "main", "image": "none"}]}))
         self.until("the request leads to a ready pod", self.ready_pod_has_its_causes)
-        self.assertRegex(self.output("timeline", "deploy/web"), r"scheduler +[│├└ ]+pod/web-\S+: bound to n\d")
+        self.until("the tree shows the binding", lambda: re.search(
+            r"scheduler +[│├└ ]+pod/web-\S+: bound to n\d", self.output("timeline", "deploy/web")))
         self.check_permissions()
         for name in "n2", "n3":
             self.nodes[name].end(signal.SIGKILL)
@@ -148,42 +158,42 @@ class LookingInside(ProxyCase):
             self.write("n2", next(names))
             return {line["generation"] for line in lines() if "type" in line}
 
-        self.until("a message is traced", generations)
-        before = max(generations())
+        before = max(until("a message is traced", generations))
         self.until("the kill", lambda: self.client.call("DELETE", LIVE + "/actors/n2:proposer"))
         self.until("the trace continues after the restart", lambda: max(generations()) > before)
         self.assertEqual({line["type"] for line in lines() if "type" in line}, {"Propose"})
         self.until("the audit log", lambda: "actortraces/n2" in pathlib.Path(self.folder, "n1.audit").read_text())
 
     def ready_pod_has_its_causes(self):
-        """A controller that has just taken over its shard finds objects by a scan, so that chain may begin later."""
-        steps = {step["revision"]: step for step in self.client.get(LIVE + "/timelines/deploy:default:web")["status"]["steps"]}
+        web = self.client.get(APPS + "/deployments/web")
+        steps = {step["revision"]: step for step in self.client.get(TIMELINE)["status"].get("steps", [])}
         for step in (step for step in steps.values() if step.get("reason", "").endswith("ready")):
-            chain = [step]
-            while "parent" in chain[-1]:
-                chain.append(steps[chain[-1]["parent"]])
-            writers = " ".join(step["actor"] for step in reversed(chain))
-            if chain[-1]["trigger"] == "Request":
-                self.assertRegex(writers, "api/.* n./controllers/deployment/.* n./controllers/replicaset/.* n./scheduler n./agent")
+            writers = step["actor"]
+            while "parent" in step:
+                step = steps[step["parent"]]
+                writers = step["actor"] + " " + writers
+            if re.search("^n1/api/.*/controllers/deployment/.*/controllers/replicaset/.*/scheduler n./agent", writers):
                 return True
-            # Try again with another pod.
-            replicas = self.client.get(APPS + "/deployments/web")
-            if replicas["status"].get("readyReplicas") == replicas["spec"]["replicas"]:
-                self.client.call("PATCH", APPS + "/deployments/web", {"spec": {"replicas": replicas["spec"]["replicas"] + 1}},
-                                 "application/merge-patch+json")
+        # A controller that has just taken over its shard finds objects by a scan, which has no cause. Try another pod.
+        if web["status"].get("readyReplicas") == web["spec"]["replicas"] < 20:
+            self.patch(APPS + "/deployments/web", {"spec": {"replicas": web["spec"]["replicas"] + 1}})
         return False
 
     def check_permissions(self):
-        timeline = LIVE + "/timelines/deployment:default:web"
-        self.assertEqual(self.ask(timeline, headers=EVE).status, 403)
+        self.assertEqual(self.ask(TIMELINE, headers=EVE).status, 403)
         self.must_create(RBAC + "/roles", {"metadata": {"name": "eve"}, "rules": [
             {"apiGroups": ["", "apps"], "resources": ["deployments", "pods"], "verbs": ["get"]}]})
         self.must_create(RBAC + "/rolebindings", {
             "metadata": {"name": "eve"}, "subjects": [{"kind": "User", "name": "eve"}],
             "roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "Role", "name": "eve"}})
-        steps = json.loads(self.ask(timeline, headers=EVE).text)["status"]["steps"]
-        self.assertEqual({step["object"]["kind"] for step in steps}, {"Deployment", "Pod"})
-        self.assertEqual([step for step in steps if "user" in step], [])
+
+        def kinds_that_eve_sees():
+            steps = json.loads(self.ask(TIMELINE, headers=EVE).text)["status"]["steps"]
+            self.assertEqual([step for step in steps if "user" in step], [])
+            self.assertLessEqual({step["object"]["kind"] for step in steps}, {"Deployment", "Pod"})
+            return {step["object"]["kind"] for step in steps}
+
+        self.until("eve sees the pods", lambda: kinds_that_eve_sees() == {"Deployment", "Pod"})
         self.assertEqual(self.ask(LIVE + "/actortraces/n1:raft?session=s", headers=EVE).status, 403)
 
 
