@@ -151,8 +151,8 @@ Status kill_everything_in(const NodeRecord& node) {
 void remove_memory_folder(const NodePlan& node) {
   char path[PATH_MAX];
   std::error_code ignored;
-  if (guard::make_memory_folder((data_folder(node) + "/guard").c_str(), path, sizeof path))
-    fs::remove_all(path, ignored);
+  for (const std::string& folder : {guard_folder(node), data_folder(node) + "/guard"})
+    if (guard::make_memory_folder(folder.c_str(), path, sizeof path)) fs::remove_all(path, ignored);
 }
 
 Status remove_everything(const ClusterRecord& record) {
