@@ -86,6 +86,8 @@ class Faults(group.Group):
     def test_kills_and_crashes_of_actors_report_their_recovery(self):
         access = "--kubeconfig", self.nodes["n1"].data / "admin.kubeconfig"
         self.until("the namespace", lambda: self.link("n1").get("/api/v1/namespaces/default/serviceaccounts/default"))
+        self.until("the actor runs", lambda: self.link("n1").get(
+            "/apis/shoal.dev/v1alpha1/actors/n1:controllers:job:shard-0")["status"]["state"] == "running")
         killed = json.loads(group.shoal("kill", "n1/controllers/job", "--wait", "60s", "-o", "json", *access).stdout)
         self.assertIn("n1/controllers/job/shard-0", [actor["path"] for actor in killed["actors"]])
         for actor in killed["actors"]:

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <map>
 #include <thread>
 
@@ -197,8 +198,10 @@ std::string to_text(const KillReport& report) {
 }
 
 std::string format_seconds(double seconds) {
-  if (seconds >= 1) return fmt::format("{:.2f} s", seconds);
-  return fmt::format("{:.{}f} ms", seconds * 1e3, seconds < 0.01 ? 2 : 0);
+  if (seconds >= 0.01 && seconds < 1) return fmt::format("{} ms", std::llround(seconds * 1e3));
+  // fmt 9.1 loses the decimals of a number that it rounds up to 10.
+  const auto hundredths = std::llround(seconds * (seconds < 1 ? 1e5 : 1e2));
+  return fmt::format("{}.{:02} {}", hundredths / 100, hundredths % 100, seconds < 1 ? "ms" : "s");
 }
 
 }  // namespace shoal::local

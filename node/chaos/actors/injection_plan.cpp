@@ -62,7 +62,7 @@ Status refuse_duplicates(const std::string& type) {
 }
 
 std::string in_ms(Duration time) {
-  return fmt::format("{:.1f} ms", std::chrono::duration<double, std::milli>(time).count());
+  return fmt::format("{}.{} ms", time / 1ms, time / 100us % 10);
 }
 
 std::string count_of(int64_t count, std::string_view noun) {
