@@ -57,13 +57,25 @@ Status check_no_faults(Connections& connections) {
   return {};
 }
 
-Status check_calm(Connections& connections, bool force) {
-  SHOAL_ASSIGN(const auto nodes, survey_members(connections));
+Status check_calm(const std::vector<ShapeNode>& nodes) {
   const std::string problems = health_problems(nodes);
   if (!std::ranges::count(nodes, "Leader", &ShapeNode::role)) return not_ready(problems);
-  if (problems.empty() || force) return {};
+  if (problems.empty()) return {};
   return {Code::conflict, "faults could destroy the quorum of this cluster, because " + problems +
                               "; repair it first, or pass --force"};
+}
+
+// A forced run waits too, because a busy node looks unhealthy for a moment.
+Status survey_when_calm(Connections& connections, const ChaosPlan& plan, bool force,
+                        const std::stop_token& interrupt, ClusterShape& cluster) {
+  const MonoTime limit = runner_now() + calm_patience;
+  for (;;) {
+    Status status = survey_for(plan.day.steps, connections, cluster);
+    if (status.ok()) status = check_calm(cluster.nodes);
+    if (status.code() != Code::conflict && status.code() != Code::unavailable) return status;
+    if (runner_now() > limit || !rest_for(calm_poll_gap, interrupt))
+      return force && status.code() == Code::conflict ? Status() : status;
+  }
 }
 
 Status try_fault_on_node(Connections& connections, const live::FaultSpec& spec) {
@@ -89,17 +101,12 @@ Result<std::unique_ptr<Connections>> connect_for_faults(const RunRequest& reques
 
 Result<ClusterShape> check_before_run(Connections& connections, const RunRequest& request,
                                       ChaosPlan& plan, std::stop_token interrupt) {
-  const MonoTime limit = runner_now() + calm_patience;
-  for (Status calm; !(calm = check_calm(connections, request.force)).ok();)
-    if (calm.code() == Code::forbidden || runner_now() > limit ||
-        !rest_for(calm_poll_gap, interrupt))
-      return calm;
-  SHOAL_TRY(check_no_faults(connections));  // a run that held the lock may have left one
   ClusterShape cluster;
   cluster.local = !request.local_cluster.empty();
   SHOAL_ASSIGN(const auto access, local::access_of(request.kubeconfig, request.context));
   if (!access.namespace_.empty()) cluster.current_namespace = access.namespace_;
-  SHOAL_TRY(survey_for(plan.day.steps, connections, cluster));
+  SHOAL_TRY(survey_when_calm(connections, plan, request.force, interrupt, cluster));
+  SHOAL_TRY(check_no_faults(connections));  // a run that held the lock may have left one
   const Status fitted = fit_to_cluster(plan, cluster, request.force, [&](const auto& spec) {
     return try_fault_on_node(connections, spec);
   });
