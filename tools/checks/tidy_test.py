@@ -66,6 +66,7 @@ class Rules(unittest.TestCase):
         self.breaks(includes.direction, "storage/a.cpp", '#include "actors/x.hpp"\n')
         self.breaks(includes.direction, "tools/a.cpp", '#include "cluster-tests/x.hpp"\n')
         self.breaks(includes.direction, "cluster-tests/sim/a.cpp", '#include "tools/x.hpp"\n')
+        self.keeps(includes.direction, "cluster-tests/fuzz/a.cpp", '#include "tools/x.hpp"\n')
 
     def test_caf_stays_in_the_runtime(self):
         self.keeps(includes.caf_only_in_the_runtime, "actors/runtime/system.cpp", "#include <caf/all.hpp>\n")

@@ -1,0 +1,119 @@
+"""`shoal chaos run`, `stop` and `check` on a local cluster.
+
+A busy machine can violate the properties that have a time limit, so this test expects only the others to hold.
+
+    chaos_run_test.py SHOAL-BINARY
+"""
+import json
+import pathlib
+import signal
+import subprocess
+import sys
+import tempfile
+import unittest
+from xml.etree import ElementTree
+
+from harness.local_cluster import LocalCluster
+from harness.waiting import PATIENCE_S, until
+
+SHOAL = ""
+FAULTS = "/apis/shoal.dev/v1alpha1/faults"
+EXIT_CODES = {"held": 0, "violated": 1, "inconclusive": 3}
+ENDLESS = "{fault: JumpClock, node: n1, offset: 1s, duration: 1h}"
+
+
+class ChaosRun(unittest.TestCase):
+    """The tests share a cluster, and run in the order of their names."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = LocalCluster(SHOAL, "chaosrun").up()
+        cls.addClassCleanup(cls.cluster.down)
+        until("all nodes vote", lambda: {node["role"] for node in cls.cluster.status().values()} == {"Leader", "Voter"},
+              every_s=0.2)
+
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory(prefix="shoal-test-")
+        self.addCleanup(folder.cleanup)
+        self.folder = pathlib.Path(folder.name)
+
+    def start(self, step, *options):
+        """Starts a run. The tests pass --force, so that it also begins while a busy node is late."""
+        day = self.folder / "day.yaml"
+        day.write_text(f"limits: {{recovery: {PATIENCE_S}s}}\nsteps:\n- {step}\n")
+        run = subprocess.Popen(self.cluster.command("chaos", "run", day, "--out", self.folder, "-o", "json", *options),
+                               env=self.cluster.environment, text=True, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+        self.addCleanup(run.__exit__, None, None, None)
+        self.addCleanup(run.kill)
+        return run
+
+    def await_line(self, run, text):
+        seen = ""
+        while text not in seen:
+            line = run.stderr.readline()
+            self.assertTrue(line, f"the run ended without saying {text!r}:\n{seen}")
+            seen += line
+
+    def finish(self, run):
+        """Returns the report of a run, which must have left nothing behind."""
+        output, errors = run.communicate(timeout=4 * PATIENCE_S)
+        self.assertTrue(output, errors)
+        report = json.loads(output)
+        self.assertEqual(run.returncode, EXIT_CODES[report["result"]], errors)
+        self.assertIn("<html", (self.folder / "report.html").read_text())
+        until("all faults have ended",
+              lambda: all(fault["status"]["phase"] == "Ended" for fault in self.cluster.api.get(FAULTS)["items"]))
+        until("the workload is gone",
+              lambda: not [each for each in self.cluster.api.get("/api/v1/namespaces")["items"]
+                           if "chaos" in each["metadata"]["name"]])
+        return report
+
+    def test_1_a_run_is_judged_and_can_be_checked_again(self):
+        run = self.start("{fault: KillActor, actor: proposer, moment: {handling: Propose}, after: 1s, duration: 3m}", "--force")
+        outcomes = {verdict["id"]: verdict["outcome"] for verdict in self.finish(run)["verdicts"]}
+        self.assertEqual([outcomes[name] for name in ("writes-kept", "linearizable", "actors-return")], ["held"] * 3)
+        again = subprocess.run([SHOAL, "chaos", "check", self.folder / "run.json", "-o", "json"], capture_output=True,
+                               check=False)
+        self.assertEqual({verdict["id"]: verdict["outcome"] for verdict in json.loads(again.stdout)["verdicts"]}, outcomes)
+
+    def test_2_wrong_use_changes_nothing(self):
+        for step, message in (("{fault: PauseNode, node: n9, duration: 1s}", "line 3: pause n9 for 1s: the selector"),
+                              ("{fault: FailDisk, count: all, duration: 1s}", "could destroy the quorum"),
+                              ("{fault: PauseNode}", "line 3: every fault needs a duration")):
+            run = self.start(step)
+            errors = run.communicate(timeout=4 * PATIENCE_S)[1]
+            self.assertIn(message, errors)
+            self.assertEqual(run.returncode, 2)
+            self.assertFalse((self.folder / "run.json").exists())
+
+    def test_3_a_signal_ends_the_faults_and_leaves_a_report(self):
+        broken = self.folder / "broken"
+        run = self.start(ENDLESS, "--force", "--probe", f"test ! -e {broken} timeout=1m", "--junit", self.folder / "junit.xml")
+        self.await_line(run, "move the clock")
+        broken.touch()
+        second = self.cluster.attempt("chaos", "run", "--preset", "actors", "--out", self.folder / "second")
+        self.assertEqual(second.returncode, 2, second.stderr)
+        self.assertIn("another run is active", second.stderr)
+        self.await_line(run, str(broken))
+        run.send_signal(signal.SIGTERM)
+        self.assertIn("SIGTERM", json.dumps(self.finish(run)))
+        self.assertEqual(run.returncode, 1)
+        self.assertTrue(ElementTree.parse(self.folder / "junit.xml").findall(".//failure"))
+
+    def test_4_stop_ends_a_run_between_two_faults(self):
+        run = self.start("{fault: KillActor, actor: scheduler, duration: 3m}\n- wait: 1h", "--force")
+        self.await_line(run, "killed")
+        until("stop reaches a node", lambda: self.cluster.attempt("chaos", "stop").stdout)
+        self.assertIn("stopped its faults", json.dumps(self.finish(run)))
+
+    def test_5_a_node_is_powered_on_although_the_runner_was_killed(self):
+        run = self.start("{fault: PowerOff, node: n3, duration: 1s}", "--force")
+        self.await_line(run, "power off n3")
+        run.kill()
+        until("n3 serves again", lambda: self.cluster.serves("n3"))
+        self.assertNotEqual(self.cluster.status()["n3"]["pid"], self.cluster.nodes["n3"]["pid"])
+
+
+if __name__ == "__main__":
+    SHOAL = str(pathlib.Path(sys.argv.pop(1)).resolve())
+    unittest.main()
