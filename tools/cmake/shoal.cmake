@@ -108,7 +108,8 @@ endfunction()
 
 include(${CMAKE_CURRENT_LIST_DIR}/shoal_messages.cmake)
 
-set(SHOAL_LAYERS schema storage actors node cluster-tests tools)
+# The fuzzers in cluster-tests also link the parsers of tools. `tools/tidy` keeps the other tests from using them.
+set(SHOAL_LAYERS schema storage actors node tools cluster-tests)
 
 function(shoal_register NAME PURE)
   file(RELATIVE_PATH rel ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
