@@ -11,7 +11,7 @@
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/local_cluster/cluster.hpp"
-#include "tools/local_cluster/kill_actor.hpp"
+#include "tools/local_cluster/kill_report.hpp"
 
 namespace shoal::cli {
 namespace {

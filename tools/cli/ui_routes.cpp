@@ -7,7 +7,7 @@
 #include "actors/net/http/uri.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "tools/cli/why.hpp"
-#include "tools/local_cluster/kill_actor.hpp"
+#include "tools/local_cluster/kill_report.hpp"
 #include "tools/local_cluster/kubeconfig.hpp"
 
 namespace shoal::cli {

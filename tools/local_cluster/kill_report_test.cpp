@@ -1,4 +1,4 @@
-#include "tools/local_cluster/kill_actor.hpp"
+#include "tools/local_cluster/kill_report.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
