@@ -96,10 +96,10 @@ class Faults(group.Group):
 
         self.create_fault("n1", "crash", type="CrashProcess", actor="n1/controllers/deployment", moment={"beforeWrite": 1})
         labels = {"app": "web"}
-        with contextlib.suppress(api.Unsure):
-            self.link("n1").call("POST", "/apis/apps/v1/namespaces/default/deployments", {
-                "metadata": {"name": "web"}, "spec": {"selector": {"matchLabels": labels}, "template": {
-                    "metadata": {"labels": labels}, "spec": {"containers": [{"name": "main", "image": "none"}]}}}})
+        self.until("a Deployment is created", lambda: self.link("n1").call(
+            "POST", "/apis/apps/v1/namespaces/default/deployments", {
+                "metadata": {"generateName": "web-"}, "spec": {"selector": {"matchLabels": labels}, "template": {
+                    "metadata": {"labels": labels}, "spec": {"containers": [{"name": "main", "image": "none"}]}}}}))
         self.until("the next process completes the fault", lambda: self.fault("n1", "crash").get("endReason") == "Completed")
         self.assertIn("crashed shoald in n1/controllers/deployment/shard-0", self.fault("n1", "crash")["evidence"]["summary"])
         self.until("the controller makes its write", lambda: self.link("n1").get("/apis/apps/v1/replicasets")["items"])
