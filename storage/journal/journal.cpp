@@ -7,6 +7,10 @@
 namespace shoal::journal {
 namespace {
 
+// The server makes uids of 36 bytes. A tenant can put a far longer one into an owner reference,
+// where it names no object and would only enlarge the journal.
+constexpr size_t owner_bytes_max = 64;
+
 bool is_recorded(std::string_view key) {
   return !key.starts_with("/events/") && !key.starts_with("coordination.k8s.io/leases/");
 }
@@ -30,7 +34,8 @@ void describe_write(const log::Write& write, const Versions& versions, Record& r
   record.key = write.key;
   record.uid = write.uid;
   for (const auto& index : write.indexes)
-    if (index.index == "owner" && record.owners.size() < owners_max)
+    if (index.index == "owner" && index.value.size() <= owner_bytes_max &&
+        record.owners.size() < owners_max)
       record.owners.push_back(index.value);
   const auto version = std::ranges::lower_bound(versions, std::string_view(write.key), {},
                                                 &Versions::value_type::first);
