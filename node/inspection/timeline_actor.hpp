@@ -38,7 +38,7 @@ class TimelineActor final : public Actor<TimelineActor, TimelineMail> {
                              std::map<NodeName, journal::Page> pages) const;
 
   const TimelineSetup setup_;
-  std::multiset<std::string> waiting_;  // the users whose requests wait for other nodes
+  std::multiset<std::string> waiting_;  // the tenants whose requests wait for other nodes
 };
 
 }  // namespace shoal::node
