@@ -198,9 +198,7 @@ void Runner::finish(const Injector& injector, Workload& workload) {
   for (const MonoTime limit = runner_now() + removal_patience;
        removed.ok() && runner_now() < limit && rest_for(counters_gap, control_.hurried());)
     if (!connections_->send_any({.target = "/api/v1/namespaces/" + name}).ok()) break;
-  if (!removed.ok())
-    control_.say(fmt::format("cannot remove it ({}); `shoal chaos stop` or the next run does so",
-                             removed.message()));
+  if (!removed.ok()) control_.say(removed.message());
 }
 
 }  // namespace
