@@ -212,8 +212,8 @@ void restore_after(Scene& scene, const RunOptions& options) {
   live_restored(restored, *scene.faults.backup(), lost);
   lost.loop().trace(restored.cluster.loop().trace_hash());
   lost.loop().advance(restored.cluster.loop().now());
-  for (const auto& [checker, what] : restored.cluster.violations().all())
-    lost.violations().add(checker, "after the restore: " + what);
+  for (const auto& found : restored.cluster.violations().all())
+    lost.violations().add(found.checker, "after the restore: " + found.what);
 }
 
 void check(Scene& scene) {

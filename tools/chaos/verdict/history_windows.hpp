@@ -10,10 +10,10 @@
 
 namespace shoal::chaos {
 
-// Both are numbers of changes.
+// Both are numbers of changes. Larger windows are slower, because they exceed the CPU's caches.
 struct WindowSize {
-  size_t step = 80'000;
-  size_t margin = 20'000;
+  size_t step = 12'000;
+  size_t margin = 2'000;
 };
 
 struct HistoryWindow {
