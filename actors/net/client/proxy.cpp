@@ -19,8 +19,10 @@ constexpr size_t unsent_input_bytes_max = 256 * 1024;
 constexpr size_t own_requests_reserved = 256;  // so that clients cannot make send() fail
 constexpr size_t proxy_servers_max = 64;       // above this, servers without requests are forgotten
 
-Status too_many_sessions() {
-  return {Code::too_many_requests, "this node forwards too many requests; try again"};
+Status evicted() {
+  return {Code::too_many_requests,
+          "this node forwards too many requests and has cancelled this one, which may have reached "
+          "its server"};
 }
 
 // Removes the headers that describe one connection and not the message (RFC 9110, 7.6.1).
@@ -149,7 +151,7 @@ class ProxySession final : public Forwarding, public std::enable_shared_from_thi
 
   void end(const Status& status) {
     call_ = nullptr;
-    if (!started_) return on_unreachable_(evicted_ ? too_many_sessions() : status);
+    if (!started_) return on_unreachable_(evicted_ ? evicted() : status);
     if (!status.ok()) return client_->abort();
     if (!waiting_.empty()) client_->on_close([self = shared_from_this()] {});
     flush();
@@ -213,7 +215,8 @@ class Proxy::Impl {
     std::lock_guard lock(mutex_);
     if (closed_) return {Code::unavailable, "this node is shutting down"};
     const auto admission = shares_.admit(tenant, sessions_max);
-    if (!admission) return too_many_sessions();
+    if (!admission)
+      return {Code::too_many_requests, "this node forwards too many requests; try again"};
     if (!std::exchange(started_, true)) loop->run_in_thread("http-proxy");
     if (admission->evicted) loop->post([this, id = *admission->evicted] { evict(id); });
     loop->post([this, id = admission->session, session = std::move(session),
