@@ -47,12 +47,21 @@ Result<std::string> ApiSession::send(std::string method, std::string target,
   if (answer.status == 200) return answer.body;
   const Code code = answer.status == 404   ? Code::not_found
                     : answer.status == 403 ? Code::forbidden
+                    : answer.status == 400 ? Code::bad_request
+                    : answer.status == 401 ? Code::unauthorized
+                    : answer.status == 429 ? Code::too_many_requests
                                            : Code::unavailable;
   return Status(code, local::failure_of(answer));
 }
 
 Status ApiSession::copy(const schema::Kind& kind, const std::string& namespace_,
                         advice::ObjectCopies& into) {
+  return copy_objects([&](const std::string& target) { return send("GET", target); }, kind,
+                      namespace_, into);
+}
+
+Status copy_objects(const GetBody& get, const schema::Kind& kind, const std::string& namespace_,
+                    advice::ObjectCopies& into) {
   const std::string scope =
       kind.namespaced && !namespace_.empty() ? "namespaces/" + url_escaped(namespace_) + "/" : "";
   const std::string list = fmt::format("/{}/{}/{}{}?limit={}", kind.group.empty() ? "api" : "apis",
@@ -60,7 +69,7 @@ Status ApiSession::copy(const schema::Kind& kind, const std::string& namespace_,
   std::string next;
   for (int page = 0; page < pages_max; ++page) {
     SHOAL_ASSIGN(const std::string text,
-                 send("GET", next.empty() ? list : list + "&continue=" + url_escaped(next)));
+                 get(next.empty() ? list : list + "&continue=" + url_escaped(next)));
     SHOAL_ASSIGN(next, into.add_page(kind, text));
     if (next.empty()) return {};
   }

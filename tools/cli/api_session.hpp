@@ -10,6 +10,13 @@
 
 namespace shoal::cli {
 
+// Sends a GET, and returns the body of a successful answer.
+using GetBody = std::function<Result<std::string>(const std::string& target)>;
+
+// Copies all objects of a kind in a namespace, or in all if it is empty.
+Status copy_objects(const GetBody& get, const schema::Kind& kind, const std::string& namespace_,
+                    advice::ObjectCopies& into);
+
 class ApiSession {
  public:
   // Finds the cluster with ClusterAccess.
@@ -19,9 +26,9 @@ class ApiSession {
   const std::string& current_namespace() const { return namespace_; }
 
   // Returns the body of a successful answer. A PATCH is a strategic merge patch. Errors: not_found,
-  // forbidden, and unavailable for everything else.
+  // forbidden, bad_request, unauthorized, too_many_requests, and unavailable for everything else.
   Result<std::string> send(std::string method, std::string target, const std::string& body = "");
-  // Copies all objects of a kind in a namespace, or in all if it is empty.
+  // Calls copy_objects().
   Status copy(const schema::Kind& kind, const std::string& namespace_, advice::ObjectCopies& into);
 
  private:
