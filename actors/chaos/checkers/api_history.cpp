@@ -8,9 +8,9 @@ namespace shoal::chaos {
 
 void ApiHistory::changed(const std::string& key, Version version) {
   auto& versions = keys_[key];
-  const Change change{key, versions.size()};
+  Change change{key, versions.size()};
   if (version.by) made_[version.by].push_back(change);
-  changes_.emplace(version.revision, change);
+  changes_.emplace_hint(changes_.end(), version.revision, std::move(change));
   versions.push_back(std::move(version));
 }
 

@@ -44,6 +44,7 @@ ApiEvent ApiWatch::event_of(const ApiHistory::Change& change, const ApiHistory& 
 
 std::optional<Revision> ApiWatch::missed(Revision after, Revision through,
                                          const ApiHistory& history) const {
+  if (through <= after) return std::nullopt;
   const auto& changes = history.changes();
   for (auto it = changes.upper_bound(after); it != changes.end() && it->first <= through; ++it)
     if (!event_of(it->second, history).type.empty()) return it->first;

@@ -10,10 +10,18 @@ constexpr size_t block_bytes = 1 << 20;
 // Numbers have seven bits in each byte. Texts and lists begin with their size.
 struct Packer {
   std::string& out;
+  size_t used = out.size();  // the rest of `out` is free space
 
+  ~Packer() { out.resize(used); }
+  char* space_for(size_t bytes) {
+    if (out.size() - used < bytes) out.resize(used + bytes + 256);
+    return out.data() + used;
+  }
   void number(uint64_t value) {
-    for (; value >= 0x80; value >>= 7) out += static_cast<char>(value | 0x80);
-    out += static_cast<char>(value);
+    char* next = space_for(10);
+    for (; value >= 0x80; value >>= 7) *next++ = static_cast<char>(value | 0x80);
+    *next++ = static_cast<char>(value);
+    used = next - out.data();
   }
   template <class T>
   void put(const T& value) {
@@ -26,7 +34,7 @@ struct Packer {
   void put(Duration value) { number(static_cast<uint64_t>(value.count())); }
   void put(const std::string& text) {
     number(text.size());
-    if (!text.empty()) out += text;
+    if (!text.empty()) used += text.copy(space_for(text.size()), text.size());
   }
   void put(const std::map<std::string, std::string>& entries) {
     number(entries.size());

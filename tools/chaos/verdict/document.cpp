@@ -14,7 +14,7 @@ constexpr int64_t document_version = 1;
 
 json::Value run_json(const Run& run, const Report& report) {
   json::Array nodes;
-  for (const RunNode& node : run.nodes) nodes.push_back(node.name);
+  for (const RunNode& node : run.nodes) nodes.emplace_back(node.name);
   return json::Members{{"name", run.name},
                        {"cluster", run.cluster},
                        {"shoalVersion", run.version},
@@ -34,7 +34,7 @@ json::Value run_json(const Run& run, const Report& report) {
 json::Value finding_json(const Finding& finding) {
   json::Array witness;
   for (const WitnessLine& line : finding.witness)
-    witness.push_back(json::Members{{"atMs", json_ms(line.at)}, {"text", line.text}});
+    witness.emplace_back(json::Members{{"atMs", json_ms(line.at)}, {"text", line.text}});
   return json::Members{
       {"atMs", json_ms(finding.at)}, {"summary", finding.summary}, {"witness", std::move(witness)}};
 }

@@ -79,9 +79,9 @@ json::Array node_lanes(const Run& run) {
     };
     json::Array spans;
     for (const LaneSpan& span : lane_of(run, span_of))
-      spans.push_back(Members{
+      spans.emplace_back(Members{
           {"fromMs", json_ms(span.from)}, {"toMs", json_ms(span.to)}, {"state", span.state}});
-    lanes.push_back(Members{{"name", node.name}, {"spans", std::move(spans)}});
+    lanes.emplace_back(Members{{"name", node.name}, {"spans", std::move(spans)}});
   }
   return lanes;
 }
@@ -92,10 +92,10 @@ json::Array leader_lane(const Run& run) {
   };
   json::Array spans;
   for (const LaneSpan& span : lane_of(run, span_of))
-    spans.push_back(Members{{"fromMs", json_ms(span.from)},
-                            {"toMs", json_ms(span.to)},
-                            {"node", span.state},
-                            {"term", json_count(span.term)}});
+    spans.emplace_back(Members{{"fromMs", json_ms(span.from)},
+                               {"toMs", json_ms(span.to)},
+                               {"node", span.state},
+                               {"term", json_count(span.term)}});
   return spans;
 }
 
@@ -158,7 +158,7 @@ json::Value timeline_json(const Run& run, const Report& report) {
   for (const Verdict& verdict : report.verdicts)
     for (const Finding& finding : verdict.findings)
       if (finding.at)
-        violations.push_back(Members{{"atMs", json_ms(finding.at)}, {"property", verdict.id}});
+        violations.emplace_back(Members{{"atMs", json_ms(finding.at)}, {"property", verdict.id}});
   return Members{{"durationMs", json_ms(run.elapsed)}, {"bucketMs", json_ms(report.bucket)},
                  {"nodes", node_lanes(run)},           {"leader", leader_lane(run)},
                  {"faults", std::move(faults)},        {"faultsOmitted", json_count(omitted)},
