@@ -81,6 +81,9 @@ std::vector<std::string> Stepper::run() {
       control.say("left out: " + refusal);
       left_out.push_back(refusal);
     }
+    // The cluster may have broken down since its last recovery, or a part of the step was injected.
+    if (!status.ok() && (status.code() == Code::unavailable || planned->step->faults.size() > 1))
+      await_recovery();
     if (skipped >= plan.day.steps.size())
       control.halt(RunEnd::aborted, "the cluster cannot carry out any step of the preset");
   }
