@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <thread>
 
+#include "schema/base/json/lookup.hpp"
 #include "tools/chaos/runner/fault_api.hpp"
 #include "tools/chaos/runner/fault_record.hpp"
 #include "tools/chaos/runner/waiting.hpp"
@@ -97,6 +98,8 @@ Status Injector::create(Injection& injection, const live::FaultSpec& spec) {
     const Reply reply = post_fault(connections_, injection.record.name, control_.id(), spec);
     const bool refused = reply.status / 100 == 4 && reply.status != 429;
     unanswered |= reply.sent && (reply.status == 0 || reply.status == 504);
+    // The name is new, so the fault was created by an attempt whose answer was lost.
+    unanswered |= json::text_at(json::parse_or_null(reply.body), "reason") == "AlreadyExists";
     if (!reply.ok() && !refused && runner_now() < limit &&
         rest_for(fault_poll_gap, control_.halted()))
       continue;
