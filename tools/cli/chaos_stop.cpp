@@ -78,8 +78,15 @@ Result<int> run_chaos_stop(const Arguments& arguments) {
     return Status(Code::bad_request, fmt::format("'{}' is not understood", arguments.words()[1]));
   SHOAL_ASSIGN(auto cluster, ClusterAccess::find(arguments));
   std::vector<std::string> started;
+  bool powered = true;
   if (const auto& record = cluster.local_record()) {
-    SHOAL_ASSIGN(started, chaos::power_on_all(record->plan.name));
+    // A node that does not start must not keep the other faults from ending.
+    const auto nodes = chaos::power_on_all(record->plan.name);
+    powered = nodes.ok();
+    if (powered)
+      started = *nodes;
+    else
+      say(nodes.status().message());
   }
   const auto connections = connect_after_power_on(cluster, started);
   auto stopped = connections.ok() ? chaos::stop_faults(**connections) : connections.status();
@@ -99,7 +106,7 @@ Result<int> run_chaos_stop(const Arguments& arguments) {
                     fmt::join(stopped->unreached, ", ")));
   chaos::remove_dead_run(**connections, say);
   const bool over = std::ranges::all_of(stopped->faults, live::is_over, &live::Fault::status);
-  return over && stopped->unreached.empty() ? 0 : exit_inconclusive;
+  return powered && over && stopped->unreached.empty() ? 0 : exit_inconclusive;
 }
 
 }  // namespace shoal::cli
