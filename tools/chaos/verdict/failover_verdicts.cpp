@@ -13,6 +13,13 @@ constexpr FailoverLimits real_limits{.dead_noticed = 4s, .return_noticed = 15s, 
 // A fault excuses a verdict for this long after its end, because links need time to reconnect.
 constexpr Duration verdict_excused_for = 5s;
 
+// The only voter keeps its quorum while it is cut off, so it is the others that look dead.
+bool cuts_off_only_voter(const FaultRecord& fault, const Run& run) {
+  return fault.type == "CutLink" && std::ranges::all_of(run.nodes, [&](const RunNode& node) {
+           return node.voter == (node.name == fault.node);
+         });
+}
+
 // Returns whether the leader may have had a reason not to hear the node in this period.
 bool may_have_been_silent(const Run& run, const std::string& node, Duration from, Duration to) {
   std::vector<std::string_view> absent;
@@ -21,6 +28,7 @@ bool may_have_been_silent(const Run& run, const std::string& node, Duration from
     const Impact impact = impact_of(fault, run);
     // A hung disk does not make its node look dead.
     if (impact == Impact::unknown || (impact == Impact::dead && fault.node == node)) return true;
+    if (cuts_off_only_voter(fault, run)) return true;
     if (impact != Impact::pod) absent.push_back(fault.node);
   }
   for (const Sample& sample : run.samples) {

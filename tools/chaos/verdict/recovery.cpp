@@ -75,12 +75,50 @@ Moment first_write_after(const Run& run, const CallIndex& calls, Duration time,
   return first;
 }
 
+// Returns when the first fault was requested that followed the end of this one.
+Duration next_fault_after(const Run& run, const FaultRecord& fault) {
+  Duration next = run.elapsed;
+  for (const FaultRecord& other : run.faults)
+    if (fault.ended && other.requested > *fault.ended) next = std::min(next, other.requested);
+  return next;
+}
+
+// Returns when the first current sample of this period showed the node with, or without, a ready
+// endpoint of the workload's Service.
+Moment first_serving(const Run& run, const std::string& node, bool serves, Duration from,
+                     Duration to) {
+  auto sample = std::ranges::lower_bound(run.samples, from, {}, &Sample::asked);
+  for (; sample != run.samples.end() && sample->asked <= to; ++sample)
+    for (const NodeState& state : sample->nodes)
+      if (sample->current && state.name == node && state.serves == serves) return sample->answered;
+  return std::nullopt;
+}
+
+// Only the workload's own pods are observed: web by its endpoints, the singleton by its reports.
+void find_pod_times(const Run& run, const FaultRecord& fault, Moment& detected, Moment& useful) {
+  const std::string own = run.history.namespace_ + "/";
+  if (useful || !fault.target.starts_with(own)) return;
+  const Duration limit = *fault.began + useful_search_max;
+  const Duration until = std::min(limit, next_fault_after(run, fault));
+  for (const PodLifetime& pod : run.lifetimes)
+    if (fault.target == own + pod.pod && pod.first > *fault.began &&
+        pod.first <= useful.value_or(until))
+      useful = pod.first;
+  if (!fault.target.starts_with(own + "web-")) return;
+  const Moment left = first_serving(run, fault.node, false, *fault.began, until);
+  if (left) useful = first_serving(run, fault.node, true, *left, limit);
+  // Without a pod network, the node never serves, which is no detection.
+  if (useful && !detected) detected = left;
+}
+
 FaultRecovery recovery_of(const FaultRecord& fault, const Run& run, const CallIndex& calls,
                           const ClientErrors& errors) {
   if (!fault.began) return {};
   Moment detected = fault.detected, useful = fault.useful;
   const std::string_view family = lane_family(fault);
-  if (family != "actors" && family != "pods") {
+  if (family == "pods") {
+    find_pod_times(run, fault, detected, useful);
+  } else if (family != "actors") {
     if (!detected) detected = first_suspicion(run, fault);
     if (!useful)
       useful = fault.restarted ? first_write_after(run, calls, *fault.restarted, fault.node)

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "tools/chaos/run/record_limits.hpp"
 #include "tools/chaos/verdict/properties.hpp"
 #include "tools/chaos/verdict/wording.hpp"
 
@@ -64,6 +65,11 @@ std::vector<std::string> doubts_about(const Run& run, const std::vector<Verdict>
   if (faults > fault_reasons_max)
     reasons.push_back(fmt::format("There is no evidence for {} either.",
                                   count_of(faults - fault_reasons_max, "other fault")));
+  for (const ProbeRecord& probe : run.probes)
+    if (!probe.built_in && probe.results.size() >= probe_results_max)
+      reasons.push_back(
+          fmt::format("Only the first {} of the probe \"{}\" were recorded; raise its every=.",
+                      count_of(probe.results.size(), "attempt"), probe.name));
   // A run that did not complete is expected to have missed properties.
   if (run.end != RunEnd::completed) return reasons;
   if (run.faults.empty()) reasons.push_back("No fault was injected.");

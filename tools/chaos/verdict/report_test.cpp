@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "schema/base/golden/golden.hpp"
+#include "tools/chaos/run/record_limits.hpp"
 #include "tools/chaos/run/run_file.hpp"
 #include "tools/chaos/verdict/testing/invented_run.hpp"
 
@@ -100,6 +101,37 @@ TEST_F(Judging, a_partial_cut_is_no_death) {
   EXPECT_EQ(result(), "held");
   run.faults[0].peers = {"n1", "n2"};
   EXPECT_EQ(result(), "dead-nodes-leave living-nodes-stay");
+}
+
+TEST_F(Judging, the_only_voter_may_declare_the_others_dead_while_it_is_cut_off) {
+  run.nodes[1].voter = run.nodes[2].voter = false;
+  add_fault(run, "CutLink", "n1", 10s, 18s);
+  declare_dead("n2", 12s, 12s);
+  EXPECT_EQ(result(), "held");
+  run.faults[0].node = "n3";
+  EXPECT_NE(result().find("living-nodes-stay"), std::string::npos);
+}
+
+TEST_F(Judging, a_probe_whose_later_attempts_were_not_recorded_proves_nothing) {
+  kill_raft(2s);
+  ProbeRecord& probe = add_probe({.name = "http://web/"});
+  EXPECT_EQ(result(), "held");
+  const ProbeResult last = probe.results.back();
+  probe.results.resize(probe_results_max, last);
+  EXPECT_EQ(result(), "inconclusive");
+}
+
+TEST_F(Judging, a_pod_of_the_workload_is_useful_when_it_serves_or_reports_again) {
+  add_fault(run, "KillPod", "n2", 10s, 10100ms).target = "chaos/web-a";
+  add_fault(run, "KillPod", "n2", 10s, 10100ms).target = "shop/web-a";
+  add_fault(run, "KillPod", "n1", 30s, 30100ms).target = "chaos/singleton-0";
+  change_node(run, "n2", 10500ms, 13s, [](NodeState& state) { state.serves = false; });
+  run.lifetimes = {{"singleton-0", "a", "n1", 0s, 29s}, {"singleton-0", "a", "n1", 34s, 60s}};
+  report = judge(run);
+  EXPECT_EQ(report.faults.at(0).detect, Moment(505ms));
+  EXPECT_EQ(report.faults.at(0).useful, Moment(3005ms));
+  EXPECT_FALSE(report.faults.at(1).useful) << "the run does not observe the pods of users";
+  EXPECT_EQ(report.faults.at(2).useful, Moment(4s));
 }
 
 TEST_F(Judging, a_node_that_resumes_must_not_declare_another_dead) {

@@ -7,6 +7,7 @@
 #include "schema/base/ipv4.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/text.hpp"
+#include "tools/chaos/run/record_limits.hpp"
 #include "tools/chaos/workload/observer.hpp"
 #include "tools/local_cluster/addresses.hpp"
 
@@ -14,7 +15,6 @@ namespace shoal::chaos {
 namespace {
 
 constexpr size_t probes_max = 16;
-constexpr size_t probe_results_max = 500'000;  // of one probe
 constexpr Duration first_success_max = 5s;
 // A log from a machine that has lost its power has no other end.
 constexpr Duration log_stream_lasts = 5s;
