@@ -85,6 +85,8 @@ Status ActorFaults::prepare(ActiveFault& fault) {
 }
 
 bool ActorFaults::interrupts_answer(const live::FaultSpec& spec) const {
+  // All writes that follow the answer must count.
+  if (spec.moment && spec.moment->beforeWrite != 0) return false;
   return spec.type == "CrashProcess" || std::ranges::any_of(answering_actors, [&](auto name) {
            return is_at_or_below(spec.actor, fmt::format("{}/{}", spec.node, name));
          });
