@@ -101,8 +101,11 @@ class RaftStatus(group.Group):
         self.link(new).call("POST", MAPS, {"metadata": {"name": "meanwhile"}})
         self.assertNotIn(old, self.statuses(at=asked))
         self.send(old, signal.SIGCONT)
-        until("the old one follows", lambda: self.status_of(old)[1].get("leader") == new)
-        self.assertGreater(self.status_of(old)[1]["term"], term)
+
+        def knows_later_leader():  # on a busy machine, there may be yet another election
+            status = self.status_of(old)[1]
+            return status.get("leader") and status["term"] > term
+        self.until("the old one knows the leader of a later term", knows_later_leader)
         until("it serves what was written meanwhile", lambda: "meanwhile" in self.names(self.link(old)))
 
     def test_a_lagging_node_reports_its_lag(self):
