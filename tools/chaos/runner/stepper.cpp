@@ -59,7 +59,7 @@ void Stepper::await_recovery() {
 
 std::vector<std::string> Stepper::run() {
   std::vector<std::string> left_out;
-  std::set<const GameStep*> reported;
+  std::set<const GameStep*> reported, injected;
   const Duration ends = plan.day.length ? control.now() + *plan.day.length : Duration::max();
   size_t skipped = 0;  // in a row
   for (size_t index = 0; const auto planned = planned_step(plan, index); ++index) {
@@ -73,6 +73,7 @@ std::vector<std::string> Stepper::run() {
     skipped = status.ok() ? 0 : skipped + 1;
     const std::string refusal = describe_step(*planned->step) + ": " + status.message();
     if (status.ok()) {
+      injected.insert(planned->step);
       await_recovery();
     } else if (!plan.day.adapts) {
       control.halt(RunEnd::aborted,
@@ -87,6 +88,9 @@ std::vector<std::string> Stepper::run() {
     if (skipped >= plan.day.steps.size())
       control.halt(RunEnd::aborted, "the cluster cannot carry out any step of the preset");
   }
+  for (const GameStep* step : injected) reported.erase(step);
+  if (2 * reported.size() > plan.day.steps.size() && !control.halted().stop_requested())
+    control.halt(RunEnd::aborted, "the cluster could not carry out most steps of the preset");
   return left_out;
 }
 
