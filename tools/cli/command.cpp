@@ -12,7 +12,7 @@ Option cluster_name_option() {
   return {"name", "NAME", "the local cluster", "shoal"};
 }
 Option output_option() {
-  return {"output,o", "FORMAT", "output format: json (default: a table)"};
+  return {"output,o", "FORMAT", "output format: json (default: text)"};
 }
 Option node_option() {
   return {"node", "N", "the node that answers (default: this machine's, or any)"};
