@@ -100,7 +100,11 @@ bool may_be_active(const FaultRecord& fault, Duration from, Duration to) {
 
 Duration certainly_active_until(const FaultRecord& fault) {
   const Duration deadline = fault.requested + fault.duration;
-  return fault.ended ? std::min(deadline, *fault.ended - end_noticed_max) : deadline;
+  if (!fault.ended) return deadline;
+  Duration until = *fault.ended - end_noticed_max;
+  // A restarted process answers shortly before it completes the fault that killed it.
+  if (fault.seen_active && !fault.restarted) until = std::max(until, *fault.seen_active);
+  return std::min(deadline, until);
 }
 
 bool was_alone(const FaultRecord& fault, const Run& run) {

@@ -162,6 +162,17 @@ TEST_F(Judging, shards_must_leave_a_node_whose_disk_hangs) {
   EXPECT_EQ(result(), "controllers-progress");
 }
 
+TEST_F(Judging, a_violation_remains_if_its_fault_is_ended_right_after_it) {
+  FaultRecord& fault = add_fault(run, "HangDisk", "n2", 10s, 20s);
+  ASSERT_EQ(result(), "controllers-progress");
+  const Report report = judge(run);
+  const auto verdict = std::ranges::find(report.verdicts, Outcome::violated, &Verdict::outcome);
+  fault.ended = *verdict->findings.front().at + 200ms;
+  EXPECT_NE(result(), "controllers-progress");
+  fault.seen_active = *fault.ended - 1ms;
+  EXPECT_EQ(result(), "controllers-progress");
+}
+
 TEST_F(Judging, a_killed_actor_must_return) {
   kill_raft(2s).restarted.reset();
   run.faults[0].seen_down = 3s;
