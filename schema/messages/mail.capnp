@@ -112,7 +112,7 @@ struct BoxedUInt64 $boxed("uint64_t") { value @0 :UInt64; }
 struct Status $converts("Status") {
   code @0 :Code;  # The kind of error, or ok.
   message @1 :Text $secret;
-  # What happened, to which object, and what to do next. It may quote any value.
+  # Describes the error, its object and the next step. It may quote any value.
   details @2 :StatusDetails $optional;  # The object and the fields that the error is about.
 }
 

@@ -13,7 +13,7 @@ void Proposer::operator()(log::Transaction transaction, Reply<store::Outcome> re
     if (Status checked = check_(transaction); !checked.ok())
       return reply.answer(std::move(checked));
   if (journal_) reply = journal_->record(transaction, cause, std::move(reply));
-  // Nobody waits for the result of an Event, which is not a step of the writer's work.
+  // Events have no reply, and do not count as writes for a fault's moment.
   if (current_write_gate && reply && !transaction.writes.empty() &&
       !current_write_gate->allows_write())
     return reply.answer(Status(Code::unavailable, "a fault has killed the writer"));

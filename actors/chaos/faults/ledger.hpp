@@ -17,7 +17,7 @@ inline constexpr size_t fault_bytes_max = 8 << 10;  // of a new fault as JSON
 
 using Ledger = std::map<std::string, LedgerEntry>;  // by name
 
-// What a node knows about the possible targets of a fault.
+// Describes the possible targets of a fault, as this node knows them.
 struct Targets {
   std::vector<std::string> peers;  // all other members
   struct Pod {

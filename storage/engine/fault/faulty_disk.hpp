@@ -23,7 +23,7 @@ struct DiskFault {
   std::function<void()> on_error = {};
 };
 
-// What the last fault has done so far.
+// Counts the effects of the last fault so far.
 struct DiskEffects {
   int64_t delayed_writes = 0;
   Duration delayed{};  // the time during which at least one write has waited

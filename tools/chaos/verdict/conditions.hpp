@@ -13,7 +13,7 @@
 
 namespace shoal::chaos {
 
-// What a fault does to its node.
+// Classifies the effect of a fault on its node.
 enum class Impact : uint8_t {
   pod,        // it affects one pod
   dead,       // no other node hears the node
