@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <tuple>
 
+#include "actors/scheduler/work_marks.hpp"
+
 namespace shoal::scheduler {
 namespace {
 
@@ -54,6 +56,7 @@ const Preemption::Budgets& Preemption::budgets_of(const PodClass& pod) const {
   int64_t steps = 0;
   for (auto at = cluster_.budgets.lower_bound(prefix);
        added && at != cluster_.budgets.end() && at->first.starts_with(prefix); ++at) {
+    const WorkMark mark(scheduler_component, "policy/poddisruptionbudgets/" + at->first);
     steps += steps_to_match(at->second.pods);
     if (at->second.pods.matches(pod.labels)) found->second.push_back(&*at);
   }

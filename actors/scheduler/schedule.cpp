@@ -91,6 +91,7 @@ class Round {
  private:
   struct Kept {
     std::unique_ptr<Choice> choice;
+    std::string key;  // of a pod of this class, in the store
     // During a batch, resources only become scarcer. If no node fits a pod, no node will fit the
     // next one of its class.
     std::shared_ptr<const Diagnosis> diagnosis;
@@ -106,6 +107,9 @@ class Round {
   Decision place(const PendingPod& pod, const NodeState& node) {
     cluster_.assume(key_of(pod), pod.cls, node.name);
     for (auto& [id, other] : kept_) {
+      const bool is_foreign = other.choice->pod().namespace_ != pod.namespace_;
+      const WorkMark mark =
+          is_foreign ? WorkMark(scheduler_component, other.key) : WorkMark(nullptr);
       other.choice->count(*pod.cls, node.position, one_pod);
       if (other.choice->pod().depends_on_other_pods()) other.diagnosis.reset();
     }
@@ -133,9 +137,11 @@ class Round {
     if (pod.depends_on_other_pods() || !pod.claims.empty() || !pod.disks.empty() ||
         !pod.resource_claims.empty())
       return false;
-    for (const auto* placed : cluster_.placed().refusing(pod))
+    for (const auto* placed : cluster_.placed().refusing(pod)) {
+      const WorkMark mark = mark_if_foreign(cluster_, pod, *placed);
       for (const auto& term : placed->cls->apart)
         if (selects(term, pod, cluster_) || cluster_.work.is_exhausted()) return false;
+    }
     return true;
   }
 
@@ -165,8 +171,10 @@ class Round {
       kept_.erase(std::ranges::min_element(kept_, {},
                                            [](const auto& kept) { return kept.second.last_use; }));
     auto& kept = kept_[pod.cls->id];
-    if (!kept.choice)
+    if (!kept.choice) {
       kept.choice = std::make_unique<Choice>(cluster_, pod.cls, profile_of(*pod.cls));
+      kept.key = "/pods/" + key_of(pod);
+    }
     kept.last_use = ++uses_;
     return kept;
   }

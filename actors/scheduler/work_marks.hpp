@@ -1,6 +1,7 @@
 #pragma once
 // The scheduler as a component that objects can be quarantined for. It treats them as absent.
 
+#include "actors/scheduler/model/cluster.hpp"
 #include "actors/scheduler/model/decision.hpp"
 #include "storage/objects/quarantine.hpp"
 
@@ -19,6 +20,21 @@ inline bool is_skipped(const objects::Quarantine::Keys& quarantined, std::string
 
 inline WorkMark mark_pod(const PendingPod& pod) {
   return {scheduler_component, "/pods/" + pod.namespace_ + "/" + pod.name};
+}
+
+// While the terms of `other` are evaluated for a pod of another namespace, a failure is charged to
+// a pod of that class on `node`.
+inline WorkMark mark_if_foreign(const Cluster& cluster, const PodClass& pod, const PodClass& other,
+                                const NodeState& node) {
+  if (other.namespace_ != pod.namespace_)
+    for (const auto& [key, placed] : cluster.pods_on(node))
+      if (placed->cls.get() == &other) return {scheduler_component, "/pods/" + std::string(key)};
+  return WorkMark(nullptr);
+}
+
+inline WorkMark mark_if_foreign(const Cluster& cluster, const PodClass& pod,
+                                const PlacedClass& other) {
+  return mark_if_foreign(cluster, pod, *other.cls, *other.nodes.begin()->second.node);
 }
 
 }  // namespace shoal::scheduler

@@ -41,6 +41,15 @@ objects::Charge charge_of(const guard::StrikeEntry& entry, const NodeName& node)
 
 void log_strike(const objects::QuarantineRecord& record) {
   const std::string& failure = record.strikes.back().failure;
+  if (is_hold(record)) {
+    if (is_quarantined(record))
+      log_error("namespace_held", {{"objects", record.key},
+                                   {"component", record.component},
+                                   {"names", record.strikes.size()},
+                                   {"id", quarantine::id_of(record)},
+                                   {"times", record.quarantines}});
+    return;
+  }
   if (!is_quarantined(record))
     return log_warning(
         "object_charged",
@@ -57,6 +66,13 @@ std::string released_ids(const objects::View& view) {
   const auto* ids =
       system ? system->metadata.annotations.get(quarantine::release_annotation) : nullptr;
   return ids ? *ids : "";
+}
+
+// The Events of a hold are stored in its namespace, so that the tenant can read them.
+controllers::About about_hold(const objects::View& view, const objects::QuarantineRecord& hold) {
+  const std::string name = quarantine::namespace_of_hold(hold);
+  const auto stored = view.snapshot().get(store::namespace_key(name));
+  return {"v1", "Namespace", name, name, stored ? stored->uid : Uid()};
 }
 
 // An object has one condition, even if several components skip it.
@@ -88,7 +104,7 @@ void QuarantineActor::on(const ReviewQuarantines&) {
   if (in_flight_ > 0) return;  // another review follows the last outcome
   const objects::View view = setup_.state->view();
   const auto records = view.derived<objects::QuarantineRecords>();
-  record_strikes(*records);
+  record_strikes(view, *records);
   if (!setup_.state->leads())
     tracked_.clear();
   else if (in_flight_ == 0)
@@ -98,7 +114,8 @@ void QuarantineActor::on(const ReviewQuarantines&) {
 }
 
 // A strike stays in the table until a view covers it, so it survives a further crash.
-void QuarantineActor::record_strikes(const objects::QuarantineRecords& records) {
+void QuarantineActor::record_strikes(const objects::View& view,
+                                     const objects::QuarantineRecords& records) {
   for (auto& entry : setup_.work->strikes) {
     if (!entry.is_valid()) continue;
     const objects::Charge charge = charge_of(entry, setup_.node);
@@ -107,8 +124,9 @@ void QuarantineActor::record_strikes(const objects::QuarantineRecords& records) 
       entry.id = guard::StrikeEntry::unused;
       continue;
     }
-    const auto next = quarantine::with_strike(stored.record, charge.strike);
-    propose(stored.replace_with(next), [next] { log_strike(next); });
+    const auto recording = quarantine::record_strike(view, charge);
+    propose(recording.transaction,
+            [written = recording.records] { std::ranges::for_each(written, log_strike); });
   }
 }
 
@@ -122,9 +140,11 @@ void QuarantineActor::maintain(const objects::View& view,
     if (in_flight_ >= writes_at_once_max) return;
     Tracked& tracked = tracked_[name];
     if (std::exchange(tracked.revision, stored.revision) != stored.revision)
-      tracked.since = context().now(), tracked.examined.reset();
+      tracked.since = context().now(), tracked.examined.reset(), tracked.reported.reset();
     const auto object = view.snapshot().get(stored.record.key);
-    if (tracked.examined != (object ? object->revision : Revision())) {
+    if (is_hold(stored.record)) {
+      tracked.about = about_hold(view, stored.record);
+    } else if (tracked.examined != (object ? object->revision : Revision())) {
       if (++examined > examined_at_once_max) continue;
       examine(view, records, stored.record.key, tracked);
     }
@@ -133,7 +153,7 @@ void QuarantineActor::maintain(const objects::View& view,
     const auto review = quarantine::review(stored.record, situation);
     // Users learn of a quarantine only when a change of the object can end it.
     if (review.action == quarantine::Review::Action::keep) report(stored.record, tracked);
-    carry_out(stored, review);
+    carry_out(stored, review, tracked.about);
   }
 }
 
@@ -177,7 +197,7 @@ void QuarantineActor::report(const objects::QuarantineRecord& record, Tracked& t
 }
 
 void QuarantineActor::carry_out(const objects::StoredQuarantine& stored,
-                                const quarantine::Review& review) {
+                                const quarantine::Review& review, const controllers::About& about) {
   switch (review.action) {
     case quarantine::Review::Action::keep:
       return;
@@ -186,7 +206,10 @@ void QuarantineActor::carry_out(const objects::StoredQuarantine& stored,
     case quarantine::Review::Action::forget:
       return propose(stored.remove());
     case quarantine::Review::Action::release:
-      return propose(stored.replace_with(review.next), [review] {
+      return propose(stored.replace_with(review.next), [this, review, about] {
+        if (is_hold(review.next) && !about.uid.empty())
+          events_.note(about, {false, "Released", quarantine::release_message_of(review.next)},
+                       context().wall(), context().now());
         log_info("object_released", {{"object", review.next.key},
                                      {"component", review.next.component},
                                      {"reason", review.reason}});

@@ -43,12 +43,13 @@ class QuarantineActor final : public Actor<QuarantineActor, QuarantineMail> {
     controllers::About about;
     std::optional<MonoTime> reported;
   };
-  void record_strikes(const objects::QuarantineRecords& records);
+  void record_strikes(const objects::View& view, const objects::QuarantineRecords& records);
   void maintain(const objects::View& view, const objects::QuarantineRecords& records);
   void examine(const objects::View& view, const objects::QuarantineRecords& records,
                const std::string& key, Tracked& tracked);
   void report(const objects::QuarantineRecord& record, Tracked& tracked);
-  void carry_out(const objects::StoredQuarantine& stored, const quarantine::Review& review);
+  void carry_out(const objects::StoredQuarantine& stored, const quarantine::Review& review,
+                 const controllers::About& about);
   void write(const objects::View& view, const objects::Plan& plan);
   void propose(log::Transaction transaction, std::function<void()> committed = {});
   void review_in(Duration delay);

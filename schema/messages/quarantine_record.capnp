@@ -7,10 +7,11 @@ $Mail.namespace("objects");
 
 struct QuarantineRecord {
   component @0 :Text;  # The part of shoald that has failed, such as scheduler.
-  key @1 :Text;  # The key of the object in the store.
+  key @1 :Text;  # The key of the object in the store. For a hold: a prefix, such as /pods/team-a/.
   strikes @2 :List(Strike);  # Since the last release. With two, the object is quarantined.
   quarantines @3 :UInt32;  # How often the object was quarantined, including now.
   fingerprint @4 :Text;  # Of the quarantined spec. Empty until the leader has computed it.
+  heldSince @5 :UInt64;  # The revision at which a hold has begun.
 }
 
 struct Strike {

@@ -7,6 +7,7 @@
 #include "storage/objects/cache_local.hpp"
 #include "storage/objects/quarantine_records.hpp"
 #include "storage/store/held_body.hpp"
+#include "storage/store/resources.hpp"
 
 namespace shoal::objects {
 namespace {
@@ -30,14 +31,67 @@ QuarantineRecord quarantine_in(const store::Object& object) {
   return record;
 }
 
+bool hold_covers(const QuarantineRecord& hold, const store::Object& object) {
+  if (!object.key.starts_with(hold.key)) return false;
+  if (object.created.value > hold.held_since || hold.strikes.size() >= strikes_until_full_hold)
+    return true;
+  // A pod counts as new until it has a node.
+  return hold.key.starts_with("/pods/") &&
+         std::ranges::none_of(object.indexes, [](auto& each) { return each.index == "node"; });
+}
+
+// The last result of skipped_with_holds() for each component.
+struct HeldKeys {
+  struct Entry {
+    std::shared_ptr<const QuarantineRecords> records;
+    Revision last_change;  // of the held resources
+    std::shared_ptr<const Quarantine::Keys> keys;
+  };
+  std::mutex mutex;
+  std::map<std::string, Entry> by_component;
+};
+
+std::shared_ptr<const Quarantine::Keys> skipped_with_holds(
+    const View& view, const std::shared_ptr<const QuarantineRecords>& records,
+    const std::string& component) {
+  const auto& holds = records->holds.at(component);
+  Revision last_change;
+  for (const auto& hold : holds)
+    last_change =
+        std::max(last_change, view.snapshot().last_change(store::Resources::place_of(hold.key)));
+  const auto cache = cache_local<HeldKeys>(view);
+  const std::lock_guard lock(cache->mutex);
+  auto& entry = cache->by_component[component];
+  if (entry.records == records && entry.last_change == last_change) return entry.keys;
+  auto keys = std::make_shared<Quarantine::Keys>(records->skipped.at(component));
+  for (const auto& hold : holds)
+    view.snapshot().scan(hold.key, {}, [&](const store::ObjectPtr& object) {
+      if (hold_covers(hold, *object)) keys->insert(object->key);
+      return true;
+    });
+  entry = {records, last_change, keys};
+  return keys;
+}
+
 }  // namespace
 
 Quarantine::Quarantine(const View& view, std::string component) : component_(std::move(component)) {
   static const Keys none;
   auto records = view.derived<QuarantineRecords>();
+  if (records->holds.contains(component_)) {
+    skipped_ = skipped_with_holds(view, records, component_);
+    return;
+  }
   const auto found = records->skipped.find(component_);
   const Keys* keys = found == records->skipped.end() ? &none : &found->second;
   skipped_ = {std::move(records), keys};
+}
+
+bool is_held(const View& view, const std::string& component, const store::Object& object) {
+  const auto records = view.derived<QuarantineRecords>();
+  const auto found = records->holds.find(component);
+  return found != records->holds.end() &&
+         std::ranges::any_of(found->second, [&](auto& hold) { return hold_covers(hold, object); });
 }
 
 bool StoredQuarantine::covers(const Strike& strike) const {
@@ -67,8 +121,9 @@ QuarantineRecords QuarantineRecords::derive(const View& view) {
   QuarantineRecords records;
   view.snapshot().scan(quarantines_prefix, {}, [&](const store::ObjectPtr& object) {
     const auto& stored = records.all[object->key] = {quarantine_in(*object), object->revision};
-    if (is_quarantined(stored.record))
-      records.skipped[stored.record.component].insert(stored.record.key);
+    if (!is_quarantined(stored.record)) return true;
+    records.skipped[stored.record.component].insert(stored.record.key);
+    if (is_hold(stored.record)) records.holds[stored.record.component].push_back(stored.record);
     return true;
   });
   // A charge ends for good, because a release removes its strike from the record again.

@@ -29,6 +29,21 @@ std::vector<DiagnosedKind> diagnosed_kinds() {
           diagnosed<batch::Job>(),        diagnosed<core::PersistentVolumeClaim>()};
 }
 
+// Returns the messages of the holds that are in effect (docs/reference/quarantine.md). The text
+// before the first colon identifies a hold, and its latest Event tells whether it has ended.
+std::vector<std::string> holds_in(const View& view, const std::string& namespace_) {
+  std::map<std::string, objects::Typed<core::Event>> latest;
+  for (const auto& event : view.list<core::Event>(namespace_)) {
+    if (event->involvedObject.kind != "Namespace") continue;
+    auto& last = latest[event->message.substr(0, event->message.find(':'))];
+    if (event.revision >= last.revision) last = event;
+  }
+  std::vector<std::string> messages;
+  for (const auto& [hold, event] : latest)
+    if (event->reason == objects::quarantined_condition) messages.push_back(event->message);
+  return messages;
+}
+
 // Messages can contain the output of containers, which must not control the user's terminal.
 std::string printable_line(std::string text) {
   std::ranges::replace_if(
@@ -87,6 +102,8 @@ Result<Diagnosis> diagnose(const View& view, const schema::Kind& kind,
     if (!object || row.kind != &kind) continue;
     auto diagnosis = found_in(to_lower(kind.kind) + "/" + name, row.diagnose(view, *object));
     std::erase(diagnosis.details, "");
+    if (diagnosis.cause != no_problem)
+      for (auto& hold : holds_in(view, namespace_)) diagnosis.details.push_back(std::move(hold));
     return diagnosis;
   }
   return Status(Code::not_found,

@@ -5,6 +5,7 @@
 
 #include "actors/scheduler/model/affinity_term.hpp"
 #include "actors/scheduler/plugins/plugins.hpp"
+#include "actors/scheduler/work_marks.hpp"
 
 namespace shoal::scheduler {
 namespace {
@@ -60,6 +61,8 @@ class InterPodAffinity final : public Relation {
     for (size_t i = 0; i < apart_.size(); ++i)
       if (selects(pod_.apart[i], pod, cluster_)) add(apart_[i], 1);
     for (const auto& term : pod_.prefer) count_term(term, pod, wishes_, term.weight, add);
+    if (pod.apart.empty() && pod.prefer.empty() && pod.near.empty()) return;
+    const WorkMark mark = mark_if_foreign(cluster_, pod_, pod, *cluster_.nodes()[node]);
     count_refusals(pod, add);
     count_preferences(pod, add);
   }
@@ -99,14 +102,20 @@ class InterPodAffinity final : public Relation {
   }
 
   void count_selecting_pods() {
-    for (const auto* placed : cluster_.placed().refusing(pod_))
-      if (!cluster_.work.is_exhausted()) count_refusals(*placed->cls, all_pods_of(placed));
+    for (const auto* placed : cluster_.placed().refusing(pod_)) {
+      if (cluster_.work.is_exhausted()) break;
+      const WorkMark mark = mark_if_foreign(cluster_, pod_, *placed);
+      count_refusals(*placed->cls, all_pods_of(placed));
+    }
     auto preferring = cluster_.placed().preferring(pod_);
     std::ranges::stable_partition(
         preferring, [&](const auto* placed) { return placed->cls->namespace_ == pod_.namespace_; });
     const int64_t end = cluster_.work.steps() + preference_steps_max;
-    for (const auto* placed : preferring)
-      if (cluster_.work.steps() < end) count_preferences(*placed->cls, all_pods_of(placed));
+    for (const auto* placed : preferring) {
+      if (cluster_.work.steps() >= end) break;
+      const WorkMark mark = mark_if_foreign(cluster_, pod_, *placed);
+      count_preferences(*placed->cls, all_pods_of(placed));
+    }
   }
 
   // A pod counts as a neighbour only if all terms select it.

@@ -89,10 +89,30 @@ struct SchedulerActor::State {
     drawn = true;
   }
 
+  // Returns false if the state must be rebuilt. Pods that come and go in a namespace that is on
+  // hold must not cause that, or their owner could keep the scheduler busy.
+  bool follow_quarantines() {
+    const objects::Quarantine quarantine(*target, scheduler_component);
+    std::vector<std::string> changed;
+    std::ranges::set_symmetric_difference(skipped, quarantine.skipped(),
+                                          std::back_inserter(changed));
+    if (changed.empty()) return true;
+    constexpr std::string_view pods = "/pods/";
+    for (const auto& key : changed) {
+      if (!key.starts_with(pods)) return false;
+      const std::string pod = key.substr(pods.size());
+      if (scheduler_state.cluster.knows(pod) || scheduler_state.queue.waiting_pod(pod))
+        return false;
+      if (!quarantine.skips(key) && target->snapshot().get(key)) return false;
+    }
+    skipped = quarantine.skipped();
+    return true;
+  }
+
   // Updates the state towards `target`. Returns how long to wait before the next step, or nothing
   // if the state has reached it.
   std::optional<Duration> catch_up(MonoTime now) {
-    if (!drawn || skipped != objects::Quarantine(*target, scheduler_component).skipped() ||
+    if (!drawn || !follow_quarantines() ||
         unreadable != objects::Quarantine(*target, allocations_component).skipped())
       begin_redraw();
     if (loading && !scheduler_state.load(*target, *loading, step_bytes_max)) return Duration{};

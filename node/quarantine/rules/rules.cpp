@@ -9,6 +9,7 @@
 #include "schema/kinds/common/meta.hpp"
 #include "schema/model/walk/json_decode.hpp"
 #include "schema/model/walk/json_encode.hpp"
+#include "storage/store/key.hpp"
 
 namespace shoal::quarantine {
 namespace {
@@ -18,6 +19,32 @@ constexpr int release_delay_factor = 4;
 constexpr Duration release_delay_max = std::chrono::hours(24);
 constexpr Duration first_strike_kept_for = std::chrono::hours(1);
 constexpr Duration history_kept_for = std::chrono::hours(24);
+constexpr Duration uncertain_hold_max = std::chrono::hours(1);
+
+// The work of these components on an object interprets nothing that another tenant has written.
+// Any other component may charge an innocent object.
+bool blames_reliably(std::string_view component) {
+  constexpr std::string_view reliable[] = {"admission",
+                                           "agent",
+                                           "cronjob-controller",
+                                           "custom-resources",
+                                           "deployment-controller",
+                                           "device-allocations",
+                                           "job-controller",
+                                           "policy-selectors",
+                                           "quarantine",
+                                           "replicaset-controller",
+                                           "statefulset-controller"};
+  return std::ranges::count(reliable, component) > 0;
+}
+
+// Returns the time after which the quarantine ends by itself, if it does.
+std::optional<Duration> duration_of(const QuarantineRecord& record) {
+  const Duration delay = release_delay(record.quarantines + 1);
+  if (blames_reliably(record.component))
+    return is_hold(record) ? std::optional(delay) : std::nullopt;
+  return is_hold(record) ? std::min(delay, uncertain_hold_max) : delay;
+}
 
 // The strikes stay with a change of the spec. Otherwise an owner who changes the object after each
 // crash would never be stopped.
@@ -30,6 +57,33 @@ Review review_free(const QuarantineRecord& record, const Situation& situation) {
 
 Review release(const QuarantineRecord& record, std::string_view reason) {
   return {Review::Action::release, {record.component, record.key, {}, record.quarantines}, reason};
+}
+
+// One further strike begins the next quarantine.
+Review release_on_probation(QuarantineRecord record) {
+  while (is_quarantined(record)) record.strikes.pop_back();
+  record.fingerprint.clear();
+  return {Review::Action::release, record, is_hold(record) ? "expired" : "retry"};
+}
+
+std::string subject_of_hold(const QuarantineRecord& hold) {
+  return fmt::format("Hold of {} in the component {}", store::split_key(hold.key).plural,
+                     hold.component);
+}
+
+std::string release_command(const QuarantineRecord& record) {
+  return fmt::format(
+      "An administrator can end it with: kubectl annotate --overwrite namespace kube-system {}={}",
+      release_annotation, id_of(record));
+}
+
+std::string message_of_hold(const QuarantineRecord& hold) {
+  return fmt::format(
+      "{}: shoal has failed on {} of them in this namespace, so the component skips {} for {} min. "
+      "{}",
+      subject_of_hold(hold), hold.strikes.size(),
+      hold.strikes.size() >= objects::strikes_until_full_hold ? "all of them" : "new ones",
+      *duration_of(hold) / std::chrono::minutes(1), release_command(hold));
 }
 
 json::Value json_of(const schema::Kind& kind, const schema::Box& object) {
@@ -49,9 +103,32 @@ bool has_conditions(const schema::Kind& kind, const json::Value& object) {
 }  // namespace
 
 QuarantineRecord with_strike(QuarantineRecord record, objects::Strike strike) {
+  const bool was_quarantined = is_quarantined(record);
   record.strikes.push_back(std::move(strike));
-  if (is_quarantined(record)) ++record.quarantines;
+  if (!was_quarantined && is_quarantined(record)) ++record.quarantines;
   return record;
+}
+
+Recording record_strike(const objects::View& view, const objects::Charge& charge) {
+  const auto records = view.derived<objects::QuarantineRecords>();
+  const auto stored = records->find(charge.component, charge.key);
+  const auto struck = with_strike(stored.record, charge.strike);
+  Recording out{stored.replace_with(struck), {struck}};
+  // A name that has a record is slowed down by its own delays. The cluster needs kube-system.
+  const auto parts = store::split_key(charge.key);
+  if (stored.revision != Revision() || parts.namespace_.empty() ||
+      parts.namespace_ == "kube-system")
+    return out;
+  const auto hold = records->find(charge.component,
+                                  store::key_prefix(parts.group, parts.plural, parts.namespace_));
+  if (hold.record.strikes.size() >= objects::strikes_until_full_hold) return out;
+  auto next = with_strike(hold.record, charge.strike);
+  if (next.strikes.size() == objects::strikes_until_hold) next.held_since = view.revision().value;
+  const log::Transaction second = hold.replace_with(next);
+  out.transaction.preconditions.push_back(second.preconditions.front());
+  out.transaction.writes.push_back(second.writes.front());
+  out.records.push_back(std::move(next));
+  return out;
 }
 
 Duration release_delay(uint32_t quarantines) {
@@ -66,6 +143,9 @@ Review review(const QuarantineRecord& record, const Situation& situation) {
   if (!is_quarantined(record)) return review_free(record, situation);
   if (situation.released_ids.find(id_of(record)) != std::string::npos)
     return release(record, "administrator");
+  if (const auto duration = duration_of(record); duration && situation.unchanged_for >= *duration)
+    return release_on_probation(record);
+  if (is_hold(record)) return {};
   const bool exists = !situation.fingerprint.empty();
   if (exists && record.fingerprint.empty()) {
     Review noted{Review::Action::note_fingerprint, record};
@@ -83,17 +163,28 @@ std::string id_of(const QuarantineRecord& record) {
 }
 
 std::string message_of(const QuarantineRecord& record) {
+  if (is_hold(record)) return message_of_hold(record);
+  const auto retry = duration_of(record);
   std::vector<std::string> failures;
   for (const auto& each : record.strikes) failures.push_back(each.failure + " on " + each.node);
   const auto minutes = release_delay(record.quarantines) / std::chrono::minutes(1);
   return fmt::format(
       "The component {} of shoal skips this object, because it has failed twice while it worked "
-      "on it ({}). Change or delete the object to end the quarantine{}. An administrator can end "
-      "it "
-      "with: kubectl annotate --overwrite namespace kube-system {}={}",
+      "on it ({}). Change or delete the object to end the quarantine{}. {}{}",
       record.component, fmt::join(failures, ", "),
       minutes == 0 ? "" : fmt::format(", which lasts at least {} min this time", minutes),
-      release_annotation, id_of(record));
+      retry ? fmt::format("Another object may be the cause, so it is tried again after {} min. ",
+                          *retry / std::chrono::minutes(1))
+            : "",
+      release_command(record));
+}
+
+std::string release_message_of(const QuarantineRecord& hold) {
+  return subject_of_hold(hold) + ": it has ended";
+}
+
+std::string namespace_of_hold(const QuarantineRecord& hold) {
+  return std::string(store::split_key(hold.key).name);  // a prefix has one part less than a key
 }
 
 std::string fingerprint_of(const schema::Kind& kind, const schema::Box& object) {

@@ -18,6 +18,14 @@ inline constexpr size_t records_max = 1000;
 // The record must not cover the strike yet.
 QuarantineRecord with_strike(QuarantineRecord record, objects::Strike strike);
 
+// Returns the transaction that records a strike which no record covers yet, and the records that it
+// writes: that of the object and, for its first strike, the hold of its namespace.
+struct Recording {
+  log::Transaction transaction;
+  std::vector<QuarantineRecord> records;
+};
+Recording record_strike(const objects::View& view, const objects::Charge& charge);
+
 // Returns how long the n-th quarantine of an object lasts at least, unless an administrator ends
 // it.
 Duration release_delay(uint32_t quarantines);
@@ -32,13 +40,18 @@ struct Situation {
 struct Review {
   enum class Action : uint8_t { keep, note_fingerprint, release, forget } action = Action::keep;
   QuarantineRecord next = {};
-  std::string_view reason = {};  // of a release: changed, deleted or administrator
+  std::string_view reason = {};  // of a release: changed, deleted, retry, expired or administrator
 };
 Review review(const QuarantineRecord& record, const Situation& situation);
 
 // These two need a record that is quarantined. Each quarantine of an object has another id.
 std::string id_of(const QuarantineRecord& record);
 std::string message_of(const QuarantineRecord& record);
+
+// Both messages about a hold begin with the same text before their first colon. `shoal why` uses
+// it to tell whether the hold has ended.
+std::string release_message_of(const QuarantineRecord& hold);
+std::string namespace_of_hold(const QuarantineRecord& hold);
 
 // Changes with everything that the object's owner can change, and not with its status.
 std::string fingerprint_of(const schema::Kind& kind, const schema::Box& object);

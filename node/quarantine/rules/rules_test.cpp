@@ -9,6 +9,7 @@
 #include "actors/controllers/namespace/namespace_controller.hpp"
 #include "actors/controllers/testing/story.hpp"
 #include "actors/routing/table.hpp"
+#include "actors/scheduler/schedule.hpp"
 #include "actors/scheduler/scheduler_state.hpp"
 #include "node/network/rules/policy_rules.hpp"
 #include "node/network/rules/service_index.hpp"
@@ -65,6 +66,37 @@ TEST(QuarantineRules, an_administrator_ends_exactly_one_quarantine) {
   EXPECT_NE(review(struck_twice(released.next), situation).action, Action::release);
 }
 
+TEST(QuarantineRules, an_object_that_may_be_innocent_is_tried_again_ever_later) {
+  auto record = struck_twice({"scheduler", "/pods/a/b", {}, 0, "same"});
+  for (const Duration delay : {minutes(1), minutes(4), minutes(16)}) {
+    record.fingerprint = "same";
+    EXPECT_EQ(review(record, {"same", delay - 1ms}).action, Action::keep);
+    const Review released = review(record, {"same", delay});
+    ASSERT_EQ(released.reason, "retry");
+    EXPECT_FALSE(is_quarantined(released.next));
+    record = with_strike(released.next, {"n1", 9, "crash"});
+    ASSERT_TRUE(is_quarantined(record));
+  }
+}
+
+TEST(QuarantineRules, each_hold_lasts_longer_but_at_most_an_hour_if_the_blame_is_uncertain) {
+  for (const auto& [component, last] : {std::pair{"agent", 256}, {"scheduler", 60}}) {
+    auto hold = struck_twice({component, "/pods/a/"});
+    for (const int duration : {1, 4, 16, std::min(64, last), last}) {
+      ASSERT_FALSE(is_quarantined(hold));
+      hold = with_strike(hold, {"n1", uint64_t(duration), "crash"});
+      EXPECT_EQ(review(hold, {"", minutes(duration) - 1ms}).action, Action::keep);
+      EXPECT_EQ(review(hold, {"", {}, id_of(hold)}).reason, "administrator");
+      EXPECT_EQ(message_of(hold).substr(0, message_of(hold).find(':')) + ": it has ended",
+                release_message_of(hold));
+      const Review released = review(hold, {"", minutes(duration)});
+      ASSERT_EQ(released.reason, "expired");
+      hold = released.next;
+    }
+    EXPECT_EQ(namespace_of_hold(hold), "a");
+  }
+}
+
 class Quarantined : public testing::Test {
  protected:
   controllers::testing::Model& model() { return stage_.world().model(); }
@@ -80,7 +112,20 @@ class Quarantined : public testing::Test {
   void release(const std::string& component, const std::string& key) {
     change(component, key, [](const auto& record) { return review(record, {}).next; });
   }
+  void charge(const std::string& component, const std::string& key) {
+    const auto recording = record_strike(view(), {component, key, {"n1", ++strikes_, "crash"}});
+    ASSERT_TRUE(model().commit(recording.transaction).committed());
+  }
+  void add_pod(const std::string& namespace_, const std::string& name,
+               const std::string& spec = "nodeName: n1") {
+    run(fmt::format("given\nkind: Pod\nmetadata: {{name: {}, namespace: {}}}\nspec: {{{}}}\n", name,
+                    namespace_, spec));
+  }
+  bool skipped(const std::string& pod, const std::string& component = "scheduler") {
+    return objects::Quarantine(view(), component).skips("/pods/" + pod);
+  }
 
+  uint64_t strikes_ = 0;
   controllers::testing::Stage stage_{std::span<const controllers::ControllerRow>()};
 };
 
@@ -103,6 +148,67 @@ TEST_F(Quarantined, a_node_skips_an_object_until_its_strike_is_recorded) {
   EXPECT_TRUE(skips("agent"));
   release("agent", "/pods/a/b");
   EXPECT_FALSE(skips("agent"));
+}
+
+TEST_F(Quarantined, failures_under_new_names_put_only_their_namespace_on_hold) {
+  add_pod("a", "running");
+  add_pod("a", "waiting", "");
+  for (const char* name : {"1", "1", "2", "2"}) charge("scheduler", std::string("/pods/a/") + name);
+  EXPECT_FALSE(skipped("a/waiting")) << "each name counts once";
+  charge("scheduler", "/pods/a/3");
+  EXPECT_TRUE(skipped("a/waiting"));
+  add_pod("a", "new");
+  add_pod("ab", "other");
+  EXPECT_TRUE(skipped("a/new"));
+  EXPECT_TRUE(objects::is_held(view(), "scheduler", *view().snapshot().get("/pods/a/new")));
+  EXPECT_FALSE(skipped("a/new", "agent"));
+  for (const char* name : {"4", "5", "6"}) {
+    EXPECT_FALSE(skipped("a/running"));
+    charge("scheduler", std::string("/pods/a/") + name);
+  }
+  EXPECT_TRUE(skipped("a/running"));
+  EXPECT_FALSE(skipped("ab/other"));
+
+  change("scheduler", "/pods/a/", [](auto hold) { return review(hold, {"", minutes(1)}).next; });
+  EXPECT_FALSE(skipped("a/waiting"));
+  charge("scheduler", "/pods/a/7");
+  EXPECT_TRUE(skipped("a/waiting"));
+  EXPECT_FALSE(skipped("a/new")) << "it is older than this hold";
+}
+
+TEST_F(Quarantined, neither_kube_system_nor_cluster_scoped_objects_are_put_on_hold) {
+  for (const std::string prefix : {"/pods/kube-system/", "/nodes/"})
+    for (const char* name : {"1", "2", "3"}) charge("scheduler", prefix + name);
+  EXPECT_TRUE(objects::Quarantine(view(), "scheduler").skipped().empty());
+}
+
+// Lists the marks that are inside another one.
+struct NestedMarks final : WorkRecorder {
+  NestedMarks() { set_work_recorder(this); }
+  ~NestedMarks() override { set_work_recorder(nullptr); }
+  void begin(std::string_view, std::string_view key) override {
+    if (depth++ > 0) keys.emplace(key);
+  }
+  void end(bool) override { --depth; }
+  void inject_fault(std::string_view, std::string_view) override {}
+
+  int depth = 0;
+  std::set<std::string> keys;
+};
+
+TEST_F(Quarantined, the_scheduler_marks_a_foreign_pod_while_it_evaluates_its_terms) {
+  run("given\nkind: Node\nmetadata: {name: n1}\n");
+  add_pod("a", "plain");
+  add_pod("a", "picky",
+          "nodeName: n1, affinity: {podAntiAffinity: "
+          "{requiredDuringSchedulingIgnoredDuringExecution: "
+          "[{topologyKey: zone, labelSelector: {}, namespaces: [b]}]}}");
+  add_pod("b", "innocent", "");
+  auto state = scheduler::SchedulerState::of(view());
+  NestedMarks marks;
+  EXPECT_EQ(scheduler::schedule(state.cluster, state.take({}, 10), {}).size(), 1u);
+  EXPECT_TRUE(marks.keys.contains("/pods/a/picky"));
+  EXPECT_FALSE(marks.keys.contains("/pods/a/plain"));
 }
 
 TEST_F(Quarantined, the_condition_changes_neither_other_fields_nor_the_fingerprint) {
