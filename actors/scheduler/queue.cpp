@@ -10,7 +10,7 @@ Duration backoff_after(uint32_t attempts) {
   return std::min(wait, backoff_max);
 }
 
-void Queue::move(const std::string& key, Entry& entry, Where to, MonoTime wakes) {
+void Queue::move(const std::string& key, Entry& entry, Where to, MonoTime due) {
   switch (entry.where) {
     case Where::ready:
       ready_.erase(entry.rank);
@@ -24,11 +24,11 @@ void Queue::move(const std::string& key, Entry& entry, Where to, MonoTime wakes)
       parked_with_claims_.erase(key);
       [[fallthrough]];
     case Where::waiting:
-      waiting_.erase({entry.wakes, key});
+      waiting_.erase({entry.due, key});
       break;
   }
   entry.where = to;
-  entry.wakes = wakes;
+  entry.due = due;
   if (to == Where::ready) ready_.emplace(entry.rank, key);
   if (to == Where::in_hand) in_hand_.insert(key);
   if (to == Where::parked) {
@@ -37,7 +37,7 @@ void Queue::move(const std::string& key, Entry& entry, Where to, MonoTime wakes)
     if (!entry.pod.cls->claims.empty() || !entry.pod.cls->resource_claims.empty())
       parked_with_claims_.insert(key);
   }
-  if (to == Where::waiting || to == Where::parked) waiting_.emplace(wakes, key);
+  if (to == Where::waiting || to == Where::parked) waiting_.emplace(due, key);
 }
 
 void Queue::put(PendingPod pod) {

@@ -78,10 +78,10 @@ class Queue {
     PendingPod pod;
     Rank rank;
     Where where = Where::ready;
-    MonoTime wakes{};  // for waiting and parked pods: their position in waiting_
+    MonoTime due{};  // for waiting and parked pods: their position in waiting_
     Parked parked;
   };
-  void move(const std::string& key, Entry& entry, Where to, MonoTime wakes = {});
+  void move(const std::string& key, Entry& entry, Where to, MonoTime due = {});
   void take_ready(size_t max, std::vector<PendingPod>& out);
   void take_group(const std::string& group, std::vector<PendingPod>& out);
   void take_one(std::string key, std::vector<PendingPod>& out);

@@ -44,7 +44,7 @@ Revision own_last_write(const Entries& entries, const Record& record) {
 Revision cause_of(const Entries& entries, const Record& record) {
   if (record.trigger == Trigger::version) return record.previous;
   if (record.trigger == Trigger::progress && !record.cause) return own_last_write(entries, record);
-  // A controller is also woken by its own writes. The write of somebody else explains more.
+  // A controller's own writes enqueue objects, too. The write of somebody else explains more.
   const Record* first = record_at(entries, record.cause);
   const Record* later = record_at(entries, record.later_cause);
   const bool prefers_later =

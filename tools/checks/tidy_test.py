@@ -154,6 +154,12 @@ class Rules(unittest.TestCase):
         self.breaks(words.machine_names, "tools/a.py", "cd /wor" "k/main\n")
         self.breaks(words.pragma_once, "a.hpp", "int x;\n")
 
+    def test_controllers_enqueue_objects(self):
+        for text in ("wakes_.clear();", "note_next_wake();", "struct LastWake;", "// It is woken by a pod."):
+            self.breaks(words.enqueue_not_wake, "actors/controllers/a.cpp", text)
+        self.keeps(words.enqueue_not_wake, "actors/controllers/a.cpp", "// The process wakes up once.")
+        self.keeps(words.enqueue_not_wake, "actors/net/a.cpp", "wake();")
+
     def test_pages_name_files_that_exist(self):
         source = ("storage/raft/log.cpp", "")
         for text in ("`log.cpp`", "`raft/log.cpp`", "`storage/raft/`", "`storage/raft/*.cpp` `raft.md`",

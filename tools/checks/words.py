@@ -10,6 +10,9 @@ DEBT = re.compile(r"\b(TO" r"DO|FIX" r"ME|XX" r"X|HA" r"CK)\b")
 MACHINES = re.compile(r"/wor[k]/|\b(pypi|npmjs|crates|rubygems|docker|quay|gcr)[.](org|com|io)\b|registry[.]k8s[.]io")
 MACHINES_ALLOWED = re.compile(r"^(schema|docs|cluster-tests)/")
 UNSAFE_AWAIT = re.compile(r"(?<!operator )\bco_await\b[^;]*[{[?]|(\b(if|while|switch) \(\W*|(\?|&&|\|\|)[^;(){]*)co_await\b")
+# Threads and timers may "wake up". The type journal::Wake is declared outside of these folders.
+WAKE = re.compile(r"(?<!journal::)(?:(?<![A-Za-z])w|W)(?:akes?|oken)(?![a-z]|[ -]up)")
+ENQUEUERS = ("actors/controllers/", "actors/scheduler/", "actors/timeline/")
 OUTSIDE_NAMES = {"CMakeLists.txt", "README.md", "CONTRIBUTING.md", "LICENSE", "Chart.yaml", "NOTES.txt", "__init__.py"}
 
 
@@ -37,6 +40,15 @@ def names_of_actors(tree):
             if not re.search(rf"\b(class|struct) {name}\b[^;]*{{", file.code + code.get(file.stem + ".hpp", "")):
                 yield fault(file, 1, f"neither the file nor its header defines {name}",
                             "Name the file after the actor that it defines")
+
+
+def enqueue_not_wake(tree):
+    for file in tree.files:
+        if file.path.startswith(ENQUEUERS):
+            for number, line in enumerate(file.lines, 1):
+                if WAKE.search(line):
+                    yield fault(file, number, 'objects are not "woken"',
+                                'Write "enqueue" for the action, and "cause" for its reason')
 
 
 def debt(tree):

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/controllers/framework/checked_reconcile.hpp"
-#include "actors/controllers/garbage_collector/wakes.hpp"
+#include "actors/controllers/garbage_collector/enqueue.hpp"
 #include "actors/writes/registry/write.hpp"
 #include "schema/kinds/apiextensions/apiextensions.hpp"
 #include "schema/kinds/core/core.hpp"

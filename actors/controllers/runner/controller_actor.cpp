@@ -75,8 +75,8 @@ void ControllerActor::reconcile_object(const ObjectName& name) {
                                     });
   Job& job = jobs_[name] = {};
   job.began = context().now();
-  const auto wake = wakes_.extract(name);
-  job.wake = wake ? wake.mapped() : journal::Wake{journal::Trigger::scan};
+  const auto cause = enqueue_causes_.extract(name);
+  job.cause = cause ? cause.mapped() : journal::Wake{journal::Trigger::scan};
   // If the mailbox is full, the message is destroyed, and its reply reports the error.
   (void)workload(name).send(std::move(request));
 }
@@ -137,9 +137,10 @@ void ControllerActor::propose_waiting() {
               std::move(next.target)};
     if (may_propose(unit, next.transaction)) {
       ++job.in_flight;
-      propose(std::make_shared<const Unit>(std::move(unit)), std::move(next.transaction), job.wake);
+      propose(std::make_shared<const Unit>(std::move(unit)), std::move(next.transaction),
+              job.cause);
     } else {
-      wakes_[name] = job.wake;  // the next plan does the same work
+      enqueue_causes_[name] = job.cause;  // the next plan does the same work
       finish_if_done(name);
     }
   }
@@ -155,8 +156,8 @@ bool ControllerActor::may_propose(const Unit& unit, const log::Transaction& tran
 }
 
 void ControllerActor::propose(std::shared_ptr<const Unit> unit, log::Transaction transaction,
-                              journal::Wake wake) {
-  const journal::Cause cause{wake, unit->why};
+                              journal::Wake cause) {
+  const journal::Cause explained{cause, unit->why};
   ++in_flight_;
   transaction.preconditions.push_back(log::precondition::AtShardEpoch{shard_, epoch_});
   auto round = round_;
@@ -165,7 +166,7 @@ void ControllerActor::propose(std::shared_ptr<const Unit> unit, log::Transaction
       [this, unit = std::move(unit), round](Result<store::Outcome> result) {
         if (round == round_) outcome(*unit, std::move(result));
       });
-  world_.setup->propose(std::move(transaction), std::move(reply), cause);
+  world_.setup->propose(std::move(transaction), std::move(reply), explained);
 }
 
 void ControllerActor::outcome(const Unit& unit, Result<store::Outcome> result) {
@@ -217,21 +218,23 @@ void ControllerActor::finish(const ObjectName& name, bool failed) {
   // Requeue the object, because the plan's changes may call for another step and may not have been
   // read yet.
   if (progress && !failed) queue_.add(name, context().now());
-  note_next_wake(name, job, failed);
+  note_next_cause(name, job, failed);
   if (failed || progress) last_[name] = std::move(job.last);
   queue_.done(name, context().now(), done);
   pump();
 }
 
 // A change that has arrived meanwhile, or that arrives before the next reconcile, takes precedence.
-void ControllerActor::note_next_wake(const ObjectName& name, const Job& job, bool failed) {
+void ControllerActor::note_next_cause(const ObjectName& name, const Job& job, bool failed) {
   using journal::Trigger;
   if (failed)
-    wakes_.try_emplace(name, journal::Wake{Trigger::retry, job.wake.first, job.wake.last});
+    enqueue_causes_.try_emplace(name,
+                                journal::Wake{Trigger::retry, job.cause.first, job.cause.last});
   else if (job.written)
-    wakes_.try_emplace(name, journal::Wake{Trigger::progress, job.written});
+    enqueue_causes_.try_emplace(name, journal::Wake{Trigger::progress, job.written});
   else if (job.requeue_after)
-    wakes_.try_emplace(name, journal::Wake{Trigger::timer, job.wake.first, job.wake.last});
+    enqueue_causes_.try_emplace(name,
+                                journal::Wake{Trigger::timer, job.cause.first, job.cause.last});
 }
 
 }  // namespace shoal::controllers

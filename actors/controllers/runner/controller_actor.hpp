@@ -59,7 +59,7 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
     MonoTime began{};
     LastPlan last;
     std::optional<Duration> requeue_after;
-    journal::Wake wake;  // why the object is reconciled
+    journal::Wake cause;  // why the object is reconciled
     Revision written;    // the last write of the job
   };
   // A unit that was proposed and has no outcome yet.
@@ -93,12 +93,12 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
   void looked(const ObjectName& name, Result<ReconciliationPtr> result);
   void propose_waiting();
   bool may_propose(const Unit& unit, const log::Transaction& transaction);
-  void propose(std::shared_ptr<const Unit> unit, log::Transaction transaction, journal::Wake wake);
+  void propose(std::shared_ptr<const Unit> unit, log::Transaction transaction, journal::Wake cause);
   void outcome(const Unit& unit, Result<store::Outcome> result);
   void note_outcome(Job& job, const Unit& unit, const Result<store::Outcome>& result);
   void finish_if_done(const ObjectName& name);
   void finish(const ObjectName& name, bool failed);
-  void note_next_wake(const ObjectName& name, const Job& job, bool failed);
+  void note_next_cause(const ObjectName& name, const Job& job, bool failed);
   void passivate();
   void write_events();
   void write_events_later();
@@ -124,7 +124,8 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
   MonoTime next_sweep_ = MonoTime::min();
   WorkQueue queue_;
   std::map<ObjectName, Job> jobs_;
-  std::map<ObjectName, journal::Wake> wakes_;  // why objects are in the queue; absent: a scan
+  std::map<ObjectName, journal::Wake>
+      enqueue_causes_;                     // why objects are in the queue; absent: a scan
   std::map<ObjectName, LastPlan> last_;    // of failed objects, until their next reconcile
   std::map<ObjectName, FactTimes> times_;  // only for objects that have facts
   std::set<ObjectName> unseen_;            // not reconciled since this node became the host

@@ -4,6 +4,7 @@
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/outline.hpp"
+#include "storage/objects/quarantine_records.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -124,7 +125,7 @@ void ControllerActor::lose() {
   ++round_;
   phase_ = Phase::idle;
   jobs_.clear();
-  wakes_.clear();
+  enqueue_causes_.clear();
   looked_ahead_.clear();
   last_.clear();
   times_.clear();
@@ -204,7 +205,9 @@ void ControllerActor::enqueue(const store::Change& change, const objects::View& 
   const auto& object = change.after ? change.after : change.before;
   const auto kind = watched_kind(object->key, view);
   if (!kind) return;
-  if (quarantine.skips(object->key)) {
+  if (!quarantine.skipped().empty() &&
+      (quarantine.skips(object->key) ||
+       objects::is_held(view, component_of(*world_.row), *object))) {
     unswept_.emplace(objects::split_key(object->key).namespace_);
     return;
   }
@@ -220,9 +223,9 @@ void ControllerActor::enqueue(const store::Change& change, const objects::View& 
     const auto reconciliation = looked_ahead_.find(name);
     if (reconciliation != looked_ahead_.end() && reconciliation->second >= change.revision) {
       if (const auto job = jobs_.find(name); job != jobs_.end())
-        job->second.wake.add_change(change.revision);
+        job->second.cause.add_change(change.revision);
     } else if (mine(name)) {
-      wakes_[name].add_change(change.revision);
+      enqueue_causes_[name].add_change(change.revision);
       queue_.add(name, context().now());
     }
   }

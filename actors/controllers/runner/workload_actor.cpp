@@ -1,6 +1,7 @@
 #include "actors/controllers/runner/workload_actor.hpp"
 
 #include "actors/controllers/framework/checked_reconcile.hpp"
+#include "actors/runtime/services/skewed_clock.hpp"
 #include "actors/writes/webhook/client/ask_all.hpp"
 #include "schema/base/log/logging.hpp"
 #include "storage/objects/key.hpp"
@@ -77,8 +78,14 @@ void WorkloadActor::reconcile(const objects::View& view, const Reconcile& reques
   }
   const WorkMark mark = quarantine.mark(key);
   const auto usage = setup_->usage();
-  Inputs inputs{context().wall(),      context().random().next(), request.last,
-                &reconciliation.times, setup_->tokens.get(),      usage.get()};
+  const bool signs = row_->name == "certificate";
+  const WallTime now = signs ? true_clock_of(context().clock()).wall() : context().wall();
+  Inputs inputs{now,
+                context().random().next(),
+                request.last,
+                &reconciliation.times,
+                setup_->tokens.get(),
+                usage.get()};
   inputs.failover = {setup_->unreachable_toleration, setup_->early_replacement};
   if (request.leader_since == MonoTime::max())
     inputs.leader_since = WallTime::max();

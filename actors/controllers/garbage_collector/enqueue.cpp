@@ -1,4 +1,4 @@
-#include "actors/controllers/garbage_collector/wakes.hpp"
+#include "actors/controllers/garbage_collector/enqueue.hpp"
 
 #include "actors/controllers/garbage_collector/situation.hpp"
 #include "schema/kinds/kinds.hpp"
