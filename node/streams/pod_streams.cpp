@@ -134,7 +134,8 @@ void PodStreams::answer_kubelet(const api::KubeletRequest& request,
 void PodStreams::connect(const api::Call& call, const api::Connection& connection,
                          std::shared_ptr<http::Exchange> exchange) const {
   if (const auto* target = std::get_if<api::ProxyTarget>(&connection.to))
-    return streams::proxy_to_pod(*setup_.proxy, *target, *call.request, std::move(exchange));
+    return streams::proxy_to_pod(*setup_.proxy, call.target.namespace_, *target, *call.request,
+                                 std::move(exchange));
   if (const auto* request = std::get_if<api::KubeletRequest>(&connection.to))
     return answer_kubelet(*request, std::move(exchange));
   const auto& session = std::get<api::PodSession>(connection.to);
@@ -145,9 +146,10 @@ void PodStreams::connect(const api::Call& call, const api::Connection& connectio
                    std::move(exchange));
   const auto stream = stream_request(session, setup_.agents.runtime_uid(session.pod_uid));
   const Reply<std::string> reply([proxy = setup_.proxy, request = call.request, session,
+                                  namespace_ = call.target.namespace_,
                                   exchange](const Result<std::string>& url) {
     if (!url.ok()) return api::respond(*exchange, api::status_answer(url.status(), {}));
-    streams::connect_to_runtime(*proxy, *url, *request, session, exchange);
+    streams::connect_to_runtime(*proxy, namespace_, *url, *request, session, exchange);
   });
   ask(node->runtime.ref, runtime::PrepareStream{stream, reply});
 }

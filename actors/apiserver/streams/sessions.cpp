@@ -35,13 +35,6 @@ std::string encoded_path(const api::ProxyTarget& target, const http::Request& re
   return (target.path.starts_with('/') ? "" : "/") + http::percent_encode(target.path, true);
 }
 
-// Returns an empty string if the path names no namespace.
-std::string namespace_of(const http::Request& request) {
-  constexpr std::string_view prefix = "/api/v1/namespaces/";
-  if (!request.path.starts_with(prefix)) return {};
-  return request.path.substr(prefix.size(), request.path.find('/', prefix.size()) - prefix.size());
-}
-
 }  // namespace
 
 std::function<void(const Status&)> report_unreachable(std::string context,
@@ -64,8 +57,9 @@ http::ClientRequest request_for_node(const http::Request& request, const api::Po
   return out;
 }
 
-void connect_to_runtime(http::Proxy& proxy, std::string_view url, const http::Request& request,
-                        const api::PodSession& session, std::shared_ptr<http::Exchange> client) {
+void connect_to_runtime(http::Proxy& proxy, const std::string& namespace_, std::string_view url,
+                        const http::Request& request, const api::PodSession& session,
+                        std::shared_ptr<http::Exchange> client) {
   const auto unreachable = report_unreachable("the container runtime cannot be reached", client);
   constexpr std::string_view scheme = "http://";
   if (!url.starts_with(scheme))
@@ -91,12 +85,11 @@ void connect_to_runtime(http::Proxy& proxy, std::string_view url, const http::Re
     client = http::over_websocket(request, translation.websocket,
                                   std::move(translation.subprotocol), std::move(client));
   }
-  proxy.forward(namespace_of(request), std::move(server), std::move(out), std::move(client),
-                unreachable);
+  proxy.forward(namespace_, std::move(server), std::move(out), std::move(client), unreachable);
 }
 
-void proxy_to_pod(http::Proxy& proxy, const api::ProxyTarget& target, const http::Request& request,
-                  std::shared_ptr<http::Exchange> client) {
+void proxy_to_pod(http::Proxy& proxy, const std::string& namespace_, const api::ProxyTarget& target,
+                  const http::Request& request, std::shared_ptr<http::Exchange> client) {
   const std::string query = request.raw_query.empty() ? "" : "?" + request.raw_query;
   auto out = http::forwarded_request(request);
   const bool reads = request.method == "GET" || request.method == "HEAD";
@@ -114,7 +107,7 @@ void proxy_to_pod(http::Proxy& proxy, const api::ProxyTarget& target, const http
   server.tls = target.tls;
   server.insecure = true;  // as in Kubernetes: pods have no known CA, and get no credentials
   Links links{target.prefix, {request.authority, target.host + ":" + std::to_string(target.port)}};
-  proxy.forward(namespace_of(request), std::move(server), std::move(out),
+  proxy.forward(namespace_, std::move(server), std::move(out),
                 rewriting_links(std::move(links), client),
                 report_unreachable("error trying to reach service", client));
 }
