@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/access/request/errors.hpp"
+#include "actors/access/request/options.hpp"
 #include "schema/base/base64.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
@@ -88,6 +89,15 @@ Result<Continue> parse_continue(std::string_view text) {
   const int64_t at = revision->integer();
   return Continue{{at < 0 ? 0 : static_cast<uint64_t>(at)},
                   before(key.starts_with('/') ? key.substr(1) : key)};
+}
+
+Result<ListStart> start_of(const ListOptions& options, Revision now, const std::string& prefix) {
+  if (!options.continue_token.empty()) {
+    SHOAL_ASSIGN(auto token, parse_continue(options.continue_token));
+    return ListStart{token.revision ? token.revision : now, prefix + token.after};
+  }
+  SHOAL_ASSIGN(auto asked, parse_version(options.resource_version));
+  return ListStart{options.match == VersionMatch::exact && asked ? Revision{asked} : now, ""};
 }
 
 }  // namespace shoal::api

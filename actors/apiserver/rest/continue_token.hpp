@@ -20,4 +20,13 @@ struct Continue {
 std::string print_continue(const Continue& token);
 Result<Continue> parse_continue(std::string_view text);
 
+// The state that a list is read from, and the key after which it continues.
+struct ListStart {
+  Revision revision;
+  std::string after;  // empty: the list starts from its beginning
+};
+struct ListOptions;
+// `now` is the newest revision. All keys of the list begin with `prefix`.
+Result<ListStart> start_of(const ListOptions& options, Revision now, const std::string& prefix);
+
 }  // namespace shoal::api

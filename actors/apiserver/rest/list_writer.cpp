@@ -13,21 +13,6 @@ namespace {
 constexpr size_t visit_cost_bytes = 32;  // the work for an object that is not decoded
 constexpr size_t measured_bytes_max = 1u << 20;
 
-// The state that a list is read from, and the key after which it continues.
-struct ListStart {
-  Revision revision;
-  std::string after;
-};
-
-Result<ListStart> start_of(const ListOptions& options, Revision now, const std::string& prefix) {
-  if (!options.continue_token.empty()) {
-    SHOAL_ASSIGN(auto token, parse_continue(options.continue_token));
-    return ListStart{token.revision ? token.revision : now, prefix + token.after};
-  }
-  SHOAL_ASSIGN(auto asked, parse_version(options.resource_version));
-  return ListStart{options.match == VersionMatch::exact && asked ? Revision{asked} : now, ""};
-}
-
 // The client may go on in the newest state, with the token in the answer.
 Answer expired_page(const ResponseFormat& response_format, const std::string& after) {
   const Status why = expired_continue();

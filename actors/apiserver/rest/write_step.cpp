@@ -474,9 +474,9 @@ WriteDecision WriteStep::plan_collection(const objects::View& view, const WriteC
   if (!may_answer()) return NeedsCurrentView{};  // the response lists the objects that are found
   const std::string prefix = objects::prefix_of(*call_.kind, call_.target.namespace_);
   if (!list->continue_token.empty()) {
-    const auto token = parse_continue(list->continue_token);
-    if (!token.ok()) return status_answer(token.status(), call_.response_format);
-    done_through_ = std::max(done_through_, prefix + token->after);
+    const auto start = start_of(*list, view.revision(), prefix);
+    if (!start.ok()) return status_answer(start.status(), call_.response_format);
+    done_through_ = std::max(done_through_, start->after);
   }
   const size_t limit = list->limit > 0 ? static_cast<size_t>(list->limit) : SIZE_MAX;
   auto decision = plan_batch(view, context, *filter, limit);
