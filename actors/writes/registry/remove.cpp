@@ -80,12 +80,13 @@ bool changes_nothing(const schema::Box& object, const meta::ObjectMeta& metadata
   return grace_s > 0 && (asked_s < 0 || asked_s >= grace_s);
 }
 
-// A pod gets `last_status` in the same write, unless that is null.
+// A pod gets `last_status` in the same write, unless that is null. `existing` is the object in the
+// view, or null.
 Result<PlannedWrite> plan_deletion(const WriteContext& context, const objects::View& view,
                                    const schema::Kind& kind, const std::string& namespace_,
-                                   const std::string& name, const RemoveOptions& options,
+                                   const std::string& name, const objects::BoxPtr& existing,
+                                   const RemoveOptions& options,
                                    const core::PodStatus* last_status) {
-  auto existing = view.get(kind, namespace_, name);
   if (!existing) return not_found(resource_name(kind), name);
   const Behaviour& behaviour = behaviour_of(kind);
   schema::Box object = existing->clone();
@@ -236,8 +237,9 @@ Result<PlannedWrite> plan_verb(const WriteContext& context, const objects::View&
   options.dropped_finalizers = o.finalizers;
   if (o.propagation != objects::Propagation::background) options.propagation = o.propagation;
   const auto* last_status = o.object.is<core::Pod>() ? &o.object.as<core::Pod>().status : nullptr;
-  return plan_deletion(context, view, objects::kind_to_change(view, *o.kind, o.namespace_, o.name),
-                       o.namespace_, o.name, options, last_status);
+  const auto& kind = objects::kind_to_change(view, *o.kind, o.namespace_, o.name);
+  return plan_deletion(context, view, kind, o.namespace_, o.name,
+                       view.get(kind, o.namespace_, o.name), options, last_status);
 }
 
 }  // namespace
@@ -245,14 +247,14 @@ Result<PlannedWrite> plan_verb(const WriteContext& context, const objects::View&
 Result<PlannedWrite> plan_remove(const WriteContext& context, const objects::View& view,
                                  const schema::Kind& kind, const std::string& namespace_,
                                  const std::string& name, const RemoveOptions& options) {
+  const auto existing = view.get(kind, namespace_, name);
   RemoveOptions own = options;
   // The choice of an earlier deletion counts more than the default.
-  if (!own.propagation && orphans_by_default(kind))
-    if (const auto object = view.get(kind, namespace_, name);
-        object && std::ranges::count(objects::metadata_of(kind, *object).finalizers,
-                                     finalizer_foreground) == 0)
-      own.propagation = objects::Propagation::orphan;
-  return plan_deletion(context, view, kind, namespace_, name, own, nullptr);
+  if (existing && !own.propagation && orphans_by_default(kind) &&
+      std::ranges::count(objects::metadata_of(kind, *existing).finalizers, finalizer_foreground) ==
+          0)
+    own.propagation = objects::Propagation::orphan;
+  return plan_deletion(context, view, kind, namespace_, name, existing, own, nullptr);
 }
 
 Result<PlannedWrite> plan_operation(const WriteContext& context, const objects::View& view,
