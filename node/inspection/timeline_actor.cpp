@@ -1,6 +1,6 @@
 #include "node/inspection/timeline_actor.hpp"
 
-#include "actors/access/auth/token_claims.hpp"
+#include "actors/access/auth/tenant.hpp"
 #include "actors/access/request/query.hpp"
 #include "actors/cluster/context/cluster.hpp"
 #include "actors/timeline/subject.hpp"
@@ -14,12 +14,6 @@ namespace {
 // Each request holds the journals of all nodes in memory.
 constexpr size_t timelines_max = 8, tenant_timelines_max = 3;
 constexpr int64_t since_seconds_max = 365 * 24 * 3600;
-
-// A tenant can create any number of service accounts, so those of a namespace count as one.
-std::string tenant_of_call(const api::Call& call) {
-  const auto account = api::account_of(call.caller.user);
-  return account ? std::string(account->namespace_) : "user " + call.caller.user;
-}
 
 std::string namespace_of(const timeline::Subject& subject) {
   return std::string(store::split_key(subject.key).namespace_);
@@ -36,7 +30,7 @@ void TimelineActor::on(const BuildTimeline& m) {
 }
 
 Status TimelineActor::begin(const BuildTimeline& m) {
-  const std::string tenant = tenant_of_call(m.call);
+  const std::string tenant = api::tenant_of(m.call.caller.user);
   if (waiting_.size() >= timelines_max || waiting_.count(tenant) >= tenant_timelines_max)
     return {Code::too_many_requests, "this node is building too many timelines; try again"};
   SHOAL_ASSIGN(const auto since, api::query_integer(m.call.query, "sinceSeconds"));
@@ -46,15 +40,15 @@ Status TimelineActor::begin(const BuildTimeline& m) {
                timeline::find_subject(setup_.view(), m.call.caller, m.call.target.name));
   if (since) subject.since = context().wall() - std::chrono::seconds(*since);
   waiting_.insert(tenant);
-  setup_.cluster->read_journals(namespace_of(subject),
-                                [this, back = context().reentry(), m, subject](auto pages) {
-                                  back.post(
-                                      [this, m, subject, pages = std::move(pages)]() mutable {
-                                        waiting_.erase(waiting_.find(tenant_of_call(m.call)));
-                                        m.reply.answer(finish(m.call, subject, std::move(pages)));
-                                      },
-                                      "journals");
-                                });
+  setup_.cluster->read_journals(
+      namespace_of(subject), [this, back = context().reentry(), m, subject](auto pages) {
+        back.post(
+            [this, m, subject, pages = std::move(pages)]() mutable {
+              waiting_.erase(waiting_.find(api::tenant_of(m.call.caller.user)));
+              m.reply.answer(finish(m.call, subject, std::move(pages)));
+            },
+            "journals");
+      });
   return {};
 }
 

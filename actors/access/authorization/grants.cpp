@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include "actors/access/auth/token_claims.hpp"
+
 namespace shoal::api {
 namespace {
 
@@ -32,10 +34,6 @@ class RoleRules {
   std::map<std::pair<std::string, std::string>, RulesPtr> known_;
 };
 
-std::string service_account_user(std::string_view namespace_, std::string_view name) {
-  return std::string("system:serviceaccount:").append(namespace_).append(":").append(name);
-}
-
 }  // namespace
 
 Grants Grants::derive(const objects::View& view) {
@@ -63,7 +61,7 @@ void Grants::add(Binding binding) {
     if (subject.kind != "ServiceAccount") continue;
     const auto& namespace_ = subject.namespace_.empty() ? binding.namespace_ : subject.namespace_;
     if (!namespace_.empty())
-      scope.users[service_account_user(namespace_, subject.name)].push_back({number, i});
+      scope.users[account_user(namespace_, subject.name)].push_back({number, i});
   }
   bindings_.push_back(std::move(binding));
 }

@@ -2,11 +2,12 @@
 
 #include <algorithm>
 
-#include "actors/access/auth/token_claims.hpp"
+#include "actors/access/auth/tenant.hpp"
 #include "actors/apiserver/server/answer.hpp"
 #include "actors/apiserver/server/request_id.hpp"
 #include "actors/apiserver/streams/sessions.hpp"
 #include "actors/net/http/forwarding_exchange.hpp"
+#include "actors/runtime/services/skewed_clock.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 
@@ -15,12 +16,6 @@ namespace {
 
 constexpr Duration short_request_timeout = std::chrono::seconds(60);
 constexpr std::string_view openapi_root = "/openapi/v3";
-
-// Anyone who may write a namespace can create service accounts, so they share its sessions.
-std::string tenant_of(const std::string& user) {
-  const auto account = api::account_of(user);
-  return account ? account->namespace_ : "user " + user;
-}
 
 struct GroupPath {
   std::string group, version;  // empty if the path ends before them
@@ -112,7 +107,8 @@ Result<http::ClientOptions> Aggregator::server_of(const APIService& api,
   server.server_name = destination.server_name;
   server.ca_pem = api.spec.caBundle;
   server.insecure = api.spec.insecureSkipTLSVerify;
-  SHOAL_ASSIGN(server.certificate, setup_.front_proxy->certificate(setup_.clock->wall()));
+  SHOAL_ASSIGN(server.certificate,
+               setup_.front_proxy->certificate(true_clock_of(*setup_.clock).wall()));
   return server;
 }
 
@@ -135,7 +131,7 @@ void Aggregator::forward(const APIService& api, const api::Call& call,
   const auto unreachable = streams::report_unreachable("error trying to reach service", exchange);
   auto server = server_of(api, request);
   if (!server.ok()) return unreachable(server.status());
-  setup_.proxy->forward(tenant_of(call.caller.user), std::move(*server), std::move(request),
+  setup_.proxy->forward(api::tenant_of(call.caller.user), std::move(*server), std::move(request),
                         std::make_shared<RedirectRefusal>(exchange), unreachable);
 }
 

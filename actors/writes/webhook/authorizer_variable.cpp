@@ -1,5 +1,6 @@
 #include "actors/writes/webhook/authorizer_variable.hpp"
 
+#include "actors/access/auth/token_claims.hpp"
 #include "actors/access/authorization/authorizer.hpp"
 #include "schema/cel/authorizer.hpp"
 
@@ -8,7 +9,7 @@ namespace {
 
 api::Caller account_of(const cel::AccessQuestion& asked) {
   const std::string all(api::group_service_accounts);
-  return {"system:serviceaccount:" + asked.account_namespace + ":" + asked.account,
+  return {api::account_user(asked.account_namespace, asked.account),
           "",
           {all, all + ":" + asked.account_namespace}};
 }
