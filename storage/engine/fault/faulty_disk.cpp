@@ -2,53 +2,35 @@
 
 #include <algorithm>
 
+#include "storage/engine/forwarding_engine.hpp"
+
 namespace shoal::engine {
 namespace {
 
 // Condition variables do not count the time in which the machine is suspended.
 constexpr Duration check_deadline_every = std::chrono::milliseconds(100);
 
-class FaultyEngine : public Engine {
+class FaultyEngine : public ForwardingEngine {
  public:
   FaultyEngine(std::unique_ptr<Engine> inner, FaultyDisk& disk)
-      : inner_(std::move(inner)), disk_(disk) {}
+      : ForwardingEngine(std::move(inner)), disk_(disk) {}
 
   Status write(const WriteBatch& batch) override {
     SHOAL_TRY(meet_fault());
-    return inner_->write(batch);
+    return ForwardingEngine::write(batch);
   }
   Status sync() override {
     SHOAL_TRY(meet_fault());
-    return inner_->sync();
+    return ForwardingEngine::sync();
   }
-  Result<std::optional<Bytes>> get(Family family, std::string_view key) const override {
-    return inner_->get(family, key);
-  }
-  Status scan(Family family, const Range& range, const Visit& visit) const override {
-    return inner_->scan(family, range, visit);
-  }
-  Result<std::unique_ptr<Intake>> intake() override { return inner_->intake(); }
   Status take(std::unique_ptr<Intake> intake) override {
     SHOAL_TRY(meet_fault());
-    return inner_->take(std::move(intake));
-  }
-  Status read_through(Family family, const Range& range, const Visit& visit) const override {
-    return inner_->read_through(family, range, visit);
-  }
-  std::unique_ptr<Reader> view() const override { return inner_->view(); }
-  Status reclaim() override { return inner_->reclaim(); }
-  Status drop_files(Family family, std::string_view end) override {
-    return inner_->drop_files(family, end);
-  }
-  Result<uint64_t> disk_bytes() const override { return inner_->disk_bytes(); }
-  uint64_t bytes_saved_by_compression() const override {
-    return inner_->bytes_saved_by_compression();
+    return ForwardingEngine::take(std::move(intake));
   }
 
  private:
   Status meet_fault() { return failed_.ok() ? failed_ = disk_.before_write() : failed_; }
 
-  std::unique_ptr<Engine> inner_;
   FaultyDisk& disk_;
   Status failed_;  // set by the writer
 };
