@@ -1,11 +1,11 @@
 #include "node/chaos/host/cgroup_members.hpp"
 
 #include <algorithm>
-#include <filesystem>
 #include <set>
 #include <sstream>
 
 #include "node/runtime/host/files.hpp"
+#include "node/runtime/host/subfolders.hpp"
 
 namespace shoal::chaos {
 namespace {
@@ -19,21 +19,13 @@ std::set<pid_t> pids_below(const std::string& top) {
   for (size_t at = 0; at < std::min(folders.size(), groups_read_max); ++at) {
     std::istringstream lines(shim::read_file(folders[at] + "/cgroup.procs"));
     for (pid_t pid = 0; lines >> pid;) pids.insert(pid);
-    for (const auto& name : subfolders(folders[at])) folders.push_back(folders[at] + "/" + name);
+    for (const auto& name : shim::subfolders(folders[at]))
+      folders.push_back(folders[at] + "/" + name);
   }
   return pids;
 }
 
 }  // namespace
-
-std::vector<std::string> subfolders(const std::string& folder) {
-  std::vector<std::string> names;
-  std::error_code error, ignored;
-  for (std::filesystem::directory_iterator at(folder, error), end; !error && at != end;
-       at.increment(error))
-    if (at->is_directory(ignored)) names.push_back(at->path().filename());
-  return names;
-}
 
 // A PID may be reused before its process is identified, so the cgroup is read again afterwards.
 std::vector<guard::ProcessId> cgroup_members(const std::string& folder) {

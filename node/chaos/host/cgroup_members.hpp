@@ -1,5 +1,5 @@
 #pragma once
-// Reads the processes and sub-groups of a cgroup, which is given as a folder below /sys/fs/cgroup.
+// Reads the processes of a cgroup, which is given as a folder below /sys/fs/cgroup.
 // A cgroup that does not exist has none.
 
 #include <string>
@@ -11,6 +11,5 @@ namespace shoal::chaos {
 
 // Includes the processes of sub-groups. The oldest process comes first.
 std::vector<guard::ProcessId> cgroup_members(const std::string& folder);
-std::vector<std::string> subfolders(const std::string& folder);  // their names
 
 }  // namespace shoal::chaos

@@ -12,6 +12,7 @@
 #include "node/chaos/host/pod_faults.hpp"
 #include "node/chaos/host/rules/packet_rules.hpp"
 #include "node/network/kernel/scripts.hpp"
+#include "node/runtime/host/subfolders.hpp"
 #include "schema/kinds/core/pod.hpp"
 
 namespace shoal::chaos {
@@ -42,7 +43,7 @@ shim::Fd open_through_members(const ActiveFault& fault) {
 
 // While no container runs, only the shim of the process runtime has the namespace open.
 shim::Fd open_through_shims(const ActiveFault& fault) {
-  for (const auto& pid : subfolders("/proc")) {
+  for (const auto& pid : shim::subfolders("/proc")) {
     if (shim::read_file("/proc/" + pid + "/comm") != "shoal-shim\n") continue;
     std::error_code error;
     for (std::filesystem::directory_iterator at("/proc/" + pid + "/fd", error), end;

@@ -13,6 +13,7 @@
 #include "node/chaos/host/cgroup_members.hpp"
 #include "node/chaos/host/pod_faults.hpp"
 #include "node/runtime/host/files.hpp"
+#include "node/runtime/host/subfolders.hpp"
 #include "node/runtime/process/process_runtime.hpp"
 #include "schema/kinds/core/pod.hpp"
 
@@ -85,7 +86,7 @@ Status PodStress::prepare(ActiveFault& fault, const RunningPod& pod) {
   if (const auto program = runtime::beside_own_executable(stress_name);
       access(program.c_str(), X_OK) != 0)
     return refuse_field("spec.type", "this fault needs the program " + program);
-  const auto names = subfolders(layout_.pids + pod.cgroup);
+  const auto names = shim::subfolders(layout_.pids + pod.cgroup);
   for (const auto& container : pod.object.spec.containers) {
     for (const auto& name : names) {
       const std::string cgroup = pod.cgroup + "/" + name;

@@ -19,6 +19,7 @@
 #include "node/disk_reserve/disk_reserve.hpp"
 #include "node/runtime/cgroups/pod_cgroups.hpp"
 #include "node/runtime/host/files.hpp"
+#include "node/runtime/host/subfolders.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -109,15 +110,6 @@ void measure_layers(PodUsage& usage, std::optional<dev_t> only_on = {}) {
     else if (const DiskUsage layer = usage_below(folder->second, only_on); layer.inodes > 0)
       container.layer = layer;
   }
-}
-
-std::vector<std::string> folders_in(const std::string& folder) {
-  std::vector<std::string> names;
-  std::error_code error, ignored;
-  for (std::filesystem::directory_iterator at(folder, error), end; !error && at != end;
-       at.increment(error))
-    if (at->is_directory(ignored)) names.push_back(at->path().filename());
-  return names;
 }
 
 // Finds the containers of a pod without the runtime. They are named by their cgroups.
@@ -219,7 +211,7 @@ void Machine::record_eviction(const Uid& pod, const Eviction& eviction) const {
 
 std::map<Uid, Eviction> Machine::recorded_evictions() const {
   std::map<Uid, Eviction> all;
-  for (const Uid& pod : folders_in(pods_dir)) {
+  for (const Uid& pod : shim::subfolders(pods_dir)) {
     const std::string path = pod_folder(pods_dir, pod) + eviction_file;
     if (struct stat file; stat(path.c_str(), &file) != 0) continue;
     const std::string text = shim::read_file(path), message = text.substr(text.find('\n') + 1);
@@ -246,7 +238,7 @@ std::optional<Uid> Machine::evict_from_full_disk() const {
   if (pods_cgroup.empty() || available >= std::min<int64_t>(threshold, node::disk_reserve_bytes))
     return {};
   std::map<EvictionRank, Uid> candidates;
-  for (const Uid& pod : folders_in(pods_dir)) {
+  for (const Uid& pod : shim::subfolders(pods_dir)) {
     if (is_static_uid(pod)) continue;
     PodUsage usage = containers_in_cgroups(*this, pod);
     measure_layers(usage, device);
@@ -282,7 +274,7 @@ std::vector<std::string> Machine::container_cgroups(const Uid& pod) const {
   if (pods_cgroup.empty()) return all;
   for (const char* qos : {"", burstable_cgroup, best_effort_cgroup, lease_bound_cgroup}) {
     const std::string parent = cgroup_folder(driver, shim::pod_cgroup(pods_cgroup + qos, pod));
-    for (const std::string& name : folders_in(layout.pids + parent))
+    for (const std::string& name : shim::subfolders(layout.pids + parent))
       all.push_back(parent + "/" + name);
   }
   return all;
