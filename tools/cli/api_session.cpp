@@ -18,6 +18,17 @@ std::string url_escaped(std::string_view text) {
   return out;
 }
 
+Code code_of_http_status(int status) {
+  constexpr std::pair<int, Code> codes[] = {{400, Code::bad_request},
+                                            {401, Code::unauthorized},
+                                            {403, Code::forbidden},
+                                            {404, Code::not_found},
+                                            {429, Code::too_many_requests}};
+  for (const auto& [known, code] : codes)
+    if (known == status) return code;
+  return Code::unavailable;
+}
+
 }  // namespace
 
 Result<ApiSession> ApiSession::open(const Arguments& arguments) {
@@ -45,13 +56,7 @@ Result<std::string> ApiSession::send(std::string method, std::string target,
     return Status(Code::unavailable, "cannot reach the cluster: " + response.status().message());
   const local::ApiAnswer answer{response->status, std::string(response->body.view())};
   if (answer.status == 200) return answer.body;
-  const Code code = answer.status == 404   ? Code::not_found
-                    : answer.status == 403 ? Code::forbidden
-                    : answer.status == 400 ? Code::bad_request
-                    : answer.status == 401 ? Code::unauthorized
-                    : answer.status == 429 ? Code::too_many_requests
-                                           : Code::unavailable;
-  return Status(code, local::failure_of(answer));
+  return Status(code_of_http_status(answer.status), local::failure_of(answer));
 }
 
 Status ApiSession::copy(const schema::Kind& kind, const std::string& namespace_,
