@@ -5,7 +5,7 @@ import { linkFigure } from "./cluster_links.js";
 import { h, render } from "./dom.js";
 import { count, plural } from "./format.js";
 import { columnOf, statusOf } from "./object_status.js";
-import { badge, empty, hero, icon, loading, sectionHead } from "./widgets.js";
+import { badge, empty, headedTable, hero, icon, loading, sectionHead } from "./widgets.js";
 
 const shownPodsMax = 12;
 const healths = {
@@ -70,27 +70,13 @@ function nodeTable(nodes) {
       h("td", null, badge(healthOf(node).tone, healthOf(node).label)),
       h("td.number", null, applied(node)),
     );
-  return h(
-    "div.card.nodes",
-    null,
-    h(
-      "table",
-      null,
-      h(
-        "thead",
-        null,
-        h(
-          "tr",
-          null,
-          h("th", null, "Node"),
-          h("th", null, "Role"),
-          h("th", null, "Health"),
-          h("th.number", null, "Applied"),
-        ),
-      ),
-      h("tbody", null, nodes.map(row)),
-    ),
-  );
+  const headings = [
+    h("th", null, "Node"),
+    h("th", null, "Role"),
+    h("th", null, "Health"),
+    h("th.number", null, "Applied"),
+  ];
+  return h("div.card.nodes", null, headedTable(headings, nodes.map(row)));
 }
 
 function faultSection(faults) {

@@ -4,7 +4,7 @@ import { objectLink, pageLink, Source } from "./api.js";
 import { h, render } from "./dom.js";
 import { count } from "./format.js";
 import { columnOf, statusOf } from "./object_status.js";
-import { badge, empty, pageHead, searchField } from "./widgets.js";
+import { badge, empty, headedTable, pageHead, searchField } from "./widgets.js";
 
 const shownObjectsMax = 200;
 
@@ -20,23 +20,13 @@ function objectTable(objects, nodes) {
       h("td", null, state(statusOf(object, nodes))),
       h("td.number.quiet.optional", null, columnOf(object, "Age")),
     );
-  return h(
-    "table",
-    null,
-    h(
-      "thead",
-      null,
-      h(
-        "tr",
-        null,
-        h("th", null, "Name"),
-        namespaced && h("th", null, "Namespace"),
-        h("th", null, "State"),
-        h("th.number.optional", null, "Age"),
-      ),
-    ),
-    h("tbody", null, objects.map(row)),
-  );
+  const headings = [
+    h("th", null, "Name"),
+    namespaced && h("th", null, "Namespace"),
+    h("th", null, "State"),
+    h("th.number.optional", null, "Age"),
+  ];
+  return headedTable(headings, objects.map(row));
 }
 
 export class ObjectList {

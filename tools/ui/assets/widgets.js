@@ -46,6 +46,10 @@ export function loading(text) {
   return h("div.empty.loading", null, icon("busy"), text);
 }
 
+export function headedTable(headings, rows) {
+  return h("table", null, h("thead", null, h("tr", null, headings)), h("tbody", null, rows));
+}
+
 export function sectionHead(title, note, ...extras) {
   return h(
     "div.section-head",
