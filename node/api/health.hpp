@@ -30,6 +30,8 @@ inline constexpr size_t health_askers_max = 1000;
 // Runs a job after a delay.
 using Later = std::function<void(Duration delay, std::function<void()> job)>;
 
+// The checks reach actors only by messages, through `raft` and `catch_up`. The functions read
+// thread-safe state, ask the environment or set a timer; none runs code of an actor.
 struct HealthSetup {
   Ref<replica::RaftMail> raft;
   replica::CatchUp catch_up;

@@ -1,6 +1,7 @@
 #pragma once
 // SandboxQuery asks the container runtime for its sandboxes, but waits only briefly for the answer,
-// so that a runtime that hangs does not delay NetworkPolicies. Not thread safe.
+// so that a runtime that hangs does not delay NetworkPolicies. The query is the message
+// ListSandboxes, and its reply only fulfils a promise. Not thread safe.
 
 #include <future>
 

@@ -14,7 +14,8 @@ void measure_quarantines(metrics::Registry& registry, const State& state) {
                          const auto records = state.view().derived<objects::QuarantineRecords>();
                          std::map<std::string, int> counts;
                          for (const auto& [key, stored] : records->all)
-                           counts[stored.record.component] += is_quarantined(stored.record);
+                           counts[stored.record.component] +=
+                               is_quarantined(stored.record) && !is_hold(stored.record);
                          for (const auto& [component, count] : counts) emit({component}, count);
                        });
 }
@@ -34,7 +35,7 @@ Status add_quarantine(Parts& node) {
   node.add(worker<QuarantineActor>(
       "quarantine", actor,
       QuarantineSetup{node.options.name, node.state.get(), recorded_work(), node.proposer}));
-  on_strike([actor] { (void)actor.send(ReviewQuarantines{}); });
+  report_strikes_to(Notifier(actor, ReviewQuarantines{}));
   node.state->on_changed([actor, records = store::Resources::of(objects::quarantines_prefix)](
                              const store::Resources& changed, Revision) {
     if (records.meet(changed)) (void)actor.send(ReviewQuarantines{});

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <utility>
 
 #include "node/guard/page.hpp"
@@ -77,9 +78,9 @@ class TableRecorder final : public WorkRecorder {
     faults_.inject(component, key);
   }
 
-  void on_strike(std::function<void()> notify) {
+  void report_strikes_to(Notifier reviewer) {
     const std::lock_guard lock(mutex_);
-    notify_ = std::move(notify);
+    reviewer_ = std::move(reviewer);
   }
 
   guard::WorkTable& table;
@@ -103,13 +104,13 @@ class TableRecorder final : public WorkRecorder {
   void charge(const guard::Work& work) {
     table.add_strike(work, guard::Failure::exception, guard::boot_now_ns());
     const std::lock_guard lock(mutex_);
-    if (notify_) notify_();
+    if (reviewer_) reviewer_->notify();
   }
 
   const WorkFaults faults_;
   std::atomic<uint32_t> threads_{0};
   std::mutex mutex_;
-  std::function<void()> notify_;
+  std::optional<Notifier> reviewer_;
 };
 
 TableRecorder* table_recorder = nullptr;  // never destroyed, because threads use it until the end
@@ -141,8 +142,8 @@ guard::WorkTable* recorded_work() {
   return table_recorder ? &table_recorder->table : nullptr;
 }
 
-void on_strike(std::function<void()> notify) {
-  if (table_recorder) table_recorder->on_strike(std::move(notify));
+void report_strikes_to(Notifier reviewer) {
+  if (table_recorder) table_recorder->report_strikes_to(std::move(reviewer));
 }
 
 }  // namespace shoal::node

@@ -3,10 +3,10 @@
 // thread has caused them; the guard then charges that thread's object. An exception that leaves a
 // mark becomes a strike at once.
 
-#include <functional>
 #include <string>
 
 #include "node/guard/work_table.hpp"
+#include "schema/actor/notifier.hpp"
 
 namespace shoal::node {
 
@@ -16,7 +16,7 @@ void record_work(guard::WorkTable& table, const std::string& fault_file);
 // Returns null before record_work().
 guard::WorkTable* recorded_work();
 
-// `notify` runs on the thread whose exception has become a strike. Thread safe.
-void on_strike(std::function<void()> notify);
+// `reviewer` is notified whenever an exception has become a strike. Thread safe.
+void report_strikes_to(Notifier reviewer);
 
 }  // namespace shoal::node

@@ -31,7 +31,8 @@ struct CriOptions {
   Duration pull_timeout = 600s;
   cri::ImagePolicy images;
   CgroupDriver cgroup_driver = CgroupDriver::cgroupfs;
-  // Called after each call of containerd, on the loop. May be null.
+  // Called after each call of containerd, on the loop. May be null. It only updates thread-safe
+  // metrics, and must not use the state of an actor.
   std::function<void(std::string_view method, Duration took, bool ok)> on_call = {};
 };
 
