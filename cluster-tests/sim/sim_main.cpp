@@ -88,7 +88,7 @@ void explain(const Report& failed, RunOptions options, bool shrinks) {
   auto shorter = failed;
   if (shrinks && !options.only) shorter = shrunk(options, failed);
   std::printf("%s\n", shorter.plan.empty() ? "it fails without any fault"
-                                           : "these faults are enough for it:");
+                                           : "these faults suffice to reproduce it:");
   print_plan(shorter, options);
   std::printf("again: %s\n", replay_command(options, planted_now()).c_str());
 }
@@ -133,7 +133,7 @@ int run_seeds(const po::variables_map& given, uint64_t from, uint64_t seeds) {
 
 int idle(const po::variables_map& given) {
   const auto options = options_of(given);
-  std::printf("%zu nodes, nobody calls: %.0f simulated seconds per real second\n",
+  std::printf("%zu nodes without clients: %.0f simulated seconds per real second\n",
               nodes_of(options), idle_seconds_per_s(nodes_of(options), idle_lasts));
   return 0;
 }
@@ -155,19 +155,22 @@ int run(const po::variables_map& given) {
 }
 
 po::options_description known_options() {
-  po::options_description known("sim: whole clusters in one thread, each from one number");
+  po::options_description known("sim: simulates whole clusters in one thread, each from one seed");
   auto add = known.add_options();
-  add("help", "this text");
-  add("seeds", po::value<uint64_t>(), "how many (10); with --plant, how many at most (200)");
+  add("help", "print this text");
+  add("seeds", po::value<uint64_t>(),
+      "number of seeds to run (default: 10; with --plant, at most 200)");
   add("from", po::value<uint64_t>()->default_value(1), "the first seed");
-  add("nodes", po::value<size_t>()->default_value(0), "3, 5 or 7; 0: by turns");
+  add("nodes", po::value<size_t>()->default_value(0),
+      "number of nodes: 3, 5 or 7; 0 varies it with the seed");
   add("edges", po::value<size_t>()->default_value(0), "additional nodes without a replica");
-  add("faults", po::value<size_t>()->default_value(20), "of each seed");
-  add("only", po::value<std::string>(), "these faults of the plan, as 3,7 or none");
+  add("faults", po::value<size_t>()->default_value(20), "number of faults for each seed");
+  add("only", po::value<std::string>(),
+      "inject only these faults of the plan, such as 3,7 or none");
   add("plant", po::value<std::string>(), "NAME or all: switch on known bugs and find them");
-  add("idle", "measure how fast time passes when nobody calls");
-  add("json", "one JSON object as the last line");
-  add("trace", "print the hash of all that happened, of each seed");
+  add("idle", "measure the speed of the simulation without clients");
+  add("json", "print the totals as a JSON object on the last line");
+  add("trace", "print a hash of all events of each seed");
   add("plan", "print the faults of each seed");
   add("show", po::value<std::vector<std::string>>(),
       "print the nodes' logs, and all changes of keys that contain this text; can be repeated");

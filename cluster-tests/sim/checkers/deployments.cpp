@@ -18,7 +18,7 @@ std::string of_deployment(const DeploymentFacts& deployment, const DesiredState&
 }
 
 std::string of_pod(const PodFacts& pod, const DesiredState& desired) {
-  if (pod.ending) return "pod " + pod.name + " is still ending on " + pod.node;
+  if (pod.ending) return "pod " + pod.name + " is still terminating on " + pod.node;
   if (pod.node.empty()) return "pod " + pod.name + " has no node";
   if (!pod.ready) return "pod " + pod.name + " on " + pod.node + " is not ready";
   if (pod.image != desired.image) return "pod " + pod.name + " runs the old image";
@@ -29,17 +29,17 @@ std::string of_pod(const PodFacts& pod, const DesiredState& desired) {
 
 void pod_bound_once(const PodFacts& before, const PodFacts& after, Violations& violations) {
   if (before.uid == after.uid && !before.node.empty() && before.node != after.node)
-    violations.add("pod_bound_once",
-                   after.name + " was on " + before.node + " and is on " + after.node);
+    violations.add("pod_bound_once", after.name + " was bound to " + before.node +
+                                         " and is now bound to " + after.node);
 }
 
 std::string unsettled(const DesiredStates& desired_states, const WorkloadFacts& facts) {
-  std::map<Uid, std::string> owners;  // the name of the Deployment for each owner of pods
+  std::map<Uid, std::string> owners;  // the name of the Deployment that owns each ReplicaSet
   std::map<std::string, int32_t> pods;
   for (const auto& deployment : facts.deployments) {
     auto desired = desired_states.find(deployment.name);
     if (desired == desired_states.end() || !desired->second)
-      return "deployment " + deployment.name + " is there, and nobody wants it";
+      return "deployment " + deployment.name + " exists, but should have been deleted";
     if (auto why = of_deployment(deployment, *desired->second); !why.empty()) return why;
     pods[deployment.name] = 0;
     for (const auto& set : facts.replica_sets)
@@ -48,16 +48,16 @@ std::string unsettled(const DesiredStates& desired_states, const WorkloadFacts& 
   for (const auto& [name, desired] : desired_states)
     if (desired && !pods.contains(name)) return "deployment " + name + " is missing";
   for (const auto& set : facts.replica_sets)
-    if (!owners.contains(set.uid)) return "a replica set is left of a deployment that is gone";
+    if (!owners.contains(set.uid)) return "a replica set remains after its deployment was deleted";
   for (const auto& pod : facts.pods) {
     auto owner = owners.find(pod.owner);
-    if (owner == owners.end()) return "pod " + pod.name + " is left, and belongs to nobody";
+    if (owner == owners.end()) return "pod " + pod.name + " remains without an owner";
     if (auto why = of_pod(pod, *desired_states.at(owner->second)); !why.empty()) return why;
     ++pods[owner->second];
   }
   for (const auto& [name, count] : pods)
     if (count != desired_states.at(name)->replicas)
-      return "deployment " + name + " says that it has its pods, and there are " +
+      return "deployment " + name + " reports the desired number of pods, but there are " +
              std::to_string(count);
   return "";
 }

@@ -51,8 +51,8 @@ class Search {
     return first;
   }
 
-  // Takes all eligible operations that do not change the object. This never excludes a valid order,
-  // so the search need not branch on them.
+  // Appends all eligible operations that do not change the object to the order. This never excludes
+  // a valid order, so the search need not branch on them.
   std::vector<size_t> take_harmless(uint64_t version) {
     std::vector<size_t> taken_now;
     for (bool again = true; again;) {
@@ -99,9 +99,9 @@ class Search {
   }
 
   std::vector<const Operation*> ops_;
-  std::vector<uint64_t> done_;  // bit i is set if ops_[i] has taken effect
-  size_t known_ = 0;            // number of answered operations that are not taken yet
-  size_t first_ = 0;            // all operations before this index are taken
+  std::vector<uint64_t> done_;  // bit i is set if ops_[i] is in the order
+  size_t known_ = 0;            // number of answered operations that are not in the order yet
+  size_t first_ = 0;            // all operations before this index are in the order
   uint64_t steps_ = 0;
   std::set<std::pair<std::vector<uint64_t>, uint64_t>> tried_;
 };
@@ -159,20 +159,21 @@ std::optional<bool> decide(std::vector<const Operation*> ops) {
 void history_linearizable(const std::vector<Operation>& history, Violations& violations) {
   std::map<std::string, std::vector<const Operation*>> keys;
   for (const auto& op : history) {
-    bool says_nothing =
+    bool is_irrelevant =
         op.answer == Answer::failed || (op.action == Action::read && op.answer != Answer::done);
-    if (!says_nothing) keys[op.key].push_back(&op);
+    if (!is_irrelevant) keys[op.key].push_back(&op);
   }
   for (auto& [key, ops] : keys) {
     size_t count = ops.size();
     auto found = decide(std::move(ops));
     if (!found)
-      violations.add("history_linearizable", key + ": undecided after " +
+      violations.add("history_linearizable", key + ": the search for a valid order gave up after " +
                                                  std::to_string(steps_max) + " steps over " +
                                                  std::to_string(count) + " operations");
     else if (!*found)
-      violations.add("history_linearizable", key + ": no order of its " + std::to_string(count) +
-                                                 " operations explains them");
+      violations.add("history_linearizable", key + ": no sequential order of its " +
+                                                 std::to_string(count) +
+                                                 " operations explains their results");
   }
 }
 

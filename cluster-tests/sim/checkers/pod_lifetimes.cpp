@@ -3,7 +3,8 @@
 namespace shoal::sim {
 namespace {
 
-// The clock that measures a toleration may be a tenth too fast, and outages are sampled.
+// A pod may end slightly before its toleration has passed: the clock of the node that evicts it may
+// run 10% too fast, and this checker sees the start of an outage only at its next sample.
 constexpr int tolerated_percent_min = 85;
 
 }  // namespace

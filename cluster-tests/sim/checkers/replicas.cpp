@@ -36,17 +36,17 @@ void Replicas::applied(const std::string& node, const raft::Entry& entry,
   auto [found, fresh] = entries_.emplace(applied.index, seen);
   auto at = node + " at index " + std::to_string(applied.index.value);
   if (entry.term != applied.term)
-    violations_.add("logs_match", at + ": its log holds another entry than it applied");
+    violations_.add("logs_match", at + ": the applied entry differs from the entry in its log");
   if (!fresh) {
     if (found->second.term != seen.term || found->second.payload != seen.payload)
-      violations_.add("logs_match", at + ": applied another entry than another member");
+      violations_.add("logs_match", at + ": the applied entry differs from that of another member");
     if (found->second.state != seen.state)
-      violations_.add("replicas_identical", at + ": another state than another member");
+      violations_.add("replicas_identical", at + ": the state differs from that of another member");
   } else {
     committed(applied);
     if (auto who = on_quorum_(applied.index, applied.term))
       violations_.add("committed_is_durable",
-                      at + ": applied, and no quorum has it on its disks," + *who);
+                      at + ": the entry was applied, but is not on the disks of a quorum," + *who);
   }
   if (!applied.compacted.empty())
     horizon_ = std::max(horizon_, applied.compacted.back().change.revision);
@@ -57,7 +57,8 @@ void Replicas::installed(const std::string& node, LogIndex index, uint64_t state
   auto found = entries_.find(index);
   if (found == entries_.end() || found->second.state != state_hash)
     violations_.add("replicas_identical",
-                    node + ": installed another state at index " + std::to_string(index.value));
+                    node + ": the installed snapshot differs from the state at index " +
+                        std::to_string(index.value));
 }
 
 // Checks that each transaction takes effect at most once.
@@ -67,10 +68,10 @@ void Replicas::committed(const store::Applied& applied) {
     auto [found, fresh] =
         transactions_.emplace(std::pair(one.origin, one.sequence.value), applied.index);
     if (!fresh)
-      violations_.add("no_write_twice", one.origin.name + " sequence " +
-                                            std::to_string(one.sequence.value) + " at index " +
-                                            std::to_string(found->second.value) + " and " +
-                                            std::to_string(applied.index.value));
+      violations_.add("no_write_twice",
+                      one.origin.name + ": transaction " + std::to_string(one.sequence.value) +
+                          " took effect at index " + std::to_string(found->second.value) + " and " +
+                          std::to_string(applied.index.value));
   }
 }
 
@@ -85,7 +86,8 @@ void Replicas::changed(const std::string& node, const store::HistoryEntry& recor
   auto [found, fresh] = history_.emplace(change.revision.value, made);
   if (!fresh && found->second != made)
     violations_.add("replicas_identical",
-                    node + ": another change at revision " + std::to_string(change.revision.value));
+                    node + ": another member recorded a different change at revision " +
+                        std::to_string(change.revision.value));
 }
 
 void Replicas::membership(const std::string& node, const std::vector<raft::Entry>& entries,
@@ -104,9 +106,9 @@ void Replicas::membership(const std::string& node, const std::vector<raft::Entry
   auto expected = std::prev(memberships_.upper_bound(meta.index));
   if (meta.membership_index != expected->first || meta.membership != expected->second)
     violations_.add("memberships_match", node + ": at index " + std::to_string(meta.index.value) +
-                                             " it believes in the membership of index " +
+                                             " it uses the membership of index " +
                                              std::to_string(meta.membership_index.value) +
-                                             ", the log in that of " +
+                                             ", but the log prescribes that of index " +
                                              std::to_string(expected->first.value));
 }
 
@@ -119,14 +121,15 @@ void Replicas::log(const std::string& node, const std::vector<raft::Entry>& entr
     auto hash = payload_hash(entry);
     auto [found, fresh] = logged_.emplace(std::pair(entry.index, entry.term), hash);
     if (!fresh && found->second != hash)
-      violations_.add("logs_match", node + ": two entries at index " +
-                                        std::to_string(entry.index.value) + " of term " +
+      violations_.add("logs_match", node + ": two different entries have index " +
+                                        std::to_string(entry.index.value) + " and term " +
                                         std::to_string(entry.term.value));
   }
 }
 
 void Replicas::no_acknowledged_write_lost(const std::vector<Operation>& history) {
-  // By key too, because the stored bytes of an API object may happen to begin with a digit.
+  // Counts for each key separately, because version_of() also finds a number in an API object whose
+  // stored bytes happen to begin with a digit.
   std::map<std::pair<std::string, uint64_t>, uint64_t> made;  // number of writes of each version
   for (const auto& [revision, change] : history_)
     if (change.version) ++made[{change.key, change.version}];
@@ -134,15 +137,16 @@ void Replicas::no_acknowledged_write_lost(const std::vector<Operation>& history)
     if (op.action == Action::read) continue;
     auto name = op.key + " operation " + std::to_string(op.id);
     auto there = made[{op.key, op.id}];
-    if (there > 1) violations_.add("no_write_twice", name + " was made twice");
+    if (there > 1) violations_.add("no_write_twice", name + " took effect twice");
     if (there && (op.answer == Answer::failed || op.answer == Answer::refused))
-      violations_.add("no_acknowledged_write_lost", name + " was refused, and happened");
+      violations_.add("no_acknowledged_write_lost", name + " was refused, but took effect");
     if (op.answer != Answer::done) continue;
     auto found = history_.find(op.revision.value);
     if (found == history_.end() || found->second.key != op.key ||
         found->second.version != (op.action == Action::remove ? 0 : op.id))
       violations_.add("no_acknowledged_write_lost",
-                      name + " is not at revision " + std::to_string(op.revision.value));
+                      name + " was acknowledged, but is missing at revision " +
+                          std::to_string(op.revision.value));
   }
 }
 

@@ -4,7 +4,7 @@ namespace shoal::sim {
 
 namespace {
 
-// The event that a watch with a selector gets for a change.
+// The event that a change causes in a watch whose selector matches the odd versions.
 enum class Transition : uint8_t { none, added, modified, deleted };
 bool selected(uint64_t version) {
   return version % 2 == 1;
@@ -18,17 +18,17 @@ Transition transition(uint64_t before, uint64_t after) {
 
 void WatchGuarantees::expired(const Replicas& replicas, Violations& violations) {
   if (position_ >= replicas.horizon())
-    violations.add("watch_resumable", name_ + ": refused at revision " +
+    violations.add("watch_resumable", name_ + ": the watch expired at revision " +
                                           std::to_string(position_.value) +
-                                          ", which is still in history");
+                                          ", which is still in the history");
 }
 
 void WatchGuarantees::saw(const store::Changes& changes, const Replicas& replicas,
                           Violations& violations) {
   for (const auto& change : changes.changes) event(change, replicas, violations);
   if (changes.through < position_) {
-    violations.add("watch_ordered", name_ + ": told to resume at " +
-                                        std::to_string(changes.through.value) + " after " +
+    violations.add("watch_ordered", name_ + ": the bookmark went back to " +
+                                        std::to_string(changes.through.value) + " from " +
                                         std::to_string(position_.value));
     return;
   }
@@ -48,7 +48,7 @@ void WatchGuarantees::event(const store::Change& change, const Replicas& replica
   if (change.revision <= position_) {
     const bool again = last_key_ == key && change.revision == last_event_;
     return violations.add(again ? "watch_unique" : "watch_ordered",
-                          at + " after " + std::to_string(position_.value));
+                          at + " was delivered after revision " + std::to_string(position_.value));
   }
   last_event_ = change.revision;
   last_key_ = key;
@@ -57,17 +57,19 @@ void WatchGuarantees::event(const store::Change& change, const Replicas& replica
   position_ = change.revision;
   auto found = replicas.history().find(change.revision.value);
   if (found == replicas.history().end() || found->second.key != key)
-    return violations.add("watch_reliable", at + " was never made");
+    return violations.add("watch_reliable",
+                          at + " was delivered, but never committed for this key");
   const auto& made = found->second;
   const auto before = version_of(change.before), after = version_of(change.after);
   if (made.version != after)
-    violations.add("watch_reliable", at + " is another change than was made");
+    violations.add("watch_reliable", at + " has a value that differs from the committed one");
   if (made.previous != before)
-    violations.add("watch_previous", at + " comes with another previous value");
+    violations.add("watch_previous",
+                   at + " has a previous value that differs from the committed one");
   if (made.created != (change.before == nullptr) || made.deleted != (change.after == nullptr))
-    violations.add("watch_kind", at + " is of another kind than was made");
+    violations.add("watch_kind", at + " has an event type that differs from the committed change");
   if (transition(before, after) != transition(made.previous, made.version))
-    violations.add("watch_filters", at + " would pass a filter otherwise");
+    violations.add("watch_filters", at + " would cause the wrong event in a watch with a selector");
 }
 
 void WatchGuarantees::nothing_missed(uint64_t from, uint64_t through, const char* checker,

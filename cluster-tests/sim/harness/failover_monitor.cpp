@@ -52,7 +52,8 @@ std::vector<std::string> waiting_work(const objects::View& view) {
   add_unobserved<apps::StatefulSet>(view, "StatefulSet", out);
   add_unobserved<apps::DaemonSet>(view, "DaemonSet", out);
   for (const auto& job : view.list<batch::Job>(""))
-    if (job->status.startTime.is_zero()) out.push_back("Job " + job->metadata.name + " is new");
+    if (job->status.startTime.is_zero())
+      out.push_back("Job " + job->metadata.name + " has not started");
   for (const auto& pod : view.list<core::Pod>(""))
     if (pod->spec.nodeName.empty() && controllers::is_active(*pod) &&
         !controllers::condition_of(*pod, "PodScheduled"))

@@ -50,7 +50,7 @@ std::string seen_by(const RunOptions& run) {
   int status = 0;
   waitpid(child, &status, 0);
   if (!WIFSIGNALED(status)) return text;
-  return WTERMSIG(status) == SIGVTALRM ? "never_ends: the seed did not come to an end"
+  return WTERMSIG(status) == SIGVTALRM ? "never_ends: the seed exceeded its limit of CPU time"
                                        : "checks_hold: a broken invariant ended the process";
 }
 
@@ -78,7 +78,7 @@ Found hunt_one(const planted::Named& bug, const HuntOptions& options) {
 
 void print_found(const std::vector<Found>& all, const Totals& clean, bool json) {
   if (!json) {
-    std::printf("the same %lu seeds with none planted: %lu violations\n", clean.seeds,
+    std::printf("the same %lu seeds without a planted bug: %lu violations\n", clean.seeds,
                 clean.violations);
     return;
   }
@@ -105,7 +105,7 @@ int hunt(const HuntOptions& options) {
     missed |= all.back().seeds == 0;
   }
   if (all.empty()) {
-    std::fprintf(stderr, "there is no planted bug %s; there are:\n", options.name.c_str());
+    std::fprintf(stderr, "there is no planted bug %s; choose from:\n", options.name.c_str());
     for (const auto& bug : planted::all) std::fprintf(stderr, "  %s\n", bug.name.data());
     return 2;
   }

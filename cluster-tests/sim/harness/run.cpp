@@ -63,7 +63,7 @@ bool agree(Operated& scene) {
   };
   if (cluster.run_until(quiet_max, settled)) return true;
   fail(scene, cluster.converged() ? "the membership does not settle"
-                                  : "no agreement on a leader and its log");
+                                  : "the nodes do not agree on a leader and its log");
   return false;
 }
 
@@ -81,9 +81,10 @@ void stays_settled(Operated& scene) {
   const auto& history = cluster.replicas().history();
   for (auto it = history.upper_bound(settled.value); it != history.end(); ++it)
     if (!is_routine(it->second.key))
-      return cluster.violations().add(
-          "stays_settled", it->second.key + " was written at revision " +
-                               std::to_string(it->first) + ", after all was as it was wanted");
+      return cluster.violations().add("stays_settled",
+                                      it->second.key + " was written at revision " +
+                                          std::to_string(it->first) +
+                                          ", after the cluster had reached its desired state");
 }
 
 // A node whose disk has hung gets its duties back only after it has kept up for a while.
@@ -112,7 +113,7 @@ void converges_when_quiet(Scene& scene) {
   auto& workload = scene.workload;
   if (!cluster.run_until(quiet_max,
                          [&] { return workload.under_way() + scene.api.under_way() == 0; }))
-    fail(scene, "calls without an end");
+    fail(scene, "some requests never get an answer");
   size_t answered = 0, asked = 0;
   for (size_t i = 0; i < cluster.size(); ++i) {
     if (!cluster.node(i).up()) continue;
@@ -123,10 +124,10 @@ void converges_when_quiet(Scene& scene) {
   cluster.run_until(5s, [&] { return answered == asked; });
   if (answered != asked)
     fail(scene, "only " + std::to_string(answered) + " of " + std::to_string(asked) +
-                    " nodes take a write");
+                    " nodes accept a write");
   auto caught_up = [&] { return scene.watchers.caught_up() && scene.api_watchers.caught_up(); };
   if (!cluster.run_until(quiet_max, [&] { return cluster.converged() && caught_up(); }))
-    fail(scene, "replicas or watches stay behind");
+    fail(scene, "some replicas or watches do not catch up");
   workloads_settle(scene);
 }
 

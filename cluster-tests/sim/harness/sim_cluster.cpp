@@ -214,7 +214,7 @@ bool SimCluster::membership_settled() {
 std::string SimCluster::describe() {
   std::string out;
   for (const auto& node : nodes_) {
-    out += "; " + node->name() + (node->wanted() ? "" : " (no member)");
+    out += "; " + node->name() + (node->wanted() ? "" : " (not a member)");
     if (!node->up() || node->paused()) {
       out += node->up() ? " paused" : " down";
       continue;
@@ -226,8 +226,8 @@ std::string SimCluster::describe() {
            std::to_string(node->store().applied().value) + " of " +
            std::to_string(status.membership.voters.size()) + " voters" +
            (status.membership.is_voter(status.id)     ? ""
-            : status.membership.is_learner(status.id) ? ", learns"
-                                                      : ", a stranger") +
+            : status.membership.is_learner(status.id) ? ", a learner"
+                                                      : ", not in its own membership") +
            (status.leader == status.id ? ", leads" : "") +
            (status.leader ? "" : ", knows no leader");
   }
@@ -238,7 +238,7 @@ std::string SimCluster::describe() {
   for (const auto& peer : leads->status().peers)
     for (const auto& node : nodes_)
       if (node->id() == peer.id)
-        out += "; of " + node->name() + " it knows: state " +
+        out += "; the leader's progress of " + node->name() + ": state " +
                std::to_string(static_cast<int>(peer.state)) + " match " +
                std::to_string(peer.match.value) + " next " + std::to_string(peer.next.value) +
                " snapshot " + std::to_string(peer.pending_snapshot.value) +
@@ -312,9 +312,10 @@ void SimCluster::judge_doubts(Duration before) {
       explained = raft::quorum_vote(replicas_.membership_at({doubt.index.value + ahead}), held) ==
                   raft::VoteResult::won;
     if (!explained)
-      violations_.add("committed_is_durable", "index " + std::to_string(doubt.index.value) +
-                                                  ": applied, and no quorum had it on its disks," +
-                                                  doubt.who);
+      violations_.add("committed_is_durable",
+                      "index " + std::to_string(doubt.index.value) +
+                          ": the entry was applied, but was not on the disks of a quorum," +
+                          doubt.who);
   }
 }
 
@@ -323,7 +324,8 @@ std::string SimCluster::who_holds(LogIndex index, Term term) {
   for (const auto& node : nodes_) {
     const auto* log = node->log_on_disk();
     out += "; " + node->name() + " " + std::to_string(node->id().value) +
-           (node->up() ? "" : " down") + (node->holds(index, term) ? " holds it" : " does not");
+           (node->up() ? "" : " down") +
+           (node->holds(index, term) ? " has the entry" : " lacks the entry");
     if (log)
       out += ", log " + std::to_string(log->first_index().value) + ".." +
              std::to_string(log->last_index().value);
