@@ -39,7 +39,7 @@ FUZZERS = {
                   (*JSON, *words('. == "crit": "alg":"none" RS256 ES384 P-384 P-521'))),
     "x509": Fuzzer("PEM, certificates, signing requests, keys, the TLS ClientHello, ACME answers", 4096,
                    ("-----BEGIN ", "-----END ", "CERTIFICATE", "Proc-Type: 4,ENCRYPTED\n", "\x30\x80", "\x30\0")),
-    "peers": Fuzzer("frames, hellos, Raft and other messages of nodes; admin requests; joins and their tokens",
+    "peers": Fuzzer("length prefixes, frames, hellos and messages of nodes; admin requests; joins and their tokens",
                     2048, CAPNP),
     "storage": Fuzzer("log entries and their effect on the store; snapshots; backup files", 8192, CAPNP),
     "dns": Fuzzer("DNS queries, answers of upstream servers, resolv.conf", 1024,

@@ -5,6 +5,7 @@
 #include "actors/cluster/rules/peer_messages.hpp"
 #include "actors/net/link/frame_codec.hpp"
 #include "actors/net/link/hello.hpp"
+#include "actors/net/link/wire.hpp"
 #include "cluster-tests/fuzz/parser.hpp"
 #include "schema/actor/remote.hpp"
 #include "schema/base/random.hpp"
@@ -98,6 +99,44 @@ Texts link_frame_seeds() {
   return {frame_bytes(request), frame_bytes(response_to(request, Status(Code::conflict, "why")))};
 }
 
+// Receives the pieces as a connection does. Returns the messages before the first error, encoded
+// again.
+std::string receive_wire_messages(const std::vector<std::string_view>& pieces) {
+  constexpr size_t body_bytes_max = 300;
+  std::string received, messages;
+  for (const std::string_view piece : pieces) {
+    received.append(piece);
+    for (;;) {
+      const auto next = link::first_wire_message(received, body_bytes_max);
+      if (!next.ok()) return messages;
+      if (!*next) break;
+      const link::WireMessage& message = **next;
+      require(message.body.size() <= body_bytes_max, "a message is within its limit");
+      link::append_wire_message(messages, message.type, {}, message.body);
+      received.erase(0, link::wire_header_bytes + message.body.size());
+    }
+    require(received.size() < link::wire_header_bytes + body_bytes_max,
+            "a connection keeps less than one message");
+  }
+  return messages;
+}
+
+bool read_wire_messages(std::string_view bytes) {
+  const std::string messages = receive_wire_messages({bytes});
+  require(bytes.starts_with(messages), "messages can be parsed and encoded again");
+  require(receive_wire_messages(pieces_of(bytes)) == messages,
+          "messages do not depend on how the bytes were split");
+  return !messages.empty();
+}
+
+Texts wire_seeds() {
+  std::string bytes;
+  link::append_wire_message(bytes, link::Wire::hello, "head", "rest");
+  link::append_wire_message(bytes, link::Wire::heartbeat, {}, {});
+  link::append_wire_message(bytes, link::Wire::part, {}, std::string(300, 'a'));
+  return {bytes};
+}
+
 bool read_hello(std::string_view bytes) {
   const auto hello = link::decode_hello(bytes);
   if (!hello.ok()) return false;
@@ -149,7 +188,8 @@ Texts join_token_seeds() {
 
 Parsers peer_parsers() {
   using namespace cluster;
-  return {{"peers/frame", read_link_frame, link_frame_seeds},
+  return {{"peers/wire", read_wire_messages, wire_seeds},
+          {"peers/frame", read_link_frame, link_frame_seeds},
           {"peers/hello", read_hello, hello_seeds},
           {"peers/hello-answer", read_hello_answer, hello_answer_seeds},
           {"peers/message", read_mail<PeerMail>, mail_seeds<PeerMail, 100>},

@@ -5,7 +5,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/ssl.hpp>
 #include <boost/asio/write.hpp>
-#include <cstring>
+#include <algorithm>
 
 #include "actors/net/link/key_pin.hpp"
 #include "actors/runtime/services/thread.hpp"
@@ -110,28 +110,22 @@ void Connection::read() {
 }
 
 void Connection::parse() {
-  while (!closed_ && received_.size() - parsed_ >= wire_header_bytes) {
-    const char* head = received_.data() + parsed_;
-    uint32_t length = 0;
-    std::memcpy(&length, head, sizeof length);
-    auto type = static_cast<uint8_t>(head[4]);
-    bool zeros = head[5] == 0 && head[6] == 0 && head[7] == 0;
-    if (!zeros || type < uint8_t(Wire::hello) || type > uint8_t(Wire::heartbeat)) {
-      return close(CloseReason::protocol, "not a message");
-    }
+  while (!closed_) {
     // The end of the handshake, which raises the limit, may be among the held messages.
-    if (length > message_max_ && (held(Direction::incoming).empty() || length > peer_message_max)) {
-      return close(CloseReason::protocol, "message of " + std::to_string(length) + " bytes");
-    }
-    if (received_.size() - parsed_ - wire_header_bytes < length) return;
-    auto body = Bytes::copy(std::string_view(head + wire_header_bytes, length));
-    parsed_ += wire_header_bytes + length;
+    const size_t limit =
+        held(Direction::incoming).empty() ? message_max_ : std::max(message_max_, peer_message_max);
+    const auto next = first_wire_message(std::string_view(received_).substr(parsed_), limit);
+    if (!next.ok()) return close(CloseReason::protocol, next.status().message());
+    if (!*next) return;
+    const WireMessage& message = **next;
+    auto body = Bytes::copy(message.body);
+    parsed_ += wire_header_bytes + message.body.size();
     if (must_hold(Direction::incoming)) {
-      hold(Direction::incoming, static_cast<Wire>(type), std::move(body));
+      hold(Direction::incoming, message.type, std::move(body));
       continue;
     }
     auto events = events_;
-    events->on_message(static_cast<Wire>(type), std::move(body));
+    events->on_message(message.type, std::move(body));
   }
 }
 
@@ -144,11 +138,7 @@ void Connection::write(Wire type, std::string_view head, std::string_view body) 
 }
 
 void Connection::append(Wire type, std::string_view head, std::string_view body) {
-  auto length = static_cast<uint32_t>(head.size() + body.size());
-  char prefix[wire_header_bytes] = {};
-  std::memcpy(prefix, &length, sizeof length);
-  prefix[4] = static_cast<char>(type);
-  pending_.append(prefix, sizeof prefix).append(head).append(body);
+  append_wire_message(pending_, type, head, body);
   flush();
 }
 

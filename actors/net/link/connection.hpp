@@ -1,9 +1,7 @@
 #pragma once
-// Connection is a TLS connection that transfers messages with a length prefix. It knows nothing
-// about peers or frames. It is used only on the I/O thread and keeps itself alive until it is
-// closed. For this folder only, because it includes Asio.
-//
-// Format of a message: {u32 length of the body, u8 type, 3 zero bytes, body}, little-endian.
+// Connection is a TLS connection that transfers messages in the format of wire.hpp. It knows
+// nothing about peers or frames. It is used only on the I/O thread and keeps itself alive until it
+// is closed. For this folder only, because it includes Asio.
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
@@ -18,6 +16,7 @@
 #include <utility>
 
 #include "actors/net/link/link_faults.hpp"
+#include "actors/net/link/wire.hpp"
 #include "schema/base/bytes.hpp"
 #include "schema/base/link.hpp"
 
@@ -26,9 +25,6 @@ namespace shoal::link {
 namespace asio = boost::asio;
 using Tcp = asio::ip::tcp;
 
-enum class Wire : uint8_t { hello = 1, answer, frame, part, credit, heartbeat };
-
-constexpr size_t wire_header_bytes = 8;
 constexpr size_t stranger_message_max = 8192;     // before the Hello was accepted
 constexpr size_t chunk_bytes = 256 * 1024;        // larger frames are split into parts
 constexpr size_t peer_message_max = chunk_bytes;  // after the Hello was accepted
