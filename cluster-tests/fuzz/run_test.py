@@ -42,6 +42,22 @@ class Fuzzers(unittest.TestCase):
         _, (history,) = self.run_script("", "--list", "dns")
         self.assertEqual((history["findings"], len(history["runs"]), history["clean_seconds"]), (1, 2, 0))
 
+    def run_with_timeout(self, second_try):
+        """The engine reports one timeout. `second_try` is its script for that input alone."""
+        slow, mark = self.folder / "dns/findings/timeout-1", self.folder / "reported"
+        mark.unlink(missing_ok=True)
+        engine = (f'case "$*" in *timeout-1) {second_try};; esac\n{PROGRESS}[ -e {mark} ] && exit 0\n'
+                  f"touch {mark} {slow}; echo 'ERROR: libFuzzer: timeout'; echo 'Test unit written to {slow}'; exit 70")
+        code, (result,) = self.run_script(FINDS_CANARY + engine, "dns", "--input-seconds", "1")
+        return code, result["false_timeouts"], result["inputs"], slow.exists()
+
+    def test_fuzzing_continues_after_an_input_that_only_waited(self):
+        self.assertEqual(self.run_with_timeout("sleep 1.2; exit 0"), (0, 1, 1024, False))
+
+    def test_a_timeout_is_a_finding_if_the_input_uses_the_cpu_or_fails(self):
+        self.assertEqual(self.run_with_timeout("while :; do :; done"), (1, 0, 512, True))
+        self.assertEqual(self.run_with_timeout("exit 1"), (1, 0, 512, True))
+
     def test_a_broken_engine_is_not_a_success(self):
         self.assertEqual(self.run_script(PROGRESS, "dns"), (3, None))
         self.assertEqual(self.run_script(FINDS_CANARY + "exit 1", "dns"), (3, None))
