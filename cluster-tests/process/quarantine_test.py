@@ -117,6 +117,19 @@ class Quarantine(group.Group):
         self.send_request("DELETE", f"{PODS}/overflows")
         self.until("the pod is gone", lambda: "overflows" not in json.dumps(self.client.get(PODS)))
 
+    def test_failures_under_new_names_put_the_namespace_on_hold_until_it_is_released(self):
+        def messages(reason):
+            path = f"/api/v1/namespaces/default/events?fieldSelector=reason={reason},involvedObject.kind=Namespace"
+            return [each["message"] for each in self.client.get(path)["items"]]
+        for number in range(3):
+            self.deploy(f"throws-{number}")
+        self.until("an Event about the hold", lambda: messages("Quarantined"))
+        self.assertEqual(1, len(self.logged("event=namespace_held objects=apps/deployments/default/")))
+        key, value = messages("Quarantined")[0].split()[-1].split("=")
+        self.send_request("PATCH", "/api/v1/namespaces/kube-system", {"metadata": {"annotations": {key: value}}},
+                          kind=MERGE)
+        self.until("an Event about its end", lambda: messages("Released"))
+
     def test_signals_from_outside_are_not_charged(self):
         node = self.nodes["n1"]
         for number in (signal.SIGKILL, signal.SIGSEGV):
