@@ -3,7 +3,9 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <ctime>
+#include <utility>
 
 namespace shoal {
 namespace {
@@ -40,6 +42,22 @@ class ThreadCpuClock final : public Clock {
 const Clock& thread_cpu_clock() {
   static const ThreadCpuClock clock{};
   return clock;
+}
+
+void CpuMeter::begin() {
+  began_ = elapsed_.mono();
+  if (began_ < read_again_at_) return;
+  read_again_at_ = began_ + reading_age_max;
+  counted_ = cpu_.mono();
+}
+
+Duration CpuMeter::end() {
+  const MonoTime now = elapsed_.mono();
+  const Duration took = now - began_;
+  if (took <= short_work_max) return counted_ += took, took;
+  read_again_at_ = now + reading_age_max;
+  const MonoTime before = std::exchange(counted_, cpu_.mono());
+  return std::clamp<Duration>(counted_ - before, Duration::zero(), took);
 }
 
 LowPriority::LowPriority() {

@@ -10,6 +10,25 @@ namespace shoal {
 // Its mono() advances only while the calling thread runs on a core.
 const Clock& thread_cpu_clock();
 
+// CpuMeter measures the CPU time of pieces of work on one thread. Reading `cpu` is a system call,
+// so a short piece counts with its elapsed time instead, which is at most short_work_max too much.
+// Many short pieces in a row cost one reading per reading_age_max. Not thread safe.
+class CpuMeter {
+ public:
+  static constexpr Duration short_work_max = 50us;
+  static constexpr Duration reading_age_max = 1ms;
+
+  CpuMeter(const Clock& elapsed, const Clock& cpu) : elapsed_(elapsed), cpu_(cpu) {}
+  void begin();
+  Duration end();  // returns the CPU time since begin()
+
+ private:
+  const Clock& elapsed_;
+  const Clock& cpu_;
+  MonoTime began_{}, read_again_at_{};  // by elapsed_
+  MonoTime counted_{};                  // the last reading of cpu_, plus the short pieces since
+};
+
 // A thread with this much more niceness gets a third of the CPU time of another busy thread. A
 // larger step would starve it while it holds a lock, or until the guard takes it for stuck.
 inline constexpr int low_priority_nice = 5;

@@ -139,11 +139,11 @@ void Incarnation::on_wake() {
   const ActorScope scope(self_);
   const LogScope log_scope(world_.path);
   if (ended_) return;
-  // Reading this clock is a system call, so it measures whole batches.
+  thread_local CpuMeter meter(system_clock(), thread_cpu_clock());
   const bool measures = !world_.injections->world.deterministic;
-  const MonoTime before = measures ? thread_cpu_clock().mono() : MonoTime{};
+  if (measures) meter.begin();
   if (body_ || start()) process();
-  if (measures) world_.record->add_cpu_time(thread_cpu_clock().mono() - before);
+  if (measures) world_.record->add_cpu_time(meter.end());
 }
 
 template <class Action>
