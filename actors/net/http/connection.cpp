@@ -14,6 +14,10 @@ namespace {
 constexpr size_t read_bytes = 64 * 1024;   // read with one system call
 constexpr size_t write_bytes = 64 * 1024;  // output prepared at a time
 constexpr int turns_max = 4;               // system calls before other connections are served
+// Other connections are also served after this time. One read can contain hundreds of HTTP/2
+// requests, so the protocol gets them in slices.
+constexpr Duration turn_time_max = std::chrono::microseconds(250);
+constexpr size_t slice_bytes = 1024;
 constexpr size_t linger_bytes_max = 16u << 20;
 constexpr Duration linger_max = std::chrono::seconds(2);
 constexpr Duration first_request_grace = std::chrono::seconds(1);
@@ -49,7 +53,9 @@ class SocketConnection final : public Connection,
   void check_timeouts(MonoTime now);
   void wait_readable();
   void on_readable();
-  bool take(std::string_view bytes);
+  bool take(std::string_view bytes, MonoTime until);
+  void deliver(std::string_view plain, MonoTime until);
+  void end_input_turn();
   bool open_protocol(std::string_view first);
   void wake();
   void flush();
@@ -65,11 +71,13 @@ class SocketConnection final : public Connection,
   std::unique_ptr<TlsChannel> channel_;
   std::unique_ptr<Protocol> protocol_;  // created after the TLS handshake
   std::string plain_;                   // scratch buffer between channel and protocol
+  std::string backlog_;                 // input that waits for the next turn
   std::string output_;                  // data for the socket
   size_t sent_ = 0;                     // number of bytes of output_ that were sent
   MonoTime began_;                      // start of the handshake, later of a delayed write
   const MonoTime accepted_ = began_;
   MonoTime last_output_ = began_;
+  bool http2_ = false;
   bool waiting_ = false;  // for input
   bool writing_ = false;
   bool flush_due_ = false;
@@ -90,7 +98,7 @@ void SocketConnection::start() {
 }
 
 void SocketConnection::wait_readable() {
-  if (waiting_ || closed_ || ending_) return;
+  if (waiting_ || closed_ || ending_ || !backlog_.empty()) return;
   if (protocol_ && !protocol_->wants_input()) return;
   waiting_ = true;
   socket_.async_wait(tcp::socket::wait_read, [self = shared_from_this()](error_code error) {
@@ -104,32 +112,57 @@ void SocketConnection::wait_readable() {
 void SocketConnection::on_readable() {
   thread_local std::string buffer(read_bytes, '\0');
   bool was_due = std::exchange(flush_due_, true);  // flush once at the end, not after each request
+  const MonoTime until = context_->loop->now() + turn_time_max;
   for (int turn = 0; turn < turns_max && !closed_ && !ending_; ++turn) {
     error_code error;
     size_t size = socket_.read_some(asio::buffer(buffer), error);
     if (error == asio::error::would_block) break;
     if (error) return close();
-    if (!take({buffer.data(), size})) break;
-    if (size < buffer.size()) break;
+    if (!take({buffer.data(), size}, until)) break;
+    if (size < buffer.size() || !backlog_.empty() || context_->loop->now() >= until) break;
     if (protocol_ && !protocol_->wants_input()) break;
   }
   flush_due_ = was_due;
-  flush();
-  wait_readable();
+  end_input_turn();
+}
+
+void SocketConnection::end_input_turn() {
+  if (backlog_.empty()) return flush(), wait_readable();
+  context_->loop->post([self = shared_from_this()] {
+    if (self->closed_) return;
+    self->contain([&] {
+      const bool was_due = std::exchange(self->flush_due_, true);
+      self->deliver(std::exchange(self->backlog_, {}), self->context_->loop->now() + turn_time_max);
+      self->flush_due_ = was_due;
+      self->end_input_turn();
+    });
+  });
+}
+
+// Passes input to the protocol. The part for which the turn has no time becomes the backlog.
+void SocketConnection::deliver(std::string_view plain, MonoTime until) {
+  MonoTime now = context_->loop->now();
+  if (!http2_) return protocol_->receive(plain, now);
+  do {
+    const std::string_view slice = plain.substr(0, slice_bytes);
+    protocol_->receive(slice, now);
+    plain.remove_prefix(slice.size());
+  } while (!plain.empty() && (now = context_->loop->now()) < until);
+  backlog_ = plain;
 }
 
 // Returns false if the connection should be closed.
-bool SocketConnection::take(std::string_view bytes) {
+bool SocketConnection::take(std::string_view bytes, MonoTime until) {
   if (!channel_) {
     if (!protocol_ && !open_protocol(bytes)) return true;
-    protocol_->receive(bytes, context_->loop->now());
+    deliver(bytes, until);
     return true;
   }
   plain_.clear();
   Status status = channel_->receive(bytes, plain_, output_);
   if (status.ok() && channel_->established()) {
     if (!protocol_) open_protocol(plain_);
-    if (!plain_.empty()) protocol_->receive(plain_, context_->loop->now());
+    if (!plain_.empty()) deliver(plain_, channel_->ended() ? MonoTime::max() : until);
   }
   if (status.ok() && !channel_->ended()) return true;
   if (!protocol_) context_->on_refused();
@@ -138,13 +171,13 @@ bool SocketConnection::take(std::string_view bytes) {
 }
 
 bool SocketConnection::open_protocol(std::string_view first) {
-  bool http2 = channel_ ? channel_->http2() : first.starts_with(h2_preface);
+  http2_ = channel_ ? channel_->http2() : first.starts_with(h2_preface);
   if (channel_) {
     context_->peer = channel_->peer();
     context_->peer_error = channel_->peer_error();
   }
   MonoTime now = context_->loop->now();
-  protocol_ = http2 ? make_h2_protocol(context_, now) : make_h1_protocol(context_, now);
+  protocol_ = http2_ ? make_h2_protocol(context_, now) : make_h1_protocol(context_, now);
   return true;
 }
 
@@ -176,6 +209,7 @@ bool SocketConnection::make_output() {
 
 void SocketConnection::flush() {
   if (writing_ || closed_ || lingers_) return;
+  const MonoTime until = context_->loop->now() + turn_time_max;
   for (int turn = 0; turn < turns_max; ++turn) {
     if (!make_output()) {
       // There may be many idle connections, so they must not keep their buffers.
@@ -185,6 +219,7 @@ void SocketConnection::flush() {
       return;
     }
     if (!write_some()) return;
+    if (last_output_ >= until) break;
   }
   wake();  // continue after other connections have been served
 }

@@ -6,6 +6,7 @@
 
 #include <condition_variable>
 #include <future>
+#include <thread>
 
 #include "actors/net/http/gzip.hpp"
 #include "actors/net/http/listener.hpp"
@@ -68,6 +69,34 @@ void throw_or_echo(Request&& request, std::shared_ptr<Exchange> exchange) {
   exchange->on_input([exchange](std::string_view) { throw std::runtime_error("broken"); });
   exchange->on_close([] { throw std::runtime_error("broken"); });
   exchange->start(101, {{"connection", "upgrade"}, {"upgrade", "test"}});
+}
+
+// The start of an HTTP/2 connection, and `count` requests for "/". There may be 128 at most.
+std::string http2_requests(int count) {
+  using namespace std::string_literals;
+  std::string bytes = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0"s;
+  for (int i = 0; i < count; ++i)
+    bytes += "\0\0\6\1\5\0\0\0"s + static_cast<char>(2 * i + 1) + "\x82\x86\x84\1\1a";
+  return bytes;
+}
+
+TEST(Server, other_work_runs_between_the_requests_of_one_read) {
+  constexpr int requests = 100;
+  std::promise<std::shared_ptr<IoLoop>> loop;
+  std::atomic<int> handled = 0, handled_before_other_work = requests;
+  const auto answer = [&](Request&&, std::shared_ptr<Exchange> exchange) {
+    if (++handled == 1) {
+      loop.get_future().get()->post([&] { handled_before_other_work = handled.load(); });
+      std::this_thread::sleep_for(1ms);  // uses up the turn
+    }
+    exchange->respond({200, {}, Bytes::copy("answer " + std::to_string(handled.load()) + ".")});
+  };
+  const TestServer test(answer, {}, true);
+  loop.set_value(test.server->loops().at(0));
+  RawPeer peer(test.server->port());
+  peer.send(http2_requests(requests));
+  EXPECT_NE(peer.read_until("answer 100.").find("answer 100."), std::string::npos);
+  EXPECT_LT(handled_before_other_work, requests);
 }
 
 class ListenerTest : public ::testing::Test {
