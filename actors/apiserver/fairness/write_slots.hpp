@@ -13,7 +13,7 @@
 
 namespace shoal::fairness {
 
-inline constexpr size_t contended_writes_max = 16;  // of one user
+inline constexpr size_t contended_writes_max = 4;   // of one user
 inline constexpr Duration contention_lasts = 1s;    // after two users have written in turn
 
 class WriteSlots {
