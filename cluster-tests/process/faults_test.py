@@ -83,6 +83,9 @@ class Faults(group.Group):
         self.until("the data is there", lambda: "before" in self.names(self.link("n1")))
         self.until("the evidence is kept", lambda: self.fault("n1", "fail")["effective"])
 
+    def test_a_misspelled_type_of_message_is_refused(self):
+        self.refused(422, "did you mean Propose?", "n1", "typo", type="DropMessages", actor="n1/proposer", message="Propse")
+
     def test_kills_and_crashes_of_actors_report_their_recovery(self):
         access = "--kubeconfig", self.nodes["n1"].data / "admin.kubeconfig"
         self.until("the namespace", lambda: self.link("n1").get("/api/v1/namespaces/default/serviceaccounts/default"))
@@ -116,6 +119,22 @@ class Faults(group.Group):
         self.assertEqual("Active", self.fault("n1", "jump")["phase"], "its deadline must not jump")
         self.assertTrue(self.link("n1").call("DELETE", f"{FAULTS}/jump")["status"]["effective"])
         self.until("the time is correct again", lambda: abs(offset_s()) < 100)
+
+    def test_tokens_are_issued_and_checked_by_the_true_clock(self):
+        link, accounts = self.link("n1"), "/api/v1/namespaces/default/serviceaccounts"
+        link.call("POST", accounts, {"metadata": {"name": "timely"}})
+
+        def issue():
+            return link.call("POST", f"{accounts}/timely/token", {"spec": {"expirationSeconds": 3600}})["status"]
+        earlier = issue()["token"]
+        for name, offset in (("ahead", "20h"), ("behind", "-20h")):
+            self.create_fault("n1", name, type="JumpClock", node="n1", offset=offset, duration="5m")
+            self.until("the clock is wrong", lambda name=name: self.fault("n1", name)["effective"])
+            expires = calendar.timegm(time.strptime(issue()["expirationTimestamp"], "%Y-%m-%dT%H:%M:%SZ"))
+            self.assertAlmostEqual(expires, time.time() + 3600, delta=1800)
+            review = link.call("POST", "/apis/authentication.k8s.io/v1/tokenreviews", {"spec": {"token": earlier}})
+            self.assertTrue(review["status"].get("authenticated"), review)
+            link.call("DELETE", f"{FAULTS}/{name}")
 
 
 if __name__ == "__main__":

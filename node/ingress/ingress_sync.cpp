@@ -4,6 +4,7 @@
 
 #include "actors/cluster/rules/dead_node.hpp"
 #include "actors/net/http/server.hpp"
+#include "actors/runtime/services/skewed_clock.hpp"
 #include "node/ingress/acme/certificates.hpp"
 #include "node/ingress/acme/order.hpp"
 #include "node/ingress/ingress_authority.hpp"
@@ -66,7 +67,7 @@ class IssuedCertificates {
   Router::Certificate of(const std::string& host) {
     if (!routing::may_issue_certificate(host)) return nullptr;
     std::lock_guard lock(mutex_);
-    const auto now = setup_.clock->wall();
+    const auto now = true_clock_of(*setup_.clock).wall();
     if (by_host_.size() > issued_certificates_max ||
         std::chrono::abs(now - emptied_) > reissue_after) {
       by_host_.clear();
@@ -84,8 +85,8 @@ class IssuedCertificates {
       return Status(Code::invalid,
                     "the Secret kube-system/shoal-ingress-ca has no usable "
                     "authority; delete it to get a new one");
-    SHOAL_ASSIGN(const auto issued,
-                 signer->issue_server("shoal ingress", {.dns = {host}}, setup_.clock->wall()));
+    SHOAL_ASSIGN(const auto issued, signer->issue_server("shoal ingress", {.dns = {host}},
+                                                         true_clock_of(*setup_.clock).wall()));
     return http::TlsContext::server(issued, "");
   }
 
@@ -153,7 +154,8 @@ class IngressSync final : public node::Sync {
       issued_.use(*authority);
       return {};
     }
-    SHOAL_ASSIGN(const auto plan, plan_ingress_authority(view, setup_.clock->wall()));
+    SHOAL_ASSIGN(const auto plan,
+                 plan_ingress_authority(view, true_clock_of(*setup_.clock).wall()));
     return writer_.write(view, plan);
   }
 

@@ -1,5 +1,6 @@
 // The services that use the keys of the cluster.
 
+#include "actors/runtime/services/skewed_clock.hpp"
 #include "node/api/api_files.hpp"
 #include "node/identity/certificates_actor.hpp"
 #include "node/services/services.hpp"
@@ -10,8 +11,8 @@ namespace shoal::node {
 Status open_keys(Parts& node) {
   SHOAL_ASSIGN(node.keys, ClusterKeys::open(node.options, *node.state));
   node.tokens = node.keys->tokens();
-  node.certificates =
-      std::make_unique<NodeCertificates>(node.options, *node.keys, *node.state, node.clock);
+  node.certificates = std::make_unique<NodeCertificates>(node.options, *node.keys, *node.state,
+                                                         true_clock_of(node.clock));
   return {};
 }
 
@@ -20,7 +21,7 @@ Status add_authentication(Parts& node) {
   node.api->client_trust =
       std::bind_front(&NodeCertificates::client_trust, node.certificates.get());
   SHOAL_ASSIGN(node.api->external_tokens,
-               open_external_tokens(node.options, *node.tokens, node.clock,
+               open_external_tokens(node.options, *node.tokens, true_clock_of(node.clock),
                                     node.system->blocking_pool(), node.webhook_loop));
   return {};
 }

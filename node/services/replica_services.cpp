@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/cluster/identity/cluster_epoch.hpp"
+#include "actors/runtime/services/skewed_clock.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "node/api/health.hpp"
 #include "node/chaos/injector/injector.hpp"
@@ -44,7 +45,7 @@ void connect_to_keys(Parts& node, cluster::ClusterSetup& setup) {
   setup.kubeconfig = [&node](int64_t seconds, const std::string& server) -> Result<std::string> {
     SHOAL_ASSIGN(const auto signer, node.keys->authority());
     return issue_kubeconfig(signer, node.keys->trusted_pem(), node.options, seconds, server,
-                            node.clock.wall());
+                            true_clock_of(node.clock).wall());
   };
 }
 

@@ -1,5 +1,6 @@
 // The services that act on the objects of the API: controllers, the scheduler, and the agents.
 
+#include "actors/runtime/services/skewed_clock.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "node/api/api_files.hpp"
 #include "node/hosting/sampler_actor.hpp"
@@ -33,7 +34,8 @@ void publish_authorities(const Parts& node, ControlPlaneSetup& setup) {
   using controllers::ConfigEntries;
   setup.extension_authentication = [&node](ConfigEntries published) -> Result<ConfigEntries> {
     SHOAL_ASSIGN(const auto client_ca, client_authorities(node.keys->trusted_pem(), node.options));
-    return node.keys->front_proxy()->publish(std::move(published), client_ca, node.clock.wall());
+    return node.keys->front_proxy()->publish(std::move(published), client_ca,
+                                             true_clock_of(node.clock).wall());
   };
 }
 

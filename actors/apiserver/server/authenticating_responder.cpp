@@ -5,6 +5,7 @@
 #include "actors/access/auth/external_tokens.hpp"
 #include "actors/apiserver/server/answer.hpp"
 #include "actors/apiserver/streams/websocket_reads.hpp"
+#include "actors/runtime/services/skewed_clock.hpp"
 
 namespace shoal::api {
 namespace {
@@ -42,7 +43,8 @@ std::optional<Caller> apply_trust(const ClientTrust& trust, http::Request& reque
 Authentication AuthenticatingResponder::identify(const http::Request& request) const {
   return authenticate(credentials_of(request), [this](std::string_view token) {
     if (!setup_->tokens) return TokenAnswer();
-    return check_token(*setup_->tokens, setup_->view(), setup_->clock->wall(), token);
+    return check_token(*setup_->tokens, setup_->view(), true_clock_of(*setup_->clock).wall(),
+                       token);
   });
 }
 

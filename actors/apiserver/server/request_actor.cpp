@@ -15,6 +15,7 @@
 #include "actors/apiserver/server/resolve.hpp"
 #include "actors/apiserver/server/unstored.hpp"
 #include "actors/net/http/exchange.hpp"
+#include "actors/runtime/services/skewed_clock.hpp"
 #include "actors/writes/webhook/client/ask_all.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "storage/replica/applied_gate.hpp"
@@ -84,7 +85,8 @@ WriteContext RequestActor::write_context(const Call& call) {
   made.manager = field_manager(call);
   made.audit = call.audit;
   made.by_client = true;
-  made.now = context().wall();
+  const bool of_token = call.target.plural == "tokenreviews" || call.target.subresource == "token";
+  made.now = of_token ? true_clock_of(context().clock()).wall() : context().wall();
   made.seed = context().random().next();
   made.tokens = setup_->tokens;
   made.disabled_plugins = setup_->disabled_plugins;

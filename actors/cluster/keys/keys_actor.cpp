@@ -1,6 +1,7 @@
 #include "actors/cluster/keys/keys_actor.hpp"
 
 #include "actors/cluster/keys/rotation.hpp"
+#include "actors/runtime/services/skewed_clock.hpp"
 #include "storage/store/resources.hpp"
 
 namespace shoal::keys {
@@ -70,7 +71,8 @@ void KeysActor::on(const Rotate& m) {
 
 void KeysActor::rotate(const Rotate& m, int tries_left) {
   const auto state = setup_->replica->view().snapshot();
-  auto step = plan_step(state, *setup_->keys->current(), m.step, context().wall());
+  auto step =
+      plan_step(state, *setup_->keys->current(), m.step, true_clock_of(context().clock()).wall());
   if (!step.ok()) return m.reply.answer(step.status());
   const auto then = [this, m, tries_left](Result<store::Outcome> outcome) {
     if (!outcome.ok()) return m.reply.answer(outcome.status());

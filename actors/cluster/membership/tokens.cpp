@@ -1,6 +1,7 @@
 #include "actors/cluster/membership/tokens.hpp"
 
 #include "actors/net/tls/token.hpp"
+#include "actors/runtime/services/skewed_clock.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/sha256.hpp"
 
@@ -100,7 +101,7 @@ Result<JoinKey> join_key_of(const ClusterContext& cluster) {
 
 Result<TokenValidity> token_validity(const ClusterContext& cluster) {
   SHOAL_ASSIGN(const auto key, join_key_of(cluster));
-  return TokenValidity{key.issuer(), cluster.setup.clock->wall()};
+  return TokenValidity{key.issuer(), true_clock_of(*cluster.setup.clock).wall()};
 }
 
 void make_token(const ClusterContextPtr& cluster, Duration lifetime, JoinRole role,

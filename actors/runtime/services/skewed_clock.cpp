@@ -1,6 +1,7 @@
 #include "actors/runtime/services/skewed_clock.hpp"
 
 #include <algorithm>
+#include <typeinfo>
 
 namespace shoal {
 
@@ -62,6 +63,22 @@ Duration SkewedClock::true_span(Duration span) const {
   const std::lock_guard lock(mutex_);
   if (!skew_.monotonic || skew_.drift_percent <= 0) return span;
   return span / (100 + skew_.drift_percent) * 100;
+}
+
+Duration SkewedClock::gain_during(Duration span) const {
+  if (steady_offset_.load() != during_skew) return {};
+  const std::lock_guard lock(mutex_);
+  return skew_.monotonic ? span * std::max(skew_.drift_percent, 0) / 100 : Duration();
+}
+
+const Clock& true_clock_of(const Clock& clock) {
+  return typeid(clock) == typeid(SkewedClock) ? static_cast<const SkewedClock&>(clock).true_clock()
+                                              : clock;
+}
+
+Duration gain_during(const Clock& clock, Duration span) {
+  if (typeid(clock) != typeid(SkewedClock)) return {};
+  return static_cast<const SkewedClock&>(clock).gain_during(span);
 }
 
 bool is_real_clock(const Clock& clock) {

@@ -24,6 +24,8 @@ class SkewedClock final : public Clock {
   MonoTime mono() const override;
   WallTime wall() const override;
 
+  const Clock& true_clock() const { return true_clock_; }
+
   void begin(const Skew& skew);  // ends the current one
   void end();
 
@@ -34,6 +36,8 @@ class SkewedClock final : public Clock {
   Effects effects() const;  // of the last skew
   // Returns how long to sleep so that this clock advances by at most `span`.
   Duration true_span(Duration span) const;
+  // Returns how much this clock gains while the true clock advances by `span`. Never negative.
+  Duration gain_during(Duration span) const;
 
  private:
   static constexpr Duration during_skew = Duration::min();
@@ -50,6 +54,12 @@ class SkewedClock final : public Clock {
   MonoTime began_;
   mutable int64_t readings_ = 0;
 };
+
+// Returns the clock without its skews. Tokens and certificates are issued and checked by this
+// clock, because a fault must neither revive a credential nor leave one behind that lives too long.
+const Clock& true_clock_of(const Clock& clock);
+// As SkewedClock::gain_during(). Any other clock gains nothing.
+Duration gain_during(const Clock& clock, Duration span);
 
 // Whether the clock advances by itself, unlike that of a simulation.
 bool is_real_clock(const Clock& clock);

@@ -32,6 +32,8 @@ TEST(SkewedClock, the_monotonic_clock_keeps_its_offset_and_returns_to_the_normal
   EXPECT_EQ(clock.mono(), truth.mono() + 4s);
   EXPECT_EQ(clock.wall(), truth.wall() + 4s);
   EXPECT_EQ(clock.true_span(2s), 1s);
+  EXPECT_EQ(gain_during(clock, 1s), 1s);
+  EXPECT_EQ(&true_clock_of(clock), &truth);
   truth.elapsed += 1min;
   EXPECT_EQ(clock.mono(), truth.mono() + 10s);
   clock.end();
@@ -39,6 +41,7 @@ TEST(SkewedClock, the_monotonic_clock_keeps_its_offset_and_returns_to_the_normal
   EXPECT_EQ(clock.mono(), truth.mono() + 10s);
   EXPECT_EQ(clock.wall(), truth.wall());
   EXPECT_EQ(clock.true_span(2s), 2s);
+  EXPECT_EQ(gain_during(clock, 1s), 0s);
   EXPECT_EQ(clock.effects().offset, 10s);
 }
 

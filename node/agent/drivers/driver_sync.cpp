@@ -5,6 +5,7 @@
 #include "actors/access/auth/tokens.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/controllers/persistent_volume/volume_claims.hpp"
+#include "actors/runtime/services/skewed_clock.hpp"
 #include "node/agent/drivers/device_plugins.hpp"
 #include "node/agent/drivers/operations.hpp"
 #include "node/agent/drivers/pod_requests.hpp"
@@ -261,8 +262,9 @@ Status DriverSync::start_set_up(Round& round, const core::Pod& pod, const Need& 
   }
   input.token = [&](const std::string& audience, int64_t seconds) -> Result<DriverToken> {
     if (!setup_.tokens) return Status(Code::unavailable, "this node issues no tokens");
-    SHOAL_ASSIGN(auto issued, api::issue_pod_token(*setup_.tokens, round.view, pod, audience,
-                                                   seconds, setup_.clock->wall(), entropy()));
+    SHOAL_ASSIGN(auto issued,
+                 api::issue_pod_token(*setup_.tokens, round.view, pod, audience, seconds,
+                                      true_clock_of(*setup_.clock).wall(), entropy()));
     return DriverToken{std::move(issued.token), issued.expires};
   };
   SHOAL_ASSIGN(auto plan, plan_set_up(input));

@@ -1,5 +1,6 @@
 #include "node/agent/pod/pod_certificates.hpp"
 
+#include "actors/runtime/services/skewed_clock.hpp"
 #include "node/agent/parts/node_writes.hpp"
 #include "schema/kinds/certificates/certificates.hpp"
 
@@ -22,7 +23,7 @@ objects::Operation deletion_of(const certificates::PodCertificateRequest& reques
 
 bool PodCertificates::renew(const core::Pod& pod, const objects::View& view) {
   using Step = PodCertificate::Step;
-  const WallTime now = pod_.context.wall();
+  const WallTime now = true_clock_of(pod_.context.clock()).wall();
   if (step_running_ || !pod_.setup().generating_keys) return false;
   bool write_files = false;
   for (const auto& [name, source] : certificate_sources(pod)) {

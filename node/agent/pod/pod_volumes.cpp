@@ -1,6 +1,7 @@
 #include "node/agent/pod/pod_volumes.hpp"
 
 #include "actors/access/auth/tokens.hpp"
+#include "actors/runtime/services/skewed_clock.hpp"
 #include "node/agent/certificates/trust_bundles.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/parts/pod_measures.hpp"
@@ -58,7 +59,7 @@ void PodVolumes::write(const core::Pod& pod, const objects::View& view) {
 }
 
 bool PodVolumes::is_due() {
-  auto left = tokens_.until_renewal(pod_.context.wall());
+  auto left = tokens_.until_renewal(true_clock_of(pod_.context.clock()).wall());
   if (retry_at_) left = *retry_at_ - pod_.context.now();
   if (left) {
     if (*left > Duration::zero()) pod_.requeue_in(*left);
@@ -118,7 +119,7 @@ void PodVolumes::written(const Status& status) {
 
 Result<std::string> PodVolumes::token(const core::Pod& pod, const objects::View& view,
                                       const core::ServiceAccountTokenProjection& wanted) {
-  const WallTime now = pod_.context.wall();
+  const WallTime now = true_clock_of(pod_.context.clock()).wall();
   const int64_t seconds = wanted.expirationSeconds.value_or(default_token_seconds);
   if (pod_.setup().tokens) tokens_.see_signing_key(pod_.setup().tokens->signing_key_id());
   return tokens_.get(wanted.audience, seconds, now, [&]() -> Result<VolumeToken> {

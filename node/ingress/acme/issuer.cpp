@@ -3,6 +3,7 @@
 #include <future>
 
 #include "actors/net/client/proxy.hpp"
+#include "actors/runtime/services/skewed_clock.hpp"
 #include "actors/writes/webhook/destination.hpp"
 #include "node/ingress/acme/certificates.hpp"
 #include "node/ingress/acme/order.hpp"
@@ -63,7 +64,7 @@ class Issuer final : public node::Sync {
     if (is_host) all = wanted_certificates(*routing::Hosts::of(view));
     std::erase_if(jobs_, [&](const auto& each) { return !all.contains(each.first); });
     std::erase_if(recent_orders_, [&](const auto& each) {
-      return std::chrono::abs(setup_.clock->wall() - each.second) > 1h;
+      return std::chrono::abs(true_clock_of(*setup_.clock).wall() - each.second) > 1h;
     });
     orders_ = 0;
     for (const auto& [id, job] : jobs_) orders_ += job.order.has_value();
@@ -102,7 +103,7 @@ class Issuer final : public node::Sync {
             .config = config,
             .checked = of_secret,
             .pause_key = pause_key(wanted, config, of_secret)};
-    const WallTime wall = setup_.clock->wall();
+    const WallTime wall = true_clock_of(*setup_.clock).wall();
     job.pause = read_pause(view, job.pause_key, wall);
     if (!job.pause) return job;
     job.not_before = now_ + (job.pause->until - wall);
@@ -119,9 +120,11 @@ class Issuer final : public node::Sync {
     if (now_ < job.not_before) return {};
     SHOAL_TRY(problem);
     if (job.order) return continue_order(job);
-    if (setup_.clock->wall() < job.renew_at || orders_ >= concurrent_orders_max) return {};
+    if (true_clock_of(*setup_.clock).wall() < job.renew_at || orders_ >= concurrent_orders_max)
+      return {};
     SHOAL_ASSIGN(job.renew_at, renewal_time(view, wanted, job.config));
-    return setup_.clock->wall() < job.renew_at ? Status() : begin_order(view, wanted, job);
+    return true_clock_of(*setup_.clock).wall() < job.renew_at ? Status()
+                                                              : begin_order(view, wanted, job);
   }
 
   Status begin_order(const objects::View& view, const Wanted& wanted, Job& job) {
@@ -139,7 +142,7 @@ class Issuer final : public node::Sync {
                       key);
     job.deadline = now_ + order_timeout;
     ++orders_;
-    recent_orders_.emplace(wanted.namespace_, setup_.clock->wall());
+    recent_orders_.emplace(wanted.namespace_, true_clock_of(*setup_.clock).wall());
     return {};
   }
 
@@ -195,7 +198,7 @@ class Issuer final : public node::Sync {
     job.backoff = next_backoff(job.backoff, job.order && job.order->is_placed());
     const Duration pause = std::max(job.backoff, job.order ? job.order->pause() : Duration());
     job.not_before = now_ + pause;
-    if (job.order) job.pause = {setup_.clock->wall() + pause, job.backoff};
+    if (job.order) job.pause = {true_clock_of(*setup_.clock).wall() + pause, job.backoff};
     job.order.reset();
     job.response = {};
     report(view, wanted,
