@@ -1,6 +1,7 @@
 #include "actors/cluster/transport.hpp"
 
 #include "actors/cluster/identity/entry_tags.hpp"
+#include "actors/runtime/services/skewed_clock.hpp"
 #include "actors/runtime/services/thread_executor.hpp"
 #include "schema/base/log/logging.hpp"
 
@@ -56,6 +57,14 @@ void Transport::set_repeated_heartbeats(std::vector<raft::RepeatedHeartbeat> rep
       !repeated_heartbeats.empty() && repeated_heartbeats.front().leader == cluster_->setup.self.id;
   repeated_heartbeats_.set(std::move(repeated_heartbeats), until);
   if (leads) cluster_->beats_began();
+}
+
+// The links repeat heartbeats by the true clock. If a fault makes the node's clock fast, Raft would
+// take the pause between two of them for silence, and a leader would step down again and again.
+MonoTime Transport::heard(MemberId peer) const {
+  constexpr Duration heartbeat_pause_max = 100ms;
+  return repeated_heartbeats_.heard(peer) +
+         gain_during(*cluster_->setup.clock, heartbeat_pause_max);
 }
 
 std::optional<Frame> Transport::beat(const NodeName& peer) const {

@@ -24,7 +24,7 @@ class Transport final : public replica::PeerSender, public std::enable_shared_fr
   void set_repeated_heartbeats(std::vector<raft::RepeatedHeartbeat> repeated_heartbeats,
                                MonoTime until) override;
   void renew_repeated_heartbeats(MonoTime until) override { repeated_heartbeats_.renew(until); }
-  MonoTime heard(MemberId peer) const override { return repeated_heartbeats_.heard(peer); }
+  MonoTime heard(MemberId peer) const override;
   // Returns the frame to send to this peer instead of the link's own heartbeat.
   std::optional<Frame> beat(const NodeName& peer) const;
   void take_raft(const Member& sender, raft::Message message);
