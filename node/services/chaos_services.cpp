@@ -3,6 +3,7 @@
 #include <climits>
 
 #include "node/chaos/actors/actor_faults.hpp"
+#include "node/chaos/actors/message_types.hpp"
 #include "node/chaos/api/fault_api.hpp"
 #include "node/chaos/host/host_families.hpp"
 #include "node/chaos/injector/injector.hpp"
@@ -56,9 +57,12 @@ std::vector<FamilyRow> families_of(Parts& node) {
   const std::string folder = faults_folder(node.options);
   std::vector<FamilyRow> rows;
   const auto system = [&node]() -> System& { return *node.system; };
-  rows.push_back(
-      {FaultFamily::actor, "actors",
-       chaos::make_actor_faults({system, folder, node.options.data_dir + "/apply.page"})});
+  rows.push_back({FaultFamily::actor, "actors",
+                  chaos::make_actor_faults({system,
+                                            folder,
+                                            node.options.data_dir + "/apply.page",
+                                            {},
+                                            chaos::declared_messages()})});
   rows.push_back({FaultFamily::disk, "disk",
                   make_disk_faults({parts.disk, !node.state->self().edge, under_guard(), folder})});
   rows.push_back({FaultFamily::clock, "clock", make_clock_faults(*parts.clock)});

@@ -9,6 +9,7 @@
 
 #include "actors/runtime/supervision/system.hpp"
 #include "node/chaos/actors/injection_plan.hpp"
+#include "node/chaos/actors/message_types.hpp"
 #include "schema/base/actor_path.hpp"
 #include "schema/base/files.hpp"
 #include "storage/replica/apply_page.hpp"
@@ -79,6 +80,8 @@ class ActorFaults final : public Family {
 
 Status ActorFaults::prepare(ActiveFault& fault) {
   const auto target = setup_.system().find(fault.spec.actor);
+  if (!setup_.message_types.empty())
+    SHOAL_TRY(check_message_types(fault.spec, setup_.message_types));
   SHOAL_TRY(check_actor_fault(fault.spec, target ? &*target : nullptr));
   fault.memo = target->supervisor ? supervisor_memo : "";
   return {};

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <memory>
+#include <span>
 #include <string>
 
 #include "actors/chaos/faults/family.hpp"
@@ -21,6 +22,8 @@ struct ActorFaultsSetup {
   std::string apply_page;  // the file of replica::ApplyPage; it need not exist
   // Ends the process. The default is SIGKILL, which leaves no core dump with secrets.
   std::function<void()> crash = {};
+  // If it is not empty, a fault may name only these types of messages.
+  std::span<const std::string_view> message_types = {};
 };
 
 std::unique_ptr<Family> make_actor_faults(ActorFaultsSetup setup);

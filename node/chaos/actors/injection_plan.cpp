@@ -69,7 +69,7 @@ std::string count_of(int64_t count, std::string_view noun) {
   return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
 }
 
-// The types that did arrive reveal a misspelled name.
+// The types that did arrive reveal that the actor gets other ones.
 std::string missing(std::string_view type, const InjectionReport& report) {
   if (report.seen.empty()) return "no message has arrived";
   return fmt::format("no {} has arrived, only {}", type, fmt::join(report.seen, ", "));
