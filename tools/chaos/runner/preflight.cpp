@@ -8,6 +8,7 @@
 #include "tools/chaos/plan/describe.hpp"
 #include "tools/chaos/plan/fit.hpp"
 #include "tools/chaos/runner/fault_api.hpp"
+#include "tools/chaos/runner/permissions.hpp"
 #include "tools/chaos/runner/survey.hpp"
 #include "tools/chaos/runner/waiting.hpp"
 #include "tools/local_cluster/kubeconfig.hpp"
@@ -19,27 +20,20 @@ constexpr Duration calm_patience = 15s;
 constexpr Duration calm_poll_gap = 250ms;
 constexpr int try_attempts = 3;
 constexpr const char* permissions_advice =
-    "; a run needs the ClusterRole shoal:chaos-tester and the permissions for its workload "
-    "(docs/reference/chaos.md), or cluster-admin";
+    "; bind the ClusterRole shoal:chaos-tester to your user, and try again to learn which "
+    "permissions the workload needs";
 
 Status not_ready(const std::string& why) {
   return {Code::unavailable, "the cluster is not ready for a run: " + why};
 }
 
 // A review that is refused decides nothing: the requests themselves are refused later.
-Status check_permission(Connections& connections, std::string_view verb) {
-  const std::string review = fmt::format(
-      R"({{"apiVersion":"authorization.k8s.io/v1","kind":"SelfSubjectAccessReview","spec":)"
-      R"({{"resourceAttributes":{{"group":"shoal.dev","resource":"faults","verb":"{}"}}}}}})",
-      verb);
+Result<bool> is_allowed(Connections& connections, const std::string& review) {
   const Reply reply = connections.send_any(
       {"POST", "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", review, "", 5s}, "", true);
   const json::Value answer = json::parse_or_null(reply.body);
   if (reply.status == 0 || reply.status >= 500) return not_ready(reply.failure());
-  if (!reply.ok() || json::at(json::at(answer, "status"), "allowed") == json::Value(true))
-    return {};
-  return {Code::forbidden,
-          fmt::format("your user may not {} faults.shoal.dev{}", verb, permissions_advice)};
+  return !reply.ok() || json::at(json::at(answer, "status"), "allowed") == json::Value(true);
 }
 
 // A run would take the effects of another fault for violations. This needs no quorum, which the
@@ -94,8 +88,8 @@ Result<std::unique_ptr<Connections>> connect_for_faults(const RunRequest& reques
     return Status(Code::forbidden, opened.status().message() + permissions_advice);
   SHOAL_ASSIGN(auto connections, std::move(opened));
   SHOAL_TRY(check_no_faults(*connections));
-  for (const char* verb : {"create", "list", "deletecollection"})
-    SHOAL_TRY(check_permission(*connections, verb));
+  SHOAL_TRY(
+      check_permissions([&](const auto& review) { return is_allowed(*connections, review); }));
   return connections;
 }
 

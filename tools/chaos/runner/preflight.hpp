@@ -10,8 +10,8 @@
 
 namespace shoal::chaos {
 
-// Opens the connections, and checks that no fault is active and that the user may create, read and
-// end faults.
+// Opens the connections, and checks that no fault is active and that the user has all
+// permissions for a run.
 Result<std::unique_ptr<Connections>> connect_for_faults(const RunRequest& request);
 
 // Waits briefly for the cluster to be healthy, and fits the plan to it

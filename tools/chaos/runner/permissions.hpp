@@ -1,0 +1,18 @@
+#pragma once
+// The permissions that a run needs, apart from those for the user's own probes.
+
+#include <functional>
+#include <string>
+
+#include "schema/base/status.hpp"
+
+namespace shoal::chaos {
+
+// Sends a SelfSubjectAccessReview, which is given as JSON, and returns its decision.
+using AskReview = std::function<Result<bool>(const std::string& review)>;
+
+// The error is `forbidden` and lists all missing permissions as rules of a role, or is that of
+// `ask`.
+Status check_permissions(const AskReview& ask);
+
+}  // namespace shoal::chaos
