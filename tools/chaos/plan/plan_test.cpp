@@ -101,6 +101,12 @@ TEST(ChaosPlan, the_presets_have_every_type_of_fault_and_touch_only_their_own_po
   for (const auto& preset : presets())
     if (preset.name != "all") steps += preset_game_day(preset.name)->steps.size();
   EXPECT_EQ(steps, all->steps.size());
+  std::set<live::FaultFamily> early;
+  for (const auto& step : std::span(all->steps).first(6))
+    for (const auto& fault : step.faults)
+      early.insert(live::find_fault_type(fault.spec.type)->family);
+  for (const auto& type : live::fault_types())
+    EXPECT_TRUE(early.contains(type.family)) << type.name;
 }
 
 TEST(ChaosPlan, a_seed_repeats_its_plan_and_its_choices) {

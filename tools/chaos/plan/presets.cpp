@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <set>
 
+#include "schema/kinds/chaos/fault_types.hpp"
+
 namespace shoal::chaos {
 
 std::span<const std::string_view> preset_texts();  // generated from presets/*.yaml
@@ -20,6 +22,18 @@ constexpr Preset preset_table[] = {
     {"pods", "kills, freezes, isolates and stresses the run's own pods"},
     {"all", "all of these, in turns"},
 };
+
+// Begins with the first step of each family of faults. The other steps keep their order.
+void move_families_to_front(std::vector<GameStep>& steps) {
+  std::set<live::FaultFamily> families;
+  auto front = steps.begin();
+  for (auto step = steps.begin(); step != steps.end(); ++step) {
+    const size_t known = families.size();
+    for (const auto& fault : step->faults)
+      if (const auto* type = live::find_fault_type(fault.spec.type)) families.insert(type->family);
+    if (families.size() > known) std::rotate(front++, step, step + 1);
+  }
+}
 
 // The presets take turns, and each type of fault comes once before any type comes again. A short
 // run therefore has the first steps of each preset, and as many types as possible.
@@ -39,6 +53,7 @@ Result<GameDay> combined_presets() {
     for (const auto& fault : step.faults) types.insert(fault.spec.type);
     (turn == 0 || types.size() > known ? all.steps : later).push_back(std::move(step));
   }
+  move_families_to_front(all.steps);
   all.steps.insert(all.steps.end(), later.begin(), later.end());
   return all;
 }
