@@ -39,9 +39,15 @@ std::string sentence_of(const Step& step, std::string_view namespace_) {
   std::string text = to_lower(object.kind) + "/" + object.name;
   if (!object.namespace_.empty() && object.namespace_ != namespace_)
     text += " in " + object.namespace_;
-  if (step.verb != "Update" || step.reason.empty()) text += " " + to_lower(step.verb) + "d";
-  const bool repeats = step.reason.starts_with("create ") && step.reason.ends_with(object.name);
-  if (!step.reason.empty() && !repeats) text += ": " + step.reason;
+  // Controllers word their reasons as plans, and some of them only name the write again.
+  const bool repeats =
+      (step.reason.starts_with("create ") || step.reason.starts_with("endpoints of ")) &&
+      step.reason.ends_with(object.name);
+  const std::string reason = repeats                              ? ""
+                             : step.reason == "update the status" ? "status updated"
+                                                                  : step.reason;
+  if (step.verb != "Update" || reason.empty()) text += " " + to_lower(step.verb) + "d";
+  if (!reason.empty()) text += ": " + reason;
   return printable(text + remarks_of(step));
 }
 
