@@ -192,6 +192,7 @@ void fields(MaybeConst<Convergence> auto& record, auto&& visit) {
   visit("ended", record.ended);
   visit("checks", record.checks);
   visit("remaining", record.remaining);
+  visit("restarts", record.restarts);
 }
 
 void fields(MaybeConst<Run> auto& record, auto&& visit) {

@@ -187,6 +187,8 @@ struct Convergence {
   Duration ended{0};                   // when everything had converged, or the runner gave up
   uint64_t checks = 0;                 // the number of conditions that it waited for
   std::vector<std::string> remaining;  // a sentence for each condition that was not met
+  // By the name of a pod of the workload: when a restarted container of it was first seen to run.
+  std::map<std::string, Duration> restarts = {};
 };
 
 enum class RunEnd : uint8_t {

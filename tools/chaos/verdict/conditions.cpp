@@ -10,6 +10,11 @@ constexpr Duration end_noticed_max = 250ms;
 // Without a current sample for this long, the cluster may have had no leader.
 constexpr Duration sample_gap_max = 2500ms;
 
+// A sample of nodes that all answer takes some milliseconds.
+constexpr Duration slow_sample = 1s;
+// The runner begins samples at a fixed rate, whether the cluster answers or not.
+constexpr Duration runner_silence_max = 10s;
+
 struct FaultFamilyRow {
   std::string_view type_part;
   std::string_view family;
@@ -75,6 +80,20 @@ Condition condition_of(const Sample& sample, const Run& run,
   return condition;
 }
 
+std::string unrest_between(const Sample& before, const Sample& after) {
+  if (before.current != after.current) return "reads succeeded only at times";
+  if (before.term != after.term) return "the nodes held an election";
+  if (!std::ranges::equal(before.nodes, after.nodes, {}, &NodeState::responds,
+                          &NodeState::responds))
+    return "a node answered only at times";
+  const auto responding = std::ranges::count(after.nodes, true, &NodeState::responds);
+  if (responding == 0) return "no node answered in time";
+  if (responding == std::ssize(after.nodes) && after.current &&
+      after.answered - after.asked > slow_sample)
+    return "a few reads took more than a second";
+  return "";
+}
+
 }  // namespace
 
 std::string_view lane_family(const FaultRecord& fault) {
@@ -120,6 +139,21 @@ bool node_had_fault(const Run& run, const std::string& node, Duration from, Dura
     return may_be_active(fault, from, to) && &fault != except && fault.node == node &&
            impact_of(fault, run) != Impact::pod;
   });
+}
+
+// The first half of the wait does not count, because every recovery is restless.
+std::string sign_of_overload(const Run& run, const Convergence& wait) {
+  Duration seen = wait.began + (wait.ended - wait.began) / 2;
+  const Sample* before = nullptr;
+  for (auto sample = std::ranges::lower_bound(run.samples, seen, {}, &Sample::asked);
+       sample != run.samples.end() && sample->asked <= wait.ended &&
+       sample->asked - seen <= runner_silence_max;
+       ++sample) {
+    if (auto sign = unrest_between(before ? *before : *sample, *sample); !sign.empty()) return sign;
+    before = &*sample;
+    seen = sample->asked;
+  }
+  return wait.ended - seen > runner_silence_max ? "the runner itself stood still" : "";
 }
 
 std::vector<Condition> conditions_of(const Run& run) {

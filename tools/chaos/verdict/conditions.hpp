@@ -33,6 +33,11 @@ bool was_alone(const FaultRecord& fault, const Run& run);
 bool node_had_fault(const Run& run, const std::string& node, Duration from, Duration to,
                     const FaultRecord* except = nullptr);
 
+// Returns a sign that the machines were too slow for the cluster to finish its recovery in this
+// wait, or an empty string. A cluster that is stuck stays in one state, whereas an overloaded one
+// keeps losing and regaining its nodes, its reads or its leader.
+std::string sign_of_overload(const Run& run, const Convergence& wait);
+
 // The real state of the cluster during a current sample, and its beliefs.
 struct Condition {
   const Sample* sample = nullptr;

@@ -107,7 +107,7 @@ Verdict judge_convergence(const Run& run) {
     const bool disturbed = std::ranges::any_of(run.faults, [&](const FaultRecord& fault) {
       return may_be_active(fault, wait.began + 1s, wait.ended);
     });
-    if (disturbed && !wait.remaining.empty()) {
+    if (!wait.remaining.empty() && (disturbed || !sign_of_overload(run, wait).empty())) {
       ++verdict.unchecked;
       continue;
     }

@@ -111,25 +111,40 @@ void find_pod_times(const Run& run, const FaultRecord& fault, Moment& detected, 
   if (useful && !detected) detected = left;
 }
 
+// Returns when the next container of a pod of the workload was first seen to run.
+Moment first_restart(const Run& run, const FaultRecord& fault) {
+  const Duration until = next_fault_after(run, fault);
+  for (const Convergence& wait : run.convergences)
+    for (const auto& [pod, seen] : wait.restarts)
+      if (seen > *fault.began && seen <= until &&
+          fault.target == run.history.namespace_ + "/" + pod)
+        return seen;
+  return std::nullopt;
+}
+
 FaultRecovery recovery_of(const FaultRecord& fault, const Run& run, const CallIndex& calls,
                           const ClientErrors& errors) {
   if (!fault.began) return {};
-  Moment detected = fault.detected, useful = fault.useful;
+  Moment detected = fault.detected, restarted = fault.restarted, useful = fault.useful;
   const std::string_view family = lane_family(fault);
   if (family == "pods") {
     find_pod_times(run, fault, detected, useful);
+    if (!restarted) restarted = first_restart(run, fault);
+    // The three times come from observers that look at different moments.
+    if (restarted && useful) restarted = std::min(restarted, useful);
+    if (restarted && detected) detected = std::min(detected, restarted);
   } else if (family != "actors") {
-    if (!detected) detected = first_suspicion(run, fault);
-    if (!useful)
-      useful = fault.restarted ? first_write_after(run, calls, *fault.restarted, fault.node)
-                               : first_write_after(run, calls, *fault.began, "");
+    if (!detected && !useful) detected = first_suspicion(run, fault);
+    // The work of a node that is declared dead moves only then, also if writes never failed.
+    const Duration from = std::max({fault.began, detected, restarted}).value();
+    if (!useful) useful = first_write_after(run, calls, from, restarted ? fault.node : "");
   }
   const auto since_beginning = [&](Moment time) -> std::optional<Duration> {
     if (!time) return std::nullopt;
     return std::max(*time - *fault.began, Duration(0));
   };
   const Duration over = std::max(fault.ended.value_or(run.elapsed), useful.value_or(Duration(0)));
-  return {since_beginning(detected), since_beginning(fault.restarted), since_beginning(useful),
+  return {since_beginning(detected), since_beginning(restarted), since_beginning(useful),
           errors.during(*fault.began, over + errors_linger)};
 }
 

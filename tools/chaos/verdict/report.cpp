@@ -70,6 +70,12 @@ std::vector<std::string> doubts_about(const Run& run, const std::vector<Verdict>
       reasons.push_back(
           fmt::format("Only the first {} of the probe \"{}\" were recorded; raise its every=.",
                       count_of(probe.results.size(), "attempt"), probe.name));
+  for (const Convergence& wait : run.convergences)
+    if (const auto sign = wait.remaining.empty() ? "" : sign_of_overload(run, wait); !sign.empty())
+      reasons.push_back(fmt::format(
+          "The cluster did not recover in {}, but its machines may have been overloaded: {}. "
+          "Repeat the run on idle machines, or raise limits.recovery.",
+          short_duration(wait.ended - wait.began), sign));
   // A run that did not complete is expected to have missed properties.
   if (run.end != RunEnd::completed) return reasons;
   if (run.faults.empty()) reasons.push_back("No fault was injected.");

@@ -225,6 +225,47 @@ TEST_F(Judging, a_wait_that_gives_up_is_a_violation) {
   EXPECT_EQ(result(), "converges");
 }
 
+TEST_F(Judging, a_wait_that_gives_up_on_slow_machines_is_inconclusive) {
+  pause_n3();
+  run.convergences.push_back({21s, 51s, 5, {"no node answers linearizable reads"}});
+  const auto samples = run.samples;
+  const auto with = [&](Duration from, Duration to, auto change) {
+    run.samples = samples;
+    for (Sample& sample : run.samples)
+      if (sample.asked >= from && sample.asked < to) change(sample);
+    return result();
+  };
+  const auto no_reads = [](Sample& sample) { sample.current = false; };
+  const auto silent = [](Sample& sample) { sample.nodes[1].responds = false; };
+  EXPECT_EQ(with(21s, 60s, no_reads), "converges") << "the quorum is lost for good";
+  EXPECT_EQ(with(21s, 60s, silent), "converges") << "n2 never returns";
+  EXPECT_EQ(with(22s, 24s, silent), "converges") << "the cluster was calm afterwards";
+  EXPECT_EQ(with(45s, 60s, no_reads), "inconclusive");
+  EXPECT_EQ(with(40s, 42s, silent), "inconclusive");
+  EXPECT_EQ(with(40s, 60s, [](Sample& sample) { ++sample.term; }), "inconclusive");
+  EXPECT_EQ(with(21s, 60s, [](Sample& sample) { sample.answered += 2s; }), "inconclusive");
+  run.samples = samples;
+  std::erase_if(run.samples, [](const Sample& s) { return s.asked > 30s && s.asked < 50s; });
+  EXPECT_EQ(result(), "inconclusive");
+}
+
+TEST_F(Judging, the_cluster_works_again_only_after_it_has_detected_the_fault) {
+  pause_n3();
+  const FaultRecovery recovery = judge(run).faults.at(0);
+  EXPECT_EQ(recovery.detect, Moment(1300ms));
+  EXPECT_GT(recovery.useful, recovery.detect);
+}
+
+TEST_F(Judging, a_killed_pod_has_restarted_when_its_next_container_runs) {
+  add_fault(run, "KillPod", "n2", 10s, 10100ms).target = "chaos/web-a";
+  add_fault(run, "KillPod", "n2", 20s, 20100ms).target = "chaos/web-b";
+  add_fault(run, "KillPod", "n2", 30s, 30100ms).target = "chaos/web-b";
+  run.convergences = {{10100ms, 13s, 5, {}, {{"web-a", 12s}}}, {31s, 33s, 5, {}, {{"web-b", 33s}}}};
+  report = judge(run);
+  EXPECT_EQ(report.faults.at(0).restart, Moment(2s));
+  EXPECT_FALSE(report.faults.at(1).restart) << "this restart belongs to the next fault";
+}
+
 TEST_F(Judging, each_limit_of_a_probe_is_checked) {
   pause_n3();
   const auto with = [&](ProbeRecord probe, const char* origin = "n1") {

@@ -171,6 +171,15 @@ std::vector<std::string> pods_in_backoff(const json::Value& pods) {
   return names;
 }
 
+std::map<std::string, int64_t> restarts_of_running(const json::Value& pods) {
+  std::map<std::string, int64_t> restarts;
+  for (const auto& pod : list_at(pods, "items"))
+    for (const auto& container : list_at(at(pod, "status"), "containerStatuses"))
+      if (at(at(container, "state"), "running").is_object())
+        restarts[object_name(pod)] += integer_at(container, "restartCount");
+  return restarts;
+}
+
 std::vector<std::string> crowded_pods(const json::Value& pods, size_t nodes) {
   std::set<std::string> used;
   std::vector<std::string> names;

@@ -57,4 +57,7 @@ void require_ready_pods(const json::Value& pods, const std::map<std::string, siz
                         Conditions& conditions);
 void require_endpoints(const json::Value& slices, size_t wanted, Conditions& conditions);
 
+// Returns the restart count of each pod whose container runs, by the name of the pod.
+std::map<std::string, int64_t> restarts_of_running(const json::Value& pods);
+
 }  // namespace shoal::chaos

@@ -19,6 +19,8 @@ constexpr int samplers = 6;
 constexpr Duration read_timeout = 800ms, peers_timeout = 2500ms;
 constexpr size_t pinged_nodes_max = 16;
 constexpr Duration ping_timeout = 1s, tick_interval = 1s;
+constexpr Duration patience_max = 10s;
+constexpr int pings_per_request = 4;  // a read may need a connection, and the leader
 constexpr size_t selected_members_max = 200;
 
 }  // namespace
@@ -59,7 +61,7 @@ Observer::Observer(Connections& connections, Recorder& recorder, std::string nam
 Status Observer::start(const std::stop_token& interrupt) {
   SHOAL_TRY(nodes_.start(interrupt));
   for (const auto& node : connections_.routes())
-    if (node != Connections::server && threads_.size() < pinged_nodes_max)
+    if (threads_.size() < pinged_nodes_max)
       threads_.emplace_back([this, node](std::stop_token stop) { run_pinger(node, stop); });
   for (int i = 0; i < samplers; ++i)
     threads_.emplace_back([this](std::stop_token stop) { run_sampler(stop); });
@@ -78,6 +80,13 @@ Sample Observer::latest() const {
   return latest_;
 }
 
+Duration Observer::patience(Duration timeout) const {
+  const std::lock_guard lock(mutex_);
+  Duration fastest = pings_.empty() ? Duration(0) : patience_max;
+  for (const auto& [node, pings] : pings_) fastest = std::min(fastest, pings.took);
+  return std::max(timeout, std::min(pings_per_request * fastest, patience_max));
+}
+
 // A node that is dead at the first list has got its verdict before the run.
 void Observer::note_verdict(const json::Value& node) {
   const auto name = json::text_at(json::at(node, "metadata"), "name");
@@ -91,10 +100,11 @@ void Observer::note_verdict(const json::Value& node) {
 void Observer::run_pinger(const std::string& node, const std::stop_token& stop) {
   for (Duration began{0}; recorder_.sleep_until(began + interval_, stop);) {
     began = recorder_.now();
-    const Request ping{.target = "/version", .timeout = ping_timeout, .stop = stop};
+    const Request ping{.target = "/version", .timeout = patience(ping_timeout), .stop = stop};
     const bool answered = connections_.send(node, ping).status != 0;
     const std::lock_guard lock(mutex_);
     pings_[node].answered = answered;
+    pings_[node].took = recorder_.now() - began;
     if (!answered) pings_[node].failed = recorder_.now();
   }
 }
@@ -107,12 +117,12 @@ Sample Observer::take_sample(const std::stop_token& stop) {
   const std::string preferred = reader_;
   lock.unlock();
   const Reply first = connections_.send_any(
-      {.target = nodes_path_, .timeout = read_timeout, .stop = stop}, preferred);
+      {.target = nodes_path_, .timeout = patience(read_timeout), .stop = stop}, preferred);
   sample.current = first.ok();
   const auto read = [&](std::string target, Duration timeout = read_timeout) {
     if (!sample.current) return json::Value();
     const Reply reply = connections_.send(
-        first.node, {.target = std::move(target), .timeout = timeout, .stop = stop});
+        first.node, {.target = std::move(target), .timeout = patience(timeout), .stop = stop});
     sample.current = reply.ok();
     return json::parse_or_null(reply.body);
   };
@@ -161,7 +171,7 @@ void Observer::run_ticker(const std::stop_token& stop) {
     const Request scale{.method = "PATCH",
                         .target = apps_path(namespace_, "deployments/tick"),
                         .body = fmt::format(R"({{"spec": {{"replicas": {}}}}})", replicas),
-                        .timeout = read_timeout,
+                        .timeout = patience(read_timeout),
                         .stop = stop};
     while (!connections_.send_any(scale, sample.leader, true).ok() &&
            recorder_.sleep(250ms, stop)) {

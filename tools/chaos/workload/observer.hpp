@@ -26,6 +26,8 @@ class Observer {
 
   // The newest complete sample; it has no nodes if there is none yet.
   Sample latest() const;
+  // Returns the timeout, or a longer one while even the fastest node answers slowly.
+  Duration patience(Duration timeout) const;
   // Stops scaling tick and reporting its waiting work, if that cannot succeed on this cluster.
   void give_up_ticks() { ticks_ = false; }
   bool has_ticks() const { return ticks_; }
@@ -33,6 +35,7 @@ class Observer {
  private:
   struct Pings {
     bool answered = true;  // the last one that has ended
+    Duration took{0};      // that one, also if it failed
     Moment failed;         // when the last failure became known
   };
   void run_pinger(const std::string& node, const std::stop_token& stop);

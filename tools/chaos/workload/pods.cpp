@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <utility>
+
 #include "schema/base/json/lookup.hpp"
 #include "tools/chaos/verdict/report.hpp"
 #include "tools/chaos/workload/observer.hpp"
@@ -169,6 +171,8 @@ void WorkloadPods::require_recovered(Duration since, Conditions& conditions,
                                      const std::stop_token& stop) {
   if (wanted_.empty()) return;
   const auto pods = get(core_path(namespace_, "pods"), stop);
+  for (const auto& [pod, count] : restarts_of_running(pods))
+    if (count > std::exchange(restart_counts_[pod], count)) restarts_.emplace(pod, recorder_.now());
   for (const auto& pod : pods_in_backoff(pods)) remove(core_path(namespace_, "pods/" + pod), stop);
   require_ready_pods(pods, wanted_, conditions);
   if (!sites_.loopback)
@@ -177,6 +181,10 @@ void WorkloadPods::require_recovered(Duration since, Conditions& conditions,
   if (wanted_.contains("singleton"))
     conditions.require(probes_.singleton_ran_since(since), "pods singleton",
                        "the singleton has not reported that it runs");
+}
+
+std::map<std::string, Duration> WorkloadPods::take_restarts() {
+  return std::exchange(restarts_, {});
 }
 
 bool WorkloadPods::spread(const std::stop_token& stop) {

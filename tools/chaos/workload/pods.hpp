@@ -27,6 +27,8 @@ class WorkloadPods {
   // Adds the conditions for the pods that have worked. Deletes pods whose containers wait for a
   // restart.
   void require_recovered(Duration since, Conditions& conditions, const std::stop_token& stop);
+  // Returns the restarts that require_recovered() has seen since the last call, with their times.
+  std::map<std::string, Duration> take_restarts();
   // Deletes web pods that share a node while another node has none. Returns false if there are
   // none.
   bool spread(const std::stop_token& stop);
@@ -51,6 +53,8 @@ class WorkloadPods {
   std::string web_ip_;
   std::string tick_refusal_;
   std::map<std::string, size_t> wanted_;  // the number of pods for each app that is in use
+  std::map<std::string, int64_t> restart_counts_;  // by the name of the pod
+  std::map<std::string, Duration> restarts_;
 };
 
 }  // namespace shoal::chaos

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include "schema/base/json/lookup.hpp"
+#include "tools/chaos/verdict/conditions.hpp"
 #include "tools/chaos/verdict/report.hpp"
 #include "tools/chaos/workload/api_clients.hpp"
 #include "tools/chaos/workload/observer.hpp"
@@ -17,6 +18,7 @@ constexpr const char* namespace_prefix = "shoal-chaos-";
 constexpr Duration full_rate_lasts = 4h;
 constexpr Duration first_tick_max = 20s, baseline_max = 10s;
 constexpr Duration check_interval = 250ms, tell_after = 12s;
+constexpr int extra_waits_max = 4;  // on overloaded machines
 constexpr size_t checked_routes_max = 16;
 
 Reply delete_namespace(Connections& connections, const std::string& name) {
@@ -128,8 +130,9 @@ Conditions RunningWorkload::check(Duration since, uint64_t work_done, const std:
                        fmt::format("{}", fmt::join(sample.waiting, "; ")));
   const auto& routes = connections_.routes();
   for (const auto& route : std::span(routes).first(std::min(routes.size(), checked_routes_max))) {
-    const Reply reply = connections_.send(
-        route, {.target = "/api/v1/namespaces/" + namespace_, .timeout = 1s, .stop = stop});
+    const Reply reply = connections_.send(route, {.target = "/api/v1/namespaces/" + namespace_,
+                                                  .timeout = observer_.patience(1s),
+                                                  .stop = stop});
     conditions.require(reply.ok(), "node " + route,
                        fmt::format("a read on {} fails: {}", route, reply.failure()));
   }
@@ -169,9 +172,22 @@ std::vector<std::string> RunningWorkload::converge(Duration limit, std::stop_tok
 std::vector<std::string> RunningWorkload::record_convergence(Duration limit,
                                                              const std::stop_token& interrupt) {
   Convergence convergence{.began = recorder_.now()};
-  const Conditions conditions = await_conditions(limit, interrupt);
-  convergence.ended = recorder_.now();
+  Conditions conditions;
+  for (int extra_waits = 0;; ++extra_waits) {
+    Convergence last{.began = recorder_.now()};
+    conditions = await_conditions(limit, interrupt);
+    convergence.ended = last.ended = recorder_.now();
+    if (conditions.unmet.empty() || interrupt.stop_requested()) break;
+    std::string sign;
+    recorder_.with([&](const Run& run) { sign = sign_of_overload(run, last); });
+    if (sign.empty() || extra_waits == extra_waits_max) {
+      convergence.began = last.began;  // the verdict is about the last wait
+      break;
+    }
+    options_.say("waiting longer, because the machines seem to be overloaded: " + sign);
+  }
   convergence.checks = conditions.checks;
+  convergence.restarts = pods_.take_restarts();
   for (const auto& [subject, sentence] : conditions.unmet)
     convergence.remaining.push_back(sentence);
   if (interrupt.stop_requested()) return convergence.remaining;
