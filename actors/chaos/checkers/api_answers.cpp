@@ -64,7 +64,7 @@ class CallJudge {
                               (version.by ? ", by call " + std::to_string(version.by) : "")};
   }
   WitnessLine line_of(const ApiHistory::Change& change) const {
-    return line_of(change.key, history_.of(change.key)[change.place]);
+    return line_of(change.key, change.versions[change.place]);
   }
 
   // Returns the first states that an object had from revision `from` to `through`.
@@ -88,7 +88,7 @@ class CallJudge {
     if (made.size() > 1)
       return wrong("api_writes_happen", call, "it took effect more than once",
                    {line_of(made[0]), line_of(made[1])});
-    const auto& now = history_.of(made[0].key)[made[0].place];
+    const auto& now = made[0].versions[made[0].place];
     const auto [before, namespace_] = state(call, now.revision.previous());
     auto effect = effect_of(call.request, before, namespace_);
     if (effect.after && !before && now.object) effect.after->uid = now.object->uid;
@@ -224,7 +224,7 @@ class CallJudge {
   Revision of_removed(const ApiCall& call) {
     Revision last = earliest_;
     for (const auto& change : history_.made_by(call.id)) {
-      const auto& now = history_.of(change.key)[change.place];
+      const auto& now = change.versions[change.place];
       const auto& before = history_.at(change.key, now.revision.previous());
       if (call.request.dry_run || now.object || !before || !selects(call.request, *before))
         return wrong("api_writes_happen", call,
@@ -298,7 +298,7 @@ void ApiAnswerChecker::proves(ApiCall call, Revision revision) {
 void namespaces_end_empty(const ApiHistory& history, Violations& violations) {
   const auto prefix = store::key_prefix("", "namespaces");
   for (const auto& [revision, change] : history.changes()) {
-    if (!change.key.starts_with(prefix) || history.of(change.key)[change.place].object) continue;
+    if (!change.key.starts_with(prefix) || change.versions[change.place].object) continue;
     const auto namespace_ = change.key.substr(prefix.size());
     for (const auto& object : history.list(config_maps_prefix(namespace_), revision))
       violations.add("namespaces_end_empty", namespace_ + " is deleted at revision " +

@@ -7,10 +7,10 @@
 namespace shoal::chaos {
 
 void ApiHistory::changed(const std::string& key, Version version) {
-  auto& versions = keys_[key];
-  Change change{key, versions.size()};
-  if (version.by) made_[version.by].push_back(change);
-  changes_.emplace_hint(changes_.end(), version.revision, std::move(change));
+  auto& [own_key, versions] = *keys_.try_emplace(key).first;
+  const Change change{own_key, versions, versions.size()};
+  if (version.by) made_.try_emplace(made_.end(), version.by)->second.push_back(change);
+  changes_.emplace_hint(changes_.end(), version.revision, change);
   versions.push_back(std::move(version));
 }
 

@@ -20,6 +20,10 @@ class ApiHistory {
   };
   using Versions = std::vector<Version>;
 
+  ApiHistory() = default;
+  ApiHistory(ApiHistory&&) = default;
+  ApiHistory& operator=(ApiHistory&&) = default;
+
   // Adds a version. Revisions must ascend. `key` is a key of the store.
   void changed(const std::string& key, Version version);
 
@@ -35,8 +39,11 @@ class ApiHistory {
   std::vector<std::string> keys(std::string_view prefix) const;
 
   struct Change {
-    std::string key;
-    size_t place = 0;  // the index in of(key)
+    // Both belong to the history. Copies and lookups of keys would dominate the check of a long
+    // run.
+    const std::string& key;
+    const Versions& versions;
+    size_t place = 0;  // the index in `versions`
   };
   const std::vector<Change>& made_by(uint64_t request) const;
   // All changes, by revision.

@@ -27,9 +27,9 @@ void ApiWatch::wrong(const char* checker, const ApiEvent& event, const std::stri
   violations.add(std::move(violation));
 }
 
-ApiEvent ApiWatch::event_of(const ApiHistory::Change& change, const ApiHistory& history) const {
+ApiEvent ApiWatch::event_of(const ApiHistory::Change& change) const {
   if (!change.key.starts_with(prefix_)) return {};
-  const auto& versions = history.of(change.key);
+  const auto& versions = change.versions;
   const auto& now = versions[change.place];
   static const std::optional<ApiObject> none;
   const auto& before = change.place ? versions[change.place - 1].object : none;
@@ -47,7 +47,7 @@ std::optional<Revision> ApiWatch::missed(Revision after, Revision through,
   if (through <= after) return std::nullopt;
   const auto& changes = history.changes();
   for (auto it = changes.upper_bound(after); it != changes.end() && it->first <= through; ++it)
-    if (!event_of(it->second, history).type.empty()) return it->first;
+    if (!event_of(it->second).type.empty()) return it->first;
   return std::nullopt;
 }
 
@@ -100,15 +100,14 @@ void ApiWatch::saw(const ApiEvent& event, const ApiHistory& history, Violations&
   const bool bookmark = event.type == "BOOKMARK";
   const Revision before = bookmark ? revision : revision.previous();
   if (const auto gap = missed(position_, before, history)) {
-    const auto lost = event_text(event_of(history.changes().at(*gap), history));
+    const auto lost = event_text(event_of(history.changes().at(*gap)));
     wrong(bookmark ? "api_watch_bookmarks" : "api_watch_reliable", event, "arrives without " + lost,
           violations, lost);
   }
   if (!bookmark) {
     ++events_;
     const auto found = history.changes().find(revision);
-    const auto expected =
-        found == history.changes().end() ? ApiEvent{} : event_of(found->second, history);
+    const auto expected = found == history.changes().end() ? ApiEvent{} : event_of(found->second);
     if (expected.type != event.type || !(expected.object == event.object))
       wrong("api_watch_filters", event, "is not what happened at its revision", violations,
             expected.type.empty() ? "no such change" : event_text(expected));

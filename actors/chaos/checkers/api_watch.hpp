@@ -51,7 +51,7 @@ class ApiWatch {
 
  private:
   // Returns the event that a watch with this selection gets for a change. An empty type means none.
-  ApiEvent event_of(const ApiHistory::Change& change, const ApiHistory& history) const;
+  ApiEvent event_of(const ApiHistory::Change& change) const;
   // Returns the first selected change in (after, through].
   std::optional<Revision> missed(Revision after, Revision through, const ApiHistory& history) const;
   bool in_order(const ApiEvent& event, Violations& violations) const;

@@ -53,6 +53,10 @@ void JsonTokens::unexpected(const std::string& expected) {
            : fmt::format("expected {}, but found the byte 0x{:02x}", expected, found));
 }
 
+void JsonTokens::missing(char expected) {
+  unexpected(std::string{'\'', expected, '\''});
+}
+
 bool JsonTokens::keep_character() {
   if (token_.size() == token_bytes_max) fail("a value is longer than 4 MiB");
   if (!refill()) {

@@ -3,6 +3,7 @@
 // whole text in memory, and run.json can have hundreds of megabytes. After the first error, all
 // functions return empty values, so callers check status() only at the end. Accepts any bytes.
 
+#include <cstring>
 #include <string>
 #include <string_view>
 
@@ -17,17 +18,19 @@ class JsonTokens {
   explicit JsonTokens(const TextSource& source) : source_(source) {}
 
   // Skips white space and returns the next character without taking it; -1 at the end.
-  int peek() { return next_ != end_ && *next_ > ' ' ? *next_ : peek_after_space(); }
+  [[gnu::always_inline]] int peek() {
+    return next_ != end_ && *next_ > ' ' ? *next_ : peek_after_space();
+  }
   // Takes the character if it is next.
-  bool take(char c) { return peek() == c && ++next_; }
-  void expect(char c) {
-    if (!take(c)) unexpected(std::string{'\'', c, '\''});
+  [[gnu::always_inline]] bool take(char c) { return peek() == c && ++next_; }
+  [[gnu::always_inline]] void expect(char c) {
+    if (!take(c)) missing(c);
   }
   // Takes "name": if exactly these bytes are next in the current piece. This is only a shortcut.
-  bool take_key(std::string_view name) {
+  [[gnu::always_inline]] bool take_key(std::string_view name) {
     const size_t size = name.size();
     if (static_cast<size_t>(end_ - next_) < size + 3 || next_[size + 1] != '"' ||
-        next_[size + 2] != ':' || *next_ != '"' || std::string_view(next_ + 1, size) != name)
+        next_[size + 2] != ':' || *next_ != '"' || std::memcmp(next_ + 1, name.data(), size) != 0)
       return false;
     next_ += size + 3;
     return true;
@@ -46,6 +49,7 @@ class JsonTokens {
   bool refill();
   int peek_after_space();
   void unexpected(const std::string& expected);
+  void missing(char expected);
   bool keep_character();
   void keep_string();
 

@@ -102,7 +102,7 @@ struct Unpacker {
 }  // namespace
 
 template <class Record>
-void PackedList<Record>::push_back(const Record& record) {
+[[gnu::flatten]] void PackedList<Record>::push_back(const Record& record) {
   if (blocks_.empty() || blocks_.back().size() >= block_bytes) {
     if (!blocks_.empty()) blocks_.back().shrink_to_fit();
     blocks_.emplace_back();
@@ -113,7 +113,7 @@ void PackedList<Record>::push_back(const Record& record) {
 }
 
 template <class Record>
-Record PackedList<Record>::operator[](size_t index) const {
+[[gnu::flatten]] Record PackedList<Record>::operator[](size_t index) const {
   const Place place = places_[index];
   Record record;
   Unpacker{blocks_[place.block].data() + place.offset}.get(record);
