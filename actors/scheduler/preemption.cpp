@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "actors/scheduler/work_marks.hpp"
+#include "actors/scheduler/model/work_marks.hpp"
 
 namespace shoal::scheduler {
 namespace {

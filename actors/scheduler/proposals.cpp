@@ -3,7 +3,7 @@
 #include <map>
 
 #include "actors/scheduler/devices/reservations.hpp"
-#include "actors/scheduler/work_marks.hpp"
+#include "actors/scheduler/model/work_marks.hpp"
 #include "actors/writes/registry/write_steps.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
 #include "schema/kinds/core/pod.hpp"

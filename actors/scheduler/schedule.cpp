@@ -5,9 +5,9 @@
 #include "actors/scheduler/choice.hpp"
 #include "actors/scheduler/model/affinity_term.hpp"
 #include "actors/scheduler/model/match.hpp"
+#include "actors/scheduler/model/work_marks.hpp"
 #include "actors/scheduler/plugins/plugins.hpp"
 #include "actors/scheduler/preemption.hpp"
-#include "actors/scheduler/work_marks.hpp"
 #include "schema/base/random.hpp"
 
 namespace shoal::scheduler {

@@ -1,6 +1,6 @@
 #include "actors/scheduler/scheduler_state.hpp"
 
-#include "actors/scheduler/work_marks.hpp"
+#include "actors/scheduler/model/work_marks.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"

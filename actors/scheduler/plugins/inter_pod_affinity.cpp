@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "actors/scheduler/model/affinity_term.hpp"
+#include "actors/scheduler/model/work_marks.hpp"
 #include "actors/scheduler/plugins/plugins.hpp"
-#include "actors/scheduler/work_marks.hpp"
 
 namespace shoal::scheduler {
 namespace {

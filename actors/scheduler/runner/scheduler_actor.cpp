@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/scheduler/model/work_marks.hpp"
 #include "actors/scheduler/proposals.hpp"
 #include "actors/scheduler/runner/scheduler_measures.hpp"
 #include "actors/scheduler/scheduler_state.hpp"
-#include "actors/scheduler/work_marks.hpp"
 #include "storage/objects/quarantine.hpp"
 #include "storage/store/held_body.hpp"
 
@@ -63,7 +63,7 @@ struct SchedulerActor::State {
   // The view that the state is catching up with. It does not change until it is reached, so that
   // a stream of changes cannot postpone the next round forever.
   std::optional<objects::View> target;
-  objects::Quarantine::Keys skipped;  // the quarantined objects, which the state lacks
+  objects::Quarantine::Keys skipped;     // the quarantined objects, which the state lacks
   objects::Quarantine::Keys unreadable;  // the claims whose devices are unknown as well
   std::optional<SchedulerState::LoadPosition> loading;  // set while the state is rebuilt
   std::optional<ShardEpoch> epoch;                      // set while this node hosts the shard
@@ -286,8 +286,8 @@ void SchedulerActor::run_round(const objects::View& view) {
   const size_t normal = s.setup->bounds.round_pods_max;
   const bool went_well = round.bound > 0 && round.bound == round.batch.size();
   round = {};
-  round.batch = s.scheduler_state.take(context().now(),
-                                             went_well ? normal * large_round_factor : normal);
+  round.batch =
+      s.scheduler_state.take(context().now(), went_well ? normal * large_round_factor : normal);
   if (round.batch.empty()) return;
   const size_t taken = round.batch.size();
   round.batch.resize(pods_of_round(view, round.batch));
