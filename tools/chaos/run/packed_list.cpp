@@ -13,11 +13,11 @@ struct Packer {
   size_t used = out.size();  // the rest of `out` is free space
 
   ~Packer() { out.resize(used); }
-  char* space_for(size_t bytes) {
+  [[gnu::always_inline]] char* space_for(size_t bytes) {
     if (out.size() - used < bytes) out.resize(used + bytes + 256);
     return out.data() + used;
   }
-  void number(uint64_t value) {
+  [[gnu::always_inline]] void number(uint64_t value) {
     char* next = space_for(10);
     for (; value >= 0x80; value >>= 7) *next++ = static_cast<char>(value | 0x80);
     *next++ = static_cast<char>(value);
@@ -32,7 +32,7 @@ struct Packer {
   }
   void put(Revision value) { number(value.value); }
   void put(Duration value) { number(static_cast<uint64_t>(value.count())); }
-  void put(const std::string& text) {
+  [[gnu::always_inline]] void put(const std::string& text) {
     number(text.size());
     if (!text.empty()) used += text.copy(space_for(text.size()), text.size());
   }
@@ -59,7 +59,7 @@ struct Packer {
 struct Unpacker {
   const char* next;
 
-  uint64_t number() {
+  [[gnu::always_inline]] uint64_t number() {
     uint64_t value = 0;
     for (int shift = 0;; shift += 7) {
       const auto byte = static_cast<unsigned char>(*next++);
@@ -76,7 +76,7 @@ struct Unpacker {
   }
   void get(Revision& value) { value = {number()}; }
   void get(Duration& value) { value = Duration(static_cast<int64_t>(number())); }
-  void get(std::string& text) {
+  [[gnu::always_inline]] void get(std::string& text) {
     const size_t size = number();
     if (size) text.append(next, size);
     next += size;
@@ -102,7 +102,7 @@ struct Unpacker {
 }  // namespace
 
 template <class Record>
-[[gnu::flatten]] void PackedList<Record>::push_back(const Record& record) {
+void PackedList<Record>::push_back(const Record& record) {
   if (blocks_.empty() || blocks_.back().size() >= block_bytes) {
     if (!blocks_.empty()) blocks_.back().shrink_to_fit();
     blocks_.emplace_back();
@@ -113,7 +113,7 @@ template <class Record>
 }
 
 template <class Record>
-[[gnu::flatten]] Record PackedList<Record>::operator[](size_t index) const {
+Record PackedList<Record>::operator[](size_t index) const {
   const Place place = places_[index];
   Record record;
   Unpacker{blocks_[place.block].data() + place.offset}.get(record);
