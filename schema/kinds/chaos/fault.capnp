@@ -60,8 +60,8 @@ struct FaultSpec {
   # Makes a fault of an actor or of its messages wait for an event. Without it, the fault begins
   # at once. The wait counts towards the duration.
   delay @6 :Api.Duration $Api.proto(7);
-  # Time that is added to each message, packet or write: between 1ms and 1m. Required for
-  # SlowActor, DelayMessages, DelayLink and SlowDisk.
+  # Time that is added to each message or write: between 1ms and 1m. Required for SlowActor,
+  # DelayMessages, DelayLink and SlowDisk. DelayLink does not delay the traffic of pods.
   percent :union $Api.proto(8) { unset @7 :Void; value @8 :Int32; }
   # Share of the messages or packets that are affected, from 1 to 100. For DropMessages,
   # DelayMessages, DuplicateMessages and CutLink. Defaults to 100.
@@ -76,8 +76,9 @@ struct FaultSpec {
   # For FlapLink: the link is cut for the first half of each period and works for the second half.
   # Between 200ms and 10m. Defaults to 2s.
   clock @13 :Text $Api.proto(13) $Api.enum(["Wall", "Monotonic", "Both"]);
-  # The clock of shoald that is wrong. Wall is for timestamps and certificates, Monotonic for
-  # timers and timeouts. Defaults to Wall for JumpClock, and to Both for DriftClock.
+  # The clock of shoald that is wrong. Wall is for timestamps, Monotonic for timers and timeouts.
+  # Tokens and certificates always use the true clock. Defaults to Wall for JumpClock, and to Both
+  # for DriftClock.
   offset @14 :Api.Duration $Api.proto(14);
   # For JumpClock, required: the size of the jump, such as 5m or -30s. Only the wall clock can
   # jump back. At most 24h for the wall clock, and 10m for the monotonic clock.
@@ -88,7 +89,7 @@ struct FaultSpec {
   # The affected pod. Required for KillPod, FreezePod, CutPodNetwork, StressCPU, StressMemory and
   # FailDNS.
   workers @17 :Int32 $Api.proto(17);
-  # For StressCPU: the number of busy processes in the pod, from 1 to 64. Defaults to 1.
+  # For StressCPU: the number of busy threads in the pod, from 1 to 64. Defaults to 1.
   memory @18 :Api.Quantity $Api.proto(18);
   # For StressMemory, required: the memory to occupy in the pod, such as 256Mi.
 }
