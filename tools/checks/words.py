@@ -19,7 +19,8 @@ OUTSIDE_NAMES = {"CMakeLists.txt", "README.md", "CONTRIBUTING.md", "LICENSE", "C
 def names_of_files(tree):
     for file in tree.files:
         plain = r"[a-z0-9][a-z0-9_.]*" if file.is_cpp else r"[.a-z0-9][a-z0-9_.-]*"
-        if file.name not in OUTSIDE_NAMES and not re.fullmatch(plain, file.name):
+        name = file.name.lstrip("_") if file.suffix == ".py" else file.name  # Python's mark for private modules
+        if file.name not in OUTSIDE_NAMES and not re.fullmatch(plain, name):
             yield fault(file, 1, "the file's name is not in snake_case", "Rename it: small letters and _")
 
 

@@ -1,0 +1,19 @@
+"""Write controllers for shoal in Python. docs/reference/python-sdk.md in shoal's repository is the reference.
+
+After `import shoal`, `import NAME_schema` gives the classes of the file NAME.capnp."""
+import sys
+
+from . import kinds
+from ._actor import Actor, ActorState, DesiredActor, Duration, Timer
+from ._context import Context, ReadRefused
+from ._controller import Controller
+from ._decision import Desired, Plan, Unit
+from ._objects import Condition, Kind, Metadata, Object, Resource, Struct, field
+from ._schema.importer import SchemaFinder
+from ._schema.model import SchemaError
+
+__all__ = ["Actor", "ActorState", "Condition", "Context", "Controller", "Desired", "DesiredActor", "Duration", "Kind",
+           "Metadata", "Object", "Plan", "ReadRefused", "Resource", "SchemaError", "Struct", "Timer", "Unit", "field",
+           "kinds"]
+
+sys.meta_path.append(SchemaFinder())

@@ -1,0 +1,1 @@
+"""Turns a schema file into typed classes and CustomResourceDefinitions (docs/reference/controller-schema.md)."""

@@ -1,0 +1,103 @@
+"""Writes the Python source of a schema's classes. The SDK runs it, and type checkers read it as the stub."""
+import keyword
+import re
+import textwrap
+
+from .definition import definition
+from .model import Field, Struct, Type, flatten
+
+# The aliases keep a field named `list` or `datetime` from hiding these names.
+HEADER = """# Generated from {file} when the controller starts, for editors and type checkers. Do not edit.
+from __future__ import annotations
+
+import base64 as _base64
+import builtins as _builtins
+import dataclasses as _dataclasses
+import datetime as _datetime
+import typing as _typing
+
+import shoal._objects as _shoal
+"""
+HINTS = {
+    "bool": "_builtins.bool", "int32": "_builtins.int", "int64": "_builtins.int", "float64": "_builtins.float",
+    "text": "_builtins.str", "data": "_builtins.bytes", "Time": "_datetime.datetime", "Json": "_typing.Any",
+    "IntOrString": "_builtins.int | _builtins.str", "Quantity": "_builtins.int | _builtins.str",
+    "Condition": "_shoal.Condition"}
+DECODERS = {"float64": "_builtins.float", "data": "_base64.b64decode", "Time": "_datetime.datetime.fromisoformat",
+            "Condition": "_shoal.Condition.from_json"}
+EMPTY = {"text": '""', "enum": '""', "data": 'b""'}
+ZERO = {"bool": "False", "int32": "0", "int64": "0", "float64": "0.0", "IntOrString": "0", "Quantity": "0"}
+
+
+def stub(structs: list[Struct], file_name: str) -> str:
+    return HEADER.format(file=file_name) + "".join(f"\n\n{_class(struct)}" for struct in structs)
+
+
+def tables(structs: list[Struct]) -> str:
+    """Returns the statements that give the classes of stub() their behaviour."""
+    lines = []
+    for struct in flatten(structs):
+        members = [f"_shoal.Member({_attribute(field)!r}, {field.key!r}, {_decoder(field.type)}, {_omit_empty(field)})"
+                   for field in struct.fields]
+        if (resource := struct.resource) is not None:
+            members.insert(0, "_shoal.Member('metadata', 'metadata', _shoal.Metadata.from_json)")
+            api_version = f"{resource['group']}/{resource['version']}"
+            lines.append(f"{struct.path}.KIND = _shoal.Kind({api_version!r}, {struct.name!r})")
+            lines.append(f"{struct.path}.DEFINITION = {None if resource['foreign'] else definition(struct, resource)!r}")
+        lines.append(f"{struct.path}._members = tuple([{', '.join(members)}])")
+    return "\n".join(lines)
+
+
+def _class(struct: Struct) -> str:
+    body = [repr(struct.comment)] if struct.comment else []
+    body += [_class(nested) for nested in struct.nested]
+    for field in struct.fields:
+        hint, default = _declaration(field)
+        body += [f"{_attribute(field)}: {hint} = {default}", *([repr(field.comment)] if field.comment else [])]
+    base = "Struct" if struct.resource is None else "Resource"
+    return (f"@_dataclasses.dataclass(kw_only=True)\nclass {struct.name}(_shoal.{base}):\n"
+            + textwrap.indent("\n".join(body or ["pass"]), "    ") + "\n")
+
+
+def _attribute(field: Field) -> str:
+    name = re.sub(r"(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z]{2})", "_", field.name).lower()
+    return name + "_" if keyword.iskeyword(name) or name in ("from_json", "to_json") else name
+
+
+def _declaration(field: Field) -> tuple[str, str]:
+    """Returns the type hint and the default."""
+    source, hint = field.type, _hint(field.type)
+    if field.default is not None:
+        return hint, repr(field.default)
+    if source.element:
+        return hint, f"_dataclasses.field(default_factory=_builtins.{'list' if source.name == 'list' else 'dict'})"
+    if source.struct and (field.required or not source.struct.has_required_field):
+        return hint, f"_dataclasses.field(default_factory=lambda: {hint}())"
+    if source.name in EMPTY:
+        return hint + (' | _typing.Literal[""]' if source.name == "enum" else ""), EMPTY[source.name]
+    if field.required and source.name in ZERO:
+        return hint, ZERO[source.name]
+    return f"{hint} | None", "None"
+
+
+def _omit_empty(field: Field) -> bool:
+    return not field.required and field.default is None and field.type.name not in ("Json", "IntOrString")
+
+
+def _hint(source: Type) -> str:
+    if source.element:
+        container = "_builtins.list[{}]" if source.name == "list" else "_builtins.dict[_builtins.str, {}]"
+        return container.format(_hint(source.element))
+    if source.name == "enum":
+        return f"_typing.Literal{source.enumerants!r}"
+    return source.struct.path if source.struct else HINTS[source.name]
+
+
+def _decoder(source: Type) -> str | None:
+    if source.element is None:
+        return f"{source.struct.path}.from_json" if source.struct else DECODERS.get(source.name)
+    if (decoder := _decoder(source.element)) is None:
+        return None
+    if source.name == "list":
+        return f"lambda values: [{decoder}(value) for value in values]"
+    return f"lambda values: {{key: {decoder}(value) for key, value in values.items()}}"

@@ -1,0 +1,202 @@
+"""One session with shoald, from Hello to its end."""
+import functools
+import json
+import logging
+import queue
+import socket
+import time
+from collections.abc import Callable, Sequence
+from typing import Any, NoReturn
+
+from . import wire
+from ._actor import ActorTable
+from ._channel import Channel
+from ._context import Context, ReadRefused, Request
+from ._objects import field
+from ._workers import STALL_S, Workers
+
+SILENCE_S_MAX = 10.0
+TICK_S = 1.0
+BATCH_DECISIONS = 16
+
+log = logging.getLogger("shoal")
+
+
+class Goodbye(wire.SessionError):
+    def __init__(self, reason: str, message: str, retry: bool) -> None:
+        super().__init__(f"{reason}: {message}")
+        self.retry = retry
+
+
+class Dropped(BaseException):
+    """Unwinds a reconcile whose replica is no longer active. `except Exception` does not catch it."""
+
+
+class OpenReconcile:
+    def __init__(self, message: Any) -> None:
+        actors = {actor.name: (actor.report, actor.failure) for actor in message.actors}
+        self.request = Request(message.id, message.object, list(message.children), message.nowUnixMs, message.seed,
+                               actors, list(message.refusals))
+        self.answers: queue.SimpleQueue[list[str] | BaseException] = queue.SimpleQueue()
+        self.refusal: ReadRefused | None = None
+        self.dropped = False
+
+    def drop(self) -> None:
+        self.dropped = True
+        self.answers.put(Dropped())
+
+
+class Session:
+    """run() handles all input on the calling thread. The code of the controller runs on other threads."""
+
+    def __init__(self, connection: socket.socket, decide: Callable[[Context], dict[str, Any]],
+                 actors: ActorTable) -> None:
+        """Takes over the socket. `decide` returns the fields of the message Decision."""
+        self.servers: list[str] = []  # of other nodes
+        self._channel = Channel(connection)
+        self._decide = decide
+        self._actors = actors
+        self._workers = Workers(self._channel.flush)
+        self._open: dict[int, OpenReconcile] = {}
+        self._message_bytes_max = wire.MESSAGE_BYTES_MAX
+        self._decisions = 0
+        self._on_message: dict[str, Callable[[Any], None]] = {
+            "welcome": self._welcome, "lead": self._lead, "standBy": self._stand_by, "reconcile": self._reconcile,
+            "objects": self._objects, "ping": self._ping, "goodbye": self._goodbye, "startActor": self._start_actor,
+            "configureActor": self._configure_actor, "actorMessage": self._actor_message,
+            "stopActor": self._stop_actor}
+
+    def run(self, hello: bytes, silence_s_max: float = SILENCE_S_MAX) -> NoReturn:
+        """Ends only with an exception: EOFError, OSError, SessionError or Goodbye."""
+        frames = wire.FrameReader()
+        self._channel.queue(hello)
+        heard_at = tidied_at = time.monotonic()
+        try:
+            while True:
+                received = self._channel.exchange(STALL_S if self._workers.dispatch() else TICK_S)
+                now = time.monotonic()
+                if received:
+                    heard_at = now
+                    self._handle(frames, received)
+                elif now - heard_at > silence_s_max:
+                    raise wire.SessionError(f"the server has been silent for {silence_s_max:g} s")
+                if now - tidied_at > 10 * TICK_S:
+                    tidied_at = now
+                    self._actors.forget_ended()
+        finally:
+            self._drop_all()
+            self._workers.close()
+            self._channel.close()
+
+    def _handle(self, frames: wire.FrameReader, received: bytes) -> None:
+        try:
+            for message in frames.feed(received):
+                if name := wire.message_name(message):
+                    self._on_message[name](getattr(message, name))
+        except wire.MALFORMED as error:
+            raise wire.SessionError(f"the server sent a malformed message: {error}") from error
+
+    def _drop_all(self) -> None:
+        self._workers.clear()
+        for reconcile in self._open.copy().values():
+            reconcile.drop()
+        self._open = {}
+        self._actors.abandon_all()
+
+    def _welcome(self, welcome: Any) -> None:
+        self.servers = list(welcome.servers)
+        self._message_bytes_max = welcome.messageBytesMax or wire.MESSAGE_BYTES_MAX
+        log.info("connected to node %s", welcome.node)
+
+    def _lead(self, lead: Any) -> None:
+        self._drop_all()
+        log.info("this replica is active, in epoch %d", lead.epoch)
+
+    def _stand_by(self, _: None) -> None:
+        self._drop_all()
+        log.info("this replica is a standby")
+
+    def _ping(self, number: int) -> None:
+        self._channel.queue(wire.encode(pong=number))
+
+    def _goodbye(self, goodbye: Any) -> None:
+        raise Goodbye(goodbye.reason, goodbye.message, goodbye.retry)
+
+    def _reconcile(self, message: Any) -> None:
+        reconcile = self._open[message.id] = OpenReconcile(message)
+        self._workers.add(functools.partial(self._answer, reconcile))
+
+    def _objects(self, objects: Any) -> None:
+        if reconcile := self._open.get(objects.reconcile):
+            reconcile.answers.put(ReadRefused(objects.error) if objects.error else list(objects.items))
+
+    def _start_actor(self, start: Any) -> None:
+        self._actors.start(start, self._transmit)
+
+    def _configure_actor(self, message: Any) -> None:
+        if runner := self._actors.find(message.id):
+            runner.configure(message.configNumber, message.config)
+
+    def _actor_message(self, message: Any) -> None:
+        if runner := self._actors.find(message.id):
+            runner.deliver(message.peer, message.body)
+
+    def _stop_actor(self, message: Any) -> None:
+        if runner := self._actors.find(message.id):
+            runner.stop()
+        else:
+            self._transmit(wire.encode(actorEnded={"id": message.id}))
+
+    # The methods below run on the threads of reconciles and actors.
+
+    def _checked(self, message: bytes) -> bytes:
+        if len(message) > self._message_bytes_max:
+            raise ValueError(f"the message is too large: it has {len(message)} bytes, "
+                             f"and shoald accepts {self._message_bytes_max}")
+        return message
+
+    def _transmit(self, message: bytes) -> None:
+        self._channel.queue(self._checked(message))
+        self._channel.flush()
+
+    def _answer(self, reconcile: OpenReconcile) -> None:
+        request = reconcile.request
+        try:
+            decision = self._decide(Context(request, functools.partial(self._read, reconcile)))
+            if reconcile.refusal:  # A decision that lacks an input could delete children.
+                raise reconcile.refusal
+            message = self._checked(wire.encode(decision={"reconcile": request.id, **decision}))
+        except Dropped:
+            return
+        except BaseException as error:
+            log.exception("the reconcile of %s failed", _name_of(request))
+            message = wire.encode(decision={"reconcile": request.id, "outcome": {"error": wire.describe_failure(error)}})
+        if reconcile.dropped:
+            return
+        self._open.pop(request.id, None)
+        self._channel.queue(message)
+        self._decisions += 1
+        if self._decisions % BATCH_DECISIONS == 0:
+            self._channel.flush()
+
+    def _read(self, reconcile: OpenReconcile, read: dict[str, Any]) -> Sequence[str]:
+        if reconcile.dropped:
+            raise Dropped
+        if self._open.get(reconcile.request.id) is not reconcile:
+            raise RuntimeError("a Context can read only while its reconcile runs")
+        self._channel.queue(wire.encode(read={"reconcile": reconcile.request.id, **read}))
+        with self._workers.waiting():
+            answer = reconcile.answers.get()
+        if isinstance(answer, ReadRefused):
+            reconcile.refusal = answer
+        if isinstance(answer, BaseException):
+            raise answer
+        return answer
+
+
+def _name_of(request: Request) -> str:
+    try:
+        primary = json.loads(request.object)
+    except (ValueError, RecursionError):
+        return "an object"
+    return f"{field(primary, 'metadata.namespace', '')}/{field(primary, 'metadata.name')}".lstrip("/")

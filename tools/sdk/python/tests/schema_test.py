@@ -1,0 +1,106 @@
+"""Tests the classes and the CustomResourceDefinition that a schema gives."""
+import datetime
+import importlib
+import json
+import pathlib
+import subprocess
+import sys
+import tempfile
+import unittest
+
+import shoal
+from fake_shoald import SDK
+from shoal._schema.definition import plural_of
+from shoal._schema.importer import read
+
+SHARED = SDK.parent / "testdata"
+HEADER = '@0xe41a7c93b85d20f7; using Shoal = import "/shoal.capnp";\n'
+RESOURCE = '$Shoal.resource(group = "a.b")'
+REFUSED = {
+    "struct A { b @0 :Nothing; }": "line 2: Not defined: Nothing",
+    "struct A { b @0 :UInt8; }": "A.b: the type uint8 is not supported",
+    "struct A { union { b @0 :Text; c @1 :Text; } }": "A: unions",
+    "struct A { b :group { c @0 :Text; } }": "A.b: unions and groups",
+    "struct A(T) { b @0 :Text; }": "A: unions and generic",
+    "struct A { b @0 :List(A); }": "A.b: A contains itself",
+    "struct A { b @0 :List(List(Text)); }": "A.b: a list or map may not contain",
+    "struct A { b @0 :Shoal.Map; }": "A.b: the map has no type",
+    'struct A { b @0 :List(Text) = ["x"]; }': "A.b: only a number",
+    "struct A { b @0 :Int32 = 1 $Shoal.required; }": "A.b: a required field may not",
+    "struct A { b @0 :Int32 = 1 $Shoal.min(2); }": "A.b: the default is outside",
+    'struct A { b @0 :Text = "x" $Shoal.enum(["y"]); }': "A.b: the default is not listed",
+    "struct A { b @0 :Int32 $Shoal.min(2) $Shoal.max(1); }": "A.b: $Shoal.min is greater",
+    'struct A { b @0 :Int32 $Shoal.pattern("x"); }': "A.b: $Shoal.pattern does not fit",
+    'struct A { b @0 :List(C) $Shoal.listMap(["d"]); } struct C { d @0 :Text; }': 'A.b: the key "d"',
+    'struct A { b @0 :List(C); } struct C { d @0 :Text $Shoal.column("D"); }': "C.d: a field inside a list",
+    'struct A { b @0 :Text; c @1 :Text $Shoal.json("b"); }': "A: two fields",
+    'struct A $Shoal.resource(group = "a") {}': "A: the group must contain a dot",
+    f"struct A {RESOURCE} {{ metadata @0 :Text; }}": "A: a resource gets the field metadata",
+    f"struct A {RESOURCE} {{ status @0 :Text; }}": "A: the field status must be a struct",
+    f"struct A {RESOURCE} {{}} struct B {{ a @0 :A; }}": "B.a: A is a resource",
+}
+
+
+class SchemaTest(unittest.TestCase):
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def load(self, folder, name):
+        sys.path.insert(0, str(folder))
+        self.addCleanup(sys.path.remove, str(folder))
+        return importlib.import_module(name)
+
+    def test_the_definitions_equal_those_of_the_cpp_sdk(self):
+        goldens = sorted(SHARED.glob("*.crd.json"))
+        self.assertTrue(goldens)
+        for golden in goldens:
+            expected = json.loads(golden.read_text())
+            module = self.load(SHARED, golden.name.removesuffix(".crd.json") + "_schema")
+            self.assertEqual(getattr(module, expected["spec"]["names"]["kind"]).DEFINITION, expected)
+
+    def test_the_copied_schemas_are_up_to_date(self):
+        subprocess.run([sys.executable, SDK / "update_schemas", "--check"], check=True)
+
+    def test_an_object_has_typed_fields_and_survives_a_round_trip(self):
+        source = {
+            "apiVersion": "test.shoal.dev/v1beta1", "kind": "Library", "metadata": {"name": "a", "generation": 2},
+            "spec": {"title": "t", "floors": 0, "seats": 0, "rooms": 0, "open": False, "quiet": False, "fee": 2.0,
+                     "city": "", "size": "small", "logo": "AP8=", "shelves": [{"name": "s", "rows": 1}], "port": 0,
+                     "labels": {"k": "v"}, "space": "2Gi", "extra": {}, "hours": {"from": 8}, "x-class": "c"},
+            "status": {"opened": "2026-01-02T03:04:05Z", "conditions": [{"type": "A", "status": "True", "message": ""}]}}
+        library = self.load(SHARED, "everything_schema").Library.from_json({**source, "unknown": 1})
+        spec = library.spec
+        self.assertEqual((spec.logo, spec.shelves[0].rows, spec.hours.from_, spec.class_), (b"\0\xff", 1, 8, "c"))
+        self.assertEqual((spec.hours.until, spec.entrance, spec.tags, spec.policy), (None, None, [], ""))
+        self.assertEqual(library.status.opened, datetime.datetime(2026, 1, 2, 3, 4, 5, tzinfo=datetime.UTC))
+        self.assertEqual(library.to_json(), source)
+
+    def test_names_of_python_and_marks_in_texts_do_no_harm(self):
+        (self.folder / "odd-names.capnp").write_text(HEADER + '''
+            struct Any $Shoal.resource(group = "a.b", foreign = true) { list @0 :List(Text) ;  # """ {;
+              # second
+
+              # This line belongs to no field.
+              str @1 :Text = "; # }"; podIPAddress @2 :Shoal.Map(Item); struct Item { int @0 :Int32; }
+            }''')
+        [struct] = read(self.folder / "odd-names.capnp")
+        self.assertEqual([field.comment for field in struct.fields], ['""" {; second', "", ""])
+        odd = self.load(self.folder, "odd_names_schema").Any.from_json({"podIPAddress": {"a": {"int": 1}}})
+        self.assertEqual((odd.list, odd.str, odd.pod_ip_address["a"].int, odd.DEFINITION), ([], "; # }", 1, None))
+
+    def test_plurals(self):
+        self.assertEqual([plural_of(kind) for kind in ("Box", "Policy", "Key", "Mesh", "Site")],
+                         ["boxes", "policies", "keys", "meshes", "sites"])
+
+    def test_an_invalid_schema_is_refused_with_the_name_of_the_field(self):
+        file = self.folder / "bad.capnp"
+        for text, message in REFUSED.items():
+            file.write_text(HEADER + text)
+            with self.subTest(text):
+                with self.assertRaises(shoal.SchemaError) as caught:
+                    read(file)
+                self.assertIn(f"{file}: {message}", str(caught.exception))
+
+
+if __name__ == "__main__":
+    unittest.main()
