@@ -2,22 +2,15 @@
 // RoleAggregationController writes the rules of each ClusterRole with an aggregationRule: those of
 // all ClusterRoles that its selectors match. Pure.
 
-#include "actors/controllers/framework/controller.hpp"
+#include "actors/controllers/sdk/context.hpp"
 #include "schema/kinds/rbac/rbac.hpp"
 
 namespace shoal::controllers {
 
 struct RoleAggregationController {
   static constexpr std::string_view name = "clusterrole-aggregation";
-  using Primary = rbac::ClusterRole;
-  struct Observed {
-    objects::Typed<rbac::ClusterRole> role;
-    std::vector<rbac::PolicyRule> rules;  // of the matching roles, without repetitions
-  };
-
-  static Observed observe(const objects::View& view, const ObjectName& object);
-  static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);
-  static std::vector<Watch> watches();
+  using Context = sdk::Context<rbac::ClusterRole, sdk::Writes<rbac::ClusterRole>>;
+  static void reconcile(const rbac::ClusterRole& role, Context& context);
 };
 
 }  // namespace shoal::controllers

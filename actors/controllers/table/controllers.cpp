@@ -26,6 +26,7 @@
 #include "actors/controllers/persistent_volume/ephemeral_volume.hpp"
 #include "actors/controllers/persistent_volume/local_path.hpp"
 #include "actors/controllers/pod_garbage/pod_garbage.hpp"
+#include "actors/controllers/public_row/public_row.hpp"
 #include "actors/controllers/replicaset/replicaset.hpp"
 #include "actors/controllers/replicaset/replication.hpp"
 #include "actors/controllers/resource_claim/resource_claim.hpp"
@@ -79,7 +80,7 @@ std::span<const ControllerRow> all_controllers() {
       row<EndpointSliceController>(),
       row<EndpointSliceMirror>(),
       row<EphemeralVolumeController>(),
-      row<FlowSchemaController>(),
+      public_row<FlowSchemaController>(),
       row<GarbageCollector>(),
       row<GatewayController>(),
       row<IngressController>(),
@@ -95,7 +96,7 @@ std::span<const ControllerRow> all_controllers() {
       row<ResourceClaimController>(),
       row<ResourceClaimTemplateController>(),
       row<ResourceQuotaController>(),
-      row<RoleAggregationController>(),
+      public_row<RoleAggregationController>(),
       row<RootCertificatePublisher>(),
       row<ServiceAccountController>(),
       row<ServiceCidrController>(),
@@ -121,7 +122,7 @@ std::span<const ControllerRow> controllers_with_lease_bound_sets() {
 
 std::span<const ControllerRow> api_controllers() {
   static const std::vector<ControllerRow> rows = {row<CustomResourceController>(),
-                                                  row<FlowSchemaController>(),
+                                                  public_row<FlowSchemaController>(),
                                                   row<ApiOnlyNamespaceController>()};
   return rows;
 }

@@ -1,0 +1,20 @@
+#pragma once
+// JSON with only the fields that are set. Server-side apply makes a controller the owner of each
+// field that it sends, so it must not send the zero values that the API prints. A field is set if
+// it differs from its value in a new struct. Pure.
+
+#include <string>
+#include <string_view>
+
+#include "schema/model/descriptor/descriptor.hpp"
+
+namespace shoal::sdk {
+
+std::string set_fields(const schema::Struct& type, const void* value);
+// Also prints the apiVersion and the kind.
+std::string set_fields(const schema::Kind& kind, const void* object);
+
+// Reads JSON into a new struct, and ignores unknown fields. Throws std::runtime_error.
+void read_fields(std::string_view text, const schema::Struct& type, void* value);
+
+}  // namespace shoal::sdk
