@@ -1,0 +1,2 @@
+# The SDKs for controllers that run in their own process.
+shoal_subfolders()

@@ -1,0 +1,5 @@
+# From the schema of a controller to its C++ structs and its CustomResourceDefinition.
+shoal_capnp(sdk_annotations ../../shoal.capnp)
+shoal_module(sdk_generator PURE LINKS base json descriptor schema_compiler sdk_annotations EXTERNAL capnp re2 fmt
+             TEST_LINKS golden)
+shoal_program(capnpc-shoal-sdk SOURCES capnpc_shoal_sdk_main.cpp LINKS sdk_generator)

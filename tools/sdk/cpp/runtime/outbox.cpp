@@ -1,0 +1,76 @@
+#include "tools/sdk/cpp/runtime/outbox.hpp"
+
+#include <sys/eventfd.h>
+#include <unistd.h>
+
+#include <cstdio>
+#include <ctime>
+#include <utility>
+
+#include "actors/controllers/protocol/framing.hpp"
+#include "schema/codec/mail/mail.hpp"
+#include "schema/model/values/time.hpp"
+
+namespace shoal::sdk {
+namespace {
+
+constexpr size_t outbox_full_bytes = 1 << 20;
+
+}  // namespace
+
+Outbox::Outbox()
+    : signal_(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)),
+      message_bytes_max_(external::message_bytes_max) {
+  SHOAL_CHECK(signal_ >= 0, "the program has no file descriptors left");
+}
+
+Outbox::~Outbox() {
+  ::close(signal_);
+}
+
+bool Outbox::send(const external::FromProgram& message) {
+  const Bytes bytes = mail::encode(message).bytes;
+  std::unique_lock lock(mutex_);
+  if (bytes.size() > message_bytes_max_) return false;
+  emptied_.wait(lock, [this] { return closed_ || bytes_.size() < outbox_full_bytes; });
+  append(bytes.view());
+  return true;
+}
+
+void Outbox::answer(const external::FromProgram& message) {
+  const Bytes bytes = mail::encode(message).bytes;
+  const std::lock_guard lock(mutex_);
+  append(bytes.view());
+}
+
+void Outbox::append(std::string_view bytes) {
+  if (closed_) return;
+  if (bytes_.empty()) eventfd_write(signal_, 1);
+  bytes_ += bytes;
+}
+
+void Outbox::limit_messages(size_t bytes_max) {
+  const std::lock_guard lock(mutex_);
+  message_bytes_max_ = bytes_max;
+}
+
+void Outbox::close() {
+  const std::lock_guard lock(mutex_);
+  closed_ = true;
+  emptied_.notify_all();
+}
+
+std::string Outbox::take() {
+  const std::lock_guard lock(mutex_);
+  eventfd_t count = 0;
+  if (!bytes_.empty()) eventfd_read(signal_, &count);
+  emptied_.notify_all();
+  return std::exchange(bytes_, {});
+}
+
+void print_line(const std::string& text) {
+  const std::string time = api::Time::from_unix_s(std::time(nullptr)).to_string();
+  std::fprintf(stderr, "%s %s\n", time.c_str(), text.c_str());
+}
+
+}  // namespace shoal::sdk

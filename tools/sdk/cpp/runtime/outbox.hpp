@@ -1,0 +1,44 @@
+#pragma once
+// Outbox holds the bytes that the threads of a program want to send in one session. Thread safe.
+
+#include <condition_variable>
+#include <mutex>
+#include <string>
+
+#include "actors/controllers/protocol/external.capnp.hpp"
+
+namespace shoal::sdk {
+
+class Outbox {
+ public:
+  Outbox();
+  Outbox(const Outbox&) = delete;
+  ~Outbox();
+
+  // Waits while the outbox is full. Returns false, and sends nothing, if the message is larger
+  // than shoald accepts. After close(), messages are dropped.
+  bool send(const external::FromProgram& message);
+  // Does not wait: for the small answers of the thread that calls take().
+  void answer(const external::FromProgram& message);
+  void limit_messages(size_t bytes_max);
+  void close();
+
+  // A descriptor that is readable while take() has bytes.
+  int signal() const { return signal_; }
+  std::string take();
+
+ private:
+  void append(std::string_view bytes);
+
+  const int signal_;
+  std::mutex mutex_;
+  std::condition_variable emptied_;
+  std::string bytes_;
+  size_t message_bytes_max_;
+  bool closed_ = false;
+};
+
+// Writes a line with the time to the standard error.
+void print_line(const std::string& text);
+
+}  // namespace shoal::sdk

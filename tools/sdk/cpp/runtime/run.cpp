@@ -1,0 +1,147 @@
+#include "tools/sdk/cpp/runtime/run.hpp"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <charconv>
+#include <csignal>
+#include <cstdio>
+#include <cstdlib>
+#include <set>
+#include <thread>
+
+#include "schema/base/text.hpp"
+#include "tools/sdk/cpp/runtime/session.hpp"
+
+namespace shoal::sdk {
+namespace {
+
+constexpr Duration backoff_min = 100ms, backoff_max = 3s;
+constexpr size_t servers_max = 64, reported_max = 64;
+constexpr std::string_view account_folder = "/var/run/secrets/kubernetes.io/serviceaccount/";
+
+constexpr const char* usage = R"(This program is a controller for shoal. To use it:
+
+  shoal controller test PROGRAM                     test it, without a cluster
+  shoal controller run PROGRAM                      run it against the current cluster
+  shoal controller manifests PROGRAM --image IMAGE  print the objects that run it in a pod
+
+Its own flags are --help, and --definition, which prints its CustomResourceDefinition.
+Outside of a pod, it connects with SHOAL_SERVERS, SHOAL_TOKEN_FILE and SHOAL_CA_FILE.
+)";
+
+std::string variable(const char* name, std::string otherwise = "") {
+  const char* value = std::getenv(name);
+  return value && *value ? value : otherwise;
+}
+
+std::vector<std::string> configured_servers() {
+  std::string host = variable("KUBERNETES_SERVICE_HOST");
+  if (host.find(':') != std::string::npos) host = "[" + host + "]";
+  const std::string in_pod = "https://" + host + ":" + variable("KUBERNETES_SERVICE_PORT", "443");
+  const std::string all = variable("SHOAL_SERVERS", host.empty() ? "" : in_pod);
+  std::vector<std::string> out;
+  for (const auto url : split_at(all, ','))
+    if (!trim(url).empty()) out.emplace_back(trim(url));
+  return out;
+}
+
+Credentials configured_credentials() {
+  const std::string folder(account_folder), ca = folder + "ca.crt";
+  return {variable("SHOAL_TOKEN_FILE", folder + "token"),
+          variable("SHOAL_CA_FILE", access(ca.c_str(), F_OK) == 0 ? ca : ""),
+          variable("SHOAL_TLS_SERVER_NAME")};
+}
+
+std::string replica_name() {
+  char host[128] = "";
+  gethostname(host, sizeof host - 1);
+  return getpid() == 1 ? host : std::string(host) + "/" + std::to_string(getpid());
+}
+
+[[noreturn]] void exit_now(int code) {
+  std::fflush(nullptr);
+  _exit(code);
+}
+
+// A process with the pid 1 gets only the signals that it handles. Unlike an ignored signal, a
+// handler is not passed on to the programs that an actor starts.
+void handle_signals() {
+  std::signal(SIGTERM, [](int) { _exit(0); });
+  std::signal(SIGINT, [](int) { _exit(0); });
+  std::signal(SIGPIPE, [](int) {});
+  std::setvbuf(stdout, nullptr, _IOLBF, 0);
+}
+
+[[noreturn]] void serve_inherited(const Program& program, Workers& workers, int socket) {
+  Channel channel(socket);
+  const SessionEnd end = Session(program, workers, channel, true).run(replica_name());
+  if (!end.retry) print_line(program.controller.name + ": " + end.why);
+  exit_now(end.retry ? 0 : 1);
+}
+
+[[noreturn]] void serve_cluster(const Program& program, Workers& workers,
+                                const std::vector<std::string>& configured) {
+  const std::string& name = program.controller.name;
+  const Credentials credentials = configured_credentials();
+  std::vector<std::string> servers = configured;
+  std::set<std::string> reported;  // since the last session
+  Duration backoff = backoff_min;
+  for (size_t attempt = 0;; ++attempt) {
+    const std::string url = servers[attempt % servers.size()];
+    const auto began = std::chrono::steady_clock::now();
+    if (auto channel = Channel::open(url, name, credentials); channel.ok()) {
+      const SessionEnd end = Session(program, workers, **channel, false).run(replica_name());
+      print_line(name + ": the session with " + url + " has ended: " + end.why);
+      if (!end.retry) exit_now(1);
+      reported.clear();
+      if (std::chrono::steady_clock::now() - began > backoff_max) backoff = backoff_min;
+      if (!end.servers.empty() && variable("SHOAL_DISCOVER_SERVERS") != "false") {
+        servers = configured;
+        for (const auto& other : end.servers)
+          if (servers.size() < servers_max && std::ranges::count(servers, other) == 0)
+            servers.push_back(other);
+        attempt = static_cast<size_t>(std::ranges::find(servers, url) - servers.begin());
+      }
+    } else {
+      const std::string line = "cannot connect to " + url + ": " + channel.status().message();
+      if (reported.size() >= reported_max) reported.clear();
+      if (reported.insert(line).second) print_line(name + ": " + line + "; retrying");
+    }
+    // The other servers are tried quickly. The delay grows with each round.
+    const bool last = (attempt + 1) % servers.size() == 0;
+    std::this_thread::sleep_for(last ? backoff : backoff_min);
+    if (last) backoff = std::min(2 * backoff, backoff_max);
+  }
+}
+
+int answer_flag(std::string_view flag, const Controller& controller) {
+  if (flag == "--help" || flag == "-h") return std::fputs(usage, stdout), 0;
+  if (flag != "--definition") return std::fputs(usage, stderr), 2;
+  if (controller.definition.empty())
+    return std::fputs("This controller does not define its kind.\n", stderr), 1;
+  return std::puts(std::string(controller.definition).c_str()), 0;
+}
+
+}  // namespace
+
+int run(int argc, char** argv, Program program) {
+  if (argc > 1) return answer_flag(argc == 2 ? argv[1] : "", program.controller);
+  const auto& types = program.controller.actor_types;
+  if (std::set(types.begin(), types.end()).size() != types.size())
+    return std::fputs("Two actors in sdk::Runs<...> have the same `type`.\n", stderr), 2;
+  const std::string inherited = variable("SHOAL_CONTROLLER_FD");
+  const auto servers = configured_servers();
+  if (inherited.empty() && servers.empty()) return std::fputs(usage, stderr), 2;
+  handle_signals();
+  const auto workers = std::make_shared<Workers>(program.controller);
+  if (inherited.empty()) serve_cluster(program, *workers, servers);
+  int socket = -1;
+  std::from_chars(inherited.data(), inherited.data() + inherited.size(), socket);
+  if (fcntl(socket, F_SETFD, FD_CLOEXEC) != 0)
+    return std::fputs("SHOAL_CONTROLLER_FD is not an open file descriptor.\n", stderr), 2;
+  serve_inherited(program, *workers, socket);
+}
+
+}  // namespace shoal::sdk

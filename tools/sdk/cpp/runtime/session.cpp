@@ -1,0 +1,164 @@
+#include "tools/sdk/cpp/runtime/session.hpp"
+
+#include <poll.h>
+
+#include <algorithm>
+#include <system_error>
+
+#include "actors/controllers/sdk/call.hpp"
+#include "schema/codec/mail/mail.hpp"
+
+namespace shoal::sdk {
+namespace {
+
+constexpr Duration silence_max = 10s;
+constexpr size_t received_bytes_max = 64 << 20;  // of a message from shoald
+
+}  // namespace
+
+Session::Session(const Program& program, Workers& workers, Channel& channel, bool local)
+    : program_(program),
+      workers_(workers),
+      channel_(channel),
+      local_(local),
+      splitter_(received_bytes_max),
+      heard_(std::chrono::steady_clock::now()),
+      term_(std::make_shared<Term>(outbox_)) {}
+
+Session::~Session() {
+  outbox_->close();
+  stand_by();
+}
+
+SessionEnd Session::run(const std::string& replica) {
+  outbox_->answer(external::Hello{external::protocol_version, replica, "c++/" SHOAL_SDK_VERSION,
+                                  describe(program_.controller)});
+  while (end_.why.empty()) {
+    // A goodbye may still be unread when a write fails.
+    const Status flushed = flush();
+    const bool blocked = !unsent_.empty();
+    pollfd waits[] = {{channel_.socket(), static_cast<short>(POLLIN | (blocked ? POLLOUT : 0)), 0},
+                      {outbox_->signal(), static_cast<short>(blocked ? 0 : POLLIN), 0}};
+    if (flushed.ok()) poll(waits, 2, 1000);
+    const Status received = receive();
+    if (!end_.why.empty()) break;
+    if (!flushed.ok() || !received.ok())
+      end_.why = (received.ok() ? flushed : received).message();
+    else if (!local_ && std::chrono::steady_clock::now() - heard_ > silence_max)
+      end_.why = "the node has been silent for 10 s";
+  }
+  return end_;
+}
+
+Status Session::flush() {
+  if (unsent_.empty()) unsent_ = outbox_->take();
+  while (sent_ < unsent_.size()) {
+    SHOAL_ASSIGN(const size_t count, channel_.write(std::string_view(unsent_).substr(sent_)));
+    if (count == 0) return {};
+    sent_ += count;
+  }
+  unsent_.clear();
+  sent_ = 0;
+  return {};
+}
+
+Status Session::receive() {
+  // Larger than a TLS record, so that OpenSSL keeps no bytes that poll() would not see.
+  char buffer[64 << 10];
+  SHOAL_ASSIGN(const size_t count, channel_.read(buffer, sizeof buffer));
+  if (count > 0) heard_ = std::chrono::steady_clock::now();
+  splitter_.feed({buffer, count});
+  while (end_.why.empty()) {
+    SHOAL_ASSIGN(const std::optional<Bytes> bytes, splitter_.next());
+    if (!bytes) break;
+    // A newer shoald may send messages that this program does not know.
+    auto message = mail::decode<external::ToProgram>(*bytes);
+    if (message.ok()) std::visit([this](auto& each) { on(each); }, *message);
+  }
+  return {};
+}
+
+void Session::stand_by() {
+  term_->end();
+  for (const auto& [id, actor] : actors_)
+    if (const auto running = actor.lock()) running->abandon();
+  actors_.clear();
+}
+
+void Session::tell(const std::string& text) const {
+  if (!local_) print_line(program_.controller.name + ": " + text);
+}
+
+void Session::on(external::Welcome& welcome) {
+  if (welcome.message_bytes_max > 0) outbox_->limit_messages(welcome.message_bytes_max);
+  end_.servers = std::move(welcome.servers);
+  tell("connected to the node " + welcome.node);
+}
+
+void Session::on(external::Lead& lead) {
+  stand_by();
+  term_ = std::make_shared<Term>(outbox_);
+  tell("active in epoch " + std::to_string(lead.epoch));
+}
+
+void Session::on(external::StandBy&) {
+  stand_by();
+  tell("standing by");
+}
+
+void Session::on(external::Reconcile& reconcile) {
+  const uint64_t id = reconcile.id;
+  if (std::string error = workers_.add(std::move(reconcile), term_); !error.empty())
+    outbox_->answer(external::Decision{id, std::move(error)});
+}
+
+void Session::on(external::Objects& objects) {
+  term_->answer(std::move(objects));
+}
+
+void Session::on(uint64_t& ping) {
+  outbox_->answer(ping);
+}
+
+void Session::on(external::Goodbye& goodbye) {
+  end_.why = goodbye.reason + ": " + goodbye.message;
+  end_.retry = goodbye.retry;
+}
+
+void Session::on(external::StartActor& start) {
+  if (actors_.size() > 2 * actors_swept_) {
+    std::erase_if(actors_, [](const auto& each) { return each.second.expired(); });
+    actors_swept_ = actors_.size();
+  }
+  const auto& types = program_.controller.actor_types;
+  const auto type = std::ranges::find(types, start.type);
+  if (type == types.end())
+    return outbox_->answer(
+        external::ActorEnded{start.id, "this program has no actors of the type " + start.type});
+  try {
+    actors_[start.id] = ActorThread::start(program_.actors[type - types.begin()], start, outbox_);
+  } catch (const std::system_error& error) {
+    outbox_->answer(
+        external::ActorEnded{start.id, std::string("cannot start a thread: ") + error.what()});
+  }
+}
+
+void Session::on(external::ConfigureActor& config) {
+  if (const auto actor = find_actor(config.id)) actor->configure(std::move(config));
+}
+
+void Session::on(external::ActorMessage& message) {
+  if (const auto actor = find_actor(message.id)) actor->deliver(std::move(message));
+}
+
+// An actor that has already ended has sent its answer.
+void Session::on(external::StopActor& stop) {
+  if (const auto actor = find_actor(stop.id)) actor->stop();
+}
+
+std::shared_ptr<ActorThread> Session::find_actor(uint64_t id) const {
+  const auto found = actors_.find(id);
+  return found == actors_.end() ? nullptr : found->second.lock();
+}
+
+}  // namespace shoal::sdk

@@ -1,0 +1,160 @@
+#include "tools/sdk/cpp/runtime/session.hpp"
+
+#include <gtest/gtest.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <semaphore>
+#include <thread>
+
+#include "runtime_test.capnp.hpp"
+#include "schema/codec/mail/mail.hpp"
+#include "schema/kinds/core/core.hpp"
+
+namespace shoal::sdk {
+namespace {
+
+std::counting_semaphore<> unblocked(0), stopped(0);
+
+struct Counter : Actor<::Task, ::Progress, ::Task> {
+  static constexpr std::string_view type = "counter";
+  void on_config(const ::Task& task) override {
+    if (task.action == "throw") throw std::runtime_error("the disk is full");
+    if (task.action == "block") unblocked.acquire();
+    if (task.action == "send") send(sibling("other"), ::Task{"hello"});
+    set_timer("never", 1ms);
+    cancel_timer("never");
+    set_timer(task.action, 1ms);
+  }
+  void on_timer(const std::string& name) override { report({name, int64_t(epoch())}); }
+  void on_message(const std::string& from, const ::Task& task) override {
+    report({from + " " + task.action});
+  }
+  void on_stop() override {
+    if (config().action == "tell") stopped.release();
+  }
+};
+
+using Uses = Context<core::ConfigMap, Reads<core::Secret>, Runs<Counter>>;
+
+void reconcile_map(const core::ConfigMap& map, Uses& context) {
+  if (map.metadata.name == "huge") context.event("Huge", std::string(9 << 20, 'x'));
+  if (map.metadata.name == "read") context.event("Read", context.get<core::Secret>("s")->type);
+  if (map.metadata.name != "actor") return;
+  const auto state = context.actor<Counter>("one", {"count"});
+  context.event("State", (state.report ? state.report->last : "none") + " " + state.failure);
+}
+
+// Plays shoald.
+class SessionTest : public testing::Test {
+ protected:
+  void SetUp() override {
+    int pair[2];
+    ASSERT_EQ(socketpair(AF_UNIX, SOCK_STREAM, 0, pair), 0);
+    socket_ = pair[0];
+    thread_ = std::thread([this, other = pair[1]] {
+      const Program made = program("test", reconcile_map);
+      const auto workers = std::make_shared<Workers>(made.controller);
+      Channel channel(other);
+      end_ = Session(made, *workers, channel, true).run("replica");
+      workers->close();
+    });
+    EXPECT_EQ(next<external::Hello>().description.actor_types, std::vector<std::string>{"counter"});
+    tell(external::Lead{7});
+  }
+  void TearDown() override {
+    close(socket_);
+    if (thread_.joinable()) thread_.join();
+  }
+
+  void tell(const external::ToProgram& message) {
+    const Bytes bytes = mail::encode(message).bytes;
+    ASSERT_EQ(write(socket_, bytes.data(), bytes.size()), ssize_t(bytes.size()));
+  }
+  void ask(uint64_t id, const std::string& name, std::vector<external::ActorState> actors = {}) {
+    tell(external::Reconcile{.id = id,
+                             .object = R"({"metadata":{"namespace":"a","name":")" + name + "\"}}",
+                             .seed = id,
+                             .actors = std::move(actors)});
+  }
+  void start(uint64_t id, const std::string& action) {
+    tell(external::StartActor{id, "a/b/one", "counter", R"({"action":")" + action + "\"}", 1, 7});
+  }
+  // Throws if the next message has another type.
+  template <class T>
+  T next() {
+    for (char buffer[4096];;) {
+      if (const auto bytes = splitter_.next().value())
+        return std::get<T>(mail::decode<external::FromProgram>(*bytes).value());
+      const ssize_t count = read(socket_, buffer, sizeof buffer);
+      if (count <= 0) throw std::runtime_error("the program has closed the session");
+      splitter_.feed({buffer, size_t(count)});
+    }
+  }
+  std::string next_error() { return std::get<std::string>(next<external::Decision>().outcome); }
+
+  int socket_ = -1;
+  external::MessageSplitter splitter_;
+  std::thread thread_;
+  SessionEnd end_;
+};
+
+TEST_F(SessionTest, a_waiting_read_and_a_blocked_actor_stall_nothing) {
+  start(1, "block");
+  ask(1, "read");
+  EXPECT_EQ(next<external::Read>().namespace_, "a");
+  ask(2, "other");
+  EXPECT_EQ(next<external::Decision>().reconcile, 2u);
+  tell(uint64_t{5});
+  EXPECT_EQ(next<uint64_t>(), 5u);
+  tell(external::Objects{1, {R"({"type":"Opaque"})"}});
+  EXPECT_EQ(next<external::Decision>().events.at(0).message, "Opaque");
+  unblocked.release();
+  EXPECT_EQ(next<external::ActorReport>().report, R"({"last":"block","epoch":7})");
+}
+
+TEST_F(SessionTest, a_refused_read_and_a_huge_decision_fail_only_their_reconcile) {
+  ask(1, "read");
+  next<external::Read>();
+  tell(external::Objects{1, {}, "forbidden"});
+  EXPECT_EQ(next_error(), "forbidden");
+  ask(2, "huge");
+  EXPECT_EQ(next_error(), "the decision is larger than shoald accepts in a message");
+  ask(3, "actor", {{"one", R"({"last":"x"})", "earlier"}});
+  const auto decision = next<external::Decision>();
+  EXPECT_EQ(decision.events.at(0).message, "x earlier");
+  EXPECT_EQ(decision.actors.at(0).config, R"({"action":"count"})");
+}
+
+TEST_F(SessionTest, an_actor_gets_configs_and_messages_and_stops) {
+  start(1, "send");
+  EXPECT_EQ(next<external::ActorMessage>().peer, "a/b/other");
+  EXPECT_EQ(next<external::ActorReport>().config_number, 1u);
+  tell(external::ActorMessage{1, "a/b/other", R"({"action":"hi"})"});
+  EXPECT_EQ(next<external::ActorReport>().report, R"({"last":"a/b/other hi"})");
+  tell(external::ConfigureActor{1, R"({"action":"new"})", 2});
+  EXPECT_EQ(next<external::ActorReport>().config_number, 2u);
+  tell(external::StopActor{1});
+  EXPECT_EQ(next<external::ActorEnded>().failure, "");
+  start(2, "throw");
+  EXPECT_EQ(next<external::ActorEnded>().failure, "the disk is full");
+}
+
+TEST_F(SessionTest, a_standby_drops_its_reconciles_and_stops_its_actors) {
+  start(1, "tell");
+  next<external::ActorReport>();
+  ask(1, "read");
+  next<external::Read>();
+  tell(external::StandBy{});
+  stopped.acquire();
+  tell(external::Lead{8});
+  ask(2, "other");
+  EXPECT_EQ(next<external::Decision>().reconcile, 2u);
+  tell(external::Goodbye{"ProtocolTooNew", "upgrade shoal", false});
+  thread_.join();
+  EXPECT_FALSE(end_.retry);
+  EXPECT_EQ(end_.why, "ProtocolTooNew: upgrade shoal");
+}
+
+}  // namespace
+}  // namespace shoal::sdk

@@ -1,0 +1,36 @@
+# shoal_add_controller(NAME SOURCES file... [SCHEMA file.capnp])
+# Adds the program NAME, an ordinary executable target. Its sources include <shoal/controller.hpp>, and "file.capnp.hpp"
+# for the structs of the schema.
+function(shoal_add_controller NAME)
+  cmake_parse_arguments(PARSE_ARGV 1 C "" "SCHEMA" "SOURCES")
+  if(C_UNPARSED_ARGUMENTS OR C_KEYWORDS_MISSING_VALUES OR NOT C_SOURCES)
+    message(FATAL_ERROR "usage: shoal_add_controller(NAME SOURCES file... [SCHEMA file.capnp])")
+  endif()
+  add_executable(${NAME} ${C_SOURCES})
+  target_link_libraries(${NAME} PRIVATE shoal::sdk)
+  if(C_SCHEMA)
+    shoal_add_schema(${NAME} ${C_SCHEMA})
+  endif()
+endfunction()
+
+# Generates the header of a schema for a target. It finds shoal.capnp in the folder above this file.
+function(shoal_add_schema TARGET SCHEMA)
+  find_program(SHOAL_CAPNP capnp)
+  if(NOT SHOAL_CAPNP)
+    message(FATAL_ERROR "The program capnp is missing. Install the package capnproto.")
+  endif()
+  get_filename_component(schema ${SCHEMA} ABSOLUTE)
+  get_filename_component(name ${schema} NAME)
+  get_filename_component(folder ${schema} DIRECTORY)
+  get_filename_component(imports ${CMAKE_CURRENT_FUNCTION_LIST_DIR} DIRECTORY)
+  file(GLOB neighbours ${folder}/*.capnp)  # the schema may import them
+  set(out ${CMAKE_CURRENT_BINARY_DIR}/${TARGET}_schema)
+  file(MAKE_DIRECTORY ${out})
+  add_custom_command(
+    OUTPUT ${out}/${name}.hpp
+    COMMAND ${SHOAL_CAPNP} compile -I${imports} -o- ${name} | $<TARGET_FILE:shoal::generator> ${schema} ${out}/${name}.hpp
+    DEPENDS ${schema} ${neighbours} ${imports}/shoal.capnp $<TARGET_FILE:shoal::generator>
+    WORKING_DIRECTORY ${folder} COMMENT "Generating ${name}.hpp" VERBATIM)
+  target_sources(${TARGET} PRIVATE ${out}/${name}.hpp)
+  target_include_directories(${TARGET} PRIVATE ${out})
+endfunction()

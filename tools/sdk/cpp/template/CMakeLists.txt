@@ -1,0 +1,5 @@
+cmake_minimum_required(VERSION 3.25)
+project(website LANGUAGES CXX)
+
+find_package(shoal REQUIRED)
+shoal_add_controller(website SOURCES website.cpp SCHEMA website.capnp)
