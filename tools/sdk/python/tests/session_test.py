@@ -37,6 +37,12 @@ class TemplateTest(unittest.TestCase):
         shoald.socket.close()
         self.assertEqual((shoald.program.wait(), shoald.program.log()), (0, ""))
 
+    def test_a_program_may_have_the_name_of_a_standard_module(self):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (folder / "queue.py").write_text((SDK / "template/website.py").read_text())
+        (folder / "website.capnp").write_text((SDK / "template/website.capnp").read_text())
+        self.assertIn("desired", FakeShoald(self, folder / "queue.py").decide(named("blog"))["outcome"])
+
 
 class ReconcileTest(unittest.TestCase):
     def setUp(self):

@@ -4,6 +4,7 @@ import json
 import logging
 import queue
 import socket
+import threading
 import time
 from collections.abc import Callable, Sequence
 from typing import Any, NoReturn
@@ -38,6 +39,7 @@ class OpenReconcile:
         self.request = Request(message.id, message.object, list(message.children), message.nowUnixMs, message.seed,
                                actors, list(message.refusals))
         self.answers: queue.SimpleQueue[list[str] | BaseException] = queue.SimpleQueue()
+        self.reading = threading.Lock()  # The function may start threads, but only one read may be open.
         self.refusal: ReadRefused | None = None
         self.dropped = False
 
@@ -180,13 +182,14 @@ class Session:
             self._channel.flush()
 
     def _read(self, reconcile: OpenReconcile, read: dict[str, Any]) -> Sequence[str]:
-        if reconcile.dropped:
-            raise Dropped
-        if self._open.get(reconcile.request.id) is not reconcile:
-            raise RuntimeError("a Context can read only while its reconcile runs")
-        self._channel.queue(wire.encode(read={"reconcile": reconcile.request.id, **read}))
-        with self._workers.waiting():
-            answer = reconcile.answers.get()
+        with reconcile.reading:
+            if reconcile.dropped:
+                raise Dropped
+            if self._open.get(reconcile.request.id) is not reconcile:
+                raise RuntimeError("a Context can read only while its reconcile runs")
+            self._channel.queue(wire.encode(read={"reconcile": reconcile.request.id, **read}))
+            with self._workers.waiting():
+                answer = reconcile.answers.get()
         if isinstance(answer, ReadRefused):
             reconcile.refusal = answer
         if isinstance(answer, BaseException):
