@@ -1,0 +1,219 @@
+@0xc7cba02ff477adef;
+# The protocol between shoald and a controller that runs in its own process
+# (docs/reference/controller-protocol.md). Programs of any version use it: add fields and messages
+# only at the end, and never renumber them. Objects are JSON, exactly as the API serves them.
+#
+# The annotations do not affect the encoding. `max` limits the bytes of a text or the elements of a
+# list, and `secret` hides a field in traces.
+
+using Mail = import "mail.capnp";
+$Mail.folder("actors/controllers/protocol");
+$Mail.namespace("external");
+
+struct FromProgram {
+  union {
+    hello @0 :Hello;  # The first message of a session.
+    read @1 :Read;  # Read from the snapshot of a reconcile. Answered by `objects`.
+    decision @2 :Decision;  # Ends a reconcile.
+    pong @3 :UInt64;  # Answers `ping` with its number.
+    actorReport @4 :ActorReport;  # The state of an actor has changed.
+    actorMessage @5 :ActorMessage;  # For another actor of this controller.
+    actorEnded @6 :ActorEnded;  # Answers `stopActor`, or reports that an actor has failed.
+  }
+}
+
+struct ToProgram {
+  union {
+    welcome @0 :Welcome;  # Answers `hello`. The program is a standby until it gets `lead`.
+    lead @1 :Lead;
+    # The program is the active replica, until the next `standBy` or `lead`, or until the session
+    # ends.
+    standBy @2 :Void;  # Drop all reconciles and stop all actors.
+    reconcile @3 :Reconcile;  # Several may be open at once, but never two for one object.
+    objects @4 :Objects;  # Answers `read`.
+    ping @5 :UInt64;
+    # Sent every second. Each side closes a session that has been silent for 10 seconds.
+    goodbye @6 :Goodbye;  # The last message of a session.
+    startActor @7 :StartActor;  # Start a long-lived actor.
+    configureActor @8 :ConfigureActor;  # The config of an actor has changed.
+    actorMessage @9 :ActorMessage;  # From another actor of this controller.
+    stopActor @10 :StopActor;  # Stop an actor. Answered by `actorEnded`.
+  }
+}
+
+struct Hello {
+  protocol @0 :UInt32;
+  # The version that the program needs; 1. shoald refuses one that it does not know.
+  replica @1 :Text $Mail.max(253);
+  # Names this process in the Controller's status: a pod, or host and pid.
+  sdk @2 :Text $Mail.max(128);  # For people: "python/0.1".
+  description @3 :Description;
+  # Always sent. shoald obeys only the Controller object, and warns if the two differ.
+}
+
+struct Description {
+  # What the program is. `shoal controller` derives the Controller object, RBAC and manifests from
+  # it.
+  name @0 :Text $Mail.max(253);  # The name of its Controller object.
+  primary @1 :Kind;  # The kind that it reconciles.
+  definition @2 :Text;
+  # The CustomResourceDefinition of that kind, as JSON. Empty if the program does not define it.
+  children @3 :List(Kind) $Mail.max(64);  # The kinds of the objects that it creates and owns.
+  reads @4 :List(Kind) $Mail.max(256);  # Further kinds that it reads.
+  writes @5 :List(Kind) $Mail.max(256);  # Further kinds that its explicit plans change.
+  actorTypes @6 :List(Text) $Mail.max(64);  # The types of its long-lived actors.
+}
+
+struct Kind {
+  apiVersion @0 :Text $Mail.max(317);  # The group and the version: apps/v1.
+  kind @1 :Text $Mail.max(63);  # The kind: Deployment.
+}
+
+struct Welcome {
+  protocol @0 :UInt32;  # The newest version that shoald knows.
+  node @1 :Text;  # The node at the other end of the session.
+  servers @2 :List(Text);  # The URLs of the API of other nodes, to try when this session ends.
+  messageBytesMax @3 :UInt32;  # shoald ends the session at a larger message.
+}
+
+struct Lead {
+  epoch @0 :UInt64;  # Greater than that of every earlier active replica: a fencing token.
+}
+
+struct Goodbye {
+  reason @0 :Text;  # CamelCase, such as ProtocolTooNew, MessageTooLarge, Forbidden, NoLeader.
+  message @1 :Text $Mail.secret;  # For people.
+  retry @2 :Bool;  # Whether a new session may succeed without a change of the program.
+}
+
+struct Reconcile {
+  id @0 :UInt64;  # The reads and the decision refer to it.
+  object @1 :Text $Mail.secret;  # The primary object. It exists, but may be terminating.
+  children @2 :List(Text) $Mail.secret;  # The objects of the child kinds that it controls.
+  nowUnixMs @3 :Int64;  # The only clock that a decision may use.
+  seed @4 :UInt64;
+  # The only randomness that a decision may use. It depends only on the object's uid.
+  actors @5 :List(ActorState);  # The object's running actors.
+  refusals @6 :List(Text) $Mail.secret;  # Why writes of the last decision were refused.
+}
+
+struct Read {
+  reconcile @0 :UInt64;  # The id of the reconcile. A reconcile has at most one open read.
+  kind @1 :Kind;  # The kind to read.
+  namespace @2 :Text $Mail.max(253);  # Empty: all namespaces, or a kind without namespaces.
+  name @3 :Text $Mail.max(1024);  # Empty: list.
+  labelSelector @4 :Text $Mail.max(4096);  # For a list, as in the API.
+}
+
+struct Objects {
+  reconcile @0 :UInt64;  # The id of the reconcile.
+  items @1 :List(Text) $Mail.secret;  # Empty if the object does not exist.
+  error @2 :Text $Mail.secret;  # Not empty: the read was refused. The SDK then fails the reconcile.
+}
+
+struct Decision {
+  reconcile @0 :UInt64;  # The id of the reconcile.
+  outcome @1 :Outcome;  # The writes, or the failure.
+  requeueAfterMs @2 :UInt64;  # 0: only after a change.
+  events @3 :List(Event);  # Events about the object.
+  actors @4 :List(DesiredActor);
+  # All actors that the object should have. Others are stopped. Ignored with `error`.
+}
+
+struct Outcome {
+  union {
+    desired @0 :Desired;  # shoald computes the writes.
+    plan @1 :Plan;  # The program lists the writes.
+    error @2 :Text $Mail.secret;  # Nothing is written, and the object is retried with backoff.
+  }
+}
+
+struct Desired {
+  children @0 :List(Text) $Mail.secret;
+  # All children, as for server-side apply. shoald fills in the namespace and the owner, writes only
+  # the differences, and deletes the children that are not listed. While the object is terminating,
+  # children are neither created nor deleted.
+  status @1 :Text $Mail.secret;  # Applied to the object's status. Empty: unchanged.
+  finalizer @2 :Bool;
+  # Whether the object has this controller's finalizer. It is committed before an actor starts.
+}
+
+struct Plan {
+  units @0 :List(Unit);  # They are independent of each other.
+}
+
+struct Unit {
+  operations @0 :List(Operation);  # They are committed or refused as a whole.
+  why @1 :Text;  # For people: the purpose of the unit.
+}
+
+struct Operation {
+  verb @0 :Verb;  # The kind of write.
+  object @1 :Text $Mail.secret;
+  # For `delete`, the type and the metadata suffice. A uid or a resourceVersion is a precondition.
+}
+
+enum Verb {
+  create @0;
+  update @1;
+  updateStatus @2;
+  apply @3;
+  delete @4;
+}
+
+struct Event {
+  warning @0 :Bool;  # Its type is Warning instead of Normal.
+  reason @1 :Text;  # CamelCase.
+  message @2 :Text $Mail.secret;  # For people.
+}
+
+struct DesiredActor {
+  name @0 :Text;  # Unique for the object; the last part of the actor's path.
+  type @1 :Text;  # One of Description.actorTypes.
+  config @2 :Text $Mail.secret;  # JSON.
+}
+
+struct ActorState {
+  name @0 :Text;  # As in DesiredActor.
+  report @1 :Text $Mail.secret;
+  # Its last report for its current config, as JSON; empty if there is none. Not stored.
+  failure @2 :Text $Mail.secret;  # Why it last failed; empty once it has reported again.
+}
+
+struct StartActor {
+  id @0 :UInt64;  # A restarted actor gets a new id.
+  path @1 :Text;  # NAMESPACE/OBJECT/NAME, below the controller.
+  type @2 :Text;  # As in DesiredActor.
+  config @3 :Text $Mail.secret;  # JSON.
+  configNumber @4 :UInt64;  # Grows with each change of the config.
+  epoch @5 :UInt64;  # As in Lead: the fencing token for work outside the cluster.
+}
+
+struct ConfigureActor {
+  id @0 :UInt64;  # The actor.
+  config @1 :Text $Mail.secret;  # JSON.
+  configNumber @2 :UInt64;  # The actor's reports repeat it.
+}
+
+struct StopActor {
+  id @0 :UInt64;  # The actor.
+}
+
+struct ActorReport {
+  id @0 :UInt64;  # The actor.
+  configNumber @1 :UInt64;  # A report for an older config is dropped.
+  report @2 :Text $Mail.secret;  # JSON. A changed report causes a reconcile of the object.
+}
+
+struct ActorMessage {
+  # It passes through shoald, so traces and message faults see it. It may be lost.
+  id @0 :UInt64;  # From the program: the sender. To the program: the receiver.
+  peer @1 :Text $Mail.max(1024);  # The path of the other actor.
+  body @2 :Text $Mail.secret;  # JSON.
+}
+
+struct ActorEnded {
+  id @0 :UInt64;  # The actor.
+  failure @1 :Text $Mail.secret;
+  # Empty after `stopActor`. Otherwise its supervisor restarts it with backoff.
+}
