@@ -25,6 +25,7 @@
 #include "schema/kinds/core/replication.hpp"
 #include "schema/kinds/discovery/discovery.hpp"
 #include "schema/kinds/events/events.hpp"
+#include "schema/kinds/external/controller.hpp"
 #include "schema/kinds/flowcontrol/flowcontrol.hpp"
 #include "schema/kinds/live.hpp"
 #include "schema/kinds/live_inspection.hpp"
@@ -117,6 +118,7 @@ constexpr schema::Kind (*served[])() = {
     storagemigration::StorageVersionMigration::kind_row,
     live::Actor::kind_row,
     live::ActorTrace::kind_row,
+    external::Controller::kind_row,
     live::Fault::kind_row,
     live::Peer::kind_row,
     live::RaftStatus::kind_row,

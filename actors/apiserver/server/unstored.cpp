@@ -32,7 +32,7 @@ bool answer_unstored(const ApiSetup& setup, const Call& call, const DocumentHead
     auto found = document(setup, call, headers.accept, headers.known);
     if (setup.extensions) setup.extensions->add_to_document(call, found);
     answer(std::move(found));
-  } else if (call.target.group == live_group) {
+  } else if (call.target.group == live_group && call.target.plural != "controllers") {
     if (setup.answer_faults && call.target.plural == "faults")
       setup.answer_faults(setup, call, headers.accept, answer);
     else if (setup.live && setup.live->serves(call.target.plural))
