@@ -19,11 +19,9 @@ std::string url_escaped(std::string_view text) {
 }
 
 Code code_of_http_status(int status) {
-  constexpr std::pair<int, Code> codes[] = {{400, Code::bad_request},
-                                            {401, Code::unauthorized},
-                                            {403, Code::forbidden},
-                                            {404, Code::not_found},
-                                            {429, Code::too_many_requests}};
+  constexpr std::pair<int, Code> codes[] = {
+      {400, Code::bad_request}, {401, Code::unauthorized}, {403, Code::forbidden},
+      {404, Code::not_found},   {422, Code::invalid},      {429, Code::too_many_requests}};
   for (const auto& [known, code] : codes)
     if (known == status) return code;
   return Code::unavailable;
@@ -36,6 +34,7 @@ Result<ApiSession> ApiSession::open(const Arguments& arguments) {
   SHOAL_ASSIGN(const auto call, cluster.api());
   SHOAL_ASSIGN(const auto access, local::access_of(call.kubeconfig, call.context));
   ApiSession session;
+  session.access_ = access;
   session.client_ = std::make_unique<http::Client>(local::client_options(access));
   session.namespace_ =
       arguments.get("namespace").empty() ? access.namespace_ : arguments.get("namespace");
@@ -50,12 +49,26 @@ Result<std::string> ApiSession::send(std::string method, std::string target,
   request.method = std::move(method);
   request.target = std::move(target);
   request.body = Bytes::copy(body);
-  request.timeout = std::chrono::minutes(1);
+  return send(std::move(request));
+}
+
+Result<std::string> ApiSession::apply(const std::string& path, const std::string& body,
+                                      std::string_view manager) {
+  http::ClientRequest request;
+  request.headers.add("content-type", "application/apply-patch+yaml");
+  request.method = "PATCH";
+  request.target = fmt::format("{}?fieldManager={}&force=true", path, manager);
+  request.body = Bytes::copy(body);
+  return send(std::move(request));
+}
+
+Result<std::string> ApiSession::send(http::ClientRequest request) {
+  request.timeout = timeout_;
   const auto response = client_->send(std::move(request));
   if (!response.ok())
     return Status(Code::unavailable, "cannot reach the cluster: " + response.status().message());
   const local::ApiAnswer answer{response->status, std::string(response->body.view())};
-  if (answer.status == 200) return answer.body;
+  if (answer.status == 200 || answer.status == 201) return answer.body;
   return Status(code_of_http_status(answer.status), local::failure_of(answer));
 }
 

@@ -1,12 +1,13 @@
 #pragma once
 // ApiSession talks to the API of any cluster, with the permissions of a kubeconfig's user. Requests
-// block for at most a minute. Not thread safe.
+// block for at most a minute, unless set_timeout() is called. Not thread safe.
 
 #include <memory>
 
 #include "actors/net/client/client.hpp"
 #include "tools/advice/object_copies.hpp"
 #include "tools/cli/cluster_access.hpp"
+#include "tools/local_cluster/kubeconfig.hpp"
 
 namespace shoal::cli {
 
@@ -26,12 +27,21 @@ class ApiSession {
   const std::string& current_namespace() const { return namespace_; }
 
   // Returns the body of a successful answer. A PATCH is a strategic merge patch. Errors: not_found,
-  // forbidden, bad_request, unauthorized, too_many_requests, and unavailable for everything else.
+  // forbidden, bad_request, invalid, unauthorized, too_many_requests, and otherwise unavailable.
   Result<std::string> send(std::string method, std::string target, const std::string& body = "");
+  // Server-side apply, which takes fields from other managers.
+  Result<std::string> apply(const std::string& path, const std::string& body,
+                            std::string_view manager);
+  void set_timeout(Duration timeout) { timeout_ = timeout; }
+  const local::Access& access() const { return access_; }
   // Calls copy_objects().
   Status copy(const schema::Kind& kind, const std::string& namespace_, advice::ObjectCopies& into);
 
  private:
+  Result<std::string> send(http::ClientRequest request);
+
+  local::Access access_;
+  Duration timeout_ = std::chrono::minutes(1);
   std::unique_ptr<http::Client> client_;
   std::string namespace_;
 };

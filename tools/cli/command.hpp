@@ -25,6 +25,8 @@ struct Command {
   // Replaces `run` for a command whose exit code is its result. Each error ends with exit_usage, so
   // that it cannot be taken for a result.
   Result<int> (*run_with_code)(const Arguments& arguments) = nullptr;
+  // Replaces `run` for a command whose first word chooses among these. Each is named "NAME VERB".
+  std::vector<Command> (*verbs)() = nullptr;
 };
 
 Command up_command();
@@ -49,6 +51,8 @@ Command snapshot_command();
 Command recover_command();
 Command witness_command();
 Command chaos_command();
+Command controller_command();
+Command test_operator_command();
 Command power_on_command();
 Command enter_command();
 Command forward_command();

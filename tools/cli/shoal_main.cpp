@@ -13,13 +13,13 @@ using namespace shoal::cli;
 
 const std::vector<Command>& commands() {
   static const std::vector<Command> table = {
-      up_command(),       down_command(),       list_command(),      status_command(),
-      why_command(),      ui_command(),         rebalance_command(), raft_command(),
-      upgrade_command(),  rotate_command(),     snapshot_command(),  recover_command(),
-      tree_command(),     top_command(),        trace_command(),     timeline_command(),
-      kill_command(),     start_command(),      witness_command(),   enter_command(),
-      token_command(),    kubeconfig_command(), forward_command(),   chaos_command(),
-      power_on_command(),
+      up_command(),       down_command(),       list_command(),          status_command(),
+      why_command(),      ui_command(),         rebalance_command(),     raft_command(),
+      upgrade_command(),  rotate_command(),     snapshot_command(),      recover_command(),
+      tree_command(),     top_command(),        trace_command(),         timeline_command(),
+      kill_command(),     start_command(),      witness_command(),       enter_command(),
+      token_command(),    kubeconfig_command(), forward_command(),       chaos_command(),
+      power_on_command(), controller_command(), test_operator_command(),
   };
   return table;
 }
@@ -28,7 +28,7 @@ std::string overview() {
   std::string text =
       "shoal runs local clusters, and inspects and repairs clusters. For objects, use kubectl.\n\n";
   for (const auto& command : commands()) {
-    if (!command.hidden) text += fmt::format("  {:<10} {}\n", command.name, command.summary);
+    if (!command.hidden) text += fmt::format("  {:<13} {}\n", command.name, command.summary);
   }
   return text + "\n`shoal COMMAND --help` explains one of them.\n";
 }
@@ -46,7 +46,28 @@ shoal::Result<int> exit_code_of(const Command& command, const Arguments& argumen
   return 0;
 }
 
+int run(const Command& command, const std::vector<std::string>& words);
+
+int run_verb(const Command& command, const std::vector<std::string>& words) {
+  const std::string first = words.empty() ? "" : words[0];
+  std::string list;
+  for (const auto& verb : command.verbs()) {
+    const std::string name = verb.name.substr(command.name.size() + 1);
+    if (name == first) return run(verb, {words.begin() + 1, words.end()});
+    list += fmt::format("  {:<10} {}\n", name, verb.summary);
+  }
+  if (first.empty() || first == "--help" || first == "-h") {
+    print(fmt::format("shoal {} {}\n\n{}.\n\n{}\n{}", command.name, command.usage, command.summary,
+                      list, command.help));
+    return first.empty() ? exit_usage : 0;
+  }
+  say(fmt::format("'{}' is not understood; usage: shoal {} {}", first, command.name,
+                  command.usage));
+  return exit_usage;
+}
+
 int run(const Command& command, const std::vector<std::string>& words) {
+  if (command.verbs) return run_verb(command, words);
   std::vector<Option> options = command.options;
   options.push_back({"help,h", "", ""});
   auto arguments = Arguments::parse(options, words);

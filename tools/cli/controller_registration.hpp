@@ -1,0 +1,52 @@
+#pragma once
+// ControllerRegistration prepares a cluster for the program that `shoal controller run` starts, and
+// keeps the program's credentials in a private folder, which it removes at its end. Not thread
+// safe.
+
+#include <map>
+#include <memory>
+#include <set>
+
+#include "tools/cli/api_session.hpp"
+#include "tools/controller/manifests/manifests.hpp"
+
+namespace shoal::cli {
+
+class ControllerRegistration {
+ public:
+  static Result<std::unique_ptr<ControllerRegistration>> open(const Arguments& arguments);
+  ~ControllerRegistration();
+  ControllerRegistration(const ControllerRegistration&) = delete;
+
+  // Applies the objects that the program needs (tools/controller/manifests/ownership.hpp), and gets
+  // a token. Returns lines for the user.
+  Result<std::vector<std::string>> install(const external::Description& description);
+  // Replaces the token when half of its lifetime has passed.
+  Status keep_token_fresh();
+  // Returns the Controller of the last install().
+  Result<json::Value> controller();
+
+  // The variables with which the program finds the cluster.
+  const std::vector<std::string>& environment() const { return environment_; }
+  // Says what remains in the cluster, and how to remove it. Empty if nothing does.
+  std::string leftovers() const;
+
+ private:
+  explicit ControllerRegistration(ApiSession api) : api_(std::move(api)) {}
+  Result<json::Value> get_or_null(const std::string& path);
+  Result<project::Resource> discover(const external::Kind& kind);
+  Result<std::vector<json::Value>> manifests(const external::Description& description);
+  Status issue_token();
+
+  ApiSession api_;
+  project::Installation installation_;
+  bool force_ = false;
+  std::string folder_;
+  std::vector<std::string> environment_;
+  std::string controller_path_;
+  std::string account_path_;
+  MonoTime renew_at_;
+  std::map<std::string, std::set<std::string>> own_;  // names for kubectl, by namespace
+};
+
+}  // namespace shoal::cli
