@@ -192,7 +192,7 @@ void Store::Machine::finish(Applied& applied, Visibility visibility) {
   applied.revision = registers.revision;
   registers.state_hash = applied.state_hash = chain_hash(registers.state_hash, applied);
   applied.records.push_back({std::string(record_key::state), print_registers(registers)});
-  state.applied = applied.index;
+  applied_index = state.applied = applied.index;
   // Changes enter the watch window only when readers can see them.
   unseen.insert(unseen.end(), applied.recorded.begin(), applied.recorded.end());
   const bool cut = registers.horizon > window.horizon();

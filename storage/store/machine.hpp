@@ -2,6 +2,7 @@
 // Store::Machine: the data of a Store and the steps of apply(). Pure, except for the mutex that
 // protects the published state.
 
+#include <atomic>
 #include <map>
 #include <mutex>
 #include <set>
@@ -29,6 +30,7 @@ struct Store::Machine {
   std::vector<HistoryEntry> unseen;  // changes that enter the window when readers can see them
   uint64_t edits = 1;                // one number for each published state
 
+  std::atomic<LogIndex> applied_index{};  // a copy of state.applied, for other threads
   mutable std::mutex mutex;
   std::shared_ptr<const SnapshotState> published = std::make_shared<const SnapshotState>();
 

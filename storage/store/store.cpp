@@ -73,7 +73,7 @@ void Store::load(Content content) {
       return true;
     });
   }
-  state.applied = content.applied;
+  machine.applied_index = state.applied = content.applied;
   state.revision = machine.registers.revision;
   state.last_changes.fill(state.revision);
   state.cluster_epoch = machine.registers.cluster_epoch;
@@ -91,7 +91,7 @@ const WatchWindow& Store::window() const {
   return machine_->window;
 }
 LogIndex Store::applied() const {
-  return machine_->state.applied;
+  return machine_->applied_index;
 }
 uint64_t Store::state_hash() const {
   return machine_->registers.state_hash;
