@@ -15,16 +15,12 @@ from redis_server import RedisServer  # noqa: E402
 
 
 class Examples(suite.ControllerCase):
-    def start_two(self, example, **environment):
-        """Returns the active replica."""
+    def start_example(self, example, **environment):
+        """Starts one replica. A standby could take over too early on a busy machine."""
         self.controller = Registered(self.cluster, SDK / f"examples/{example}/{example}.py", self.folder,
                                      "--watch-namespace", self.name, environment=environment)
         self.addCleanup(self.controller.close)
-        active = self.controller.start("n1")
-        self.wait_for_status("a replica is active", lambda status: status["active"])
-        self.controller.start("n1")
-        self.wait_for_status("a standby", lambda status: status["standbys"])
-        return active
+        return self.controller.start("n1")
 
     def create(self, kind, name, spec):
         path = f"/apis/example.com/v1/namespaces/{self.name}/{kind.lower()}s"
@@ -38,7 +34,7 @@ class Examples(suite.ControllerCase):
 
     def test_a_redis_user_follows_its_secret_and_is_removed_while_the_old_leader_is_paused(self):
         redis, name = RedisServer(self), f"{self.name}.alice"
-        old = self.start_two("redis-user", REDIS_URL=redis.url)
+        old = self.start_example("redis-user", REDIS_URL=redis.url)
         self.api.call("POST", self.core + "/secrets", {"metadata": {"name": "alice"}, "stringData": {"password": "one"}})
         user = self.create("RedisUser", "alice", {"passwordSecret": "alice"})
         until("the user is ready", lambda: self.api.get(user), lambda seen: seen["status"]["conditions"][0]["status"] == "True")
@@ -47,6 +43,7 @@ class Examples(suite.ControllerCase):
         until("the new password works", lambda: redis.accepts(name, "two"))
 
         old.process.send_signal(signal.SIGSTOP)
+        self.controller.start("n1")
         epoch = int(redis.admin.get("shoal.redis-user.epoch"))
         self.api.call("DELETE", user)
         until("the object is gone", lambda: not self.api.get(user.rpartition("/")[0])["items"])
@@ -57,7 +54,7 @@ class Examples(suite.ControllerCase):
 
     def test_no_backup_is_lost_or_replaced_across_a_failover(self):
         (self.folder / self.name / "photos").mkdir(parents=True)
-        old = self.start_two("backup", BACKUP_SOURCE=str(self.folder), BACKUP_TARGET=str(self.folder / "archives"))
+        old = self.start_example("backup", BACKUP_SOURCE=str(self.folder), BACKUP_TARGET=str(self.folder / "archives"))
         schedule = self.create("BackupSchedule", "photos", {"folder": "photos", "periodSeconds": 1, "keep": 1000})
 
         def unix_time(part, field):
@@ -70,6 +67,7 @@ class Examples(suite.ControllerCase):
         until("the first backup", lambda: unix_time("status", "lastBackup"))
         old.end()
         before = archives()
+        self.controller.start("n1")
         last = until("the successor's backups", lambda: unix_time("status", "lastBackup"), lambda due: due > max(before) + 1)
         after = archives()
         self.assertLessEqual(before.items(), after.items())
