@@ -2,11 +2,13 @@
 # The actors of a controller: one for each shard, and one for each object that is being reconciled.
 
 using Mail = import "mail.capnp";
+using External = import "external.capnp";
 using Log = import "log.capnp";
 using Report = import "report.capnp";
 $Mail.folder("actors/controllers/runner");
 $Mail.namespace("controllers");
-$Mail.includes(["actors/controllers/framework/admit.hpp"]);
+$Mail.includes(["actors/controllers/framework/admit.hpp",
+    "actors/controllers/framework/recorded_reads.hpp"]);
 
 struct ControllerMail $Mail.mailbox {
   changed @0 :Void;
@@ -15,7 +17,37 @@ struct ControllerMail $Mail.mailbox {
 }
 
 struct WorkloadMail $Mail.mailbox {
-  reconcile @0 :Reconcile;  # Observe the object and decide what to write.
+  union {
+    reconcile @0 :Reconcile;  # Observe the object and decide what to write.
+    read @1 :ProgramRead;  # The program of an external controller wants to read more.
+    decision @2 :External.Decision $Mail.shared;  # That program has decided.
+  }
+}
+
+struct ProgramRead {
+  number @0 :UInt32;  # Counts the reads of one reconcile, so that a repeated message is ignored.
+  read @1 :External.Read;  # The request of the program.
+}
+
+struct ProxyMail $Mail.mailbox {
+  # The actor that stands for a long-lived actor of a program. The ActorTable has the news of the
+  # first three messages, so they may be lost.
+  union {
+    configured @0 :Void;  # The desired config has changed.
+    report @1 :External.ActorReport;  # The actor has sent a report.
+    ended @2 :External.ActorEnded;  # The actor or its predecessor has ended.
+    messageOut @3 :MessageOut;  # The actor has sent a message to another one.
+    messageIn @4 :MessageIn;  # Another actor has sent a message to this one.
+  }
+}
+
+struct MessageOut {
+  message @0 :External.ActorMessage $Mail.shared;  # As the program has sent it.
+}
+
+struct MessageIn {
+  sender @0 :Text;  # The path of the other actor, below the controller.
+  message @1 :External.ActorMessage $Mail.shared;  # As the program has sent it.
 }
 
 struct Reconcile {
@@ -27,6 +59,7 @@ struct Reconcile {
   # The decision, after admission.
   leaderSince @5 :Mail.MonoTime $Mail.initial("MonoTime::min()");
   # The start of the period in which this node has known a leader without a long interruption.
+  epoch @6 :UInt64;  # The epoch of the shard.
 }
 
 struct Reconciliation {
@@ -36,6 +69,37 @@ struct Reconciliation {
   reports @3 :List(Report.Report);  # Events about the object.
   requeueAfter @4 :Mail.Duration $Mail.optional;  # Reconcile again after this time.
   times @5 :FactTimes;  # For the next reconciliation.
+  revision @6 :Mail.Revision;  # The revision of the view.
+  reads @7 :List(RecordedRead);  # Empty unless the controller records its reads.
+  program @8 :ProgramResult $Mail.optional;  # Only for an external controller.
+}
+
+struct RecordedRead $Mail.cpp("controllers::RecordedRead") {
+  key @0 :Text;  # The key of an object, or the prefix of a list.
+  selector @1 :Text;  # The label selector of a list.
+}
+
+struct ProgramResult {
+  gone @0 :Bool;  # The object does not exist, so the program was not asked.
+  decided @1 :Bool;  # The program has sent a decision without an error.
+  failureReason @2 :Text;  # Why there is no decision; see FailingObject.
+  failureMessage @3 :Text $Mail.secret;  # The same in words.
+  actors @4 :List(External.DesiredActor);  # All actors that the object should have.
+  actorsStart @5 :ActorsStart;  # When those of them start that are new.
+  editsObject @6 :Bool;  # An explicit plan writes the object, and perhaps its spec.
+  fights @7 :List(ProgramFight);  # The fields that other managers keep changing.
+}
+
+enum ActorsStart {
+  later @0;  # The finalizer is not committed yet. Its commit causes another reconcile.
+  now @1;
+  ifCommitted @2;  # An explicit plan may add a finalizer with any of its units.
+}
+
+struct ProgramFight {
+  object @0 :Text;  # The kind and the name of the object with the field.
+  field @1 :Text;  # The path of the field.
+  manager @2 :Text;  # The other manager.
 }
 
 struct Proposal $Mail.cpp("controllers::Proposal") {
@@ -43,7 +107,10 @@ struct Proposal $Mail.cpp("controllers::Proposal") {
   transaction @1 :Log.Transaction;  # Its writes and their preconditions.
   reports @2 :List(Report.Report);  # They become Events if the transaction is committed.
   target @3 :About;  # The object that the unit changes, if a report is about it.
+  ended @4 :ProposalAudit;  # Writes the audit log when the outcome is known.
 }
+
+struct ProposalAudit $Mail.handle("std::function<void(const Status&)>") { id @0 :UInt64; }
 
 struct About $Mail.cpp("controllers::About") {
   apiVersion @0 :Text;  # The group and version of the object.

@@ -49,10 +49,12 @@ const meta::ObjectMeta& ObjectChange::metadata() const {
 }
 
 std::string ControllerRow::user() const {
+  if (!external_user.empty()) return external_user;
   return "system:serviceaccount:kube-system:" + std::string(name) + "-controller";
 }
 
 std::string ControllerRow::shard(uint32_t number) const {
+  if (!external_user.empty()) return "external:" + std::string(name);
   return std::string(name) + "-" + std::to_string(number);
 }
 

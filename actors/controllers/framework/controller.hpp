@@ -23,6 +23,9 @@
 //   includes the committed ones. A controller therefore needs no memory between reconciles, except
 //   for the ages of facts in Inputs::times.
 // - A unit has preconditions from the view it was planned on, and is refused if they have changed.
+//
+// A controller in another process gets the same guarantees from the same actors
+// (runner/external_controller.hpp).
 
 #include <compare>
 #include <string>
@@ -47,6 +50,8 @@ struct Table;
 }
 
 namespace shoal::controllers {
+
+class RecordedReads;  // recorded_reads.hpp
 
 // Names a primary object, which may or may not exist. Ordered by kind, namespace and name, never by
 // address.
@@ -95,6 +100,9 @@ struct Inputs {
   FailoverTimes failover = {};
   // Since when this node has been running with a leader. max(): it has none now.
   WallTime leader_since = WallTime::min();
+  // The object is reconciled again when something changes that the controller has noted here. Null
+  // unless the row has `records_reads`, and in tests of single plans.
+  RecordedReads* reads = nullptr;
 };
 
 // A change as watches report it. `before` is null for a new object, `after` for a deleted one.
@@ -133,10 +141,14 @@ struct ControllerRow {
   std::vector<Watch> watches;
   objects::Plan (*reconcile)(const objects::View& view, const ObjectName& object,
                              const Inputs& inputs);
+  bool records_reads = false;  // see Inputs::reads
+  // Set only for an external controller: the user name of its service account. Its row has no kinds
+  // and no function, because they are known only at run time.
+  std::string external_user = {};
 
   // system:serviceaccount:kube-system:deployment-controller
   std::string user() const;
-  std::string shard(uint32_t number) const;    // deployment-0
+  std::string shard(uint32_t number) const;    // deployment-0, external:website
   store::Resources watched_resources() const;  // kinds whose changes may require a reconcile
   bool watches_every_kind() const;
 };
@@ -161,6 +173,7 @@ ControllerRow row() {
     made.primaries = {&objects::View::kind_of<typename C::Primary>()};
   }
   made.watches = C::watches();
+  if constexpr (requires { C::records_reads; }) made.records_reads = C::records_reads;
   made.reconcile = [](const objects::View& view, const ObjectName& object, const Inputs& inputs) {
     return C::reconcile(C::observe(view, object), inputs);
   };

@@ -24,6 +24,13 @@ void WorkQueue::add(const ObjectName& name, MonoTime now) {
   }
 }
 
+void WorkQueue::rest_until(const ObjectName& name, MonoTime at) {
+  Entry& entry = entries_[name];
+  if (const auto due = std::exchange(entry.due, {})) due_.erase({*due, name});
+  entry.not_before = at;
+  add(name, at);
+}
+
 std::vector<ObjectName> WorkQueue::take(MonoTime now) {
   std::vector<ObjectName> taken;
   waited_.clear();
@@ -54,7 +61,7 @@ void WorkQueue::done(const ObjectName& name, MonoTime now, const Done& result) {
   Entry& entry = found->second;
   entry.in_hand = false;
   --in_hand_;
-  entry.not_before = now + bounds_.gap;
+  entry.not_before = now + std::max(bounds_.gap, result.rest);
   entry.failures = result.failed ? entry.failures + 1 : 0;
   if (result.failed) wait_until(name, entry, now + back_off(entry.failures, result.jitter));
   if (entry.enqueued && !result.failed) wait_until(name, entry, now);

@@ -32,6 +32,8 @@ class WorkQueue {
 
   // Requests a reconcile as soon as possible.
   void add(const ObjectName& name, MonoTime now);
+  // Requests a reconcile at this time, and none before it. This also ends a longer rest.
+  void rest_until(const ObjectName& name, MonoTime at);
   // Returns the objects that are due, at most as many as in_hand_max allows. They are in hand until
   // done() is called.
   std::vector<ObjectName> take(MonoTime now);
@@ -42,6 +44,7 @@ class WorkQueue {
     // Zero: there is more to do. After a failure without progress, this does not end the back-off.
     std::optional<Duration> requeue_after;
     uint64_t jitter = 0;  // a random number
+    Duration rest{};      // replaces QueueBounds::gap if it is longer
   };
   void done(const ObjectName& name, MonoTime now, const Done& result);
 

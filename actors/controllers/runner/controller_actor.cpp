@@ -1,6 +1,8 @@
 #include "actors/controllers/runner/controller_actor.hpp"
 
+#include "actors/controllers/runner/external_shard.hpp"
 #include "actors/controllers/runner/queue_measures.hpp"
+#include "actors/controllers/runner/read_watches.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -10,18 +12,49 @@ bool is_unknown(const Status& status) {
   return status.code() == Code::timeout || status.code() == Code::unavailable;
 }
 
+// The write must be audited even if the actor ends first, which a program can cause at will.
+Reply<store::Outcome> with_audit(Reply<store::Outcome> reply,
+                                 std::function<void(const Status&)> audit) {
+  return Reply<store::Outcome>(
+      [reply = std::move(reply), audit = std::move(audit)](Result<store::Outcome> result) {
+        audit(result.ok() ? store::to_status(*result) : result.status());
+        reply.answer(std::move(result));
+      });
+}
+
+size_t written_bytes(const log::Transaction& transaction) {
+  size_t bytes = 0;
+  for (const auto& write : transaction.writes) bytes += write.body ? write.body->size() : 0;
+  return bytes;
+}
+
 }  // namespace
 
-ControllerActor::ControllerActor(Context& context, World world)
-    : Actor(context),
-      world_(std::move(world)),
-      shard_(world_.row->shard(world_.shard)),
-      queue_(world_.setup->bounds.queue),
-      events_(std::string(world_.row->name) + "-controller", world_.setup->node) {
-  if (auto* registry = world_.setup->metrics)
-    measures_ = std::make_unique<QueueMeasures>(*registry, world_.row->name);
+ActorSpec shard_actor(ShardSetup shard, const SupervisorRef& supervisor, Ref<ControllerMail> ref) {
+  const auto shared = std::make_shared<const ShardSetup>(std::move(shard));
+  return worker<ControllerActor>("shard-" + std::to_string(shared->number), std::move(ref), shared,
+                                 supervisor, std::make_shared<Workloads>(shared, supervisor));
 }
-ControllerActor::~ControllerActor() = default;
+
+ControllerActor::ControllerActor(Context& context, std::shared_ptr<const ShardSetup> shard,
+                                 const SupervisorRef& supervisor,
+                                 std::shared_ptr<Workloads> workloads)
+    : Actor(context),
+      shard_setup_(std::move(shard)),
+      setup_(*shard_setup_->setup),
+      row_(shard_setup_->row),
+      workloads_(std::move(workloads)),
+      shard_(row_.shard(shard_setup_->number)),
+      queue_(setup_.bounds.queue),
+      events_(component_of(row_), setup_.node) {
+  if (setup_.metrics) measures_ = std::make_unique<QueueMeasures>(*setup_.metrics, row_.name);
+  if (shard_setup_->board)
+    external_ = std::make_unique<ExternalShard>(context, queue_, shard_setup_->board, supervisor);
+}
+
+ControllerActor::~ControllerActor() {
+  if (row_.records_reads) setup_.subscriptions->remove(this);
+}
 
 void ControllerActor::measure() {
   if (!measures_) return;
@@ -34,7 +67,7 @@ void ControllerActor::measure() {
 // Starts as many reconciles as allowed, and sets a timer for the next one that becomes due.
 void ControllerActor::pump() {
   measure();
-  if (phase_ != Phase::hosting) return;
+  if (phase_ != Phase::hosting || (external_ && external_->quarantined())) return;
   const auto names = queue_.take(context().now());
   if (measures_)
     for (auto waited : queue_.waited()) measures_->took(waited);
@@ -55,7 +88,7 @@ void ControllerActor::pump() {
 
 void ControllerActor::reconcile_object(const ObjectName& name) {
   Reconcile request;
-  request.at_least = std::max({seen_, committed_, world_.setup->view().revision()});
+  request.at_least = std::max({seen_, committed_, setup_.view().revision()});
   if (request.at_least > seen_) looked_ahead_[name] = request.at_least;
   if (auto found = last_.find(name); found != last_.end()) {
     request.last = std::move(found->second);
@@ -66,37 +99,19 @@ void ControllerActor::reconcile_object(const ObjectName& name) {
     times_.erase(found);
   }
   request.first_reconcile = unseen_.contains(name);
+  request.epoch = epoch_.value;
   request.leader_since = check_leader();
   auto round = round_;
-  request.reply =
-      reply_here<ReconciliationPtr>(world_.setup->bounds.reconcile_deadline,
-                                    [this, name, round](Result<ReconciliationPtr> result) {
-                                      if (round == round_) looked(name, std::move(result));
-                                    });
+  request.reply = reply_here<ReconciliationPtr>(
+      setup_.bounds.reconcile_deadline, [this, name, round](Result<ReconciliationPtr> result) {
+        if (round == round_) looked(name, std::move(result));
+      });
   Job& job = jobs_[name] = {};
   job.began = context().now();
   const auto cause = enqueue_causes_.extract(name);
   job.cause = cause ? cause.mapped() : journal::Wake{journal::Trigger::scan};
-  // If the mailbox is full, the message is destroyed, and its reply reports the error.
-  (void)workload(name).send(std::move(request));
-}
-
-WorkloadRef ControllerActor::workload(const ObjectName& name) {
-  auto [at, fresh] = world_.workloads->try_emplace(name);
-  at->second.second = context().now();
-  if (!fresh) return at->second.first;
-  auto ref = make_ref<WorkloadActor>();
-  at->second.first = ref;
-  bool many = world_.row->primaries.size() > 1;
-  std::string id = (many ? std::string(name.kind->plural) + "/" : "") + name.path();
-  auto spec = worker<WorkloadActor>(id, ref, world_.setup, world_.row, name);
-  Reply<Done> started([ref, back = context().reentry(), this, name](Result<Done> result) {
-    if (result.ok()) return;
-    ref.mailbox()->close();  // the actor never ran: senders of waiting messages get an error
-    back.post([this, name] { world_.workloads->erase(name); }, "not started");
-  });
-  (void)world_.supervisor.send(StartChild{std::move(spec), started});
-  return ref;
+  if (external_) external_->begin(name);
+  workloads_->send(context(), name, std::move(request));
 }
 
 void ControllerActor::looked(const ObjectName& name, Result<ReconciliationPtr> result) {
@@ -111,6 +126,15 @@ void ControllerActor::looked(const ObjectName& name, Result<ReconciliationPtr> r
   if (!reconciliation.about.uid.empty() && !reconciliation.times.empty())
     times_[name] = std::move(reconciliation.times);
   Job& job = found->second;
+  if (reads_) {
+    if (const auto changed = reads_->record(name, reconciliation, seen_)) {
+      enqueue_causes_[name].add_change(*changed);
+      queue_.add(name, context().now());
+    }
+    watch(reads_->resources());
+  }
+  if (reconciliation.program)
+    job.program = std::make_unique<ProgramResult>(std::move(*reconciliation.program));
   job.about = reconciliation.about;
   job.requeue_after = reconciliation.requeue_after;
   job.last = std::move(reconciliation.settled);
@@ -126,20 +150,27 @@ void ControllerActor::looked(const ObjectName& name, Result<ReconciliationPtr> r
 }
 
 void ControllerActor::propose_waiting() {
-  while (!proposing_.empty() && in_flight_ < world_.setup->bounds.units_in_flight_max) {
+  while (!proposing_.empty() && in_flight_ < setup_.bounds.units_in_flight_max) {
+    if (external_ && !external_->may_propose(in_flight_, bytes_in_flight_)) return;
     const ObjectName name = proposing_.take();
     auto found = jobs_.find(name);
     if (found == jobs_.end() || found->second.waiting.empty()) continue;
     Job& job = found->second;
     Proposal next = std::move(job.waiting.front());
     job.waiting.pop_front();
-    Unit unit{name, std::move(next.why), std::move(next.reports), written_keys(next.transaction),
-              std::move(next.target)};
+    Unit unit{name,
+              std::move(next.why),
+              std::move(next.reports),
+              written_keys(next.transaction),
+              std::move(next.target),
+              written_bytes(next.transaction),
+              std::move(next.ended)};
     if (may_propose(unit, next.transaction)) {
       ++job.in_flight;
       propose(std::make_shared<const Unit>(std::move(unit)), std::move(next.transaction),
               job.cause);
     } else {
+      job.postponed = true;
       enqueue_causes_[name] = job.cause;  // the next plan does the same work
       finish_if_done(name);
     }
@@ -148,7 +179,7 @@ void ControllerActor::propose_waiting() {
 
 // If it returns false, the object is requeued as soon as the result can be different.
 bool ControllerActor::may_propose(const Unit& unit, const log::Transaction& transaction) {
-  if (is_overtaken(transaction, world_.setup->view().snapshot())) {
+  if (is_overtaken(transaction, setup_.view().snapshot())) {
     queue_.add(unit.name, context().now());
     return false;
   }
@@ -158,21 +189,25 @@ bool ControllerActor::may_propose(const Unit& unit, const log::Transaction& tran
 void ControllerActor::propose(std::shared_ptr<const Unit> unit, log::Transaction transaction,
                               journal::Wake cause) {
   const journal::Cause explained{cause, unit->why};
+  auto ended = unit->ended;
   ++in_flight_;
+  bytes_in_flight_ += unit->bytes;
   transaction.preconditions.push_back(log::precondition::AtShardEpoch{shard_, epoch_});
   auto round = round_;
   auto reply = reply_here<store::Outcome>(
-      world_.setup->bounds.outcome_deadline,
+      setup_.bounds.outcome_deadline,
       [this, unit = std::move(unit), round](Result<store::Outcome> result) {
         if (round == round_) outcome(*unit, std::move(result));
       });
-  world_.setup->propose(std::move(transaction), std::move(reply), explained);
+  if (ended) reply = with_audit(std::move(reply), std::move(ended));
+  setup_.propose(std::move(transaction), std::move(reply), explained);
 }
 
 void ControllerActor::outcome(const Unit& unit, Result<store::Outcome> result) {
   if (!result.ok() && is_unknown(result.status())) return lose();
   if (result.ok() && result->refusal == store::Refusal::shard_epoch) return lose();
   --in_flight_;
+  bytes_in_flight_ -= unit.bytes;
   if (result.ok() && result->committed()) committed_ = std::max(committed_, result->last);
   for (const auto& name : under_way_.end(unit.keys)) queue_.add(name, context().now());
   if (auto found = jobs_.find(unit.name); found != jobs_.end()) {
@@ -215,10 +250,17 @@ void ControllerActor::finish(const ObjectName& name, bool failed) {
   if (measures_) measures_->worked(context().now() - job.began, failed);
   const bool progress = job.last.committed > 0;
   WorkQueue::Done done{failed, progress, job.requeue_after, context().random().next()};
+  if (job.program) {
+    const ExternalShard::Finished finished{job.about.uid, *job.program, job.last, bool(job.written),
+                                           !failed && !job.postponed};
+    if (const auto event = external_->finish(name, finished, done))
+      events_.note(job.about, *event, context().wall(), context().now());
+    write_events_later();
+  }
   // Requeue the object, because the plan's changes may call for another step and may not have been
   // read yet.
-  if (progress && !failed) queue_.add(name, context().now());
-  note_next_cause(name, job, failed);
+  if (done.progress && !done.failed) queue_.add(name, context().now());
+  note_next_cause(name, job, done.failed);
   if (failed || progress) last_[name] = std::move(job.last);
   queue_.done(name, context().now(), done);
   pump();

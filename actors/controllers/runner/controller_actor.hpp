@@ -21,7 +21,7 @@
 
 #include "actors/controllers/framework/pending_writes.hpp"
 #include "actors/controllers/framework/plan_order.hpp"
-#include "actors/controllers/runner/workload_actor.hpp"
+#include "actors/controllers/runner/workloads.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "schema/actor/actor.hpp"
 #include "schema/actor/warms_up.hpp"
@@ -29,25 +29,17 @@
 
 namespace shoal::controllers {
 
+class ExternalShard;
 class QueueMeasures;
-
-// The actors of the objects, by name, with the time of their last use. The map outlives
-// incarnations of the controller, as the actors do.
-using Workloads = std::map<ObjectName, std::pair<WorkloadRef, MonoTime>>;
+class ReadWatches;
 
 class ControllerActor final : public Actor<ControllerActor, ControllerMail>, public WarmsUp {
  public:
-  struct World {
-    std::shared_ptr<const ControllersSetup> setup;
-    std::shared_ptr<const ControllerRow> row;
-    uint32_t shard = 0;
-    SupervisorRef supervisor;  // of the workload actors
-    std::shared_ptr<Workloads> workloads;
-  };
-  ControllerActor(Context& context, World world);
+  ControllerActor(Context& context, std::shared_ptr<const ShardSetup> shard,
+                  const SupervisorRef& supervisor, std::shared_ptr<Workloads> workloads);
   ~ControllerActor() override;
   Status start() override;
-  bool warm() const override { return phase_ == Phase::hosting || !world_.setup->hosts(shard_); }
+  bool warm() const override { return phase_ == Phase::hosting || !should_host(); }
   void on(const Changed&);
 
  private:
@@ -61,6 +53,8 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
     std::optional<Duration> requeue_after;
     journal::Wake cause;  // why the object is reconciled
     Revision written;    // the last write of the job
+    bool postponed = false;  // a unit was not proposed
+    std::unique_ptr<ProgramResult> program;
   };
   // A unit that was proposed and has no outcome yet.
   struct Unit {
@@ -69,27 +63,32 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
     std::vector<objects::Report> reports;
     std::vector<std::string> keys;  // the keys it writes
     About target;
+    size_t bytes = 0;
+    std::function<void(const Status&)> ended;
   };
   enum class Phase : uint8_t { idle, raising, hosting };
 
   // controller_epoch.cpp: taking over and losing the shard, and reading changes
   void poll();
+  bool should_host() const;
   void check_host();
   MonoTime check_leader();
   void raise_epoch();
   void hosting_if_included();
   void lose();
+  std::vector<ObjectName> primaries(const objects::View& view) const;
+  void watch(const store::Resources& more);
   void check_everything(const objects::View& view);
   void read_changes();
   void enqueue(const store::Change& change, const objects::View& view,
                const objects::Quarantine& quarantine);
+  void enqueue_changed(const ObjectName& name, Revision revision);
   void enqueue_neighbours(const objects::View& view);
   schema::KindPtr watched_kind(std::string_view key, const objects::View& view);
 
   // controller_actor.cpp: reconciles, proposals and outcomes
   void pump();
   void reconcile_object(const ObjectName& name);
-  WorkloadRef workload(const ObjectName& name);
   void looked(const ObjectName& name, Result<ReconciliationPtr> result);
   void propose_waiting();
   bool may_propose(const Unit& unit, const log::Transaction& transaction);
@@ -99,13 +98,15 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
   void finish_if_done(const ObjectName& name);
   void finish(const ObjectName& name, bool failed);
   void note_next_cause(const ObjectName& name, const Job& job, bool failed);
-  void passivate();
   void write_events();
   void write_events_later();
   bool mine(const ObjectName& name) const;
   void measure();
 
-  World world_;
+  const std::shared_ptr<const ShardSetup> shard_setup_;
+  const ControllersSetup& setup_;
+  const ControllerRow& row_;
+  const std::shared_ptr<Workloads> workloads_;
   std::string shard_;
   Phase phase_ = Phase::idle;
   // Counts periods of hosting; answers to requests of an earlier one are ignored.
@@ -130,7 +131,7 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
   std::map<ObjectName, FactTimes> times_;  // only for objects that have facts
   std::set<ObjectName> unseen_;            // not reconciled since this node became the host
   PlanOrder proposing_;                    // jobs with waiting proposals
-  size_t in_flight_ = 0;
+  size_t in_flight_ = 0, bytes_in_flight_ = 0;
   PendingWrites under_way_;
   std::optional<MonoTime> pump_at_;
   EventAggregator events_;
@@ -138,7 +139,12 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
   std::unique_ptr<QueueMeasures> measures_;  // null without a metrics registry
   store::Resources watched_resources_;       // the kinds to read changes of
   std::map<std::string, const schema::Kind*, std::less<>> kinds_;  // watched kinds, by key prefix
+  std::unique_ptr<ReadWatches> reads_;       // null unless the controller records reads
+  std::unique_ptr<ExternalShard> external_;  // null for a built-in controller
 };
+
+// `supervisor` is that of the shard, and of its workload actors.
+ActorSpec shard_actor(ShardSetup shard, const SupervisorRef& supervisor, Ref<ControllerMail> ref);
 
 // Notifications carry no data, so a few waiting ones are enough; more are dropped.
 inline constexpr size_t controller_letters_max = 16;

@@ -1,6 +1,8 @@
 // Taking over and losing the shard, and reading changes.
 
 #include "actors/controllers/runner/controller_actor.hpp"
+#include "actors/controllers/runner/external_shard.hpp"
+#include "actors/controllers/runner/read_watches.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/outline.hpp"
@@ -28,13 +30,13 @@ uint32_t shard_of(const ObjectName& name, uint32_t shards) {
 }  // namespace
 
 bool ControllerActor::mine(const ObjectName& name) const {
-  return world_.row->shards == 1 || shard_of(name, world_.row->shards) == world_.shard;
+  return row_.shards == 1 || shard_of(name, row_.shards) == shard_setup_->number;
 }
 
 Status ControllerActor::start() {
-  watched_resources_ = world_.row->watched_resources();
-  for (const auto* kind : world_.row->primaries) kinds_[objects::prefix_of(*kind, {})] = kind;
-  for (const auto& watch : world_.row->watches)
+  watched_resources_ = row_.watched_resources();
+  for (const auto* kind : row_.primaries) kinds_[objects::prefix_of(*kind, {})] = kind;
+  for (const auto& watch : row_.watches)
     if (watch.kind) kinds_[objects::prefix_of(*watch.kind, {})] = watch.kind;
   poll();
   return {};
@@ -47,10 +49,10 @@ void ControllerActor::on(const Changed&) {
 
 // Returns the value for Reconcile::leader_since.
 MonoTime ControllerActor::check_leader() {
-  if (!world_.setup->has_leader) return leader_since_;
-  if (!world_.setup->has_leader()) return MonoTime::max();
+  if (!setup_.has_leader) return leader_since_;
+  if (!setup_.has_leader()) return MonoTime::max();
   const MonoTime now = context().now();
-  if (now - std::exchange(leader_seen_, now) > world_.setup->bounds.outage_min) leader_since_ = now;
+  if (now - std::exchange(leader_seen_, now) > setup_.bounds.outage_min) leader_since_ = now;
   return leader_since_;
 }
 
@@ -58,29 +60,35 @@ void ControllerActor::poll() {
   check_leader();
   check_host();
   read_changes();
-  passivate();
+  workloads_->passivate(context().now(), [this](auto& name) { return jobs_.contains(name); });
   // All controllers poll at the same multiples of the period, so that the process wakes up only
   // once.
-  const Duration every = world_.setup->bounds.poll;
+  const Duration every = setup_.bounds.poll;
   context().later(
       every - context().now().time_since_epoch() % every, [this] { poll(); }, "poll");
 }
 
+bool ControllerActor::should_host() const {
+  return external_ ? external_->may_host(setup_.view().snapshot()) : setup_.hosts(shard_);
+}
+
 void ControllerActor::check_host() {
-  bool wanted = world_.setup->hosts(shard_);
+  bool wanted = should_host();
   if (phase_ == Phase::idle && wanted) return raise_epoch();
   if (phase_ != Phase::hosting) return;
-  if (!wanted || world_.setup->view().snapshot().shard_epoch(shard_) > epoch_) lose();
+  if (!wanted || setup_.view().snapshot().shard_epoch(shard_) > epoch_) lose();
 }
 
 void ControllerActor::raise_epoch() {
+  const store::Snapshot snapshot = setup_.view().snapshot();
+  if (external_ && !external_->may_host(snapshot)) return;  // another node has just taken it
   phase_ = Phase::raising;
-  epoch_ = world_.setup->view().snapshot().shard_epoch(shard_).next();
+  epoch_ = snapshot.shard_epoch(shard_).next();
   log::Transaction transaction;
-  transaction.user = world_.row->user();
-  transaction.records.push_back(log::record::ShardEpochRaise{shard_, epoch_, world_.setup->node});
+  transaction.user = row_.user();
+  transaction.records.push_back(log::record::ShardEpochRaise{shard_, epoch_, setup_.node});
   auto round = ++round_;
-  auto reply = reply_here<store::Outcome>(world_.setup->bounds.outcome_deadline,
+  auto reply = reply_here<store::Outcome>(setup_.bounds.outcome_deadline,
                                           [this, round](Result<store::Outcome> result) {
                                             if (round != round_) return;
                                             if (result.ok() && result->committed())
@@ -92,13 +100,13 @@ void ControllerActor::raise_epoch() {
                                                 },
                                                 "raise again");
                                           });
-  world_.setup->propose(std::move(transaction), std::move(reply));
+  setup_.propose(std::move(transaction), std::move(reply));
 }
 
 // The predecessor's last writes were committed before the new epoch. A view that includes the epoch
 // therefore also includes them.
 void ControllerActor::hosting_if_included() {
-  objects::View view = world_.setup->view();
+  objects::View view = setup_.view();
   auto have = view.snapshot().shard_epoch(shard_);
   if (have > epoch_) return lose();
   if (have < epoch_) {
@@ -112,7 +120,13 @@ void ControllerActor::hosting_if_included() {
     return;
   }
   phase_ = Phase::hosting;
-  for (const auto& name : all_primaries(*world_.row, view))
+  if (row_.records_reads) reads_ = std::make_unique<ReadWatches>(shard_setup_);
+  if (external_) {
+    external_->lead(epoch_);
+    external_->follow(view, objects::Quarantine(view, component_of(row_)));
+    watch(external_->resources());
+  }
+  for (const auto& name : primaries(view))
     if (mine(name)) unseen_.insert(name);
   check_everything(view);
   pump();
@@ -132,9 +146,11 @@ void ControllerActor::lose() {
   unseen_.clear();
   unswept_.clear();
   proposing_ = {};
-  in_flight_ = 0;
+  in_flight_ = bytes_in_flight_ = 0;
+  reads_ = nullptr;
+  if (external_) external_->stand_by();
   under_way_.clear();
-  queue_ = WorkQueue(world_.setup->bounds.queue);
+  queue_ = WorkQueue(setup_.bounds.queue);
   auto round = round_;
   context().later(
       raise_again,
@@ -144,25 +160,40 @@ void ControllerActor::lose() {
       "host again");
 }
 
+std::vector<ObjectName> ControllerActor::primaries(const objects::View& view) const {
+  return external_ ? external_->primaries(view) : all_primaries(row_, view);
+}
+
+// The replica may have applied changes of the new resources without a notification.
+void ControllerActor::watch(const store::Resources& more) {
+  const store::Resources before = watched_resources_;
+  watched_resources_.add(more);
+  if (watched_resources_ == before) return;
+  setup_.subscriptions->set(this, watched_resources_, Notifier(self(), Changed{}));
+  (void)self().send(Changed{});
+}
+
 void ControllerActor::check_everything(const objects::View& view) {
   seen_ = view.revision();
-  for (const auto& name : all_primaries(*world_.row, view)) {
+  for (const auto& name : primaries(view)) {
     if (mine(name)) queue_.add(name, context().now());
   }
 }
 
 void ControllerActor::read_changes() {
   if (phase_ != Phase::hosting) return;
-  auto changes = world_.setup->replica->changes_of(watched_resources_, seen_,
-                                                   world_.setup->bounds.changes_max);
-  objects::View view = world_.setup->view();
-  if (!changes.ok()) {  // the watch window no longer contains all changes since seen_
+  auto changes = setup_.replica->changes_of(watched_resources_, seen_, setup_.bounds.changes_max);
+  objects::View view = setup_.view();
+  const objects::Quarantine quarantine(view, component_of(row_));
+  const bool redefined = external_ && external_->follow(view, quarantine);
+  // After an error, the watch window no longer contains all changes since seen_.
+  if (redefined || !changes.ok()) {
+    if (redefined) watch(external_->resources());
     check_everything(view);
     return pump();
   }
   const MonoTime end = context().now() + read_step_max;
   Revision through = changes->through;
-  const objects::Quarantine quarantine(view, component_of(*world_.row));
   for (const auto& change : changes->changes) {
     if (change.revision > through) break;
     enqueue(change, view, quarantine);
@@ -183,9 +214,10 @@ void ControllerActor::read_changes() {
 }
 
 schema::KindPtr ControllerActor::watched_kind(std::string_view key, const objects::View& view) {
+  if (external_) return external_->watched_kind(key);
   auto after = kinds_.upper_bound(key);
   if (after != kinds_.begin() && key.starts_with((--after)->first)) return after->second;
-  return world_.row->watches_every_kind() ? kind_of_key(view, key) : nullptr;
+  return row_.watches_every_kind() ? kind_of_key(view, key) : nullptr;
 }
 
 // The functions of the controller must not see a quarantined object, so it is unknown which objects
@@ -195,58 +227,45 @@ void ControllerActor::enqueue_neighbours(const objects::View& view) {
   next_sweep_ = context().now() + sweep_period;
   const auto changed = std::exchange(unswept_, {});
   const bool everywhere = changed.contains("");
-  for (const auto& name : all_primaries(*world_.row, view))
+  for (const auto& name : primaries(view))
     if (mine(name) && (everywhere || name.namespace_.empty() || changed.contains(name.namespace_)))
       queue_.add(name, context().now());
 }
 
 void ControllerActor::enqueue(const store::Change& change, const objects::View& view,
                               const objects::Quarantine& quarantine) {
+  if (reads_)
+    for (const auto& name : reads_->take_affected(change, view, quarantine))
+      enqueue_changed(name, change.revision);
   const auto& object = change.after ? change.after : change.before;
   const auto kind = watched_kind(object->key, view);
   if (!kind) return;
   if (!quarantine.skipped().empty() &&
-      (quarantine.skips(object->key) ||
-       objects::is_held(view, component_of(*world_.row), *object))) {
+      (quarantine.skips(object->key) || objects::is_held(view, component_of(row_), *object))) {
     unswept_.emplace(objects::split_key(object->key).namespace_);
     return;
   }
   const WorkMark mark = quarantine.mark(object->key);
-  const auto decoded_as = [&, &cache = *world_.setup->cache](const schema::Kind& form) {
+  const auto decoded_as = [&, &cache = *setup_.cache](const schema::Kind& form) {
     return ObjectChange{kind, cache.get(form, change.before), cache.get(form, change.after)};
   };
   const bool is_pod = kind.get() == &objects::whole_kind(objects::pod_outline_kind());
   ObjectChange seen = decoded_as(is_pod ? objects::pod_outline_kind() : *kind);
   if (is_pod) seen.whole = [&] { return decoded_as(*kind); };
   if (!seen.before && !seen.after) return;
-  for (const auto& name : keys_to_enqueue(*world_.row, seen, view)) {
-    const auto reconciliation = looked_ahead_.find(name);
-    if (reconciliation != looked_ahead_.end() && reconciliation->second >= change.revision) {
-      if (const auto job = jobs_.find(name); job != jobs_.end())
-        job->second.cause.add_change(change.revision);
-    } else if (mine(name)) {
-      enqueue_causes_[name].add_change(change.revision);
-      queue_.add(name, context().now());
-    }
-  }
+  for (const auto& name :
+       external_ ? external_->keys_to_enqueue(seen) : keys_to_enqueue(row_, seen, view))
+    enqueue_changed(name, change.revision);
 }
 
-// Stops workload actors that have been idle for some time. If there are too many actors, stops all
-// idle ones.
-void ControllerActor::passivate() {
-  const auto& bounds = world_.setup->bounds;
-  auto idle_since = context().now() - bounds.passivate_after;
-  bool many = world_.workloads->size() > bounds.workloads_max;
-  for (auto at = world_.workloads->begin(); at != world_.workloads->end();) {
-    bool idle = !jobs_.contains(at->first);
-    if (!idle || (!many && at->second.second > idle_since)) {
-      ++at;
-      continue;
-    }
-    bool several = world_.row->primaries.size() > 1;
-    std::string id = (several ? std::string(at->first.kind->plural) + "/" : "") + at->first.path();
-    (void)world_.supervisor.send(StopChild{id, {}});
-    at = world_.workloads->erase(at);
+void ControllerActor::enqueue_changed(const ObjectName& name, Revision revision) {
+  const auto reconciliation = looked_ahead_.find(name);
+  if (reconciliation != looked_ahead_.end() && reconciliation->second >= revision) {
+    if (const auto job = jobs_.find(name); job != jobs_.end())
+      job->second.cause.add_change(revision);
+  } else if (mine(name)) {
+    enqueue_causes_[name].add_change(revision);
+    queue_.add(name, context().now());
   }
 }
 
@@ -255,7 +274,7 @@ void ControllerActor::write_events_later() {
   if (writing_events_ || events_.empty()) return;
   writing_events_ = true;
   context().later(
-      world_.setup->bounds.write_events_every,
+      setup_.bounds.write_events_every,
       [this] {
         writing_events_ = false;
         write_events();
@@ -265,15 +284,15 @@ void ControllerActor::write_events_later() {
 
 // Also after the shard has moved, because its next host does not know these Events.
 void ControllerActor::write_events() {
-  objects::View view = world_.setup->view();
+  objects::View view = setup_.view();
   api::WriteContext write;
-  write.caller = caller_of(*world_.row);
-  write.manager.name = manager_of(*world_.row);
+  write.caller = caller_of(row_);
+  write.manager.name = manager_of(row_);
   write.now = context().wall();
   write.seed = context().random().next();
-  const auto plan = events_.take(view, world_.setup->bounds.events_at_once_max);
+  const auto plan = events_.take(view, setup_.bounds.events_at_once_max);
   for (auto& proposal : admit(write, view, plan).proposals)
-    world_.setup->propose(std::move(proposal.transaction), {});
+    setup_.propose(std::move(proposal.transaction), {});
   write_events_later();
 }
 

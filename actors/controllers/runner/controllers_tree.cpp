@@ -8,22 +8,22 @@ void ControllersTree::changed(const store::Resources& of) const {
   // If the mailbox is full, it already contains this message.
   for (const auto& shard : shards)
     if (shard.watched_resources.meet(of)) (void)shard.ref.send(Changed{});
+  setup->subscriptions->notify(of);
 }
 
 ControllersTree controllers_tree(std::span<const ControllerRow> rows,
                                  std::shared_ptr<const ControllersSetup> setup) {
   index_pods(setup->cache, std::bind_front(&objects::LocalReplica::changes_of, setup->replica));
   ControllersTree tree;
+  tree.setup = setup;
   std::vector<ActorSpec> branches;
   for (const auto& row : rows) {
     auto supervised = make_supervisor_ref();
-    auto shared = std::make_shared<const ControllerRow>(row);
     std::vector<ActorSpec> shells;
     for (uint32_t shard = 0; shard < row.shards; ++shard) {
       auto ref = make_ref<ControllerActor>(controller_letters_max);
       tree.shards.push_back({ref, row.watched_resources()});
-      ControllerActor::World world{setup, shared, shard, supervised, std::make_shared<Workloads>()};
-      shells.push_back(worker<ControllerActor>("shard-" + std::to_string(shard), ref, world));
+      shells.push_back(shard_actor({setup, row, shard}, supervised, ref));
     }
     SupervisorFlags flags;
     // With an ordered strategy, each start or stop would visit all workload actors.
@@ -31,7 +31,8 @@ ControllersTree controllers_tree(std::span<const ControllerRow> rows,
     branches.push_back(
         supervisor(std::string(row.name), flags, std::move(shells), std::move(supervised)));
   }
-  tree.spec = supervisor("controllers", {.strategy = Strategy::one_for_one}, std::move(branches));
+  tree.spec = supervisor("controllers", {.strategy = Strategy::one_for_one}, std::move(branches),
+                         tree.supervisor);
   return tree;
 }
 

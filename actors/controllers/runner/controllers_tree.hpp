@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "actors/controllers/runner/messages.hpp"
-#include "schema/actor/actor_spec.hpp"
+#include "actors/runtime/supervision/supervisor.hpp"
 
 namespace shoal::controllers {
 
@@ -17,6 +17,9 @@ using ControllerRef = Ref<ControllerMail>;
 
 struct ControllersTree {
   ActorSpec spec;  // the supervisor "controllers", to be added to the node's tree
+  // For external controllers (external_controller.hpp).
+  SupervisorRef supervisor = make_supervisor_ref();
+  std::shared_ptr<const ControllersSetup> setup;
   struct Shard {
     ControllerRef ref;
     store::Resources watched_resources;

@@ -12,6 +12,7 @@
 #include "actors/controllers/framework/event_aggregator.hpp"
 #include "actors/controllers/framework/work_queue.hpp"
 #include "actors/controllers/runner/controllers.capnp.hpp"
+#include "actors/controllers/runner/subscriptions.hpp"
 #include "actors/writes/webhook/webhook_calls.hpp"
 #include "storage/objects/local_replica.hpp"
 #include "storage/replica/handles.hpp"
@@ -65,10 +66,31 @@ struct ControllersSetup {
   std::function<std::shared_ptr<const usage::Table>()> usage = [] { return nullptr; };
   ControllerBounds bounds;
   metrics::Registry* metrics = nullptr;  // may be null
+  std::shared_ptr<Subscriptions> subscriptions = std::make_shared<Subscriptions>();
 
   objects::View view() const { return replica->view(); }
 };
 
+class Switchboard;
+
+// What the actors of one shard have in common.
+struct ShardSetup {
+  std::shared_ptr<const ControllersSetup> setup;
+  ControllerRow row;
+  uint32_t number = 0;
+  std::shared_ptr<Switchboard> board = nullptr;  // only for an external controller
+};
+
 using ReconciliationPtr = std::shared_ptr<Reconciliation>;
+
+// The name under which objects are quarantined for a controller.
+inline std::string component_of(const ControllerRow& row) {
+  return std::string(row.name) + "-controller";
+}
+std::string stored_key(const ObjectName& name);
+// Empty if the object does not exist.
+About about_object(const ObjectName& name, const objects::View& view);
+// The settings of admission, without a caller and a manager.
+api::WriteContext write_context(const ControllersSetup& setup, WallTime now, uint64_t seed);
 
 }  // namespace shoal::controllers

@@ -1,10 +1,11 @@
 #include "actors/controllers/runner/workload_actor.hpp"
 
 #include "actors/controllers/framework/checked_reconcile.hpp"
+#include "actors/controllers/runner/consultation.hpp"
+#include "actors/controllers/runner/switchboard.hpp"
 #include "actors/runtime/services/skewed_clock.hpp"
 #include "actors/writes/webhook/client/ask_all.hpp"
 #include "schema/base/log/logging.hpp"
-#include "storage/objects/key.hpp"
 #include "storage/objects/quarantine.hpp"
 
 namespace shoal::controllers {
@@ -24,23 +25,15 @@ constexpr size_t large_plan_units = 250;
 // The end of a quarantine does not enqueue the object.
 constexpr Duration quarantine_recheck = 500ms;
 
-std::string stored_key(const ObjectName& name) {
-  return objects::key_of(*name.kind, name.namespace_, name.name);
-}
-
-About about(const ObjectName& name, const objects::View& view) {
-  const auto& kind = *name.kind;
-  const auto object = view.snapshot().get(stored_key(name));
-  if (!object) return {};
-  return {std::string(kind.api_version), std::string(kind.kind), name.namespace_, name.name,
-          object->uid};
-}
-
 }  // namespace
 
-WorkloadActor::WorkloadActor(Context& context, std::shared_ptr<const ControllersSetup> setup,
-                             std::shared_ptr<const ControllerRow> row, ObjectName name)
-    : Actor(context), setup_(std::move(setup)), row_(std::move(row)), name_(std::move(name)) {}
+WorkloadActor::WorkloadActor(Context& context, std::shared_ptr<const ShardSetup> shard,
+                             ObjectName name)
+    : Actor(context),
+      shard_(std::move(shard)),
+      setup_(shard_->setup.get()),
+      row_(&shard_->row),
+      name_(std::move(name)) {}
 
 void WorkloadActor::on(const Reconcile& m) {
   if (const auto rest = rests_until_ - context().now(); rest > Duration::zero()) {
@@ -52,7 +45,20 @@ void WorkloadActor::on(const Reconcile& m) {
     send_later(view_retry, m);
     return;
   }
-  reconcile(view, m);
+  if (!shard_->board) return reconcile(view, m);
+  // A request of an earlier epoch must not replace a current one.
+  if (m.epoch != shard_->board->outlet.epoch()) return;
+  consultation_ = nullptr;
+  consultation_ = std::make_shared<Consultation>(context(), *shard_, name_, m);
+  consultation_->start();
+}
+
+void WorkloadActor::on(const ProgramRead& m) {
+  if (consultation_) consultation_->on(m);
+}
+
+void WorkloadActor::on(const std::shared_ptr<const external::Decision>& m) {
+  if (consultation_) consultation_->on(m);
 }
 
 // A plan on its way through admission.
@@ -68,7 +74,8 @@ void WorkloadActor::reconcile(const objects::View& view, const Reconcile& reques
   auto planned = std::make_shared<Planned>(Planned{view, {}, {}});
   planned->reply = request.reply;
   Reconciliation& reconciliation = *planned->reconciliation;
-  reconciliation.about = about(name_, view);
+  reconciliation.about = about_object(name_, view);
+  reconciliation.revision = view.revision();
   reconciliation.times = request.times;
   const objects::Quarantine quarantine(view, component_of(*row_));
   const std::string key = stored_key(name_);
@@ -86,6 +93,8 @@ void WorkloadActor::reconcile(const objects::View& view, const Reconcile& reques
                 &reconciliation.times,
                 setup_->tokens.get(),
                 usage.get()};
+  RecordedReads reads;
+  if (row_->records_reads) inputs.reads = &reads;
   inputs.failover = {setup_->unreachable_toleration, setup_->early_replacement};
   if (request.leader_since == MonoTime::max())
     inputs.leader_since = WallTime::max();
@@ -103,15 +112,10 @@ void WorkloadActor::reconcile(const objects::View& view, const Reconcile& reques
       "reconcile",
       {{"revision", view.revision()}, {"writes", planned->plan.units.size()}, {"took_ms", cost}});
 
-  api::WriteContext& write = planned->context;
-  write.caller = caller_of(*row_);
-  write.manager.name = manager_of(*row_);
-  write.now = inputs.now;
-  write.seed = context().random().next();
-  write.disabled_plugins = setup_->disabled_plugins;
-  write.not_ready_toleration = setup_->not_ready_toleration;
-  write.unreachable_toleration = setup_->unreachable_toleration;
-  write.webhook_calls = setup_->webhooks.new_webhook_calls();
+  reconciliation.reads = reads.all();
+  planned->context = write_context(*setup_, inputs.now, context().random().next());
+  planned->context.caller = caller_of(*row_);
+  planned->context.manager.name = manager_of(*row_);
   admit_plan(planned);
 }
 

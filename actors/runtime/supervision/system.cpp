@@ -332,6 +332,12 @@ void RealSystem::death_noticed(const std::string& path) {
 }
 
 void RealSystem::forget(const std::string& path) {
+  // The children of a supervisor have ended before it.
+  if (const auto record = registry_.find(path); record && record->supervisor())
+    for (const auto& below : registry_.all(path)) {
+      registry_.forget(below->path());
+      forget_thread_time(below->path());
+    }
   registry_.forget(path);
   forget_thread_time(path);
 }

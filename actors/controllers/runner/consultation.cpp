@@ -1,0 +1,268 @@
+#include "actors/controllers/runner/consultation.hpp"
+
+#include <fmt/format.h>
+#include <xxhash.h>
+
+#include <algorithm>
+
+#include "actors/controllers/runner/object_health.hpp"
+#include "actors/controllers/runner/switchboard.hpp"
+#include "actors/runtime/services/cpu.hpp"
+#include "actors/writes/webhook/client/ask_all.hpp"
+#include "storage/objects/key.hpp"
+#include "storage/objects/quarantine.hpp"
+#include "storage/objects/read_check.hpp"
+
+namespace shoal::controllers {
+namespace {
+
+constexpr int deadline_checks = 10;            // within answer_deadline
+constexpr Duration unanswered_recheck = 20ms;  // while the program has too much to receive
+constexpr Duration quarantined_recheck = 5s;
+constexpr uint64_t requeue_after_ms_max = 365ull * 24 * 3600 * 1000;
+
+// Nothing is written but the Events, for which the controller needs a permission too.
+std::shared_ptr<const external::Decision> events_only(const external::Decision& failed,
+                                                      const std::string& why) {
+  auto made = std::make_shared<external::Decision>();
+  made->outcome = external::Plan();
+  made->events.push_back({true, "ReconcileFailed", why});
+  for (const auto& event : failed.events)
+    if (made->events.size() < decision::events_max) made->events.push_back(event);
+  return made;
+}
+
+bool may_change_specs(const external::Plan& plan) {
+  for (const auto& unit : plan.units)
+    for (const auto& operation : unit.operations)
+      if (operation.verb != external::Verb::update_status) return true;
+  return false;
+}
+
+}  // namespace
+
+Consultation::Consultation(Context& context, const ShardSetup& shard, ObjectName name,
+                           Reconcile request)
+    : context_(context),
+      shard_(shard),
+      board_(*shard.board),
+      name_(std::move(name)),
+      request_(std::move(request)) {
+  result_->program.emplace();
+}
+
+Consultation::~Consultation() {
+  if (id_ != 0) board_.reconciles.abandon(id_);
+}
+
+void Consultation::later(Duration delay, Step step, std::string_view name) {
+  const auto due = [weak = weak_from_this(), step = std::move(step)] {
+    if (const auto self = weak.lock()) self->run(step);
+  };
+  context_.later(delay, due, name);
+}
+
+void Consultation::run(Step step) {
+  if (!result_) return;
+  const MonoTime began = context_.now();
+  if (const Duration wait = board_.cpu.delay(began); wait > Duration::zero())
+    return later(wait, std::move(step), "share");
+  const MonoTime cpu_before = thread_cpu_clock().mono();
+  step(*this);
+  // A busy machine stretches the elapsed time, and in a simulation no time elapses.
+  board_.cpu.charge(
+      began, std::min<Duration>(context_.now() - began, thread_cpu_clock().mono() - cpu_before));
+}
+
+void Consultation::start() {
+  run(&Consultation::ask);
+}
+
+bool Consultation::is_quarantined(const objects::View& view) const {
+  const objects::Quarantine quarantine(view, component_of(shard_.row));
+  return quarantine.skips(board_.controller_key) || quarantine.skips(stored_key(name_));
+}
+
+void Consultation::ask() {
+  if (request_.epoch != board_.outlet.epoch()) return answer();
+  if (board_.reconciles.unanswered_bytes() > board_.options.bounds.unanswered_bytes_max)
+    return later(unanswered_recheck, &Consultation::ask, "backlog");
+  const objects::View view = shard_.setup->view();
+  result_->revision = view.revision();
+  result_->about = about_object(name_, view);
+  result_->program->gone = result_->about.uid.empty();
+  if (result_->program->gone) return answer();
+  if (is_quarantined(view)) {
+    result_->requeue_after = quarantined_recheck;
+    return fail("Quarantined", "shoald has failed on this object, and skips it; see its Events");
+  }
+  const WorkMark mark(component_of(shard_.row), stored_key(name_));
+  const objects::ReadCheck readable;
+  reader_ = std::make_unique<decision::Reader>(board_.scope, view, context_.random().next());
+  auto subject = reader_->subject(name_.namespace_, name_.name);
+  if (!readable.ok()) return fail("ReadFailed", readable.status().message());
+  if (!subject.ok())
+    return fail(subject.status().code() == Code::forbidden ? "Forbidden" : "ReadFailed",
+                subject.status().message());
+  result_->program->gone = subject->object.empty();
+  if (result_->program->gone) return answer();
+  has_finalizer_ = subject->has_finalizer;
+  external::Reconcile message;
+  message.object = std::move(subject->object);
+  message.children = std::move(subject->children);
+  message.now_unix_ms = to_unix_ns(context_.wall()) / 1'000'000;
+  message.seed = XXH3_64bits(subject->uid.data(), subject->uid.size());
+  message.actors = board_.actors.states(name_, subject->uid);
+  for (const auto& [why, status] : request_.last.reasons)
+    message.refusals.push_back(excerpt((why.empty() ? "" : why + ": ") + status.message()));
+  id_ = board_.reconciles.open(request_.epoch, name_, Ref<WorkloadMail>(context_.mailbox()),
+                               std::move(message));
+  if (id_ == 0) return answer();
+  asked_at_ = progressed_at_ = context_.now();
+  check_deadline();
+}
+
+void Consultation::check_deadline() {
+  const auto& bounds = board_.options.bounds;
+  const MonoTime now = context_.now();
+  const uint64_t progress = board_.reconciles.progress(id_);
+  if (std::exchange(progress_, progress) != progress || serving_) progressed_at_ = now;
+  if (now - progressed_at_ >= bounds.answer_deadline ||
+      now - asked_at_ >= bounds.answer_deadline_max)
+    return fail(no_answer_reason,
+                fmt::format("the program has not answered within {} s; work that takes long "
+                            "belongs in an actor",
+                            std::chrono::round<std::chrono::seconds>(now - asked_at_).count()));
+  const auto due = [weak = weak_from_this()] {
+    if (const auto self = weak.lock(); self && self->id_ != 0) self->check_deadline();
+  };
+  deadline_timer_ = context_.later(bounds.answer_deadline / deadline_checks, due, "deadline");
+}
+
+void Consultation::on(const ProgramRead& message) {
+  if (id_ == 0 || message.read.reconcile != id_ || message.number <= last_read_) return;
+  last_read_ = message.number;
+  serving_ = true;
+  run([read = message.read](Consultation& self) { self.serve(read); });
+}
+
+void Consultation::serve(const external::Read& read) {
+  if (id_ == 0) return;
+  // The oldest reconcile never waits, because a program may work on one at a time.
+  if (board_.reconciles.unanswered_bytes() > board_.options.bounds.unanswered_bytes_max &&
+      !board_.reconciles.is_oldest(id_))
+    return later(
+        unanswered_recheck, [read](Consultation& self) { self.serve(read); }, "backlog");
+  serving_ = false;
+  const WorkMark mark(component_of(shard_.row), board_.controller_key);
+  const objects::ReadCheck readable;
+  auto items = reader_->read(read);
+  external::Objects message;
+  message.reconcile = id_;
+  if (!readable.ok())
+    message.error = readable.status().message();
+  else if (!items.ok())
+    message.error = items.status().message();
+  else
+    message.items = std::move(*items);
+  board_.reconciles.answer_read(std::move(message));
+}
+
+void Consultation::on(const std::shared_ptr<const external::Decision>& decided) {
+  if (id_ == 0 || decided->reconcile != id_) return;
+  id_ = 0;
+  decision_ = decided;
+  run(&Consultation::accept);
+}
+
+void Consultation::accept() {
+  const auto sent = decision_;
+  const external::Decision& decided = *sent;
+  const WorkMark mark(component_of(shard_.row), board_.controller_key);
+  ProgramResult& program = *result_->program;
+  if (const auto* error = std::get_if<std::string>(&decided.outcome)) {
+    program.failure_reason = "ProgramFailed";
+    program.failure_message = error->empty() ? "the program gave no reason" : excerpt(*error);
+    decision_ = events_only(decided, program.failure_message);
+  } else if (const Status valid = check_actors(decided.actors, board_.options.bounds);
+             !valid.ok()) {
+    add_refusal(result_->settled, "", valid);
+    return fail("InvalidDecision", valid.message());
+  } else {
+    program.decided = true;
+    program.actors = decided.actors;
+    if (decided.requeue_after_ms > 0)
+      result_->requeue_after =
+          std::chrono::milliseconds(std::min(decided.requeue_after_ms, requeue_after_ms_max));
+  }
+  if (const auto* desired = std::get_if<external::Desired>(&decided.outcome))
+    program.actors_start =
+        desired->finalizer && !has_finalizer_ ? ActorsStart::later : ActorsStart::now;
+  if (const auto* plan = std::get_if<external::Plan>(&decided.outcome)) {
+    program.actors_start = ActorsStart::if_committed;
+    program.edits_object = may_change_specs(*plan);
+  }
+  write_ = write_context(*shard_.setup, context_.wall(), context_.random().next());
+  admit_decision();
+}
+
+void Consultation::admit_decision() {
+  // The view is that of the reconcile, and does not know a later quarantine.
+  if (is_quarantined(shard_.setup->view()))
+    return fail("Quarantined", "shoald has failed on an answer of the program");
+  const WorkMark mark(component_of(shard_.row), board_.controller_key);
+  const objects::ReadCheck readable;
+  auto decided = decision::decide(board_.scope, reader_->view(), name_.namespace_, name_.name,
+                                  *decision_, write_, board_.memory_of(name_));
+  if (write_.webhook_calls && write_.webhook_calls->is_waiting())
+    return webhook::ask_all(shard_.setup->webhooks.webhook_dispatcher, write_.webhook_calls,
+                            context_.reentry(), [weak = weak_from_this()] {
+                              if (const auto self = weak.lock())
+                                self->run(&Consultation::admit_decision);
+                            });
+  if (!readable.ok()) return fail("ReadFailed", readable.status().message());
+  note_decided(std::move(decided));
+  answer();
+}
+
+void Consultation::note_decided(decision::Decided decided) {
+  ProgramResult& program = *result_->program;
+  board_.remember(name_, std::move(decided.memory));
+  reads_ = std::move(decided.reads);
+  for (auto& fight : decided.fights)
+    program.fights.push_back(
+        {std::move(fight.object), std::move(fight.field), std::move(fight.manager)});
+  result_->proposals = std::move(decided.admitted.proposals);
+  result_->settled = std::move(decided.admitted.settled);
+  result_->reports = std::move(decided.plan.reports);
+  if (const auto after = decided.plan.requeue_after)
+    result_->requeue_after = std::min(result_->requeue_after.value_or(*after), *after);
+  const auto writes_object = [key = stored_key(name_)](const Proposal& proposal) {
+    return std::ranges::count(proposal.transaction.writes, key, &log::Write::key) > 0;
+  };
+  if (program.edits_object)
+    program.edits_object = std::ranges::any_of(result_->proposals, writes_object);
+}
+
+void Consultation::fail(std::string_view reason, std::string_view message) {
+  ProgramResult& program = *result_->program;
+  program.failure_reason = reason;
+  program.failure_message = excerpt(message);
+  program.decided = false;
+  program.actors.clear();
+  answer();
+}
+
+void Consultation::answer() {
+  if (id_ != 0) board_.reconciles.abandon(std::exchange(id_, 0));
+  if (deadline_timer_) context_.cancel(*deadline_timer_);
+  if (reader_)
+    for (const auto& read : reader_->recorded().all()) reads_.add(read);
+  result_->reads = reads_.all();
+  reader_ = nullptr;
+  decision_ = nullptr;
+  write_ = {};
+  request_.reply.answer(std::exchange(result_, nullptr));
+}
+
+}  // namespace shoal::controllers

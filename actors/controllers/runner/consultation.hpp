@@ -1,0 +1,60 @@
+#pragma once
+// A Consultation is one reconcile of an external controller: it sends the object to the program,
+// serves its reads from one view, and passes its decision through authorization and admission. It
+// answers the request in every case, at the latest after the deadlines of ExternalBounds, and then
+// releases the view. Each step waits for the controller's share of the CPU. It belongs to a
+// WorkloadActor; destroying it abandons the reconcile.
+
+#include <memory>
+
+#include "actors/controllers/decision/decision.hpp"
+#include "actors/controllers/runner/messages.hpp"
+#include "schema/actor/context.hpp"
+
+namespace shoal::controllers {
+
+class Consultation : public std::enable_shared_from_this<Consultation> {
+ public:
+  // `shard` must outlive it.
+  Consultation(Context& context, const ShardSetup& shard, ObjectName name, Reconcile request);
+  ~Consultation();
+
+  void start();
+  // These ignore messages that are for another reconcile, or that are repeated.
+  void on(const ProgramRead& message);
+  void on(const std::shared_ptr<const external::Decision>& decided);
+
+ private:
+  using Step = std::function<void(Consultation&)>;
+  void run(Step step);
+  void later(Duration delay, Step step, std::string_view name);
+  void ask();
+  void serve(const external::Read& read);
+  void check_deadline();
+  void accept();
+  void admit_decision();
+  void note_decided(decision::Decided decided);
+  bool is_quarantined(const objects::View& view) const;
+  void fail(std::string_view reason, std::string_view message);
+  void answer();
+
+  Context& context_;
+  const ShardSetup& shard_;
+  Switchboard& board_;
+  const ObjectName name_;
+  const Reconcile request_;
+  ReconciliationPtr result_ = std::make_shared<Reconciliation>();  // null once it was sent
+  std::unique_ptr<decision::Reader> reader_;                       // it holds the view
+  RecordedReads reads_;
+  bool has_finalizer_ = false;
+  uint64_t id_ = 0;  // while the program has not decided
+  uint32_t last_read_ = 0;
+  bool serving_ = false;
+  uint64_t progress_ = 0;
+  MonoTime asked_at_{}, progressed_at_{};
+  std::optional<TimerId> deadline_timer_;
+  std::shared_ptr<const external::Decision> decision_;
+  api::WriteContext write_;
+};
+
+}  // namespace shoal::controllers

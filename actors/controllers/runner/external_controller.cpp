@@ -1,0 +1,127 @@
+#include "actors/controllers/runner/external_controller.hpp"
+
+#include <algorithm>
+
+#include "actors/controllers/runner/controller_actor.hpp"
+#include "actors/controllers/runner/switchboard.hpp"
+#include "storage/objects/key.hpp"
+
+namespace shoal::controllers {
+namespace {
+
+decision::Scope scope_of(const ExternalOptions& options) {
+  return {.name = options.name,
+          .spec = options.spec,
+          .account_uid = options.account_uid,
+          .audit = options.audit,
+          .shortage = options.shortage};
+}
+
+}  // namespace
+
+Switchboard::Switchboard(ExternalOptions given)
+    : scope(scope_of(given)),
+      controller_key(
+          objects::key_of(objects::View::kind_of<external::Controller>(), "", given.name)),
+      outlet(std::exchange(given.send, nullptr)),
+      options(std::move(given)) {
+  report_.failing = options.suspects;
+  std::erase_if(report_.failing, [](const FailingObject& each) { return each.crashes == 0; });
+  report_.failing_count = report_.failing.size();
+}
+
+ControllerReport Switchboard::report() const {
+  const std::lock_guard lock(mutex_);
+  return report_;
+}
+
+void Switchboard::publish(ControllerReport report) {
+  const std::lock_guard lock(mutex_);
+  report_ = std::move(report);
+}
+
+decision::Memory Switchboard::memory_of(const ObjectName& name) const {
+  const std::lock_guard lock(mutex_);
+  const auto found = memories_.find(name);
+  return found == memories_.end() ? decision::Memory() : found->second;
+}
+
+void Switchboard::remember(const ObjectName& name, decision::Memory memory) {
+  const std::lock_guard lock(mutex_);
+  if (memory.empty())
+    memories_.erase(name);
+  else
+    memories_[name] = std::move(memory);
+}
+
+std::string external_shard(std::string_view controller) {
+  return ControllerRow{.name = controller, .external_user = "any"}.shard(0);
+}
+
+ProgramLink::ProgramLink(ExternalOptions options)
+    : switchboard_(std::make_shared<Switchboard>(std::move(options))) {}
+
+Status ProgramLink::deliver(external::FromProgram message) {
+  Switchboard& board = *switchboard_;
+  if (auto* read = std::get_if<external::Read>(&message))
+    return board.reconciles.deliver(std::move(*read));
+  if (auto* decided = std::get_if<external::Decision>(&message))
+    board.reconciles.deliver(std::move(*decided));
+  else if (auto* report = std::get_if<external::ActorReport>(&message))
+    board.actors.deliver(std::move(*report));
+  else if (auto* sent = std::get_if<external::ActorMessage>(&message))
+    board.actors.deliver(std::move(*sent));
+  else if (auto* ended = std::get_if<external::ActorEnded>(&message))
+    board.actors.deliver(std::move(*ended));
+  return {};
+}
+
+ControllerReport ProgramLink::report() const {
+  return switchboard_->report();
+}
+
+ControllerReport ProgramLink::close() {
+  const auto open = switchboard_->reconciles.clear();
+  switchboard_->outlet.close();
+  ControllerReport report = switchboard_->report();
+  // Most programs work in order, so the oldest reconciles are the likeliest causes of a crash.
+  std::vector<FailingObject> suspects;
+  for (const auto& name : open) {
+    if (suspects.size() == reported_objects_max / 2) break;
+    FailingObject suspect{name.namespace_, name.name, "ProgramEnded",
+                          "the session ended while the program was reconciling this object", 1};
+    const auto known = std::ranges::find_if(report.failing, [&](const FailingObject& each) {
+      return each.namespace_ == name.namespace_ && each.name == name.name;
+    });
+    if (known == report.failing.end()) {
+      ++report.failing_count;
+    } else {
+      suspect.crashes += known->crashes;
+      report.failing.erase(known);
+    }
+    suspects.push_back(std::move(suspect));
+  }
+  report.failing.insert(report.failing.begin(), suspects.begin(), suspects.end());
+  std::ranges::stable_sort(report.failing, std::greater(), &FailingObject::crashes);
+  if (report.failing.size() > reported_objects_max) report.failing.resize(reported_objects_max);
+  return report;
+}
+
+ActorSpec external_controller(std::shared_ptr<const ControllersSetup> setup,
+                              const std::shared_ptr<ProgramLink>& link) {
+  const auto& board = link->switchboard();
+  const auto& scope = board->scope;
+  const auto& account = scope.spec.serviceAccount;
+  const ControllerRow row{
+      .name = scope.name,  // the ShardSetup keeps the switchboard alive
+      .records_reads = true,
+      .external_user = "system:serviceaccount:" + account.namespace_ + ":" + account.name};
+  auto supervised = make_supervisor_ref();
+  auto shard = shard_actor({std::move(setup), row, 0, board}, supervised,
+                           make_ref<ControllerActor>(controller_letters_max));
+  shard.kind = "ExternalControllerActor";  // for `shoal tree` and the selectors of chaos runs
+  return supervisor(scope.name, {.strategy = Strategy::simple_one_for_one}, {std::move(shard)},
+                    std::move(supervised));
+}
+
+}  // namespace shoal::controllers

@@ -1,0 +1,131 @@
+#pragma once
+// An external controller makes its decisions in another process, the *program*. It runs in the same
+// actors as a built-in one, and has all guarantees of framework/controller.hpp:
+//
+//   n1/controllers/website/shard-0             ControllerActor; sends `lead` and `standBy`
+//   n1/controllers/website/default/web         WorkloadActor; asks the program about one object
+//   n1/controllers/website/default/web/backup  ProxyActor; stands for an actor of the program
+//
+// The owner of a session, or a test, runs this branch for as long as the program is the active
+// replica:
+//
+//   auto link = std::make_shared<ProgramLink>(options);
+//   tree.supervisor.send(StartChild{external_controller(tree.setup, link), reply});
+//   link->deliver(message);  // for each message of the program
+//   link->close();           // when the session ends, or the Controller's spec changes
+//   tree.supervisor.send(StopChild{name, reply});
+//
+// The kinds need not exist. The controller follows their definitions, and reports a missing one.
+// docs/internals/external-controllers.md explains the bounds.
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "actors/controllers/decision/scope.hpp"
+#include "actors/controllers/protocol/external.capnp.hpp"
+#include "schema/actor/actor_spec.hpp"
+#include "schema/kinds/external/controller.hpp"
+#include "storage/store/snapshot.hpp"
+
+namespace shoal::controllers {
+
+struct ControllersSetup;
+class Switchboard;
+
+inline constexpr size_t reported_objects_max = 16;  // for each list of a ControllerReport
+
+struct FailingObject {
+  std::string namespace_, name;
+  // ProgramFailed, NoAnswer, InvalidDecision, Forbidden, WriteRefused, WritesWithoutEnd,
+  // FieldFight, ReadFailed, ActorFailed, Quarantined or ProgramEnded.
+  std::string reason;
+  std::string message;   // at most 512 bytes
+  uint32_t crashes = 0;  // sessions in a row that have ended while the program worked on it
+  bool operator==(const FailingObject&) const = default;
+};
+
+struct FieldFight {
+  std::string namespace_, name;  // of the primary object
+  std::string object;            // the object with the field
+  std::string field, manager;
+  bool operator==(const FieldFight&) const = default;
+};
+
+// For the status of the Controller. It is at most 100 ms old.
+struct ControllerReport {
+  uint64_t epoch = 0;  // 0: the shard is not hosted yet
+  // Why the controller cannot work as its spec says: KindNotFound, Forbidden or Quarantined. Empty
+  // if it can.
+  std::string problem_reason, problem_message;
+  uint64_t reconciles = 0, writes = 0, errors = 0;  // since the link was made
+  size_t failing_count = 0;
+  std::vector<FailingObject> failing;
+  std::vector<FieldFight> fights;
+  bool operator==(const ControllerReport&) const = default;
+};
+
+struct ExternalBounds {
+  // The program's time for one reconcile. It begins again when the program answers an older one,
+  // because a program may work on one at a time.
+  Duration answer_deadline = std::chrono::seconds(10);
+  Duration answer_deadline_max = std::chrono::minutes(1);  // in all; a snapshot is held so long
+  size_t unanswered_bytes_max = 32u << 20;  // of objects in messages that await an answer
+  size_t units_in_flight_max = 128;
+  size_t bytes_in_flight_max = 4u << 20;  // of proposals without an outcome
+  // After so many reconciles with writes in quick succession, an object is slowed down.
+  uint32_t write_burst_max = 32;
+  size_t actors_per_object_max = 64, actors_max = 10'000;
+  size_t actor_text_bytes_max = 64u << 10;  // of a config, a report or a message
+  size_t actor_bytes_max = 64u << 20;       // of all configs and reports
+  // A restarted actor waits at most so long for the end of its predecessor.
+  Duration actor_stop_grace = std::chrono::seconds(5);
+};
+
+struct ExternalOptions {
+  std::string name;  // of the Controller object
+  external::ControllerSpec spec;
+  // Passes a message to the session. Any thread calls it, under a lock that keeps the order. It
+  // must only enqueue the message, and must not call the link.
+  std::function<void(external::ToProgram)> send;
+  // Whether this node may raise the shard's epoch above the one in this snapshot, and may go on
+  // hosting the shard. Any thread calls it. Unset: always.
+  std::function<bool(const store::Snapshot&)> may_host = {};
+  // What close() has returned for the last session. Objects with `crashes` are reconciled late, so
+  // that the others get their turn.
+  std::vector<FailingObject> suspects = {};
+  ExternalBounds bounds = {};
+  // See decision::Scope.
+  std::string account_uid = {};
+  decision::Audit audit = {};
+  std::function<std::string()> shortage = {};
+};
+
+// The name of the shard: "external:website".
+std::string external_shard(std::string_view controller);
+
+// Connects the actors of one controller with one session. Thread safe; nothing blocks.
+class ProgramLink {
+ public:
+  explicit ProgramLink(ExternalOptions options);
+
+  // Passes a message to the actor that it is for, and ignores `hello`, `pong` and late answers. An
+  // error means that the program has broken the protocol, and the session should end.
+  Status deliver(external::FromProgram message);
+  ControllerReport report() const;
+  // Afterwards nothing is sent, and the shard is idle. The oldest open reconciles are added to
+  // the failing objects of the result, with the reason ProgramEnded.
+  ControllerReport close();
+
+  const std::shared_ptr<Switchboard>& switchboard() const { return switchboard_; }
+
+ private:
+  std::shared_ptr<Switchboard> switchboard_;
+};
+
+// A supervisor with the name of the controller. Use each link only once.
+ActorSpec external_controller(std::shared_ptr<const ControllersSetup> setup,
+                              const std::shared_ptr<ProgramLink>& link);
+
+}  // namespace shoal::controllers

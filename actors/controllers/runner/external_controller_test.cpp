@@ -1,0 +1,325 @@
+#include <gtest/gtest.h>
+
+#include "actors/controllers/runner/cpu_share.hpp"
+#include "actors/controllers/runner/fake_program.hpp"
+#include "actors/controllers/runner/object_health.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "storage/objects/quarantine_records.hpp"
+
+namespace shoal::controllers::testing {
+namespace {
+
+using Call = FakeProgram::Call;
+using Answer = std::optional<external::Decision>;
+
+std::string value_in(FakeProgram& program, const std::string& name) {
+  return json::text_at(json::at(program.get("ConfigMap", name), "data"), "v");
+}
+
+// The child of each Widget has the number of objects that the first read has found.
+void count_objects(FakeProgram& program, external::Read read) {
+  program.reads = {std::move(read)};
+  program.behaviour = [](const Call& call) {
+    return FakeProgram::wanting(call.name, std::to_string(call.answers[0].items.size()));
+  };
+}
+
+TEST(ExternalController, reconciles_once_to_write_and_once_to_see_the_result) {
+  for (uint64_t seed = 1; seed <= 5; ++seed) {
+    FakeProgram program(seed);
+    program.connect();
+    program.put_widget("a");
+    ASSERT_TRUE(program.world.run());
+    EXPECT_EQ(value_in(program, "a"), "1");
+    EXPECT_EQ(program.calls["a"], 2);
+    program.drop("ConfigMap", "a");
+    ASSERT_TRUE(program.world.run());
+    EXPECT_EQ(value_in(program, "a"), "1");
+    EXPECT_EQ(program.calls["a"], 4);
+    const auto report = program.link->report();
+    EXPECT_EQ(std::tuple(report.epoch, report.reconciles, report.writes, report.errors),
+              std::tuple(1u, 4u, 2u, 0u));
+    EXPECT_EQ(program.world.blind_writes(), std::vector<std::string>());
+  }
+}
+
+TEST(ExternalController, follows_the_definition_of_its_kind) {
+  FakeProgram program;
+  program.drop("CustomResourceDefinition", "widgets.example.com");
+  program.connect();
+  program.world.run();
+  EXPECT_EQ(program.link->report().problem_reason, "KindNotFound");
+  for (const char* name : {"a", "b"}) {
+    program.put(widget_definition);
+    program.put_widget(name);
+    program.world.run();
+    EXPECT_EQ(value_in(program, name), "1");
+    EXPECT_EQ(program.link->report().problem_reason, "");
+  }
+  program.drop("CustomResourceDefinition", "widgets.example.com");
+  program.world.run();
+  EXPECT_EQ(program.link->report().problem_reason, "KindNotFound");
+  EXPECT_EQ(program.failing(), "a: ReadFailed, b: ReadFailed");  // they are still stored
+  program.put(widget_definition);
+  program.world.run_for(200ms);
+  EXPECT_EQ(program.failing(), "");
+  EXPECT_EQ(program.epochs.size(), 1u);
+}
+
+TEST(ExternalController, reconciles_only_in_its_namespaces) {
+  FakeProgram program;
+  program.options.spec.namespaces = {"kube-system"};
+  program.put_widget("a");
+  program.connect();
+  program.world.run();
+  program.put_widget("b");
+  program.world.run();
+  EXPECT_EQ(program.link->report().reconciles, 0u);
+}
+
+TEST(ExternalController, a_read_of_an_absent_object_is_a_watch) {
+  FakeProgram program;
+  count_objects(program, {0, {"v1", "Secret"}, "default", "key"});
+  program.put_widget("a");
+  program.connect();
+  program.world.run();
+  program.put("{kind: Secret, metadata: {name: other}}");
+  program.world.run();
+  EXPECT_EQ(program.calls["a"], 2);
+  program.put("{kind: Secret, metadata: {name: key}}");
+  program.world.run();
+  EXPECT_EQ(value_in(program, "a"), "1");
+  program.drop("Secret", "key");
+  program.world.run();
+  EXPECT_EQ(value_in(program, "a"), "0");
+}
+
+TEST(ExternalController, a_list_watches_the_objects_that_enter_or_leave_its_selector) {
+  FakeProgram program;
+  count_objects(program, {0, {"v1", "Pod"}, "", "", "app=web"});
+  program.put_widget("a");
+  program.connect();
+  const auto label = [&](const std::string& app) {
+    program.put("{kind: Pod, metadata: {name: p, labels: {app: " + app + "}}}");
+    program.world.run();
+    return value_in(program, "a");
+  };
+  EXPECT_EQ(label("db"), "0");
+  EXPECT_EQ(label("cache"), "0");
+  EXPECT_EQ(program.calls["a"], 2);
+  EXPECT_EQ(label("web"), "1");
+  EXPECT_EQ(label("db"), "0");
+}
+
+// The decision writes nothing, so only the recorded read can cause another reconcile.
+TEST(ExternalController, notices_a_change_between_the_snapshot_and_the_decision) {
+  for (const auto& [name, expected] : {std::pair("key", 2), std::pair("other", 1)}) {
+    FakeProgram program;
+    program.reads = {{0, {"v1", "Secret"}, "default", "key"}};
+    program.behaviour = [](const Call&) { return Answer(); };
+    program.put_widget("a");
+    program.connect();
+    program.world.run_for(1s);
+    program.put(std::string("{kind: Secret, metadata: {name: ") + name + "}}");
+    program.put("{kind: ConfigMap, metadata: {name: makes-the-shard-read-on}}");
+    program.world.run_for(1s);
+    program.decide(Call(program.open.begin()->second), {});
+    program.world.run_for(1s);
+    EXPECT_EQ(program.calls["a"], expected);
+  }
+}
+
+TEST(ExternalController, a_new_permission_takes_effect_at_once) {
+  FakeProgram program;
+  program.drop("ClusterRoleBinding", "site");
+  program.put_widget("a");
+  program.connect();
+  program.world.run_for(2min);
+  EXPECT_EQ(program.link->report().problem_reason, "Forbidden");
+  EXPECT_EQ(program.calls["a"], 0);
+  program.put(site_permissions);
+  program.world.run_for(200ms);
+  EXPECT_EQ(value_in(program, "a"), "1");
+  EXPECT_EQ(program.link->report().problem_reason, "");
+}
+
+TEST(ExternalController, bad_answers_hurt_only_their_objects) {
+  FakeProgram program;
+  program.behaviour = [](const Call& call) -> Answer {
+    auto decision = FakeProgram::wanting(call.name, "1");
+    if (call.name == "error") decision.outcome = std::string("no\nway");
+    if (call.name == "nonsense") decision.outcome = external::Desired{{"{{{"}};
+    if (call.name == "path") decision.actors = {{"../x", "type", "{}"}};
+    return call.name == "silent" ? Answer() : decision;
+  };
+  for (const char* name : {"error", "good", "nonsense", "path", "silent"}) program.put_widget(name);
+  program.connect();
+  program.world.run_for(1s);
+  EXPECT_EQ(value_in(program, "good"), "1");
+  program.world.run_for(5min);
+  EXPECT_EQ(program.failing(),
+            "error: ProgramFailed, nonsense: InvalidDecision, path: InvalidDecision, "
+            "silent: NoAnswer");
+  EXPECT_EQ(program.link->report().failing.at(0).message, "no way");
+  for (const auto& [name, calls] : program.calls) EXPECT_LT(calls, 25) << name;
+  std::set<std::string> events;
+  for (const auto& event : program.world.model().view().list<core::Event>("default"))
+    events.insert(event->reason);
+  EXPECT_EQ(events, (std::set<std::string>{"InvalidDecision", "NoAnswer", "ReconcileFailed"}));
+  // A late answer is ignored.
+  program.decide(Call(program.open.begin()->second), FakeProgram::wanting("silent", "late"));
+  program.drop("Widget", "error");
+  program.world.run_for(1s);
+  EXPECT_EQ(value_in(program, "silent"), "");
+  EXPECT_EQ(program.link->report().failing_count, 3u);
+}
+
+TEST(ExternalController, pipelines_a_bounded_number_and_waits_for_a_program_that_works_in_order) {
+  FakeProgram program;
+  program.behaviour = [](const Call&) { return Answer(); };
+  for (int i = 0; i < 70; ++i) program.put_widget("w" + std::to_string(i));
+  program.connect();
+  program.world.run_for(1s);
+  EXPECT_EQ(program.open.size(), QueueBounds().in_hand_max);
+  while (!program.open.empty()) {
+    program.decide(Call(program.open.begin()->second), {});
+    program.world.run_for(500ms);
+  }
+  EXPECT_EQ(program.link->report().reconciles, 70u);
+  EXPECT_EQ(program.link->report().errors, 0u);
+}
+
+TEST(ExternalController, refuses_a_second_open_read) {
+  FakeProgram program;
+  program.behaviour = [](const Call&) { return Answer(); };
+  program.put_widget("a");
+  program.connect();
+  program.world.run_for(1s);
+  const external::Read read{program.open.begin()->first, {"v1", "Secret"}};
+  EXPECT_TRUE(program.link->deliver(read).ok());
+  EXPECT_EQ(program.link->deliver(read).code(), Code::bad_request);
+}
+
+TEST(ExternalController, a_circuit_breaker_slows_endless_writes_until_the_spec_changes) {
+  FakeProgram program;
+  bool settles = false;
+  program.behaviour = [&](const Call& call) {
+    return FakeProgram::wanting(call.name, settles ? "x" : std::to_string(call.request.id));
+  };
+  program.put_widget("a");
+  program.connect();
+  program.world.run_for(2min);
+  EXPECT_EQ(program.failing(), "a: WritesWithoutEnd");
+  EXPECT_LT(program.calls["a"], 50);
+  settles = true;
+  program.put_widget("a", 2);
+  program.world.run_for(200ms);
+  EXPECT_EQ(value_in(program, "a"), "x");
+  EXPECT_EQ(program.failing(), "");
+}
+
+TEST(ExternalController, an_object_that_crashes_the_program_lets_the_others_go_first) {
+  FakeProgram program;
+  bool crashed = false;
+  program.behaviour = [&](const Call& call) {
+    crashed |= call.name == "a-poison";
+    return crashed ? Answer() : FakeProgram::wanting(call.name, "1");
+  };
+  program.put_widget("a-poison");
+  for (int i = 0; i < 20; ++i) program.put_widget("w" + std::to_string(i));
+  for (int session = 0; session < 5; ++session) {
+    crashed = false;
+    program.connect();
+    for (int i = 0; i < 1000 && !crashed; ++i) program.world.run_for(10ms);
+    program.options.suspects = program.disconnect().failing;
+  }
+  for (int i = 0; i < 20; ++i) EXPECT_EQ(value_in(program, "w" + std::to_string(i)), "1");
+  ASSERT_EQ(program.options.suspects.size(), 1u);
+  EXPECT_EQ(program.options.suspects[0].name, "a-poison");
+  EXPECT_GE(program.options.suspects[0].crashes, 4u);
+  EXPECT_EQ(program.world.system().tree("n1/controllers/site").size(), 0u);
+}
+
+TEST(ExternalController, ignores_a_decision_of_an_earlier_epoch) {
+  FakeProgram program;
+  program.behaviour = [](const Call&) { return Answer(); };
+  program.put_widget("a");
+  program.connect();
+  program.world.run_for(1s);
+  const Call old = program.open.begin()->second;
+  program.world.crash_controllers();
+  program.world.run_for(1s);
+  EXPECT_EQ(program.epochs, (std::vector<uint64_t>{1, 2}));
+  program.decide(old, FakeProgram::wanting("a", "old"));
+  program.world.run_for(1s);
+  EXPECT_EQ(value_in(program, "a"), "");
+  program.decide(Call(program.open.begin()->second), FakeProgram::wanting("a", "new"));
+  program.world.run_for(1s);
+  EXPECT_EQ(value_in(program, "a"), "new");
+}
+
+TEST(ExternalController, does_not_lead_where_it_may_not_host) {
+  FakeProgram program;
+  program.options.may_host = [](const store::Snapshot&) { return false; };
+  program.connect();
+  program.world.run();
+  EXPECT_EQ(program.world.proposals(), 0u);
+}
+
+TEST(ExternalController, rests_while_its_controller_object_is_quarantined) {
+  FakeProgram program;
+  objects::StoredQuarantine stored{{"site-controller", "shoal.dev/controllers/site"}};
+  stored.record.strikes.resize(objects::strikes_until_quarantine);
+  stored.revision = program.world.model().commit(stored.replace_with(stored.record)).last;
+  program.put_widget("a");
+  program.connect();
+  program.world.run();
+  EXPECT_EQ(program.link->report().problem_reason, "Quarantined");
+  EXPECT_EQ(program.calls["a"], 0);
+  program.world.model().commit(stored.remove());
+  program.world.run();
+  EXPECT_EQ(value_in(program, "a"), "1");
+}
+
+TEST(CpuShare, long_steps_get_a_quarter_of_a_thread_and_short_ones_all_of_it) {
+  const auto busy_percent = [](Duration step) {
+    CpuShare share;
+    Duration busy{};
+    for (MonoTime now(1s); now < MonoTime(101s); now += step, busy += step) {
+      now += share.delay(now);
+      share.charge(now, step);
+    }
+    return busy / 1s;
+  };
+  EXPECT_EQ(busy_percent(1ms), 100);
+  EXPECT_EQ(busy_percent(50ms), 25);
+}
+
+TEST(Excerpt, is_short_valid_text) {
+  std::string umlauts;
+  for (int i = 0; i < 300; ++i) umlauts += "ä";
+  EXPECT_EQ(excerpt(umlauts), umlauts.substr(0, 508) + "...");
+  EXPECT_EQ(excerpt("a\x1b[0m\xff"), "a [0m\xef\xbf\xbd");
+}
+
+int shard_named_reconciles = 0;
+
+TEST(Workloads, an_object_may_have_the_name_of_a_shard) {
+  const ControllerRow row{
+      .name = "any",
+      .primaries = {&objects::View::kind_of<core::Namespace>()},
+      .reconcile = [](const objects::View&, const ObjectName& name, const Inputs&) {
+        shard_named_reconciles += name.name == "shard-0";
+        return objects::Plan();
+      }};
+  World world({&row, 1});
+  core::Namespace object;
+  object.metadata.name = "shard-0";
+  world.model().put(*row.primaries[0], schema::Box::of(std::move(object)));
+  shard_named_reconciles = 0;
+  world.run();
+  EXPECT_EQ(shard_named_reconciles, 1);
+}
+
+}  // namespace
+}  // namespace shoal::controllers::testing

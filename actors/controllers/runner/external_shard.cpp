@@ -1,0 +1,310 @@
+#include "actors/controllers/runner/external_shard.hpp"
+
+#include <algorithm>
+
+#include "actors/controllers/runner/proxy_actor.hpp"
+#include "actors/controllers/runner/switchboard.hpp"
+#include "schema/kinds/common/meta.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/key.hpp"
+
+namespace shoal::controllers {
+namespace {
+
+constexpr Duration publish_delay = 100ms, health_sweep_period = 10s;
+constexpr Duration proxy_start_deadline = 30s, proxy_start_retry = 10ms;
+constexpr std::string_view definitions_resource = "apiextensions.k8s.io/customresourcedefinitions/";
+constexpr std::string_view permission_resources[] = {
+    "/serviceaccounts/", "rbac.authorization.k8s.io/roles/",
+    "rbac.authorization.k8s.io/rolebindings/", "rbac.authorization.k8s.io/clusterroles/",
+    "rbac.authorization.k8s.io/clusterrolebindings/"};
+
+std::string_view group_in(std::string_view api_version) {
+  const size_t slash = api_version.find('/');
+  return slash == api_version.npos ? std::string_view() : api_version.substr(0, slash);
+}
+
+// The beginning of a deletion counts too.
+bool has_new_spec(const ObjectChange& change) {
+  if (!change.before || !change.after) return true;
+  const auto& before = objects::metadata_of(*change.kind, *change.before);
+  const auto& after = change.metadata();
+  return before.generation != after.generation ||
+         before.deletionTimestamp.is_zero() != after.deletionTimestamp.is_zero();
+}
+
+}  // namespace
+
+ExternalShard::ExternalShard(Context& context, WorkQueue& queue, std::shared_ptr<Switchboard> board,
+                             SupervisorRef supervisor)
+    : context_(context),
+      queue_(queue),
+      board_(std::move(board)),
+      supervisor_(std::move(supervisor)),
+      health_(board_->options.bounds.write_burst_max),
+      report_(board_->report()),
+      suspects_(report_.failing) {
+  std::erase_if(suspects_, [](const FailingObject& each) { return each.crashes == 0; });
+  for (const auto& suspect : suspects_) health_.suspect(suspect);
+}
+
+ExternalShard::~ExternalShard() {
+  stand_by();
+}
+
+bool ExternalShard::may_host(const store::Snapshot& snapshot) const {
+  const auto& allowed = board_->options.may_host;
+  return !board_->outlet.closed() && (!allowed || allowed(snapshot));
+}
+
+void ExternalShard::lead(ShardEpoch epoch) {
+  board_->outlet.set_epoch(epoch.value);
+  publish();
+}
+
+void ExternalShard::stand_by() {
+  board_->outlet.set_epoch(0);
+  board_->reconciles.clear();
+  stop_proxies(board_->actors.clear());
+  publish();
+}
+
+bool ExternalShard::follow(const objects::View& view, const objects::Quarantine& quarantine) {
+  for (const auto& name : board_->actors.take_changed()) queue_.add(name, context_.now());
+  const bool quarantined = quarantine.skips(board_->controller_key);
+  if (std::exchange(quarantined_, quarantined) != quarantined) publish_later();
+  const bool kinds = follow_kinds(view), permissions = follow_permissions(view);
+  if (kinds || permissions) {
+    reach_ = decision::check_reach(board_->scope, view);
+    publish_later();
+  }
+  if (primary_ && !suspects_.empty()) delay_suspects();
+  return kinds || permissions;
+}
+
+// They come one after the other, so that the next crash singles one out. The first one of the list
+// is the likeliest cause, and comes last.
+void ExternalShard::delay_suspects() {
+  const auto suspects = std::exchange(suspects_, {});
+  const int64_t count = suspects.size();
+  for (int64_t place = count; const auto& suspect : suspects) {
+    const ObjectName name{primary_, suspect.namespace_, suspect.name};
+    const Duration rest = health_.suspect(suspect);
+    known_.insert(name);
+    queue_.rest_until(name, context_.now() + rest + rest * --place / count);
+  }
+}
+
+bool ExternalShard::follow_kinds(const objects::View& view) {
+  auto table = view.kinds();
+  if (table == table_) return false;
+  table_ = std::move(table);
+  const auto& spec = board_->scope.spec;
+  std::vector<external::ControllerKind> names = {spec.primary};
+  names.insert(names.end(), spec.children.begin(), spec.children.end());
+  const auto before = std::exchange(served_, {});
+  primary_ = nullptr;
+  watched_.clear();
+  child_prefixes_.clear();
+  missing_kind_.clear();
+  resources_ = store::Resources::of(definitions_resource);
+  for (const auto resource : permission_resources) resources_.add(store::Resources::of(resource));
+  for (const auto& name : names) {
+    const auto kind = decision::find_kind(view, name.apiVersion, name.kind);
+    const bool is_primary = served_.empty();
+    served_.push_back(kind.ok() ? *kind : nullptr);
+    if (!kind.ok() && missing_kind_.empty()) missing_kind_ = kind.status().message();
+    const auto stored =
+        kind.ok() ? view.find_stored_kind((*kind)->group, (*kind)->plural) : nullptr;
+    if (!stored) continue;
+    const std::string prefix = objects::prefix_of(*stored, {});
+    watched_.emplace_back(prefix, stored);
+    resources_.add(store::Resources::of(prefix));
+    if (is_primary)
+      primary_ = stored;
+    else
+      child_prefixes_.insert(prefix);
+  }
+  publish_later();
+  return served_ != before;
+}
+
+bool ExternalShard::follow_permissions(const objects::View& view) {
+  Revision changed;
+  for (const auto resource : permission_resources)
+    changed = std::max(changed, view.snapshot().last_change(store::Resources::place_of(resource)));
+  if (std::exchange(permissions_changed_, changed) == changed) return false;
+  const uint64_t permissions = decision::permissions_of(board_->scope, view);
+  return std::exchange(permissions_, permissions) != permissions;
+}
+
+schema::KindPtr ExternalShard::watched_kind(std::string_view key) const {
+  for (const auto& [prefix, kind] : watched_)
+    if (key.starts_with(prefix)) return kind;
+  return nullptr;
+}
+
+// The reference may name another version of the primary kind.
+void ExternalShard::add_owner(const meta::ObjectMeta& child, std::vector<ObjectName>& out) const {
+  for (const auto& owner : child.ownerReferences)
+    if (owner.controller.value_or(false) && owner.kind == primary_->kind &&
+        group_in(owner.apiVersion) == primary_->group &&
+        !(primary_->namespaced && child.namespace_.empty()) &&
+        owner.name.find('/') == owner.name.npos)
+      out.push_back({primary_, primary_->namespaced ? child.namespace_ : "", owner.name});
+}
+
+std::vector<ObjectName> ExternalShard::keys_to_enqueue(const ObjectChange& change) {
+  std::vector<ObjectName> names;
+  if (!primary_) return names;
+  if (change.kind == primary_) {
+    const auto& metadata = change.metadata();
+    names.push_back({primary_, metadata.namespace_, metadata.name});
+    if (has_new_spec(change) && health_.note_new_spec({metadata.namespace_, metadata.name}))
+      queue_.rest_until(names.back(), context_.now());
+  }
+  if (change.kind != primary_ || child_prefixes_.contains(watched_.front().first))
+    for (const auto& box : {change.before, change.after})
+      if (box) add_owner(objects::metadata_of(*change.kind, *box), names);
+  std::erase_if(names, [&](const auto& name) { return !board_->scope.covers(name.namespace_); });
+  return names;
+}
+
+std::vector<ObjectName> ExternalShard::primaries(const objects::View& view) const {
+  std::vector<ObjectName> names;
+  if (primary_) names = all_primaries({.primaries = {primary_.get()}}, view);
+  std::erase_if(names, [&](const auto& name) { return !board_->scope.covers(name.namespace_); });
+  names.insert(names.end(), known_.begin(), known_.end());
+  return names;
+}
+
+bool ExternalShard::may_propose(size_t units_in_flight, size_t bytes_in_flight) const {
+  const auto& bounds = board_->options.bounds;
+  return units_in_flight < bounds.units_in_flight_max &&
+         bytes_in_flight < bounds.bytes_in_flight_max;
+}
+
+ActorTable::Changes ExternalShard::set_actors(const ObjectName& name, const Finished& finished) {
+  const ProgramResult& result = finished.result;
+  // Without a decision, only the actors of a predecessor with the same name are stopped.
+  if (!result.gone && !result.decided && !board_->actors.has_others(name, finished.uid)) return {};
+  const bool may_add = result.actors_start == ActorsStart::now ||
+                       (result.actors_start == ActorsStart::if_committed && finished.complete);
+  auto changes = board_->actors.set(name, finished.uid, result.actors, may_add);
+  stop_proxies(changes.removed);
+  for (const auto& proxy : changes.added) start_proxy(proxy);
+  return changes;
+}
+
+// A start fails while the proxy of the last actor with this path is still ending.
+void ExternalShard::start_proxy(const Proxy& proxy) {
+  if (!board_->actors.has(proxy)) return;
+  auto spec = worker<ProxyActor>(proxy.path, proxy.ref, board_, proxy.path,
+                                 Ref<ControllerMail>(context_.mailbox()));
+  spec.restart(Restart::transient);
+  auto started = reply_here<Done>(context_, proxy_start_deadline, [this, proxy](Result<Done> done) {
+    if (done.ok() || !board_->actors.has(proxy)) return;
+    stop_proxies({proxy.path});
+    context_.later(
+        proxy_start_retry, [this, proxy] { start_proxy(proxy); }, "start actor");
+  });
+  (void)supervisor_.send(StartChild{std::move(spec), std::move(started)});
+}
+
+void ExternalShard::stop_proxies(const std::vector<std::string>& paths) {
+  for (const auto& path : paths) (void)supervisor_.send(StopChild{path, {}});
+}
+
+void ExternalShard::find_failure(const ObjectName& name, const Finished& finished,
+                                 const Status& of_actors, ObjectHealth::Reconciled& out) const {
+  out.reason = finished.result.failure_reason;
+  out.message = finished.result.failure_message;
+  if (!out.reason.empty()) return;
+  if (!finished.last.reasons.empty()) {
+    const auto& [why, status] = finished.last.reasons.front();
+    out.reason = status.code() == Code::forbidden ? "Forbidden"
+                 : status.code() == Code::bad_request || status.code() == Code::too_large
+                     ? "InvalidDecision"
+                     : "WriteRefused";
+    out.message = (why.empty() ? "" : why + ": ") + status.message();
+    out.transient = status.code() == Code::conflict;
+    return;
+  }
+  if (!of_actors.ok()) out.message = of_actors.message();
+  for (const auto& actor : board_->actors.states(name, finished.uid))
+    if (!actor.failure.empty()) out.message = "the actor " + actor.name + ": " + actor.failure;
+  if (!out.message.empty()) out.reason = "ActorFailed";
+}
+
+std::optional<objects::Report> ExternalShard::finish(const ObjectName& name,
+                                                     const Finished& finished,
+                                                     WorkQueue::Done& done) {
+  const ObjectHealth::Key key{name.namespace_, name.name};
+  const ProgramResult& result = finished.result;
+  const auto actors = set_actors(name, finished);
+  publish_later();
+  if (result.gone) {
+    known_.erase(name);
+    health_.forget(key);
+    board_->remember(name, {});
+    return std::nullopt;
+  }
+  // The program's next decision depends on its writes and on the states of its actors.
+  done.progress =
+      finished.wrote || actors.configured || !actors.added.empty() || !actors.removed.empty();
+  done.failed |= !result.failure_reason.empty() || !actors.refusal.ok();
+  ObjectHealth::Reconciled reconciled{.answered = result.failure_reason != no_answer_reason,
+                                      .wrote = done.progress,
+                                      .edits_spec = result.edits_object};
+  find_failure(name, finished, actors.refusal, reconciled);
+  for (const auto& fight : result.fights)
+    reconciled.fights.push_back({name.namespace_, name.name, excerpt(fight.object),
+                                 excerpt(fight.field), excerpt(fight.manager)});
+  const std::string reason_before = health_.trouble_of(key).reason;
+  done.rest = health_.note(key, std::move(reconciled), context_.now());
+  ++report_.reconciles;
+  report_.writes += finished.last.committed;
+  report_.errors += done.failed;
+  // The next crash may come at once, and must not find this object among the suspects.
+  const auto suspected = [&](const FailingObject& each) {
+    return each.crashes > 0 && each.name == name.name && each.namespace_ == name.namespace_;
+  };
+  if (std::ranges::any_of(report_.failing, suspected)) publish();
+  const FailingObject trouble = health_.trouble_of(key);
+  // The program's own errors and the quarantine have their Events already.
+  const bool known = trouble.reason == reason_before || trouble.reason == "ProgramFailed" ||
+                     trouble.reason == "Quarantined";
+  if (trouble.reason.empty() || known) return std::nullopt;
+  return objects::Report{true, trouble.reason, trouble.message};
+}
+
+void ExternalShard::publish() {
+  report_.epoch = board_->outlet.epoch();
+  report_.problem_reason = quarantined_            ? "Quarantined"
+                           : missing_kind_.empty() ? ""
+                                                   : "KindNotFound";
+  report_.problem_message =
+      quarantined_ ? "shoald has failed on answers of the program, so it reconciles no object; "
+                     "see the Events of the Controller"
+                   : missing_kind_;
+  if (report_.problem_reason.empty() && !reach_.ok()) {
+    report_.problem_reason = "Forbidden";
+    report_.problem_message = reach_.message();
+  }
+  health_.describe(report_);
+  board_->publish(report_);
+}
+
+void ExternalShard::publish_later() {
+  if (std::exchange(publishing_, true)) return;
+  const auto due = [this] {
+    publishing_ = false;
+    publish();
+    if (context_.now() < next_sweep_) return;
+    next_sweep_ = context_.now() + health_sweep_period;
+    health_.sweep(context_.now());
+  };
+  context_.later(publish_delay, due, "report");
+}
+
+}  // namespace shoal::controllers

@@ -1,0 +1,88 @@
+#pragma once
+// ExternalShard is the part of a ControllerActor that only an external controller needs. It follows
+// the definitions of the controller's kinds and its permissions, starts and stops its long-lived
+// actors, lets objects rest that are in trouble, and writes the ControllerReport. The program leads
+// from lead() until stand_by() or the destructor. Only that actor uses it.
+
+#include <set>
+
+#include "actors/controllers/runner/actor_table.hpp"
+#include "actors/controllers/runner/messages.hpp"
+#include "actors/controllers/runner/object_health.hpp"
+#include "actors/runtime/supervision/supervisor.hpp"
+#include "storage/objects/quarantine.hpp"
+
+namespace shoal::controllers {
+
+class ExternalShard {
+ public:
+  // `context` and `queue` are those of the actor.
+  ExternalShard(Context& context, WorkQueue& queue, std::shared_ptr<Switchboard> board,
+                SupervisorRef supervisor);
+  ~ExternalShard();
+
+  bool may_host(const store::Snapshot& snapshot) const;
+  void lead(ShardEpoch epoch);
+  void stand_by();
+
+  // Returns true if all objects must be reconciled, because kinds or permissions have changed. Also
+  // enqueues the objects whose actors have news.
+  bool follow(const objects::View& view, const objects::Quarantine& quarantine);
+  bool quarantined() const { return quarantined_; }  // no object may be reconciled
+  const store::Resources& resources() const { return resources_; }
+  // Returns the stored form of the primary kind or of a kind of children, or null.
+  schema::KindPtr watched_kind(std::string_view key) const;
+  std::vector<ObjectName> keys_to_enqueue(const ObjectChange& change);
+  // Also returns objects that were deleted since their last reconcile.
+  std::vector<ObjectName> primaries(const objects::View& view) const;
+
+  void begin(const ObjectName& name) { known_.insert(name); }
+  bool may_propose(size_t units_in_flight, size_t bytes_in_flight) const;
+  struct Finished {
+    const Uid& uid;
+    const ProgramResult& result;
+    const LastPlan& last;
+    bool wrote = false;
+    bool complete = false;  // all units were committed
+  };
+  // Corrects `done` for the work queue. Returns an Event if the object has a new kind of trouble.
+  std::optional<objects::Report> finish(const ObjectName& name, const Finished& finished,
+                                        WorkQueue::Done& done);
+
+ private:
+  void delay_suspects();
+  bool follow_kinds(const objects::View& view);
+  bool follow_permissions(const objects::View& view);
+  void add_owner(const meta::ObjectMeta& child, std::vector<ObjectName>& out) const;
+  ActorTable::Changes set_actors(const ObjectName& name, const Finished& finished);
+  void start_proxy(const Proxy& proxy);
+  void stop_proxies(const std::vector<std::string>& paths);
+  void find_failure(const ObjectName& name, const Finished& finished, const Status& of_actors,
+                    ObjectHealth::Reconciled& out) const;
+  void publish();
+  void publish_later();
+
+  Context& context_;
+  WorkQueue& queue_;
+  std::shared_ptr<Switchboard> board_;
+  SupervisorRef supervisor_;
+  std::shared_ptr<const KindTable> table_;  // that the kinds were found in
+  schema::KindPtr primary_;
+  std::vector<schema::KindPtr> served_;                           // of the spec; null: missing
+  std::vector<std::pair<std::string, schema::KindPtr>> watched_;  // with the prefix of their keys
+  std::set<std::string, std::less<>> child_prefixes_;
+  std::string missing_kind_;  // why a kind cannot be used
+  store::Resources resources_;
+  Revision permissions_changed_;
+  uint64_t permissions_ = 0;
+  Status reach_;  // see decision::check_reach()
+  bool quarantined_ = false;
+  std::set<ObjectName> known_;  // the objects that may have actors or trouble
+  ObjectHealth health_;
+  ControllerReport report_;
+  std::vector<FailingObject> suspects_;  // until the primary kind is known
+  bool publishing_ = false;
+  MonoTime next_sweep_{};
+};
+
+}  // namespace shoal::controllers

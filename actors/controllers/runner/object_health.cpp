@@ -1,0 +1,135 @@
+#include "actors/controllers/runner/object_health.hpp"
+
+#include <algorithm>
+
+#include "schema/base/json/parse.hpp"
+
+namespace shoal::controllers {
+namespace {
+
+constexpr size_t excerpt_bytes_max = 512;
+constexpr Duration write_price = 1s;
+// After one crash, most suspects are innocent. They only let some other objects go first.
+constexpr Duration first_crash_rest = 100ms;
+
+Duration doubled_rest(uint32_t times, Duration max) {
+  if (times == 0) return {};
+  return std::min<Duration>(1s * (1 << std::min(times - 1, 10u)), max);
+}
+
+}  // namespace
+
+std::string excerpt(std::string_view text) {
+  const bool cut = text.size() > excerpt_bytes_max;
+  std::string out = json::repair_utf8(text.substr(0, excerpt_bytes_max));
+  if (cut || out.size() > excerpt_bytes_max) {
+    size_t end = excerpt_bytes_max - 3;
+    while ((uint8_t(out[end]) & 0xc0) == 0x80) --end;
+    out.replace(end, out.npos, "...");
+  }
+  std::ranges::replace_if(
+      out, [](unsigned char c) { return c < 0x20 || c == 0x7f; }, ' ');
+  return out;
+}
+
+void ObjectHealth::update_troubled(const Key& key, const State& state) {
+  if (state.troubled())
+    troubled_[key] = &state;
+  else
+    troubled_.erase(key);
+}
+
+Duration ObjectHealth::note(const Key& key, Reconciled reconciled, MonoTime now) {
+  const bool failed = !reconciled.reason.empty();
+  if (!failed && !reconciled.wrote && reconciled.fights.empty() && !states_.contains(key))
+    return {};
+  State& state = states_[key];
+  state.failures = failed ? state.failures + 1 : 0;
+  if (reconciled.transient && state.failures < 2) reconciled.reason = reconciled.message = {};
+  state.reason = std::move(reconciled.reason);
+  state.message = excerpt(reconciled.message);
+  state.fights = std::move(reconciled.fights);
+  state.edits_spec |= reconciled.edits_spec;
+  state.unanswered = reconciled.answered ? 0 : state.unanswered + 1;
+  if (reconciled.answered) state.crashes = 0;
+  if (!reconciled.wrote) {
+    if (!failed) state.trips = 0;
+  } else if (state.trips > 0 || state.writes_paid_at >= now + write_burst_max_ * write_price) {
+    ++state.trips;
+  } else {
+    state.writes_paid_at = std::max(state.writes_paid_at, now) + write_price;
+  }
+  update_troubled(key, state);
+  return std::max(doubled_rest(state.unanswered, suspect_rest_max),
+                  doubled_rest(reconciled.wrote ? state.trips : 0, breaker_rest_max));
+}
+
+Duration ObjectHealth::suspect(const FailingObject& object) {
+  const Key key{object.namespace_, object.name};
+  State& state = states_[key];
+  state.reason = object.reason;
+  state.message = object.message;
+  state.crashes = object.crashes;
+  update_troubled(key, state);
+  return object.crashes < 2 ? first_crash_rest : doubled_rest(object.crashes - 1, suspect_rest_max);
+}
+
+// A controller that changes the spec could otherwise end its own rests, or fight over the spec.
+bool ObjectHealth::note_new_spec(const Key& key) {
+  const auto found = states_.find(key);
+  if (found == states_.end() || found->second.edits_spec) return false;
+  State& state = found->second;
+  const bool rests = state.troubled();
+  state.writes_paid_at = {};
+  state.trips = 0;
+  update_troubled(key, state);
+  return rests;
+}
+
+void ObjectHealth::forget(const Key& key) {
+  troubled_.erase(key);
+  states_.erase(key);
+}
+
+void ObjectHealth::sweep(MonoTime now) {
+  std::erase_if(states_, [&](const auto& each) {
+    const State& state = each.second;
+    return !state.troubled() && state.failures == 0 && state.writes_paid_at <= now;
+  });
+}
+
+FailingObject ObjectHealth::trouble_of(const Key& key) const {
+  const auto found = troubled_.find(key);
+  if (found == troubled_.end()) return {};
+  const State& state = *found->second;
+  FailingObject object{key.first, key.second, state.reason, state.message, state.crashes};
+  if (!object.reason.empty()) return object;
+  if (state.fights.empty()) {
+    object.reason = "WritesWithoutEnd";
+    object.message =
+        "every reconcile of this object writes something, so it is reconciled less often; the same "
+        "state must give the same decision, without timestamps, counters or random names";
+  } else {
+    const FieldFight& fight = state.fights.front();
+    object.reason = "FieldFight";
+    object.message = excerpt("the controller and " + fight.manager + " keep changing " +
+                             fight.field + " of " + fight.object + "; leave it to one of them");
+  }
+  return object;
+}
+
+void ObjectHealth::describe(ControllerReport& report) const {
+  report.failing_count = 0;
+  report.failing.clear();
+  report.fights.clear();
+  for (const bool crashed : {true, false})
+    for (const auto& [key, state] : troubled_) {
+      if ((state->crashes > 0) != crashed) continue;
+      for (const auto& fight : state->fights)
+        if (report.fights.size() < reported_objects_max) report.fights.push_back(fight);
+      if (state->reason.empty() && state->trips == 0) continue;
+      if (++report.failing_count <= reported_objects_max) report.failing.push_back(trouble_of(key));
+    }
+}
+
+}  // namespace shoal::controllers

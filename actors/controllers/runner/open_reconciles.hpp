@@ -1,0 +1,56 @@
+#pragma once
+// OpenReconciles lists the reconciles that wait for the program, and passes its reads and decisions
+// to their workload actors. It admits one read at a time and one decision for each, so a program
+// cannot fill their mailboxes. Thread safe.
+
+#include <map>
+#include <mutex>
+
+#include "actors/controllers/runner/controllers.capnp.hpp"
+#include "actors/controllers/runner/outlet.hpp"
+#include "schema/actor/ref.hpp"
+
+namespace shoal::controllers {
+
+class OpenReconciles {
+ public:
+  explicit OpenReconciles(const Outlet& outlet) : outlet_(outlet) {}
+
+  // For workload actors. open() sends the message and returns its id, or 0 if the epoch has ended.
+  uint64_t open(uint64_t epoch, const ObjectName& name, Ref<WorkloadMail> workload,
+                external::Reconcile message);
+  void answer_read(external::Objects message);
+  void abandon(uint64_t id);
+  // Changes whenever the program works on this reconcile or ends an older one.
+  uint64_t progress(uint64_t id) const;
+  // The size of the objects that the program may not have received yet.
+  size_t unanswered_bytes() const;
+  bool is_oldest(uint64_t id) const;
+
+  // For the session.
+  Status deliver(external::Read read);
+  void deliver(external::Decision decision);
+
+  // Abandons all reconciles, and returns their objects; the oldest first.
+  std::vector<ObjectName> clear();
+
+ private:
+  struct Open {
+    uint64_t epoch = 0;
+    ObjectName name;
+    Ref<WorkloadMail> workload;
+    size_t bytes = 0;  // of the last message to the program
+    uint32_t reads = 0;
+    bool reading = false;
+    uint64_t progress = 0;
+  };
+  void set_bytes(Open& open, size_t bytes);
+
+  const Outlet& outlet_;
+  mutable std::mutex mutex_;
+  std::map<uint64_t, Open> open_;
+  uint64_t last_id_ = 0;
+  size_t bytes_ = 0;
+};
+
+}  // namespace shoal::controllers

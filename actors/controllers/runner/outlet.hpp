@@ -1,0 +1,59 @@
+#pragma once
+// Outlet passes messages to the program of an external controller. Each message belongs to an epoch
+// of the shard, and is dropped unless the program leads in that epoch. So the program gets nothing
+// of an earlier epoch after `standBy` or `lead`. Thread safe.
+
+#include <algorithm>
+#include <functional>
+#include <mutex>
+
+#include "actors/controllers/protocol/external.capnp.hpp"
+
+namespace shoal::controllers {
+
+// The ids of reconciles and actors begin with their epoch. An answer that was under way when the
+// epoch or the link changed therefore matches nothing.
+inline constexpr int id_epoch_shift = 40;
+inline uint64_t next_id(uint64_t last, uint64_t epoch) {
+  return std::max(last, epoch << id_epoch_shift) + 1;
+}
+
+class Outlet {
+ public:
+  explicit Outlet(std::function<void(external::ToProgram)> send) : send_(std::move(send)) {}
+
+  // 0: the program stands by.
+  void set_epoch(uint64_t epoch) {
+    const std::lock_guard lock(mutex_);
+    if (!send_ || epoch == epoch_) return;
+    epoch_ = epoch;
+    epoch ? send_(external::Lead{epoch}) : send_(external::StandBy{});
+  }
+  uint64_t epoch() const {
+    const std::lock_guard lock(mutex_);
+    return epoch_;
+  }
+  // Returns false if the message is dropped.
+  bool send(uint64_t epoch, external::ToProgram message) const {
+    const std::lock_guard lock(mutex_);
+    if (epoch == 0 || epoch != epoch_) return false;
+    send_(std::move(message));
+    return true;
+  }
+  void close() {
+    const std::lock_guard lock(mutex_);
+    send_ = nullptr;
+    epoch_ = 0;
+  }
+  bool closed() const {
+    const std::lock_guard lock(mutex_);
+    return !send_;
+  }
+
+ private:
+  mutable std::mutex mutex_;
+  std::function<void(external::ToProgram)> send_;
+  uint64_t epoch_ = 0;
+};
+
+}  // namespace shoal::controllers

@@ -1,0 +1,41 @@
+#pragma once
+// Subscriptions lists the shards whose watched kinds change at run time, so that they are notified
+// of changes like the others. Thread safe.
+
+#include <atomic>
+#include <map>
+#include <mutex>
+
+#include "schema/actor/notifier.hpp"
+#include "storage/store/resources.hpp"
+
+namespace shoal::controllers {
+
+class Subscriptions {
+ public:
+  // `owner` is any address that identifies the subscriber.
+  void set(const void* owner, const store::Resources& wanted, Notifier notifier) {
+    const std::lock_guard lock(mutex_);
+    all_.insert_or_assign(owner, std::pair(wanted, std::move(notifier)));
+    any_ = true;
+  }
+  void remove(const void* owner) {
+    if (!any_) return;
+    const std::lock_guard lock(mutex_);
+    all_.erase(owner);
+    any_ = !all_.empty();
+  }
+  void notify(const store::Resources& changed) const {
+    if (!any_) return;
+    const std::lock_guard lock(mutex_);
+    for (const auto& [owner, each] : all_)
+      if (each.first.meet(changed)) each.second.notify();
+  }
+
+ private:
+  std::atomic<bool> any_ = false;
+  mutable std::mutex mutex_;
+  std::map<const void*, std::pair<store::Resources, Notifier>> all_;
+};
+
+}  // namespace shoal::controllers

@@ -1,0 +1,40 @@
+#pragma once
+// Switchboard is the state that the actors of one external controller share with each other and
+// with its ProgramLink. It outlives their incarnations. Thread safe.
+
+#include <mutex>
+
+#include "actors/controllers/decision/decision.hpp"
+#include "actors/controllers/runner/actor_table.hpp"
+#include "actors/controllers/runner/cpu_share.hpp"
+#include "actors/controllers/runner/open_reconciles.hpp"
+
+namespace shoal::controllers {
+
+class Switchboard {
+ public:
+  explicit Switchboard(ExternalOptions options);
+
+  const decision::Scope scope;
+  // The key of the Controller object. A crash or a stall on something that the program has sent is
+  // charged to it, because the program may send the same for every object.
+  const std::string controller_key;
+  Outlet outlet;
+  const ExternalOptions options;  // without `send`, which the outlet has
+  OpenReconciles reconciles{outlet};
+  ActorTable actors{outlet, options.bounds};
+  CpuShare cpu;
+
+  ControllerReport report() const;
+  void publish(ControllerReport report);
+
+  decision::Memory memory_of(const ObjectName& name) const;
+  void remember(const ObjectName& name, decision::Memory memory);
+
+ private:
+  mutable std::mutex mutex_;
+  ControllerReport report_;
+  std::map<ObjectName, decision::Memory> memories_;  // only those that are not empty
+};
+
+}  // namespace shoal::controllers
