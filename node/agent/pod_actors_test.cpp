@@ -46,6 +46,15 @@ TEST_P(PodActors, exist_until_the_pod_has_ended) {
   EXPECT_EQ(paths_below_web(), Texts());
 }
 
+TEST_P(PodActors, of_a_simulated_pod_pass_init_containers_and_the_initial_delay) {
+  w.create("web",
+           "    readinessProbe: {tcpSocket: {port: 80}, initialDelaySeconds: 60}\n"
+           "  initContainers: [{name: init, image: any},\n"
+           "                   {name: sidecar, image: any, restartPolicy: Always}]\n");
+  w.pass(5s);
+  EXPECT_TRUE(w.replica.is_ready("web"));
+}
+
 TEST_P(PodActors, of_a_successor_with_the_same_name_are_new) {
   w.create("web", "    readinessProbe: {tcpSocket: {port: 80}}\n");
   w.pass(1s);

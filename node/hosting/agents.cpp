@@ -228,6 +228,10 @@ Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSet
   host.facts.kubelet_port = 0;
   host.facts.taints.clear();
   host.facts.provider_id.clear();
+  if (const int64_t cpus = options.simulated_cpus; cpus > 0) {
+    host.facts.cpu = api::Quantity::of(cpus);
+    host.facts.memory = api::Quantity::bytes(cpus * (int64_t{8} << 30));
+  }
   std::erase_if(host.facts.labels, [&](const auto& label) {
     return routing::is_ingress_label(label.first) ||
            options.registration.labels.contains(label.first);

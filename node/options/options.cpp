@@ -199,6 +199,8 @@ po::options_description described() {
                    "range of this node's pods (default: chosen from 10.244.0.0/14)")(
       "cgroup-root", text(), "cgroup of this node below every hierarchy (default: shoal)")(
       "simulated-nodes", po::value<uint32_t>(), "number of additional nodes to simulate")(
+      "simulated-cpus", po::value<uint32_t>(),
+      "CPUs of each of them, with 8 GiB of memory for each CPU (default: as this machine)")(
       "dev", po::bool_switch(),
       "run a single node for development, with all files in one private directory")(
       "default-not-ready-toleration-seconds", po::value<int64_t>(),
@@ -326,6 +328,8 @@ Status check(const Options& o) {
   if (o.edge && (o.init || o.witness))
     return wrong("edge", "cannot be given together with --init, --dev or --witness");
   if (o.simulated_nodes > 10000) return wrong("simulated-nodes", "at most 10000");
+  if (o.simulated_cpus > 0 && (o.simulated_nodes == 0 || o.simulated_cpus > 4096))
+    return wrong("simulated-cpus", "at most 4096, and only together with --simulated-nodes");
   if (auto limits = disk_pressure::check_limits(o.disk_limits); !limits.ok())
     return wrong("disk-critical", limits.message());
   if (o.log_kept.bytes.value_or(log_kept_min) < log_kept_min)
@@ -512,6 +516,7 @@ Result<Options> from_flags(const po::variables_map& given) {
   o.api_only = given["api-only"].as<bool>();
   o.unsafe_no_fsync = given["unsafe-no-fsync"].as<bool>();
   if (given.count("simulated-nodes")) o.simulated_nodes = given["simulated-nodes"].as<uint32_t>();
+  if (given.count("simulated-cpus")) o.simulated_cpus = given["simulated-cpus"].as<uint32_t>();
   SHOAL_TRY(set_tls_names(given, o));
   SHOAL_TRY(set_network_and_volumes(given, o));
   SHOAL_TRY(set_pod_options(given, o));

@@ -83,6 +83,7 @@ struct Options {
   std::optional<Ipv4Range> service_range;  // of ClusterIPs, for a new cluster; default 10.96.0.0/16
   std::string cgroup_root = "shoal";       // parent of the pods' cgroups, in each cgroup hierarchy
   uint32_t simulated_nodes = 0;            // additional nodes that this process simulates
+  uint32_t simulated_cpus = 0;             // of each of them; 0: they are as large as this machine
   bool witness = false;                    // only votes in Raft: no state, no API, no pods
   bool edge = false;                       // never gets a replica
   bool lease_bound_statefulsets = false;   // new pods of StatefulSets are lease-bound

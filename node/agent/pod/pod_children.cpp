@@ -98,7 +98,10 @@ ProbeMail PodChildren::order_for(const RunProbe* run, const core::Pod* pod) cons
   const core::Container& spec = *pod_.find_container(*pod, run->container);
   auto plan =
       std::make_shared<const ProbePlan>(plan_probe(spec, *probe_of(spec, run->kind), pod_.ip()));
-  return StartProbing{run->attempt, std::move(plan), run->first_at, run->verdict};
+  // A simulated container has no program that needs time to become ready.
+  const bool at_once = pod_.setup().simulated && run->kind != ProbeKind::liveness;
+  return StartProbing{run->attempt, std::move(plan), at_once ? pod_.context.now() : run->first_at,
+                      run->verdict};
 }
 
 void PodChildren::run_probes(const std::vector<RunProbe>& wanted, const core::Pod* pod) {

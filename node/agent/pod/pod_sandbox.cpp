@@ -80,6 +80,9 @@ void PodSandbox::run(const core::Pod& pod) {
         created(made->ip);
       });
   runtime::SandboxSpec spec = sandbox_spec(pod, where);
+  for (const auto& init : pod.spec.initContainers)
+    if (pod_.setup().simulated && init.restartPolicy != "Always")
+      spec.annotations.emplace_back("shoal.dev/simulated-ends." + init.name, "true");
   if (const auto name = pod.spec.runtimeClassName.value_or("");
       pod_.node.runs_images && name != "") {
     const auto found = pod_.setup().view().get<runtime_class::RuntimeClass>("", name);

@@ -176,7 +176,8 @@ void SimulatedRuntime::on(const StartContainer& m) {
     if (fresh) {
       place->second.status.log_path = spec.log_path;
       place->second.status.image = spec.image;
-      if (pod->second.of_job) place->second.end = end_of(spec);
+      if (pod->second.of_job || scripted(pod->second.script, "ends", spec.name))
+        place->second.end = end_of(spec);
       begin({m.pod_uid, spec.name, spec.attempt}, pod->second, place->second);
     }
     m.reply.answer(std::string());

@@ -7,6 +7,7 @@
 // Annotations of a pod define how its containers behave. Times are in milliseconds. Without
 // annotations, containers start and run forever. Those of Jobs end at once; only the commands
 // "sleep SECONDS" and "sh -c 'exit CODE'" do what they say.
+//   shoal.dev/simulated-ends            they end like those of Jobs; set for init containers
 //   shoal.dev/simulated-pull-error      the image is missing, and pulls fail with this message
 //   shoal.dev/simulated-start-ms        how long a start takes
 //   shoal.dev/simulated-start-error     every start fails with this message
