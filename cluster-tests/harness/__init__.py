@@ -6,6 +6,7 @@
     local_nodes     a base class for tests that start a LocalCluster each
     shoald_node     Node: one shoald, started with flags as on a real machine
     group           Group: a base class for tests that kill, stop and damage several such nodes
+    controllers     creates, registers and starts controllers that run in their own processes
     api, waiting    a client of the API; waiting for conditions
     processes       finding processes, and what they have used
     programs        finding or building the programs under test

@@ -1,0 +1,23 @@
+# Controllers that run in their own processes, against local clusters.
+set(python ${PROJECT_SOURCE_DIR}/tools/sdk/with_python python3 -B)
+foreach(topic bad_input examples failover run)
+  add_test(NAME controller_${topic} COMMAND ${python} ${topic}_test.py $<TARGET_FILE:shoal>
+           WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+  set_tests_properties(controller_${topic} PROPERTIES TIMEOUT 900)
+endforeach()
+foreach(topic permissions sessions)
+  add_test(NAME controller_${topic} COMMAND ${python} ${topic}_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal>
+           WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+  set_tests_properties(controller_${topic} PROPERTIES TIMEOUT 900)
+endforeach()
+
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
+set(tutorial ${Python3_EXECUTABLE} -B tutorial_test.py $<TARGET_FILE:shoal>)
+add_test(NAME controller_tutorial_cpp COMMAND ${tutorial} cpp WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+# With `tools/test --clients`: pip needs a network, and the pod needs a second compilation and containerd.
+add_test(NAME controller_tutorial_python CONFIGURATIONS Clients COMMAND ${tutorial} python
+         WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+add_test(NAME controller_pod CONFIGURATIONS Clients COMMAND ${Python3_EXECUTABLE} -B pod_test.py $<TARGET_FILE:shoal>
+         WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+set_tests_properties(controller_tutorial_cpp controller_tutorial_python controller_pod PROPERTIES TIMEOUT 1200)
+set_tests_properties(controller_tutorial_cpp controller_tutorial_python PROPERTIES RESOURCE_LOCK tutorial_cluster)

@@ -1,0 +1,99 @@
+"""shoal controller new, run and manifests."""
+import os
+import pathlib
+import re
+import signal
+import stat
+import subprocess
+
+import suite
+from harness.controllers import CONTROLLERS, Background, run
+from harness.processes import process_runs
+from harness.programs import ROOT
+from harness.waiting import PATIENCE_S, until
+
+
+class Run(suite.ControllerCase):
+    def setUp(self):
+        super().setUp()
+        self.shoal("new", self.name, "--lang", "python")
+        self.source = self.folder / self.name / f"{self.name}.py"
+        self.kind = self.name.replace("case-", "Case")
+        self.objects = f"/apis/example.com/v1/namespaces/{self.name}/{self.kind.lower()}s"
+        self.environment = {**self.cluster.environment, "KUBECONFIG": self.cluster.kubeconfig}
+
+    def shoal(self, *words):
+        return run(self.cluster.program, "controller", *words, cwd=self.folder)
+
+    def kubectl(self, *words, **options):
+        return run(ROOT / "tools/kubectl", "--cache-dir", self.folder / ".kubectl", *words, env=self.environment, **options)
+
+    def start(self, *flags):
+        started = Background([self.cluster.program, "controller", "run", f"./{self.name}", *flags],
+                             self.folder / f".run-{next(suite.NUMBERS)}", cwd=self.folder, env=self.environment)
+        self.addCleanup(started.end, signal.SIGTERM)
+        return started
+
+    def edit(self, old, new):
+        self.source.write_text(self.source.read_text().replace(old, new))
+
+    def expect_page(self, text):
+        until(f"the page is {text}", lambda: self.api.get(self.core + "/configmaps/blog")["data"]["index.html"] == text)
+
+    def test_new_overwrites_nothing(self):
+        self.source.write_text("mine")
+        done = subprocess.run([self.cluster.program, "controller", "new", self.name, "--lang", "cpp"], cwd=self.folder,
+                              capture_output=True, text=True, check=False)
+        self.assertEqual((done.returncode, self.source.read_text()), (1, "mine"))
+        self.assertEqual(list(self.folder.rglob("*.cpp")), [])
+
+    def test_run_follows_edits_and_crashes(self):
+        running = self.start()
+
+        def pid():
+            return int(re.findall(r"\(pid (\d+)\)", running.output())[-1])
+
+        running.wait_for("is active on n1")
+        self.api.call("POST", self.objects, {"apiVersion": "example.com/v1", "kind": self.kind,
+                                             "metadata": {"name": "blog"}, "spec": {"html": "hello"}})
+        self.expect_page("hello")
+        variables = pathlib.Path(f"/proc/{pid()}/environ").read_text()
+        token = pathlib.Path(re.search("SHOAL_TOKEN_FILE=([^\0]*)", variables).group(1))
+        self.assertEqual(stat.S_IMODE(token.stat().st_mode), 0o600)
+
+        self.edit("site.spec.html", "site.spec.html.upper(")
+        running.wait_for("the previous version keeps running")
+        self.assertTrue(process_runs(pid()))
+        self.edit("upper(", "upper(1)")
+        running.wait_for(f"{self.kind} {self.name}/blog fails: TypeError")
+        self.edit("upper(1)", "upper()")
+        self.expect_page("HELLO")
+
+        os.kill(pid(), signal.SIGKILL)
+        running.wait_for("was killed by SIGKILL")
+        self.api.call("PATCH", self.objects + "/blog", {"spec": {"html": "again"}}, suite.MERGE)
+        self.expect_page("AGAIN")
+
+        self.assertEqual(running.end(signal.SIGINT), 0)
+        self.assertFalse(process_runs(pid()) or token.parent.exists())
+        for command in re.findall(r"^  kubectl ([^#\n]*)", running.output(), re.MULTILINE):
+            self.kubectl(*command.split(), "--wait=false")
+        self.assertNotIn(self.name, self.kubectl("get", "controllers,clusterroles,clusterrolebindings", "-o", "name"))
+
+    def test_run_respects_a_deployed_controller(self):
+        self.kubectl("apply", "-f", "-", input=self.shoal("manifests", "--image", "example.com/site:1", "-n", self.name))
+        first = self.start()
+        first.wait_for("using its objects and its permissions as they are")
+        first.wait_for("is active on n1")
+        second = self.start()
+        self.assertEqual(second.process.wait(PATIENCE_S), 1)
+        self.assertIn("is active, so nothing was changed", second.output())
+
+        self.edit("kinds.Service]", "kinds.Service, kinds.Secret]")
+        first.wait_for("differs from what the program needs")
+        self.assertEqual(self.api.get(f"{CONTROLLERS}/{self.name}")["metadata"]["generation"], 1)
+        self.start("--force").wait_for(f"updated controller/{self.name}")
+
+
+if __name__ == "__main__":
+    suite.main(nodes=1)
