@@ -95,6 +95,7 @@ std::string target_phrase(const TargetSelector& select) {
   if (!select.actors.empty()) {
     text = select.count == 1 ? "the actor " : counted(select.count, "actor") + " ";
     text += fmt::format("{}", fmt::join(select.actors, " or "));
+    if (!select.actor_kind.empty()) text += " of the kind " + select.actor_kind;
   } else {
     text = counted(select.count, select.own_pods ? "workload pod" : "pod") + " with " + select.pods;
     if (!select.pod_namespace.empty()) text += " in " + select.pod_namespace;

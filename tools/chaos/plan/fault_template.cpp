@@ -36,7 +36,7 @@ Result<const live::FaultType*> type_of(const YamlFields& fields) {
 std::vector<std::string_view> keys_of(unsigned takes) {
   std::vector<std::string_view> keys = {"fault", "duration",   "after", "node",
                                         "hosts", "nodeLabels", "count"};
-  if (takes & live::fault_actor) keys.push_back("actor");
+  if (takes & live::fault_actor) keys.insert(keys.end(), {"actor", "kind"});
   if (takes & live::fault_peers) keys.push_back("peers");
   if (takes & live::fault_pod) keys.insert(keys.end(), {"pods", "namespace", "workload"});
   for (const auto& key : spec_keys)
@@ -77,6 +77,7 @@ Result<TargetSelector> read_selector(const YamlFields& fields, unsigned takes) {
   SHOAL_TRY(read_labels(fields, "nodeLabels", select.node_labels));
   SHOAL_TRY(fields.read("hosts", select.hosts));
   SHOAL_TRY(fields.read("actor", select.actors));
+  SHOAL_TRY(fields.read("kind", select.actor_kind));
   SHOAL_TRY(fields.read("peers", select.peers));
   if (takes & live::fault_pod) SHOAL_TRY(read_pods(fields, select));
   std::optional<uint64_t> count = 1;

@@ -38,7 +38,7 @@ Status fit_to_cluster(ChaosPlan& plan, const ClusterShape& cluster, bool force,
       return {Code::invalid,
               fmt::format("line {}: {}: {}", step.faults.front().line, text, status.message())};
     if (!status.ok()) {
-      plan.left_out.push_back(text + ": " + status.message());
+      if (!step.is_optional()) plan.left_out.push_back(text + ": " + status.message());
       continue;
     }
     passed.insert(text);

@@ -30,6 +30,7 @@ struct TargetSelector {
   std::string node_labels;          // a label selector
   std::string hosts;                // the node hosts a shard of this controller
   std::vector<std::string> actors;  // patterns of paths; one of them must match
+  std::string actor_kind;           // as `shoal tree` shows it
   std::string pods;                 // a label selector
   std::string pod_namespace;        // empty: that of the kubeconfig
   bool own_pods = false;            // the pods are those of the run's workload
@@ -49,6 +50,8 @@ struct FaultTemplate {
 struct GameStep {
   std::vector<FaultTemplate> faults;
   Duration wait{0};
+  // In a preset: the step is for actors that most clusters do not have.
+  bool is_optional() const { return faults.size() == 1 && !faults[0].select.actor_kind.empty(); }
 };
 
 struct DamageLimits {

@@ -15,6 +15,7 @@ namespace shoal::chaos {
 namespace {
 
 // Each word is the role of a node n1, n2, ..., or "local", or "off" for faults on the last node.
+// "website" lets the last node host an external controller.
 // Node number N is in zone zN and runs the pod shop/web-N. Only n1 hosts controllers.
 ClusterShape cluster_of(const std::string& words) {
   ClusterShape cluster;
@@ -22,7 +23,13 @@ ClusterShape cluster_of(const std::string& words) {
   for (std::string word; in >> word;) {
     cluster.local |= word == "local";
     if (word == "off") cluster.nodes.back().allows_faults = false;
-    if (word == "local" || word == "off") continue;
+    if (word == "website") {
+      const std::string branch = cluster.nodes.back().name + "/controllers/website/";
+      cluster.actors.push_back({branch + "shard-0", "ExternalControllerActor"});
+      cluster.actors.push_back({branch + "default/web", "WorkloadActor"});
+      cluster.actors.push_back({branch + "default/web/backup", "ProxyActor"});
+    }
+    if (word == "local" || word == "off" || word == "website") continue;
     const std::string number = std::to_string(cluster.nodes.size() + 1), name = "n" + number;
     cluster.nodes.push_back({name, word});
     cluster.nodes.back().labels["zone"] = "z" + number;
@@ -107,6 +114,23 @@ TEST(ChaosPlan, the_presets_have_every_type_of_fault_and_touch_only_their_own_po
       early.insert(live::find_fault_type(fault.spec.type)->family);
   for (const auto& type : live::fault_types())
     EXPECT_TRUE(early.contains(type.family)) << type.name;
+}
+
+TEST(ChaosPlan, selectors_and_the_preset_reach_the_actors_of_external_controllers) {
+  const ClusterShape cluster = cluster_of("Leader Voter website Voter");
+  const auto target_of = [&](const GameStep& step) {
+    const live::FaultSpec spec = choose_targets(step, cluster, 1).value().front().spec;
+    return spec.actor;
+  };
+  std::vector<std::string> reached;
+  const GameDay preset = *preset_game_day("actors");
+  for (const auto& step : preset.steps)
+    if (step.is_optional()) reached.push_back(target_of(step));
+  EXPECT_EQ(reached, (std::vector<std::string>{"n2/controllers/website/shard-0",
+                                               "n2/controllers/website/default/web/backup"}));
+  const auto day =
+      parse_game_day("steps:\n- {fault: KillActor, hosts: website, actor: raft, duration: 5s}");
+  EXPECT_EQ(target_of(day.value().steps.front()), "n2/raft");
 }
 
 TEST(ChaosPlan, a_seed_repeats_its_plan_and_its_choices) {

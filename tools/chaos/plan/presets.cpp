@@ -41,7 +41,10 @@ Result<GameDay> combined_presets() {
   std::vector<std::pair<size_t, GameStep>> turns;
   for (const auto text : preset_texts()) {
     SHOAL_ASSIGN(GameDay day, parse_game_day(text));
-    for (size_t i = 0; i < day.steps.size(); ++i) turns.emplace_back(i, std::move(day.steps[i]));
+    for (size_t turn = 0; auto& step : day.steps) {
+      const size_t own = step.is_optional() ? turn : turn++;
+      turns.emplace_back(own, std::move(step));
+    }
   }
   std::stable_sort(turns.begin(), turns.end(),
                    [](const auto& a, const auto& b) { return a.first < b.first; });

@@ -20,7 +20,13 @@ bool has_role(const ShapeNode& node, const std::string& wanted, const ClusterSha
   return node.role == "Learner" || node.role == "Edge";
 }
 
-bool hosts_shard(const ShapeNode& node, const std::string& controller) {
+// Only the host of an external controller has its actors.
+bool hosts_shard(const ShapeNode& node, const std::string& controller,
+                 const ClusterShape& cluster) {
+  const std::string path = node.name + "/controllers/" + controller + "/shard-0";
+  if (const auto actor = std::ranges::find(cluster.actors, path, &ShapeActor::path);
+      actor != cluster.actors.end() && actor->type == "ExternalControllerActor")
+    return true;
   return std::ranges::any_of(node.shards, [&](const std::string& shard) {
     const size_t dash = shard.find_last_not_of("0123456789");
     return shard == controller ||
@@ -40,7 +46,7 @@ Result<ShapeNodes> allowed_nodes(const TargetSelector& select, const ClusterShap
     if (node.role == "Witness" || !node.problem.empty()) continue;
     names.push_back(node.name);
     if (!has_role(node, select.node, cluster) || !has_labels(node.labels, select.node_labels) ||
-        (!select.hosts.empty() && !hosts_shard(node, select.hosts)))
+        (!select.hosts.empty() && !hosts_shard(node, select.hosts, cluster)))
       continue;
     if (node.allows_faults)
       allowed.push_back(&node);
@@ -74,6 +80,7 @@ void add_candidates(const FaultTemplate& fault, const ShapeNode& node, const Clu
   if (select.actors.empty() && select.pods.empty()) return candidates.push_back(target);
   for (const auto& actor : cluster.actors) {
     if (!selects_actor(select, node.name, actor.path)) continue;
+    if (!select.actor_kind.empty() && select.actor_kind != actor.type) continue;
     target.spec.actor = actor.path;
     target.actor_type = actor.type;
     candidates.push_back(target);

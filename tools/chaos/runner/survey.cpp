@@ -108,7 +108,7 @@ Status survey_for(std::span<const GameStep> steps, Connections& connections,
   for (const auto& step : steps)
     for (const auto& fault : step.faults) {
       labels |= !fault.select.node_labels.empty();
-      actors |= !fault.select.actors.empty();
+      actors |= !fault.select.actors.empty() || !fault.select.hosts.empty();
       const std::string namespace_ = namespace_of(fault.select, cluster);
       if (!fault.select.pods.empty() && !namespace_.empty())
         pods.emplace(namespace_, fault.select.pods);

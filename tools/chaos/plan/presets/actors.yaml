@@ -6,6 +6,9 @@ steps:
 - {fault: DropMessages, actor: proposer, message: Outcomes, duration: 2s}
 - {fault: KillActor, hosts: scheduler, actor: scheduler, duration: 35s}
 - {fault: SuspendActor, hosts: deployment, actor: controllers/deployment/shard-*, duration: 2s}
+# These two are left out unless an external controller runs, and has long-lived actors.
+- {fault: KillActor, actor: controllers/*/shard-0, kind: ExternalControllerActor, duration: 35s}
+- {fault: KillActor, actor: controllers/**, kind: ProxyActor, duration: 35s}
 - {fault: KillActor, actor: proposer, moment: {handling: Propose}, duration: 35s}
 - {fault: SlowActor, actor: api/watches, delay: 50ms, duration: 2s}
 - {fault: KillActor, hosts: deployment, actor: controllers/deployment/shard-*, moment: {beforeWrite: 3}, duration: 35s}
