@@ -29,7 +29,8 @@ struct ToProgram {
     # The program is the active replica, until the next `standBy` or `lead`, or until the session
     # ends.
     standBy @2 :Void;  # Drop all reconciles and stop all actors.
-    reconcile @3 :Reconcile;  # Several may be open at once, but never two for one object.
+    reconcile @3 :Reconcile;
+    # Several may be open at once, but only one for each object unless shoald has abandoned it.
     objects @4 :Objects;  # Answers `read`.
     ping @5 :UInt64;
     # Sent every second. Each side closes a session that has been silent for 10 seconds.

@@ -1,7 +1,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/controllers/runner/cpu_share.hpp"
-#include "actors/controllers/runner/fake_program.hpp"
+#include "actors/controllers/testing/fake_program.hpp"
 #include "actors/controllers/runner/object_health.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/quarantine_records.hpp"
@@ -187,6 +187,27 @@ TEST(ExternalController, pipelines_a_bounded_number_and_waits_for_a_program_that
   }
   EXPECT_EQ(program.link->report().reconciles, 70u);
   EXPECT_EQ(program.link->report().errors, 0u);
+}
+
+TEST(ExternalController, bounds_its_proposals_and_its_unanswered_messages) {
+  const auto proposals_and_calls = [](ExternalBounds bounds) {
+    FakeProgram program;
+    program.options.bounds = bounds;
+    program.behaviour = [](const Call&) { return Answer(); };
+    for (int i = 0; i < 10; ++i) program.put_widget("w" + std::to_string(i));
+    program.connect();
+    program.world.run_for(1s);
+    const uint64_t before = program.world.proposals();
+    const auto open = program.open;
+    program.world.set_faults({.frozen = [] { return true; }});
+    for (const auto& [id, call] : open) program.decide(call, FakeProgram::wanting(call.name, "1"));
+    program.world.run_for(1s);
+    return std::pair<int, int>(program.world.proposals() - before, open.size());
+  };
+  EXPECT_EQ(proposals_and_calls({}), std::pair(10, 10));
+  EXPECT_EQ(proposals_and_calls({.units_in_flight_max = 3}), std::pair(3, 10));
+  EXPECT_EQ(proposals_and_calls({.bytes_in_flight_max = 1}), std::pair(1, 10));
+  EXPECT_EQ(proposals_and_calls({.unanswered_bytes_max = 1}), std::pair(1, 1));
 }
 
 TEST(ExternalController, refuses_a_second_open_read) {

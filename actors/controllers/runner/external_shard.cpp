@@ -70,7 +70,6 @@ void ExternalShard::stand_by() {
 }
 
 bool ExternalShard::follow(const objects::View& view, const objects::Quarantine& quarantine) {
-  for (const auto& name : board_->actors.take_changed()) queue_.add(name, context_.now());
   const bool quarantined = quarantine.skips(board_->controller_key);
   if (std::exchange(quarantined_, quarantined) != quarantined) publish_later();
   const bool kinds = follow_kinds(view), permissions = follow_permissions(view);
@@ -80,6 +79,10 @@ bool ExternalShard::follow(const objects::View& view, const objects::Quarantine&
   }
   if (primary_ && !suspects_.empty()) delay_suspects();
   return kinds || permissions;
+}
+
+std::set<ObjectName> ExternalShard::take_reported() {
+  return board_->actors.take_changed();
 }
 
 // They come one after the other, so that the next crash singles one out. The first one of the list

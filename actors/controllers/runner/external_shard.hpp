@@ -25,9 +25,9 @@ class ExternalShard {
   void lead(ShardEpoch epoch);
   void stand_by();
 
-  // Returns true if all objects must be reconciled, because kinds or permissions have changed. Also
-  // enqueues the objects whose actors have news.
+  // Returns true if all objects must be reconciled, because kinds or permissions have changed.
   bool follow(const objects::View& view, const objects::Quarantine& quarantine);
+  std::set<ObjectName> take_reported();  // the objects whose actors have news
   bool quarantined() const { return quarantined_; }  // no object may be reconciled
   const store::Resources& resources() const { return resources_; }
   // Returns the stored form of the primary kind or of a kind of children, or null.

@@ -1,6 +1,6 @@
 #include <gtest/gtest.h>
 
-#include "actors/controllers/runner/fake_program.hpp"
+#include "actors/controllers/testing/fake_program.hpp"
 #include "actors/runtime/supervision/injection.hpp"
 
 namespace shoal::controllers::testing {

@@ -33,7 +33,9 @@ status:
 inline constexpr const char* site_permissions = R"(
 {kind: ServiceAccount, metadata: {name: site}}
 ---
-{kind: ClusterRole, metadata: {name: site}, rules: [{apiGroups: ["*"], resources: ["*"], verbs: ["*"]}]}
+kind: ClusterRole
+metadata: {name: site}
+rules: [{apiGroups: ["*"], resources: ["*"], verbs: ["*"]}]
 ---
 kind: ClusterRoleBinding
 metadata: {name: site}
