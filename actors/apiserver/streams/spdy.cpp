@@ -11,6 +11,7 @@ constexpr size_t spdy_head_bytes = 8, spdy_ping_bytes = 4;
 constexpr uint32_t control_bit = 0x8000'0000, control_v3 = 0x8003'0000;
 constexpr uint32_t syn_stream_frame = control_v3 | 1, ping_frame = control_v3 | 6,
                    go_away_frame = control_v3 | 7;
+constexpr uint32_t syn_reply_frame = control_v3 | 2;
 constexpr uint32_t fin_flag = 0x0100'0000, length_mask = 0x00ff'ffff;
 // Deflate with a preset dictionary, and the checksum of the dictionary of SPDY/3 (RFC 1950).
 constexpr std::string_view zlib_header = "\x78\x20\xe3\xc6\xa7\xc2";
@@ -49,6 +50,12 @@ std::string_view take_prefix(std::string_view& bytes, size_t size_max) {
 
 // The headers of a connection form one zlib stream. They are too few to be worth the memory of a
 // compressor, so they are sent in stored blocks.
+void SpdyEncoder::compress(std::string_view headers, std::string& out) {
+  if (!std::exchange(has_zlib_header_, true)) out += zlib_header;
+  put_stored_block(headers, out);
+  put_stored_block({}, out);  // a sync flush
+}
+
 void SpdyEncoder::open(uint32_t stream, std::string_view name, std::string_view value,
                        std::string& out) {
   std::string headers;
@@ -60,10 +67,16 @@ void SpdyEncoder::open(uint32_t stream, std::string_view name, std::string_view 
   std::string payload;
   put_word(stream, payload);
   payload.append(6, '\0');  // no associated stream, the highest priority, no credential slot
-  if (!std::exchange(has_zlib_header_, true)) payload += zlib_header;
-  put_stored_block(headers, payload);
-  put_stored_block({}, payload);  // a sync flush
+  compress(headers, payload);
   put_frame(syn_stream_frame, 0, payload, out);
+}
+
+void SpdyEncoder::accept(uint32_t stream, std::string& out) {
+  std::string headers, payload;
+  put_word(0, headers);
+  put_word(stream, payload);
+  compress(headers, payload);
+  put_frame(syn_reply_frame, 0, payload, out);
 }
 
 void SpdyEncoder::data(uint32_t stream, std::string_view bytes, bool last, std::string& out) {
@@ -92,6 +105,7 @@ bool SpdyDecoder::push(std::string_view bytes, const std::function<void(const Sp
     if (missing_ > 0) return true;
     if (first == ping_frame) sink({SpdyEvent::Type::ping, 0, std::exchange(ping_, {})});
     if (first == go_away_frame) sink({SpdyEvent::Type::go_away, 0, {}});
+    if (first == syn_stream_frame) sink({SpdyEvent::Type::open, 0, {}});
     head_.clear();
   }
   return true;

@@ -1,6 +1,6 @@
 #pragma once
-// The frames of SPDY/3.1 that a client of a container runtime needs. Kubernetes uses SPDY without
-// flow control, and its servers send no headers that matter. No I/O.
+// The frames of SPDY/3.1 that a client of a container runtime needs, and a simulated server.
+// Kubernetes uses SPDY without flow control, and its servers send no headers that matter. No I/O.
 
 #include <cstdint>
 #include <functional>
@@ -14,16 +14,20 @@ class SpdyEncoder {
  public:
   // SYN_STREAM with one header. `stream` is odd and grows; name and value have less than 1 KiB.
   void open(uint32_t stream, std::string_view name, std::string_view value, std::string& out);
+  // SYN_REPLY without headers, with which a server accepts a stream.
+  void accept(uint32_t stream, std::string& out);
   // `bytes` has less than 16 MiB. `last` closes this direction of the stream.
   static void data(uint32_t stream, std::string_view bytes, bool last, std::string& out);
   static void ping(std::string_view id, std::string& out);
 
  private:
+  void compress(std::string_view headers, std::string& out);
+
   bool has_zlib_header_ = false;
 };
 
 struct SpdyEvent {
-  enum class Type : uint8_t { data, ping, go_away };
+  enum class Type : uint8_t { data, ping, go_away, open };  // open: a SYN_STREAM, without its id
   Type type;
   uint32_t stream = 0;
   std::string_view bytes;  // a part of a stream, or the id of a ping; valid during the callback
