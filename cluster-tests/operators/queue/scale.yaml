@@ -1,0 +1,6 @@
+given: definition.yaml
+steps:
+- apply: {apiVersion: test.shoal.dev/v1, kind: Queue, metadata: {name: mail}, spec: {replicas: 1, gibibytes: 1}}
+- expect: {kind: Queue, metadata: {name: mail}, status: {ready: 1}}
+- patch: {kind: Queue, metadata: {name: mail}, spec: {replicas: 3}}
+- patch: {kind: Queue, metadata: {name: mail}, spec: {replicas: 2}}

@@ -1,0 +1,8 @@
+# definition.yaml is config/crd/bases/rabbitmq.com_rabbitmqclusters.yaml of the operator.
+given: definition.yaml
+operator:
+  env: {OPERATOR_NAMESPACE: default, KUBE_CONFIG: $(KUBECONFIG)}
+steps:
+- apply: {apiVersion: rabbitmq.com/v1beta1, kind: RabbitmqCluster, metadata: {name: mail}, spec: {replicas: 1}}
+- patch: {kind: RabbitmqCluster, metadata: {name: mail}, spec: {persistence: {storage: 15Gi}}}
+- expect: {kind: PersistentVolumeClaim, status: {capacity: {storage: 15Gi}}}
