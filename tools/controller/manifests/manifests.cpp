@@ -10,6 +10,7 @@
 #include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"
 #include "schema/codec/yaml/yaml.hpp"
+#include "schema/kinds/external/reserved_names.hpp"
 #include "schema/kinds/kinds.hpp"
 #include "schema/model/walk/names.hpp"
 
@@ -241,6 +242,8 @@ class ManifestList {
 }  // namespace
 
 Status check_controller_name(const std::string& name) {
+  if (external::is_reserved(name))
+    return {Code::invalid, "a built-in controller is named '" + name + "'; choose another name"};
   if (name.size() <= controller_name_bytes_max && schema::check_dns1123_label(name).empty())
     return {};
   return {Code::invalid, fmt::format("'{}' cannot name a controller: use at most {} lower-case "
