@@ -50,6 +50,7 @@ constexpr Service service_table[] = {
     {add_extensions,           serving_roles, needs_cryptography | needs_sockets},
     {add_inspection,           serving_roles, needs_sockets},
     {add_controllers,          serving_roles},
+    {add_controller_sessions,  serving_roles, needs_cryptography | needs_sockets},
     {add_machine,              serving_roles, needs_pods | needs_host},
     {add_agents,               serving_roles, needs_pods},
     {add_faults,               all_roles,     needs_host},

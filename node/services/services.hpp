@@ -48,6 +48,7 @@ Status open_control_plane(Parts& node);
 Status open_agents(Parts& node);
 Status add_bootstrap(Parts& node);
 Status add_controllers(Parts& node);
+Status add_controller_sessions(Parts& node);
 Status add_machine(Parts& node);
 Status add_agents(Parts& node);
 // quarantine_services.cpp

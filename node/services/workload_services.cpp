@@ -1,8 +1,10 @@
 // The services that act on the objects of the API: controllers, the scheduler, and the agents.
 
+#include "actors/apiserver/audit/log/audit_log.hpp"
 #include "actors/runtime/services/skewed_clock.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "node/api/api_files.hpp"
+#include "node/external/endpoint.hpp"
 #include "node/hosting/sampler_actor.hpp"
 #include "node/hosting/syncs.hpp"
 #include "node/identity/credentials.hpp"
@@ -97,6 +99,25 @@ Status add_controllers(Parts& node) {
   node.add(node.control_plane->tree());
   node.state->on_changed(
       [&node](const store::Resources& changed, Revision) { node.control_plane->changed(changed); });
+  return {};
+}
+
+// The programs of external controllers connect to these.
+Status add_controller_sessions(Parts& node) {
+  const auto setup = std::make_shared<sessions::SessionsSetup>();
+  setup->controllers = node.control_plane->controller_actors().setup;
+  setup->controllers_supervisor = node.control_plane->controller_actors().supervisor;
+  setup->catch_up = node.catch_up();
+  setup->leads = std::bind_front(&State::leads, node.state.get());
+  setup->shortage = node.api->shortage;
+  if (const auto log = node.api->audit)
+    setup->audit = {&log->policy(), [log](api::AuditEvent event) { log->add(std::move(event)); },
+                    [&node] { return node.clock.wall(); }};
+  node.add(sessions::sessions_tree(setup));
+  node.api->extensions = sessions::with_sessions(node.api->extensions, setup, node.clock);
+  node.state->on_changed([setup](const store::Resources& changed, Revision) {
+    sessions::notify_sessions(*setup, changed);
+  });
   return {};
 }
 

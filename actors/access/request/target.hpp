@@ -41,6 +41,13 @@ struct Target {
   std::string qualified() const;
 };
 
+// Whether the path is the one at which the program of a Controller connects.
+inline bool is_controller_session(const Target& target) {
+  return target.subresource == "session" && target.plural == "controllers" &&
+         target.group == "shoal.dev" && target.version == "v1alpha1" && target.namespace_.empty() &&
+         target.rest.empty();
+}
+
 // `method` is GET, POST, PUT, PATCH, DELETE or HEAD; other methods give Verb::other. For paths that
 // are not below /api or /apis, only `path` and `verb` are set.
 Target parse_target(std::string_view method, std::string_view path, const Query& query);

@@ -149,7 +149,8 @@ Flow FlowRules::classify(const api::Caller& caller, std::string_view method,
 
 bool is_stream(const api::Target& target) {
   constexpr std::string_view streams[] = {"attach", "exec", "log", "portforward", "proxy"};
-  return std::ranges::find(streams, target.subresource) != std::end(streams);
+  return std::ranges::find(streams, target.subresource) != std::end(streams) ||
+         api::is_controller_session(target);
 }
 
 }  // namespace shoal::fairness

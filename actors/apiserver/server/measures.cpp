@@ -43,7 +43,8 @@ std::string_view scope_of(const Call& call) {
 }
 
 bool runs_long(const Call& call) {
-  return call.target.verb == Verb::watch || (call.subresource && call.subresource->name == "log");
+  return call.target.verb == Verb::watch || (call.subresource && call.subresource->name == "log") ||
+         is_controller_session(call.target);
 }
 
 // Labels never contain text from the client, only verbs and names of served kinds. This limits

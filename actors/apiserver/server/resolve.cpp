@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/access/auth/audit_trail.hpp"
+#include "actors/access/authorization/controller_session.hpp"
 #include "actors/access/authorization/impersonation.hpp"
 #include "actors/access/request/errors.hpp"
 #include "actors/apiserver/rest/connect.hpp"
@@ -98,13 +99,19 @@ Status resolve(Call& call, const std::function<objects::View()>& view) {
 }
 
 Status authorize(Call& call, const std::function<objects::View()>& view) {
-  if (!call.acts_as && call.caller.in_group(group_masters)) {
+  const bool is_session = is_controller_session(call.target);
+  if (!call.acts_as && call.caller.in_group(group_masters) && !is_session) {
     if (call.audit) call.audit->decided(true, "");
     return {};
   }
   const Authorizer authorizer(view());
   auto wanted = attributes_of(call.method, call.target, call.query);
   const auto check = [&](const Caller& caller) {
+    if (is_session) {
+      const Status access = check_controller_session(view(), caller, call.target.name);
+      if (call.audit) call.audit->decided(access.ok(), access.message());
+      return access;
+    }
     if (reads_timeline(call, caller)) {
       if (call.audit) call.audit->decided(true, "the permission is checked for each object");
       return Status();

@@ -86,7 +86,8 @@ void ApiResponder::handle_from(Authentication who, const http::Request& request,
         call, request, {print(call.trace), who.status.ok() ? "" : failure_of(request)},
         std::move(exchange));
   if (!who.status.ok()) return respond(*exchange, status_answer(who.status, call.response_format));
-  if (!call.kind || is_connect(call)) call.request = std::make_shared<http::Request>(request);
+  if (!call.kind || is_connect(call) || is_controller_session(call.target))
+    call.request = std::make_shared<http::Request>(request);
   if (call.upgrades) exchange = streams::read_over_websocket(call, request, std::move(exchange));
   if (call.kind && custom::as_custom(*call.kind) && !call.upgrades &&
       call.response_format.media == Media::protobuf && call.response_format.as == As::object)

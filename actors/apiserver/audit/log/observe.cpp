@@ -14,6 +14,7 @@ namespace {
 bool runs_for_long(const Attributes& wanted) {
   constexpr std::string_view streams[] = {"attach", "exec", "log", "portforward", "proxy"};
   return wanted.verb == "watch" || wanted.verb == "proxy" ||
+         (wanted.group == "shoal.dev" && wanted.subresource == "session") ||
          std::ranges::find(streams, wanted.subresource) != std::end(streams);
 }
 
