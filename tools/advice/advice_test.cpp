@@ -1,14 +1,16 @@
-// The stories in testdata/ have the commands of controller stories, and two more:
+// The stories in testdata/ have the commands of controller stories, and three more:
 //   why KIND NAME [json]
+//   primary KIND NAME [blind]    blind: the user may not list Controllers
 //   rebalance MOVES
 
 #include <gtest/gtest.h>
 
+#include "actors/controllers/testing/notation.hpp"
 #include "actors/controllers/testing/story.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "tools/advice/object_copies.hpp"
 #include "tools/advice/rebalance.hpp"
-#include "tools/advice/why.hpp"
+#include "tools/advice/why_controller.hpp"
 
 namespace shoal::advice {
 namespace {
@@ -21,13 +23,22 @@ std::string ask_why(const objects::View& view, const std::vector<std::string>& w
   return words.size() > 2 ? to_json(*diagnosis) : to_text(*diagnosis);
 }
 
+std::string ask_primary(const objects::View& view, const std::vector<std::string>& words) {
+  const auto kind = controllers::testing::kind_named(words.at(0));
+  auto object = controllers::testing::tree_of(*kind, *view.get(*kind, "default", words.at(1)));
+  object.set("apiVersion", kind->api_version);
+  object.set("kind", kind->kind);
+  return to_text(diagnose_primary(view, object, words.size() == 2));
+}
+
 std::string ask_rebalance(const objects::View& view, const std::vector<std::string>& words) {
   return to_text(plan_rebalance(view, "", std::stoul(words.at(0))));
 }
 
 TEST(Advice, matches_the_stories) {
-  EXPECT_EQ(controllers::testing::failed_stories("testdata", {},
-                                                 {{"why", ask_why}, {"rebalance", ask_rebalance}}),
+  EXPECT_EQ(controllers::testing::failed_stories(
+                "testdata", {},
+                {{"why", ask_why}, {"primary", ask_primary}, {"rebalance", ask_rebalance}}),
             "");
 }
 

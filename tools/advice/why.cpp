@@ -2,6 +2,7 @@
 #include "schema/base/text.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/storage/storage.hpp"
+#include "tools/advice/why_controller.hpp"
 #include "tools/advice/why_parts.hpp"
 
 namespace shoal::advice {
@@ -24,9 +25,10 @@ DiagnosedKind diagnosed() {
 }
 
 std::vector<DiagnosedKind> diagnosed_kinds() {
-  return {diagnosed<core::Pod>(),         diagnosed<apps::Deployment>(),
-          diagnosed<apps::StatefulSet>(), diagnosed<apps::DaemonSet>(),
-          diagnosed<batch::Job>(),        diagnosed<core::PersistentVolumeClaim>()};
+  return {diagnosed<core::Pod>(),           diagnosed<apps::Deployment>(),
+          diagnosed<apps::StatefulSet>(),   diagnosed<apps::DaemonSet>(),
+          diagnosed<batch::Job>(),          diagnosed<core::PersistentVolumeClaim>(),
+          diagnosed<external::Controller>()};
 }
 
 // Returns the messages of the holds that are in effect (docs/reference/quarantine.md). The text
@@ -80,12 +82,13 @@ Result<const schema::Kind*> diagnosed_kind(std::string name) {
     if (wanted == kind->plural || wanted == to_lower(kind->kind) ||
         std::ranges::count(kind->short_names, wanted) > 0)
       return kind;
-  return Status(
-      Code::bad_request,
-      "cannot explain \"" + name + "\"; use pod, deployment, statefulset, daemonset, job or pvc");
+  return Status(Code::bad_request, "cannot explain \"" + name +
+                                       "\"; use pod, deployment, statefulset, daemonset, job, pvc, "
+                                       "controller, or a kind that a controller reconciles");
 }
 
 std::vector<const schema::Kind*> related_kinds(const schema::Kind& kind) {
+  if (!kind.namespaced) return {};
   std::vector related{&View::kind_of<core::Pod>(), &View::kind_of<core::Event>(),
                       &View::kind_of<core::PersistentVolumeClaim>(),
                       &View::kind_of<storage::StorageClass>()};
@@ -100,12 +103,18 @@ Result<Diagnosis> diagnose(const View& view, const schema::Kind& kind,
   const auto object = view.get(kind, namespace_, name);
   for (const auto& row : diagnosed_kinds()) {
     if (!object || row.kind != &kind) continue;
-    auto diagnosis = found_in(to_lower(kind.kind) + "/" + name, row.diagnose(view, *object));
+    auto diagnosis = row.diagnose(view, *object);
+    if (diagnosis.cause == no_problem)
+      diagnosis = why_controller_fails(view, kind.api_version, kind.kind, namespace_, name)
+                      .value_or(diagnosis);
+    diagnosis = found_in(to_lower(kind.kind) + "/" + name, std::move(diagnosis));
     std::erase(diagnosis.details, "");
     if (diagnosis.cause != no_problem)
       for (auto& hold : holds_in(view, namespace_)) diagnosis.details.push_back(std::move(hold));
     return diagnosis;
   }
+  if (!kind.namespaced)
+    return Status(Code::not_found, fmt::format("{} \"{}\" not found", kind.plural, name));
   return Status(Code::not_found,
                 fmt::format("{} \"{}\" not found in namespace \"{}\"; choose another one with -n",
                             kind.plural, name, namespace_));

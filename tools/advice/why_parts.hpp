@@ -13,6 +13,7 @@
 #include "schema/kinds/apps/stateful_set.hpp"
 #include "schema/kinds/batch/batch.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
+#include "schema/kinds/external/controller.hpp"
 #include "storage/objects/quarantine.hpp"
 #include "tools/advice/why.hpp"
 
@@ -24,6 +25,7 @@ Diagnosis why(const objects::View& view, const apps::Deployment& deployment);
 Diagnosis why(const objects::View& view, const apps::StatefulSet& set);
 Diagnosis why(const objects::View& view, const apps::DaemonSet& set);
 Diagnosis why(const objects::View& view, const batch::Job& job);
+Diagnosis why(const objects::View& view, const external::Controller& controller);
 
 Diagnosis why_unscheduled(const objects::View& view, const core::Pod& pod);
 // Returns nothing if none of the pod's claims keeps it from being scheduled.

@@ -2,20 +2,82 @@
 
 #include "tools/cli/why.hpp"
 
+#include <fmt/format.h>
+
+#include "schema/base/json/parse.hpp"
+#include "schema/base/text.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/external/controller.hpp"
+#include "schema/kinds/kinds.hpp"
 #include "tools/advice/trial.hpp"
+#include "tools/advice/why_controller.hpp"
 #include "tools/cli/command.hpp"
+#include "tools/ui/objects.hpp"
 
 namespace shoal::cli {
 namespace {
 
+// Returns whether the user may list them. A cluster of Kubernetes has none.
+Result<bool> copy_controllers(const GetBody& get, advice::ObjectCopies& copies) {
+  const Status status =
+      copy_objects(get, objects::View::kind_of<external::Controller>(), "", copies);
+  if (status.ok() || status.code() == Code::not_found) return true;
+  if (status.code() == Code::forbidden) return false;
+  return status;
+}
+
+// Finds a kind by one of the names that kubectl accepts.
+Result<ui::Resource> resource_named(const GetBody& get, const std::string& name) {
+  SHOAL_ASSIGN(const auto all, ui::discover_resources(
+                                   [&](const auto& target, const auto&) { return get(target); }));
+  const std::string word = to_lower(name.substr(0, name.find('.')));
+  const std::string group = name.substr(word.size());
+  for (const auto& each : all)
+    if ((word == each.plural || word == to_lower(each.kind) ||
+         std::ranges::count(each.short_names, word) > 0) &&
+        (group.empty() || each.id == each.plural + group))
+      return each;
+  return advice::diagnosed_kind(name).status();
+}
+
+// For a kind without a diagnosis of its own.
+Result<advice::Diagnosis> ask_about_primary(const GetBody& get, const std::string& kind,
+                                            std::string namespace_, const std::string& name,
+                                            std::string& warning) {
+  SHOAL_ASSIGN(const auto resource, resource_named(get, kind));
+  advice::ObjectCopies copies;
+  SHOAL_ASSIGN(const bool sees_controllers, copy_controllers(get, copies));
+  const bool is_built_in = std::ranges::any_of(kinds(), [&](const schema::Kind& each) {
+    return each.api_version == resource.api_version && each.kind == resource.kind;
+  });
+  if (is_built_in && !advice::has_controller(copies.view(), resource.api_version, resource.kind))
+    return advice::diagnosed_kind(kind).status();
+  if (!sees_controllers) warning = "you may not list controllers, so only Events were examined";
+  SHOAL_TRY(ui::check_segment(name));
+  SHOAL_TRY(ui::check_segment(namespace_));
+  SHOAL_ASSIGN(
+      const auto text,
+      get(fmt::format(
+          "/{}/{}/{}{}/{}", resource.api_version == "v1" ? "api" : "apis", resource.api_version,
+          resource.namespaced ? "namespaces/" + namespace_ + "/" : "", resource.plural, name)));
+  SHOAL_ASSIGN(const auto object, json::parse(text));
+  const Status events = copy_objects(get, objects::View::kind_of<core::Event>(),
+                                     resource.namespaced ? namespace_ : "default", copies);
+  if (!events.ok() && events.code() != Code::forbidden) return events;
+  return advice::diagnose_primary(copies.view(), object, sees_controllers);
+}
+
 Status run_why(const Arguments& arguments) {
   SHOAL_ASSIGN(const auto object, kind_and_name(arguments));
-  SHOAL_ASSIGN(const auto* kind, advice::diagnosed_kind(object.first));
+  const auto kind = advice::diagnosed_kind(object.first);
   SHOAL_ASSIGN(auto session, ApiSession::open(arguments));
   const auto get = [&](const std::string& target) { return session.send("GET", target); };
   std::string warning;
+  const std::string& namespace_ = session.current_namespace();
   SHOAL_ASSIGN(const auto diagnosis,
-               ask_why(get, *kind, session.current_namespace(), object.second, warning));
+               kind.ok()
+                   ? ask_why(get, **kind, namespace_, object.second, warning)
+                   : ask_about_primary(get, object.first, namespace_, object.second, warning));
   if (!warning.empty()) say(warning);
   print(arguments.json() ? advice::to_json(diagnosis) : advice::to_text(diagnosis));
   return {};
@@ -28,6 +90,7 @@ Result<advice::Diagnosis> ask_why(const GetBody& get, const schema::Kind& kind,
                                   std::string& warning) {
   advice::ObjectCopies copies;
   SHOAL_TRY(copy_objects(get, kind, namespace_, copies));
+  if (kind.namespaced) SHOAL_TRY(copy_controllers(get, copies));
   std::string unread;
   for (const auto* related : advice::related_kinds(kind)) {
     const Status status = copy_objects(get, *related, namespace_, copies);
@@ -55,13 +118,15 @@ Command why_command() {
   return {
       "why",
       "KIND/NAME [-n NAMESPACE] [-o json]",
-      "Explains why a pod, a workload or a claim is not ready",
-      "KIND is pod, deployment, statefulset, daemonset, job or pvc.\n"
+      "Explains why a pod, a workload, a claim or a controller is not ready",
+      "KIND is pod, deployment, statefulset, daemonset, job, pvc, controller, or a kind that\n"
+      "an external controller reconciles.\n"
       "The first line names the most likely cause. The evidence follows, then the reason for\n"
       "each node if a pod fits on none, and then what would fix it. The command only reads.\n"
       "The exit code is 0 whenever there is an answer; scripts can test the fields \"healthy\"\n"
       "and \"cause\" of the JSON output.\n\n"
       "  shoal why deployment/web\n"
+      "  shoal why controller/website\n"
       "  shoal why pvc/data -n shop -o json\n",
       with_cluster_options({{"namespace,n", "NAME", "the default is that of the context"}}),
       run_why};

@@ -39,6 +39,8 @@ void add_resources(const json::Value& list, const std::string& api_version,
       continue;
     resources.push_back({id, api_version, text_at(entry, "kind"), plural,
                          at(entry, "namespaced") == json::Value(true)});
+    for (const auto& name : list_at(entry, "shortNames"))
+      resources.back().short_names.emplace_back(name.text_or_empty());
   }
 }
 

@@ -29,6 +29,7 @@ struct Resource {
   std::string kind;
   std::string plural;
   bool namespaced = false;
+  std::vector<std::string> short_names = {};
 };
 
 // Leaves out Events, and groups that do not answer.
