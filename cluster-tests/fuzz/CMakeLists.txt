@@ -3,7 +3,8 @@
 
 # fuzz-engine compiles these modules and sources again, and takes all other code from the ordinary libraries.
 set(parsers base json values descriptor walk message mail protobuf yaml patch apply cel custom pkix raft_codec log store
-            archive request auth tls http_server http_client grpc api_streams link dns runtime shim_protocol)
+            archive request auth tls http_server http_client grpc api_streams link dns runtime shim_protocol
+            controller_protocol)
 set(sources schema/base/metrics/page.cpp actors/apiserver/oidc/authentication_config.cpp
             actors/apiserver/oidc/user_of_claims.cpp actors/apiserver/rest/body.cpp
             actors/apiserver/rest/continue_token.cpp actors/cluster/rules/join_token.cpp

@@ -41,6 +41,7 @@ FUZZERS = {
                    ("-----BEGIN ", "-----END ", "CERTIFICATE", "Proc-Type: 4,ENCRYPTED\n", "\x30\x80", "\x30\0")),
     "peers": Fuzzer("length prefixes, frames, hellos and messages of nodes; admin requests; joins and their tokens",
                     2048, CAPNP),
+    "session": Fuzzer("the framing and the messages that the program of an external controller sends", 2048, CAPNP),
     "storage": Fuzzer("log entries and their effect on the store; snapshots; backup files", 8192, CAPNP),
     "dns": Fuzzer("DNS queries, answers of upstream servers, resolv.conf", 1024,
                   ("\xc0\x0c", "\x3f", "\1.", "\0\0\x29", "\0\x1c\0\1", "\7cluster\5local\0", "\3svc", "\3pod")),

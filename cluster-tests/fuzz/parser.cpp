@@ -16,7 +16,7 @@ const Parsers& all_parsers() {
     Parsers table;
     for (const auto part : {http_parsers, stream_parsers, credential_parsers, peer_parsers,
                             storage_parsers, document_parsers, value_parsers, api_parsers,
-                            node_parsers, chaos_parsers, chaos_run_parsers})
+                            node_parsers, session_parsers, chaos_parsers, chaos_run_parsers})
       for (Parser& parser : part()) table.push_back(std::move(parser));
     return table;
   }();

@@ -33,6 +33,7 @@ Parsers document_parsers();
 Parsers value_parsers();
 Parsers api_parsers();
 Parsers node_parsers();
+Parsers session_parsers();
 Parsers chaos_parsers();
 Parsers chaos_run_parsers();
 
