@@ -60,21 +60,10 @@ bool remove(World& world, const ObjectName& name, objects::Propagation propagati
 
 // Deletes the primary objects and creates them again, with other uids. Returns their number.
 size_t replace_primaries(const Scenario& scenario, World& world, bool rest_between) {
-  constexpr int reconciles_max = 2'000;
   auto primaries = given_primaries(scenario, world);
   for (auto& object : primaries) {
     auto& metadata = objects::metadata_of(*object.kind, object.object);
-    const ObjectName name{object.kind, metadata.namespace_, metadata.name};
-    const auto exists = [&] {
-      return world.model().view().get(*name.kind, name.namespace_, name.name) != nullptr;
-    };
-    remove(world, name, objects::Propagation::background);
-    for (int i = 0; i < reconciles_max && exists(); ++i) world.run_for(1ms);
-    // As if a user had removed the finalizers that still hold it.
-    if (exists()) world.model().drop(*name.kind, name.namespace_, name.name);
-    // Nodes do not own their pods: a new node with the same name takes them over, unless they have
-    // been collected by then.
-    if (rest_between && name.kind->plural != "nodes") (void)world.run();
+    make_room_for_namesake(world, {object.kind, metadata.namespace_, metadata.name}, rest_between);
     metadata.uid.clear();
     world.model().put(*object.kind, std::move(object.object));
   }
@@ -107,25 +96,32 @@ std::string delete_owners_early(const Scenario& scenario) {
   size_t deleted = 0;
   // Most of the first proposals only raise the epochs of the shards.
   const uint64_t first = std::min<uint64_t>(scenario.rows.size(), calm.proposals);
-  using objects::Propagation;
-  for (const auto way : {Propagation::background, Propagation::foreground, Propagation::orphan}) {
-    const uint64_t step = std::max<uint64_t>(1, (calm.proposals - first) / deletions_max);
-    for (uint64_t k = first; k <= calm.proposals; k += step) {
-      const Run run = play(beginning, 1, [&, k](World& world) {
-        Faults faults;
-        faults.committed = [&, k](uint64_t n) {
-          if (n != k) return;
-          for (const auto& name : primaries_in(scenario, world))
-            deleted += remove(world, name, way);
-        };
-        return faults;
-      });
-      if (!run.trouble.empty() || !run.dangling.empty())
-        wrong += "deleted in way " + std::to_string(int(way)) + " after write " +
-                 std::to_string(k) + ": " + run.trouble + run.dangling;
-    }
+  const uint64_t step = std::max<uint64_t>(1, (calm.proposals - first) / deletions_max);
+  Reach reach;
+  for (uint64_t k = first; k <= calm.proposals; k += step) reach.writes.push_back(k);
+  const auto delete_primaries = [&](World& world, objects::Propagation way) {
+    for (const auto& name : primaries_in(scenario, world)) deleted += remove(world, name, way);
+  };
+  for (const auto& trial : early_deletions(reach, delete_primaries)) {
+    const Run run = play(beginning, trial.seed, trial.faults);
+    if (!run.trouble.empty() || !run.dangling.empty())
+      wrong += trial.what + ": " + run.trouble + run.dangling;
   }
   return deleted == 0 ? "the scenario has no primary object at its first run\n" : wrong;
+}
+
+void make_room_for_namesake(World& world, const ObjectName& name, bool rest_between) {
+  constexpr int reconciles_max = 2'000;
+  const auto exists = [&] {
+    return world.model().view().get(*name.kind, name.namespace_, name.name) != nullptr;
+  };
+  remove(world, name, objects::Propagation::background);
+  for (int i = 0; i < reconciles_max && exists(); ++i) world.run_for(1ms);
+  // As if a user had removed the finalizers that still hold it.
+  if (exists()) world.model().drop(*name.kind, name.namespace_, name.name);
+  // Nodes do not own their pods: a new node with the same name takes them over, unless they have
+  // been collected by then.
+  if (rest_between && name.kind->plural != "nodes") (void)world.run();
 }
 
 std::string replace_by_namesakes(const Scenario& scenario) {

@@ -36,18 +36,6 @@ bool ends_in(std::string_view text, std::string_view end) {
   return text.size() >= end.size() && text.substr(text.size() - end.size()) == end;
 }
 
-// Fields that may differ between two runs with the same result.
-bool may_differ(const std::string& path, bool generated) {
-  if (generated && path == "metadata.name") return true;
-  // Managed fields name an owner reference by the owner's uid.
-  if (path.find("k:{\"uid\"") != std::string::npos) return true;
-  for (const char* end :
-       {"uid", "Time", "Timestamp", "].time", "finishedAt", ".generation", "observedGeneration"}) {
-    if (ends_in(path, end)) return true;
-  }
-  return false;
-}
-
 std::string text_of(const schema::Kind& kind, const schema::Box& object) {
   bool generated = !objects::metadata_of(kind, object).generateName.empty();
   std::vector<std::string> lines;
@@ -85,12 +73,6 @@ std::string end_state_of(const objects::View& view) {
 // Objects that are kept for rollbacks only. How many there are depends on what happened before.
 bool is_history(const schema::Kind& kind) {
   return kind.plural == "replicasets" || kind.plural == "controllerrevisions";
-}
-
-bool records_the_past(const std::string& path) {
-  if (path.starts_with("status.conditions")) return !path.ends_with(".status");
-  return path.starts_with("metadata.managedFields") || path.ends_with("/revision") ||
-         path.ends_with("template-generation");
 }
 
 std::string shape_of(const objects::View& view) {
@@ -150,6 +132,23 @@ std::string written_since(const Model& model, Revision since) {
 }
 
 }  // namespace
+
+bool may_differ(const std::string& path, bool generated) {
+  if (generated && path == "metadata.name") return true;
+  // Managed fields name an owner reference by the owner's uid.
+  if (path.find("k:{\"uid\"") != std::string::npos) return true;
+  for (const char* end :
+       {"uid", "Time", "Timestamp", "].time", "finishedAt", ".generation", "observedGeneration"}) {
+    if (ends_in(path, end)) return true;
+  }
+  return false;
+}
+
+bool records_the_past(const std::string& path) {
+  if (path.starts_with("status.conditions")) return !path.ends_with(".status");
+  return path.starts_with("metadata.managedFields") || path.ends_with("/revision") ||
+         path.ends_with("template-generation");
+}
 
 std::string content_of(const objects::View& view) {
   std::multiset<std::string> lines;

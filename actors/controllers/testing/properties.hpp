@@ -12,7 +12,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/controllers/testing/world.hpp"
+#include "actors/controllers/testing/trials.hpp"
+#include "schema/base/json/value.hpp"
 
 namespace shoal::controllers::testing {
 
@@ -34,8 +35,6 @@ struct Run {
   std::string shape;
   std::string dangling;  // objects whose owner does not exist
 };
-// Called once for each run, with the World of that run.
-using MakeFaults = std::function<Faults(World& world)>;
 // Called after the last command, before the faults end.
 using Finale = std::function<void(World& world)>;
 Run play(const Scenario& scenario, uint64_t seed = 1, const MakeFaults& faults = {},
@@ -45,6 +44,10 @@ Run play(const Scenario& scenario, uint64_t seed = 1, const MakeFaults& faults =
 std::string difference(const std::string& wanted, const std::string& got);
 // The end state without what records the past, such as revisions, managed fields and conditions.
 std::string content_of(const objects::View& view);
+// Whether a field may differ between two runs with the same result. `generated`: the object's name.
+bool may_differ(const std::string& path, bool generated);
+// Whether a field depends on what happened before, and not only on the current objects.
+bool records_the_past(const std::string& path);
 // The commands up to the first `run`: they create the objects, and controllers act on them.
 Scenario beginning_of(const Scenario& scenario);
 // The primary objects that exist now.
@@ -74,6 +77,8 @@ std::string delete_owners_early(const Scenario& scenario);
 // R8: each primary object is deleted, and created again under the same name as soon as it is gone.
 // The result is the same as if all its dependents had disappeared first.
 std::string replace_by_namesakes(const Scenario& scenario);
+// Deletes an object for this purpose. `rest_between`: its dependents disappear, too.
+void make_room_for_namesake(World& world, const ObjectName& name, bool rest_between);
 // R10: after the scenario, its first objects are written again, without a resource version.
 // The result is the same as if nothing else had happened. This is only asked of scenarios that do
 // nothing but change objects.
@@ -84,6 +89,12 @@ std::string return_to_first_version(const Scenario& scenario);
 // resource version. Afterwards, all objects are as before. A comment in the scenario exempts a
 // property: "# irreversible: statefulsets.spec.replicas leaves a claim behind".
 std::string change_each_property_and_back(const Scenario& scenario);
+// Finds the values that a user may try to change: all but the status, and of the metadata only the
+// labels.
+using Scalars = std::vector<std::pair<std::string, json::Value*>>;
+void find_scalars(json::Value& value, const std::string& path, Scalars& out);
+// Returns a different value of the same type.
+json::Value other_than(const json::Value& value);
 // R12: somebody else updates each object just before a controller's write of it is applied. No
 // such update is lost, and the result is the same. The update adds an annotation; a scenario whose
 // controller removes those on purpose says so in a comment: "# replaces annotations".

@@ -14,34 +14,6 @@ namespace {
 
 constexpr std::string_view rival_annotation = "example.com/rival";
 
-// Returns a different value of the same type.
-json::Value other_than(const json::Value& value) {
-  if (value.is_integer()) return value.integer() + 1;
-  if (value.kind() == json::Kind::boolean) return !value.boolean();
-  std::string text(value.text_or_empty());
-  const size_t digit = text.find_last_of("012345678");
-  if (digit == text.npos) return text + "x";
-  ++text[digit];
-  return text;
-}
-
-using Scalars = std::vector<std::pair<std::string, json::Value*>>;
-
-// Finds the values that a user may try to change: all but the status, and of the metadata only the
-// labels.
-void find_scalars(json::Value& value, const std::string& path, Scalars& out) {
-  if (path == ".status" ||
-      (path.starts_with(".metadata.") && !path.starts_with(".metadata.labels")))
-    return;
-  if (value.is_object()) {
-    for (auto& member : value.members()) find_scalars(member.value, path + "." + member.key, out);
-  } else if (value.is_array()) {
-    for (auto& element : value.elements()) find_scalars(element, path + "[]", out);
-  } else if (!value.is_null()) {
-    out.emplace_back(path, &value);
-  }
-}
-
 // Replaces an object without a resource version. Returns false if the API refuses it.
 bool replace_object(Model& model, const ObjectName& name, const json::Value& tree) {
   // A controller may name custom resources by a placeholder for their kind, which has no version.
@@ -136,6 +108,29 @@ struct Rival {
 };
 
 }  // namespace
+
+json::Value other_than(const json::Value& value) {
+  if (value.is_integer()) return value.integer() + 1;
+  if (value.kind() == json::Kind::boolean) return !value.boolean();
+  std::string text(value.text_or_empty());
+  const size_t digit = text.find_last_of("012345678");
+  if (digit == text.npos) return text + "x";
+  ++text[digit];
+  return text;
+}
+
+void find_scalars(json::Value& value, const std::string& path, Scalars& out) {
+  if (path == ".status" ||
+      (path.starts_with(".metadata.") && !path.starts_with(".metadata.labels")))
+    return;
+  if (value.is_object()) {
+    for (auto& member : value.members()) find_scalars(member.value, path + "." + member.key, out);
+  } else if (value.is_array()) {
+    for (auto& element : value.elements()) find_scalars(element, path + "[]", out);
+  } else if (!value.is_null()) {
+    out.emplace_back(path, &value);
+  }
+}
 
 std::string change_each_property_and_back(const Scenario& scenario) {
   SpecWalk walk{scenario};

@@ -144,6 +144,7 @@ bool World::commit_one() {
   uint64_t n = ++proposal_count_;
   using Fate = Faults::Fate;
   Fate fate = faults_.fate && !next.late ? faults_.fate(n) : Fate::commit;
+  if (observer_.proposed) observer_.proposed(n, next.transaction, fate);
   if (fate == Fate::commit) {
     commit(std::move(next), n);
   } else if (fate == Fate::conflict) {
@@ -173,6 +174,7 @@ void World::commit(Proposed proposed, uint64_t n) {
   step.user = proposed.transaction.user;
   for (const auto& write : proposed.transaction.writes) step.keys.push_back(write.key);
   if (faults_.committing) faults_.committing(proposed.transaction);
+  const objects::View before = model_.view();
   step.outcome = model_.commit(std::move(proposed.transaction));
   step.view = model_.view();
   step.reply = std::move(proposed.reply);
@@ -180,6 +182,7 @@ void World::commit(Proposed proposed, uint64_t n) {
   bool committed = step.outcome.committed();
   late_commits_ += committed && stale;
   if (committed && raises) raised_[step.user] = n;
+  if (committed && observer_.committed) observer_.committed(step.user, step.keys, before);
   if (!step.reply) step.keys.clear();  // nobody receives the outcome
   steps_.push_back(std::move(step));
   if (committed && faults_.committed) faults_.committed(n);
@@ -207,8 +210,9 @@ bool World::catch_up_one() {
 
 // Does one thing that is possible now. The order is derived from the seed.
 bool World::turn() {
+  if (halted_) return false;
   if (random_.below(log_first_of) == 0 && (commit_one() || catch_up_one())) return true;
-  return system_->run_one() || commit_one() || catch_up_one();
+  return system_->run_one() || (program_ && program_()) || commit_one() || catch_up_one();
 }
 
 void World::run_for(Duration d) {
@@ -216,12 +220,14 @@ void World::run_for(Duration d) {
   for (;;) {
     while (turn()) {
     }
-    if (kubelet_) run_kubelet();
+    const bool ticks = kubelet_ && (run_kubelet() || !kubelet_sleeps_);
     if (turn()) continue;
-    if (clock_.mono() >= end) return;
+    if (halted_ || clock_.mono() >= end) return;
     auto next = system_->next_timer();
     auto until = next ? std::min(*next, end) : end;
-    if (kubelet_)
+    program_wakes_.erase(program_wakes_.begin(), program_wakes_.upper_bound(clock_.mono()));
+    if (!program_wakes_.empty()) until = std::min(until, *program_wakes_.begin());
+    if (ticks)
       until = std::min(
           until, clock_.mono() + kubelet_every - clock_.mono().time_since_epoch() % kubelet_every);
     if (until > clock_.mono()) clock_.advance(until - clock_.mono());
@@ -229,8 +235,23 @@ void World::run_for(Duration d) {
   }
 }
 
+// The period of the polls shrinks with the remaining time, so that it is normal again at the end.
+void World::run_for_long(Duration d) {
+  auto notified = std::exchange(faults_.notified, {});
+  const Duration poll = setup_->bounds.poll;
+  kubelet_sleeps_ = true;
+  for (; d > 2 * poll; d -= d / 2) {
+    setup_->bounds.poll = d / 2;
+    run_for(d / 2);
+  }
+  setup_->bounds.poll = poll;
+  run_for(d);
+  kubelet_sleeps_ = false;
+  faults_.notified = std::move(notified);
+}
+
 bool World::run(Duration limit) {
-  for (Duration passed{}; passed < limit; passed += quiet_) {
+  for (Duration passed{}; passed < limit && !halted_; passed += quiet_) {
     uint64_t before = model_.writes();
     run_for(quiet_);
     bool under_way = !proposed_.empty() || !steps_.empty() || !late_.empty();
@@ -240,6 +261,7 @@ bool World::run(Duration limit) {
 }
 
 void World::crash_controllers() {
+  if (observer_.crashed) observer_.crashed();
   while (!proposed_.empty()) {
     put_off(std::move(proposed_.front()));
     proposed_.pop_front();
@@ -297,7 +319,9 @@ void World::set_leader(bool on) {
   setup_->bounds.poll = ControllerBounds().poll;
 }
 
-void World::run_kubelet() {
+// Returns whether a pod will change when time passes.
+bool World::run_kubelet() {
+  bool waiting = false;
   auto now = api::Time::from_unix_ns(to_unix_ns(clock_.wall()));
   for (const auto& pod : model_.view().list<core::Pod>("")) {
     const auto& metadata = pod->metadata;
@@ -308,12 +332,15 @@ void World::run_kubelet() {
       continue;
     }
     const bool stays = pod->status.phase == "Running" && pod->spec.restartPolicy == "Always";
+    waiting |=
+        !is_finished(*pod) && (!stays || metadata.annotations.contains(exit_code_annotation));
     if (!terminating && stays)
       if (auto next = restarted(*pod, now)) model_.put(kind, schema::Box::of(std::move(*next)));
     if (is_finished(*pod) || (!terminating && stays)) continue;
     if (now <= metadata.creationTimestamp) continue;
     model_.put(kind, schema::Box::of(advanced(*pod, now)));
   }
+  return waiting;
 }
 
 }  // namespace shoal::controllers::testing

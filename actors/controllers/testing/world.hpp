@@ -6,6 +6,7 @@
 #include <deque>
 #include <functional>
 #include <memory>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -32,6 +33,17 @@ struct Faults {
   std::function<bool()> frozen;
 };
 
+// Tells a test what happens. Functions that are not set are not called.
+struct Observer {
+  // The n-th proposal has reached the log, and is about to meet this fate.
+  std::function<void(uint64_t n, const log::Transaction&, Faults::Fate)> proposed;
+  // A proposal of this user has changed the objects with these keys.
+  std::function<void(const std::string& user, const std::vector<std::string>& keys,
+                     const objects::View& before)>
+      committed;
+  std::function<void()> crashed;
+};
+
 class World : private objects::LocalReplica {
  public:
   explicit World(std::span<const ControllerRow> rows, uint64_t seed = 1, Faults faults = {});
@@ -42,6 +54,9 @@ class World : private objects::LocalReplica {
   // The kinds that are served now.
   std::shared_ptr<const KindTable> kinds() { return model().view().kinds(); }
   System& system() { return *system_; }
+  ControllersTree& tree() { return tree_; }
+  // Change them before the first run.
+  QueueBounds& queue_bounds() { return setup_->bounds.queue; }
   const std::shared_ptr<const api::Tokens>& tokens() const { return tokens_; }
 
   // Runs until nothing has been written for the quiet time, but at most for `limit`. Returns false
@@ -51,6 +66,17 @@ class World : private objects::LocalReplica {
   // being at rest.
   void set_quiet(Duration quiet) { quiet_ = quiet; }
   void run_for(Duration d);
+  // The same for hours or days. It saves the cost of polls, and therefore loses no notifications.
+  void run_for_long(Duration d);
+  bool is_behind() const { return !steps_.empty(); }  // the local replica
+  // Nothing runs any more, and all functions that run return at once.
+  void halt() { halted_ = true; }
+
+  // Adds the program of an external controller. `step` returns whether it has done something.
+  void set_program(std::function<bool()> step) { program_ = std::move(step); }
+  // Calls `step` at this time, even if no timer is due then.
+  void wake_program_at(MonoTime time) { program_wakes_.insert(time); }
+  void set_observer(Observer observer) { observer_ = std::move(observer); }
 
   // Simulates nodes that run all pods: they bind them, report them ready after a second, and stop
   // deleted ones. Pods that name no node run on n1. Pods that are not always restarted end after a
@@ -108,12 +134,15 @@ class World : private objects::LocalReplica {
   void put_off(Proposed proposed);
   bool catch_up_one();
   bool turn();
-  void run_kubelet();
+  bool run_kubelet();
 
   const std::shared_ptr<const api::Tokens> tokens_ = make_tokens();
   ManualClock clock_;
   Model model_;
   Faults faults_;
+  Observer observer_;
+  std::function<bool()> program_;
+  std::set<MonoTime> program_wakes_;
   Random random_;
   objects::View local_;
   // The log's revision, including entries that the local replica has not applied yet.
@@ -127,7 +156,8 @@ class World : private objects::LocalReplica {
   // By key: the user whose write of it was reported, and the revision.
   std::map<std::string, std::pair<std::string, Revision>> reported_;
   std::vector<std::string> blind_;
-  bool kubelet_ = false;
+  bool kubelet_ = false, halted_ = false;
+  bool kubelet_sleeps_ = false;  // while no pod waits for it
   std::optional<int64_t> load_milli_;
   Duration quiet_ = std::chrono::seconds(2);
   std::shared_ptr<ControllersSetup> setup_;
