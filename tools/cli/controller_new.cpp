@@ -58,6 +58,8 @@ std::string next_steps(const project::NewController& controller, bool builds_her
     text += builds_here ? "  cmake -B build && cmake --build build\n"
                         : fmt::format("  cmake -S {0} -B {0}/build && cmake --build {0}/build\n",
                                       controller.name);
+  else
+    text += "  python3 -m venv .venv && .venv/bin/pip install /usr/share/shoal/sdk/python\n";
   return text + fmt::format("  shoal controller test ./{0}\n  shoal controller run ./{0}\n",
                             controller.name);
 }

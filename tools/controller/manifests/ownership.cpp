@@ -85,6 +85,10 @@ Result<InstallPlan> plan_install(const std::vector<WantedObject>& objects,
       plan.own.push_back(object.manifest);
     } else if (!choices.force) {
       SHOAL_TRY(check_unchanged(object, manager));
+      if (kind == "CustomResourceDefinition")
+        plan.notice =
+            fmt::format("{} was written by {}; another operator may be managing its objects",
+                        kubectl_name(object.manifest), manager);
     } else if (kind != "Namespace") {
       plan.apply.push_back(object.manifest);
     }

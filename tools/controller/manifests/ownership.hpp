@@ -27,7 +27,7 @@ struct InstallChoices {
 struct InstallPlan {
   std::vector<json::Value> apply;
   std::vector<json::Value> own;  // those of `apply` that nobody else has written
-  std::string notice;            // for the user, if somebody else has deployed the controller
+  std::string notice;  // for the user, if somebody else has deployed the controller or its kind
 };
 
 // The error is `conflict`, and names the object and its manager.

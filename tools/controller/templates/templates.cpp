@@ -19,6 +19,12 @@ std::span<const std::string_view> python_template_names();
 
 namespace {
 
+// Types of the schema, constants and modules of Python, targets and folders of CMake, and the
+// name whose namespace would be kube-system.
+constexpr std::string_view reserved_names[] = {"text",   "int32", "shoal",   "none",       "true",
+                                               "false",  "capnp", "build",   "all",        "clean",
+                                               "depend", "help",  "install", "preinstall", "kube"};
+
 using Replacements = std::vector<std::pair<std::string_view, std::string>>;
 
 // One pass, because a replacement may contain another word of the list. The first match counts.
@@ -43,8 +49,10 @@ Status check_choices(const NewController& controller) {
             fmt::format("'{}' cannot name a controller: use at most {} lower-case letters, digits "
                         "and inner hyphens, and begin with a letter, as in static-site",
                         name, controller_name_bytes_max)};
-  if (name == "shoal" || name == "capnp" || name == "build")
-    return {Code::bad_request, fmt::format("the SDK uses the name '{}'; choose another one", name)};
+  if (std::ranges::count(reserved_names, std::string_view(name)))
+    return {Code::bad_request, fmt::format("'{0}' is reserved; choose another name, "
+                                           "such as {0}-site",
+                                           name)};
   if (controller.group.find('.') == std::string::npos ||
       !schema::check_dns1123_subdomain(controller.group).empty())
     return {Code::bad_request, "--group must be a domain name with a dot, such as example.com"};

@@ -34,7 +34,7 @@ TEST(Templates, DoNotReplaceWithinAReplacement) {
 
 TEST(Templates, RefuseBadChoices) {
   for (const std::string& name : std::vector<std::string>{
-           "", "Site", "a_b", "a/b", "..", "-a", "a-", "9a", "shoal", std::string(53, 'a')})
+           "", "Site", "a_b", "a/b", "..", "-a", "a-", "9a", "shoal", "text", std::string(53, 'a')})
     EXPECT_EQ(files_of({name, "cpp", "a.b"}).status().code(), Code::bad_request) << name;
   EXPECT_TRUE(files_of({std::string(52, 'a'), "cpp", "a.b"}).ok());
   EXPECT_FALSE(files_of({"site", "go", "a.b"}).ok());

@@ -3,10 +3,10 @@
 #include "website.capnp.hpp"
 
 using namespace shoal;
-using Children = sdk::Owns<core::ConfigMap, apps::Deployment, core::Service>;
+using WebsiteChildren = sdk::Owns<core::ConfigMap, apps::Deployment, core::Service>;
 
 // Describes what should exist. shoal calls it again whenever the object or a child changes.
-void reconcile(const ::Website& site, sdk::Context<::Website, Children>& context) {
+void reconcile(const ::Website& site, sdk::Context<::Website, WebsiteChildren>& context) {
   const std::string& name = site.metadata.name;
   const sdk::Labels labels = {{"example.com/website", name}};
   context.child<core::ConfigMap>(name).data["index.html"] = site.spec.html;
