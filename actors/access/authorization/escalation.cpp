@@ -1,8 +1,10 @@
 #include "actors/access/authorization/escalation.hpp"
 
+#include "actors/access/authorization/act_as.hpp"
 #include "actors/access/authorization/policy_rules.hpp"
 #include "actors/access/request/errors.hpp"
 #include "schema/kinds/common/meta.hpp"
+#include "schema/kinds/external/controller.hpp"
 #include "schema/model/descriptor/equal.hpp"
 #include "schema/model/walk/validate.hpp"
 #include "storage/objects/codec.hpp"
@@ -101,12 +103,32 @@ bool only_owners_differ(const schema::Kind& kind, const schema::Box& next, const
   return schema::equal(*kind.structure, compared.get(), old.get());
 }
 
+// The account of the stored Controller counts too. Otherwise a user could take over the controller
+// of another one.
+Status check_controller(const objects::View& view, const Caller& caller, const schema::Kind& kind,
+                        const schema::Box& next, const schema::Box* old) {
+  const Authorizer authorizer(view);
+  for (const schema::Box* version : {&next, old}) {
+    if (!version) continue;
+    const auto& account = version->as<external::Controller>().spec.serviceAccount;
+    const Status allowed = check_acts_as(authorizer, caller, {account.namespace_, account.name});
+    if (allowed.ok()) continue;
+    return forbidden({std::string(kind.group), std::string(kind.plural), ""},
+                     objects::metadata_of(kind, next).name,
+                     "the controller acts as the service account " + account.namespace_ + "/" +
+                         account.name + ": " + allowed.message());
+  }
+  return {};
+}
+
 }  // namespace
 
 Status check_escalation(const objects::View& view, const Caller& caller, const schema::Kind& kind,
                         const schema::Box& next, const schema::Box* old) {
-  if (kind.group != rbac_group || caller.in_group(group_masters)) return {};
+  const bool is_controller = next.is<external::Controller>();
+  if ((kind.group != rbac_group && !is_controller) || caller.in_group(group_masters)) return {};
   if (old && only_owners_differ(kind, next, *old)) return {};
+  if (is_controller) return check_controller(view, caller, kind, next, old);
   const EscalationCheck check(view, caller, kind, objects::metadata_of(kind, next), old != nullptr);
   if (next.is<rbac::Role>()) return check.role(next.as<rbac::Role>().rules);
   if (next.is<rbac::ClusterRole>())

@@ -86,6 +86,14 @@ std::vector<Grants::Grant> Grants::of(const Caller& caller, const std::string& n
   return found;
 }
 
+std::vector<Grants::Grant> Grants::everywhere(const Caller& caller) const {
+  std::vector<Grant> found;
+  collect(cluster_, caller, found);
+  for (const auto& [name, scope] : namespaces_) collect(scope, caller, found);
+  std::sort(found.begin(), found.end());
+  return found;
+}
+
 std::string Grants::describe(const Grant& grant) const {
   const auto& binding = bindings_[grant.binding];
   const auto& subject = binding.subjects[grant.subject];

@@ -40,6 +40,8 @@ class Grants {
   // the order of their names. Each binding occurs once. Without a namespace, RoleBindings do not
   // apply.
   std::vector<Grant> of(const Caller& caller, const std::string& namespace_) const;
+  // Returns what applies to a user in any namespace, in the order of the bindings.
+  std::vector<Grant> everywhere(const Caller& caller) const;
   const Binding& binding(const Grant& grant) const { return bindings_[grant.binding]; }
 
   // Describes a grant as the reason of an allowed request.
