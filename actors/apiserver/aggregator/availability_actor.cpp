@@ -1,6 +1,6 @@
 #include "actors/apiserver/aggregator/availability_actor.hpp"
 
-#include "actors/controllers/framework/admit.hpp"
+#include "actors/writes/registry/write.hpp"
 #include "schema/base/json/parse.hpp"
 
 namespace shoal::aggregator {
@@ -99,10 +99,13 @@ void AvailabilityActor::write_conditions() {
     if (check.result && check.api->spec == api->spec)
       plan_condition(*api, *check.result, write.now, plan);
   }
-  for (auto& proposal : controllers::admit(write, view, plan).proposals) {
+  for (const auto& unit : plan.units) {
+    auto planned = api::plan_operation(write, view, unit.operations.front());
+    if (!planned.ok() || planned->unchanged) continue;
+    planned->transaction.user = write.caller.user;
     ++writes_pending_;
     setup_.propose(
-        std::move(proposal.transaction),
+        std::move(planned->transaction),
         reply_here<store::Outcome>(outcome_timeout, [this](const auto&) { --writes_pending_; }));
   }
 }

@@ -78,11 +78,12 @@ Status check_versions(const apply::Managed& live, std::string_view own,
   return {};
 }
 
+}  // namespace
+
 Result<schema::Box> applied_object(const WriteContext& context, const Call& call,
-                                   const WriteOptions& options, const schema::Box* existing,
-                                   std::vector<std::string>& warnings) {
+                                   const WriteOptions& options, const Value& whole,
+                                   const schema::Box* existing) {
   const schema::Kind& kind = *call.kind;
-  SHOAL_ASSIGN(const Value whole, read_configuration(call, options.field_validation, warnings));
   apply::Request request;
   request.manager = {options.field_manager, std::string(kind.api_version),
                      context.manager.subresource};
@@ -124,8 +125,6 @@ Result<schema::Box> applied_object(const WriteContext& context, const Call& call
   return std::move(body.value);
 }
 
-}  // namespace
-
 Result<Value> read_configuration(const Call& call, FieldValidation validation,
                                  std::vector<std::string>& warnings) {
   auto tree = parse_configuration(call, validation, warnings);
@@ -162,8 +161,8 @@ Result<PlannedWrite> plan_apply(const WriteContext& context, const objects::View
   const auto existing = view.get(kind, target.namespace_, target.name);
   if (!existing && call.subresource) return not_found(resource_name(kind), target.name);
   std::vector<std::string> warnings;
-  SHOAL_ASSIGN(schema::Box object,
-               applied_object(context, call, options, existing.get(), warnings));
+  SHOAL_ASSIGN(const Value whole, read_configuration(call, options.field_validation, warnings));
+  SHOAL_ASSIGN(schema::Box object, applied_object(context, call, options, whole, existing.get()));
   WriteContext recorded = context;  // the object already has its managed fields
   recorded.manager.name.clear();
   if (existing) {

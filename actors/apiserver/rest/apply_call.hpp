@@ -13,7 +13,13 @@ namespace shoal::api {
 Result<PlannedWrite> plan_apply(const WriteContext& context, const objects::View& view,
                                 const Call& call, const WriteOptions& options);
 
-// Does the same for the subresource scale (apply_scale.cpp).
+// Returns the object after the merge, with its managed fields and before admission. `whole` is the
+// configuration with its apiVersion and kind. `existing` is null for a new object.
+Result<schema::Box> applied_object(const WriteContext& context, const Call& call,
+                                   const WriteOptions& options, const json::Value& whole,
+                                   const schema::Box* existing);
+
+// Like plan_apply(), for the subresource scale (apply_scale.cpp).
 Result<PlannedWrite> plan_apply_scale(const WriteContext& context, const objects::View& view,
                                       const Call& call, const WriteOptions& options);
 

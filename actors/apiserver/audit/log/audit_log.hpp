@@ -57,6 +57,7 @@ class AuditLog : public std::enable_shared_from_this<AuditLog> {
   std::shared_ptr<http::Exchange> observe(Call& call, const http::Request& request, Facts facts,
                                           std::shared_ptr<http::Exchange> under);
   void add(AuditEvent event);
+  const AuditPolicy& policy() const { return setup_.policy; }
 
  private:
   AuditLog(Setup setup, RotatingFile file);
