@@ -4,6 +4,8 @@
 
 #include "actors/writes/registry/managed_fields.hpp"
 #include "actors/writes/webhook/webhook_calls.hpp"
+#include "schema/base/text.hpp"
+#include "storage/objects/codec.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -18,16 +20,16 @@ void merge_preconditions(std::vector<log::Precondition>& into,
   }
 }
 
-Status merge(log::Transaction& into, log::Transaction more) {
-  for (const auto& write : more.writes) {
-    bool taken = std::any_of(into.writes.begin(), into.writes.end(),
-                             [&](const log::Write& other) { return other.key == write.key; });
-    if (taken) return {Code::internal, "one unit writes " + write.key + " twice"};
-  }
-  merge_preconditions(into.preconditions, std::move(more.preconditions));
-  for (auto& write : more.writes) into.writes.push_back(std::move(write));
-  for (auto& record : more.records) into.records.push_back(std::move(record));
-  return {};
+// Returns whether the object results from a server-side apply of this controller, which has
+// recorded its fields already. See decision::plan_of().
+bool is_applied_by(const api::Caller& caller, const objects::Operation& operation) {
+  if (!operation.object || &operation.object.type() != operation.kind->structure) return false;
+  constexpr std::string_view prefix = "controller/";
+  const auto& entries = objects::metadata_of(*operation.kind, operation.object).managedFields;
+  return std::ranges::any_of(entries, [&](const meta::ManagedFieldsEntry& entry) {
+    return entry.manager.starts_with(prefix) && entry.operation == apply::operation_apply &&
+           caller.user.ends_with(":" + entry.manager.substr(prefix.size()) + "-controller");
+  });
 }
 
 // The transaction is empty if no operation changes anything.
@@ -36,8 +38,10 @@ Result<log::Transaction> admit_unit(api::WriteContext context, const objects::Vi
   Random random(context.seed);
   log::Transaction transaction;
   transaction.user = context.caller.user;
+  const std::string manager = context.manager.name;
   for (const auto& operation : unit.operations) {
     context.seed = random.next();
+    context.manager.name = is_applied_by(context.caller, operation) ? std::string() : manager;
     auto planned = api::plan_operation(context, view, operation);
     if (context.webhook_calls && !context.webhook_calls->conversions()->failure().ok())
       return context.webhook_calls->conversions()->failure();
@@ -58,11 +62,24 @@ About target_of(const objects::Unit& unit) {
 
 }  // namespace
 
+Status merge(log::Transaction& into, log::Transaction more) {
+  for (const auto& write : more.writes) {
+    bool taken = std::any_of(into.writes.begin(), into.writes.end(),
+                             [&](const log::Write& other) { return other.key == write.key; });
+    if (taken) return {Code::internal, "one unit writes " + write.key + " twice"};
+  }
+  merge_preconditions(into.preconditions, std::move(more.preconditions));
+  for (auto& write : more.writes) into.writes.push_back(std::move(write));
+  for (auto& record : more.records) into.records.push_back(std::move(record));
+  return {};
+}
+
 api::Caller caller_of(const ControllerRow& row) {
   api::Caller caller;
   caller.user = row.user();
+  const std::string namespace_(split_at(caller.user, ':')[2]);
   caller.groups = {std::string(api::group_service_accounts),
-                   std::string(api::group_service_accounts) + ":kube-system",
+                   std::string(api::group_service_accounts) + ":" + namespace_,
                    std::string(api::group_authenticated)};
   return caller;
 }

@@ -3,6 +3,7 @@
 // same admission as client requests. Pure: the time and the seed for generated names are part of
 // the context.
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,8 @@ struct Proposal {
   log::Transaction transaction;          // origin and sequence are set by the proposer
   std::vector<objects::Report> reports;  // become Events once the transaction is committed
   About target = {};                     // set if a report is about_target
+  // If this is set, call it with the outcome of the transaction. It writes the audit log.
+  std::function<void(const Status&)> ended = {};
 };
 
 struct Admitted {
@@ -38,6 +41,9 @@ struct Admitted {
 // same object twice is refused.
 Admitted admit(const api::WriteContext& context, const objects::View& view,
                const objects::Plan& plan);
+
+// Adds the preconditions, writes and records of `more`. Fails if both write the same object.
+Status merge(log::Transaction& into, log::Transaction more);
 
 void add_refusal(LastPlan& last, std::string why, Status status);
 

@@ -1,0 +1,72 @@
+#pragma once
+// Access checks and audits the requests of one controller at one view. A request has the same
+// attributes as the HTTP request that a client would send for it. Not for other modules.
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "actors/access/authorization/authorizer.hpp"
+#include "actors/apiserver/audit/event.hpp"
+#include "actors/controllers/decision/scope.hpp"
+#include "schema/base/random.hpp"
+
+namespace shoal::decision {
+
+// An object, or without a name, all objects of a kind in a namespace or in all of them.
+struct Place {
+  schema::KindPtr kind;
+  std::string namespace_, name;
+
+  // Ignores the namespace of a cluster-scoped kind. Code::bad_request: a name would not fit into a
+  // URL. It could otherwise form the key of an object in another namespace.
+  static Result<Place> of(schema::KindPtr kind, std::string_view namespace_, std::string_view name);
+  std::string key() const;
+  std::string text() const;  // "Deployment default/web"
+  // The namespace whose roles apply. A Namespace is a part of itself.
+  const std::string& home() const;
+  api::Attributes request(std::string_view verb, std::string_view subresource = {}) const;
+};
+
+// The audit events of one request.
+struct AuditRecord {
+  Audit audit;
+  std::shared_ptr<const api::AuditedRequest> request;
+  std::shared_ptr<api::AuditTrail> trail;
+
+  bool wants_response() const;
+  // Writes the events. `response` is JSON, and counts only if `outcome` is ok.
+  void end(const Status& outcome, int http_if_ok, std::string_view response = {}) const;
+};
+
+class Access {
+ public:
+  // `scope` must outlive this object.
+  Access(const Scope& scope, objects::View view, uint64_t seed);
+
+  const Scope& scope() const { return scope_; }
+  const objects::View& view() const { return view_; }
+  const Result<api::Caller>& caller() const { return caller_; }
+
+  // Checks the service account, the controller's namespaces and the roles.
+  Status check(const api::Attributes& wanted) const;
+  // Returns null if the audit policy ignores the request. `body` is JSON.
+  std::shared_ptr<const AuditRecord> record(const api::Attributes& wanted,
+                                            std::string_view body = {});
+  // Returns the object, or null. Fails if a webhook would have to convert it.
+  Result<objects::BoxPtr> get(const Place& place) const;
+  Status check_form(const schema::Kind& kind, const schema::Box& object) const;
+  // Returns the objects of the kind that `owner` controls, at most `count_max`. Authorizes nothing.
+  Result<std::vector<objects::BoxPtr>> children(const schema::Kind& kind, const Place& owner,
+                                                const std::string& uid, size_t count_max) const;
+
+ private:
+  const Scope& scope_;
+  const objects::View view_;
+  const Result<api::Caller> caller_;
+  std::optional<api::Authorizer> authorizer_;  // not for built-in controllers
+  Random random_;
+};
+
+}  // namespace shoal::decision

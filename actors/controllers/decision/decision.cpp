@@ -1,0 +1,253 @@
+#include "actors/controllers/decision/decision.hpp"
+
+#include <algorithm>
+
+#include "actors/apiserver/rest/print.hpp"
+#include "actors/controllers/decision/admitted_write.hpp"
+#include "actors/controllers/decision/fights.hpp"
+#include "actors/writes/webhook/webhook_calls.hpp"
+#include "schema/custom_kinds/custom_kind.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/read_check.hpp"
+
+namespace shoal::decision {
+namespace {
+
+using Writing = objects::Operation::Verb;
+
+// A write that admission has accepted, and that changes something.
+struct Accepted {
+  Draft* draft = nullptr;
+  api::PlannedWrite planned;
+  std::shared_ptr<const AuditRecord> record;
+  std::optional<Fight> taken;
+};
+
+// Admission looks for objects of these kinds, so they must be committed before those that use them.
+bool is_prerequisite(const Accepted& write) {
+  constexpr std::string_view kinds[] = {
+      "ClusterRole",  "Namespace",      "PriorityClass",           "Role",
+      "RuntimeClass", "ServiceAccount", "CustomResourceDefinition"};
+  const schema::Kind& kind = *write.draft->place.kind;
+  return write.draft->operation.verb == Writing::create && !custom::as_custom(kind) &&
+         std::ranges::count(kinds, kind.kind) != 0;
+}
+
+size_t bytes_of(const Accepted& write) {
+  size_t bytes = 0;
+  for (const auto& one : write.planned.transaction.writes) bytes += one.body ? one.body->size() : 0;
+  return bytes;
+}
+
+// Returns the function that writes the audit events of these writes.
+std::function<void(const Status&)> audit_of(std::span<const Accepted> writes) {
+  struct Pending {
+    std::shared_ptr<const AuditRecord> record;
+    int http = 0;
+    std::string response;
+  };
+  std::vector<Pending> all;
+  for (const Accepted& write : writes) {
+    if (!write.record) continue;
+    const Draft& draft = *write.draft;
+    const bool prints = write.record->wants_response() && write.planned.object;
+    all.push_back({write.record, draft.operation.verb == Writing::create ? 201 : 200,
+                   prints ? api::print_object(*draft.place.kind, write.planned.object, {}) : ""});
+  }
+  if (all.empty()) return {};
+  return [all = std::move(all)](const Status& outcome) {
+    for (const Pending& one : all) one.record->end(outcome, one.http, one.response);
+  };
+}
+
+// Admits drafts and combines them into transactions.
+class Committer {
+ public:
+  Committer(Access& access, const Drafter& drafter, api::WriteContext context, Decided& decided)
+      : access_(access),
+        drafter_(drafter),
+        context_(std::move(context)),
+        random_(context_.seed),
+        decided_(decided) {
+    context_.caller = *access.caller();
+  }
+
+  void unit(Batch& batch) {
+    std::vector<Accepted> writes;
+    bool complete = true;
+    for (Draft& draft : batch.drafts)
+      complete &= admit(draft, batch.why.empty() ? draft.why() : batch.why, writes);
+    if (complete && std::ranges::none_of(writes, [&](const auto& one) { return must_wait(one); }))
+      propose(writes, batch.why, false);
+  }
+
+  // If a child is refused, the others stay as they are. The status is still written, so that the
+  // program can report the refusal in it.
+  void desired(Drafts& drafts) {
+    std::vector<Accepted> writes;
+    const controllers::LastPlan before = decided_.admitted.settled;
+    bool complete = true;
+    for (Draft& draft : drafts.children.drafts) complete &= admit(draft, draft.why(), writes);
+    if (!complete) {
+      std::erase_if(writes, std::not_fn(is_prerequisite));
+      if (!writes.empty()) decided_.admitted.settled = before;  // the next reconcile will tell
+    }
+    if (drafts.primary && admit(*drafts.primary, drafts.primary->why(), writes) &&
+        !drafts.primary->applied && !writes.empty())
+      std::rotate(writes.begin(), writes.end() - 1, writes.end());  // the finalizer comes first
+    std::erase_if(writes, [&](const Accepted& write) { return must_wait(write); });
+    for (std::span rest(writes); !rest.empty();) {
+      size_t count = 1, bytes = bytes_of(rest.front());
+      while (count < std::min(rest.size(), atomic_writes_max) &&
+             (bytes += bytes_of(rest[count])) <= atomic_bytes_max)
+        ++count;
+      propose(rest.first(count), "", true);
+      rest = rest.subspan(count);
+    }
+  }
+
+  void events(const Draft& draft) {
+    auto record = access_.record(draft.wanted);
+    if (record) ended_.emplace_back(std::move(record), draft.refused);
+    if (!draft.refused.ok()) add_refusal(decided_.admitted.settled, "write Events", draft.refused);
+  }
+
+  // Writes the audit events of the requests that need no proposal.
+  void audit() const {
+    for (const auto& [record, outcome] : ended_) record->end(outcome, 201);
+  }
+
+ private:
+  // Returns false if the write is refused.
+  bool admit(Draft& draft, const std::string& why, std::vector<Accepted>& writes) {
+    auto record = draft.wanted.verb.empty() ? nullptr : access_.record(draft.wanted, draft.body);
+    context_.seed = random_.next();
+    context_.audit = record ? record->trail : nullptr;
+    auto planned = draft.refused.ok()
+                       ? admit_draft(access_, context_, draft, drafter_.primary_uid())
+                       : Result<api::PlannedWrite>(draft.refused);
+    if (!planned.ok()) {
+      if (record) ended_.emplace_back(std::move(record), planned.status());
+      add_refusal(decided_.admitted.settled, why, planned.status());
+      return false;
+    }
+    // This spares the reconcile that follows the write the comparison.
+    const auto& written = planned->transaction.writes;
+    if (draft.applied && !written.empty() && written.front().body)
+      decided_.memory.settled.insert(draft.settled_with(*written.front().body));
+    if (planned->unchanged) return true;
+    std::optional<Fight> taken;
+    const schema::Kind& kind = *draft.place.kind;
+    if (draft.stored && draft.operation.verb != Writing::remove)
+      taken = taken_field(draft.place, objects::metadata_of(kind, *draft.stored),
+                          objects::metadata_of(kind, planned->object), access_.scope().manager());
+    writes.push_back({&draft, std::move(*planned), std::move(record), std::move(taken)});
+    return true;
+  }
+
+  bool must_wait(const Accepted& write) const {
+    return write.taken && is_paused(decided_.memory, write.draft->place.key(), context_.now);
+  }
+
+  void propose(std::span<Accepted> writes, std::string why, bool needs_primary) {
+    if (writes.empty()) return;
+    if (why.empty()) {
+      why = writes.front().draft->why();
+      if (writes.size() > 1) why += " and " + std::to_string(writes.size() - 1) + " more";
+    }
+    controllers::Proposal proposal{why, {}, {}};
+    proposal.transaction.user = context_.caller.user;
+    if (needs_primary)
+      proposal.transaction.preconditions.push_back(
+          log::precondition::HasUid{drafter_.primary().key(), drafter_.primary_uid()});
+    for (Accepted& write : writes) {
+      const Status merged =
+          controllers::merge(proposal.transaction, std::move(write.planned.transaction));
+      if (!merged.ok())
+        return add_refusal(decided_.admitted.settled, why, api::bad_request(merged.message()));
+    }
+    proposal.ended = audit_of(writes);
+    objects::Unit& unit = decided_.plan.units.emplace_back(objects::Unit{{}, why, {}});
+    for (Accepted& write : writes) {
+      Draft& draft = *write.draft;
+      if (write.taken)
+        note_repair(decided_.memory, draft.place.key(),
+                    objects::metadata_of(*draft.place.kind, *draft.stored).resourceVersion,
+                    std::move(*write.taken), context_.now);
+      unit.operations.push_back(std::move(draft.operation));
+    }
+    decided_.admitted.proposals.push_back(std::move(proposal));
+  }
+
+  Access& access_;
+  const Drafter& drafter_;
+  api::WriteContext context_;
+  Random random_;
+  Decided& decided_;
+  std::vector<std::pair<std::shared_ptr<const AuditRecord>, Status>> ended_;
+};
+
+Decided refused_decision(const Status& status, const Memory& memory) {
+  Decided decided;
+  decided.memory = memory;
+  controllers::add_refusal(decided.admitted.settled, "read the decision", status);
+  return decided;
+}
+
+void add_unit(Batch batch, objects::Plan& plan) {
+  objects::Unit unit{{}, std::move(batch.why), {}};
+  for (Draft& draft : batch.drafts) {
+    if (!draft.refused.ok())
+      return plan.reports.push_back({true, "InvalidDecision", draft.refused.message(), ""});
+    if (unit.why.empty()) unit.why = draft.why();
+    unit.operations.push_back(std::move(draft.operation));
+  }
+  if (!unit.operations.empty()) plan.units.push_back(std::move(unit));
+}
+
+}  // namespace
+
+Decided decide(const Scope& scope, const objects::View& view, const std::string& namespace_,
+               const std::string& name, const external::Decision& decision,
+               api::WriteContext context, const Memory& memory) {
+  const objects::ReadCheck decoded;
+  // The ids of audit events must differ from the uids of new objects.
+  Access access(scope, view, ~context.seed);
+  Drafter drafter(access, context.now, memory.settled);
+  auto drafts = drafter.draft(namespace_, name, decision);
+  if (!drafts.ok()) return refused_decision(drafts.status(), memory);
+
+  Decided decided;
+  decided.memory = {memory.contests, std::move(drafter.settled())};
+  decided.reads = std::move(drafter.reads());
+  decided.plan.reports = std::move(drafts->reports);
+  expire_contests(decided.memory, context.now);
+  Committer committer(access, drafter, context, decided);
+  for (Batch& batch : drafts->units) committer.unit(batch);
+  committer.desired(*drafts);
+  if (drafts->events) committer.events(*drafts->events);
+  if (!decoded.ok()) return refused_decision(decoded.status(), memory);
+  if (context.webhook_calls && context.webhook_calls->is_waiting()) return decided;
+  committer.audit();
+  report_fights(decided, context.now);
+  return decided;
+}
+
+objects::Plan plan_of(const Scope& scope, const objects::View& view, const std::string& namespace_,
+                      const std::string& name, const external::Decision& decision, WallTime now) {
+  const Access access(scope, view, 0);
+  const std::set<uint64_t> unknown;
+  auto drafts = Drafter(access, now, unknown).draft(namespace_, name, decision);
+  objects::Plan plan;
+  if (!drafts.ok()) {
+    plan.reports.push_back({true, "InvalidDecision", drafts.status().message(), ""});
+    return plan;
+  }
+  plan.reports = std::move(drafts->reports);
+  for (Batch& batch : drafts->units) add_unit(std::move(batch), plan);
+  if (drafts->primary) drafts->children.drafts.push_back(std::move(*drafts->primary));
+  add_unit(std::move(drafts->children), plan);
+  return plan;
+}
+
+}  // namespace shoal::decision

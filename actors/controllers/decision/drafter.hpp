@@ -1,0 +1,104 @@
+#pragma once
+// Drafter turns the JSON of a decision into authorized writes, which are not admitted yet. It
+// leaves out those that would obviously change nothing. Pure. Not for other modules.
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "actors/controllers/decision/access.hpp"
+#include "actors/controllers/decision/decision.hpp"
+
+namespace shoal::decision {
+
+struct Draft {
+  Place place;
+  api::Attributes wanted = {};  // empty if the write is too malformed to be a request
+  std::string body = {};        // of the request; only for the audit log
+  Status refused = {};          // if this is not ok, the rest is not set
+  objects::Operation operation = {};
+  objects::BoxPtr stored = nullptr;
+  bool applied = false;  // the object has its managed fields already
+  uint64_t hash = 0;     // of the configuration, if `applied`
+  Bytes stored_body = {};
+
+  // The entry of Memory::settled that says: this configuration does not change this body.
+  uint64_t settled_with(const Bytes& encoded) const;
+  std::string why() const;  // "create Deployment default/web"
+};
+
+// Writes that are committed together, or not at all.
+struct Batch {
+  std::vector<Draft> drafts;
+  std::string why = {};
+};
+
+struct Drafts {
+  std::vector<Batch> units;  // of an explicit plan
+  // For Desired.
+  Batch children;
+  std::optional<Draft> primary;  // its finalizer, or else its status
+  // The result of the check of the decision's events.
+  std::optional<Draft> events;
+  std::vector<objects::Report> reports;
+};
+
+class Drafter {
+ public:
+  // `access` and `known` must outlive this object. `known` is Memory::settled.
+  Drafter(const Access& access, WallTime now, const std::set<uint64_t>& known)
+      : access_(access), now_(now), known_(known) {}
+
+  // Fails if the decision as a whole is unusable.
+  Result<Drafts> draft(const std::string& namespace_, const std::string& name,
+                       const external::Decision& decision);
+
+  const Place& primary() const { return primary_; }
+  const std::string& primary_uid() const { return uid_; }  // empty: it does not exist
+  std::set<uint64_t>& settled() { return settled_; }
+  controllers::RecordedReads& reads() { return reads_; }
+
+ private:
+  struct Parsed {
+    Place place;
+    json::Value tree;
+  };
+  // drafter.cpp. A function that fills a draft leaves it without a kind if there is no write.
+  Result<json::Value> parse_json(std::string_view text);
+  Result<Parsed> parse(std::string_view text);
+  Status authorize(Draft& draft, api::Attributes wanted, std::string_view body);
+  Status load(Draft& draft);
+  Status apply(Draft& draft, const json::Value& configuration, std::string_view text);
+  Status replace(Draft& draft, std::string_view text);
+  Status remove(Draft& draft, const json::Value& tree);
+  Status operation(Draft& draft, const external::Operation& asked);
+  Status plan(const external::Plan& plan, Drafts& drafts);
+  void events(const std::vector<external::Event>& events, Drafts& drafts);
+  // desired.cpp
+  Status desired(const external::Desired& desired, Drafts& drafts);
+  Status child(Draft& draft, std::string_view text, std::set<std::string>& listed);
+  Status check_owner(const Draft& draft) const;
+  Status prune(const std::set<std::string>& listed, Batch& batch);
+  Status finalizer(Draft& draft, bool wanted);
+  Status status(Draft& draft, std::string_view text);
+
+  const Access& access_;
+  const WallTime now_;
+  const std::set<uint64_t>& known_;
+  Place primary_;
+  objects::BoxPtr object_;  // the primary object
+  std::string uid_;
+  bool terminating_ = false;
+  std::vector<schema::KindPtr> child_kinds_;
+  size_t work_bytes_ = 0;
+  std::set<uint64_t> settled_;
+  controllers::RecordedReads reads_;
+};
+
+// Whether the draft writes something or was refused.
+inline bool matters(const Draft& draft) {
+  return draft.operation.kind || !draft.refused.ok();
+}
+
+}  // namespace shoal::decision

@@ -1,0 +1,34 @@
+#pragma once
+// Detects that a controller and another manager keep overwriting each other, and slows the
+// controller down. Pure. Not for other modules.
+
+#include <optional>
+
+#include "actors/controllers/decision/access.hpp"
+#include "actors/controllers/decision/decision.hpp"
+#include "schema/kinds/common/meta.hpp"
+
+namespace shoal::decision {
+
+inline constexpr uint32_t fight_repairs = 3;  // so many repairs of one object are a fight
+inline constexpr Duration fight_forgotten_after = std::chrono::minutes(1);  // without a repair
+// During a fight, the pause between two repairs doubles.
+inline constexpr Duration fight_pause_min = std::chrono::seconds(1);
+inline constexpr Duration fight_pause_max = std::chrono::seconds(16);
+inline constexpr size_t contests_max = 64;  // for one primary object
+
+// Returns a field that another manager than `own` loses by a write, and that manager.
+std::optional<Fight> taken_field(const Place& place, const meta::ObjectMeta& before,
+                                 const meta::ObjectMeta& after, const std::string& own);
+
+// Whether a repair of the object must wait.
+bool is_paused(const Memory& memory, const std::string& key, WallTime now);
+// Counts a repair of the object at this resourceVersion. Repeating it does not count again.
+void note_repair(Memory& memory, const std::string& key, const std::string& version, Fight fight,
+                 WallTime now);
+// Forgets the contests that have ended.
+void expire_contests(Memory& memory, WallTime now);
+// Sets the fights of `decided` from its memory, and the time until a pause or a fight ends.
+void report_fights(Decided& decided, WallTime now);
+
+}  // namespace shoal::decision

@@ -1,0 +1,180 @@
+#include "actors/controllers/decision/reader.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include "actors/access/request/errors.hpp"
+#include "actors/apiserver/rest/print.hpp"
+#include "actors/controllers/decision/access.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/read_check.hpp"
+
+namespace shoal::decision {
+namespace {
+
+using Items = std::vector<std::string>;
+
+std::string list_text(const schema::Kind& kind, std::span<const std::string> items) {
+  std::string text = R"({"kind":")" + std::string(kind.kind) + R"(List","apiVersion":")" +
+                     std::string(kind.api_version) + R"(","metadata":{},"items":[)";
+  for (const std::string& item : items) text.append(text.back() == '[' ? "" : ",").append(item);
+  return text + "]}";
+}
+
+Status beyond(size_t bound, std::string_view unit) {
+  return {Code::too_large, "the reconcile needs more than " + std::to_string(bound) + " " +
+                               std::string(unit) + "; read by name, or list in one namespace"};
+}
+
+}  // namespace
+
+struct Reader::State {
+  Access access;
+  const ReadBounds bounds;
+  controllers::RecordedReads recorded = {};
+  size_t reads = 0, visited = 0, bytes = 0;
+
+  Status add(const schema::Kind& kind, const schema::Box& object, Items& items) {
+    SHOAL_TRY(access.check_form(kind, object));
+    if (bytes <= bounds.bytes_max) {
+      items.push_back(api::print_object(kind, object, {}));
+      bytes += items.back().size();
+    }
+    return bytes > bounds.bytes_max ? beyond(bounds.bytes_max, "bytes of objects") : Status();
+  }
+
+  // Authorizes and audits one request. `fetch` appends its objects to `items`.
+  Status request(const Place& place, Items& items, const std::function<Status()>& fetch) {
+    const bool is_list = place.name.empty();
+    const api::Attributes wanted = place.request(is_list ? "list" : "get");
+    const size_t first = items.size();
+    const objects::ReadCheck decoded;
+    Status status = access.check(wanted);
+    if (status.ok()) status = fetch();
+    if (status.ok()) status = decoded.status();
+    const auto record = access.record(wanted);
+    if (!record) return status;
+    const auto found = std::span<const std::string>(items).subspan(first);
+    if (is_list)
+      record->end(status, 200, record->wants_response() ? list_text(*place.kind, found) : "");
+    else if (found.empty())
+      record->end(status, 404);
+    else
+      record->end(status, 200, found.front());
+    return status;
+  }
+
+  Result<objects::BoxPtr> get(const Place& place, Items& items) {
+    objects::BoxPtr object;
+    const auto fetch = [&] {
+      object = access.view().get(*place.kind, place.namespace_, place.name);
+      return object ? add(*place.kind, *object, items) : Status();
+    };
+    SHOAL_TRY(request(place, items, fetch));
+    return object;
+  }
+
+  Status list(const Place& place, const schema::LabelSelector& selector, Items& items) {
+    return request(place, items, [&] {
+      Status status;
+      access.view().each(*place.kind, place.namespace_, [&](const objects::BoxPtr& box) {
+        const auto& metadata = objects::metadata_of(*place.kind, *box);
+        if (++visited > bounds.visited_max)
+          status = beyond(bounds.visited_max, "objects");
+        else if (selector.matches(metadata.labels) &&
+                 access.scope().covers(
+                     Place{place.kind, metadata.namespace_, metadata.name}.home()))
+          status = add(*place.kind, *box, items);
+        return status.ok();
+      });
+      return status;
+    });
+  }
+
+  // The children of a cluster-scoped object are listed in each namespace that has some. Those that
+  // the account may not list are left out, because anybody could create one to stop the controller.
+  Status children(const schema::KindPtr& kind, const Place& owner, const std::string& uid,
+                  Items& items) {
+    SHOAL_ASSIGN(const auto found, access.children(*kind, owner, uid, bounds.visited_max));
+    const bool is_scattered = kind->namespaced && !owner.kind->namespaced;
+    std::map<std::string, std::vector<const schema::Box*>> by_namespace;
+    if (!is_scattered) by_namespace[kind->namespaced ? owner.namespace_ : ""];
+    for (const auto& box : found)
+      by_namespace[objects::metadata_of(*kind, *box).namespace_].push_back(box.get());
+    for (const auto& part : by_namespace) {
+      const Place place{kind, part.first, ""};
+      if (is_scattered && !access.check(place.request("list")).ok()) continue;
+      const auto fetch = [&] {
+        for (const schema::Box* child : part.second) SHOAL_TRY(add(*kind, *child, items));
+        return Status();
+      };
+      SHOAL_TRY(request(place, items, fetch));
+    }
+    return {};
+  }
+};
+
+Reader::Reader(const Scope& scope, objects::View view, uint64_t seed, ReadBounds bounds)
+    : state_(new State{Access(scope, std::move(view), seed), bounds}) {}
+Reader::~Reader() = default;
+
+Result<Subject> Reader::subject(const std::string& namespace_, const std::string& name) {
+  const Scope& scope = state_->access.scope();
+  const objects::ReadCheck decoded;
+  SHOAL_ASSIGN(auto kind,
+               find_kind(view(), scope.spec.primary.apiVersion, scope.spec.primary.kind));
+  const Place place{std::move(kind), namespace_, name};
+  Subject subject;
+  if (!scope.covers(place.home()) || !view().snapshot().get(place.key())) return subject;
+  Items items;
+  const auto found = state_->get(place, items);
+  // A failure would show the name of the object in the status of the Controller.
+  if (found.status().code() == Code::forbidden) return subject;
+  SHOAL_ASSIGN(const objects::BoxPtr object, found);
+  if (!object) return subject;
+  const auto& metadata = objects::metadata_of(*place.kind, *object);
+  subject.object = std::move(items.front());
+  subject.uid = metadata.uid;
+  subject.terminating = controllers::is_terminating(metadata);
+  subject.has_finalizer = std::ranges::count(metadata.finalizers, scope.finalizer()) != 0;
+  for (const auto& named : scope.spec.children) {
+    SHOAL_ASSIGN(const auto child_kind, find_kind(view(), named.apiVersion, named.kind));
+    SHOAL_TRY(state_->children(child_kind, place, subject.uid, subject.children));
+  }
+  SHOAL_TRY(decoded.status());
+  return subject;
+}
+
+Result<std::vector<std::string>> Reader::read(const external::Read& query) {
+  State& state = *state_;
+  if (++state.reads > state.bounds.reads_max) return beyond(state.bounds.reads_max, "reads");
+  SHOAL_ASSIGN(auto kind, find_kind(view(), query.kind.api_version, query.kind.kind));
+  SHOAL_ASSIGN(const Place place, Place::of(std::move(kind), query.namespace_, query.name));
+  Items items;
+  if (!place.name.empty()) {
+    SHOAL_TRY(state.get(place, items));
+    state.recorded.get(*place.kind, place.namespace_, place.name);
+    return items;
+  }
+  const auto selector = schema::LabelSelector::parse(query.label_selector);
+  if (!selector.ok()) return api::bad_request(selector.status().message());
+  std::vector<std::string> namespaces{place.namespace_};
+  const auto& covered = state.access.scope().spec.namespaces;
+  if (place.kind->namespaced && place.namespace_.empty() && !covered.empty()) namespaces = covered;
+  for (const std::string& namespace_ : namespaces) {
+    SHOAL_TRY(state.list({place.kind, namespace_, ""}, *selector, items));
+    state.recorded.list(*place.kind, namespace_, query.label_selector);
+  }
+  return items;
+}
+
+const controllers::RecordedReads& Reader::recorded() const {
+  return state_->recorded;
+}
+
+const objects::View& Reader::view() const {
+  return state_->access.view();
+}
+
+}  // namespace shoal::decision
