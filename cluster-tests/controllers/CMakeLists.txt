@@ -1,6 +1,6 @@
 # Controllers that run in their own processes, against local clusters.
 set(python ${PROJECT_SOURCE_DIR}/tools/sdk/with_python python3 -B)
-foreach(topic bad_input examples failover run)
+foreach(topic bad_input failover run)
   add_test(NAME controller_${topic} COMMAND ${python} ${topic}_test.py $<TARGET_FILE:shoal>
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(controller_${topic} PROPERTIES TIMEOUT 900)
@@ -21,3 +21,7 @@ add_test(NAME controller_pod CONFIGURATIONS Clients COMMAND ${Python3_EXECUTABLE
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(controller_tutorial_cpp controller_tutorial_python controller_pod PROPERTIES TIMEOUT 1200)
 set_tests_properties(controller_tutorial_cpp controller_tutorial_python PROPERTIES RESOURCE_LOCK tutorial_cluster)
+# The test python_sdk also covers the examples, without a cluster.
+add_test(NAME controller_examples CONFIGURATIONS Clients COMMAND ${python} examples_test.py $<TARGET_FILE:shoal>
+         WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+set_tests_properties(controller_examples PROPERTIES TIMEOUT 900)
