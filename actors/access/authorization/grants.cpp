@@ -89,7 +89,12 @@ std::vector<Grants::Grant> Grants::of(const Caller& caller, const std::string& n
 std::vector<Grants::Grant> Grants::everywhere(const Caller& caller) const {
   std::vector<Grant> found;
   collect(cluster_, caller, found);
-  for (const auto& [name, scope] : namespaces_) collect(scope, caller, found);
+  std::string_view last;  // the bindings of a namespace follow each other
+  for (const Binding& each : bindings_) {
+    if (!each.namespace_.empty() && each.namespace_ != last)
+      collect(namespaces_.at(each.namespace_), caller, found);
+    last = each.namespace_;
+  }
   std::sort(found.begin(), found.end());
   return found;
 }

@@ -317,7 +317,8 @@ void start_unrestricted(Story& story) {
 - {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: all},
    rules: [{verbs: ["*"], apiGroups: ["*"], resources: ["*"]}]}
 - {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRoleBinding, metadata: {name: all},
-   roleRef: {kind: ClusterRole, name: all}, subjects: [{kind: Group, name: system:authenticated}]})"}};
+   roleRef: {kind: ClusterRole, name: all},
+   subjects: [{kind: Group, name: system:authenticated}]})"}};
   ASSERT_EQ(story.run(binding), "");
   story.start(*yaml::parse("children: [v1/ConfigMap]"));
 }
