@@ -1,0 +1,56 @@
+#pragma once
+// A Finding is something that a test has found wrong, with the story that leads to it. Plain
+// values.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace shoal::tester {
+
+enum class Mistake : uint8_t {
+  random_name,
+  random_value,
+  state_between_calls,
+  never_settles,
+  finalizer_not_removed,
+  finalizer_missing,
+  unmet_expectation,
+  other_result,
+  failing_reconcile,
+  crash,
+  hang,
+  nonsense,
+  // These say nothing about the program.
+  bad_scenario,
+  out_of_time,
+};
+
+struct StoryLine {
+  std::string who;  // user, controller, actor, fault or test
+  std::string what;
+};
+using Story = std::vector<StoryLine>;
+
+struct Finding {
+  Mistake mistake = Mistake::nonsense;
+  std::string problem;
+  Story story = {};
+  size_t step = 0;  // the number of the step whose expectation is not met
+};
+
+struct MistakeText {
+  std::string_view id;  // for JSON
+  std::string_view title;
+  std::string_view advice;
+};
+MistakeText text_of(Mistake mistake);
+
+inline bool blames_program(Mistake mistake) {
+  return mistake < Mistake::bad_scenario;
+}
+
+// Returns one line of at most about `bytes_max` bytes.
+std::string shortened(std::string_view text, size_t bytes_max = 100);
+
+}  // namespace shoal::tester
