@@ -167,6 +167,13 @@ void add_disk_flags(po::options_description& flags) {
       "let users who may create Faults inject failures into this node, as `shoal chaos run` does");
 }
 
+void add_simulation_flags(po::options_description& flags) {
+  auto add = flags.add_options();
+  add("simulated-nodes", po::value<uint32_t>(), "number of additional nodes to simulate");
+  add("simulated-cpus", po::value<uint32_t>(),
+      "CPUs of each of them, with 8 GiB of memory for each CPU (default: as this machine)");
+}
+
 po::options_description described() {
   po::options_description flags("Flags");
   auto text = [] { return po::value<std::string>(); };
@@ -198,9 +205,6 @@ po::options_description described() {
       "simulated")("pod-cidr", text(),
                    "range of this node's pods (default: chosen from 10.244.0.0/14)")(
       "cgroup-root", text(), "cgroup of this node below every hierarchy (default: shoal)")(
-      "simulated-nodes", po::value<uint32_t>(), "number of additional nodes to simulate")(
-      "simulated-cpus", po::value<uint32_t>(),
-      "CPUs of each of them, with 8 GiB of memory for each CPU (default: as this machine)")(
       "dev", po::bool_switch(),
       "run a single node for development, with all files in one private directory")(
       "default-not-ready-toleration-seconds", po::value<int64_t>(),
@@ -237,6 +241,7 @@ po::options_description described() {
   add_scheduler_flags(flags);
   add_network_and_volume_flags(flags);
   add_api_flags(flags);
+  add_simulation_flags(flags);
   return flags;
 }
 

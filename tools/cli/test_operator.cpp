@@ -22,8 +22,8 @@ constexpr int operator_jobs_max = 64;
 std::atomic<bool> operator_test_interrupted = false;
 
 constexpr const char* test_operator_help =
-    R"(Runs a scenario in throw-away clusters with simulated pods: first without faults, then once for
-each plan. The operator is any program that reads $KUBECONFIG. A plan has one of these faults:
+    R"(Runs a scenario in throw-away clusters with simulated pods: first without faults, then once
+for each plan. The operator is any program that reads $KUBECONFIG. A plan has one of these faults:
 
   kill-after, kill-before   the operator is killed at one of its writes, and starts again
   lose-answer               a write succeeds, but the operator gets a timeout

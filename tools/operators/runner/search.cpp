@@ -88,20 +88,26 @@ class Search {
   }
 
   Result<TrialResult> trial(const std::string& name, std::optional<Plan> plan, Duration patience) {
-    return run_trial(subject_, {folder_of(name), reference_ ? &*reference_ : nullptr,
-                                std::move(plan), patience, options_.interrupt});
+    return run_trial(
+        subject_, {folder_of(name), reference_ ? &*reference_ : nullptr, std::move(plan), patience,
+                   [this] { return *options_.interrupt || failed_; }});
   }
 
   std::vector<TrialResult> run_references() {
     std::vector<TrialResult> results;
     in_parallel(reference_runs, options_.jobs, [&](size_t i) {
       std::this_thread::sleep_for(reference_gap * static_cast<int>(i) - elapsed());
-      if (std::lock_guard lock(mutex_); !report_.errors.empty()) return;
+      if (failed_) return;
       const std::string name = fmt::format("reference-{}", i + 1);
       auto result = trial(name, std::nullopt, {});
+      // On an overloaded machine, an operator exits because it cannot renew its lease in time.
+      if (result.status().code() == Code::gone) {
+        discard(name);
+        result = trial(name, std::nullopt, {});
+      }
       std::lock_guard lock(mutex_);
       if (result.ok()) results.push_back(std::move(*result));
-      if (result.ok() || *options_.interrupt || !report_.errors.empty()) return discard(name);
+      if (result.ok() || *options_.interrupt || failed_.exchange(true)) return discard(name);
       report_.errors.push_back(fmt::format("the scenario fails without faults (logs: {}): {}",
                                            folder_of(name), result.status().message()));
     });
@@ -225,6 +231,7 @@ class Search {
   const Subject& subject_;
   const SearchOptions& options_;
   const MonoTime began_ = system_clock().mono();
+  std::atomic<bool> failed_ = false;  // a run without faults
   std::optional<Reference> reference_;
   Duration first_patience_{};  // for the first run of a plan
   std::mutex mutex_;           // guards report_, except its plans

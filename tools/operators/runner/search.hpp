@@ -3,6 +3,8 @@
 // the scenario several times without faults, derives plans, tries them, and repeats each one that
 // shows a difference.
 
+#include <atomic>
+
 #include "tools/operators/runner/report.hpp"
 #include "tools/operators/runner/trial.hpp"
 

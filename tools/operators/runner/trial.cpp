@@ -125,11 +125,11 @@ class Trial {
   // Lets a little time pass, and does what the cluster and a kubelet would do.
   Status tick() {
     std::this_thread::sleep_for(trial_tick);
-    if (*setup_.stop) return {Code::unavailable, "the run was stopped"};
+    if (setup_.stops()) return {Code::unavailable, "the run was stopped"};
     SHOAL_TRY(cluster_.check_running());
     history_.resume();
     if (const auto end = operator_.ended()) {
-      if (!setup_.plan) return {Code::invalid, "the operator " + *end};
+      if (!setup_.reference) return {Code::gone, "the operator " + *end};
       if (++own_exits_ > own_exits_max)
         result_.differences = {{"the operator", "exits", "exits again and again", true}};
       SHOAL_TRY(restart());

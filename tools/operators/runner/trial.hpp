@@ -2,8 +2,6 @@
 // A trial is one run of the scenario in a cluster of its own, with or without a fault. It compares
 // the cluster with the baseline whenever a step has come to rest, and ends at the first difference.
 
-#include <atomic>
-
 #include "tools/operators/analysis/baseline.hpp"
 #include "tools/operators/analysis/plan.hpp"
 #include "tools/operators/runner/test_cluster.hpp"
@@ -33,8 +31,8 @@ struct TrialSetup {
   std::string folder;                    // is created, for logs
   const Reference* reference = nullptr;  // null for the runs that make it
   std::optional<Plan> plan;
-  Duration patience{};  // how long a cluster that differs must be at rest
-  const std::atomic<bool>* stop = nullptr;
+  Duration patience{};          // how long a cluster that differs must be at rest
+  std::function<bool()> stops;  // is asked regularly; true ends the trial with an error
 };
 
 struct TrialResult {
@@ -47,8 +45,8 @@ struct TrialResult {
   std::vector<Write> writes_after_fault;
 };
 
-// Blocks. Without a reference, it fails if the scenario does. The operator and the cluster have
-// ended when it returns.
+// Blocks. Without a reference, it fails if the scenario does; Code::gone means that the operator
+// has exited. The operator and the cluster have ended when it returns.
 Result<TrialResult> run_trial(const Subject& subject, const TrialSetup& setup);
 
 // Whether the step writes, and thus begins a stage.
