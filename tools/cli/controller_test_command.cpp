@@ -14,10 +14,10 @@ namespace shoal::cli {
 namespace {
 
 constexpr const char* controller_test_help =
-    R"(Plays the project's scenario.yaml against the program in a simulated cluster, which has shoald's
-own controller framework, the program's RBAC, the garbage collector and simulated pods. Then it
-plays it again with crashes around each write, stale views, lost notifications, refused writes,
-and objects that are deleted early or replaced. It also repeats calls in fresh processes.
+    R"(Plays the project's scenario.yaml against the program in a simulated cluster, which has
+shoald's own controller framework, the program's RBAC, the garbage collector and simulated pods.
+Then it plays it again with crashes around each write, stale views, lost notifications, refused
+writes, and objects that are deleted early or replaced. It also repeats calls in fresh processes.
 
 It finds random names, a status that never settles, forgotten finalizers and state that is kept
 between calls, and prints the shortest story that shows the mistake.

@@ -225,8 +225,8 @@ void World::run_for(Duration d) {
     if (halted_ || clock_.mono() >= end) return;
     auto next = system_->next_timer();
     auto until = next ? std::min(*next, end) : end;
-    program_wakes_.erase(program_wakes_.begin(), program_wakes_.upper_bound(clock_.mono()));
-    if (!program_wakes_.empty()) until = std::min(until, *program_wakes_.begin());
+    program_times_.erase(program_times_.begin(), program_times_.upper_bound(clock_.mono()));
+    if (!program_times_.empty()) until = std::min(until, *program_times_.begin());
     if (ticks)
       until = std::min(
           until, clock_.mono() + kubelet_every - clock_.mono().time_since_epoch() % kubelet_every);

@@ -75,7 +75,7 @@ class World : private objects::LocalReplica {
   // Adds the program of an external controller. `step` returns whether it has done something.
   void set_program(std::function<bool()> step) { program_ = std::move(step); }
   // Calls `step` at this time, even if no timer is due then.
-  void wake_program_at(MonoTime time) { program_wakes_.insert(time); }
+  void step_program_at(MonoTime time) { program_times_.insert(time); }
   void set_observer(Observer observer) { observer_ = std::move(observer); }
 
   // Simulates nodes that run all pods: they bind them, report them ready after a second, and stop
@@ -142,7 +142,7 @@ class World : private objects::LocalReplica {
   Faults faults_;
   Observer observer_;
   std::function<bool()> program_;
-  std::set<MonoTime> program_wakes_;
+  std::set<MonoTime> program_times_;
   Random random_;
   objects::View local_;
   // The log's revision, including entries that the local replica has not applied yet.

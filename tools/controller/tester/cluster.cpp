@@ -16,7 +16,8 @@ using controllers::ObjectName;
 
 constexpr const char* user_manager = "scenario";
 constexpr const char* only_node = R"({"apiVersion": "v1", "kind": "Node",
-  "metadata": {"name": "n1", "labels": {"kubernetes.io/hostname": "n1", "kubernetes.io/os": "linux"}},
+  "metadata": {"name": "n1",
+    "labels": {"kubernetes.io/hostname": "n1", "kubernetes.io/os": "linux"}},
   "status": {"conditions": [{"type": "Ready", "status": "True"}]}})";
 
 std::span<const controllers::ControllerRow> built_in_rows() {

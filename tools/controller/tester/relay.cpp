@@ -47,7 +47,7 @@ void Relay::take(external::ToProgram message) {
   const MonoTime now = world_.clock().mono();
   if (auto* request = std::get_if<external::Reconcile>(&message)) {
     waiting_.emplace_back(now + delay_, std::move(*request));
-    world_.wake_program_at(now + delay_);
+    world_.step_program_at(now + delay_);
   } else if (auto* objects = std::get_if<external::Objects>(&message)) {
     if (!open_ || std::exchange(objects->reconcile, 0) != open_id_) return;
     open_->reads.back().second = *objects;
@@ -59,7 +59,7 @@ void Relay::take(external::ToProgram message) {
       abandon();
     }
     actors_.handle(message, now);
-    world_.wake_program_at(now + actor_delay);
+    world_.step_program_at(now + actor_delay);
     listener_.actor_acted();
   }
 }

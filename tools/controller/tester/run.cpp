@@ -26,7 +26,7 @@ scenario::Object pattern_of(const external::Kind& kind) {
   return {json::Members{{"apiVersion", kind.api_version}, {"kind", kind.kind}}};
 }
 
-std::string text_of(const controllers::FailingObject& failing, const std::string& kind) {
+std::string failure_text(const controllers::FailingObject& failing, const std::string& kind) {
   return fmt::format("The reconcile of {} {} fails ({}): {}", kind, failing.name, failing.reason,
                      trim(failing.message));
 }
@@ -258,7 +258,7 @@ void Run::expect(const scenario::Step& step) {
 // A later step may remove the cause of an error. A scenario may also expect the effect of one.
 void Run::check_failing(bool final) {
   for (const auto& failing : relay_->report().failing) {
-    const std::string text = text_of(failing, bench_.description.primary.kind);
+    const std::string text = failure_text(failing, bench_.description.primary.kind);
     if (failing.reason == "InvalidDecision") return fail(Mistake::nonsense, text);
     const bool expected = failing.reason == "ProgramFailed" && expectation_met_;
     if (failing.reason == "Forbidden" || (final && !expected))
