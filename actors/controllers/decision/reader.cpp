@@ -126,6 +126,9 @@ Result<Subject> Reader::subject(const std::string& namespace_, const std::string
                find_kind(view(), scope.spec.primary.apiVersion, scope.spec.primary.kind));
   const Place place{std::move(kind), namespace_, name};
   Subject subject;
+  // A name can come from the status of the Controller. The roles of a namespace must not apply to
+  // a cluster-scoped object, whose key ignores the namespace.
+  if (place.kind->namespaced == namespace_.empty()) return subject;
   if (!scope.covers(place.home()) || !view().snapshot().get(place.key())) return subject;
   Items items;
   const auto found = state_->get(place, items);
