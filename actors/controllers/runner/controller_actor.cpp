@@ -1,8 +1,10 @@
 #include "actors/controllers/runner/controller_actor.hpp"
 
+#include "actors/access/authorization/authorizer.hpp"
 #include "actors/controllers/runner/external_shard.hpp"
 #include "actors/controllers/runner/queue_measures.hpp"
 #include "actors/controllers/runner/read_watches.hpp"
+#include "actors/controllers/runner/switchboard.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -26,6 +28,17 @@ size_t written_bytes(const log::Transaction& transaction) {
   size_t bytes = 0;
   for (const auto& write : transaction.writes) bytes += write.body ? write.body->size() : 0;
   return bytes;
+}
+
+// The warning about a failure quotes the program, so it needs the same permission as its Events.
+bool may_warn(const decision::Scope& scope, const objects::View& view, const ObjectName& name) {
+  const auto caller = decision::caller_of(scope, view);
+  api::Attributes wanted;
+  wanted.verb = "create";
+  wanted.resource = "events";
+  wanted.namespace_ = name.namespace_.empty() ? std::string("default") : name.namespace_;
+  return caller.ok() && scope.covers(wanted.namespace_) &&
+         api::Authorizer(view).allows(*caller, wanted);
 }
 
 }  // namespace
@@ -253,7 +266,8 @@ void ControllerActor::finish(const ObjectName& name, bool failed) {
   if (job.program) {
     const ExternalShard::Finished finished{job.about.uid, *job.program, job.last, bool(job.written),
                                            !failed && !job.postponed};
-    if (const auto event = external_->finish(name, finished, done))
+    const auto event = external_->finish(name, finished, done);
+    if (event && may_warn(shard_setup_->board->scope, setup_.view(), name))
       events_.note(job.about, *event, context().wall(), context().now());
     write_events_later();
   }

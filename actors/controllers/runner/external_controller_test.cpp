@@ -1,8 +1,8 @@
 #include <gtest/gtest.h>
 
 #include "actors/controllers/runner/cpu_share.hpp"
-#include "actors/controllers/testing/fake_program.hpp"
 #include "actors/controllers/runner/object_health.hpp"
+#include "actors/controllers/testing/fake_program.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/quarantine_records.hpp"
 
@@ -141,6 +141,22 @@ TEST(ExternalController, a_new_permission_takes_effect_at_once) {
   program.world.run_for(200ms);
   EXPECT_EQ(value_in(program, "a"), "1");
   EXPECT_EQ(program.link->report().problem_reason, "");
+}
+
+TEST(ExternalController, cannot_write_events_through_failures_without_the_permission) {
+  FakeProgram program;
+  program.put(R"({kind: ClusterRole, metadata: {name: site},
+                  rules: [{apiGroups: ["*"], resources: ["*"], verbs: [get, list]}]})");
+  program.behaviour = [](const Call& call) -> Answer {
+    auto decision = FakeProgram::wanting(call.name, "1");
+    decision.outcome = external::Desired{{"{{{"}};
+    return decision;
+  };
+  program.put_widget("a");
+  program.connect();
+  program.world.run_for(1min);
+  EXPECT_EQ(program.failing(), "a: InvalidDecision");
+  EXPECT_TRUE(program.world.model().view().list<core::Event>("default").empty());
 }
 
 TEST(ExternalController, bad_answers_hurt_only_their_objects) {
