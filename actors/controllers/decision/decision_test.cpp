@@ -372,6 +372,15 @@ TEST(Decision, remembers_the_configuration_of_an_object_that_it_writes) {
   EXPECT_EQ(settled(reconcile()), after_write);
 }
 
+TEST(Reader, watches_the_definitions_after_a_read_of_an_unknown_kind) {
+  Story story;
+  start_unrestricted(story);
+  Reader reader(story.scope, story.log.view(), 1);
+  EXPECT_FALSE(reader.read({0, {"example.com/v1", "Optional"}, "", "", ""}).ok());
+  ASSERT_EQ(reader.recorded().all().size(), 1u);
+  EXPECT_EQ(reader.recorded().all().front().key, "apiextensions.k8s.io/customresourcedefinitions/");
+}
+
 TEST(Reader, bounds_the_reads_the_objects_and_the_bytes_of_a_reconcile) {
   Story story;
   start_unrestricted(story);

@@ -152,8 +152,13 @@ Result<Subject> Reader::subject(const std::string& namespace_, const std::string
 Result<std::vector<std::string>> Reader::read(const external::Read& query) {
   State& state = *state_;
   if (++state.reads > state.bounds.reads_max) return beyond(state.bounds.reads_max, "reads");
-  SHOAL_ASSIGN(auto kind, find_kind(view(), query.kind.api_version, query.kind.kind));
-  SHOAL_ASSIGN(const Place place, Place::of(std::move(kind), query.namespace_, query.name));
+  auto kind = find_kind(view(), query.kind.api_version, query.kind.kind);
+  if (!kind.ok()) {
+    // The program may decide without this kind, and must be asked again once it is defined.
+    state.recorded.add({"apiextensions.k8s.io/customresourcedefinitions/", ""});
+    return kind.status();
+  }
+  SHOAL_ASSIGN(const Place place, Place::of(std::move(*kind), query.namespace_, query.name));
   Items items;
   if (!place.name.empty()) {
     SHOAL_TRY(state.get(place, items));
