@@ -35,6 +35,24 @@ Duration return_limit(const FaultRecord& fault, const Run& run) {
   return repeated ? degraded_return_max : actor_return_max;
 }
 
+// Some faults end shoald themselves. The next process then ends the fault as soon as it runs, which
+// can take a while on a slow machine.
+bool ended_with_restart(const FaultRecord& fault, const Run& run) {
+  const bool ends_shoald = fault.type == "FailDisk" || fault.type == "FillDisk" ||
+                           fault.type == "SpinActor" || fault.type == "CrashProcess" ||
+                           fault.type == "KillProcess";
+  if (!ends_shoald || !fault.ended) return false;
+  const Duration from = *fault.ended - fault.overrun, to = *fault.ended - overrun_max;
+  bool sampled = false;
+  for (const Sample& sample : run.samples) {
+    if (sample.asked < from || sample.asked > to) continue;
+    const auto node = std::ranges::find(sample.nodes, fault.node, &NodeState::name);
+    if (node == sample.nodes.end() || node->responds) return false;
+    sampled = true;
+  }
+  return sampled;
+}
+
 bool should_have_been_replaced(const PodLifetime& pod, const Run& run) {
   if (std::ranges::count(run.nodes, true, &RunNode::voter) < 3) return false;
   return std::ranges::any_of(run.faults, [&](const FaultRecord& fault) {
@@ -137,8 +155,10 @@ Verdict judge_fault_ends(const Run& run) {
     const Duration last = fault.ended.value_or(fault.seen_active.value_or(deadline));
     const Duration late = fault.ended ? fault.overrun : last - deadline;
     // A node that is not running cannot end a fault, or cannot report that it has ended.
-    const bool excused = late > overrun_max &&
-                         node_had_fault(run, fault.node, last - late - overrun_max, last, &fault);
+    const bool excused =
+        late > overrun_max &&
+        (node_had_fault(run, fault.node, last - late - overrun_max, last, &fault) ||
+         ended_with_restart(fault, run));
     const bool known = !excused && (fault.ended || late > overrun_max);
     ++(known ? verdict.checks : verdict.unchecked);
     if (!known || late <= overrun_max) continue;

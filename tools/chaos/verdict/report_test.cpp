@@ -200,6 +200,17 @@ TEST_F(Judging, a_fault_must_end_on_time_unless_its_node_was_down) {
   EXPECT_EQ(result(), "faults-end");
 }
 
+TEST_F(Judging, a_fault_that_ends_shoald_may_last_until_its_restart) {
+  add_fault(run, "FailDisk", "n2", 10s, 17s).overrun = 4s;
+  EXPECT_EQ(result(), "faults-end");
+  change_node(run, "n2", 10s, 17s, [](NodeState& state) { state.responds = false; });
+  result();
+  EXPECT_NE(verdict("faults-end").outcome, Outcome::violated);
+  run.faults[0].type = "CutLink";
+  result();
+  EXPECT_EQ(verdict("faults-end").outcome, Outcome::violated);
+}
+
 TEST_F(Judging, instances_of_a_lease_bound_pod_must_not_overlap) {
   pause_n3();
   run.lifetimes = {{"db-0", "b", "n1", 18s, 60s}, {"db-1", "c", "n1", 0s, 60s}};
