@@ -180,11 +180,11 @@ class Permissions(group.Group):
         self.assertNotIn(b"Widget", program.received)
         until("the refusal is audited", self.audited, lambda seen: ("get", WIDGETS + "/w", 403) in seen)
         self.assertNotIn("failing", self.client.get(CONTROLLERS + "/site")["status"])  # it would reveal names
-        self.allow("site", rule("get", "widgets"), rule("list", "configmaps"))
+        self.allow("site", rule("get", "widgets"), rule("list", "widgets configmaps"))
         for expected in ('cannot get resource "secrets"', 'cannot list resource "secrets"', "not a valid", "not a valid"):
             self.assertIn(expected, program.answers.get(timeout=PATIENCE_S))
         self.assertNotIn(PASSWORD.encode(), program.received)
-        self.allow("site", rule("get", "widgets secrets"), rule("list", "configmaps"))
+        self.allow("site", rule("get", "widgets secrets"), rule("list", "widgets configmaps"))
         until("the new role causes a reconcile", lambda: PASSWORD.encode() in program.received)
         until("the reads are audited", self.audited, lambda seen: seen >= {
             ("get", WIDGETS + "/w", 200), ("list", DEFAULT + "/configmaps", 200),
@@ -198,7 +198,7 @@ class Permissions(group.Group):
 
     def test_a_program_writes_only_what_its_account_may_write(self):
         program = self.connect()
-        self.allow("site", rule("get", "widgets"), rule("list create patch", "configmaps"),
+        self.allow("site", rule("get list", "widgets"), rule("list create patch", "configmaps"),
                    rule("create", "clusterrolebindings controllers pods"))
         self.client.call("PATCH", DEFAULT, {"metadata": {"labels": {"pod-security.kubernetes.io/enforce": "baseline"}}},
                          "application/merge-patch+json")

@@ -134,6 +134,8 @@ Result<Subject> Reader::subject(const std::string& namespace_, const std::string
   const auto found = state_->get(place, items);
   // A failure would show the name of the object in the status of the Controller.
   if (found.status().code() == Code::forbidden) return subject;
+  // The program has not named the object, so it learns as much as from a list.
+  if (!state_->access.check(place.request("list")).ok()) return subject;
   SHOAL_ASSIGN(const objects::BoxPtr object, found);
   if (!object) return subject;
   const auto& metadata = objects::metadata_of(*place.kind, *object);

@@ -81,15 +81,19 @@ Status check_reach(const Scope& scope, const objects::View& view) {
   const auto kind = find_kind(view, scope.spec.primary.apiVersion, scope.spec.primary.kind);
   if (!kind.ok()) return {};
   api::Attributes wanted;
-  wanted.verb = "get";
   wanted.group = (*kind)->group;
   wanted.resource = (*kind)->plural;
   const api::Authorizer authorizer(view);
   const auto check = [&] {
-    if (authorizer.allows(caller, wanted)) return Status();
-    return Status(Code::forbidden, authorizer.check(caller, wanted).message() +
-                                       "; the controller ignores the objects that it may not "
-                                       "get. Grant this permission, or change spec.namespaces");
+    for (const char* verb : {"get", "list"}) {
+      wanted.verb = verb;
+      if (authorizer.allows(caller, wanted)) continue;
+      return Status(Code::forbidden, authorizer.check(caller, wanted).message() +
+                                         "; the controller ignores the objects that it may not " +
+                                         verb +
+                                         ". Grant this permission, or change spec.namespaces");
+    }
+    return Status();
   };
   if (!(*kind)->namespaced || scope.spec.namespaces.empty()) return check();
   for (const std::string& namespace_ : scope.spec.namespaces) {
