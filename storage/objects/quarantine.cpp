@@ -60,15 +60,17 @@ std::shared_ptr<const Quarantine::Keys> skipped_with_holds(
     last_change =
         std::max(last_change, view.snapshot().last_change(store::Resources::place_of(hold.key)));
   const auto cache = cache_local<HeldKeys>(view);
-  const std::lock_guard lock(cache->mutex);
+  std::unique_lock lock(cache->mutex);
   auto& entry = cache->by_component[component];
   if (entry.records == records && entry.last_change == last_change) return entry.keys;
+  lock.unlock();  // other components must not wait for the scan
   auto keys = std::make_shared<Quarantine::Keys>(records->skipped.at(component));
   for (const auto& hold : holds)
     view.snapshot().scan(hold.key, {}, [&](const store::ObjectPtr& object) {
       if (hold_covers(hold, *object)) keys->insert(object->key);
       return true;
     });
+  lock.lock();
   entry = {records, last_change, keys};
   return keys;
 }
