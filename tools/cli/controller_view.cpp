@@ -44,6 +44,7 @@ std::map<std::string, std::string> controller_lines(const json::Value& controlle
       !json::list_at(status, "failing").empty() || !json::list_at(status, "fights").empty();
   for (const auto& each : json::list_at(status, "conditions")) {
     const auto type = text_at(each, "type");
+    if (text_at(each, "reason") == "NoReplica") continue;  // normal during each restart
     if (type == "Degraded" ? text_at(each, "status") == "True" && !explained
                            : text_at(each, "status") == "False")
       lines["condition " + type] =

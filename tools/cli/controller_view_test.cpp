@@ -20,6 +20,9 @@ TEST(ControllerChanges, ReportEachChangeOnce) {
   const std::string active = old + "epoch: 2, active: {replica: a, node: n1}, ";
   const std::string failing = "failingCount: 1, failing: [{namespace: x, name: b, message: boom}]";
   EXPECT_EQ(changes_after(changes, old + "conditions: [{type: Ready, status: 'False'}]"), "");
+  EXPECT_EQ(changes_after(changes,
+                          old + "conditions: [{type: Ready, status: 'False', reason: NoReplica}]"),
+            "");
   EXPECT_EQ(changes_after(changes, active), "a is active on n1, in epoch 2\n");
   EXPECT_EQ(changes_after(changes, active + failing), "Site x/b fails: boom\n");
   EXPECT_EQ(changes_after(changes, active + failing), "");

@@ -120,7 +120,9 @@ Result<Program> find_program(const std::string& path) {
 
 std::string fingerprint(const Program& program) {
   std::string text = stamp_of(program.file);
-  if (text.empty() || !program.file.ends_with(".py")) return text;
+  // A linker makes its output executable last.
+  if (!program.file.ends_with(".py")) return access(program.file.c_str(), X_OK) == 0 ? text : "";
+  if (text.empty()) return text;
   for (const auto& entry : entries_of(fs::path(program.file).parent_path()))
     if (entry.extension() == ".py" || entry.extension() == ".capnp") text += stamp_of(entry);
   return text;

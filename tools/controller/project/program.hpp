@@ -21,7 +21,7 @@ struct Program {
 Result<Program> find_program(const std::string& path);
 
 // Returns a text that changes whenever the program is rebuilt, or a script or a schema next to it
-// is edited. It is empty while the program does not exist.
+// is edited. It is empty while the program does not exist or is being linked.
 std::string fingerprint(const Program& program);
 
 }  // namespace shoal::project

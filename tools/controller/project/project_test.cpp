@@ -78,6 +78,14 @@ TEST_F(Projects, NoticeEditsOfScriptsAndSchemas) {
   EXPECT_NE(fingerprint(program), before);
 }
 
+TEST_F(Projects, IgnoreAProgramThatIsBeingLinked) {
+  put("site/build/site");
+  const auto program = find_program(root_ + "/site").value();
+  EXPECT_NE(fingerprint(program), "");
+  chmod(program.file.c_str(), 0644);
+  EXPECT_EQ(fingerprint(program), "");
+}
+
 TEST_F(Projects, SayWhyAProgramHasNoDescription) {
   EXPECT_EQ(failure_of("exit 3"), "exited with code 3 before it described itself");
   EXPECT_EQ(failure_of("kill -KILL $$"), "was killed by SIGKILL before it described itself");
