@@ -21,7 +21,9 @@ class DefaultObjectsTest : public ::testing::Test {
 
   // Commits a plan as the API server does. Returns the number of transactions.
   size_t commit(const objects::Plan& plan) {
-    const auto admitted = admit(model_.context(), model_.view(), plan);
+    auto context = model_.context();
+    context.manager.name = api::manager_server;
+    const auto admitted = admit(context, model_.view(), plan);
     for (const auto& refused : admitted.settled.reasons)
       ADD_FAILURE() << refused.why << ": " << refused.status.message();
     for (const auto& proposal : admitted.proposals)
@@ -50,6 +52,15 @@ TEST_F(DefaultObjectsTest, a_new_cluster_needs_one_transaction_for_each_kind) {
   const auto view = model_.view();
   EXPECT_EQ(view.list<rbac::ClusterRole>("").size(), 74u);
   EXPECT_EQ(view.get<flowcontrol::FlowSchema>("", "probes")->status.conditions.size(), 1u);
+}
+
+// The flow-schema controller writes the same condition, and either of the two can be first.
+TEST_F(DefaultObjectsTest, the_condition_of_a_flow_schema_has_the_manager_of_its_controller) {
+  while (complete() > 0) continue;
+  const auto view = model_.view();
+  const auto entries = view.get<flowcontrol::FlowSchema>("", "probes")->metadata.managedFields;
+  ASSERT_EQ(entries.size(), 2u);
+  EXPECT_EQ(entries[0].manager, "api-priority-and-fairness-config-consumer-v1");
 }
 
 TEST(ServiceRange, is_chosen_when_a_cluster_is_created_and_then_stays) {

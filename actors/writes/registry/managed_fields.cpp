@@ -106,6 +106,7 @@ std::string_view manager_name(const WriteContext& context, const Written& writte
   if (context.by_client || context.manager.name != manager_server) return context.manager.name;
   if (written.kind.group == "flowcontrol.apiserver.k8s.io" && written.subresource.empty())
     return manager_flow_defaults;
+  if (written.kind.kind == "FlowSchema") return manager_flow_control;
   if (written.kind.kind == "ServiceCIDR" && written.subresource == "status")
     return manager_default_range;
   return manager_server;
