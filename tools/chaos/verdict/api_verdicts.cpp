@@ -1,6 +1,7 @@
 // Judges the calls and the watches with the checkers of the simulator.
 
 #include <algorithm>
+#include <future>
 
 #include "actors/chaos/checkers/api_answers.hpp"
 #include "tools/chaos/verdict/properties.hpp"
@@ -165,8 +166,12 @@ ApiVerdicts judge_api(const Run& run, const CallIndex& calls, WindowSize size) {
   std::vector<WatchCursor> watches;
   for (const WatchRecord& record : run.watches) watches.emplace_back(run, record);
   while (windows.advance()) {
+    // The two checks only read the window, and each has verdicts of its own.
+    auto watched = std::async([&] {
+      for (WatchCursor& watch : watches) watch.check_in(windows.window(), verdicts.watches);
+    });
     call_cursor.check_in(windows.window());
-    for (WatchCursor& watch : watches) watch.check_in(windows.window(), verdicts.watches);
+    watched.get();
   }
   call_cursor.leave_the_rest_unchecked();
 
