@@ -183,9 +183,8 @@ class Search {
                     folder_of(name)};
     if (std::lock_guard lock(mutex_); add_to_similar(finding))
       return std::string("a known difference");
-    SHOAL_TRY(confirm(finding, name + "-again"));
-    if (finding.differences.empty())
-      return note(report_.unconfirmed, plan, "not confirmed: " + first);
+    SHOAL_ASSIGN(const std::string_view doubt, confirm(finding, name + "-again"));
+    if (!doubt.empty()) return note(report_.unconfirmed, plan, fmt::format("{}: {}", doubt, first));
     std::lock_guard lock(mutex_);
     if (add_to_similar(finding)) return std::string("a known difference");
     finding.found_after = elapsed();
@@ -194,12 +193,12 @@ class Search {
   }
 
   // Keeps the differences that appear in two more runs of the plan, but not in one without it.
-  Status confirm(Finding& finding, const std::string& name) {
+  // If none remains, returns the reason.
+  Result<std::string_view> confirm(Finding& finding, const std::string& name) {
     const std::pair<std::optional<Plan>, Duration> runs[] = {{finding.plan, full_patience()},
                                                              {finding.plan, first_patience_},
                                                              {std::nullopt, first_patience_}};
     for (const auto& [plan, patience] : runs) {
-      if (finding.differences.empty()) break;
       const auto again = trial(name, plan, patience);
       discard(name);
       SHOAL_TRY(again);
@@ -207,8 +206,10 @@ class Search {
       std::erase_if(finding.differences, [&](const Difference& one) {
         return (std::ranges::count(again->differences, one.id(), &Difference::id) > 0) != wanted;
       });
+      if (finding.differences.empty())
+        return std::string_view(wanted ? "did not repeat" : "also appears without the fault");
     }
-    return {};
+    return std::string_view();
   }
 
   std::string note(std::vector<Plan>& list, const Plan& plan, std::string outcome) {
