@@ -18,9 +18,13 @@ Status CertificatesActor::start() {
   return {};
 }
 
-void CertificatesActor::on(const Renew&) {
+void CertificatesActor::renew_now() {
   auto status = renew_();
   if (!status.ok()) log_error("certificate_not_renewed", {{"reason", status.message()}});
+}
+
+void CertificatesActor::on(const Renew&) {
+  renew_now();
   pause_ = std::min(2 * pause_, check_every);
   send_later(pause_, Renew{});
 }

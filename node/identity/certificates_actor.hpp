@@ -15,8 +15,11 @@ class CertificatesActor final : public Actor<CertificatesActor, CertificatesMail
   CertificatesActor(Context& context, std::function<Status()> renew);
   Status start() override;
   void on(const Renew&);
+  void on(const NamesChanged&) { renew_now(); }
 
  private:
+  void renew_now();
+
   std::function<Status()> renew_;
   // The interval is short at first, because a new node learns the address of the Service kubernetes
   // only now.

@@ -11,6 +11,12 @@ constexpr Duration retired_connections_grace = std::chrono::seconds(1);
 
 }  // namespace
 
+Options with_api_names(Options options, const api::ApiSettings& settings) {
+  for (const auto& host : settings.hosts())
+    (parse_ipv4(host) ? options.tls_addresses : options.tls_dns_names).push_back(host);
+  return options;
+}
+
 Status NodeCertificates::open(TlsServers& servers) {
   std::lock_guard lock(mutex_);
   std::vector<Renewed> certificates;
@@ -54,7 +60,8 @@ Renewed NodeCertificates::api_certificate(TlsServers& servers, Renewed::Source s
     if (source == Renewed::Source::file)
       return read_certificate(options_.tls_cert_file, options_.tls_private_key_file);
     SHOAL_ASSIGN(const auto signer, keys_.authority());
-    Options named = options_;
+    certified_settings_ = api::api_settings_of(state_.view());
+    Options named = with_api_names(options_, certified_settings_);
     named.service_range = certified_range_ = service_range();
     return server_certificate(signer, named, now);
   };
@@ -74,7 +81,8 @@ Ipv4Range NodeCertificates::service_range() const {
 
 Status NodeCertificates::renew() {
   std::lock_guard lock(mutex_);
-  return renew_locked(certified_range_ != service_range());
+  return renew_locked(certified_range_ != service_range() ||
+                      certified_settings_ != api::api_settings_of(state_.view()));
 }
 
 Status NodeCertificates::renew_locked(bool all) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "actors/access/auth/client_trust.hpp"
+#include "actors/writes/api_settings/api_settings.hpp"
 #include "node/identity/cluster_keys.hpp"
 #include "node/identity/renewed.hpp"
 
@@ -24,6 +25,9 @@ class TlsServers {
   virtual uint16_t api_port() const = 0;  // known once all certificates are installed
   virtual void disconnect_clients(Duration grace) = 0;
 };
+
+// Returns the options with the cluster's API address and names among those of the certificate.
+Options with_api_names(Options options, const api::ApiSettings& settings);
 
 class NodeCertificates {
  public:
@@ -60,6 +64,7 @@ class NodeCertificates {
   TlsServers* servers_ = nullptr;
   std::vector<Renewed> certificates_;
   Ipv4Range certified_range_;  // its first address is in the certificate of the API server
+  api::ApiSettings certified_settings_;
   std::string oldest_authority_ = keys_.first_authority_pem();  // as of the last install_keys()
 };
 

@@ -37,6 +37,14 @@ void State::on_applied(std::function<void(const store::Applied&)> listener) {
   applied_listeners_.push_back(std::move(listener));
 }
 
+void State::on_object_changed(std::string_view key, std::function<void()> listener) {
+  on_applied([key, listener](const store::Applied& applied) {
+    for (const auto& change : applied.changes)
+      if (change.key() == key) return listener();
+  });
+  on_replaced(std::move(listener));
+}
+
 void State::on_replaced(std::function<void()> listener) {
   replaced_listeners_.push_back(std::move(listener));
 }

@@ -46,6 +46,7 @@ class State final : public objects::LocalReplica {
   const std::vector<ActorSpec>& executor_actors() const { return parts_.executor_actors; }
   const store::Store& store() const { return disk_->store(); }
   replica::Leadership& leadership() { return leadership_; }
+  const replica::Leadership& leadership() const { return leadership_; }
   bool leads() const { return leadership_.leader() == member(); }
   replica::AppliedGate& gate() { return gate_; }
   const std::shared_ptr<objects::Cache>& cache() const { return cache_; }
@@ -63,6 +64,8 @@ class State final : public objects::LocalReplica {
   void on_applied(std::function<void(const store::Applied&)> listener);
   // A snapshot has replaced the whole state.
   void on_replaced(std::function<void()> listener);
+  // The object with this key may have changed. The key must have static storage.
+  void on_object_changed(std::string_view key, std::function<void()> listener);
   // Objects of these resources have changed, by an entry or by a snapshot. Runs after the above.
   void on_changed(std::function<void(const store::Resources&, Revision)> listener);
 

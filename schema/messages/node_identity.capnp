@@ -6,5 +6,8 @@ $Mail.folder("node/identity");
 $Mail.namespace("node");
 
 struct CertificatesMail $Mail.mailbox {
-  renew @0 :Void;  # Renew the certificates that are due.
+  union {
+    renew @0 :Void;  # Renew the certificates that are due, and do so again later.
+    namesChanged @1 :Void;  # The names of the API may have changed.
+  }
 }

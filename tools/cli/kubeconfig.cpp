@@ -5,8 +5,11 @@
 #include <fmt/format.h>
 
 #include "actors/cluster/admin/requests.hpp"
+#include "actors/writes/api_settings/api_settings.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/codec/yaml/yaml.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/model/walk/json_decode.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 
@@ -15,8 +18,24 @@ namespace {
 
 constexpr Duration kubeconfig_timeout = std::chrono::seconds(10);
 
-// Prefers the address that this command uses, because the user can reach it. Empty: the node
-// writes its own.
+// Returns the first host of the ConfigMap shoal-api, or "".
+std::string api_host_of(const ClusterAccess& cluster) {
+  auto call = cluster.api();
+  if (!call.ok()) return "";
+  // The node's own copy will do, so that this works without a leader.
+  call->target = fmt::format("/api/v1/namespaces/kube-system/configmaps/{}?resourceVersion=0",
+                             api::api_settings_name);
+  const auto answer = local::call_api(*call);
+  core::ConfigMap config;
+  if (!answer.ok() || answer->status != 200 ||
+      !schema::decode_json(answer->body, core::ConfigMap::descriptor(), &config).ok())
+    return "";
+  const auto settings = api::parse_api_settings(config);
+  return settings.ok() && !settings->hosts().empty() ? settings->hosts().front() : "";
+}
+
+// Prefers an address that outlives each node, and then the one that this command uses, because the
+// user can reach it. Empty: the node writes its own.
 Result<std::string> server_to_write(ClusterAccess& cluster, const Arguments& arguments) {
   if (arguments.has("server")) {
     constexpr std::string_view scheme = "https://";
@@ -28,7 +47,8 @@ Result<std::string> server_to_write(ClusterAccess& cluster, const Arguments& arg
     const auto* node = record->find(arguments.get("node"));
     return fmt::format("127.0.0.1:{}", node ? node->plan.forward_port : record->plan.forward_port);
   }
-  if (!cluster.is_remote() || arguments.has("node")) return std::string();
+  if (arguments.has("node")) return std::string();
+  if (auto host = api_host_of(cluster); !host.empty() || !cluster.is_remote()) return host;
   SHOAL_ASSIGN(const auto call, cluster.api());
   SHOAL_ASSIGN(const auto access, local::access_of(call.kubeconfig, call.context));
   return fmt::format("{}:{}", access.host, access.port);
@@ -57,7 +77,8 @@ Command kubeconfig_command() {
           "Prints a kubeconfig for an administrator",
           "The kubeconfig contains a new certificate with all permissions, and works with every\n"
           "node. Keep it private: only `shoal rotate ca` ends it before it expires.\n"
-          "It names the node that answers, or the server of your current kubeconfig.\n\n"
+          "It names the cluster's API address. Without one, it names the server of your current\n"
+          "kubeconfig, or the node that answers.\n\n"
           "  shoal kubeconfig > admin.kubeconfig\n"
           "  shoal kubeconfig --server api.example.com --ttl 8h\n",
           with_cluster_options(

@@ -1,2 +1,2 @@
 # Assigns addresses to Services of type LoadBalancer. Pure.
-shoal_module(load_balancer_controller PURE LINKS controllers kinds objects TEST_LINKS controllers_testing)
+shoal_module(load_balancer_controller PURE LINKS api_settings controllers kinds objects TEST_LINKS controllers_testing)

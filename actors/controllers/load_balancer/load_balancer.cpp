@@ -4,6 +4,7 @@
 #include <set>
 #include <sstream>
 
+#include "actors/writes/api_settings/api_settings.hpp"
 #include "schema/base/ipv4.hpp"
 #include "schema/base/sha256.hpp"
 #include "schema/kinds/core/core.hpp"
@@ -62,6 +63,7 @@ Result<std::string> choose_address(const View& view, const core::Service& servic
   const auto config = view.get<core::ConfigMap>("kube-system", config_name);
   if (!config || !needs_address(service)) return std::string();
   SHOAL_ASSIGN(auto pool, read_pool(*config));
+  std::erase(pool, api::api_settings_of(view).address);
   const auto& asked = service.spec.loadBalancerIP;
   if (!asked.empty())
     std::erase_if(pool, [only = parse_ipv4(asked)](uint32_t ip) { return ip != only; });
@@ -156,7 +158,8 @@ objects::Plan LoadBalancerController::reconcile(const Observed& observed, const 
 std::vector<Watch> LoadBalancerController::watches() {
   return {watch<core::ConfigMap>([](const ObjectChange& seen, const View& view, auto& out) {
             const auto& metadata = seen.metadata();
-            if (metadata.namespace_ == "kube-system" && metadata.name == config_name)
+            if (metadata.namespace_ == "kube-system" &&
+                (metadata.name == config_name || metadata.name == api::api_settings_name))
               enqueue_all(view, out);
           }),
           watch<IPAddress>([](const ObjectChange& seen, const View& view, auto& out) {

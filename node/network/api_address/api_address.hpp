@@ -1,0 +1,38 @@
+#pragma once
+// Keeps the address of the ConfigMap shoal-api on one node that serves the API. See
+// docs/internals/api-address.md.
+
+#include <atomic>
+
+#include "node/network/rules/addresses.hpp"
+#include "node/sync/sync.hpp"
+#include "storage/replica/leadership.hpp"
+
+namespace shoal::network {
+
+// The state that the node, the Sync `api-address` and its thread share. Thread safe.
+struct ApiAddress {
+  void begin_serving();  // call this when the API's port is open
+  // Call this before the port closes. Waits up to 2 s until new connections go to another node.
+  void hand_over();
+
+  const node::SyncWaker wake;
+  std::atomic<bool> serves{false};
+  std::atomic<bool> owns{false};
+  std::atomic<bool> has_standby{false};  // another node could take the address from this one
+  std::atomic<bool> keeps_local_clients{false};  // as the rules in the kernel say
+};
+
+struct ApiAddressSetup {
+  LocalNode node;
+  uint16_t api_port = 0;
+  std::vector<uint16_t> ports;  // that are open at the address, with api_port
+  const replica::Leadership* leadership = nullptr;
+  replica::CatchUp catch_up;
+  std::shared_ptr<ApiAddress> shared;
+};
+
+// Call `shared->wake` when the ConfigMap changes.
+node::SyncSpec api_address_sync(const ApiAddressSetup& setup);
+
+}  // namespace shoal::network

@@ -1,0 +1,112 @@
+#include "node/network/api_address/rules/election.hpp"
+
+namespace shoal::network {
+namespace {
+
+// All of these count ticks.
+constexpr uint64_t silence_max = 5, wait_per_rank = 2, wait_if_unfit = 3;
+constexpr uint64_t unicast_silence_max = 2;  // then the owner may be another machine
+constexpr uint64_t contest_ticks = 3;        // claims that are this close count as simultaneous
+constexpr uint64_t announce_every = 40, owner_probe_every = 4, standby_silence_max = 20;
+
+constexpr size_t standbys_max = 16;
+
+}  // namespace
+
+AddressElection::Tick AddressElection::tick(const Standing& standing) {
+  standing_ = standing;
+  ++quiet_ticks_;
+  if (owns_) {
+    ++owned_ticks_;
+    return tick_as_owner();
+  }
+  if (!standing.serves) {
+    quiet_ticks_ = 0;
+    return {};
+  }
+  const uint64_t wait = wait_per_rank * standing.rank + (standing.fit ? 0 : wait_if_unfit);
+  if (quiet_ticks_ <= silence_max + wait) {
+    const Mac to = owner_ && quiet_ticks_ <= unicast_silence_max ? *owner_ : every_mac;
+    return {{probe(to, standing.fit ? Prober::fit : Prober::unfit)}};
+  }
+  owns_ = true;
+  owned_ticks_ = quiet_ticks_ = 0;
+  owner_ = stranger_ = std::nullopt;
+  return tick_as_owner();
+}
+
+// An owner that nobody probes may have been cut off or paused, and then replaced. So it asks
+// whether another node has the address, instead of announcing it.
+AddressElection::Tick AddressElection::tick_as_owner() {
+  std::erase_if(standbys_,
+                [&](const auto& each) { return owned_ticks_ - each.second > standby_silence_max; });
+  Tick tick{.rescue = owned_ticks_ == 0 || owned_ticks_ == 2 || owned_ticks_ == 4};
+  const bool regular = owned_ticks_ % announce_every == 0 && (quiet_ticks_ <= 1 || standing_.alone);
+  if (std::exchange(announce_, false) || tick.rescue || (regular && standing_.serves))
+    tick.send.push_back({every_mac, {true, mac_, address_, {}, address_}});
+  if (!is_confirmed() && owned_ticks_ % owner_probe_every == 0)
+    tick.send.push_back(probe(every_mac, Prober::owner));
+  return tick;
+}
+
+std::vector<AddressElection::Frame> AddressElection::receive(
+    const std::vector<ArpPacket>& packets) {
+  for (const auto& packet : packets)
+    if (packet.sender_ip == address_ && packet.sender_mac != mac_) hear_rival(packet);
+  if (!owns_) return {};
+  std::vector<Frame> replies;
+  for (const auto& packet : packets) {
+    if (!packet.request || packet.target_ip != address_ || packet.sender_ip == address_ ||
+        packet.sender_mac == mac_)
+      continue;
+    if (packet.prober == Prober::owner) announce_ = true;
+    if (packet.prober == Prober::fit || packet.prober == Prober::unfit) {
+      quiet_ticks_ = 0;
+      if (standbys_.size() < standbys_max || standbys_.contains(packet.sender_mac))
+        standbys_[packet.sender_mac] = owned_ticks_;
+    }
+    if (answers(packet.prober))
+      replies.push_back(
+          {packet.sender_mac, {false, mac_, address_, packet.sender_mac, packet.sender_ip}});
+  }
+  return replies;
+}
+
+// Clients follow the newest announcement, so its sender keeps the address. Of simultaneous ones,
+// the lower MAC address wins. A stranger always wins, because it would not yield.
+void AddressElection::hear_rival(const ArpPacket& packet) {
+  const bool announced = packet.target_ip == address_;
+  const bool stays = announced ? owned_ticks_ < contest_ticks && mac_ < packet.sender_mac
+                               : is_confirmed() && !standing_.alone;
+  if (owns_ && stays && packet.from_node) {
+    announce_ = true;
+    return;
+  }
+  owns_ = announce_ = false;
+  quiet_ticks_ = 0;
+  standbys_.clear();
+  owner_ = packet.sender_mac;
+  stranger_ = packet.from_node ? std::nullopt : owner_;
+}
+
+// The owner passes the address on by ignoring the probes of nodes that would serve better.
+bool AddressElection::answers(Prober prober) const {
+  if (prober == Prober::none) return true;
+  return standing_.serves && (standing_.fit || prober != Prober::fit);
+}
+
+bool AddressElection::is_confirmed() const {
+  return quiet_ticks_ <= silence_max || standing_.alone;
+}
+
+AddressElection::Frame AddressElection::probe(const Mac& to, Prober prober) const {
+  return {to, {true, mac_, node_ip_, {}, address_, prober}};
+}
+
+std::vector<Mac> AddressElection::standbys() const {
+  std::vector<Mac> macs;
+  for (const auto& [mac, probed_at] : standbys_) macs.push_back(mac);
+  return macs;
+}
+
+}  // namespace shoal::network

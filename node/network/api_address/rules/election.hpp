@@ -1,0 +1,73 @@
+#pragma once
+// AddressElection decides whether this node owns the API address. It uses only ARP, so it works
+// without a leader, and the same packets move the clients (docs/internals/api-address.md).
+//
+// Each node that stands by probes the address at every tick. If several probes in a row get no
+// answer, it announces the address and owns it. An owner yields to a newer announcement, and no
+// node takes the address from an owner that answers. Ticks are counted instead of time, so a node
+// that was paused does not blame the owner. Pure.
+
+#include "node/network/api_address/rules/packets.hpp"
+#include "schema/base/time.hpp"
+
+namespace shoal::network {
+
+inline constexpr Duration address_tick = std::chrono::milliseconds(50);
+
+// How well this node could serve the clients of the address.
+struct Standing {
+  bool serves = false;  // its API port is open, and it is not about to stop
+  bool fit = false;     // it also has a leader, and keeps up with the log
+  size_t rank = 0;      // among the candidates; nodes with a higher one wait longer
+  bool alone = false;   // there is no other candidate
+};
+
+class AddressElection {
+ public:
+  struct Frame {
+    Mac to;
+    ArpPacket packet;
+  };
+  struct Tick {
+    std::vector<Frame> send;
+    // This node has just taken the address, and should rescue the clients of the former owner. It
+    // is set at three ticks, because packets may be lost.
+    bool rescue = false;
+  };
+
+  // `node_ip` and `mac` are those of the interface.
+  AddressElection(uint32_t address, uint32_t node_ip, Mac mac)
+      : address_(address), node_ip_(node_ip), mac_(mac) {}
+
+  Tick tick(const Standing& standing);
+  // Pass all packets that have arrived at once: a node that has lost the address meanwhile must not
+  // answer the older requests. Returns the answers.
+  std::vector<Frame> receive(const std::vector<ArpPacket>& packets);
+
+  bool owns() const { return owns_; }
+  // The nodes that probe this owner.
+  std::vector<Mac> standbys() const;
+  // The other machine that has the address, if it is known.
+  const std::optional<Mac>& owner() const { return owner_; }
+  // The same, if that machine is not a node.
+  const std::optional<Mac>& stranger() const { return stranger_; }
+
+ private:
+  Tick tick_as_owner();
+  void hear_rival(const ArpPacket& packet);
+  bool answers(Prober prober) const;
+  bool is_confirmed() const;
+  Frame probe(const Mac& to, Prober prober) const;
+
+  const uint32_t address_, node_ip_;
+  const Mac mac_;
+  Standing standing_;
+  bool owns_ = false;
+  uint64_t owned_ticks_ = 0;
+  uint64_t quiet_ticks_ = 0;  // since the owner has answered; for the owner: since it was probed
+  bool announce_ = false;     // at the next tick, because a rival may have misled clients
+  std::optional<Mac> owner_, stranger_;
+  std::map<Mac, uint64_t> standbys_;  // with owned_ticks_ at their last probe
+};
+
+}  // namespace shoal::network
