@@ -9,6 +9,7 @@
 #include "schema/kinds/core/core.hpp"
 #include "schema/model/walk/defaults.hpp"
 #include "schema/model/walk/each_at.hpp"
+#include "storage/objects/config_followers.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/keyring.hpp"
 #include "storage/objects/outline.hpp"
@@ -32,6 +33,8 @@ std::vector<store::IndexKey> index_keys(const schema::Kind& kind, const meta::Ob
     controlled |= owner.controller.value_or(false);
   }
   if (kind.adoptable && !controlled) keys.push_back({"unowned", metadata.namespace_});
+  if (metadata.annotations.get(follow_config_annotation))
+    keys.push_back({std::string(config_followers_index), metadata.namespace_});
   for (const auto& index : kind.indexes) {
     const auto text = schema::plain_text_at(*kind.structure, value.get(), index.path);
     if (!text.empty()) keys.push_back({std::string(index.name), std::string(text)});

@@ -65,6 +65,13 @@ TEST(Codec, a_pod_is_found_by_its_owner_and_its_node) {
                       {"owner", "uid-of-web"}, {"unowned", "default"}, {"node", "n2"}}));
 }
 
+TEST(Codec, an_object_that_follows_its_configuration_is_found_by_its_namespace) {
+  auto pod = a_pod();
+  pod.metadata.annotations["shoal.dev/follow-config"] = "true";
+  const auto keys = encode(pods(), schema::Box::of(pod)).indexes;
+  EXPECT_EQ(keys.at(2), (store::IndexKey{"follows-config", "default"}));
+}
+
 TEST(Codec, a_namespace_being_deleted_carries_its_flag) {
   core::Namespace namespace_;
   const auto& kind = *find_kind("", "v1", "namespaces");

@@ -6,6 +6,7 @@
 #include "actors/controllers/deployment/rollout.hpp"
 #include "actors/controllers/framework/name_hash.hpp"
 #include "schema/kinds/core/core.hpp"
+#include "storage/objects/config_followers.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -15,7 +16,7 @@ constexpr std::string_view copy_why = "create the copy ";
 constexpr size_t copy_prefix_max = 240;  // names have at most 253 characters
 
 bool follows_config(const apps::Deployment& deployment) {
-  const auto* value = deployment.metadata.annotations.get("shoal.dev/follow-config");
+  const auto* value = deployment.metadata.annotations.get(objects::follow_config_annotation);
   return value && *value == "true" && !is_terminating(deployment.metadata);
 }
 
@@ -170,7 +171,8 @@ void plan_copies(const ConfigCopies& copies, const LastPlan& last, objects::Plan
 void enqueue_followers(const ObjectChange& seen, const objects::View& view,
                        std::vector<ObjectName>& out) {
   const auto& namespace_ = seen.metadata().namespace_;
-  for (const auto& deployment : view.list<apps::Deployment>(namespace_))
+  for (const auto& deployment :
+       view.by_index<apps::Deployment>(objects::config_followers_index, namespace_))
     if (follows_config(*deployment))
       out.push_back(
           {&objects::View::kind_of<apps::Deployment>(), namespace_, deployment->metadata.name});

@@ -1,0 +1,12 @@
+#pragma once
+// Objects that follow their ConfigMaps and Secrets (docs/reference/workloads.md) are indexed by
+// their namespace, so that a change of a ConfigMap does not cost a scan of all Deployments.
+
+#include <string_view>
+
+namespace shoal::objects {
+
+inline constexpr std::string_view follow_config_annotation = "shoal.dev/follow-config";
+inline constexpr std::string_view config_followers_index = "follows-config";
+
+}  // namespace shoal::objects
