@@ -10,6 +10,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
+#include <thread>
 
 #include "tools/chaos/run/run_file.hpp"
 #include "tools/cli/command.hpp"
@@ -39,6 +40,11 @@ Status save_pieces(const std::string& path,
   if (!error && !in_place && std::rename(written.c_str(), path.c_str()) != 0) error = errno;
   if (error && !in_place) std::remove(written.c_str());
   return error ? chaos_file_error("write", path, error) : Status();
+}
+
+void run_on_two_threads(const chaos::Task& first, const chaos::Task& second) {
+  const std::jthread other(second);
+  first();
 }
 
 Status save_checked_run(const Arguments& arguments, const chaos::Run& run,
@@ -93,7 +99,7 @@ Result<int> run_chaos_check(const Arguments& arguments) {
   std::string path = arguments.words()[1];
   if (std::error_code ignored; std::filesystem::is_directory(path, ignored)) path += "/run.json";
   SHOAL_ASSIGN(const chaos::Run run, load_run(path));
-  const chaos::Report report = judge(run);
+  const chaos::Report report = judge(run, run_on_two_threads);
   SHOAL_TRY(save_checked_run(arguments, run, report));
   const bool colors = isatty(STDOUT_FILENO) && !std::getenv("NO_COLOR");
   print(arguments.json() ? report_json(run, report) : report_text(run, report, colors));

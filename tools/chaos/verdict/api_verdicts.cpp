@@ -1,7 +1,6 @@
 // Judges the calls and the watches with the checkers of the simulator.
 
 #include <algorithm>
-#include <future>
 
 #include "actors/chaos/checkers/api_answers.hpp"
 #include "tools/chaos/verdict/properties.hpp"
@@ -156,7 +155,7 @@ class WatchCursor {
 
 }  // namespace
 
-ApiVerdicts judge_api(const Run& run, const CallIndex& calls, WindowSize size) {
+ApiVerdicts judge_api(const Run& run, const CallIndex& calls, WindowSize size, RunBoth run_both) {
   ApiVerdicts verdicts{{property::writes_kept, "No acknowledged write is lost"},
                        {property::linearizable, "Answers are linearizable"},
                        {property::watches, "Watches keep their guarantees"}};
@@ -165,14 +164,12 @@ ApiVerdicts judge_api(const Run& run, const CallIndex& calls, WindowSize size) {
   CallCursor call_cursor(run, calls, verdicts, of_calls);
   std::vector<WatchCursor> watches;
   for (const WatchRecord& record : run.watches) watches.emplace_back(run, record);
-  while (windows.advance()) {
-    // The two checks only read the window, and each has verdicts of its own.
-    auto watched = std::async([&] {
-      for (WatchCursor& watch : watches) watch.check_in(windows.window(), verdicts.watches);
-    });
-    call_cursor.check_in(windows.window());
-    watched.get();
-  }
+  // The two checks only read the window, and each has verdicts of its own.
+  const Task check_calls = [&] { call_cursor.check_in(windows.window()); };
+  const Task check_watches = [&] {
+    for (WatchCursor& watch : watches) watch.check_in(windows.window(), verdicts.watches);
+  };
+  while (windows.advance()) run_both(check_calls, check_watches);
   call_cursor.leave_the_rest_unchecked();
 
   auto& [writes, answers, events] = verdicts;

@@ -23,7 +23,8 @@ Verdict concluded(Verdict verdict, std::string checked, std::string otherwise);
 struct ApiVerdicts {
   Verdict writes_kept, linearizable, watches;
 };
-ApiVerdicts judge_api(const Run& run, const CallIndex& calls, WindowSize size = {});
+ApiVerdicts judge_api(const Run& run, const CallIndex& calls, WindowSize size = {},
+                      RunBoth run_both = run_in_turn);
 
 struct FailoverVerdicts {
   Verdict dead_nodes_leave, living_nodes_stay, controllers_progress;

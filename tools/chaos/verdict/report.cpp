@@ -13,9 +13,9 @@ namespace {
 
 constexpr size_t fault_reasons_max = 10;
 
-std::vector<Verdict> verdicts_of(const Run& run, const CallIndex& calls) {
+std::vector<Verdict> verdicts_of(const Run& run, const CallIndex& calls, RunBoth run_both) {
   const auto conditions = conditions_of(run);
-  const ApiVerdicts api = judge_api(run, calls);
+  const ApiVerdicts api = judge_api(run, calls, {}, run_both);
   const FailoverVerdicts failover = judge_failover(run, calls, conditions);
   std::vector<Verdict> verdicts = {api.writes_kept,
                                    api.linearizable,
@@ -113,10 +113,15 @@ void set_result(const Run& run, Report& report) {
 
 }  // namespace
 
-Report judge(const Run& run) {
+void run_in_turn(const Task& first, const Task& second) {
+  first();
+  second();
+}
+
+Report judge(const Run& run, RunBoth run_both) {
   const CallIndex calls(run.calls);
   Report report;
-  report.verdicts = verdicts_of(run, calls);
+  report.verdicts = verdicts_of(run, calls, run_both);
   report.reasons = doubts_about(run, report.verdicts);
   set_result(run, report);
   measure_recovery(run, calls, report);

@@ -3,6 +3,7 @@
 // all show it. docs/reference/chaos-verdicts.md explains the properties and the JSON document;
 // testdata/sample_report.json is an example. Pure.
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -87,9 +88,14 @@ struct Report {
   uint64_t failed_calls = 0;
 };
 
+// Runs two independent tasks, in turn or at the same time, and returns when both have ended.
+using Task = std::function<void()>;
+using RunBoth = void (*)(const Task&, const Task&);
+void run_in_turn(const Task& first, const Task& second);
+
 // Judges a run, which may still be running. It takes about 4 microseconds for each call, so judge a
 // growing run at most once a second, and less often when it is long.
-Report judge(const Run& run);
+Report judge(const Run& run, RunBoth run_both = run_in_turn);
 
 // 0 held, 1 violated, 3 inconclusive or still running.
 int exit_code(const Report& report);
