@@ -8,8 +8,9 @@
 //     const WorkMark mark = quarantine.mark(object->key);
 //     ...
 //
-// Code that keeps results must compute them again when skipped() changes, which happens only with a
-// change below quarantines_prefix. Pure.
+// Code that keeps results must compute them again when skipped() changes. That happens with a
+// change below quarantines_prefix, and with a change of an object in a namespace that is held.
+// Pure.
 
 #include <set>
 
