@@ -5,7 +5,7 @@ import subprocess
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-NODE = ("shoald", "shoal-guard", "shoal-shim")
+NODE = ("shoald", "shoal-dns", "shoal-guard", "shoal-shim", "shoal-backup")
 CLUSTER = (*NODE, "shoal")
 
 

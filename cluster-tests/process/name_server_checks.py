@@ -1,15 +1,18 @@
 """The tests of DNS. network_test.py runs them in its cluster."""
+import contextlib
 import os
+import pathlib
+import re
 import signal
 import socket
-import threading
 
+from harness.api import Refused
 from harness.pod_cluster import CORE, SLICES
 from harness.waiting import until
 
 DNS = "169.254.20.10"
 DOMAIN = "default.svc.cluster.local"
-SO_RCVBUFFORCE = 33
+SETTINGS = "/api/v1/namespaces/kube-system/configmaps"
 
 
 def address_query(number, name):
@@ -18,6 +21,14 @@ def address_query(number, name):
 
 
 class NameServerChecks:
+    def output_of(self, name, script):
+        self.cluster.create(f"{CORE}/pods", name, {
+            "nodeName": "n1", "restartPolicy": "Never", "dnsConfig": {"options": [{"name": "timeout", "value": "30"}]},
+            "containers": [{"name": "main", "image": "none", "command": ["sh", "-c", f"({script}) > /dev/termination-log"]}]})
+        status = until("the pod has ended", lambda: (status := self.cluster.api.get(f"{CORE}/pods/{name}")["status"])
+                       ["phase"] in ("Succeeded", "Failed") and status)
+        return status["containerStatuses"][0]["state"]["terminated"]["message"]
+
     def test_names_of_the_cluster(self):
         ip = self.service("named", {"app": "web"})["clusterIP"]
         self.service("members", {"app": "web"}, clusterIP="None")
@@ -32,13 +43,7 @@ class NameServerChecks:
     def test_pods_use_the_name_server(self):
         ip = self.service("found", None)["clusterIP"]
         self.resolves(f"found.{DOMAIN}", ip)
-        self.cluster.create(f"{CORE}/pods", "resolver", {
-            "nodeName": "n1", "restartPolicy": "Never", "dnsConfig": {"options": [{"name": "timeout", "value": "30"}]},
-            "containers": [{"name": "main", "image": "none", "command": ["sh", "-c", """
-                (getent ahostsv4 found; cat /etc/resolv.conf) > /dev/termination-log"""]}]})
-        status = until("the pod has ended", lambda: (status := self.cluster.api.get(f"{CORE}/pods/resolver")["status"])
-                       ["phase"] in ("Succeeded", "Failed") and status)
-        self.assertRegex(status["containerStatuses"][0]["state"]["terminated"]["message"],
+        self.assertRegex(self.output_of("resolver", "getent ahostsv4 found; cat /etc/resolv.conf"),
                          rf"(?s)^{ip} .*nameserver {DNS}\noptions ndots:5 timeout:30\n$")
 
     def test_a_long_answer_needs_tcp(self):
@@ -65,42 +70,64 @@ class NameServerChecks:
         self.assertEqual(link.recv(1), b"")
         self.assertEqual(self.dig("+tcp", "+short", f"kubernetes.{DOMAIN}", place="b"), "10.96.0.1\n")
 
-    def test_names_resolve_while_shoald_is_killed(self):
-        def ask_continuously():
-            while not done.wait(0.01):
-                link.send(address_query(len(asked), name))
-                asked.append(name)
+    def name_server_of(self, node):
+        """The process ID of shoal-dns."""
+        def find():
+            wanted = os.stat(f"/proc/{self.cluster.processes(node)[1]}/ns/net").st_ino
+            for folder in pathlib.Path("/proc").glob("[0-9]*"):
+                with contextlib.suppress(OSError):
+                    if (folder / "comm").read_text() == "shoal-dns\n" and (folder / "ns/net").stat().st_ino == wanted:
+                        return int(folder.name)
+            return None
 
-        def receive(count):
-            while len(answers) < count:
-                answer = link.recv(512)
-                self.assertEqual(socket.inet_ntoa(answer[-4:]), ip)
-                answers.append(answer)
+        return until(f"{node} runs its name server", find)
 
+    def test_the_name_server_has_no_privileges(self):
+        self.resolves(f"kubernetes.{DOMAIN}", "10.96.0.1")
+        status = pathlib.Path(f"/proc/{self.name_server_of('n1')}/status").read_text()
+        self.assertRegex(status, r"(?s)Uid:\t[1-9]\d*\t[1-9].*CapPrm:\t0+\n.*NoNewPrivs:\t1")
+
+    def test_names_resolve_while_shoald_is_down(self):
         ip, name = self.service("steady", None)["clusterIP"], f"steady.{DOMAIN}"
         self.resolves(name, ip, place="c")
-        link, stream = self.enterContext(self.open("c", socket.SOCK_DGRAM)), self.enterContext(self.open("c"))
-        link.settimeout(60), stream.settimeout(60)
-        # The answers to all waiting queries arrive at once. The default buffer holds about 250.
-        link.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 16 << 20)
-        link.connect((DNS, 53))
-        asked, answers, done = [], [], threading.Event()
-        threading.Thread(target=ask_continuously, daemon=True).start()
-        self.addCleanup(done.set)
-        receive(10)
+        server = self.name_server_of("n2")
         with self.cluster.without_shoald("n2"):
-            stream.connect((DNS, 53))
-            query, count = address_query(0, name), len(asked)
-            stream.sendall(len(query).to_bytes(2, "big") + query)
-            until("queries wait", lambda: len(asked) > count + 10)
-        self.assertEqual(socket.inet_ntoa(stream.recv(512)[-4:]), ip)
-        receive(len(asked) + 10)
-        guard, shoald = self.cluster.processes("n2")
-        os.kill(guard, signal.SIGKILL)
-        until("shoald has become the guard", lambda: self.cluster.processes("n2")[0] == shoald)
-        receive(len(asked) + 10)
-        numbers = [int.from_bytes(answer[:2], "big") for answer in answers]
-        self.assertLessEqual(max(numbers) + 1 - len(numbers), 2, "each process can lose the query that it has just read")
+            self.resolves(name, ip, place="c")
+        self.resolves(f"later.{DOMAIN}", self.service("later", None)["clusterIP"], place="c")
+        self.assertEqual(self.name_server_of("n2"), server)
+
+    def test_queries_wait_for_the_successor_of_a_killed_name_server(self):
+        ip, name = self.service("patient", None)["clusterIP"], f"patient.{DOMAIN}"
+        self.resolves(name, ip, place="c")
+        server = self.name_server_of("n2")
+        link = self.enterContext(self.open("c", socket.SOCK_DGRAM))
+        link.settimeout(60)
+        link.connect((DNS, 53))
+        os.kill(server, signal.SIGKILL)
+        link.send(address_query(7, name))
+        self.assertEqual(socket.inet_ntoa(link.recv(512)[-4:]), ip)
+
+    def test_settings(self):
+        def configure(**data):
+            self.cluster.api.call("POST", SETTINGS, {"metadata": {"name": "shoal-dns"}, "data": data})
+
+        with self.assertRaisesRegex(Refused, "data.stubDomains: 'corp' is not the address of a name server"):
+            configure(stubDomains='{"corp.test": ["corp"]}')
+        configure(clusterDomain="k8s.example", stubDomains='{"corp.test": ["127.0.0.1:8600"]}')
+        self.addCleanup(self.cluster.api.call, "DELETE", f"{SETTINGS}/shoal-dns")
+        self.resolves("db.corp.test", "192.0.2.8")
+        self.resolves("www.example", "192.0.2.7")
+        self.resolves("kubernetes.default.svc.k8s.example", "10.96.0.1")
+        self.resolves(f"kubernetes.{DOMAIN}", "10.96.0.1")
+        self.assertIn("search default.svc.k8s.example svc.k8s.example k8s.example",
+                      self.output_of("searcher", "cat /etc/resolv.conf"))
+        until("the queries are counted", lambda: re.search(
+            r'shoal_dns_requests_total{proto="tcp",rcode="NOERROR",type="A",zone="stub"} [1-9]', self.cluster.api.get("/metrics")))
+
+    def test_answers_are_cached(self):
+        self.resolves("cached.example", "192.0.2.7")
+        self.resolves("cached.example", "192.0.2.7")
+        self.assertLess(sum(b"\6cached" in query for query in self.upstream_queries), 4)
 
     def test_an_absent_name_server_refuses_nothing(self):
         """The nftables rule simulates a node without shoald and its guard, where no socket has this address."""

@@ -1,5 +1,6 @@
 #include "node/agent/pod/local_pod.hpp"
 
+#include "actors/dns_settings/dns_settings.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
 #include "schema/kinds/core/core.hpp"
 
@@ -67,7 +68,7 @@ Places LocalPod::places() const {
           .cgroup_parent = setup().cgroup_parent,
           .node_ip = setup().facts.internal_ip,
           .pod_ip = ip(),
-          .cluster_domain = setup().cluster_domain,
+          .cluster_domain = dns::cluster_domain_of(setup().view()),
           .node_user = setup().facts.user,
           .cluster_dns = setup().cluster_dns,
           .node_resolver = setup().node_resolver,

@@ -5,7 +5,7 @@
 #include <sstream>
 
 #include "actors/controllers/testing/story.hpp"
-#include "node/network/dns/zone.hpp"
+#include "node/dns/records/records.hpp"
 #include "schema/base/golden/golden.hpp"
 
 namespace shoal::dns {
@@ -38,7 +38,8 @@ TEST(Zone, has_the_names_of_services_and_pods) {
       {"A", Type::a}, {"AAAA", Type::aaaa}, {"SRV", Type::srv}, {"PTR", Type::ptr}};
   controllers::testing::Stage stage{std::span<const controllers::ControllerRow>()};
   network::ServiceIndex index;
-  Zone zone(1);
+  const Domains domains{"cluster.local"};
+  Zone zone(1, domains);
   const auto run = [&](const golden::Block& block) {
     const std::string& command = block.text;
     std::string verb, type, name;
@@ -46,17 +47,29 @@ TEST(Zone, has_the_names_of_services_and_pods) {
     if (verb != "ask") return stage.run(command);
     auto& model = stage.world().model();
     for (const auto& id : index.update(model.view(), model.store().window()))
-      zone.put(id, index.find(id));
+      zone.replace(id, index.find(id) ? records_of(*index.find(id), domains) : std::set<Record>());
     const auto query = parse_query(print_query(name, types.at(type))).value();
     return text_of(zone.resolve(query.name, query.type));
   };
   EXPECT_EQ(golden::check_file("testdata/names.txt", run), "");
 }
 
-TEST(ResolvConf, names_at_most_three_servers) {
-  EXPECT_EQ(name_servers_in("#nameserver 9\nnameserver\nnameserver 1;x\nsearch a\nnameserver\t::2\n"
-                            "nameserver 3\nnameserver 4"),
-            (std::vector<std::string>{"1", "::2", "3"}));
+TEST(Zone, answers_in_both_domains_and_names_addresses_in_the_first) {
+  auto service = std::make_shared<core::Service>();
+  service->metadata.name = service->metadata.namespace_ = "a";
+  service->spec.clusterIP = "10.96.0.5";
+  const Domains domains{"k8s.corp.example", "cluster.local"};
+  Zone zone(1, domains);
+  zone.replace("a/a", records_of({service}, domains));
+  for (const auto& domain : domains) {
+    EXPECT_EQ(text_of(zone.resolve("a.a.svc." + domain, Type::a)), "10.96.0.5\n");
+    EXPECT_EQ(text_of(zone.resolve("1-2-3-4.a.pod." + domain, Type::a)), "1.2.3.4\n");
+    EXPECT_EQ(text_of(zone.resolve("a.pod." + domain, Type::a)), "no records of this type\n");
+    EXPECT_EQ(zone.resolve("b." + domain, Type::a)->answer.authority.at(0).name, domain);
+  }
+  EXPECT_EQ(text_of(zone.resolve("5.0.96.10.in-addr.arpa", Type::ptr)),
+            "a.a.svc.k8s.corp.example.\n");
+  EXPECT_EQ(text_of(zone.resolve("xk8s.corp.example", Type::a)), "forward\n");
 }
 
 TEST(Zone, limits_the_records_of_a_service) {
@@ -65,10 +78,12 @@ TEST(Zone, limits_the_records_of_a_service) {
   network::IndexedService entry{service};
   auto& slice = entry.slices["a"];
   for (uint32_t ip = 1; ip <= 1000; ++ip) slice.endpoints.push_back({ip, true});
-  Zone zone(1);
-  EXPECT_TRUE(zone.put("a/a", &entry));
+  const Domains domains{"cluster.local"};
+  Zone zone(1, domains);
+  EXPECT_LT(records_of(entry, domains).size(), service_records_max);
   for (uint16_t port = 1; port <= 120; ++port) slice.ports.push_back({"", "tcp", port});
-  EXPECT_FALSE(zone.put("a/a", &entry));
+  EXPECT_GE(records_of(entry, domains).size(), service_records_max);
+  zone.replace("a/a", records_of(entry, domains));
   EXPECT_LT(zone.resolve("a.a.svc.cluster.local", Type::srv)->answer.records.size(), 100'000u);
   EXPECT_EQ(zone.resolve("a.a.svc.cluster.local", Type::a)->answer.records.size(), 1000u);
 }

@@ -18,10 +18,16 @@ enum class Type : uint16_t {
   cname = 5,
   soa = 6,
   ptr = 12,
+  mx = 15,
   txt = 16,
   aaaa = 28,
   srv = 33,
   opt = 41,
+  rrsig = 46,
+  nsec = 47,
+  nsec3 = 50,
+  ixfr = 251,
+  axfr = 252,
   any = 255
 };
 enum class Rcode : uint8_t {
@@ -41,6 +47,7 @@ struct Query {
   std::string name;      // in lower case
   Type type = Type::a;
   bool edns = false;
+  bool wants_signatures = false;  // the bit DO of DNSSEC
   size_t udp_bytes_max = 512;  // of the response
   Rcode error = Rcode::ok;     // if it is not ok, it is the answer
 };
@@ -63,14 +70,18 @@ std::optional<Query> parse_query(std::string_view message);
 std::string print_response(const Query& query, const Answer& answer, size_t bytes_max);
 
 std::string print_query(std::string_view name, Type type);  // with the ID 0
-// Whether the ID and the question of a response are those of a query.
-bool responds_to(std::string_view response, std::string_view query);
+// Turns the message in which a resolver has answered a query into the response for the client.
+// Returns an empty string if that message is malformed.
+std::string relay_response(const Query& query, std::string_view message, size_t bytes_max);
 Rcode code_of(std::string_view response);
 // Returns the values of the A or AAAA records in the answer section.
 std::vector<std::string> addresses_in(std::string_view response, Type type);
 
 // Whether the name and its labels have lengths that DNS allows. encode_name() requires it.
 bool is_name(std::string_view name);
+bool is_within(std::string_view name, std::string_view domain);  // also if they are equal
+// Returns the encoded name at the beginning of `bytes` as in a zone file, with a final dot.
+std::string escaped_name(std::string_view bytes);
 std::string encode_name(std::string_view name);
 std::string encode_16(size_t number);
 std::string encode_32(uint32_t number);

@@ -5,10 +5,15 @@
 #include <map>
 #include <set>
 
-#include "node/network/dns/message.hpp"
-#include "node/network/rules/service_index.hpp"
+#include "node/dns/message.hpp"
 
 namespace shoal::dns {
+
+// The domains of the cluster: at least one, and none below another. The first is the main one.
+using Domains = std::vector<std::string>;
+
+// Adds the A record of a name, and the PTR record of its address.
+void add_host(const std::string& name, uint32_t ip, std::set<Record>& out);
 
 struct Resolution {
   Answer answer;
@@ -18,25 +23,23 @@ struct Resolution {
 
 class Zone {
  public:
-  explicit Zone(uint32_t server_ip);
+  Zone(uint32_t server_ip, Domains domains);
+  Zone(const Zone&) = delete;
 
-  // Replaces the records of a Service ("namespace/name"). Null: it does not exist.
-  // Returns false if it has reached the limit for records.
-  bool put(const std::string& id, const network::IndexedService* service);
+  // Replaces the records of a Service ("namespace/name").
+  void replace(const std::string& owner, std::set<Record> records);
   // `name` is in lower case. Returns nothing if another server is responsible for it.
   std::optional<Resolution> resolve(const std::string& name, Type type) const;
 
  private:
-  void replace(const std::string& owner, std::set<Record> records);
+  const std::string* domain_of(const std::string& name) const;
   std::vector<Record> records_at(const std::string& name) const;
   bool has_names_below(const std::string& name) const;
 
+  const Domains domains_;
   std::map<std::string, std::set<Record>> by_owner_;
   // Points into by_owner_. Names are reversed, so that those below a name are neighbours.
   std::map<std::string, std::vector<const Record*>> by_name_;
 };
-
-// Returns the first three name servers in the text of a resolv.conf.
-std::vector<std::string> name_servers_in(const std::string& resolv_conf);
 
 }  // namespace shoal::dns

@@ -1,0 +1,87 @@
+// The encoding is also tested with dig, in cluster-tests/process/network_test.py.
+
+#include <gtest/gtest.h>
+
+#include "node/dns/forwarding.hpp"
+#include "node/dns/message.hpp"
+
+namespace shoal::dns {
+namespace {
+
+using namespace std::string_literals;
+
+TEST(ResolvConf, names_at_most_three_servers) {
+  EXPECT_EQ(name_servers_in("#nameserver 9\nnameserver\nnameserver 1;x\nsearch a\nnameserver\t::2\n"
+                            "nameserver 3\nnameserver 4"),
+            (std::vector<std::string>{"1", "::2", "3"}));
+}
+
+TEST(Unbound, gets_only_valid_servers_and_never_asks_the_root_servers) {
+  const auto text = unbound_configuration(
+      {{"corp", {"169.254.20.10", "x", "::1%\"", "192.0.2.1@8600", "fe80::1%eth0"}}},
+      "169.254.20.10");
+  EXPECT_EQ(text.substr(text.find("forward-zone")), R"(forward-zone:
+  name: "."
+  forward-addr: "0.0.0.0"
+forward-zone:
+  name: "corp."
+  forward-addr: "192.0.2.1@8600"
+  forward-addr: "fe80::1%eth0"
+)");
+}
+
+TEST(Names, keep_every_byte_when_they_are_escaped) {
+  EXPECT_EQ(escaped_name("\x05"
+                         "A.b \xff\x02"
+                         "_x\0\0\1"s),
+            R"(A\046b\032\255.\095x.)");
+  EXPECT_EQ(escaped_name("\0"s), ".");
+}
+
+std::string record(const std::string& name, Type type, const std::string& value) {
+  return name + encode_16(size_t(type)) + encode_16(1) + encode_32(30) + encode_16(value.size()) +
+         value;
+}
+
+// A response for www.example with these answers. They begin at offset 29.
+std::string response(const std::vector<std::string>& records) {
+  std::string message = print_query("www.example", Type::a);
+  message.replace(2, 2, encode_16(0x8180)).replace(6, 2, encode_16(records.size()));
+  for (const auto& each : records) message += each;
+  return message;
+}
+
+std::string pointer(size_t offset) {
+  return encode_16(0xc000 | offset);
+}
+
+const Query www = *parse_query(print_query("www.example", Type::a));
+
+TEST(Relay, leaves_out_signatures_and_keeps_the_names_after_them) {
+  const auto signature = record(pointer(12), Type::rrsig, "12345");
+  const auto alias = record(pointer(12), Type::cname, "\3cdn" + pointer(16));
+  const auto full =
+      response({signature, alias, record(pointer(41 + signature.size()), Type::a, "abcd")});
+  EXPECT_EQ(relay_response(www, full, 512),
+            response({alias, record(pointer(41), Type::a, "abcd")}));
+  Query validating = www;
+  validating.wants_signatures = true;
+  EXPECT_EQ(relay_response(validating, full, 512), full);
+}
+
+TEST(Relay, tells_the_client_to_use_tcp_for_a_long_answer) {
+  const auto full = response(std::vector(40, record(pointer(12), Type::a, "abcd")));
+  const auto cut = relay_response(www, full, 512);
+  EXPECT_EQ(addresses_in(cut, Type::a).size(), 30u);
+  EXPECT_EQ(cut.substr(2, 2), encode_16(0x8380));
+  EXPECT_EQ(relay_response(www, full, message_bytes_max), full);
+}
+
+TEST(Relay, refuses_loops_of_pointers_and_short_messages) {
+  EXPECT_EQ(relay_response(www, response({record(pointer(29), Type::a, "abcd")}), 512), "");
+  EXPECT_EQ(relay_response(www, response({record(pointer(12), Type::cname, "\3cd")}), 512), "");
+  EXPECT_EQ(relay_response(www, "", 512), "");
+}
+
+}  // namespace
+}  // namespace shoal::dns
