@@ -157,7 +157,7 @@ void ActorTable::start_actor(const std::string& path, Entry& entry) {
   entry.sent_number = entry.config_number;
   outlet_.send(entry.epoch,
                external::StartActor{entry.id, path, entry.desired.type, entry.desired.config,
-                                    entry.config_number, entry.epoch});
+                                    entry.config_number, outlet_.fencing_token()});
 }
 
 void ActorTable::stop_actor(const std::string& path, Entry& entry) {

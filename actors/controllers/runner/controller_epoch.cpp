@@ -122,7 +122,7 @@ void ControllerActor::hosting_if_included() {
   phase_ = Phase::hosting;
   if (row_.records_reads) reads_ = std::make_unique<ReadWatches>(shard_setup_);
   if (external_) {
-    external_->lead(epoch_);
+    external_->lead(view.snapshot().cluster_epoch(), epoch_);
     external_->follow(view, objects::Quarantine(view, component_of(row_)));
     watch(external_->resources());
   }

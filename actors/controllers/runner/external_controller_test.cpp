@@ -2,6 +2,7 @@
 
 #include "actors/controllers/runner/cpu_share.hpp"
 #include "actors/controllers/runner/object_health.hpp"
+#include "actors/controllers/runner/outlet.hpp"
 #include "actors/controllers/testing/fake_program.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/quarantine_records.hpp"
@@ -275,6 +276,12 @@ TEST(ExternalController, an_object_that_crashes_the_program_lets_the_others_go_f
   EXPECT_EQ(program.options.suspects[0].name, "a-poison");
   EXPECT_GE(program.options.suspects[0].crashes, 4u);
   EXPECT_EQ(program.world.system().tree("n1/controllers/site").size(), 0u);
+}
+
+TEST(ExternalController, has_a_greater_fencing_token_after_a_restore) {
+  const ClusterEpoch restored{1'798'346'948'000'000};
+  EXPECT_EQ(fencing_token_of({1}, {7}), 7u);
+  EXPECT_GT(fencing_token_of(restored, {1}), fencing_token_of({1}, {1'000'000}));
 }
 
 TEST(ExternalController, ignores_a_decision_of_an_earlier_epoch) {

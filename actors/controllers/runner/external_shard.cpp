@@ -57,13 +57,13 @@ bool ExternalShard::may_host(const store::Snapshot& snapshot) const {
   return !board_->outlet.closed() && (!allowed || allowed(snapshot));
 }
 
-void ExternalShard::lead(ShardEpoch epoch) {
-  board_->outlet.set_epoch(epoch.value);
+void ExternalShard::lead(ClusterEpoch cluster, ShardEpoch epoch) {
+  board_->outlet.set_epoch(epoch.value, fencing_token_of(cluster, epoch));
   publish();
 }
 
 void ExternalShard::stand_by() {
-  board_->outlet.set_epoch(0);
+  board_->outlet.set_epoch(0, 0);
   board_->reconciles.clear();
   stop_proxies(board_->actors.clear());
   publish();
@@ -282,7 +282,7 @@ std::optional<objects::Report> ExternalShard::finish(const ObjectName& name,
 }
 
 void ExternalShard::publish() {
-  report_.epoch = board_->outlet.epoch();
+  report_.epoch = board_->outlet.fencing_token();
   report_.problem_reason = quarantined_            ? "Quarantined"
                            : missing_kind_.empty() ? ""
                                                    : "KindNotFound";

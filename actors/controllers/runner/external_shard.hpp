@@ -22,7 +22,7 @@ class ExternalShard {
   ~ExternalShard();
 
   bool may_host(const store::Snapshot& snapshot) const;
-  void lead(ShardEpoch epoch);
+  void lead(ClusterEpoch cluster, ShardEpoch epoch);
   void stand_by();
 
   // Returns true if all objects must be reconciled, because kinds or permissions have changed.

@@ -8,6 +8,7 @@
 #include <mutex>
 
 #include "actors/controllers/protocol/external.capnp.hpp"
+#include "schema/base/ids.hpp"
 
 namespace shoal::controllers {
 
@@ -18,20 +19,31 @@ inline uint64_t next_id(uint64_t last, uint64_t epoch) {
   return std::max(last, epoch << id_epoch_shift) + 1;
 }
 
+// A restore sets the epochs of shards back. But it sets the cluster epoch, which begins at 1, to
+// the time in microseconds, so the sum never decreases.
+inline uint64_t fencing_token_of(ClusterEpoch cluster, ShardEpoch shard) {
+  return std::max<uint64_t>(cluster.value, 1) - 1 + shard.value;
+}
+
 class Outlet {
  public:
   explicit Outlet(std::function<void(external::ToProgram)> send) : send_(std::move(send)) {}
 
-  // 0: the program stands by.
-  void set_epoch(uint64_t epoch) {
+  // With the epoch 0, the program stands by. It knows any other epoch by its fencing token.
+  void set_epoch(uint64_t epoch, uint64_t token) {
     const std::lock_guard lock(mutex_);
     if (!send_ || epoch == epoch_) return;
     epoch_ = epoch;
-    epoch ? send_(external::Lead{epoch}) : send_(external::StandBy{});
+    token_ = token;
+    epoch ? send_(external::Lead{token}) : send_(external::StandBy{});
   }
   uint64_t epoch() const {
     const std::lock_guard lock(mutex_);
     return epoch_;
+  }
+  uint64_t fencing_token() const {
+    const std::lock_guard lock(mutex_);
+    return token_;
   }
   // Returns false if the message is dropped.
   bool send(uint64_t epoch, external::ToProgram message) const {
@@ -43,7 +55,7 @@ class Outlet {
   void close() {
     const std::lock_guard lock(mutex_);
     send_ = nullptr;
-    epoch_ = 0;
+    epoch_ = token_ = 0;
   }
   bool closed() const {
     const std::lock_guard lock(mutex_);
@@ -53,7 +65,7 @@ class Outlet {
  private:
   mutable std::mutex mutex_;
   std::function<void(external::ToProgram)> send_;
-  uint64_t epoch_ = 0;
+  uint64_t epoch_ = 0, token_ = 0;
 };
 
 }  // namespace shoal::controllers
