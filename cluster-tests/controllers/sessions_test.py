@@ -106,7 +106,7 @@ class Sessions(group.Group):
         self.assertEqual([self.answer_to(token) for token in ("", "wrong", stranger)], [403, 401, 403])
         as_robot = "Impersonate-User: system:serviceaccount:default:robot\r\n"
         self.assertEqual(self.answer_to(stranger, headers=UPGRADE + as_robot), 403)
-        self.assertEqual(self.answer_to(self.token, "other"), 404)
+        self.assertEqual(self.answer_to(stranger, "other"), 403)  # as if it existed
         self.assertEqual(self.answer_to(self.token, headers=""), 400)
         replica = self.replica("n1")
         self.wait_until_active(replica)

@@ -12,9 +12,21 @@ Status check_controller_session(const objects::View& view, const Caller& caller,
   if (!caller.in_group(group_authenticated))
     return forbidden(resource, controller, "a session needs the token of its service account");
   const auto found = view.get<external::Controller>("", controller);
-  if (!found) return not_found(resource, controller);
-  const auto& account = found->spec.serviceAccount;
-  return check_acts_as(Authorizer(view), caller, {account.namespace_, account.name});
+  const Authorizer authorizer(view);
+  Status status = not_found(resource, controller);
+  if (found) {
+    const auto& account = found->spec.serviceAccount;
+    status = check_acts_as(authorizer, caller, {account.namespace_, account.name});
+  }
+  Attributes reading;
+  reading.verb = "get";
+  reading.group = "shoal.dev";
+  reading.resource = "controllers";
+  reading.name = controller;
+  // Others must not learn whether the Controller exists, or which account it has.
+  if (status.ok() || authorizer.allows(caller, reading)) return status;
+  return forbidden(resource, controller,
+                   "it does not exist, or the user may not act as its service account");
 }
 
 }  // namespace shoal::api
