@@ -161,13 +161,17 @@ class Search {
                     outcome.ok() ? *outcome : "the run failed"));
   }
 
+  // Runs the plan with little patience, and again with more if it has ended before its fault.
+  Result<TrialResult> quick_trial(const std::string& name, const Plan& plan) {
+    SHOAL_ASSIGN(auto result, trial(name, plan, first_patience_));
+    if (result.injected || result.differences.empty()) return result;
+    discard(name);
+    return trial(name, plan, full_patience());
+  }
+
   // Records the result of a plan, and returns it in a few words.
   Result<std::string> outcome_of(const Plan& plan, const std::string& name) {
-    SHOAL_ASSIGN(auto result, trial(name, plan, first_patience_));
-    if (!result.injected && !result.differences.empty()) {  // the run ended before its fault
-      discard(name);
-      SHOAL_ASSIGN(result, trial(name, plan, full_patience()));
-    }
+    SHOAL_ASSIGN(auto result, quick_trial(name, plan));
     const std::string first = result.differences.empty() ? ""
                                                          : result.differences[0].object + ": " +
                                                                result.differences[0].text;
@@ -195,14 +199,14 @@ class Search {
   // Keeps the differences that appear in two more runs of the plan, but not in one without it.
   // If none remains, returns the reason.
   Result<std::string_view> confirm(Finding& finding, const std::string& name) {
-    const std::pair<std::optional<Plan>, Duration> runs[] = {{finding.plan, full_patience()},
-                                                             {finding.plan, first_patience_},
-                                                             {std::nullopt, first_patience_}};
-    for (const auto& [plan, patience] : runs) {
-      const auto again = trial(name, plan, patience);
+    enum Check { patient, quick, without_fault };
+    for (const Check check : {patient, quick, without_fault}) {
+      const bool wanted = check != without_fault;
+      const auto plan = wanted ? std::optional(finding.plan) : std::nullopt;
+      const auto again =
+          check == quick ? quick_trial(name, *plan) : trial(name, plan, full_patience());
       discard(name);
       SHOAL_TRY(again);
-      const bool wanted = plan.has_value();
       std::erase_if(finding.differences, [&](const Difference& one) {
         return (std::ranges::count(again->differences, one.id(), &Difference::id) > 0) != wanted;
       });
