@@ -1,5 +1,6 @@
 #include "actors/cluster/failure_detection/failure_detector_actor.hpp"
 
+#include "actors/cluster/rules/planned_restart.hpp"
 #include "schema/base/log/logging.hpp"
 #include "storage/log/leader_shard.hpp"
 #include "storage/planted/planted.hpp"
@@ -84,8 +85,10 @@ void FailureDetectorActor::judge() {
   const objects::View view(cluster_->snapshot(), cache_);
   const auto stored = view.derived<StoredMembers>();
   const Members& members = stored->all;
-  const auto deaths =
-      decide_deaths(members, cluster_->peer_observations.seen(), tenure_->leader, now);
+  const auto seen = cluster_->peer_observations.seen();
+  auto deaths = decide_deaths(members, seen, tenure_->leader, now);
+  if (auto planned = planned_restarts(view, deaths.suspected); !planned.empty())
+    deaths = decide_deaths(members, seen, tenure_->leader, now, {.planned_restarts = planned});
   const auto stalls = tenure_->stalls.decide(members, deaths.suspected, now);
   Members wanted = members;
   for (const auto& name : deaths.dead) wanted.at(name).dead = true;

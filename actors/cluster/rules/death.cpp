@@ -104,9 +104,13 @@ Verdict decide_deaths(const Members& members, const Observations& seen,
       verdict.disputed = true;
       continue;
     }
-    verdict.suspected.insert(name);
+    const auto plan = rules.planned_restarts.find(name);
+    const bool planned =
+        plan != rules.planned_restarts.end() && mine->health == PeerHealth::refused;
+    if (!planned) verdict.suspected.insert(name);
     if (!leader_counts_from) continue;
-    const MonoTime due = std::max({ripe(*mine, rules), *leader_counts_from, *confirmed});
+    const MonoTime restarted = planned ? mine->since + plan->second : MonoTime{};
+    const MonoTime due = std::max({ripe(*mine, rules), restarted, *leader_counts_from, *confirmed});
     if (due <= now)
       verdict.dead.push_back(name);
     else

@@ -31,6 +31,9 @@ struct DeathRules {
   // The time that links need to come back after an outage, because of the backoff of TCP and of
   // LinkOptions.
   Duration reconnect = std::chrono::seconds(2);
+  // Replaces grace_refused for these nodes (planned_restart.hpp). They are not suspected meanwhile,
+  // so they are declared stalled, which moves their duties and leaves their pods in service.
+  std::map<NodeName, Duration> planned_restarts = {};
 };
 
 struct ObservingLeader {

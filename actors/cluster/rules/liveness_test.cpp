@@ -75,6 +75,20 @@ TEST(Death, a_refused_node_is_dead_after_the_grace_of_a_restart) {
   EXPECT_EQ(mesh.verdict(1700), "dead n3;");
 }
 
+TEST(Death, a_planned_restart_delays_the_verdict_only_while_the_machine_answers) {
+  Mesh mesh("1 2 3");
+  const auto decide = [&](int ms) {
+    return decide_deaths(mesh.members, mesh.seen, mesh.leader, at_ms(ms),
+                         {.planned_restarts = {{"n3", 60s}}});
+  };
+  mesh.all_links(3, PeerHealth::refused, 1000);
+  EXPECT_TRUE(decide(60999).dead.empty());
+  EXPECT_TRUE(decide(60999).suspected.empty());
+  EXPECT_EQ(decide(61000).dead.size(), 1u);
+  mesh.all_links(3, PeerHealth::silent, 5000);
+  EXPECT_EQ(decide(6200).dead.size(), 1u);
+}
+
 TEST(Death, one_broken_link_does_not_make_a_node_dead) {
   Mesh mesh("1 2 3");
   mesh.link(1, 3, PeerHealth::silent, 1000);

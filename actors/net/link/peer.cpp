@@ -11,6 +11,7 @@ namespace {
 
 // When a process dies, its sockets are closed one after the other. Its port may therefore still
 // accept a connection after the old connection was closed, and reset it later.
+constexpr Duration silent_dial_min = std::chrono::seconds(1);
 constexpr int tries_at_once_max = 3;
 constexpr int probes_max = 12;
 constexpr Duration probe_pause = std::chrono::milliseconds(1);
@@ -125,6 +126,7 @@ void Peer::dial(LinkClass lane) {
   Line& l = line(lane);
   if (forgotten_ || l.lane.up() || !has_address()) return;
   l.dialed = next_address(l);
+  l.dialed_at = asio::steady_timer::clock_type::now();
   l.greeted = false;
   auto connection = std::make_shared<Connection>(context_.io, context_.client_tls,
                                                  context_.options.handshake_max);
@@ -189,6 +191,8 @@ void Peer::dial_failed(LinkClass lane, Connection::CloseReason why, const std::s
   // once.
   if (why == Connection::CloseReason::refused && lane == LinkClass::control)
     report(lane, LinkDown::peer_refused, place);
+  else if (l.refused && asio::steady_timer::clock_type::now() - l.dialed_at >= silent_dial_min)
+    report(lane, LinkDown::silent, place);  // its machine is gone too
   else if (l.tries_at_once > 0 && l.tries_at_once--)
     return dial(lane);
   else if (why != Connection::CloseReason::local && lane == LinkClass::control &&
@@ -214,6 +218,7 @@ bool Peer::is_news(LinkClass lane, const std::string& failure) {
 }
 
 void Peer::report(LinkClass lane, LinkDown down, const std::string& text) {
+  line(lane).refused = down == LinkDown::peer_refused;
   if (is_news(lane, std::to_string(static_cast<int>(down)) + text))
     context_.callbacks.on_down(name_, lane, down, text);
 }

@@ -65,6 +65,8 @@ class Peer : public std::enable_shared_from_this<Peer> {
     PeerAddress dialed;    // the address of the latest attempt
     bool greeted = false;  // `dialing` has sent its Hello, so the peer may have accepted it
     asio::steady_timer::time_point up_since{};
+    asio::steady_timer::time_point dialed_at{};
+    bool refused = false;  // that was the last report
     uint32_t dials = 0;
     Duration wait{};
     int tries_at_once = 0;           // remaining reconnects without delay after a lost connection
