@@ -18,7 +18,7 @@ struct AdminMail $Mail.mailbox {
     # Report what this node knows about its log and its group.
     snapshot @2 :ReadSnapshot;  # Read a part of this node's current state.
     skip @3 :SkipEntry;  # Make the cluster skip an entry that crashes its replicas.
-    removeMember @4 :RemoveMember;  # Remove a member that is gone for good.
+    removeMember @4 :RemoveMember;  # End a membership for good.
     rotate @5 :Keys.Rotate;  # Carry out a step of a key rotation.
     createToken @6 :CreateToken;  # Create a join token.
     listTokens @7 :ListTokens;  # List the join tokens that are valid.
@@ -52,8 +52,9 @@ struct SkipEntry {
 }
 
 struct RemoveMember {
-  name @0 :Text;  # A node that was declared dead.
+  name @0 :Text;  # A node that was declared dead, unless `running` is set.
   reply @1 :Mail.Reply(Mail.Done);  # Answered when its record is deleted.
+  running @2 :Bool;  # The node runs and has been drained. It stops when it learns of its removal.
 }
 
 struct CreateToken {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "tools/cli/command.hpp"
 #include "tools/local_cluster/api.hpp"
 #include "tools/local_cluster/kubeconfig.hpp"
 
@@ -41,6 +42,12 @@ Result<ApiSession> ApiSession::open(const Arguments& arguments) {
   return session;
 }
 
+Status ApiSession::switch_to(const std::string& address) {
+  SHOAL_TRY(split_address(address, access_.host, access_.port));
+  client_ = std::make_unique<http::Client>(local::client_options(access_));
+  return {};
+}
+
 Result<std::string> ApiSession::send(std::string method, std::string target,
                                      const std::string& body) {
   http::ClientRequest request;
@@ -53,11 +60,12 @@ Result<std::string> ApiSession::send(std::string method, std::string target,
 }
 
 Result<std::string> ApiSession::apply(const std::string& path, const std::string& body,
-                                      std::string_view manager) {
+                                      std::string_view manager, bool dry_run) {
   http::ClientRequest request;
   request.headers.add("content-type", "application/apply-patch+yaml");
   request.method = "PATCH";
-  request.target = fmt::format("{}?fieldManager={}&force=true", path, manager);
+  request.target =
+      fmt::format("{}?fieldManager={}&force=true{}", path, manager, dry_run ? "&dryRun=All" : "");
   request.body = Bytes::copy(body);
   return send(std::move(request));
 }

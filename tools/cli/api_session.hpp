@@ -31,7 +31,9 @@ class ApiSession {
   Result<std::string> send(std::string method, std::string target, const std::string& body = "");
   // Server-side apply, which takes fields from other managers.
   Result<std::string> apply(const std::string& path, const std::string& body,
-                            std::string_view manager);
+                            std::string_view manager, bool dry_run = false);
+  // Sends all further requests to another node, at HOST:PORT.
+  Status switch_to(const std::string& address);
   void set_timeout(Duration timeout) { timeout_ = timeout; }
   const local::Access& access() const { return access_; }
   // Calls copy_objects().

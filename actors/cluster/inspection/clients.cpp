@@ -29,7 +29,7 @@ struct AdminAnswers {
   void operator()(const RemoveMember& m) const {
     if (cluster->witness())
       return m.reply.answer(Status(Code::unavailable, "this is a witness; ask a node"));
-    remove_member(*cluster, m.name, Removal::gone, m.reply);
+    remove_member(*cluster, m.name, m.running ? Removal::leaves : Removal::gone, m.reply);
   }
 
   void operator()(const keys::Rotate& m) const {

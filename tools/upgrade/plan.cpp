@@ -1,0 +1,117 @@
+#include "tools/upgrade/plan.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace shoal::upgrade {
+namespace {
+
+constexpr uint64_t spare_bytes = 128 << 20;
+constexpr Duration first_health_wait = std::chrono::seconds(10);
+
+Result<Target> open_target(const Request& request, const std::string& destination,
+                           const std::string& cluster_id) {
+  auto machine = request.connect(destination);
+  SHOAL_TRY(about(destination, machine.status()));
+  auto found = (*machine)->survey();
+  SHOAL_TRY(about(destination, found.status()));
+  if (found->node.empty() || found->cluster != cluster_id)
+    return Status(Code::conflict, destination + " is not a node of this cluster");
+  return Target{std::move(*machine), std::move(*found)};
+}
+
+Result<std::vector<Target>> open_targets(ClusterControl& cluster, const Request& request,
+                                         const ClusterState& state) {
+  SHOAL_ASSIGN(const auto id, cluster.id());
+  std::vector<Target> targets;
+  const auto wanted = [&](const std::string& name) {
+    return !request.skipped.contains(name) && !std::ranges::count(targets, name, &Target::name);
+  };
+  for (const auto& destination : request.destinations) {
+    SHOAL_ASSIGN(auto target, open_target(request, destination, id));
+    if (!state.find(target.name()))
+      return Status(Code::conflict, destination + " is no longer a member of this cluster");
+    if (wanted(target.name())) targets.push_back(std::move(target));
+  }
+  for (const auto& node : state.nodes) {
+    if (!wanted(node.name)) continue;
+    auto target = open_target(request, destination_of(node), id);
+    if (target.ok() && target->name() != node.name)
+      target = Status(Code::conflict, destination_of(node) + " is the node " + target->name());
+    if (!target.ok())
+      return Status(Code::unavailable,
+                    fmt::format("{0}\nName an ssh destination for the node {1} after the package, "
+                                "or leave it out with --skip {1}",
+                                target.status().message(), node.name));
+    targets.push_back(std::move(*target));
+  }
+  return targets;
+}
+
+Status check_machine(const Survey& machine, const remote::Package& package) {
+  const auto refuse = [&](const std::string& why) {
+    return Status(Code::conflict, machine.node + " " + why);
+  };
+  if (machine.architecture != package.architecture)
+    return refuse(fmt::format("has the architecture {}, but the package is for {}",
+                              machine.architecture, package.architecture));
+  if (machine.version.empty() && machine.progress.stage != Progress::installing)
+    return refuse("has no complete installation of the package shoal to go back to");
+  // Both packages, and the files of one while it is saved or unpacked.
+  const uint64_t needed = 2 * package.size_bytes + package.installed_bytes + spare_bytes;
+  if (machine.free_bytes < needed && !has_package(machine, package))
+    return refuse(fmt::format("has {} MiB free in /usr or /var/cache, and the upgrade needs {} MiB",
+                              machine.free_bytes >> 20, needed >> 20));
+  return {};
+}
+
+}  // namespace
+
+Status about(const std::string& subject, const Status& status) {
+  return status.ok() ? status : Status(status.code(), subject + ": " + status.message());
+}
+
+bool has_package(const Survey& machine, const remote::Package& package) {
+  if (machine.version != package.version) return false;
+  // Without the record of an upgrade, only the version says which package the machine has.
+  return machine.progress.stage == Progress::none ||
+         (machine.progress.digest == package.sha256 &&
+          machine.progress.stage >= Progress::installed);
+}
+
+Status check_restart(const ClusterState& state, const std::string& node,
+                     const std::set<std::string>& excused) {
+  for (const auto& each : state.nodes)
+    if (!each.trouble.empty() && !excused.contains(each.name))
+      return {Code::conflict,
+              fmt::format("{0} {1}; repair it, remove it with `shoal node remove {0}`, or leave it "
+                          "out with --skip {0}",
+                          each.name, each.trouble)};
+  return state.voters() == 1 ? Status() : state.check_majority_without(node);
+}
+
+Result<std::vector<Target>> plan_upgrade(ClusterControl& cluster, const Request& request) {
+  SHOAL_ASSIGN(auto state, cluster.state());
+  for (const auto& name : request.skipped)
+    if (!state.find(name)) return Status(Code::bad_request, "--skip: there is no node " + name);
+  SHOAL_ASSIGN(auto targets, open_targets(cluster, request, state));
+  std::set<std::string> excused = request.skipped;
+  for (const auto& target : targets) {
+    SHOAL_TRY(check_machine(target.found, request.package));
+    if (target.found.progress.stage == Progress::installing) excused.insert(target.name());
+  }
+  std::ranges::stable_sort(targets, {}, [&](const Target& target) {
+    return std::pair(!excused.contains(target.name()), target.name() == state.leader);
+  });
+  const auto first = std::ranges::find_if(
+      targets, [&](const Target& target) { return !has_package(target.found, request.package); });
+  if (first == targets.end()) return targets;
+  SHOAL_TRY(cluster.poll(first_health_wait, [&]() -> Status {
+    SHOAL_ASSIGN(state, cluster.state());
+    return check_restart(state, first->name(), excused);
+  }));
+  return targets;
+}
+
+}  // namespace shoal::upgrade

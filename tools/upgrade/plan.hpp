@@ -1,0 +1,43 @@
+#pragma once
+// Finds the machines of an upgrade, and checks them and the cluster. It changes nothing.
+
+#include <set>
+
+#include "tools/upgrade/cluster_control.hpp"
+#include "tools/upgrade/node_machine.hpp"
+
+namespace shoal::upgrade {
+
+struct Request {
+  remote::Package package;
+  // ssh destinations of some or all nodes. They take precedence over destination_of().
+  std::vector<std::string> destinations;
+  std::set<std::string> skipped;               // nodes that stay as they are, and may be down
+  Duration timeout = std::chrono::minutes(2);  // for each node to become healthy
+  bool keep_hold = false;                      // of the feature level, after a success
+  std::function<Result<std::unique_ptr<NodeMachine>>(const std::string& destination)> connect;
+};
+
+struct Target {
+  std::unique_ptr<NodeMachine> machine;
+  Survey found;  // when the command began; its progress is kept up to date
+  const std::string& name() const { return found.node; }
+};
+
+// Returns the nodes in the order of their upgrade. A node whose installation was interrupted comes
+// first, because it may be down. The leader comes last, so that the cluster elects only once.
+Result<std::vector<Target>> plan_upgrade(ClusterControl& cluster, const Request& request);
+
+// Whether the node runs this very package and was seen healthy with it.
+bool has_package(const Survey& machine, const remote::Package& package);
+
+// Returns an error unless `node` may be restarted now: all nodes that are not `excused` are
+// healthy, and a majority remains. A cluster with one voter cannot have that, and is only
+// interrupted.
+Status check_restart(const ClusterState& state, const std::string& node,
+                     const std::set<std::string>& excused);
+
+// Returns `status` with a prefix for its message.
+Status about(const std::string& subject, const Status& status);
+
+}  // namespace shoal::upgrade
