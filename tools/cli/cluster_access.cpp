@@ -14,6 +14,7 @@
 #include "schema/base/files.hpp"
 #include "tools/cli/api_link.hpp"
 #include "tools/cli/command.hpp"
+#include "tools/install/user_kubeconfig.hpp"
 #include "tools/local_cluster/addresses.hpp"
 #include "tools/local_cluster/launch.hpp"
 #include "tools/local_cluster/network.hpp"
@@ -103,6 +104,12 @@ Result<ClusterAccess> ClusterAccess::of_this_machine(const Arguments& arguments)
   const std::string name = cluster_name_option().otherwise;
   if (local::load_record(name).status().code() != Code::not_found)
     return of_local(name, arguments.get("context"));
+  // The current context may be a cluster that is not shoal's, and must not be used by accident.
+  const auto path = install::default_kubeconfig_path();
+  const auto of_user = local::access_of(read_file(path), arguments.get("context"));
+  if (of_user.ok() &&
+      (arguments.has("context") || of_user->context.starts_with(install::context_prefix)))
+    return of_kubeconfig(path, arguments.get("context"));
   if (denied)
     return Status(Code::forbidden,
                   fmt::format("cannot read {}; run this as root, or set KUBECONFIG", *data_dir));
@@ -110,7 +117,7 @@ Result<ClusterAccess> ClusterAccess::of_this_machine(const Arguments& arguments)
       Code::not_found,
       fmt::format("found no cluster: KUBECONFIG is not set, there is no node in {}, and "
                   "there is no local cluster '{}'; name one with --kubeconfig, --data-dir "
-                  "or --name, or create one with `shoal up`",
+                  "or --name, or create one with `shoal create` or `shoal up`",
                   *data_dir, name));
 }
 

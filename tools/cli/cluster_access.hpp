@@ -18,7 +18,8 @@ inline constexpr std::string_view cluster_help =
     "  1. the flag --kubeconfig, --data-dir, --config or --name\n"
     "  2. $KUBECONFIG\n"
     "  3. the node on this machine, as /etc/shoal/shoald.conf describes it (needs root)\n"
-    "  4. the local cluster \"shoal\"\n";
+    "  4. the local cluster \"shoal\"\n"
+    "  5. ~/.kube/config, if its current context is one of `shoal create`\n";
 
 // Returns `own`, --output, and the options that ClusterAccess::find() reads. An option in `own`
 // replaces the one with the same name.

@@ -1,0 +1,123 @@
+// `shoal create` makes a cluster of machines that the user reaches with ssh.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "schema/base/json/writer.hpp"
+#include "tools/cli/command.hpp"
+#include "tools/cli/node_entry.hpp"
+#include "tools/cli/ssh_options.hpp"
+#include "tools/install/creation.hpp"
+#include "tools/install/user_kubeconfig.hpp"
+#include "tools/local_cluster/record.hpp"
+
+namespace shoal::cli {
+namespace {
+
+constexpr size_t machines_max = 200;  // each needs two processes and five descriptors
+
+Status read_settings(const Arguments& arguments, install::CreateRequest& request) {
+  SHOAL_ASSIGN(const auto wishes, cluster_wishes_of(arguments));
+  SHOAL_ASSIGN(request.node_settings, node_settings_of(arguments));
+  for (const auto& [name, value] : request.node_settings)
+    if (name == "name" || name == "advertise")
+      return {Code::bad_request, "--set applies to all machines, so it cannot set " + name};
+  request.cluster_settings = wishes.settings;
+  for (const auto& setting : install::shared_settings(request.node_settings))
+    request.cluster_settings.push_back(setting);
+  for (const std::string name : {"api-address", "acme-email", "acme-directory"})
+    if (arguments.has(name)) request.init_words.push_back("--" + name + "=" + arguments.get(name));
+  if (arguments.has("acme-ca-file")) request.init_words.push_back("--acme-ca-file=-");
+  request.init_input = wishes.acme_authority;
+  return {};
+}
+
+Result<install::CreateRequest> request_of(const Arguments& arguments) {
+  install::CreateRequest request;
+  request.destinations = arguments.words();
+  if (request.destinations.empty() || request.destinations.size() > machines_max)
+    return Status(Code::bad_request,
+                  fmt::format("name 1 to {} machines, such as root@a", machines_max));
+  for (const auto& destination : request.destinations)
+    if (std::ranges::count(request.destinations, destination) > 1)
+      return Status(Code::bad_request, destination + " is named twice");
+  SHOAL_TRY(read_settings(arguments, request));
+  request.ssh = ssh_options_of(arguments);
+  request.package = arguments.get("package");
+  request.kubeconfig = arguments.get("kubeconfig");
+  if (request.kubeconfig.empty()) request.kubeconfig = install::default_kubeconfig_path();
+  request.api_host = arguments.get("api-address");
+  request.network = parse_ipv4_range(arguments.get("network"));
+  if (arguments.has("network") && !request.network)
+    return Status(Code::bad_request, "--network needs a range such as 10.0.0.0/24");
+  request.add = arguments.has("add");
+  request.skip_checks = arguments.has("skip-checks");
+  return request;
+}
+
+std::string json_of(const install::CreatedCluster& cluster, const std::string& kubeconfig) {
+  json::Array nodes;
+  for (const auto& node : cluster.nodes)
+    nodes.push_back(
+        json::Members{{"name", node.name}, {"address", node.address}, {"ssh", node.destination}});
+  return json::print(json::Members{{"cluster", cluster.id},
+                                   {"server", cluster.server},
+                                   {"kubeconfig", kubeconfig},
+                                   {"context", cluster.context},
+                                   {"recoveryKey", cluster.recovery_key_file},
+                                   {"nodes", nodes}});
+}
+
+std::string text_of(const install::CreatedCluster& cluster, const install::CreateRequest& request) {
+  std::string text = fmt::format("The cluster is ready at {}.\n{} has its context, {}.\n",
+                                 cluster.server, request.kubeconfig, cluster.context);
+  if (!cluster.recovery_key_file.empty())
+    text += fmt::format(
+        "Keep {} in a safe place: without it, no backup can be restored after all machines are "
+        "lost.\n",
+        cluster.recovery_key_file);
+  if (cluster.nodes.size() < 3 && !request.add)
+    text += "A cluster needs three nodes to survive the loss of one.\n";
+  text += "\n";
+  // A local cluster would come before ~/.kube/config.
+  if (request.kubeconfig != install::default_kubeconfig_path() || !local::cluster_names().empty())
+    text += "  export KUBECONFIG=" + remote::shell_quoted(request.kubeconfig) + "\n";
+  return text + "  shoal status\n  shoal deploy ./app.tar --host app.example.com --port 8080\n";
+}
+
+Status run_create(const Arguments& arguments) {
+  SHOAL_ASSIGN(const auto request, request_of(arguments));
+  explain_interruption();
+  SHOAL_ASSIGN(const auto cluster, install::create_cluster(request, say));
+  print(arguments.json() ? json_of(cluster, request.kubeconfig) + "\n" : text_of(cluster, request));
+  return {};
+}
+
+}  // namespace
+
+Command create_command() {
+  return {
+      "create",
+      "[USER@]HOST... [--api-address IP] [--acme-email ADDRESS] [-o json]",
+      "Makes a cluster of machines that you reach with ssh",
+      "The machines need Debian 12 or 13 with systemd, and different host names. You log in as\n"
+      "root, or as a user who may use sudo without a password.\n"
+      "The command checks all machines before it changes any. Then it installs the package,\n"
+      "starts the nodes, and adds a context to your kubeconfig, which becomes the current one.\n"
+      "After any failure or interruption, repeat it. To add machines, repeat it with them.\n\n"
+      "  shoal create root@a root@b root@c --api-address 10.0.0.100\n"
+      "  shoal create root@a root@b root@c --api-address k8s.example.com \\\n"
+      "      --acme-email admin@example.com\n"
+      "  shoal create root@a root@d --add        d joins the cluster of a\n",
+      with_ssh_options(with_new_cluster_options(
+          {{"package", "FILE",
+            "the package (default: shoal.deb near this program or in this folder, or else the "
+            "installed one)"},
+           {"kubeconfig", "FILE", "write to this file (default: $KUBECONFIG or ~/.kube/config)"},
+           {"network", "RANGE", "the network between the nodes (default: one that they share)"},
+           {"add", "", "join the first machine's cluster although it has other nodes, too"}})),
+      run_create};
+}
+
+}  // namespace shoal::cli

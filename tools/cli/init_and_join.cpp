@@ -1,0 +1,222 @@
+// `shoal init` and `shoal join` make this machine a node. `shoal create` runs them through ssh.
+
+#include <fmt/format.h>
+#include <netdb.h>
+
+#include "actors/cluster/admin/requests.hpp"
+#include "actors/cluster/rules/join_token.hpp"
+#include "schema/base/json/lookup.hpp"
+#include "schema/base/json/writer.hpp"
+#include "tools/cli/api_session.hpp"
+#include "tools/cli/command.hpp"
+#include "tools/cli/node_entry.hpp"
+#include "tools/install/own_machine.hpp"
+#include "tools/remote/ssh.hpp"
+
+namespace shoal::cli {
+namespace {
+
+constexpr Duration request_timeout = std::chrono::seconds(10);
+constexpr Duration write_patience = std::chrono::seconds(30);
+
+// The variable KUBECONFIG must not lead to another cluster.
+Arguments of_own_node() {
+  return *Arguments::parse(with_cluster_options({}), {"--config", install::config_file});
+}
+
+Result<std::string> own_name() {
+  SHOAL_ASSIGN(const auto cluster, ClusterAccess::find(of_own_node()));
+  return cluster.own_node();
+}
+
+Status check_ready() {
+  SHOAL_ASSIGN(const auto name, own_name());
+  SHOAL_ASSIGN(auto session, ApiSession::open(of_own_node()));
+  session.set_timeout(request_timeout);
+  SHOAL_TRY(session.send("GET", "/readyz"));
+  SHOAL_ASSIGN(const auto text, session.send("GET", "/api/v1/nodes/" + name));
+  const json::Value node = json::parse_or_null(text);
+  for (const auto& condition : json::list_at(json::at(node, "status"), "conditions")) {
+    if (json::text_at(condition, "type") != "Ready") continue;
+    if (json::text_at(condition, "status") == "True") return {};
+    return {Code::unavailable, json::text_at(condition, "message")};
+  }
+  return {Code::unavailable, "it has not reported its state"};
+}
+
+Status write_objects(const Arguments& arguments, const ClusterWishes& wishes) {
+  SHOAL_ASSIGN(const auto name, own_name());
+  SHOAL_ASSIGN(auto session, ApiSession::open(of_own_node()));
+  if (arguments.has("reached-as"))
+    SHOAL_TRY(session.send("PATCH", "/api/v1/nodes/" + name,
+                           fmt::format(R"({{"metadata":{{"annotations":{{"shoal.dev/ssh":{}}}}}}})",
+                                       local::json_quoted(arguments.get("reached-as")))));
+  const std::string maps = "/api/v1/namespaces/kube-system/configmaps/";
+  if (!wishes.acme_config.empty())
+    SHOAL_TRY(session.apply(maps + "shoal-acme", wishes.acme_config, "shoal-init"));
+  if (!wishes.api_config.empty())
+    SHOAL_TRY(session.apply(maps + "shoal-api", wishes.api_config, "shoal-init"));
+  return {};
+}
+
+Status enter(install::OwnMachine& machine, install::Entry entry, const Arguments& arguments,
+             const ClusterWishes& wishes) {
+  entry.skip_checks = arguments.has("skip-checks");
+  SHOAL_TRY(machine.enter(entry, [] {
+    const Status ready = check_ready();
+    return ready.ok() ? ready : Status(Code::unavailable, ready.message());
+  }));
+  return install::retry(write_patience, [&] { return write_objects(arguments, wishes); });
+}
+
+Result<install::Settings> settings_of(const Arguments& arguments) {
+  SHOAL_ASSIGN(auto settings, node_settings_of(arguments));
+  for (const auto& [option, name] : {std::pair("node-name", "name"), {"advertise", "advertise"}}) {
+    if (!arguments.has(option)) continue;
+    SHOAL_ASSIGN(settings.emplace_back(),
+                 install::parse_setting(fmt::format("{}={}", name, arguments.get(option))));
+  }
+  if (arguments.has("advertise") && !parse_ipv4(arguments.get("advertise")))
+    return Status(Code::bad_request, "--advertise needs an IPv4 address");
+  return settings;
+}
+
+Status print_invitation(const install::OwnMachine& machine, int64_t seconds, bool as_json) {
+  SHOAL_ASSIGN(const auto name, own_name());
+  SHOAL_ASSIGN(auto link, link_to_node(of_own_node()));
+  SHOAL_ASSIGN(const auto made,
+               cluster::ask_node(*link, cluster::CreateToken{cluster::JoinRole::node, seconds},
+                                 request_timeout));
+  std::string line = fmt::format("shoal join {} --token {}", made.join, made.token);
+  json::Array settings;
+  for (const auto& setting : install::shared_settings(machine.settings())) {
+    line += " --set " + remote::shell_quoted(setting.to_string());
+    settings.push_back(setting.to_string());
+  }
+  const json::Value all(json::Members{{"cluster", machine.cluster()},
+                                      {"node", name},
+                                      {"join", made.join},
+                                      {"token", made.token},
+                                      {"tokenId", made.listed.id},
+                                      {"settings", settings},
+                                      {"command", line}});
+  if (!as_json)
+    say(fmt::format(
+        "the node {} is ready. Save its recovery key on another machine, with `shoal backup key`.\n"
+        "To add a node, install the package there and run this line. Keep it secret:",
+        name));
+  print_secret((as_json ? json::print(all) : line) + "\n");
+  return {};
+}
+
+Status run_init(const Arguments& arguments) {
+  if (!arguments.words().empty())
+    return {Code::bad_request, "unexpected argument " + arguments.words().front()};
+  SHOAL_ASSIGN(const int64_t seconds, arguments.seconds("token-ttl"));
+  if (seconds < 1 || seconds > cluster::join_token_life_max / std::chrono::seconds(1))
+    return {Code::bad_request, "--token-ttl must be between 1s and 365d"};
+  SHOAL_ASSIGN(const auto wishes, cluster_wishes_of(arguments));
+  install::Entry entry;
+  SHOAL_ASSIGN(entry.settings, settings_of(arguments));
+  entry.settings.insert(entry.settings.end(), wishes.settings.begin(), wishes.settings.end());
+  entry.api_address = parse_ipv4(arguments.get("api-address"));
+  explain_interruption();
+  SHOAL_ASSIGN(auto machine, install::OwnMachine::lock(say));
+  SHOAL_TRY(enter(*machine, entry, arguments, wishes));
+  return print_invitation(*machine, seconds, arguments.json());
+}
+
+// Returns IP:PORT, if something listens there.
+Result<std::string> reachable_member(const std::string& text) {
+  std::string host = text;
+  uint16_t port = 7443;
+  if (text.find(':') != text.npos) SHOAL_TRY(split_address(text, host, port));
+  addrinfo hints = {}, *found = nullptr;
+  hints.ai_family = AF_INET;
+  if (const int error = getaddrinfo(host.c_str(), nullptr, &hints, &found); error != 0)
+    return Status(Code::unavailable,
+                  fmt::format("cannot resolve {}: {}", host, gai_strerror(error)));
+  auto address = *reinterpret_cast<const sockaddr_in*>(found->ai_addr);
+  freeaddrinfo(found);
+  address.sin_port = htons(port);
+  const std::string member = fmt::format("{}:{}", print_ipv4(ntohl(address.sin_addr.s_addr)), port);
+  const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  const timeval timeout = {10, 0};
+  setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
+  const int error = connect(fd, reinterpret_cast<sockaddr*>(&address), sizeof address) ? errno : 0;
+  close(fd);
+  if (error == 0) return member;
+  return Status(Code::unavailable,
+                fmt::format("cannot connect to {} ({}); check that a node runs there, and that no "
+                            "firewall blocks the port",
+                            member, std::strerror(error == EINPROGRESS ? ETIMEDOUT : error)));
+}
+
+Status run_join(const Arguments& arguments) {
+  if (arguments.words().size() != 1 || arguments.has("token") == arguments.has("token-file"))
+    return {Code::bad_request,
+            "name a member, and give --token or --token-file; `shoal init` on "
+            "any node prints the whole line"};
+  install::Entry entry;
+  SHOAL_ASSIGN(entry.settings, settings_of(arguments));
+  entry.token = arguments.get("token");
+  if (arguments.has("token-file")) {
+    SHOAL_ASSIGN(entry.token, read_file_or_input(arguments.get("token-file")));
+  }
+  const auto token = cluster::parse_token(entry.token);
+  if (!token.ok()) return {Code::bad_request, token.status().message()};
+  entry.token = cluster::print_token(*token);
+  entry.cluster = token->cluster;
+  explain_interruption();
+  SHOAL_ASSIGN(auto machine, install::OwnMachine::lock(say));
+  SHOAL_ASSIGN(entry.join_address, reachable_member(arguments.words().front()));
+  SHOAL_TRY(enter(*machine, entry, arguments, {}));
+  SHOAL_ASSIGN(const auto name, own_name());
+  print(arguments.json()
+            ? json::print(json::Members{{"cluster", entry.cluster}, {"node", name}}) + "\n"
+            : fmt::format("the node {} is ready in the cluster {:.8}\n", name, entry.cluster));
+  return {};
+}
+
+std::vector<Option> with_own_options(std::vector<Option> own) {
+  own.insert(
+      own.end(),
+      {{"advertise", "IP", "the address at which other nodes reach this one (default: chosen)"},
+       {"node-name", "NAME", "the name of the node (default: the host name)"},
+       {"reached-as", "USER@HOST", "how `shoal upgrade apply` logs in to this machine"}});
+  return own;
+}
+
+}  // namespace
+
+Command init_command() {
+  return {
+      "init",
+      "[--api-address IP] [--acme-email ADDRESS] [-o json]",
+      "Makes this machine the first node of a new cluster",
+      "Run it as root on a machine with the package. It checks the machine, writes\n"
+      "/etc/shoal/shoald.conf, starts the service, waits until the node is ready, and prints the\n"
+      "`shoal join` line for other machines. `shoal create` does all this from your workstation.\n"
+      "On a machine that is a node already, it creates no cluster, and prints a new line.\n\n"
+      "  shoal init --api-address 10.0.0.100\n",
+      with_new_cluster_options(with_own_options(
+          {{"token-ttl", "DURATION", "how long the `shoal join` line works", "24h"}})),
+      run_init};
+}
+
+Command join_command() {
+  return {
+      "join",
+      "MEMBER[:PORT] (--token TOKEN | --token-file FILE) [-o json]",
+      "Makes this machine a node of an existing cluster",
+      "Run it as root on a machine with the package. `shoal init` on any node prints the whole\n"
+      "line, with the settings that all nodes must share. The command checks the machine, starts\n"
+      "the service, and waits until the node is ready. After any failure, repeat it.\n\n"
+      "  shoal join 10.0.0.1:7443 --token shoal-join-1.0d089c44...\n",
+      with_node_options(with_own_options(
+          {{"token", "TOKEN", "a join token; other users of this machine can see it"},
+           {"token-file", "FILE", "a file with the token; - is stdin"}})),
+      run_join};
+}
+
+}  // namespace shoal::cli

@@ -1,0 +1,40 @@
+#pragma once
+// Makes a cluster of machines through ssh. Each step first looks at what the machines have, so the
+// operation can be repeated after any failure, and with further machines.
+
+#include "schema/base/ipv4.hpp"
+#include "tools/install/progress.hpp"
+#include "tools/install/rules/settings.hpp"
+#include "tools/remote/ssh.hpp"
+
+namespace shoal::install {
+
+struct CreateRequest {
+  std::vector<std::string> destinations;  // the first one has the cluster, or founds it
+  remote::SshOptions ssh;
+  std::string package;     // a file; empty: see find_package()
+  std::string kubeconfig;  // the file that gets the context
+  std::string api_host;    // an IPv4 address or a DNS name; may be empty
+  std::optional<Ipv4Range> network;
+  Settings cluster_settings;            // that `shoal init` gets, and passes on
+  Settings node_settings;               // for every new node
+  std::vector<std::string> init_words;  // further arguments of `shoal init`
+  std::string init_input;
+  bool add = false;
+  bool skip_checks = false;
+};
+
+struct CreatedNode {
+  std::string name, address, destination;
+};
+
+struct CreatedCluster {
+  std::string id, context, server;
+  std::string recovery_key_file;  // empty if the cluster has a key of the user
+  std::vector<CreatedNode> nodes;
+};
+
+// Returns when all nodes are ready and have their votes. An error has a line for each problem.
+Result<CreatedCluster> create_cluster(const CreateRequest& request, const Say& say);
+
+}  // namespace shoal::install

@@ -1,0 +1,55 @@
+#include <gtest/gtest.h>
+
+#include "tools/install/doctor_report.hpp"
+#include "tools/install/user_kubeconfig.hpp"
+#include "tools/local_cluster/kubeconfig.hpp"
+
+namespace shoal::install {
+namespace {
+
+std::string issued_for(const std::string& host) {
+  return "clusters: [{name: x, cluster: {server: 'https://" + host +
+         ":6443'}}]\nusers: [{name: y, user: {token: secret}}]\n";
+}
+
+TEST(UserKubeconfig, KeepsOtherClusters) {
+  const std::string present = R"(kind: Config
+current-context: "123"
+clusters: [{name: old, cluster: {server: "https://old:443"}}]
+users: [{name: old, user: {token: "true"}}]
+contexts: [{name: "123", context: {cluster: old, user: old}}]
+preferences: {}
+)";
+  const auto merged = *merge_kubeconfig(present, issued_for("new"), "shoal-1");
+  EXPECT_EQ(local::access_of(merged, "")->host, "new");
+  EXPECT_EQ(local::access_of(merged, "")->token, "secret");
+  EXPECT_EQ(local::access_of(merged, "123")->host, "old");
+  EXPECT_NE(merged.find(R"(name: "123")"), merged.npos);
+  EXPECT_NE(merged.find(R"(token: "true")"), merged.npos);
+}
+
+TEST(UserKubeconfig, ARepeatedCommandReplacesItsContext) {
+  for (const char* empty : {"", "clusters: null\nusers: []\n"}) {
+    const auto once = *merge_kubeconfig(empty, issued_for("one"), "shoal-1");
+    EXPECT_EQ(*merge_kubeconfig(once, issued_for("two"), "shoal-1"),
+              *merge_kubeconfig(empty, issued_for("two"), "shoal-1"));
+  }
+}
+
+TEST(UserKubeconfig, RefusesOtherFiles) {
+  for (const char* text : {"some notes", "kind: Pod", "a: [", "clusters: 5"})
+    EXPECT_FALSE(merge_kubeconfig(text, issued_for("new"), "shoal-1").ok()) << text;
+  for (const char* path : {"/dev/null", "/tmp", "/dev/null/config"})
+    EXPECT_FALSE(check_kubeconfig(path).ok()) << path;
+}
+
+TEST(DoctorReport, FreeRangesAvoidTheNetworksAndEachOther) {
+  Settings settings = {{"cluster-cidr", "10.96.0.0/14"}};
+  ASSERT_TRUE(add_free_ranges({*parse_ipv4_range("192.168.0.0/16")}, settings).ok());
+  ASSERT_EQ(settings.size(), 2u);
+  EXPECT_FALSE(
+      parse_ipv4_range("10.96.0.0/14")->has_host(parse_ipv4_range(settings[1].value)->base + 1));
+}
+
+}  // namespace
+}  // namespace shoal::install

@@ -1,0 +1,38 @@
+#pragma once
+// Decides whether machines can form a cluster, and at which addresses. Each error has one line for
+// each problem, which names the machine and says what to do. Pure.
+
+#include <span>
+
+#include "schema/base/result.hpp"
+#include "tools/install/rules/survey.hpp"
+
+namespace shoal::install {
+
+using Surveys = std::span<const Survey>;  // the first machine has the cluster, or will found it
+
+// Returns an error with these lines, or ok if there are none.
+Status refusal_of(const std::vector<std::string>& problems);
+
+// Checks the systems, the names and the clusters. With `add`, new machines may join a cluster that
+// has other members than these.
+Status check_machines(Surveys machines, bool add);
+// The part of that which concerns a machine with the package, for `shoal init` and `shoal join`.
+Status check_own_machine(const Survey& machine);
+
+// Checks the machines that are no nodes yet. `bytes` are those of the file and of its contents.
+Status check_package_fits(Surveys machines, const std::string& architecture, uint64_t bytes);
+
+struct NetworkWishes {
+  std::optional<Ipv4Range> network = {};  // that the nodes must use
+  std::optional<uint32_t> api_address = {};
+};
+// Returns the address of each machine's node. Nodes keep the address that they have. The others get
+// one of `network`, or else of the subnet of the API address, of the first node, of ssh, or of any
+// subnet that all machines share. Machines without a shared subnet use the address of ssh.
+Result<std::vector<uint32_t>> choose_addresses(Surveys machines, const NetworkWishes& wishes);
+
+// The API address must be free, and in a subnet of every machine.
+Status check_api_address(Surveys machines, uint32_t address);
+
+}  // namespace shoal::install

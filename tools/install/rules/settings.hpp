@@ -1,0 +1,35 @@
+#pragma once
+// Reads and edits the text of shoald's configuration file. Comments and other lines stay. Pure.
+
+#include <string>
+#include <vector>
+
+#include "schema/base/result.hpp"
+
+namespace shoal::install {
+
+struct Setting {
+  std::string name, value;
+  std::string to_string() const { return name + "=" + value; }
+  bool operator==(const Setting&) const = default;
+};
+using Settings = std::vector<Setting>;  // a name may be repeated
+
+// Parses the value of --set, NAME=VALUE. The error is bad_request.
+Result<Setting> parse_setting(std::string_view text);
+
+Settings settings_in(std::string_view file);
+std::string value_of(const Settings& settings, std::string_view name,
+                     std::string_view otherwise = "");
+// Returns those that all nodes of a cluster must have in common.
+Settings shared_settings(const Settings& settings);
+
+// Replaces all lines with the names of `settings`.
+std::string with_settings(std::string_view file, const Settings& settings);
+// Removes what a node needs only for its first start: init, join and token-file.
+std::string without_entry_settings(std::string_view file);
+
+// Returns `conflict` if `wanted` would change a node that has the settings `present`.
+Status check_unchanged(const Settings& present, const Settings& wanted);
+
+}  // namespace shoal::install

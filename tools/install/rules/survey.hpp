@@ -1,0 +1,47 @@
+#pragma once
+// Survey is what a shell script finds out about a machine, which need not have shoal yet. Pure.
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "schema/base/ipv4.hpp"
+
+namespace shoal::install {
+
+struct CardAddress {
+  uint32_t ip = 0;
+  Ipv4Range subnet;
+};
+
+struct Survey {
+  std::string destination;  // as the user has named the machine
+  std::string host_name;
+  std::string distribution, release, pretty_name;  // ID, VERSION_ID and PRETTY_NAME of os-release
+  std::string architecture;
+  bool has_systemd = false;
+  std::string other_service;  // of another Kubernetes that runs here, such as k3s
+  uint64_t free_data_bytes = 0, free_program_bytes = 0;
+  std::string version;  // of the package, if it is completely installed
+
+  std::vector<CardAddress> addresses;  // empty if the program `ip` is missing
+  uint32_t ssh_address = 0;            // at which the machine was reached; may be 0
+  uint32_t default_address = 0;        // the source address of the default route; may be 0
+  bool probed_address_answers = false;
+
+  std::string cluster;               // its ID, if the machine is a node
+  std::string node_name, advertise;  // from its settings; may be empty
+  std::string api_host;              // that the node writes into kubeconfigs
+  std::vector<std::string> members;  // as far as the node knows them
+  bool has_node_key = false;         // it has at least tried to enter a cluster
+  bool is_half_reset = false;
+
+  std::string name() const;  // that its node has or would get
+};
+
+// The script changes nothing. If `probed` is set, it asks by ARP who has that address. With
+// `waits`, it first waits for an installation or a `shoal join` that is still running.
+std::string survey_script(std::optional<uint32_t> probed, bool waits);
+Survey parse_survey(std::string_view output);
+
+}  // namespace shoal::install
