@@ -23,8 +23,7 @@ from harness.waiting import until
 CACHE = ROOT / ".cache/machine"
 ADDRESS = "10.0.2.15"
 COMMAND_TIMEOUT_S = 600
-HOST_PACKAGES = {"qemu-system-x86_64": "qemu-system-x86", "mmdebstrap": "mmdebstrap",
-                 "mke2fs": "e2fsprogs", "ssh": "openssh-client"}
+HOST_PACKAGES = {"mmdebstrap": "mmdebstrap", "mke2fs": "e2fsprogs", "ssh": "openssh-client"}
 GUEST_PACKAGES = ["linux-image-cloud-amd64", "systemd-sysv", "systemd-resolved", "udev", "openssh-server",
                   "iproute2", "procps", "busybox-static", "zstd"]
 
@@ -55,10 +54,11 @@ def output(*command, timeout=COMMAND_TIMEOUT_S, stdin=subprocess.DEVNULL, **opti
     return result.stdout.strip()
 
 
-def check_host():
-    if os.geteuid() != 0 or platform.machine() != "x86_64":
-        raise OSError("this test needs root on Debian for amd64")
-    if missing := [package for program, package in HOST_PACKAGES.items() if not shutil.which(program)]:
+def check_host(virtual):
+    if os.geteuid() != 0 or (virtual and platform.machine() != "x86_64"):
+        raise OSError("this test needs root on Debian, and the virtual machine needs amd64")
+    needed = {**HOST_PACKAGES, "qemu-system-x86_64": "qemu-system-x86"} if virtual else HOST_PACKAGES
+    if missing := [package for program, package in needed.items() if not shutil.which(program)]:
         raise OSError("programs are missing; run: apt-get install --no-install-recommends " + " ".join(missing))
 
 
@@ -70,10 +70,14 @@ def apt_sources():
     return sorted(set(lines))
 
 
+def dependencies_of(package):
+    needs = output("dpkg-deb", "--show", "--showformat", "${Depends}, ${Recommends}", package)
+    return set(re.findall(r"(?:^|, )([^ ,]+)", needs))
+
+
 def system_image(package):
     """Returns the folder of a system image that has the dependencies of shoal's package, but not shoal."""
-    needs = output("dpkg-deb", "--show", "--showformat", "${Depends}, ${Recommends}", package)
-    packages = ",".join(sorted({*GUEST_PACKAGES, *re.findall(r"(?:^|, )([^ ,]+)", needs)}))
+    packages = ",".join(sorted({*GUEST_PACKAGES, *dependencies_of(package)}))
     release = platform.freedesktop_os_release()["VERSION_CODENAME"]
     image = CACHE / f"{release}-{hashlib.sha256((packages + CONFIGURE).encode()).hexdigest()[:12]}"
     if image.exists():

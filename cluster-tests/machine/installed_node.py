@@ -1,4 +1,4 @@
-"""Sets up a node in the guest by the steps of docs/how-to/install.md."""
+"""Sets up a node in the guest from the package's configuration file."""
 import tempfile
 
 from guest import ADDRESS, CACHE, ROOT, output
@@ -15,20 +15,19 @@ options.SystemdCgroup = true
 
 
 def install(guest, package):
-    """Installs or upgrades the package. Also imports the images, because the guest cannot pull any."""
+    """Installs or upgrades the package. Also imports an image, because the guest cannot pull any."""
     guest.copy(package, "shoal.deb")
     guest.run("dpkg --force-confold --install shoal.deb")
     if guest.run("find . -name config.toml"):
         return
     with tempfile.TemporaryDirectory() as folder:
-        output(ROOT / "tools/images", "--folder", f"{folder}/images", "build", "pause", "busybox")
+        output(ROOT / "tools/images", "--folder", f"{folder}/images", "build", "busybox")
         output("tar", "-cf", f"{folder}/images.tar", "-C", f"{folder}/images", ".")
         guest.copy(f"{folder}/images.tar", "images.tar")
     guest.run(f"""export CONTAINERD_NAMESPACE=k8s.io
         ctr images import images.tar
         ctr images tag --force busybox:1 {BUSYBOX}
-        ctr images tag --force pause:1 $(containerd config dump | grep sandbox_image | cut -d '"' -f 2)
-        ctr images remove busybox:1 pause:1
+        ctr images remove busybox:1
         cp /etc/shoal/shoald.conf /etc/containerd/config.toml .""")
 
 
