@@ -1,25 +1,12 @@
 #include "node/api/administration.hpp"
 
-#include "actors/access/authorization/authorizer.hpp"
+#include "actors/access/authorization/administrator.hpp"
 #include "actors/access/request/errors.hpp"
 #include "actors/apiserver/server/answer.hpp"
 #include "actors/cluster/admin/requests.hpp"
 
 namespace shoal::node {
 namespace {
-
-// The permission for the URL is not enough: roles for monitoring often allow all URLs, and each of
-// these requests gives control of the whole cluster.
-Status check_administrator(const objects::View& view, const api::Caller& caller) {
-  api::Attributes everything;
-  everything.verb = everything.group = everything.resource = "*";
-  if (caller.in_group(api::group_masters) || api::Authorizer(view).allows(caller, everything))
-    return {};
-  return {Code::forbidden,
-          "User \"" + caller.user +
-              "\" is not an administrator; this request "
-              "needs all permissions, as the ClusterRole cluster-admin grants them"};
-}
 
 Reply<Bytes> payload_to(std::shared_ptr<http::Exchange> exchange) {
   return Reply<Bytes>([exchange](Result<Bytes> payload) {
@@ -51,7 +38,8 @@ class AdminApi final : public api::Extensions {
 
  private:
   void answer(const api::Call& call, const Reply<Bytes>& reply) {
-    if (auto allowed = check_administrator(view_(), call.caller); !allowed.ok())
+    // The permission for the URL is not enough: roles for monitoring often allow all URLs.
+    if (auto allowed = api::check_administrator(view_(), call.caller); !allowed.ok())
       return reply.answer(allowed);
     if (call.method != "POST") return reply.answer(api::method_not_allowed());
     const std::string name = call.target.path.substr(cluster::admin_path.size());

@@ -11,6 +11,9 @@
 namespace shoal::archive {
 namespace {
 
+// One large sync at the end would delay the syncs of a Raft log on the same disk.
+constexpr uint64_t unsynced_bytes_max = 8u << 20;
+
 Status system_status(const std::string& path, int error) {
   const auto code = error == ENOSPC || error == EDQUOT ? Code::too_many_requests
                     : error == ENOENT                  ? Code::not_found
@@ -69,7 +72,9 @@ Status OutputFile::write(std::string_view bytes) {
     if (written < 0) return system_status(path_ + ".part", errno);
     bytes.remove_prefix(static_cast<size_t>(written));
   }
-  return {};
+  if (bytes_ - synced_bytes_ < unsynced_bytes_max) return {};
+  synced_bytes_ = bytes_;
+  return ::fdatasync(fd_) == 0 ? Status() : system_status(path_ + ".part", errno);
 }
 
 Status OutputFile::commit() {

@@ -38,6 +38,7 @@ class OutputFile {
   std::string path_;
   int fd_ = -1;
   bool kept_ = false;
+  uint64_t synced_bytes_ = 0;
   uint64_t bytes_ = 0;
   RunningSum sum_;
 };

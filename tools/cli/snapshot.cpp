@@ -15,6 +15,7 @@
 #include "schema/base/time.hpp"
 #include "schema/model/values/time.hpp"
 #include "storage/archive/archive.hpp"
+#include "tools/cli/backup_commands.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/cli/raft_view.hpp"
@@ -109,26 +110,6 @@ void warn_about_old_nodes(const std::vector<PeerAddress>& nodes) {
       names);
 }
 
-Status run_restore(const Arguments& arguments, const std::string& file) {
-  SHOAL_ASSIGN(const auto data_dir, data_dir_of(arguments));
-  SHOAL_ASSIGN(const auto key, given_key(arguments));
-  SHOAL_ASSIGN(
-      const auto restored,
-      cluster::restore_snapshot({file, data_dir, key, MemberId{entropy()}, system_clock().wall()}));
-  show(arguments, restored.from);
-  if (restored.unreadable_secrets > 0)
-    say(fmt::format("warning: {} Secrets were already unreadable when the backup was saved",
-                    restored.unreadable_secrets));
-  if (!arguments.json())
-    print(
-        fmt::format("Restored into {} as epoch {}. Start shoald there, with any name and "
-                    "address.\nAll other nodes join with an empty data directory and a new "
-                    "token.\n",
-                    data_dir, restored.begun.epoch.value));
-  warn_about_old_nodes(restored.ended);
-  return {};
-}
-
 // Checks the command's arguments.
 Status check_words(const Arguments& arguments) {
   const auto& words = arguments.words();
@@ -185,7 +166,7 @@ Status act(const Arguments& arguments) {
   const auto& words = arguments.words();
   if (words[0] == "new-key") return run_new_key(arguments, words[1]);
   if (words[0] == "verify") return run_verify(arguments, words[1]);
-  if (words[0] == "restore") return run_restore(arguments, words[1]);
+  if (words[0] == "restore") return restore_backup_file(arguments, words[1]);
   return save_with_key(arguments, words[1]);
 }
 
@@ -199,13 +180,35 @@ Status run_snapshot(const Arguments& arguments) {
 
 }  // namespace
 
+Status restore_backup_file(const Arguments& arguments, const std::string& file) {
+  SHOAL_ASSIGN(const auto data_dir, data_dir_of(arguments));
+  SHOAL_ASSIGN(const auto key, given_key(arguments));
+  SHOAL_ASSIGN(
+      const auto restored,
+      cluster::restore_snapshot({file, data_dir, key, MemberId{entropy()}, system_clock().wall()}));
+  show(arguments, restored.from);
+  if (restored.unreadable_secrets > 0)
+    say(fmt::format("warning: {} Secrets were already unreadable when the backup was saved",
+                    restored.unreadable_secrets));
+  if (!arguments.json())
+    print(
+        fmt::format("Restored into {} as epoch {}. Start shoald there, with any name and "
+                    "address, for example with `shoal init`.\nAll other nodes join with an empty "
+                    "data directory and a new "
+                    "token.\n",
+                    data_dir, restored.begun.epoch.value));
+  warn_about_old_nodes(restored.ended);
+  return {};
+}
+
 Command snapshot_command() {
   return {
       "snapshot",
       "(new-key | save | verify | restore) FILE [--recovery-key KEY] [--data-dir DIR] [-o json]",
       "Saves, verifies or restores a backup of the cluster",
       "A backup is one file with the replicated state and the keys of the cluster. The keys are\n"
-      "sealed for a recovery key, which you keep in another place.\n\n"
+      "sealed for a recovery key, which you keep in another place. Nodes also make backups by\n"
+      "themselves; see `shoal backup --help`.\n\n"
       "new-key creates a recovery key in FILE, and its public half in FILE.pub.\n\n"
       "save writes a backup while the node keeps running, or from the disk of a stopped node. It\n"
       "needs only the public half. Without --recovery-key, it creates a key in FILE.key.\n\n"

@@ -1,5 +1,8 @@
 // `shoal status` shows the nodes of a cluster and the state that the cluster reports.
 
+#include "schema/base/json/lookup.hpp"
+#include "schema/base/json/writer.hpp"
+#include "tools/cli/backup_commands.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/cluster_view.hpp"
 #include "tools/cli/command.hpp"
@@ -7,25 +10,50 @@
 namespace shoal::cli {
 namespace {
 
+constexpr Duration backup_status_timeout = std::chrono::seconds(3);
+
 Status require_leader(Peers peers) {
   for (const auto& peer : peers)
     if (peer.leader) return {};
   return Status(Code::unavailable, "no node reports that it is the leader");
 }
 
-Status show_peers(const ClusterAccess& cluster, bool json) {
+Result<backup::Overview> read_backups(const Arguments& arguments, Peers peers) {
+  if (peers.empty()) return Status(Code::unavailable, "no node answers");
+  SHOAL_ASSIGN(auto session, ApiSession::open(arguments));
+  session.set_timeout(backup_status_timeout);
+  return backup_overview(session, true);
+}
+
+// `nodes` is a table or a JSON object.
+void print_with_backups(const Arguments& arguments, const std::string& nodes, Peers peers) {
+  const auto backups = read_backups(arguments, peers);
+  if (!arguments.json())
+    return print(nodes + "\n" +
+                 (backups.ok()
+                      ? backup::summary_text(*backups)
+                      : "Last good backup: unknown: " + backups.status().message() + "\n"));
+  json::Value all = json::parse_or_null(nodes);
+  all.set("backup", backups.ok() ? backup::summary_json(*backups) : json::Value());
+  print(json::print(all) + "\n");
+}
+
+Status show_peers(const ClusterAccess& cluster, const Arguments& arguments) {
   SHOAL_ASSIGN(const auto call, cluster.api());
   SHOAL_ASSIGN(const auto peers, local::list_peers(call));
-  print(json ? members_json(peers) + "\n" : members_table(peers));
+  print_with_backups(arguments, arguments.json() ? members_json(peers) : members_table(peers),
+                     peers);
   return require_leader(peers);
 }
 
 Status run_status(const Arguments& arguments) {
   SHOAL_ASSIGN(auto cluster, ClusterAccess::find(arguments));
-  if (!cluster.local_record()) return show_peers(cluster, arguments.json());
+  if (!cluster.local_record()) return show_peers(cluster, arguments);
   const local::ClusterRecord& record = *cluster.local_record();
   const auto peers = local::peers_of(record);
-  print(arguments.json() ? cluster_json(record, peers) + "\n" : cluster_table(record, peers));
+  print_with_backups(arguments,
+                     arguments.json() ? cluster_json(record, peers) : cluster_table(record, peers),
+                     peers);
   return require_leader(peers);
 }
 
@@ -38,6 +66,7 @@ Command status_command() {
           "The Leader, Voters and Learners have a replica of the state. An Edge node has none.\n"
           "HEALTH is what the cluster believes. A Dead node was declared dead. A Stalled node is\n"
           "alive but does not apply the log; it hosts no controllers and gets no new pods.\n"
+          "The last lines show the age of the newest backup that was restored on trial.\n"
           "Exit code 1 when the cluster has no leader now.\n",
           with_cluster_options({}),
           run_status};

@@ -11,11 +11,13 @@ constexpr Duration part_timeout = std::chrono::seconds(30);
 }  // namespace
 
 Result<archive::Summary> save_live_snapshot(ClientLink& link, WallTime now,
-                                            const BackupTarget& target) {
+                                            const BackupTarget& target,
+                                            const std::function<Status(uint64_t)>& has_room) {
   SHOAL_ASSIGN(auto part, ask_node(link, ReadSnapshot{}, part_timeout));
   archive::Head head{link.cluster(), {part.applied, part.term}, now};
   SHOAL_ASSIGN(auto writer, archive::Writer::create(target.file, head));
   for (uint64_t number = 1; part.bytes.size(); ++number) {
+    if (has_room) SHOAL_TRY(has_room(part.bytes.size()));
     SHOAL_TRY(writer->add(part.bytes));
     SHOAL_ASSIGN(part, ask_node(link, ReadSnapshot{part.export_id, number}, part_timeout));
   }

@@ -77,8 +77,10 @@ struct BackupTarget {
                                                      const BackupTarget& target);
 
 // Saves the state of a running node, with all acknowledged writes if the node has a leader.
-[[nodiscard]] Result<archive::Summary> save_live_snapshot(ClientLink& link, WallTime now,
-                                                          const BackupTarget& target);
+// `has_room` is asked before each write. Its error ends the call, and no file remains.
+[[nodiscard]] Result<archive::Summary> save_live_snapshot(
+    ClientLink& link, WallTime now, const BackupTarget& target,
+    const std::function<Status(uint64_t bytes)>& has_room = nullptr);
 
 struct RestoreRequest {
   std::string file;

@@ -41,7 +41,7 @@ Status check_target(const std::string& data_dir, const std::string& cluster) {
   if (version) return {};
   for (fs::directory_iterator at(data_dir, error), end; !error && at != end; at.increment(error)) {
     const std::string name = at->path().filename();
-    if (name != "identity" && name != "lost+found" && name != staging_folder)
+    if (name != "identity" && name != "backups" && name != "lost+found" && name != staging_folder)
       return {Code::conflict, data_dir + " contains " + name + ": restore into an empty folder"};
   }
   return error ? Status(Code::conflict, data_dir + ": " + error.message()) : Status();

@@ -1,0 +1,4 @@
+# Scheduled backups of a node: the Sync that starts shoal-backup, the recovery key, and the metrics.
+shoal_module(node_backup
+             LINKS backup_job backup_rules node_sync apiserver authorization cluster_rules disk_pressure metrics logging)
+add_subdirectory(job)

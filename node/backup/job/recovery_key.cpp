@@ -1,0 +1,48 @@
+#include "node/backup/job/recovery_key.hpp"
+
+#include "actors/cluster/keys/envelope.hpp"
+#include "schema/base/base64.hpp"
+
+namespace shoal::backup {
+namespace {
+
+Result<tls::PrivateKey> wrapping_key(std::string_view data_key) {
+  return tls::PrivateKey::derive(data_key, "envelope of the recovery key");
+}
+
+Status damaged_key() {
+  return {Code::invalid, std::string("the Secret ") + key_secret +
+                             " is damaged; replace it with `shoal backup key --new`"};
+}
+
+}  // namespace
+
+Result<Entries> new_recovery_key(std::string_view data_key) {
+  SHOAL_ASSIGN(const auto key, tls::PrivateKey::generate());
+  SHOAL_ASSIGN(const auto wrapping, wrapping_key(data_key));
+  SHOAL_ASSIGN(const auto sealed, keys::seal_envelope(wrapping.public_key(), key.to_pem()));
+  return Entries{{public_key_entry, key.public_key().to_pem()},
+                 {sealed_key_entry, encode_base64(sealed)}};
+}
+
+Result<tls::PublicKey> public_half(const Entries& key) {
+  const std::string* pem = key.get(public_key_entry);
+  auto half = tls::PublicKey::from_pem(pem ? *pem : "");
+  if (!half.ok()) return damaged_key();
+  return half;
+}
+
+Result<tls::PrivateKey> private_half(const Entries& key, std::string_view data_key) {
+  SHOAL_ASSIGN(const auto expected, public_half(key));
+  const std::string* text = key.get(sealed_key_entry);
+  if (!text)
+    return Status(Code::gone, "the cluster has only the public half of your own recovery key");
+  SHOAL_ASSIGN(const auto wrapping, wrapping_key(data_key));
+  const auto sealed = decode_base64(*text);
+  const auto pem = keys::open_envelope(wrapping, sealed.ok() ? *sealed : "");
+  auto half = tls::PrivateKey::from_pem(pem.ok() ? *pem : "");
+  if (!half.ok() || half->public_key() != expected) return damaged_key();
+  return half;
+}
+
+}  // namespace shoal::backup

@@ -1,0 +1,27 @@
+#pragma once
+// Reads the objects that control backups from a view. For this folder only.
+
+#include "actors/backup/rules/settings.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "storage/objects/view.hpp"
+
+namespace shoal::backup {
+
+struct StoredObjects {
+  explicit StoredObjects(const objects::View& view)
+      : settings(view.get<core::Secret>(objects_namespace, settings_secret)),
+        key(view.get<core::Secret>(objects_namespace, key_secret)),
+        status(view.get<core::ConfigMap>(objects_namespace, status_config_map)) {}
+
+  Entries settings_entries() const { return settings ? settings->data : Entries(); }
+  Entries status_entries() const { return status ? status->data : Entries(); }
+
+  objects::Typed<core::Secret> settings, key;
+  objects::Typed<core::ConfigMap> status;
+};
+
+inline int64_t unix_seconds(const Clock& clock) {
+  return to_unix_ns(clock.wall()) / 1'000'000'000;
+}
+
+}  // namespace shoal::backup

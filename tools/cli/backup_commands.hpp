@@ -1,0 +1,27 @@
+#pragma once
+// The parts that the verbs of `shoal backup` share with each other, `snapshot` and `status`.
+
+#include "tools/backup/overview.hpp"
+#include "tools/cli/api_session.hpp"
+#include "tools/cli/command.hpp"
+
+namespace shoal::cli {
+
+Command backup_list_verb();
+Command backup_restore_verb();
+Command backup_key_verb();
+
+// The options that say where a bucket is.
+std::vector<Option> with_s3_options(std::vector<Option> own);
+// Enters them, and the credentials and defaults in the environment, into the settings.
+Status read_s3_options(const Arguments& arguments, backup::Entries& settings);
+
+backup::GetObject getter_of(ApiSession& session);
+Result<backup::Overview> backup_overview(ApiSession& session, bool stale = false);
+// Makes each node save a backup soon.
+Status request_backups(ApiSession& session);
+
+// `shoal snapshot restore`. A damaged file is the error bad_request.
+Status restore_backup_file(const Arguments& arguments, const std::string& file);
+
+}  // namespace shoal::cli
