@@ -44,7 +44,8 @@ void connect_to_keys(Parts& node, cluster::ClusterSetup& setup) {
   setup.rotated_keys = std::bind_front(&ClusterKeys::rotated_keys, node.keys.get());
   setup.kubeconfig = [&node](int64_t seconds, const std::string& server) -> Result<std::string> {
     SHOAL_ASSIGN(const auto signer, node.keys->authority());
-    return issue_kubeconfig(signer, node.keys->trusted_pem(), node.options, seconds, server,
+    const Options named = with_api_names(node.options, api::api_settings_of(node.state->view()));
+    return issue_kubeconfig(signer, node.keys->trusted_pem(), named, seconds, server,
                             true_clock_of(node.clock).wall());
   };
 }
@@ -74,6 +75,7 @@ Status open_links(Parts& node) {
   cluster::ClusterSetup setup;
   setup.identity = state.identity();
   setup.self = state.self();
+  setup.cluster_cidr = node.options.cluster_cidr;
   setup.clock = &node.clock;
   setup.disk = &state.disk();
   setup.raft = node.raft;

@@ -8,6 +8,7 @@
 #include "node/hosting/sampler_actor.hpp"
 #include "node/hosting/syncs.hpp"
 #include "node/identity/credentials.hpp"
+#include "node/images/copies_sync.hpp"
 #include "node/services/services.hpp"
 
 namespace shoal::node {
@@ -24,7 +25,11 @@ std::string own_pod_cidr(const Parts& node) {
       return node.environment.pod_range(found->second.pod_cidr);
   }
   // The first member has no record yet at its first start. It will get the first range.
-  return requested.empty() ? node.environment.pod_range("10.244.0.0/24") : requested;
+  if (!requested.empty()) return requested;
+  const Ipv4Range pool = node.options.cluster_cidr.value_or(cluster::default_cluster_cidr);
+  const Ipv4Range own{parse_ipv4(node.options.advertise).value_or(0), 32};
+  return node.environment.pod_range(
+      cluster::first_free_pod_range(pool, {own}).value_or(pool).to_string());
 }
 
 // Lets the controllers publish the certificates that pods and aggregated API servers must trust.
@@ -80,6 +85,7 @@ Status open_agents(Parts& node) {
   setup.propose = node.propose();
   setup.tokens = node.tokens;
   setup.metrics = &node.metrics;
+  setup.image_source = node.images;
   setup.record_event = agent::EventRecorder(node.control_plane->pod_events());
   setup.clock = &node.clock;
   setup.pod_cidr = own_pod_cidr(node);
@@ -123,7 +129,16 @@ Status add_controller_sessions(Parts& node) {
 
 Status add_machine(Parts& node) {
   const SyncSetup setup{node.state.get(), node.catch_up(), &node.metrics};
-  SHOAL_ASSIGN(node.syncs, open_syncs(node.options, setup, *node.state, *node.agents, node.clock));
+  const auto address = node.api_address = std::make_shared<network::ApiAddress>();
+  std::vector<SyncSpec> others;
+  if (node.images)
+    others.push_back(copies_sync(node.images, {node.options.name, node.propose(), &node.clock}));
+  SHOAL_ASSIGN(node.syncs, open_syncs(node.options, setup, *node.state, *node.agents, node.clock,
+                                      address, std::move(others)));
+  if (node.options.manage_network)
+    node.state->on_object_changed(api::api_settings_key, address->wake);
+  node.metrics.gauge_read("shoal_api_address_owned", "Whether this node has the API address",
+                          [address] { return address->owns ? 1.0 : 0.0; });
   node.add(supervisor("machine", {}, node.syncs->actors()));
   node.state->on_changed(
       [&node](const store::Resources& changed, Revision) { node.syncs->changed(changed); });

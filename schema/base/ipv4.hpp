@@ -19,6 +19,9 @@ struct Ipv4Range {
   uint64_t size() const { return uint64_t{1} << (32 - bits); }
   // The first and the last address of a network belong to no host.
   bool has_host(uint32_t address) const;
+  bool overlaps(const Ipv4Range& other) const {
+    return other.base - base < size() || base - other.base < other.size();
+  }
   std::string to_string() const;  // "10.96.0.0/16"
   bool operator==(const Ipv4Range&) const = default;
 };

@@ -37,8 +37,9 @@ void put_level_precondition(log::Transaction& transaction, const store::Snapshot
 }
 
 // Writes the record and reserves a range of pod addresses in one transaction. A witness needs no
-// range, because it runs no pods.
-Result<log::Transaction> registration(const store::Snapshot& snapshot, Member& member) {
+// range, because it runs no pods. Only the first member of a cluster passes `new_pool`.
+Result<log::Transaction> registration(const store::Snapshot& snapshot, Member& member,
+                                      const std::optional<Ipv4Range>& new_pool = {}) {
   if (member.witness) {
     log::Transaction transaction;
     member.pod_cidr.clear();
@@ -46,10 +47,12 @@ Result<log::Transaction> registration(const store::Snapshot& snapshot, Member& m
     put_member(transaction, member, snapshot.get(member_key(member.name)));
     return transaction;
   }
-  auto range = choose_pod_cidr(snapshot, member.name, member.pod_cidr);
+  const auto stored_pool = cluster_cidr_of(snapshot);
+  const Ipv4Range pool = stored_pool.value_or(new_pool.value_or(default_cluster_cidr));
+  auto range = choose_pod_cidr(snapshot, member, pool);
   if (!range) {
     return Status(Code::conflict, member.pod_cidr.empty()
-                                      ? "all ranges of pod addresses are taken"
+                                      ? "all pod ranges of " + pool.to_string() + " are taken"
                                       : "the pod range " + member.pod_cidr + " is another node's");
   }
   member.pod_cidr = *range;
@@ -57,6 +60,9 @@ Result<log::Transaction> registration(const store::Snapshot& snapshot, Member& m
   put_level_precondition(transaction, snapshot, member);
   transaction.preconditions.push_back(
       log::precondition::Claim{std::string(pod_cidr_pool), *range, member.name});
+  if (new_pool && !stored_pool)
+    transaction.preconditions.push_back(
+        log::precondition::Claim{std::string(cluster_cidr_pool), pool.to_string(), "cluster"});
   put_member(transaction, member, snapshot.get(member_key(member.name)));
   return transaction;
 }
@@ -203,7 +209,8 @@ bool register_self(const ClusterContextPtr& cluster) {
     self.stalled = mine->second.stalled;
     if (mine->second == self) return true;
   }
-  auto transaction = registration(snapshot, self);
+  auto transaction =
+      registration(snapshot, self, known.empty() ? cluster->setup.cluster_cidr : std::nullopt);
   if (transaction.ok())
     cluster->propose(std::move(*transaction), write_timeout, [](auto) {});
   else

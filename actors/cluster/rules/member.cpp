@@ -87,27 +87,45 @@ const Member* find_pin(const Members& members, const KeyPin& pin) {
   return nullptr;
 }
 
-std::optional<std::string> choose_pod_cidr(const store::Snapshot& snapshot, const NodeName& node,
-                                           const std::string& preferred) {
-  std::vector<Ipv4Range> taken;
-  snapshot.claims(pod_cidr_pool, [&](std::string_view text, std::string_view holder) {
-    if (const auto range = parse_ipv4_range(text); range && holder != node) taken.push_back(*range);
-    return true;
+std::optional<Ipv4Range> cluster_cidr_of(const store::Snapshot& snapshot) {
+  std::optional<Ipv4Range> range;
+  snapshot.claims(cluster_cidr_pool, [&](std::string_view text, std::string_view) {
+    range = parse_ipv4_range(text);
+    return false;
   });
-  auto free = [&](const std::string& text) {
-    const auto range = parse_ipv4_range(text);
-    return range && std::ranges::none_of(taken, [&](const Ipv4Range& other) {
-             return range->base - other.base < other.size() ||
-                    other.base - range->base < range->size();
-           });
-  };
-  if (!preferred.empty()) return free(preferred) ? std::optional(preferred) : std::nullopt;
-  for (size_t block = 0; block < members_max; ++block) {
-    auto range =
-        "10." + std::to_string(244 + block / 256) + "." + std::to_string(block % 256) + ".0/24";
-    if (free(range)) return range;
+  return range;
+}
+
+std::optional<Ipv4Range> first_free_pod_range(const Ipv4Range& pool,
+                                              const std::vector<Ipv4Range>& taken) {
+  for (uint64_t offset = 0; offset + 256 <= pool.size(); offset += 256) {
+    const Ipv4Range range{uint32_t(pool.base + offset), 24};
+    if (std::ranges::none_of(taken, [&](const Ipv4Range& other) { return range.overlaps(other); }))
+      return range;
   }
   return std::nullopt;
+}
+
+std::optional<std::string> choose_pod_cidr(const store::Snapshot& snapshot, const Member& member,
+                                           const Ipv4Range& pool) {
+  std::vector<Ipv4Range> taken;
+  snapshot.claims(pod_cidr_pool, [&](std::string_view text, std::string_view holder) {
+    if (const auto range = parse_ipv4_range(text); range && holder != member.name)
+      taken.push_back(*range);
+    return true;
+  });
+  if (!member.pod_cidr.empty()) {
+    const auto range = parse_ipv4_range(member.pod_cidr);
+    const auto overlaps = [&](const Ipv4Range& other) { return range->overlaps(other); };
+    if (!range || std::ranges::any_of(taken, overlaps)) return std::nullopt;
+    return member.pod_cidr;
+  }
+  auto members = members_of(snapshot);
+  members[member.name] = member;
+  for (const auto& [name, each] : members)
+    if (const auto ip = parse_ipv4(each.host)) taken.push_back({*ip, 32});
+  const auto range = first_free_pod_range(pool, taken);
+  return range ? std::optional(range->to_string()) : std::nullopt;
 }
 
 }  // namespace shoal::cluster

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "schema/base/ipv4.hpp"
 #include "schema/base/link.hpp"
 #include "storage/log/level/feature_level.hpp"
 #include "storage/store/snapshot.hpp"
@@ -20,6 +21,9 @@ inline constexpr std::string_view members_prefix = "shoal.dev/members/";
 inline constexpr std::string_view tokens_prefix = "shoal.dev/jointokens/";
 // A pool of claims: the value is a range of addresses, the holder a node.
 inline constexpr std::string_view pod_cidr_pool = "pod-cidr";
+// A pool with at most one claim, whose value is the range of all pods of the cluster.
+inline constexpr std::string_view cluster_cidr_pool = "cluster-cidr";
+inline constexpr Ipv4Range default_cluster_cidr{10u << 24 | 244u << 16, 14};
 
 struct Member {
   NodeName name;
@@ -75,9 +79,14 @@ size_t count_replicas(const Members& members);
 const Member* find_member(const Members& members, MemberId id);
 const Member* find_pin(const Members& members, const KeyPin& pin);
 
-// Returns a free range of 256 addresses in 10.244.0.0/14: the requested one if it is free,
-// otherwise the first. Returns nothing if all are in use.
-std::optional<std::string> choose_pod_cidr(const store::Snapshot& snapshot, const NodeName& node,
-                                           const std::string& preferred);
+// Returns the range of all pods, if the cluster was created with --cluster-cidr.
+std::optional<Ipv4Range> cluster_cidr_of(const store::Snapshot& snapshot);
+// Returns the first range of 256 addresses in `pool` that overlaps none of `taken`.
+std::optional<Ipv4Range> first_free_pod_range(const Ipv4Range& pool,
+                                              const std::vector<Ipv4Range>& taken);
+// Returns the range that the member requests, unless another node has a part of it. Without a
+// request, returns the first free range of `pool` that contains the address of no member.
+std::optional<std::string> choose_pod_cidr(const store::Snapshot& snapshot, const Member& member,
+                                           const Ipv4Range& pool);
 
 }  // namespace shoal::cluster

@@ -17,7 +17,17 @@ TEST(PodRanges, suffice_for_the_largest_cluster) {
   const std::vector<Bytes> all{*log::encode(transaction)};
   store::Store store;
   store.apply(LogIndex{1}, Term{1}, *log::encode_entry(ClusterEpoch{1}, wall_from_unix_ns(1), all));
-  EXPECT_EQ(choose_pod_cidr(store.snapshot(), "n2", ""), "10.247.128.0/24");
+  EXPECT_EQ(choose_pod_cidr(store.snapshot(), {.name = "n2"}, default_cluster_cidr),
+            "10.247.128.0/24");
+}
+
+TEST(PodRanges, come_from_the_pool_and_avoid_the_address_of_the_node) {
+  const store::Store store;
+  const Member member{.name = "n1", .host = "172.20.0.5"};
+  EXPECT_EQ(choose_pod_cidr(store.snapshot(), member, *parse_ipv4_range("172.20.0.0/23")),
+            "172.20.1.0/24");
+  EXPECT_EQ(choose_pod_cidr(store.snapshot(), member, *parse_ipv4_range("172.20.0.0/24")),
+            std::nullopt);
 }
 
 }  // namespace
