@@ -142,6 +142,37 @@ TEST(Options, an_upgrade_can_be_tested_with_a_lower_feature_level) {
   EXPECT_EQ(parse({"--name", "a", "--feature-level-max", "1"})->options.levels.highest, 1u);
 }
 
+TEST(Options, memory_is_reserved_unless_the_flag_says_otherwise) {
+  const auto reserved = [](const char* flag) {
+    return parse({"--name=a", flag})->options.resources.reserved.memory_bytes;
+  };
+  EXPECT_GE(reserved("--system-reserved=cpu=1"), 256 << 20);
+  EXPECT_LE(reserved("--runtime=process"), int64_t{2} << 30);
+  EXPECT_EQ(reserved("--system-reserved=memory=0"), 0);
+  EXPECT_EQ(reserved("--runtime=simulated"), 0);
+}
+
+TEST(Options, the_ranges_of_pods_and_services_are_checked) {
+  EXPECT_EQ(refused({"--name=a", "--cluster-cidr=172.20.0.0/14"}), "accepted");
+  for (const char* bad : {"--cluster-cidr=10.0.0.0/8", "--cluster-cidr=172.20.0.0/25",
+                          "--cluster-cidr=x", "--open-firewall=false"})
+    EXPECT_NE(refused({"--name=a", bad}), "accepted") << bad;
+}
+
+TEST(Options, a_node_that_manages_its_network_serves_ingresses) {
+  EXPECT_FALSE(parse({"--name=a"})->options.serves_ingress());
+  const auto on = parse({"--name=a", "--manage-network"})->options;
+  EXPECT_EQ(std::pair(int(on.listen_http.port), int(on.listen_https.port)), std::pair(80, 443));
+  EXPECT_FALSE(parse({"--name=a", "--manage-network", "--listen-http=none", "--listen-https=none"})
+                   ->options.serves_ingress());
+  EXPECT_EQ(parse({"--name=a", "--manage-network", "--listen-api=0.0.0.0:443"})
+                ->options.listen_https.port,
+            0);
+  for (const char* bad :
+       {"--listen-http=0.0.0.0:443", "--listen-http=off", "--ingress-access-log=a.log"})
+    EXPECT_NE(refused({"--name=a", "--manage-network", bad}), "accepted") << bad;
+}
+
 TEST(Options, gateways_can_have_further_ports) {
   const std::string http = "--listen-http=0.0.0.0:8000";
   EXPECT_EQ(parse({"--name=a", http, "--gateway-http-ports=81,82"})->options.gateway_ports,

@@ -1,5 +1,7 @@
 // The flags that say how a node runs pods.
 
+#include <unistd.h>
+
 #include "node/options/flags.hpp"
 #include "schema/kinds/core/node_labels.hpp"
 #include "schema/model/walk/names.hpp"
@@ -47,7 +49,7 @@ void add_real_node_flags(po::options_description& flags) {
       "folder with manifests of pods that this node always runs (default: none)");
   add("system-reserved", texts(),
       "resources that pods may not use, such as cpu=500m,memory=1Gi,ephemeral-storage=5Gi,pid=1000 "
-      "(default: none)");
+      "(default: a tenth of the memory, at least 256Mi and at most 2Gi)");
   add("eviction-hard", texts(),
       "pods are evicted at once below these thresholds, separated by commas. 0 disables one; those "
       "that you omit keep their default (memory.available<100Mi, nodefs.available<10%, "
@@ -117,6 +119,13 @@ Status set_entries(const po::variables_map& given, const char* flag, Target& tar
     if (const Status status = parse_entry(entry, target); !status.ok())
       return wrong(flag, status.message());
   return {};
+}
+
+// shoald keeps the state of the cluster in memory, and has to outlive the pods in a shortage.
+int64_t default_reserved_memory_bytes() {
+  constexpr int64_t mib = 1 << 20;
+  const int64_t total_mib = sysconf(_SC_PHYS_PAGES) * sysconf(_SC_PAGESIZE) / mib;
+  return std::min(std::clamp<int64_t>(total_mib / 10, 256, 2048), total_mib / 4) * mib;
 }
 
 Status set_resource_policy(const po::variables_map& given, agent::ResourcePolicy& policy) {
@@ -208,6 +217,8 @@ Status set_pod_options(const po::variables_map& given, Options& o) {
   // The disk of a workstation is often nearly full, and evictions would not change that.
   if (o.dev)
     std::erase_if(o.resources.hard, [](auto& each) { return each.first != agent::Signal::memory; });
+  if (o.runtime != RuntimeChoice::simulated)
+    o.resources.reserved.memory_bytes = default_reserved_memory_bytes();
   return set_resource_policy(given, o.resources);
 }
 
