@@ -19,6 +19,7 @@
 #include "node/agent/resources/node_shutdown.hpp"
 #include "node/fencing/lease_actor.hpp"
 #include "node/hosting/pod_folders.hpp"
+#include "node/network/kernel/machine.hpp"
 #include "node/runtime/cri/cri_runtime.hpp"
 #include "node/runtime/host/files.hpp"
 #include "node/runtime/process/process_runtime.hpp"
@@ -46,6 +47,7 @@ std::shared_ptr<agent::AgentSetup> common_setup(const Options& options, const Ag
   setup->catch_up = common.catch_up;
   setup->propose = common.propose;
   setup->tokens = common.tokens;
+  setup->image_source = common.image_source;
   setup->facts = common.facts;
   setup->facts.hostname = options.name;
   if (!options.zone.empty())
@@ -93,8 +95,12 @@ Result<std::shared_ptr<runtime::Driver>> open_driver(const Options& options,
        .cni_config_dir = containers.cni_config_dir,
        .addresses_dir = options.data_dir + "/pod-addresses",
        .pod_cidr = setup.pod_cidr,
+       .pod_mtu = network::pod_mtu(options.advertise, options.vxlan),
        .pull_timeout = containers.pull_timeout,
        .images = {containers.image_gc_threshold_percent, containers.image_gc_age},
+       .image_source = setup.image_source,
+       .registries_dir = options.data_dir + "/registries",
+       .pause_program = runtime::beside_own_executable("shoal-pause"),
        .cgroup_driver = containers.cgroup_driver,
        .on_call = [measures = setup.measures](std::string_view method, Duration took, bool ok) {
          if (measures) measures->runtime_call(method, took, ok);

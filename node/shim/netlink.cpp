@@ -67,10 +67,11 @@ int Netlink::ask(void* message) {
   }
 }
 
-int Netlink::make_veth(const std::string& name, pid_t peer) {
+int Netlink::make_veth(const std::string& name, pid_t peer, uint32_t mtu) {
   Request r;
   r.begin<ifinfomsg>(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL);
   r.put(IFLA_IFNAME, name);
+  r.put(IFLA_MTU, mtu);
   // udev would replace a random address, possibly after the pod has learned it.
   constexpr unsigned char address[] = {2, 0, 169, 254, 1, 1};
   r.put(IFLA_ADDRESS, address, sizeof address);
@@ -80,6 +81,7 @@ int Netlink::make_veth(const std::string& name, pid_t peer) {
   rtattr* other = r.put(VETH_INFO_PEER, nullptr, 0);
   r.append<ifinfomsg>();
   r.put(IFLA_IFNAME, std::string("eth0"));
+  r.put(IFLA_MTU, mtu);
   r.put(IFLA_NET_NS_PID, uint32_t(peer));
   r.end(other), r.end(options), r.end(info);
   return ask(r.buffer);

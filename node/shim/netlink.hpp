@@ -14,7 +14,7 @@ class Netlink {
   Netlink();
   ~Netlink();
   // Creates a veth pair: `name` in this network namespace, and eth0 in that of process `peer`.
-  int make_veth(const std::string& name, pid_t peer);
+  int make_veth(const std::string& name, pid_t peer, uint32_t mtu);
   int remove_link(const std::string& name);
   int set_up(const std::string& name);
   int add_address(const std::string& name, uint32_t address, uint8_t prefix);

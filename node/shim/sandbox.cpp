@@ -2,9 +2,13 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <ifaddrs.h>
+#include <net/if.h>
+#include <netinet/in.h>
 #include <sched.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -25,6 +29,26 @@ std::string veth_name(const std::string& uid) {
   std::string name = "vh";
   for (int i = 0; i < 12; ++i, hash >>= 4) name += "0123456789abcdef"[hash & 15];
   return name;
+}
+
+// Pods must not send larger packets than the node's interface and its tunnel can carry.
+uint32_t mtu_for_pods(const std::string& node_ip) {
+  int mtu = 1500;
+  ifaddrs* all = nullptr;
+  if (getifaddrs(&all) != 0) return mtu;
+  const int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+  for (const ifaddrs* at = all; at; at = at->ifa_next) {
+    const auto* address = reinterpret_cast<const sockaddr_in*>(at->ifa_addr);
+    if (!address || address->sin_family != AF_INET) continue;
+    if (address->sin_addr.s_addr != parse_ipv4(node_ip) && strcmp(at->ifa_name, "shoal-vxlan") != 0)
+      continue;
+    ifreq request{};
+    strncpy(request.ifr_name, at->ifa_name, IFNAMSIZ - 1);
+    if (ioctl(fd, SIOCGIFMTU, &request) == 0) mtu = std::min(mtu, request.ifr_mtu);
+  }
+  close(fd);
+  freeifaddrs(all);
+  return mtu;
 }
 
 // Runs in the pod's network namespace. The pod has its own address and sends everything else to the
@@ -122,8 +146,10 @@ bool connect_child(const runtime::SandboxSpec& spec, int flags, pid_t child, Pip
   if (address) {
     Netlink netlink;
     std::string veth = veth_name(spec.uid);
-    int made = netlink.make_veth(veth, child);
-    if (made == EEXIST && netlink.remove_link(veth) == 0) made = netlink.make_veth(veth, child);
+    const uint32_t mtu = mtu_for_pods(spec.node_ip);
+    int made = netlink.make_veth(veth, child, mtu);
+    if (made == EEXIST && netlink.remove_link(veth) == 0)
+      made = netlink.make_veth(veth, child, mtu);
     if (made != 0) return failed(error, "veth pair", made);
     sandbox.veth = veth;
   }

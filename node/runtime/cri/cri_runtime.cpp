@@ -10,7 +10,7 @@ namespace {
 // Each kind of work has a limit of its own, so that a hanging registry or containers that ignore
 // SIGTERM delay nothing else. A call that waits costs a socket, but no thread.
 constexpr size_t queries_max = 8, changes_max = 16, pulls_max = 32, log_reads_max = 4;
-constexpr size_t stops_max = 512, execs_max = 256;
+constexpr size_t stops_max = 512, execs_max = 256, loads_max = 8;
 
 // Whether the node can answer a request without a pull.
 bool settles(const ImageRequest& request, const Result<Image>& found) {
@@ -117,8 +117,13 @@ class CriDriver final : public Driver {
   }
 
   Task<Result<NewSandbox>> run_sandbox(std::shared_ptr<const SandboxSpec> spec) {
-    SHOAL_CO_ASSIGN(const std::string ip, co_await pods_.run_sandbox(*spec));
-    const NewSandbox made{.ip = ip, .needs_images = true};
+    if (!has_sandbox_image_)
+      SHOAL_CO_TRY(co_await sandbox_image_.run("", images_.provide_sandbox_image()));
+    has_sandbox_image_ = true;
+    const auto ip = co_await pods_.run_sandbox(*spec);
+    if (!ip.ok()) has_sandbox_image_ = false;  // somebody may have removed it
+    SHOAL_CO_TRY(ip.status());
+    const NewSandbox made{.ip = *ip, .needs_images = true};
     co_return made;
   }
 
@@ -155,13 +160,18 @@ class CriDriver final : public Driver {
   }
 
   Task<Result<Image>> find_or_pull(ImageRequest request, Reply<Done> pulling) {
-    if (request.policy != PullPolicy::always) {
+    const auto pushed = images_.pushed_for(request);
+    if (pushed) {
+      const auto found = co_await queries_.run("", images_.find_loaded(*pushed));
+      if (found.status().code() != Code::not_found) co_return found;
+    } else if (request.policy != PullPolicy::always) {
       const auto found = co_await queries_.run("", images_.find(request.image));
       if (settles(request, found)) co_return found;
     }
     const bool has_sandbox = co_await pods_.has_sandbox(request.pod_uid);
     if (!has_sandbox) co_return Status(Code::unavailable, "the pod has no sandbox");
     pulling.answer(Done{});
+    if (pushed) co_return co_await loads_.run(pushed->id, images_.load(*pushed));
     co_return co_await pulls_.run(request.image, pull(request));
   }
 
@@ -190,6 +200,8 @@ class CriDriver final : public Driver {
   cri::Monitor monitor_{client_, pods_, *options_.pool, exits_};
   Turns queries_{loop_, queries_max}, changes_{loop_, changes_max}, pulls_{loop_, pulls_max};
   Turns stops_{loop_, stops_max}, execs_{loop_, execs_max}, log_reads_{loop_, log_reads_max};
+  Turns loads_{loop_, loads_max}, sandbox_image_{loop_, 1};
+  bool has_sandbox_image_ = false;
   std::map<Uid, TaskGroup> image_tasks_;  // the removal of a pod's sandbox cancels them
   TaskGroup calls_{loop_};
 };
@@ -202,7 +214,8 @@ Result<std::shared_ptr<Driver>> open_cri_driver(CriOptions options) {
   if (!shim::make_folders(options.pods_dir, 0700))
     return Status(Code::internal, shim::with_errno("cannot create " + options.pods_dir));
   const std::string present = shim::read_file(options.cni_config_dir + "/" + cni_config_name);
-  const std::string network = cri::cni_config(options.pod_cidr, options.addresses_dir, present);
+  const std::string network =
+      cri::cni_config(options.pod_cidr, options.addresses_dir, present, options.pod_mtu);
   if (network != present)
     SHOAL_TRY(cri::write_driver_file(options.cni_config_dir, cni_config_name, network, 0600));
   return std::shared_ptr<Driver>(std::make_shared<CriDriver>(std::move(options)));

@@ -14,7 +14,9 @@
 
 namespace shoal::runtime {
 
-// The runtime uses the first file in alphabetical order, so another network plugin can take over.
+class ImageSource;
+
+// containerd uses the first file in alphabetical order; see node/doctor/rules/cni.hpp.
 inline constexpr const char* cni_config_name = "90-shoal.conflist";
 
 // All paths are absolute.
@@ -28,8 +30,12 @@ struct CriOptions {
   std::string cni_config_dir;  // receives the configuration of the pod network
   std::string addresses_dir;   // CNI records the addresses in use here
   std::string pod_cidr;
+  uint32_t pod_mtu = 0;  // 0: the default of the kernel
   Duration pull_timeout = 600s;
   cri::ImagePolicy images;
+  std::shared_ptr<ImageSource> image_source = {};  // may be null
+  std::string registries_dir = {};                 // receives the settings of registries
+  std::string pause_program = {};                  // the content of the sandbox image
   CgroupDriver cgroup_driver = CgroupDriver::cgroupfs;
   // Called after each call of containerd, on the loop. May be null. It only updates thread-safe
   // metrics, and must not use the state of an actor.

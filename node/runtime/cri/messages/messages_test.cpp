@@ -4,6 +4,7 @@
 
 #include <random>
 
+#include "node/runtime/cri/messages/image_names.hpp"
 #include "node/runtime/cri/messages/requests.hpp"
 #include "node/runtime/cri/messages/unused_images.hpp"
 #include "schema/codec/protobuf/typed.hpp"
@@ -60,6 +61,14 @@ TEST(CriResponses, damaged_bytes_give_bounded_values) {
     EXPECT_LE(read_container(*damaged).status.exit.message.size(), termination_message_bytes_max);
   }
   EXPECT_GT(readable, 100u);
+}
+
+TEST(CniConfig, follows_the_mtu_of_the_node) {
+  const std::string first = cni_config("10.244.1.0/24", "/addresses", "", 1400);
+  EXPECT_PRED_FORMAT2(testing::IsSubstring, R"("mtu": 1400, "ipam")", first);
+  EXPECT_EQ(cni_config("10.244.1.0/24", "/addresses", first, 1400), first);
+  EXPECT_PRED_FORMAT2(testing::IsSubstring, R"("mtu":1350)",
+                      cni_config("10.244.1.0/24", "/addresses", first, 1350));
 }
 
 TEST(CniConfig, keeps_the_plugins_that_others_have_chained) {
@@ -130,6 +139,21 @@ TEST(CriResponses, tell_a_dead_sandbox_from_a_container_that_cannot_start) {
       {Code::not_found, "failed to get sandbox container task: no running task found"}));
   EXPECT_TRUE(has_lost_sandbox({Code::internal, "sandbox container \"7b61\" is not running"}));
   EXPECT_FALSE(has_lost_sandbox({Code::not_found, "failed to resolve image \"a\": not found"}));
+}
+
+TEST(CriImages, that_were_pushed_are_hidden_from_names_and_ids) {
+  const StoredImage pushed{.image = {.id = "sha256:ab"}, .tags = {pushed_name("uid:12")}};
+  const StoredImage pulled{.image = {.id = "sha256:ab"}, .tags = {"r.example/app:1"}};
+  const StoredImage unnamed{.image = {.id = "sha256:ab"}};
+  EXPECT_TRUE(is_hidden(pushed, "sha256:ab"));
+  EXPECT_FALSE(is_hidden(pulled, "a"));
+  EXPECT_TRUE(is_hidden(unnamed, "a"));
+  EXPECT_FALSE(is_hidden(unnamed, "sha256:ab"));
+}
+
+TEST(CriImages, of_sandboxes_are_replaced_unless_an_administrator_has_chosen_them) {
+  EXPECT_TRUE(is_stock_sandbox_image("images.k8s.example/pause:3.6"));
+  EXPECT_FALSE(is_stock_sandbox_image("r.example/pause:3.6"));
 }
 
 }  // namespace

@@ -155,12 +155,12 @@ api::StringMap<std::string> container_annotations(const ContainerSpec& spec) {
 }
 
 // Returns null unless the network list has the plugin that shoal has put there.
-json::Value* own_ipam(json::Value& network) {
+json::Value* own_plugin(json::Value& network) {
   json::Value* plugins = network.find("plugins");
   if (!plugins || !plugins->is_array()) return nullptr;
   for (json::Value& plugin : plugins->elements())
     if (const json::Value* type = plugin.find("type"); type && type->text_or_empty() == "ptp")
-      return plugin.find("ipam");
+      return plugin.find("ipam") ? &plugin : nullptr;
   return nullptr;
 }
 
@@ -278,16 +278,19 @@ v1::PullRequest pull_request(const std::string& image, const RegistryLogin& logi
 }
 
 std::string cni_config(const std::string& pod_cidr, const std::string& address_folder,
-                       const std::string& present) {
+                       const std::string& present, uint32_t mtu) {
   auto network = json::parse(present);
-  if (json::Value* ipam = network.ok() ? own_ipam(*network) : nullptr) {
-    const json::Value before = *ipam;
-    ipam->set("subnet", pod_cidr);
-    ipam->set("dataDir", address_folder);
-    return *ipam == before ? present : json::print(*network) + "\n";
+  if (json::Value* plugin = network.ok() ? own_plugin(*network) : nullptr) {
+    const json::Value before = *plugin;
+    plugin->find("ipam")->set("subnet", pod_cidr);
+    plugin->find("ipam")->set("dataDir", address_folder);
+    if (mtu != 0) plugin->set("mtu", int64_t{mtu});
+    return *plugin == before ? present : json::print(*network) + "\n";
   }
   return R"({"cniVersion": "1.0.0", "name": "shoal", "plugins": [
-  {"type": "ptp", "ipam": {"type": "host-local", "routes": [{"dst": "0.0.0.0/0"}],
+  {"type": "ptp", )" +
+         (mtu != 0 ? "\"mtu\": " + std::to_string(mtu) + ", " : "") +
+         R"("ipam": {"type": "host-local", "routes": [{"dst": "0.0.0.0/0"}],
     "subnet": )" +
          json::print(json::Value(pod_cidr)) + R"(, "dataDir": )" +
          json::print(json::Value(address_folder)) + R"(}},

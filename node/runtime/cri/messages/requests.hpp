@@ -58,6 +58,6 @@ v1::PullRequest pull_request(const std::string& image, const RegistryLogin& logi
 // `pod_cidr` that are recorded in `address_folder`, and host ports. Service meshes chain
 // their plugins into this list, so only the range and the folder are changed in a `present` one.
 std::string cni_config(const std::string& pod_cidr, const std::string& address_folder,
-                       const std::string& present);
+                       const std::string& present, uint32_t mtu = 0);
 
 }  // namespace shoal::runtime::cri
