@@ -112,7 +112,8 @@ NetworkStats parse_network_counters(const std::string& text) {
     if (colon == line.npos) continue;
     // A pod can give its interfaces any name.
     const std::string name = json::repair_utf8(line.substr(begin, colon - begin));
-    if (name == "lo" || name.starts_with("veth") || name.starts_with("vh")) continue;
+    if (name == "lo" || name.starts_with("veth") || name.starts_with("vh") || name == "shoal-probe")
+      continue;
     std::istringstream numbers(line.substr(colon + 1));
     int64_t columns[12] = {};
     for (int64_t& each : columns) numbers >> each;

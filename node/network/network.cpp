@@ -6,7 +6,7 @@
 #include "actors/cluster/rules/member.hpp"
 #include "actors/controllers/load_balancer/load_balancer.hpp"
 #include "node/agent/parts/policy_gate.hpp"
-#include "node/network/dns/server/server.hpp"
+#include "node/network/current_ranges.hpp"
 #include "node/network/health_ports.hpp"
 #include "node/network/kernel/arp.hpp"
 #include "node/network/kernel/kernel.hpp"
@@ -30,35 +30,6 @@ std::optional<objects::View> current_view(const NetworkSetup& setup) {
   return setup.replica->view();
 }
 
-constexpr std::string_view service_ranges_prefix = "networking.k8s.io/servicecidrs/";
-
-// The ranges of pods come from the records of members, which the API cannot change, and not from
-// Node objects.
-struct CurrentRanges : ClusterRanges {
-  static constexpr std::string_view sources[] = {cluster::members_prefix, service_ranges_prefix};
-
-  static CurrentRanges derive(const objects::View& view) {
-    CurrentRanges ranges;
-    for (const auto& [name, member] : cluster::members_of(view.snapshot()))
-      if (const auto ip = parse_ipv4(member.host))
-        ranges.nodes.push_back({*ip, parse_ipv4_range(member.pod_cidr), member.port});
-    for (const auto& object : view.list<networking::ServiceCIDR>(""))
-      for (const auto& text : object->spec.cidrs)
-        if (const auto range = parse_ipv4_range(text); range && !ranges.is_in_use(*range))
-          ranges.services.push_back(*range);
-    return ranges;
-  }
-
-  // A wrong ServiceCIDR must not make nodes or pods unreachable. A witness does not count, because
-  // it can report any address.
-  bool is_in_use(const Ipv4Range& range) const {
-    return std::ranges::any_of(nodes, [&](const Node& node) {
-      return node.pods && (contains(range, node.ip) || contains(range, node.pods->base) ||
-                           contains(*node.pods, range.base));
-    });
-  }
-};
-
 // All nodes see the problem, but only one reports it.
 void report_problem(const NetworkSetup& setup, node::Writer& writer, const objects::View& view,
                     const ServiceProblem& problem) {
@@ -70,14 +41,20 @@ void report_problem(const NetworkSetup& setup, node::Writer& writer, const objec
 
 class RouteSync final : public node::Sync {
  public:
-  explicit RouteSync(LocalNode node) : node_(std::move(node)) {}
+  explicit RouteSync(const NetworkSetup& setup) : node_(setup.node), paths_(setup.paths) {}
 
   Status run(const objects::View& view, bool) override {
     const auto ranges = view.derived<CurrentRanges>();
     SHOAL_ASSIGN(const uint32_t tunnel, set_vxlan_device(node_));
-    std::vector<Route> routes;
-    for (const auto& node : ranges->nodes)
-      if (node.pods && node.ip != node_.ip) routes.push_back({*node.pods, node.ip, tunnel});
+    const PathMtus mtus = paths_->mtus();
+    // Packets for an unused address of this node's range must not circle through its gateway.
+    std::vector<Route> routes{{.destination = node_.pod_range, .unreachable = true}};
+    for (const auto& node : ranges->nodes) {
+      if (!node.pods || node.ip == node_.ip) continue;
+      Route& route = routes.emplace_back(Route{*node.pods, node.ip, tunnel});
+      if (const auto path = mtus.find(node.ip); path != mtus.end())
+        route.mtu = path->second - (path->second && tunnel ? vxlan_header_bytes : 0);
+    }
     // Without a route, programs of the node get an error before nftables sees their packets.
     for (const auto& range : ranges->services) routes.push_back({range});
     SHOAL_TRY(enable_forwarding());
@@ -86,6 +63,7 @@ class RouteSync final : public node::Sync {
 
  private:
   const LocalNode node_;
+  const std::shared_ptr<MeasuredPaths> paths_;
 };
 
 class ServiceSync final : public node::Sync {
@@ -225,7 +203,7 @@ class AnnouncementSync final : public node::Sync {
       return {};
     }
     if (!responder_) {
-      SHOAL_ASSIGN(responder_, ArpResponder::start(setup_.node.ip, wake_));
+      responder_ = ArpResponder::start(setup_.node.ip, wake_);
       taken_over_.clear();
       announced_.clear();
     }
@@ -272,60 +250,28 @@ class AnnouncementSync final : public node::Sync {
   std::set<uint32_t> taken_over_;
 };
 
-class DnsSync final : public node::Sync {
- public:
-  explicit DnsSync(NetworkSetup setup) : setup_(std::move(setup)) {}
-
-  Status run(const objects::View& view, bool verify) override {
-    if (!server_) server_ = dns::make_server(setup_.node.dns_ip, setup_.sockets);
-    for (const auto& id : index_.update(view, *setup_.window)) {
-      const WorkMark mark = index_.mark(id);
-      if (const auto* entry = index_.find(id); !server_->put(id, entry))
-        report_problem(
-            setup_, writer_, view,
-            {entry->service, "LimitExceeded",
-             "Some SRV records are omitted, because the Service has too many ports and endpoints"});
-    }
-    if (verify) {
-      server_->set_upstreams(dns::name_servers_in(read_file(setup_.resolv_conf)));
-      SHOAL_TRY(add_loopback_address(setup_.node.dns_ip));
-    }
-    // Clients would cache that names do not exist.
-    return index_.is_of_empty_replica() ? Status() : server_->listen();
-  }
-
- private:
-  const NetworkSetup setup_;
-  node::Writer writer_{"network", setup_.writer};
-  ServiceIndex index_{"dns"};
-  std::unique_ptr<dns::Server> server_;
-};
-
 }  // namespace
 
 std::vector<node::SyncSpec> network_syncs(const NetworkSetup& setup) {
   const node::SyncWaker wake;
   return {
-      {"routes",
-       {cluster::members_prefix, service_ranges_prefix},
-       [=] { return std::make_unique<RouteSync>(setup.node); }},
+      {.name = "routes",
+       .sources = {cluster::members_prefix, service_ranges_prefix},
+       .make = [=] { return std::make_unique<RouteSync>(setup); },
+       .wake = setup.paths->on_change},
       {"services",
        {services_prefix, slices_prefix, cluster::members_prefix, service_ranges_prefix},
        [=] { return std::make_unique<ServiceSync>(setup); }},
       {"policies",
        {std::begin(PolicySync::sources), std::end(PolicySync::sources)},
        [=] { return std::make_unique<PolicySync>(setup); }},
-      // ARP and DNS end with the process, so they cannot wait long for a leader.
+      // ARP ends with the process, so it cannot wait long for a leader.
       {.name = "announcements",
-       .sources = {services_prefix, slices_prefix, cluster::members_prefix,
+       .sources = {services_prefix, slices_prefix, cluster::members_prefix, "/nodes/",
                    controllers::LoadBalancerAddresses::sources[0]},
        .make = [=] { return std::make_unique<AnnouncementSync>(setup, wake); },
        .leader_wait_max = 0s,
        .wake = wake},
-      {.name = "dns",
-       .sources = {services_prefix, slices_prefix},
-       .make = [=] { return std::make_unique<DnsSync>(setup); },
-       .leader_wait_max = 2s},
   };
 }
 

@@ -2,8 +2,10 @@
 // The parts of a node that manage its network; see docs/reference/networking.md. Routes and
 // nftables stay in place when they stop, so that pods keep their network while shoald restarts.
 
+#include <mutex>
+
+#include "node/network/rules/path_rules.hpp"
 #include "node/network/rules/policy_rules.hpp"
-#include "node/network/sockets/kept_sockets.hpp"
 #include "node/runtime/mailbox/runtime_ref.hpp"
 #include "node/sync/sync.hpp"
 #include "node/sync/writer.hpp"
@@ -15,20 +17,37 @@ class PolicyGate;
 
 namespace shoal::network {
 
+// Passes the measurements of the Sync `checkup` to the Sync `routes`. Thread safe.
+class MeasuredPaths {
+ public:
+  PathMtus mtus() const {
+    const std::lock_guard lock(mutex_);
+    return mtus_;
+  }
+  void set(const PathMtus& mtus) {
+    const std::lock_guard lock(mutex_);
+    if (std::exchange(mtus_, mtus) != mtus) on_change();
+  }
+  const node::SyncWaker on_change;
+
+ private:
+  mutable std::mutex mutex_;
+  PathMtus mtus_;
+};
+
 struct NetworkSetup {
   LocalNode node;
   const store::WatchWindow* window = nullptr;  // of the local replica; must outlive the Syncs
-  std::string resolv_conf;                     // a path
   node::WriterSetup writer;
   runtime::RuntimeRef runtime;
   const objects::LocalReplica* replica = nullptr;
   replica::CatchUp catch_up;
-  std::shared_ptr<KeptSockets> sockets;
   // Is updated whenever the kernel has the current rules for NetworkPolicies.
   std::shared_ptr<agent::PolicyGate> policy_gate;
+  std::shared_ptr<MeasuredPaths> paths = std::make_shared<MeasuredPaths>();
 };
 
-// Returns the Syncs `routes`, `services`, `policies`, `announcements` and `dns`.
+// Returns the Syncs `routes`, `services`, `policies` and `announcements`.
 std::vector<node::SyncSpec> network_syncs(const NetworkSetup& setup);
 
 }  // namespace shoal::network

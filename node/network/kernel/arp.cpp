@@ -164,11 +164,8 @@ class PacketResponder final : public ArpResponder {
 
 }  // namespace
 
-Result<std::unique_ptr<ArpResponder>> ArpResponder::start(uint32_t node_ip,
-                                                          std::function<void()> on_change) {
-  SHOAL_ASSIGN(const auto interface, interface_with(node_ip));
-  if (interface.mac.size() != ETH_ALEN)
-    return Status(Code::invalid, "addresses of load balancers can only be announced on Ethernet");
+Result<std::unique_ptr<ArpResponder>> start_arp_on(const Interface& interface, uint32_t node_ip,
+                                                   std::function<void()> on_change) {
   auto responder = std::make_unique<PacketResponder>(interface, node_ip, std::move(on_change));
   SHOAL_TRY(responder->listen());
   return std::unique_ptr<ArpResponder>(std::move(responder));

@@ -1,7 +1,7 @@
 #pragma once
 // ArpResponder attracts the traffic for addresses that the node's interface does not have. Unlike
 // an address on the interface, this ends with the process and exposes no port of the node. It has a
-// thread of its own, and needs CAP_NET_RAW.
+// thread for each card that it uses, and needs CAP_NET_RAW.
 
 #include <functional>
 #include <memory>
@@ -13,10 +13,9 @@ namespace shoal::network {
 
 class ArpResponder {
  public:
-  // Answers on the Ethernet interface that has this address. Its thread calls `on_change` when the
-  // result of watch() changes.
-  static Result<std::unique_ptr<ArpResponder>> start(uint32_t node_ip,
-                                                     std::function<void()> on_change);
+  // Answers for each address on the cards that cards_for() chooses. One of its threads calls
+  // `on_change` when the result of watch() changes.
+  static std::unique_ptr<ArpResponder> start(uint32_t node_ip, std::function<void()> on_change);
   virtual ~ArpResponder() = default;
   // Replaces the addresses. The responder stops answering for an address when another machine
   // announces it.

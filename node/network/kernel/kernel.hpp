@@ -22,7 +22,12 @@ struct Route {
   Ipv4Range destination;
   uint32_t gateway = 0;  // 0: directly through the interface that has the node's address
   uint32_t tunnel = 0;   // the index of the VXLAN device, if the gateway is reached through it
-  bool operator==(const Route&) const = default;
+  bool unreachable = false;
+  std::optional<uint32_t> mtu = {};  // 0: that of the interface. Not set: it stays as it is
+  bool leads_like(const Route& other) const {
+    return destination == other.destination && gateway == other.gateway && tunnel == other.tunnel &&
+           unreachable == other.unreachable;
+  }
 };
 
 // Adds the routes that are missing and deletes others that shoal has added. Never changes routes of

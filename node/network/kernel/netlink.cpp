@@ -16,28 +16,33 @@
 namespace shoal::network {
 namespace {
 
-// Marks the routes of shoal: `ip route show proto 115`. Routing daemons use other numbers.
-constexpr uint8_t route_protocol = 115;
 // A route that an administrator has added for the same range takes precedence.
 constexpr uint32_t route_metric = 1150;
 
 Status change_route(Netlink& netlink, bool add, const Route& route, uint32_t node_ip) {
   if (route.tunnel && add) SHOAL_TRY(change_vxlan_peer(netlink, true, route.tunnel, route.gateway));
   if (route.tunnel && !add) (void)change_vxlan_peer(netlink, false, route.tunnel, route.gateway);
+  const bool on_link = !route.gateway && !route.unreachable;
   const rtmsg header{.rtm_family = AF_INET,
                      .rtm_dst_len = route.destination.bits,
                      .rtm_table = RT_TABLE_MAIN,
                      .rtm_protocol = route_protocol,
-                     .rtm_scope = route.gateway ? RT_SCOPE_UNIVERSE : RT_SCOPE_LINK,
-                     .rtm_type = RTN_UNICAST,
+                     .rtm_scope = on_link ? RT_SCOPE_LINK : RT_SCOPE_UNIVERSE,
+                     .rtm_type = route.unreachable ? RTN_UNREACHABLE : RTN_UNICAST,
                      .rtm_flags = route.tunnel ? RTNH_F_ONLINK : 0u};
-  auto* request = add ? netlink.begin(RTM_NEWROUTE, NLM_F_ACK | NLM_F_CREATE, header)
-                      : netlink.begin(RTM_DELROUTE, NLM_F_ACK, header);
+  auto* request =
+      add ? netlink.begin(RTM_NEWROUTE, NLM_F_ACK | NLM_F_CREATE | NLM_F_REPLACE, header)
+          : netlink.begin(RTM_DELROUTE, NLM_F_ACK, header);
   mnl_attr_put_u32(request, RTA_DST, htonl(route.destination.base));
   mnl_attr_put_u32(request, RTA_PRIORITY, route_metric);
   if (route.gateway) mnl_attr_put_u32(request, RTA_GATEWAY, htonl(route.gateway));
   if (route.tunnel) mnl_attr_put_u32(request, RTA_OIF, route.tunnel);
-  if (add && !route.gateway) {
+  if (add && route.mtu > 0u) {
+    auto* metrics = mnl_attr_nest_start(request, RTA_METRICS);
+    mnl_attr_put_u32(request, RTAX_MTU, *route.mtu);
+    mnl_attr_nest_end(request, metrics);
+  }
+  if (add && on_link) {
     SHOAL_ASSIGN(const auto interface, interface_with(node_ip));
     mnl_attr_put_u32(request, RTA_OIF, interface.index);
   }
@@ -108,7 +113,9 @@ Status set_routes(std::span<const Route> wanted, uint32_t node_ip) {
     const auto route = Payload::of(message, sizeof(rtmsg));
     present.push_back({{route[RTA_DST].big_endian(), header->rtm_dst_len},
                        route[RTA_GATEWAY].big_endian(),
-                       header->rtm_flags & RTNH_F_ONLINK ? route[RTA_OIF].native() : 0});
+                       header->rtm_flags & RTNH_F_ONLINK ? route[RTA_OIF].native() : 0,
+                       header->rtm_type == RTN_UNREACHABLE,
+                       route[RTA_METRICS][RTAX_MTU].native()});
   });
   SHOAL_TRY(outcome(error, "list routes"));
   Status first;
@@ -116,9 +123,14 @@ Status set_routes(std::span<const Route> wanted, uint32_t node_ip) {
     if (Status status = change_route(netlink, add, route, node_ip); first.ok()) first = status;
   };
   for (const auto& route : present)
-    if (std::ranges::find(wanted, route) == wanted.end()) change(false, route);
-  for (const auto& route : wanted)
-    if (std::ranges::find(present, route) == present.end()) change(true, route);
+    if (std::ranges::none_of(wanted, [&](const Route& each) { return each.leads_like(route); }))
+      change(false, route);
+  for (const auto& route : wanted) {
+    const auto is_current = [&](const Route& each) {
+      return each.leads_like(route) && (!route.mtu || each.mtu == route.mtu);
+    };
+    if (std::ranges::none_of(present, is_current)) change(true, route);
+  }
   return first;
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// The netlink code that the files of this folder share. Not for other modules.
+// The netlink code that the modules below node/network share. Not for other folders.
 
 #include <arpa/inet.h>
 #include <libmnl/libmnl.h>
@@ -11,6 +11,9 @@
 #include "node/network/kernel/kernel.hpp"
 
 namespace shoal::network {
+
+// Marks the routes of shoal: `ip route show proto 115`. Routing daemons use other numbers.
+inline constexpr uint8_t route_protocol = 115;
 
 struct OwnedFd {
   explicit OwnedFd(long opened) : fd(static_cast<int>(opened)) {}
@@ -81,6 +84,7 @@ struct Payload {
     });
     return found;
   }
+  std::string text() const { return std::string(bytes.substr(0, bytes.find('\0'))); }
   uint32_t native() const { return htonl(big_endian()); }
   uint32_t big_endian() const {
     uint32_t value = 0;
@@ -100,6 +104,11 @@ struct Interface {
 };
 Result<Interface> interface_with(uint32_t ip);
 Status add_address(uint32_t interface, uint32_t ip, uint8_t scope);
+
+// Starts a responder for one Ethernet interface.
+class ArpResponder;
+Result<std::unique_ptr<ArpResponder>> start_arp_on(const Interface& interface, uint32_t node_ip,
+                                                   std::function<void()> on_change);
 
 // Adds or deletes what the VXLAN device must know to send to the node at `ip`.
 Status change_vxlan_peer(Netlink& netlink, bool add, uint32_t device, uint32_t ip);

@@ -6,53 +6,78 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <array>
 #include <cstring>
 
 #include "node/network/kernel/netlink.hpp"
 #include "node/network/kernel/scripts.hpp"
+#include "schema/base/text.hpp"
 
 namespace shoal::network {
 namespace {
 
-constexpr int nft_timeout_ms = 120'000;
-constexpr size_t error_bytes_max = 1024;
+constexpr int tool_timeout_ms = 120'000;
+constexpr size_t error_bytes_max = 1024, output_bytes_max = 32u << 20;
 
-Result<pid_t> start_nft(int input, int errors) {
-  posix_spawn_file_actions_t files;
-  posix_spawn_file_actions_init(&files);
-  posix_spawn_file_actions_adddup2(&files, input, STDIN_FILENO);
-  posix_spawn_file_actions_adddup2(&files, errors, STDERR_FILENO);
-  posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);
-  const char* arguments[] = {nft_path, "-f", "-", nullptr};
+// `files` become its standard input, output and error.
+Result<pid_t> start_tool(const std::vector<std::string>& command, std::array<int, 3> files) {
+  posix_spawn_file_actions_t actions;
+  posix_spawn_file_actions_init(&actions);
+  for (int i = 0; i < 3; ++i) posix_spawn_file_actions_adddup2(&actions, files[i], i);
+  posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1);
+  std::vector<char*> arguments;
+  for (const auto& word : command) arguments.push_back(const_cast<char*>(word.c_str()));
+  arguments.push_back(nullptr);
   char* environment[] = {nullptr};
+  const std::string path = find_tool(command[0]);
   pid_t pid = 0;
   const int error =
-      posix_spawn(&pid, nft_path, &files, nullptr, const_cast<char**>(arguments), environment);
-  posix_spawn_file_actions_destroy(&files);
-  if (error != 0)
-    return Status(Code::unavailable, nft_path + (": " + std::string(std::strerror(error))));
+      posix_spawn(&pid, path.c_str(), &actions, nullptr, arguments.data(), environment);
+  posix_spawn_file_actions_destroy(&actions);
+  if (error != 0) return Status(Code::unavailable, command[0] + ": " + std::strerror(error));
   return pid;
+}
+
+std::string content_of(const OwnedFd& file, size_t bytes_max) {
+  std::string text(std::min<size_t>(lseek(file.fd, 0, SEEK_END), bytes_max), '\0');
+  text.resize(std::max<ssize_t>(0, pread(file.fd, text.data(), text.size(), 0)));
+  return text;
 }
 
 }  // namespace
 
-// The script is complete before nft starts, so a crash of shoald cannot make it apply only a part.
-Status run_nft(const std::string& script) {
+std::string find_tool(const std::string& name) {
+  if (name.starts_with('/')) return name;
+  const char* variable = std::getenv("PATH");
+  const std::string folders = std::string(variable ? variable : "") + ":/usr/sbin:/usr/bin:/sbin";
+  for (const auto folder : split_at(folders, ':')) {
+    const std::string path = std::string(folder) + "/" + name;
+    if (folder.starts_with('/') && access(path.c_str(), X_OK) == 0) return path;
+  }
+  return "";
+}
+
+// The input is complete before the tool starts, so a crash of shoald cannot make it apply a part.
+Result<std::string> run_tool(const std::vector<std::string>& command, const std::string& script) {
+  const std::string name = command[0].substr(command[0].rfind('/') + 1);
   const OwnedFd input(memfd_create("script", MFD_CLOEXEC)),
-      errors(memfd_create("errors", MFD_CLOEXEC));
+      output(memfd_create("output", MFD_CLOEXEC)), errors(memfd_create("errors", MFD_CLOEXEC));
   if (errors.fd < 0 || pwrite(input.fd, script.data(), script.size(), 0) != std::ssize(script))
-    return {Code::unavailable,
-            std::string("cannot write a script for nft: ") + std::strerror(errno)};
-  SHOAL_ASSIGN(const pid_t pid, start_nft(input.fd, errors.fd));
+    return outcome(errno, "write a script for " + name);
+  SHOAL_ASSIGN(const pid_t pid, start_tool(command, {input.fd, output.fd, errors.fd}));
   const OwnedFd process(syscall(SYS_pidfd_open, pid, 0));
   pollfd ended{process.fd, POLLIN};
-  if (process.fd >= 0 && poll(&ended, 1, nft_timeout_ms) == 0) kill(pid, SIGKILL);
+  if (process.fd >= 0 && poll(&ended, 1, tool_timeout_ms) == 0) kill(pid, SIGKILL);
   int status = -1;
   TEMP_FAILURE_RETRY(waitpid(pid, &status, 0));
-  if (status == 0) return {};
-  std::string text(error_bytes_max, '\0');
-  text.resize(std::max<ssize_t>(0, pread(errors.fd, text.data(), text.size(), 0)));
-  return {Code::unavailable, text.empty() ? "nft has crashed or timed out" : "nft: " + text};
+  if (status == 0) return content_of(output, output_bytes_max);
+  const std::string text = content_of(errors, error_bytes_max);
+  return Status(Code::unavailable,
+                name + (text.empty() ? " has crashed or timed out" : ": " + text));
+}
+
+Status run_nft(const std::string& script) {
+  return run_tool({nft_path, "-f", "-"}, script).status();
 }
 
 bool can_run_nft() {

@@ -10,7 +10,6 @@ namespace shoal::network {
 namespace {
 
 constexpr uint32_t network_id = 115;
-constexpr uint32_t header_bytes = 50;
 
 std::string mac_of(uint32_t ip) {
   return {2, char(network_id), char(ip >> 24), char(ip >> 16), char(ip >> 8), char(ip)};
@@ -54,7 +53,7 @@ Result<uint32_t> set_vxlan_device(const LocalNode& node) {
   if (!node.vxlan) return 0u;
   SHOAL_ASSIGN(const auto below, interface_with(node.ip));
   auto* request = begin_link(netlink, RTM_NEWLINK, NLM_F_CREATE);
-  mnl_attr_put_u32(request, IFLA_MTU, below.mtu - header_bytes);
+  mnl_attr_put_u32(request, IFLA_MTU, below.mtu - vxlan_header_bytes);
   if (!keep) describe_device(request, node.ip);
   SHOAL_TRY(outcome(netlink.send(), "set up the VXLAN device"));
   const uint32_t index = if_nametoindex(vxlan_device);

@@ -42,6 +42,8 @@ struct PodRoutes {
 inline constexpr uint16_t dns_port = 53;
 inline constexpr uint16_t vxlan_port = 4789;
 inline constexpr const char* vxlan_device = "shoal-vxlan";
+inline constexpr uint32_t vxlan_header_bytes = 50;
+inline constexpr const char* probe_device = "shoal-probe";  // see path_rules.hpp
 
 inline bool contains(const Ipv4Range& range, uint32_t ip) {
   return ip - range.base < range.size();

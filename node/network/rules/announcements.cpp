@@ -2,6 +2,9 @@
 
 #include "actors/cluster/rules/placement.hpp"
 #include "actors/controllers/load_balancer/load_balancer.hpp"
+#include "node/network/rules/cards.hpp"
+#include "schema/base/text.hpp"
+#include "schema/kinds/core/core.hpp"
 
 namespace shoal::network {
 namespace {
@@ -21,12 +24,44 @@ struct LiveNodes {
   std::map<NodeName, uint32_t> ips;
 };
 
+// The networks of the members that have published theirs.
+struct NodeNetworks {
+  static constexpr std::string_view sources[] = {cluster::members_prefix, "/nodes/"};
+  static NodeNetworks derive(const objects::View& view) {
+    NodeNetworks all;
+    for (const auto& [name, member] : cluster::members_of(view.snapshot())) {
+      const auto node = view.get<core::Node>("", name);
+      const auto* text = node ? node->metadata.annotations.get(networks_annotation) : nullptr;
+      if (!text) continue;
+      auto& networks = all.by_node[name];
+      for (const auto part : split_at(*text, ','))
+        if (const auto range = parse_ipv4_range(part)) networks.push_back(*range);
+    }
+    return all;
+  }
+
+  // Removes the nodes without a card in the network of `ip`, if another node has one.
+  void keep_attached(uint32_t ip, std::vector<NodeName>& nodes) const {
+    const auto is_attached = [&](const NodeName& name) {
+      return by_node.contains(name) &&
+             std::ranges::any_of(by_node.at(name),
+                                 [&](const auto& range) { return contains(range, ip); });
+    };
+    if (std::ranges::any_of(nodes, is_attached))
+      std::erase_if(nodes,
+                    [&](auto& name) { return by_node.contains(name) && !is_attached(name); });
+  }
+
+  std::map<NodeName, std::vector<Ipv4Range>> by_node;
+};
+
 }  // namespace
 
 Announcements announced_by(const std::string& node, const objects::View& view,
                            const ServiceIndex& services) {
   Announcements out;
   const auto live = view.derived<LiveNodes>();
+  const auto networks = view.derived<NodeNetworks>();
   const auto assigned = view.derived<controllers::LoadBalancerAddresses>();
   for (const auto& [id, ip] : assigned->by_service) {
     const auto* entry = services.find(id);
@@ -42,6 +77,7 @@ Announcements announced_by(const std::string& node, const objects::View& view,
       std::erase_if(candidates, [&](const auto& name) { return !serving.contains(name); });
     }
     if (candidates.empty()) continue;
+    networks->keep_attached(ip, candidates);
     candidates = cluster::prefer_unstalled(std::move(candidates), live->members);
     const NodeName owner = cluster::host_of(print_ipv4(ip), candidates);
     std::erase(candidates, owner);

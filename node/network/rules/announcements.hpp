@@ -13,6 +13,7 @@ struct Announcements {
 
 // Returns the addresses of `node`. All nodes that have the same view agree. An address moves only
 // if its node dies, stalls or loses the endpoints that it needs, or if a node joins or returns.
+// Nodes with a card in the network of an address are preferred.
 Announcements announced_by(const std::string& node, const objects::View& view,
                            const ServiceIndex& services);
 

@@ -149,12 +149,15 @@ std::vector<Address> backends_of(const IndexedService& entry, const core::Servic
       .in_cluster(entry.service->spec.trafficDistribution.value_or(""));
 }
 
+bool has_frontends(const IndexedService& entry) {
+  return parse_ipv4(entry.service->spec.clusterIP) && !is_too_large(entry) &&
+         !entry.service->metadata.labels.contains("service.kubernetes.io/service-proxy-name");
+}
+
 std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode& node) {
+  if (!has_frontends(entry)) return {};
   const auto& spec = entry.service->spec;
   const auto cluster_ip = parse_ipv4(spec.clusterIP);
-  if (!cluster_ip || is_too_large(entry) ||
-      entry.service->metadata.labels.contains("service.kubernetes.io/service-proxy-name"))
-    return {};
   std::vector<Frontend> out;
   for (const auto& port : spec.ports) {
     const Candidates candidates(entry, port, node);

@@ -26,8 +26,9 @@ struct Frontend {
 // Whether the rules of the Service would take too much memory.
 bool is_too_large(const IndexedService& entry);
 
-// Empty for headless Services, for ExternalName, for Services of another proxy, and for those that
+// False for headless Services, for ExternalName, for Services of another proxy, and for those that
 // are too large.
+bool has_frontends(const IndexedService& entry);
 std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode& node);
 
 // Returns the endpoints that get new connections to a port, regardless of traffic policies.

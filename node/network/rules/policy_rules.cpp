@@ -146,6 +146,8 @@ class PolicyItems {
     // A pod whose address is not in its status yet may be isolated, so its packets are dropped.
     const std::vector<std::string> rules{
         "ct state established,related accept", "iif lo accept", direction.own + " vmap @" + map,
+        (&direction == &egress ? "iifname \"" : "oifname \"") + std::string(probe_device) +
+            "\" accept",
         direction.own + " " + node_.pod_range.to_string() + " drop"};
     // A packet must pass the hooks of both directions. They see it after Services were translated.
     items_.hook("forward-" + direction.name, "type filter hook forward priority 0", rules);

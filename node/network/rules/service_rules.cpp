@@ -66,14 +66,25 @@ Items fixed_items(const LocalNode& node) {
 }
 
 // Only nodes talk to peer ports. A node stops its own pods, because others may see its address.
-Items peer_port_items(const LocalNode& node) {
+Items filter_items(const LocalNode& node) {
   Items items;
   items.set("peer-ports", "type ipv4_addr . inet_proto . inet_service");
-  items.hook("peer-forward", "type filter hook forward priority 0",
-             {fmt::format("tcp flags syn {} @peer-ports goto only-nodes", destination)});
+  items.chain("forward-syn",
+              // A pod does not know that the tunnel or the path has a smaller MTU than its link.
+              {"tcp option maxseg size set rt mtu",
+               fmt::format("{} @peer-ports goto only-nodes", destination)});
+  items.hook(
+      "forward", "type filter hook forward priority 0",
+      {"tcp flags syn goto forward-syn",
+       // Such a segment would leave untranslated, with the address of the pod.
+       "ct state invalid meta l4proto tcp ip saddr " + node.pod_range.to_string() + " drop"});
+  // The plugin for host ports sets route_localnet, which exposes 127.0.0.1 (CVE-2020-8558).
+  std::vector<std::string> input{
+      "ip daddr 127.0.0.0/8 iif != lo ct state != { established, related } ct status & dnat == 0 "
+      "drop"};
   if (node.peer_port != 0)
-    items.hook("peer-input", "type filter hook input priority 0",
-               {fmt::format("tcp dport {} tcp flags syn goto only-nodes", node.peer_port)});
+    input.push_back(fmt::format("tcp dport {} tcp flags syn goto only-nodes", node.peer_port));
+  items.hook("input", "type filter hook input priority 0", std::move(input));
   return items;
 }
 
@@ -91,9 +102,11 @@ Items vxlan_items(const LocalNode& node) {
   // Untracked packets are not translated, so a hostPort cannot divert the tunnel to a pod.
   items.hook("vxlan-untracked", "type filter hook prerouting priority -300",
              {tunnel + "ip saddr @nodes ip daddr " + print_ipv4(node.ip) + " notrack"});
-  // Pods do not know that the tunnel has a smaller MTU than their own interface.
+  // Each flow in the tunnel would otherwise take a second entry in the table of connections.
+  items.hook("vxlan-untracked-output", "type filter hook output priority -300",
+             {tunnel + "ip daddr @nodes notrack"});
   items.hook("vxlan-forward", "type filter hook forward priority 0",
-             {tunnel + "ip daddr @nodes drop", "tcp flags syn tcp option maxseg size set rt mtu"});
+             {tunnel + "ip daddr @nodes drop"});
   return items;
 }
 
@@ -207,7 +220,7 @@ HealthCheck health_check_of(const IndexedService& entry, const LocalNode& node) 
 
 ServiceRules::ServiceRules(LocalNode node) : node_(std::move(node)) {
   table_.put("fixed", fixed_items(node_));
-  table_.put("peers", peer_port_items(node_));
+  table_.put("filters", filter_items(node_));
   if (node_.vxlan) table_.put("vxlan", vxlan_items(node_));
   set_ranges({});
 }

@@ -1,0 +1,147 @@
+#include "node/network/probe/paths.hpp"
+
+#include <netinet/ip.h>
+#include <netinet/ip_icmp.h>
+#include <poll.h>
+
+#include <algorithm>
+#include <deque>
+#include <set>
+
+#include "node/network/kernel/netlink.hpp"
+#include "schema/base/random.hpp"
+
+namespace shoal::network {
+namespace {
+
+constexpr uint32_t mtu_min = 576;
+constexpr int echo_rounds_max = 6, sizes_per_round = 7;
+constexpr Duration echo_wait = 300ms;
+
+sockaddr_in socket_address(uint32_t ip, uint16_t port = 0) {
+  return {.sin_family = AF_INET, .sin_port = htons(port), .sin_addr = {htonl(ip)}};
+}
+
+int milliseconds_until(MonoTime deadline) {
+  const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - system_clock().mono());
+  return int(std::max<int64_t>(0, left.count()));
+}
+
+// The search for the MTU of one path.
+struct SizeSearch {
+  std::set<uint32_t> sent;
+  uint32_t answered = 0;  // the largest size
+
+  // Returns sizes between the largest one that was answered and the next one that was not.
+  std::set<uint32_t> next_sizes() const {
+    const auto lost = sent.upper_bound(answered);
+    if (lost == sent.end() || *lost == answered + 1) return {};
+    if (answered == 0) return {mtu_min};
+    std::set<uint32_t> sizes{*lost, *sent.rbegin()};  // their loss may have been an accident
+    for (int i = 1; i <= sizes_per_round; ++i)
+      sizes.insert(answered + (*lost - answered) * i / (sizes_per_round + 1));
+    return sizes;
+  }
+};
+
+class Echoes {
+ public:
+  Echoes(uint32_t own_ip, uint32_t ceiling) : ceiling_(ceiling) {
+    const int never_fragment = IP_PMTUDISC_PROBE, buffer_bytes = 4 << 20;
+    setsockopt(socket_.fd, IPPROTO_IP, IP_MTU_DISCOVER, &never_fragment, sizeof never_fragment);
+    for (const int buffer : {SO_RCVBUFFORCE, SO_SNDBUFFORCE})
+      setsockopt(socket_.fd, SOL_SOCKET, buffer, &buffer_bytes, sizeof buffer_bytes);
+    const auto own = socket_address(own_ip);
+    (void)bind(socket_.fd, reinterpret_cast<const sockaddr*>(&own), sizeof own);
+  }
+
+  // The sequence number of a request is its size. Its payload consists of zeros.
+  void send(uint32_t ip, uint32_t size) {
+    searches[ip].sent.insert(size);
+    const uint32_t sum = (ICMP_ECHO << 8) + id_ + size, folded = (sum & 0xffff) + (sum >> 16);
+    icmphdr header{.type = ICMP_ECHO, .checksum = htons(uint16_t(~(folded + (folded >> 16))))};
+    header.un.echo = {htons(id_), htons(uint16_t(size))};
+    std::string packet(size - sizeof(iphdr), '\0');
+    std::memcpy(packet.data(), &header, sizeof header);
+    const auto to = socket_address(ip);
+    sendto(socket_.fd, packet.data(), packet.size(), 0, reinterpret_cast<const sockaddr*>(&to),
+           sizeof to);
+  }
+
+  void collect_answers() {
+    const MonoTime deadline = system_clock().mono() + echo_wait;
+    const auto is_open = [&](const auto& each) { return each.second.answered < ceiling_; };
+    pollfd readable{socket_.fd, POLLIN};
+    while (std::ranges::any_of(searches, is_open) && milliseconds_until(deadline) > 0)
+      if (poll(&readable, 1, milliseconds_until(deadline)) > 0) receive();
+  }
+
+  std::map<uint32_t, SizeSearch> searches;
+
+ private:
+  void receive() {
+    struct {
+      iphdr ip;
+      icmphdr icmp;
+    } reply{};
+    if (recv(socket_.fd, &reply, sizeof reply, 0) != sizeof reply) return;
+    const auto search = searches.find(ntohl(reply.ip.saddr));
+    const uint32_t size = ntohs(reply.icmp.un.echo.sequence);
+    if (reply.icmp.type == ICMP_ECHOREPLY && ntohs(reply.icmp.un.echo.id) == id_ &&
+        search != searches.end() && search->second.sent.contains(size))
+      search->second.answered = std::max(search->second.answered, size);
+  }
+
+  const uint32_t ceiling_;
+  const uint16_t id_ = uint16_t(entropy());
+  const OwnedFd socket_{socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_ICMP)};
+};
+
+}  // namespace
+
+PathMtus measure_mtus(const PathMtus& expected, uint32_t own_ip, uint32_t interface_mtu) {
+  const uint32_t ceiling = std::clamp<uint32_t>(interface_mtu, mtu_min, IP_MAXPACKET);
+  Echoes echoes(own_ip, ceiling);
+  for (const auto& [ip, last] : expected)
+    for (const uint32_t size : std::set{mtu_min, last, last + 1, ceiling})
+      if (size >= mtu_min && size <= ceiling) echoes.send(ip, size);
+  for (int round = 1;; ++round) {
+    echoes.collect_answers();
+    if (round == echo_rounds_max) break;
+    bool sent = false;
+    for (const auto& [ip, search] : echoes.searches) {
+      if (search.answered == 0 && round > 1) continue;
+      for (const uint32_t size : search.next_sizes()) echoes.send(ip, size), sent = true;
+    }
+    if (!sent) break;
+  }
+  PathMtus mtus;
+  for (const auto& [ip, search] : echoes.searches)
+    if (search.answered != 0) mtus[ip] = search.answered == ceiling ? 0 : search.answered;
+  return mtus;
+}
+
+std::vector<int> try_connections(const std::vector<Address>& targets, Duration timeout) {
+  const MonoTime deadline = system_clock().mono() + timeout;
+  std::deque<OwnedFd> sockets;
+  std::vector<int> errors;
+  for (const auto& target : targets) {
+    const int fd =
+        sockets.emplace_back(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)).fd;
+    const linger reset_at_close{1, 0};
+    setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset_at_close, sizeof reset_at_close);
+    const auto to = socket_address(target.ip, target.port);
+    errors.push_back(connect(fd, reinterpret_cast<const sockaddr*>(&to), sizeof to) ? errno : 0);
+  }
+  for (size_t i = 0; i < targets.size(); ++i) {
+    if (errors[i] != EINPROGRESS) continue;
+    errors[i] = ETIMEDOUT;
+    pollfd writable{sockets[i].fd, POLLOUT};
+    socklen_t size = sizeof errors[i];
+    if (TEMP_FAILURE_RETRY(poll(&writable, 1, milliseconds_until(deadline))) > 0)
+      getsockopt(sockets[i].fd, SOL_SOCKET, SO_ERROR, &errors[i], &size);
+  }
+  return errors;
+}
+
+}  // namespace shoal::network
