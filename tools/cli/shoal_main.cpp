@@ -4,31 +4,54 @@
 
 #include <algorithm>
 
+#include "schema/base/version.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
+#include "tools/cli/self_description.hpp"
 
 namespace {
 
 using namespace shoal::cli;
 
-const std::vector<Command>& commands() {
-  static const std::vector<Command> table = {
-      up_command(),       down_command(),       list_command(),          status_command(),
-      why_command(),      ui_command(),         rebalance_command(),     raft_command(),
-      upgrade_command(),  rotate_command(),     snapshot_command(),      recover_command(),
-      tree_command(),     top_command(),        trace_command(),         timeline_command(),
-      kill_command(),     start_command(),      witness_command(),       enter_command(),
-      token_command(),    kubeconfig_command(), forward_command(),       chaos_command(),
-      power_on_command(), controller_command(), test_operator_command(),
+struct Topic {
+  std::string_view heading;
+  std::vector<Command> commands;
+};
+
+std::vector<Topic> topics() {
+  return {
+      {"Set up a cluster",
+       {create_command(), init_command(), join_command(), reset_command(), token_command(),
+        witness_command(), kubeconfig_command()}},
+      {"Run applications", {deploy_command(), push_command(), why_command(), rebalance_command()}},
+      {"Maintain a cluster",
+       {status_command(), upgrade_command(), node_command(), backup_command(), rotate_command()}},
+      {"Repair it",
+       {doctor_command(), raft_command(), snapshot_command(), recover_command(),
+        support_bundle_command()}},
+      {"Look inside",
+       {ui_command(), tree_command(), top_command(), trace_command(), timeline_command()}},
+      {"Run clusters on this machine",
+       {up_command(), down_command(), list_command(), start_command(), enter_command(),
+        forward_command(), power_on_command()}},
+      {"Test and develop",
+       {chaos_command(), kill_command(), controller_command(), test_operator_command()}},
+      {"Other", {completion_command()}},
   };
-  return table;
+}
+
+std::vector<Command> commands() {
+  std::vector<Command> all;
+  for (auto& topic : topics()) std::ranges::move(topic.commands, std::back_inserter(all));
+  return all;
 }
 
 std::string overview() {
-  std::string text =
-      "shoal runs local clusters, and inspects and repairs clusters. For objects, use kubectl.\n\n";
-  for (const auto& command : commands()) {
-    if (!command.hidden) text += fmt::format("  {:<13} {}\n", command.name, command.summary);
+  std::string text = "shoal creates, inspects and repairs clusters. For objects, use kubectl.\n";
+  for (const auto& topic : topics()) {
+    text += fmt::format("\n{}:\n", topic.heading);
+    for (const auto& command : topic.commands)
+      if (!command.hidden) text += fmt::format("  {:<15} {}\n", command.name, command.summary);
   }
   return text + "\n`shoal COMMAND --help` explains one of them.\n";
 }
@@ -84,12 +107,22 @@ int run(const Command& command, const std::vector<std::string>& words) {
   return exit_usage;
 }
 
+// Returns what shoal says about itself, if the first word asks for that.
+std::optional<std::string> description_for(const std::vector<std::string>& words) {
+  const std::string& first = words[0];
+  if (first == "--help" || first == "-h" || first == "help") return overview();
+  if (first == "--version" || first == "version") return fmt::format("shoal {}\n", shoal::version);
+  if (first == "--help=json") return commands_json(commands());
+  if (first == "--complete") return completions(commands(), {words.begin() + 1, words.end()});
+  return std::nullopt;
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
   std::vector<std::string> words(argv + 1, argv + argc);
-  if (words.empty() || words[0] == "--help" || words[0] == "-h" || words[0] == "help") {
-    print(overview());
+  if (const auto text = words.empty() ? overview() : description_for(words)) {
+    print(*text);
     return words.empty() ? exit_usage : 0;
   }
   for (const auto& command : commands()) {

@@ -1,0 +1,17 @@
+#pragma once
+// Describes the table of commands to other programs: to shells, and to the generators of the man
+// pages and of the reference (tools/site). Pure.
+
+#include "tools/cli/command.hpp"
+
+namespace shoal::cli {
+
+// The output of `shoal --help=json`.
+std::string commands_json(const std::vector<Command>& commands);
+
+// `words` are the arguments up to the cursor; the last one is being typed and may be empty. Returns
+// one line for each candidate: the word, a tab and a description. Without any, shells offer files.
+std::string completions(const std::vector<Command>& commands,
+                        const std::vector<std::string>& words);
+
+}  // namespace shoal::cli
