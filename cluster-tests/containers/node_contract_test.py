@@ -27,6 +27,14 @@ class NodeContract(ContainerTest):
         self.assertFalse(os.path.lexists(link), "the node has written to the folder of the host")
         until("n2 has no files of the pod", lambda: not self.cluster.on_node(f"find /var/log /var/lib/kubelet -name '*{uid}'", "n2"))
 
+    def test_the_cni_file_of_another_program_does_not_connect_pods(self):
+        stray = self.cluster.folder / "nodes/n2/cni/00-left-over.conflist"
+        stray.write_text(json.dumps({"cniVersion": "1.0.0", "name": "other", "plugins": [
+            {"type": "bridge", "bridge": "other0", "ipam": {"type": "host-local", "subnet": "10.22.0.0/16"}}]}))
+        self.addCleanup(stray.unlink)
+        self.cluster.create(pod("connected", nodeName="n2"))
+        self.assertRegex(self.cluster.wait_ready("connected")["status"]["podIP"], r"^10\.244\.2\.")
+
     def test_a_chained_network_plugin_survives_a_restart(self):
         path = self.cluster.folder / "nodes/n3/cni/90-shoal.conflist"
         network = json.loads(path.read_text())

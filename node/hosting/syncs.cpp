@@ -5,7 +5,12 @@
 #include "node/agent/drivers/driver_sync.hpp"
 #include "node/agent/parts/node_writes.hpp"
 #include "node/agent/volumes/claims/volume_folders.hpp"
+#include "node/child/child.hpp"
+#include "node/dns/sync/dns_measures.hpp"
+#include "node/dns/sync/dns_sync.hpp"
+#include "node/doctor/doctor.hpp"
 #include "node/ingress/acme/issuer.hpp"
+#include "node/ingress/ingress_measures.hpp"
 #include "node/ingress/ingress_sync.hpp"
 #include "node/network/kernel/kernel.hpp"
 #include "node/network/network.hpp"
@@ -51,51 +56,86 @@ Result<network::LocalNode> local_node(const Options& options, const std::string&
                             options.listen_peer.port};
 }
 
-std::shared_ptr<network::KeptSockets> kept_sockets(const Options& options) {
-  std::set<network::Address> wanted;
-  for (const auto& [port, address] : ingress_addresses(options)) wanted.insert(address);
-  if (options.manage_network)
-    wanted.insert({parse_ipv4(options.cluster_dns).value(), network::dns_port});
-  return std::make_shared<network::KeptSockets>(wanted);
+std::string access_log_of(const Options& options) {
+  const std::string& given = options.ingress_access_log;
+  return given.empty() ? options.data_dir + "/ingress/access.log" : given == "none" ? "" : given;
+}
+
+// The ports of the API and of the Ingress.
+std::vector<uint16_t> public_ports(const Options& options) {
+  auto ports = options.own_ports();
+  std::erase(ports, options.listen_peer.port);
+  std::erase(ports, options.listen_kubelet.port);
+  return ports;
+}
+
+auto planner_of(const agent::AgentSetup& agent, const Clock& clock) {
+  return [&agent, &clock](const objects::View& view, const objects::Operation& write) {
+    const NodeEpoch epoch = view.snapshot().node_epoch(agent.node);
+    return agent::plan_as_node(agent, epoch, view, write, clock.wall(), entropy());
+  };
 }
 
 SyncSpec drivers_of(const agent::AgentSetup& agent, const Options& options, const Clock& clock) {
   const std::string& folder = options.containers.kubelet_dir;
-  const auto plan = [&agent, &clock](const objects::View& view, const objects::Operation& write) {
-    const NodeEpoch epoch = view.snapshot().node_epoch(agent.node);
-    return agent::plan_as_node(agent, epoch, view, write, clock.wall(), entropy());
-  };
-  return plugins::driver_sync({agent.node, folder, agent.drivers, plan, agent.propose, agent.tokens,
-                               &clock, agent.runtime.ref, agent.pool});
+  return plugins::driver_sync({agent.node, folder, agent.drivers, planner_of(agent, clock),
+                               agent.propose, agent.tokens, &clock, agent.runtime.ref, agent.pool});
+}
+
+std::vector<SyncSpec> network_and_doctor(const network::NetworkSetup& setup, const Options& options,
+                                         const agent::AgentSetup& agent) {
+  const bool has_cni = options.runtime == RuntimeChoice::cri;
+  auto specs = network::network_syncs(setup);
+  for (auto& spec : doctor::doctor_syncs({setup.node, options.open_firewall, options.cluster_cidr,
+                                          has_cni ? options.containers.cni_config_dir : "",
+                                          options.resolv_conf, setup.paths, setup.replica,
+                                          setup.writer, planner_of(agent, *setup.writer.clock)}))
+    specs.push_back(std::move(spec));
+  return specs;
 }
 
 }  // namespace
 
 Result<std::unique_ptr<Syncs>> open_syncs(const Options& options, const SyncSetup& setup,
                                           const State& state, const Agents& agents,
-                                          const Clock& clock) {
+                                          const Clock& clock,
+                                          const std::shared_ptr<network::ApiAddress>& api_address,
+                                          std::vector<SyncSpec> others) {
   const agent::AgentSetup& own = agents.own_setup();
   std::vector<SyncSpec> specs;
   const WriterSetup writer{options.name, own.propose, &clock};
-  const auto sockets = kept_sockets(options);
   if (options.manage_network) {
     SHOAL_ASSIGN(const auto node, local_node(options, own.pod_cidr));
-    specs = network::network_syncs({node, &state.store().window(), options.resolv_conf, writer,
-                                    own.runtime.ref, setup.replica, setup.catch_up, sockets,
-                                    own.policy_gate});
+    specs = network_and_doctor({node, &state.store().window(), writer, own.runtime.ref,
+                                setup.replica, setup.catch_up, own.policy_gate},
+                               options, own);
+    specs.push_back(network::api_address_sync({node, options.listen_api.port, public_ports(options),
+                                               &state.leadership(), setup.catch_up, api_address}));
+    specs.push_back(dns::dns_sync({node.dns_ip, options.data_dir, options.resolv_conf, writer,
+                                   &state.store().window(), setup.metrics}));
+  } else {
+    remove_child(options.data_dir, "dns");
+    const dns::Measures unused(*setup.metrics);  // every node lists the same metrics
   }
   specs.push_back(acme::issuer_sync(writer));
   if (options.serves_ingress()) {
     specs.push_back(network::ingress_sync({ingress_addresses(options),
                                            {options.name, options.zone},
+                                           options.manage_network,
+                                           options.data_dir,
+                                           access_log_of(options),
                                            writer,
                                            &state.store().window(),
                                            &clock,
-                                           sockets}));
+                                           setup.metrics}));
+  } else {
+    remove_child(options.data_dir, "ingress");
+    const network::IngressMeasures unused(*setup.metrics);
   }
   const auto is_here = [&agents](const std::string& node) { return agents.find(node) != nullptr; };
   specs.push_back(volume_folders({options.volumes_path(), is_here, own.propose, &clock}));
   if (own.drivers) specs.push_back(drivers_of(own, options, clock));
+  std::ranges::move(others, std::back_inserter(specs));
   return std::make_unique<Syncs>(setup, std::move(specs));
 }
 

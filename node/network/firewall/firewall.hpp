@@ -1,0 +1,33 @@
+#pragma once
+// Reads and changes the firewalls of other programs in this network namespace; rules/filter.hpp
+// explains the method. Everything blocks and needs CAP_NET_ADMIN. Not thread safe.
+
+#include <optional>
+#include <set>
+
+#include "node/network/firewall/rules/filter.hpp"
+
+namespace shoal::network {
+
+// Starts no program while there is no other firewall, and none for nftables while nothing changes.
+class FilterReader {
+ public:
+  // `card` is the name of the interface that has the node's address.
+  Result<std::vector<Filter>> read(const std::string& card);
+
+ private:
+  std::optional<uint32_t> generation_;  // of nftables, when `in_nftables_` was read
+  std::vector<Filter> in_nftables_;
+};
+
+// Applies admit_script() in one transaction.
+Status change_filter(const Filter& filter, bool admit);
+
+// Adds these addresses and ranges to the zone `trusted` until firewalld reloads. Removes those of
+// earlier calls, also of other processes.
+Status trust_in_firewalld(const std::set<std::string>& sources);
+
+// Removes everything that shoal has added to the firewalls of other programs.
+Status close_firewalls();
+
+}  // namespace shoal::network
