@@ -1,13 +1,14 @@
 """Rules of names in the pages: what a page names in backticks exists in the tree.
 
-A page is README.md, CONTRIBUTING.md or a file below docs/ other than a decision. Blocks of commands and output are not read."""
+A page is README.md, CONTRIBUTING.md, SECURITY.md or a file below docs/ other than a decision.
+Blocks of commands and output are not read."""
 import fnmatch
 import posixpath
 import re
 
 from source_tree import fault
 
-PAGE = re.compile(r"^(README\.md|CONTRIBUTING\.md|docs/(?!decisions/).+\.md)$")
+PAGE = re.compile(r"^((README|CONTRIBUTING|SECURITY)\.md|docs/(?!decisions/).+\.md)$")
 BLOCK = re.compile(r"^ *```.*?^ *```|^(?: {4}|\t).*?$", re.DOTALL | re.MULTILINE)
 SPAN = re.compile(r"`([^`]+)`")
 SOURCE_NAME = re.compile(r"[\w*][\w*./-]*\.(cpp|hpp|py|capnp|cmake)")

@@ -13,7 +13,8 @@ UNSAFE_AWAIT = re.compile(r"(?<!operator )\bco_await\b[^;]*[{[?]|(\b(if|while|sw
 # Threads and timers may "wake up". The type journal::Wake is declared outside of these folders.
 WAKE = re.compile(r"(?<!journal::)(?:(?<![A-Za-z])w|W)(?:akes?|oken)(?![a-z]|[ -]up)")
 ENQUEUERS = ("actors/controllers/", "actors/scheduler/", "actors/timeline/")
-OUTSIDE_NAMES = {"CMakeLists.txt", "README.md", "CONTRIBUTING.md", "LICENSE", "Chart.yaml", "NOTES.txt", "__init__.py"}
+OUTSIDE_NAMES = {"CMakeLists.txt", "README.md", "CONTRIBUTING.md", "CHANGELOG.md", "SECURITY.md", "LICENSE",
+                 "Chart.yaml", "NOTES.txt", "__init__.py"}
 
 
 def names_of_files(tree):
