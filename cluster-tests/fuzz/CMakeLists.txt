@@ -2,7 +2,7 @@
 # Only `run` builds fuzz-engine, which has sanitizers and coverage.
 
 # fuzz-engine compiles these modules and sources again, and takes all other code from the ordinary libraries.
-set(parsers base json values descriptor walk message mail protobuf yaml patch apply cel custom pkix raft_codec log store
+set(parsers base json values descriptor walk message mail protobuf yaml patch apply cel custom oci pkix raft_codec log store
             archive request auth tls http_server http_client grpc api_streams link dns runtime shim_protocol
             controller_protocol)
 set(sources schema/base/metrics/page.cpp actors/apiserver/oidc/authentication_config.cpp
@@ -14,7 +14,7 @@ set(sources schema/base/metrics/page.cpp actors/apiserver/oidc/authentication_co
             tools/chaos/plan/fault_template.cpp tools/chaos/plan/fields.cpp tools/chaos/plan/game_day.cpp
             tools/chaos/run/json_tokens.cpp tools/chaos/run/packed_list.cpp tools/chaos/run/read_run.cpp)
 set(their_modules metrics oidc rest cluster_rules autoscaler_controller cronjob_controller routing webhook acme
-                  cri_messages chaos_plan chaos_verdict)
+                  dns_records cri_messages chaos_plan chaos_verdict)
 
 shoal_module(fuzzers LINKS ${parsers} ${their_modules} apiserver cluster_admin golden chaos_verdict_testing
              EXTERNAL asio xxhash)

@@ -5,7 +5,8 @@
 #include "actors/routing/http_route.hpp"
 #include "actors/writes/webhook/review.hpp"
 #include "cluster-tests/fuzz/parser.hpp"
-#include "node/network/dns/zone.hpp"
+#include "node/dns/forwarding.hpp"
+#include "node/dns/records/records.hpp"
 #include "node/runtime/cri/messages/responses.hpp"
 #include "node/runtime/log_format.hpp"
 #include "node/runtime/shim_protocol/protocol.hpp"
@@ -14,6 +15,9 @@
 #include "schema/base/text.hpp"
 #include "schema/codec/protobuf/typed.hpp"
 #include "schema/model/walk/arbitrary.hpp"
+#include "schema/oci/digest.hpp"
+#include "schema/oci/loadable.hpp"
+#include "schema/oci/name.hpp"
 
 namespace shoal::fuzz {
 namespace {
@@ -21,18 +25,19 @@ namespace {
 // Has a headless Service `a` with more records than a datagram holds, and an alias `b` for it.
 const dns::Zone& example_zone() {
   static const auto zone = [] {
-    auto made = std::make_unique<dns::Zone>(1);
+    const dns::Domains domains{"cluster.local"};
+    auto made = std::make_unique<dns::Zone>(1, domains);
     core::Service service;
     service.metadata.name = service.metadata.namespace_ = "a";
     network::Slice slice{{{"http", "tcp", 80}}};
     for (uint32_t ip = 1; ip < 40; ++ip) slice.endpoints.push_back({ip, true});
     const network::IndexedService headless{std::make_shared<core::Service>(service), {{"", slice}}};
-    made->put("a/a", &headless);
+    made->replace("a/a", dns::records_of(headless, domains));
     service.metadata.name = "b";
     service.spec.type = "ExternalName";
     service.spec.externalName = "a.a.svc.cluster.local";
     const network::IndexedService alias{std::make_shared<core::Service>(service)};
-    made->put("a/b", &alias);
+    made->replace("a/b", dns::records_of(alias, domains));
     return made;
   }();
   return *zone;
@@ -50,7 +55,8 @@ bool read_dns_query(std::string_view message) {
   const std::string response = dns_response(*query);
   require(response.size() <= query->udp_bytes_max, "a response fits into the client's buffer");
   require(!dns::parse_query(response), "two servers cannot answer each other forever");
-  require(dns::responds_to(response, message) == !query->question.empty(),
+  require(response.starts_with(message.substr(0, 2)) &&
+              response.substr(12).starts_with(query->question),
           "a response belongs to its query");
   return query->error == dns::Rcode::ok;
 }
@@ -68,7 +74,11 @@ Texts dns_query_seeds() {
 }
 
 bool read_dns_response(std::string_view response) {
-  dns::responds_to(response, dns::print_query("b.a.svc.cluster.local", dns::Type::a));
+  const auto query = *dns::parse_query(dns::print_query("b.a.svc.cluster.local", dns::Type::a));
+  const std::string relayed = dns::relay_response(query, response, 512);
+  require(relayed.size() <= 512, "a relayed response fits into the client's buffer");
+  require(relayed.empty() || !dns::relay_response(query, relayed, 512).empty(),
+          "a relayed response is well formed");
   dns::code_of(response);
   for (const std::string& address : dns::addresses_in(response, dns::Type::aaaa))
     require(address.size() == 16, "an IPv6 address has 16 bytes");
@@ -188,6 +198,26 @@ bool read_proxied_page(std::string_view html) {
   return streams::Links{"/proxy", {"a:80"}}.rewrite_page(html) != html;
 }
 
+bool read_image_name(std::string_view text) {
+  const auto name = oci::parse_name(text);
+  if (!name.ok()) return false;
+  const auto again = oci::parse_name(name->text());
+  require(again.ok() && again->text() == name->text(), "a printed name reads as the same one");
+  return true;
+}
+
+// The input is the configuration of an image without layers.
+bool read_image_config(std::string_view config) {
+  const oci::Blob blob{oci::digest_of(config), config.size()};
+  const std::string manifest =
+      R"({"config":{"digest":")" + blob.digest + R"(","size":)" + std::to_string(blob.size) + "}}";
+  const auto variants =
+      oci::variants_of({oci::digest_of(manifest), manifest.size()}, [&](const oci::Blob& wanted) {
+        return Result<std::string>(wanted == blob ? std::string(config) : manifest);
+      });
+  return variants.ok() && !oci::owned_image("a", "b", variants->front(), {}).empty();
+}
+
 // The first line is the target of a request, and the rest is the spec of an HTTPRoute.
 bool read_route(std::string_view text) {
   const std::string_view target = take_until(text, '\n');
@@ -202,11 +232,10 @@ bool read_route(std::string_view text) {
   bool matched = false;
   for (const routing::Rule& rule : route.rules)
     for (const routing::Match& match : rule.matches) {
-      if (!match.accepts(request, routing::decoded_path(target))) continue;
-      matched = true;
-      require(is_target(routing::changed_target(rule.url, match, target)),
-              "a rewritten target is valid");
-      routing::redirect_location(rule.url, match, request, 0);
+      matched |= match.accepts(request, routing::decoded_path(target));
+      for (const char c : match.pattern.pcre)
+        require(c > ' ' && c <= '~' && c != '\'' && c != '"' && c != '#',
+                "an expression for the proxy has no special characters");
     }
   return matched;
 }
@@ -249,6 +278,9 @@ Parsers node_parsers() {
       cri_parser<v1::ImageListResponse, read_images>("node/cri-images"),
       cri_parser<v1::StatusResponse, read_features, read_problem, read_sandbox_image,
                  read_runtime_settings>("node/cri-status"),
+      {"node/image-name", read_image_name, written({"r.example:5000/a_b/c:1.0"})},
+      {"node/image-config", read_image_config,
+       written({R"({"os":"linux","config":{"Cmd":["a"]},"rootfs":{"diff_ids":[]}})"})},
       {"node/webhook", read_webhook_answer, written({webhook_answer})},
       {"node/metrics-adapter", read_adapter_metrics, written({adapter_answer})},
       {"node/metrics-page", read_metrics_page, written({metrics_page})},

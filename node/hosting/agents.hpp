@@ -22,6 +22,7 @@ struct AgentsSetup {
   replica::Proposer propose;
   agent::EventRecorder record_event;  // for the real node; simulated nodes report none
   std::shared_ptr<const api::Tokens> tokens;
+  std::shared_ptr<runtime::ImageSource> image_source;  // may be null
   metrics::Registry* metrics = nullptr;
   const Clock* clock = nullptr;
   std::string pod_cidr;  // of the real node

@@ -46,8 +46,11 @@ class NodeCertificates {
 
   // These are set before a server accepts its first request.
   std::shared_ptr<const api::ClientTrust> client_trust() const { return client_trust_.load(); }
-  // This node presents it to the API servers of other nodes.
-  tls::KeyPair client_certificate() const { return *client_certificate_.load(); }
+  // This node presents it to the API servers of other nodes. Empty before open().
+  tls::KeyPair client_certificate() const {
+    const auto pair = client_certificate_.load();
+    return pair ? *pair : tls::KeyPair();
+  }
 
  private:
   Renewed api_certificate(TlsServers& servers, Renewed::Source source);

@@ -212,6 +212,7 @@ struct ImageRequest {
   // The runtime chooses the registry for a name without one. If the pull fails, it tries those of
   // these logins that match the full name (logins.hpp).
   Keyring keyring;
+  std::string pod_namespace;  // selects the pushed images that the pod may use
 };
 
 // An interactive session with a container or a pod.

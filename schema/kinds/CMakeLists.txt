@@ -1,5 +1,5 @@
 # The API's kinds: structs and tables that the schema compiler makes from the .capnp files here.
 include(${PROJECT_SOURCE_DIR}/tools/cmake/shoal_kinds.cmake)
 shoal_kinds(generated)
-shoal_module(kinds PURE SOURCES ${generated} LINKS base values descriptor walk json custom pkix TEST_LINKS golden yaml)
+shoal_module(kinds PURE SOURCES ${generated} LINKS base values descriptor walk json custom pkix oci TEST_LINKS golden yaml)
 add_dependencies(kinds kinds_generated)

@@ -27,6 +27,7 @@
 #include "schema/kinds/events/events.hpp"
 #include "schema/kinds/external/controller.hpp"
 #include "schema/kinds/flowcontrol/flowcontrol.hpp"
+#include "schema/kinds/images/images.hpp"
 #include "schema/kinds/live.hpp"
 #include "schema/kinds/live_inspection.hpp"
 #include "schema/kinds/networking/networking.hpp"
@@ -120,7 +121,9 @@ constexpr schema::Kind (*served[])() = {
     live::ActorTrace::kind_row,
     external::Controller::kind_row,
     live::Fault::kind_row,
+    images::ImageConfig::kind_row,
     live::Peer::kind_row,
+    images::PushedImage::kind_row,
     live::RaftStatus::kind_row,
     live::Timeline::kind_row,
 };

@@ -102,6 +102,7 @@ struct ImageRequest $Mail.cpp("runtime::ImageRequest") {
   policy @3 :PullPolicy;  # When it is pulled.
   logins @4 :List(RegistryLogin) $Mail.secret;  # Tried in order. Empty: the pull is anonymous.
   keyring @5 :List(ScopedLogin) $Mail.secret;  # All logins, if the name contains no registry.
+  podNamespace @6 :Text;  # Selects the pushed images that the pod may use.
 }
 
 enum PullPolicy $Mail.cpp("runtime::PullPolicy") {

@@ -5,6 +5,7 @@
 #include "actors/apiserver/server/extensions.hpp"
 #include "actors/apiserver/server/live_objects.hpp"
 #include "actors/net/http/exchange.hpp"
+#include "schema/kinds/kinds.hpp"
 
 namespace shoal::api {
 namespace {
@@ -32,7 +33,7 @@ bool answer_unstored(const ApiSetup& setup, const Call& call, const DocumentHead
     auto found = document(setup, call, headers.accept, headers.known);
     if (setup.extensions) setup.extensions->add_to_document(call, found);
     answer(std::move(found));
-  } else if (call.target.group == live_group && call.target.plural != "controllers") {
+  } else if (call.target.group == live_group && !(call.kind && is_stored(*call.kind))) {
     if (setup.answer_faults && call.target.plural == "faults")
       setup.answer_faults(setup, call, headers.accept, answer);
     else if (setup.live && setup.live->serves(call.target.plural))

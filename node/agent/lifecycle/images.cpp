@@ -42,6 +42,7 @@ json::Value logins_in(const core::Secret& secret, size_t& bytes_left) {
 runtime::ImageRequest image_request(const core::Pod& pod, const core::Container& container,
                                     const Sources& sources, std::vector<std::string>& unusable) {
   runtime::ImageRequest request{pod.metadata.uid, container.name, container.image};
+  request.pod_namespace = pod.metadata.namespace_;
   if (container.imagePullPolicy == "Always") request.policy = runtime::PullPolicy::always;
   if (container.imagePullPolicy == "Never") request.policy = runtime::PullPolicy::never;
   runtime::Keyring keyring;

@@ -23,6 +23,9 @@ class BlockingPool;
 namespace shoal::api {
 struct Tokens;
 }
+namespace shoal::runtime {
+class ImageSource;
+}
 namespace shoal::plugins {
 class PodRequests;
 struct Prepared;
@@ -82,6 +85,7 @@ struct AgentSetup {
   std::shared_ptr<const api::Tokens> tokens;
   std::shared_ptr<plugins::PodRequests> drivers;  // null: this node runs no CSI or DRA drivers
   runtime::Runtime runtime;
+  std::shared_ptr<runtime::ImageSource> image_source;  // for the runtime; may be null
   bool simulated = false;                 // the runtime only pretends to run containers
   std::shared_ptr<HostPorts> host_ports;  // null: the runtime forwards them, or nobody does
   std::vector<uint16_t> own_ports;        // TCP ports of shoald, which no pod gets as a hostPort
@@ -118,7 +122,6 @@ struct AgentSetup {
   std::string volumes_dir;                  // contains the folders of local-path volumes
   bool routes_services = false;             // pods of this node can reach cluster IPs
   std::shared_ptr<PolicyGate> policy_gate;  // null: this node enforces no NetworkPolicies
-  std::string cluster_domain = "cluster.local";
   std::string cluster_dns;  // the name server of pods; empty: they use node_resolver
   runtime::Resolver node_resolver;
   uint64_t seed = 1;  // for uids of the Node and Lease objects

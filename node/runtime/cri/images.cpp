@@ -5,7 +5,9 @@
 #include <sys/statvfs.h>
 
 #include "actors/runtime/tasks/waits.hpp"
+#include "node/runtime/cri/messages/image_names.hpp"
 #include "node/runtime/host/files.hpp"
+#include "schema/base/files.hpp"
 
 namespace shoal::runtime::cri {
 namespace {
@@ -19,15 +21,164 @@ Result<ImageDisk> measure_space(const std::string& folder) {
                    .used_bytes = (space.f_blocks - space.f_bavail) * space.f_frsize};
 }
 
+// Calls a function when its task ends or is cancelled.
+struct AtEnd {
+  ~AtEnd() { call(); }
+  std::function<void()> call;
+};
+
+// With this code, the agent reports ErrImagePull and backs off.
+Status as_failed_pull(const std::string& prefix, const Status& failure) {
+  return {Code::invalid, prefix + failure.message()};
+}
+
+Status import_program(const std::string& program, const std::string& name, const CtrCall& call) {
+  SHOAL_ASSIGN(std::string content, read_whole_file(program));
+  return ctr_import(call, oci::pause_image(name, std::move(content)));
+}
+
+Status import_pushed(const PushedImage& image, const CtrCall& call) {
+  const auto import = [&call](const oci::Loadable& files, std::function<bool()> cancelled) {
+    return ctr_import({call.socket, call.snapshotter, call.timeout, std::move(cancelled)}, files);
+  };
+  return image.load({pushed_name(image.id), call.cancelled, import});
+}
+
 }  // namespace
 
-Task<Result<Image>> Images::find(std::string name) {
+Task<Result<StoredImage>> Images::inspect(std::string name) {
   SHOAL_CO_ASSIGN(const auto response,
                   co_await client_.call(method::image_status, image_query(name)));
-  const auto image = read_image(response);
-  if (!image) co_return Status(Code::not_found, "the image is not on this node");
-  last_used_[image->id] = client_.loop()->now();
-  co_return *image;
+  const auto stored = read_image(response);
+  if (!stored) co_return Status(Code::not_found, "the image is not on this node");
+  last_used_[stored->image.id] = client_.loop()->now();
+  co_return *stored;
+}
+
+Task<Result<Image>> Images::find(std::string name) {
+  SHOAL_CO_ASSIGN(const StoredImage stored, co_await inspect(name));
+  if (is_hidden(stored, name)) co_return Status(Code::not_found, "the image is not on this node");
+  co_return stored.image;
+}
+
+Task<Result<StoredImage>> Images::with_ctr(std::string kind, std::string name, CtrJob job) {
+  SHOAL_CO_ASSIGN(const auto status, co_await client_.status(true));
+  const auto ended = std::make_shared<std::atomic<bool>>(false);
+  const AtEnd cancel{[ended] { *ended = true; }};
+  const CtrCall call{options_.socket, read_snapshotter(status), options_.pull_timeout,
+                     [ended] { return ended->load(); }};
+  auto running = in_pool(client_.loop(), *options_.pool, {kind}, std::bind_front(job, call));
+  SHOAL_CO_TRY(co_await running);
+  // CRI learns of the image from an event.
+  const MonoTime deadline = client_.loop()->now() + query_timeout;
+  for (;;) {
+    auto found = co_await inspect(name);
+    if (found.status().code() != Code::not_found || client_.loop()->now() > deadline)
+      co_return std::move(found);
+    co_await pause_for(client_.loop(), 20ms);
+  }
+}
+
+std::optional<PushedImage> Images::pushed_for(const ImageRequest& request) const {
+  const auto name = oci::parse_name(request.image);
+  if (!options_.image_source || !name.ok()) return std::nullopt;
+  return options_.image_source->find_pushed(request.pod_namespace, *name);
+}
+
+Task<Result<Image>> Images::find_loaded(PushedImage image) {
+  SHOAL_CO_ASSIGN(const StoredImage stored, co_await inspect(pushed_name(image.id)));
+  if (loading_.contains(image.id)) co_return Status(Code::not_found, "it is being unpacked");
+  co_return stored.image;
+}
+
+Task<Result<Image>> Images::load(PushedImage image) {
+  const auto found = co_await find_loaded(image);  // another pod may have loaded it
+  if (found.status().code() != Code::not_found) co_return found;
+  loading_.insert(image.id);
+  const AtEnd end{[this, id = image.id] { loading_.erase(id); }};
+  const std::string name = pushed_name(image.id);
+  const CtrJob job = std::bind_front(import_pushed, image);
+  auto stored = co_await with_ctr("image-imports", name, job);
+  if (!stored.ok()) {
+    // containerd keeps an image that it could not unpack.
+    (void)co_await client_.remove(method::remove_image, image_query(name));
+    co_return as_failed_pull("cannot load the pushed image: ", stored.status());
+  }
+  stored->image.pulled = true;
+  co_return stored->image;
+}
+
+Task<Result<StoredImage>> Images::import_pause(std::string name) {
+  const CtrJob job = std::bind_front(import_program, options_.pause_program, name);
+  return with_ctr("sandbox-image", name, job);
+}
+
+Task<Status> Images::provide_sandbox_image() {
+  SHOAL_CO_ASSIGN(const auto status, co_await client_.status(true));
+  const std::string name = read_sandbox_image(status);
+  if (name.empty()) co_return Status();
+  const auto found = co_await find(name);
+  if (found.status().code() != Code::not_found) co_return found.status();
+  Status provided;
+  if (is_stock_sandbox_image(name)) {
+    const auto imported = co_await import_pause(name);
+    provided = imported.status();
+  } else {
+    ImageRequest request;
+    request.image = name;
+    const auto pulled = co_await pull(request);
+    provided = pulled.status();
+  }
+  if (provided.ok()) co_return provided;
+  co_return Status(provided.code(),
+                   "cannot get the sandbox image " + name + ": " + provided.message());
+}
+
+// containerd has no call that tells which registry it chooses for a name without one. It does
+// complete the name of an image that it imports.
+Task<Result<std::string>> Images::default_registry() {
+  if (!default_registry_.empty()) co_return default_registry_;
+  SHOAL_CO_ASSIGN(const StoredImage pause, co_await import_pause(std::string(short_pause_name)));
+  for (const std::string& tag : pause.tags)
+    if (tag.ends_with(short_pause_name)) default_registry_ = tag.substr(0, tag.find('/'));
+  co_return default_registry_;
+}
+
+Task<Result<Image>> Images::pull(ImageRequest request) {
+  if (request.image.starts_with(pushed_registry))
+    co_return Status(Code::bad_request, "this registry is reserved for pushed images");
+  auto name = oci::parse_name(request.image);
+  const auto& source = options_.image_source;
+  if (!source || !source->has_registries()) co_return co_await pull_by_cri(request);
+  // A name that only the runtime understands must not bypass the mirrors.
+  SHOAL_CO_TRY(name.status());
+  const auto standard = co_await default_registry();
+  if (!standard.ok()) co_return as_failed_pull("cannot apply the ImageConfig: ", standard.status());
+  const oci::Name full = oci::full_name(*name, *standard);
+  const auto files = source->registry_files(full.registry);
+  if (!files) co_return co_await pull_by_cri(request);
+  request.image = full.text();
+  if (request.logins.empty()) request.logins = logins_for(request.keyring, request.image);
+  co_return co_await pull_with(request, *files);
+}
+
+Task<Result<Image>> Images::pull_with(ImageRequest request, RegistryFiles files) {
+  if (request.logins.empty()) request.logins.emplace_back();
+  Status failure;
+  for (const RegistryLogin& login : request.logins) {
+    const CtrJob job = [name = request.image, files, folder = options_.registries_dir,
+                        login](const CtrCall& call) {
+      return ctr_pull(call, name, files, folder, login);
+    };
+    auto stored = co_await with_ctr("image-pulls", request.image, job);
+    if (stored.ok()) {
+      stored->image.pulled = true;
+      co_return stored->image;
+    }
+    failure = stored.status();
+    if (failure.code() == Code::timeout) break;
+  }
+  co_return as_failed_pull("with the settings of the ImageConfig: ", failure);
 }
 
 Task<Result<Image>> Images::pull_as(std::string image, RegistryLogin login) {
@@ -39,7 +190,7 @@ Task<Result<Image>> Images::pull_as(std::string image, RegistryLogin login) {
   co_return std::move(found);
 }
 
-Task<Result<Image>> Images::pull(ImageRequest request) {
+Task<Result<Image>> Images::pull_by_cri(ImageRequest request) {
   std::vector<RegistryLogin> logins = request.logins;
   if (logins.empty()) logins.emplace_back();
   Status failure;
@@ -81,6 +232,7 @@ Task<Result<ImageList>> Images::list() {
   for (const StoredImage& stored : read_images(images)) {
     std::vector<std::string> names = stored.digests;
     names.insert(names.end(), stored.tags.begin(), stored.tags.end());
+    if (is_hidden(stored, "")) continue;  // all tenants may be able to read the list
     all.images.push_back({std::move(names), stored.image.bytes});
   }
   co_return std::move(all);

@@ -1,8 +1,12 @@
 #pragma once
-// Images finds, pulls and removes images. Its tasks run on the client's loop.
+// Images finds, pulls, imports and removes images. Its tasks run on the client's loop.
+//
+// A pushed image has a name below pushed_registry in the runtime, never the one that pods use. Only
+// load() returns such an image, so a pod cannot get it by that name or by its id.
 
 #include "node/runtime/cri/client.hpp"
 #include "node/runtime/cri/cri_runtime.hpp"
+#include "node/runtime/cri/ctr.hpp"
 
 namespace shoal::runtime::cri {
 
@@ -10,21 +14,43 @@ class Images {
  public:
   Images(Client& client, const CriOptions& options) : client_(client), options_(options) {}
 
-  // Returns not_found if the node does not have the image. Counts as a use of the image.
+  // Returns not_found if the node does not have the image, or if it is a pushed one. Counts as a
+  // use of the image.
   Task<Result<Image>> find(std::string name);
   // Returns the errors of EnsureImage.
   Task<Result<Image>> pull(ImageRequest request);
+
+  // Returns the pushed image that replaces the one of this request.
+  std::optional<PushedImage> pushed_for(const ImageRequest& request) const;
+  // Returns not_found until the runtime has all of it.
+  Task<Result<Image>> find_loaded(PushedImage image);
+  // Returns the errors of EnsureImage. Call it for one id at a time.
+  Task<Result<Image>> load(PushedImage image);
+
+  // Makes sure that the runtime needs no registry for its sandbox image. Call it one at a time.
+  Task<Status> provide_sandbox_image();
+
   // Removes unused images if their file system is fuller than the policy allows.
   Task<Status> collect_garbage(ImagePolicy policy);
   Task<Result<ImageList>> list();
 
  private:
+  using CtrJob = std::function<Status(const CtrCall&)>;
+  Task<Result<StoredImage>> inspect(std::string name);
+  // Runs the job in the pool, and returns the image that it has created.
+  Task<Result<StoredImage>> with_ctr(std::string kind, std::string name, CtrJob job);
+  Task<Result<StoredImage>> import_pause(std::string name);
+  Task<Result<std::string>> default_registry();
   Task<Result<Image>> pull_as(std::string image, RegistryLogin login);
+  Task<Result<Image>> pull_with(ImageRequest request, RegistryFiles files);
+  Task<Result<Image>> pull_by_cri(ImageRequest request);
   Task<Result<ImageDisk>> measure();
 
   Client& client_;
   const CriOptions& options_;
   std::map<std::string, MonoTime> last_used_;
+  std::set<std::string> loading_;  // ids of pushed images
+  std::string default_registry_;
 };
 
 }  // namespace shoal::runtime::cri

@@ -137,9 +137,9 @@ std::vector<ContainerStats> read_stats(const v1::StatsList& list) {
   return all;
 }
 
-std::optional<Image> read_image(const v1::ImageStatusResponse& response) {
+std::optional<StoredImage> read_image(const v1::ImageStatusResponse& response) {
   if (response.image.id.empty()) return std::nullopt;
-  return stored_image(response.image).image;
+  return stored_image(response.image);
 }
 
 std::vector<StoredImage> read_images(const v1::ImageListResponse& list) {
@@ -162,6 +162,12 @@ std::string read_image_folder(const v1::ImageDisks& disks) {
 
 std::string read_sandbox_image(const v1::StatusResponse& verbose_status) {
   return std::string(verbose_value(verbose_status.info, "config", "sandboxImage").text_or_empty());
+}
+
+std::string read_snapshotter(const v1::StatusResponse& verbose_status) {
+  const json::Value config = verbose_value(verbose_status.info, "config", "containerd");
+  const json::Value* name = config.find("snapshotter");
+  return std::string(name ? name->text_or_empty() : "");
 }
 
 std::optional<CgroupDriver> read_cgroup_driver(const v1::StatusResponse& verbose_status,

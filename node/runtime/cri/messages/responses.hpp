@@ -44,13 +44,14 @@ struct StoredImage {
   bool pinned = false;
   std::vector<std::string> tags = {};
 };
-std::optional<Image> read_image(const v1::ImageStatusResponse& response);
+std::optional<StoredImage> read_image(const v1::ImageStatusResponse& response);
 std::vector<StoredImage> read_images(const v1::ImageListResponse& list);
 // Returns the full name of the image from the error of a pull; empty if it is not there.
 std::string read_pulled_name(std::string_view error);
 std::string read_image_folder(const v1::ImageDisks& disks);
 // Returns an empty string if the runtime does not report the image.
 std::string read_sandbox_image(const v1::StatusResponse& verbose_status);
+std::string read_snapshotter(const v1::StatusResponse& verbose_status);  // likewise
 
 // Returns the driver that containerd uses for a handler (empty: the default one). Returns nothing
 // for other runtimes, and for handlers that do not use the shim of runc.

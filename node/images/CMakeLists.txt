@@ -1,0 +1,5 @@
+# Stores the images of `shoal push`, copies them between nodes, and hands them to the container runtime.
+shoal_module(node_images
+             LINKS image_rules oci node_sync apiserver http_client cluster_rules runtime shim_host options logging
+             EXTERNAL fmt)
+shoal_subfolders()

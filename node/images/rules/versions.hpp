@@ -1,0 +1,22 @@
+#pragma once
+// Decides which pushed image a name refers to, and which versions are no longer needed. Pure.
+
+#include "schema/kinds/images/image_facts.hpp"
+#include "schema/oci/name.hpp"
+#include "storage/objects/view.hpp"
+
+namespace shoal::images {
+
+using Version = objects::Typed<PushedImage>;
+
+// Returns the image that a pod of this namespace gets: one of its own namespace, or else a shared
+// one. Null: the name refers to a registry. A tag moves to a new version only when a node has all
+// of it, so an interrupted push breaks nothing.
+Version find_pushed(const objects::View& view, const std::string& namespace_,
+                    const oci::Name& asked);
+
+// Returns the versions among `all` whose tag has moved on, and whose digest no pod or workload
+// names. It reads the workloads only if there are such versions.
+std::vector<Version> unused_versions(const objects::View& view, const std::vector<Version>& all);
+
+}  // namespace shoal::images

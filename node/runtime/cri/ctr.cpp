@@ -1,0 +1,204 @@
+#include "node/runtime/cri/ctr.hpp"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <spawn.h>
+#include <sys/mman.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <termios.h>
+#include <unistd.h>
+
+#include <cstring>
+#include <mutex>
+
+#include "node/runtime/cri/pod_files.hpp"
+#include "node/runtime/host/files.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/base/sha256.hpp"
+#include "schema/base/text.hpp"
+
+namespace shoal::runtime::cri {
+namespace {
+
+constexpr int cancel_check_ms = 100;
+constexpr size_t ctr_message_bytes_max = 2048;
+constexpr size_t password_bytes_max = 4000;  // a terminal buffers 4,095
+
+Status ctr_error(const std::string& what) {
+  return {Code::internal, shim::with_errno(what)};
+}
+
+// Its destructor kills the process.
+class CtrProcess {
+ public:
+  explicit CtrProcess(const CtrCall& call)
+      : call_(call), deadline_(system_clock().mono() + call.timeout) {}
+  ~CtrProcess() {
+    if (pid_ == 0) return;
+    kill(pid_, SIGKILL);
+    TEMP_FAILURE_RETRY(waitpid(pid_, nullptr, 0));
+  }
+
+  // Runs `ctr images VERB WORDS`.
+  Status start(const std::string& verb, const std::vector<std::string>& words, int input) {
+    if (!errors_) return ctr_error("cannot run ctr");
+    // Its own limit ends a ctr that outlives this process.
+    const std::string limit = "--timeout=" + std::to_string(call_.timeout / 1s + 1) + "s";
+    std::vector<std::string> all = {
+        "ctr", "--address=" + call_.socket, "--namespace=k8s.io", limit, "images", verb};
+    if (!call_.snapshotter.empty()) all.push_back("--snapshotter=" + call_.snapshotter);
+    all.insert(all.end(), words.begin(), words.end());
+    std::vector<char*> arguments;
+    for (std::string& word : all) arguments.push_back(word.data());
+    arguments.push_back(nullptr);
+    posix_spawn_file_actions_t files;
+    posix_spawn_file_actions_init(&files);
+    posix_spawn_file_actions_adddup2(&files, input, STDIN_FILENO);
+    posix_spawn_file_actions_adddup2(&files, errors_.get(), STDERR_FILENO);
+    posix_spawn_file_actions_addopen(&files, STDOUT_FILENO, "/dev/null", O_WRONLY, 0);
+    posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);
+    posix_spawnattr_t attributes;
+    posix_spawnattr_init(&attributes);
+    sigset_t none;
+    sigemptyset(&none);
+    posix_spawnattr_setsigmask(&attributes, &none);
+    posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK);
+    errno = posix_spawnp(&pid_, "ctr", &files, &attributes, arguments.data(), environ);
+    const Status status = errno ? ctr_error("cannot run ctr, a program of containerd") : Status();
+    posix_spawnattr_destroy(&attributes);
+    posix_spawn_file_actions_destroy(&files);
+    if (!status.ok()) pid_ = 0;
+    return status;
+  }
+
+  // Returns success if ctr has stopped reading; finish() then reports why.
+  Status send(int socket, std::string_view bytes) const {
+    while (!bytes.empty()) {
+      SHOAL_TRY(await(socket, POLLOUT));
+      const ssize_t count = ::send(socket, bytes.data(), bytes.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
+      if (count < 0 && errno != EAGAIN && errno != EINTR) return {};
+      bytes.remove_prefix(size_t(std::max<ssize_t>(count, 0)));
+    }
+    return {};
+  }
+
+  Status finish() {
+    const shim::Fd process(int(syscall(SYS_pidfd_open, pid_, 0)));
+    if (!process) return ctr_error("cannot wait for ctr");
+    SHOAL_TRY(await(process.get(), POLLIN));
+    int status = -1;
+    waitpid(std::exchange(pid_, 0), &status, 0);
+    if (status == 0) return {};
+    const std::string text =
+        shim::read_end("/proc/self/fd/" + std::to_string(errors_.get()), ctr_message_bytes_max);
+    std::string_view line = split_at(trim(text), '\n').back();
+    if (line.starts_with("ctr: ")) line.remove_prefix(5);
+    return {Code::internal, line.empty() ? "ctr has failed" : json::repair_utf8(line)};
+  }
+
+ private:
+  Status await(int fd, short event) const {
+    for (pollfd awaited{fd, event, 0};;) {
+      if (call_.cancelled()) return {Code::unavailable, "the call was cancelled"};
+      if (system_clock().mono() > deadline_)
+        return {Code::timeout, "it took longer than --image-pull-seconds allows"};
+      if (poll(&awaited, 1, cancel_check_ms) > 0) return {};
+    }
+  }
+
+  const CtrCall& call_;
+  const MonoTime deadline_;
+  const shim::Fd errors_{memfd_create("ctr", MFD_CLOEXEC)};
+  pid_t pid_ = 0;
+};
+
+Status send_content(const CtrProcess& ctr, int socket, const oci::TarFile& file) {
+  if (file.path.empty()) return ctr.send(socket, file.content);
+  const shim::Fd source(open(file.path.c_str(), O_RDONLY | O_CLOEXEC));
+  std::string buffer(256 << 10, '\0');
+  for (uint64_t left = file.size; left > 0;) {
+    const ssize_t count =
+        read(source.get(), buffer.data(), std::min<uint64_t>(buffer.size(), left));
+    if (count <= 0) return ctr_error("cannot read " + file.path);
+    SHOAL_TRY(ctr.send(socket, {buffer.data(), size_t(count)}));
+    left -= uint64_t(count);
+  }
+  return {};
+}
+
+// Every user can read the arguments of a process. The only other way to give ctr a password is to
+// type it into a terminal.
+struct Terminal {
+  shim::Fd keyboard, input;
+};
+
+Result<Terminal> terminal_with(std::string password) {
+  if (password.size() > password_bytes_max)
+    return Status(Code::invalid, "the password of the registry is longer than 4,000 bytes");
+  // Some registries take a JSON document as the password, in which these are only white space.
+  std::ranges::replace_if(
+      password, [](char c) { return c == '\n' || c == '\r'; }, ' ');
+  password += '\n';
+  Terminal terminal;
+  terminal.keyboard.reset(posix_openpt(O_RDWR | O_NOCTTY | O_CLOEXEC));
+  const int keyboard = terminal.keyboard.get();
+  char name[64];
+  if (unlockpt(keyboard) == 0 && ptsname_r(keyboard, name, sizeof name) == 0)
+    terminal.input.reset(open(name, O_RDWR | O_NOCTTY | O_CLOEXEC));
+  termios mode{};
+  const bool known = tcgetattr(terminal.input.get(), &mode) == 0;
+  cfmakeraw(&mode);
+  if (!known || tcsetattr(terminal.input.get(), TCSANOW, &mode) != 0 ||
+      write(keyboard, password.data(), password.size()) != ssize_t(password.size()))
+    return ctr_error("cannot open a terminal for ctr");
+  return terminal;
+}
+
+}  // namespace
+
+Status ctr_import(const CtrCall& call, const oci::Loadable& image) {
+  int ends[2];
+  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
+    return ctr_error("cannot run ctr");
+  shim::Fd own(ends[0]), other(ends[1]);
+  CtrProcess ctr(call);
+  SHOAL_TRY(ctr.start("import", {"-"}, other.get()));
+  other.reset();
+  for (const oci::TarFile& file : image) {
+    SHOAL_TRY(ctr.send(own.get(), oci::tar_header(file)));
+    SHOAL_TRY(send_content(ctr, own.get(), file));
+    SHOAL_TRY(ctr.send(own.get(), oci::tar_padding(file)));
+  }
+  SHOAL_TRY(ctr.send(own.get(), oci::tar_end()));
+  own.reset();
+  return ctr.finish();
+}
+
+Status ctr_pull(const CtrCall& call, const std::string& name, const RegistryFiles& files,
+                const std::string& folder, const RegistryLogin& login) {
+  // Each content has a folder of its own, so a change cannot disturb a pull in progress.
+  const std::string hosts = folder + "/" + sha256_hex(files.hosts + files.ca).substr(0, 16);
+  {
+    static std::mutex writing;  // the temporary file has a fixed name
+    const std::lock_guard lock(writing);
+    if (!files.ca.empty())
+      SHOAL_TRY(write_driver_file(hosts + "/_default", "ca.crt", files.ca, 0600));
+    SHOAL_TRY(write_driver_file(hosts + "/_default", "hosts.toml", files.hosts, 0600));
+  }
+  std::vector<std::string> words = {"--hosts-dir=" + hosts, name};
+  Terminal terminal;
+  if (login.username.empty()) {
+    terminal.input.reset(open("/dev/null", O_RDONLY | O_CLOEXEC));
+  } else {
+    SHOAL_ASSIGN(terminal, terminal_with(login.password));
+    words.insert(words.begin(), "--user=" + login.username);
+  }
+  CtrProcess ctr(call);
+  SHOAL_TRY(ctr.start("pull", words, terminal.input.get()));
+  return ctr.finish();
+}
+
+}  // namespace shoal::runtime::cri

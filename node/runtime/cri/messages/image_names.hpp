@@ -1,0 +1,23 @@
+#pragma once
+// The names of the images that shoald itself gives to the runtime. Pure.
+
+#include "node/runtime/cri/messages/responses.hpp"
+
+namespace shoal::runtime::cri {
+
+// No such host can exist.
+inline constexpr std::string_view pushed_registry = "pushed.invalid/";
+inline constexpr std::string_view short_pause_name = "shoal-pause:1";
+
+inline std::string pushed_name(const std::string& id) {
+  return std::string(pushed_registry) + id;
+}
+
+// Whether a pod that has asked for this name must not get the image that the runtime has found. The
+// runtime also takes a name for the beginning of an id, so a few guesses find any image.
+bool is_hidden(const StoredImage& found, std::string_view asked);
+
+// Whether this is a sandbox image of the Kubernetes project, which shoal-pause can replace.
+bool is_stock_sandbox_image(std::string_view name);
+
+}  // namespace shoal::runtime::cri

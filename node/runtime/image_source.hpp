@@ -1,0 +1,42 @@
+#pragma once
+// ImageSource tells a container runtime about the images and the registry settings of the cluster.
+// Thread safe. Only PushedImage::load blocks.
+
+#include <functional>
+#include <optional>
+
+#include "schema/oci/loadable.hpp"
+#include "schema/oci/name.hpp"
+
+namespace shoal::runtime {
+
+struct LoadRequest {
+  std::string name;  // that the image gets in the runtime
+  std::function<bool()> cancelled;
+  // Blocks until the runtime has the image.
+  std::function<Status(const oci::Loadable&, std::function<bool()> cancelled)> import;
+};
+
+struct PushedImage {
+  std::string id;  // PATH:TAG; identifies the content and the namespace that owns it
+  // Gets the files from other nodes if necessary, and calls `import`. Errors are for the user.
+  std::function<Status(const LoadRequest&)> load;
+};
+
+// The content of containerd's hosts.toml, and of ca.crt in the same folder.
+struct RegistryFiles {
+  std::string hosts, ca;
+};
+
+class ImageSource {
+ public:
+  virtual ~ImageSource() = default;
+  // Returns the image that pods of this namespace get in place of one from a registry.
+  virtual std::optional<PushedImage> find_pushed(const std::string& namespace_,
+                                                 const oci::Name& name) = 0;
+  virtual bool has_registries() const = 0;
+  // Returns nothing if the cluster has no settings for this registry.
+  virtual std::optional<RegistryFiles> registry_files(const std::string& host) const = 0;
+};
+
+}  // namespace shoal::runtime
