@@ -1,20 +1,24 @@
-"""Pulls from a registry that needs a password, hangs or serves corrupt layers; garbage collection."""
+"""Pulls from a registry that needs a password, hangs or serves corrupt layers; mirrors; pushed images; garbage
+collection."""
 import base64
 import json
 import os
 import re
 import runpy
 import signal
+import ssl
 import threading
 from types import SimpleNamespace
 
 from suite import ContainerTest, main
+from harness.archives import Image, busybox_layer, write_archive
 from harness.containers import BUSYBOX, PODS, pod
 from harness.programs import ROOT
 from harness.waiting import until
 
 images = SimpleNamespace(**runpy.run_path(ROOT / "tools/images"))
 REGISTRY = "127.0.0.1:5001"
+CONFIGS = "/apis/shoal.dev/v1alpha1/imageconfigs"
 LOGIN = base64.b64encode(b"ann:s3cret").decode()
 
 
@@ -118,6 +122,66 @@ class Images(ContainerTest):
         self.assertEqual("fine\n", self.cluster.output(self.pod_of("other", "other")))
         self.cluster.api.call("DELETE", PODS + "/hangs")
         until("the pull cancelled", DifficultPull.abandoned.is_set)
+
+    def test_a_mirror_with_a_private_ca_and_a_password(self):
+        key, certificate = self.cluster.folder / "mirror.key", self.cluster.folder / "mirror.crt"
+        self.cluster.run(*"openssl req -x509 -newkey ed25519 -nodes -subj /CN=mirror".split(),
+                         "-addext", f"subjectAltName=IP:{self.address()}", "-keyout", key, "-out", certificate)
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        tls.load_cert_chain(certificate, key)
+        mirror = self.cluster.in_network(lambda: images.Registry(self.layout, "0.0.0.0:5002", DifficultPull))
+        mirror.socket = tls.wrap_socket(mirror.socket, server_side=True)
+        threading.Thread(target=mirror.serve_forever, daemon=True).start()
+        self.publish("private/mirrored", "private\n"), self.publish("mirrored", "short\n")
+        self.cluster.output(pod("needs-the-sandbox-image", "true"))
+        everything = {"host": "*", "mirrors": [f"https://{self.address()}:5002"], "mirrorsOnly": True}
+        self.cluster.api.call("POST", CONFIGS, {"metadata": {"name": "cluster"}, "spec": {"registries": [everything]}})
+        self.addCleanup(self.cluster.api.call, "DELETE", CONFIGS + "/cluster")
+        self.cluster.create(pod("untrusted", None, {"image": "far.example/mirrored:1"}))
+        self.cluster.wait_event("untrusted", "Failed", "unknown authority")
+        self.cluster.api.call("DELETE", PODS + "/untrusted")
+        registries = [{**everything, "ca": certificate.read_text()}]
+        self.cluster.api.call("PATCH", CONFIGS + "/cluster", {"spec": {"registries": registries}}, "application/merge-patch+json")
+        self.assertEqual("short\n", self.cluster.output(pod("mirrored", None, {"image": "mirrored:1"})))
+        self.cluster.create({"kind": "Secret", "metadata": {"name": "far"}, "type": "kubernetes.io/dockerconfigjson",
+                             "stringData": {".dockerconfigjson": json.dumps({"auths": {"far.example": {"auth": LOGIN}}})}})
+        app = {"image": "far.example/private/mirrored:1"}
+        self.assertEqual("private\n", self.cluster.output(pod("mirrored-private", None, app, imagePullSecrets=[{"name": "far"}])))
+
+    def address(self):
+        return self.cluster.api.get("/api/v1/nodes/n1")["status"]["addresses"][0]["address"]
+
+    def push(self, files, *words):
+        return self.cluster.shoal("push", write_archive(self.cluster.folder / "pushed.tar", files), *words).strip()
+
+    def test_a_pushed_image_replaces_the_registry(self):
+        old = self.push(Image(busybox_layer(), {"text": "old\n"}).docker_files("pushed"))
+        other = Image({"text": "other\n"}, architecture="s390x")
+        self.push(Image(busybox_layer(), {"text": "new\n"}).oci_files("pushed:latest", other))
+        self.cluster.create(pod("pushed-old", "cat /text; sleep 999", {"image": old, "imagePullPolicy": "Never"}))
+        self.assertEqual("new\n", self.cluster.output(pod("pushed-new", None, {"image": "pushed"})))
+        until("the old version", lambda: self.cluster.logs("pushed-old") == "old\n")
+
+    def test_a_tenant_cannot_get_the_pushed_image_of_another_one(self):
+        api, theirs = self.cluster.api, "/api/v1/namespaces/other"
+        api.call("POST", "/api/v1/namespaces", {"metadata": {"name": "other"}})
+        self.addCleanup(api.call, "DELETE", theirs)
+        secret = Image(busybox_layer(), {"text": "secret\n"})
+        self.push(secret.docker_files("theirs:1"), "-n", "other")
+        until("their pod", lambda: api.call("POST", theirs + "/pods", pod("app", app={"image": "theirs:1"})))
+        image_id = until("their container", lambda: api.get(theirs + "/pods/app")["status"],
+                         lambda status: status["phase"] == "Running")["containerStatuses"][0]["imageID"]
+        names = self.cluster.on_node("ctr -n k8s.io images ls -q").split()
+        inner = next(name for name in names if api.get(theirs)["metadata"]["uid"] in name)
+        for number, guess in enumerate(("theirs:1", image_id, image_id[7:15], inner)):
+            self.cluster.create(pod(f"guess-{number}", None, {"image": guess, "imagePullPolicy": "Never"}))
+            self.waiting(f"guess-{number}", "ErrImageNeverPull")
+        # containerd would reuse the unpacked layers that this image claims to have.
+        forged = Image(busybox_layer(), {"text": "anything"})
+        forged.config = secret.config
+        self.push(forged.oci_files("forged:1"), "-n", "default")
+        self.cluster.create(pod("forged", None, {"image": "forged:1"}))
+        self.cluster.wait_event("forged", "Failed", "wrong diff id")
 
     def test_unused_images_are_removed(self):
         self.cluster.create(pod("stays"))

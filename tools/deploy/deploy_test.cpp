@@ -1,0 +1,99 @@
+#include <gtest/gtest.h>
+
+#include "schema/base/golden/golden.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/codec/yaml/print.hpp"
+#include "tools/deploy/rollout.hpp"
+
+namespace shoal::deploy {
+namespace {
+
+// Answers each GET with the entry whose key the URL ends with. Time passes only in pauses.
+class Deploy : public testing::Test, public Clock {
+ protected:
+  MonoTime mono() const override { return now_; }
+  WallTime wall() const override { return {}; }
+
+  ClusterApi api() {
+    const auto send = [this](const std::string&, const std::string& url,
+                             const std::string&) -> ClusterApi::Answer {
+      for (const auto& [ending, answer] : answers_)
+        if (url.ends_with(ending)) return answer;
+      return Status(Code::not_found, "absent");
+    };
+    return {send, {}, [](const std::string&) {}, [this](Duration time) { now_ += time; }, this};
+  }
+  void answer(const std::string& ending, const std::string& text) {
+    answers_.insert_or_assign(ending, text);
+  }
+  void have_pod(const std::string& version, const std::string& status) {
+    answer("/deployments/app", R"({"spec": {"replicas": 1}})");
+    answer("%3Dapp",
+           R"({"items": [{"metadata": {"name": "p", "annotations": {"shoal.dev/deployed": ")" +
+               version + R"("}}, "status": {"containerStatuses": [)" + status + "]}}]}");
+  }
+  Status rollout() { return await_rollout(api(), app_, now_ + 300s); }
+
+  const std::string own_ =
+      R"("metadata": {"labels": {"app.kubernetes.io/managed-by": "shoal-deploy"}})";
+  Application app_{"app", "shop", "app:1", "app.example.com", 8080};
+  std::map<std::string, ClusterApi::Answer> answers_;
+  MonoTime now_;
+};
+
+TEST_F(Deploy, makes_ordinary_objects) {
+  app_.acme = true, app_.environment = {"A=b=c"}, app_.arguments = {"--fast"};
+  std::string text;
+  for (const Object& object : objects_of(app_)) text += "---\n" + yaml::print(object.content);
+  EXPECT_EQ(golden::check_text("testdata/objects.yaml", text), "");
+}
+
+TEST_F(Deploy, derives_a_valid_name_from_any_image) {
+  EXPECT_EQ(application_name(*oci::parse_name("r.example/team/my_app.v2:1")), "my-app-v2");
+  EXPECT_EQ(application_name(*oci::parse_name("2048")), "app-2048");
+}
+
+TEST_F(Deploy, uses_acme_unless_the_cluster_is_known_to_lack_it) {
+  answer("/ingresses", "{}");
+  ASSERT_TRUE(survey(api(), app_, {}).ok());
+  EXPECT_FALSE(app_.acme);
+  answers_.emplace("/shoal-acme", Status(Code::forbidden, "no"));
+  ASSERT_TRUE(survey(api(), app_, {}).ok());
+  EXPECT_TRUE(app_.acme);
+}
+
+TEST_F(Deploy, keeps_the_number_of_replicas) {
+  answer("/deployments/app", "{" + own_ + R"(, "spec": {"replicas": 7}})");
+  ASSERT_TRUE(survey(api(), app_, {.replicas = true}).ok());
+  EXPECT_EQ(app_.replicas, 2);
+  ASSERT_TRUE(survey(api(), app_, {}).ok());
+  EXPECT_EQ(app_.replicas, 7);
+}
+
+TEST_F(Deploy, replaces_neither_the_objects_nor_the_site_of_others) {
+  answer("/services/app", R"({"kind": "Service"})");
+  EXPECT_EQ(survey(api(), app_, {.name = true}).code(), Code::already_exists);
+  answers_.clear();
+  answer("/ingresses/app", "{" + own_ + R"(, "spec": {"rules": [{"host": "old.example.com"}]}})");
+  EXPECT_EQ(survey(api(), app_, {}).code(), Code::already_exists);
+  EXPECT_TRUE(survey(api(), app_, {.name = true}).ok());
+  answer("/ingresses", R"({"items": [{"spec": {"rules": [{"host": "app.example.com"}]}}]})");
+  EXPECT_EQ(survey(api(), app_, {.name = true}).code(), Code::already_exists);
+}
+
+TEST_F(Deploy, gives_up_early_only_if_its_own_pods_keep_failing) {
+  const std::string crashes = R"({"lastState": {"terminated": {"exitCode": 3}}})";
+  have_pod(app_.version(), crashes);
+  EXPECT_NE(rollout().message().find("exit code 3"), std::string::npos);
+  EXPECT_LT(now_, MonoTime(20s));
+  have_pod("earlier", crashes);
+  EXPECT_EQ(rollout().code(), Code::timeout);
+}
+
+TEST_F(Deploy, names_the_port_if_nothing_listens) {
+  have_pod(app_.version(), R"({"state": {"running": {}}})");
+  EXPECT_NE(rollout().message().find("on port 8080"), std::string::npos);
+}
+
+}  // namespace
+}  // namespace shoal::deploy

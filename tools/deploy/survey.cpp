@@ -1,0 +1,96 @@
+#include "tools/deploy/survey.hpp"
+
+#include <fmt/format.h>
+
+#include "node/images/rules/versions.hpp"
+#include "schema/base/json/parse.hpp"
+#include "tools/push/push.hpp"
+
+namespace shoal::deploy {
+namespace {
+
+Status check_existing(const json::Value& existing, Application& application, Chosen chosen) {
+  const std::string_view kind = value_at(existing, "kind").text_or_empty();
+  if (oci::member_of(value_at(existing, "metadata.labels"), manager_label) != manager_name)
+    return {Code::already_exists,
+            fmt::format("the {} {} exists, and `shoal deploy` has not created it. Choose another "
+                        "name with --app",
+                        kind, application.name)};
+  const json::Value& replicas = value_at(existing, "spec.replicas");
+  if (!chosen.replicas && replicas.is_integer() && replicas.integer() > 0)
+    application.replicas = int(replicas.integer());
+  for (const json::Value& rule : oci::list_of(value_at(existing, "spec"), "rules"))
+    if (const auto host = value_at(rule, "host").text_or_empty();
+        host != application.host && !chosen.name)
+      return {Code::already_exists,
+              fmt::format("the application {0} exists and serves {1}. To move it to {2}, add "
+                          "--app {0}; for a second application, choose another name with --app",
+                          application.name, host, application.host)};
+  return {};
+}
+
+// Ingresses of one namespace can share a host if their paths differ.
+bool takes_host(const json::Value& ingress, const Application& application) {
+  const bool is_near = value_at(ingress, "metadata.namespace") == application.namespace_;
+  if (is_near && value_at(ingress, "metadata.name") == application.name) return false;
+  for (const json::Value& rule : oci::list_of(value_at(ingress, "spec"), "rules")) {
+    if (value_at(rule, "host") != application.host) continue;
+    if (!is_near) return true;
+    for (const json::Value& path : oci::list_of(value_at(rule, "http"), "paths"))
+      if (value_at(path, "path") == "/") return true;
+  }
+  return false;
+}
+
+Status check_host(const ClusterApi& api, const Application& application) {
+  const std::string group = "/apis/networking.k8s.io/v1/";
+  auto list = get_object(api, group + "ingresses");
+  if (list.status().code() == Code::forbidden)
+    list = get_object(api, group + "namespaces/" + application.namespace_ + "/ingresses");
+  SHOAL_TRY(list);
+  for (const json::Value& ingress : oci::list_of(*list, "items"))
+    if (takes_host(ingress, application))
+      return {
+          Code::already_exists,
+          fmt::format("the Ingress {}/{} already serves {}. Delete it, or choose another --host",
+                      value_at(ingress, "metadata.namespace").text_or_empty(),
+                      value_at(ingress, "metadata.name").text_or_empty(), application.host)};
+  return {};
+}
+
+void pin_pushed_image(const ClusterApi& api, Application& application) {
+  const auto name = oci::parse_name(application.image);
+  if (!name.ok() || !name->digest.empty()) return;
+  // A user who may not list the images deploys the tag.
+  for (const auto& namespace_ : {application.namespace_, std::string(images::shared_namespace)}) {
+    const auto view = push::pushed_images(api, namespace_);
+    if (!view.ok()) return;
+    if (const auto version = images::find_pushed(*view, namespace_, *name))
+      return (void)(application.image = name->text() + "@" + version->spec.digest);
+  }
+}
+
+}  // namespace
+
+Result<json::Value> get_object(const ClusterApi& api, const std::string& url) {
+  const auto text = api.send("GET", url, "");
+  if (text.status().code() == Code::not_found) return json::Value();
+  SHOAL_TRY(text);
+  return json::parse(*text);
+}
+
+Status survey(const ClusterApi& api, Application& application, Chosen chosen) {
+  for (const Object& object : objects_of(application)) {
+    SHOAL_ASSIGN(const json::Value existing, get_object(api, object.path));
+    if (!existing.is_null()) SHOAL_TRY(check_existing(existing, application, chosen));
+  }
+  pin_pushed_image(api, application);
+  if (application.host.empty()) return {};
+  // Most tenants may not read the setting. Without ACME, the annotation only causes an Event.
+  const auto acme = get_object(api, "/api/v1/namespaces/kube-system/configmaps/shoal-acme");
+  if (acme.status().code() != Code::forbidden) SHOAL_TRY(acme);
+  application.acme = application.tls && (!acme.ok() || !acme->is_null());
+  return check_host(api, application);
+}
+
+}  // namespace shoal::deploy

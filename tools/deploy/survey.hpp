@@ -1,0 +1,24 @@
+#pragma once
+// Looks at the cluster before `shoal deploy` changes anything.
+
+#include "tools/deploy/application.hpp"
+#include "tools/push/cluster_api.hpp"
+
+namespace shoal::deploy {
+
+using push::ClusterApi;
+
+// Sends a GET. Returns a null value if the object does not exist.
+Result<json::Value> get_object(const ClusterApi& api, const std::string& url);
+
+// What the user has said explicitly.
+struct Chosen {
+  bool name = false, replicas = false;
+};
+
+// Completes the application: it uses ACME if the cluster does, keeps its number of replicas, and
+// names a pushed image by its digest, so that a new version starts a rollout. Fails if the objects
+// would replace those of somebody else, or if another Ingress has the host.
+Status survey(const ClusterApi& api, Application& application, Chosen chosen);
+
+}  // namespace shoal::deploy
