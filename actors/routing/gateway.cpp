@@ -88,13 +88,15 @@ Listener read_listener(const objects::View& view, const json::Value& from,
   const auto& allowed = at(from, "allowedRoutes");
   listener.routes_from = text_at(at(allowed, "namespaces"), "from", "Same");
   listener.namespaces = read_selector(at(at(allowed, "namespaces"), "selector"));
-  listener.allows_http_routes = list_at(allowed, "kinds").empty();
-  for (const auto& kind : list_at(allowed, "kinds")) {
-    if (text_at(kind, "group", gateway_group) == gateway_group &&
-        text_at(kind, "kind") == "HTTPRoute")
-      listener.allows_http_routes = true;
+  const auto& kinds = list_at(allowed, "kinds");
+  if (kinds.empty())
+    for (const auto* kind : route_kinds) listener.kinds.insert(kind->name);
+  for (const auto& kind : kinds) {
+    const auto* known = std::ranges::find(route_kinds, text_at(kind, "kind"), &RouteKind::name);
+    if (text_at(kind, "group", gateway_group) == gateway_group && known != std::end(route_kinds))
+      listener.kinds.insert((*known)->name);
     else
-      listener.other_kinds = {"InvalidRouteKinds", "Only HTTPRoutes are supported"};
+      listener.other_kinds = {"InvalidRouteKinds", "Only HTTPRoutes and GRPCRoutes are supported"};
   }
   if (listener.secure) listener.rejected = check_tls(at(from, "tls"));
   if (listener.secure && !listener.rejected)
@@ -137,6 +139,20 @@ std::vector<ResourcePtr> list_resources(const objects::View& view, std::string_v
     });
   std::ranges::stable_sort(all, {},
                            [](const auto& each) { return each->metadata.creationTimestamp; });
+  return all;
+}
+
+const RouteKind* find_route_kind(std::string_view plural) {
+  const auto* found = std::ranges::find(route_kinds, plural, &RouteKind::plural);
+  return found == std::end(route_kinds) ? nullptr : *found;
+}
+
+std::vector<std::pair<const RouteKind*, ResourcePtr>> list_routes(const objects::View& view) {
+  std::vector<std::pair<const RouteKind*, ResourcePtr>> all;
+  for (const auto* kind : route_kinds)
+    for (auto& route : list_resources(view, kind->plural)) all.emplace_back(kind, std::move(route));
+  std::ranges::stable_sort(
+      all, {}, [](const auto& each) { return each.second->metadata.creationTimestamp; });
   return all;
 }
 

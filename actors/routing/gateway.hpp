@@ -2,6 +2,8 @@
 // Reads Gateways and what they refer to. Users install the definitions of the Gateway API, so its
 // objects are JSON, and nothing here relies on their validation. Pure.
 
+#include <set>
+
 #include "schema/base/json/lookup.hpp"
 #include "schema/kinds/apiextensions/custom.hpp"
 #include "schema/model/walk/select.hpp"
@@ -20,6 +22,16 @@ ResourcePtr get_resource(const objects::View& view, std::string_view plural,
                          std::string_view namespace_, std::string_view name);
 std::vector<ResourcePtr> list_resources(const objects::View& view, std::string_view plural,
                                         std::string_view namespace_ = "");
+
+struct RouteKind {
+  std::string_view name, plural;
+};
+inline constexpr RouteKind http_routes{"HTTPRoute", "httproutes"};
+inline constexpr RouteKind grpc_routes{"GRPCRoute", "grpcroutes"};
+inline constexpr const RouteKind* route_kinds[] = {&http_routes, &grpc_routes};
+const RouteKind* find_route_kind(std::string_view plural);  // null for other resources
+// Returns the routes of all kinds, the oldest first.
+std::vector<std::pair<const RouteKind*, ResourcePtr>> list_routes(const objects::View& view);
 
 // Why a condition of the Gateway API is false.
 struct Problem {
@@ -47,7 +59,7 @@ struct Listener {
   Reference certificate;
   std::string routes_from;           // All, Same or Selector
   schema::LabelSelector namespaces;  // for Selector
-  bool allows_http_routes = false;
+  std::set<std::string_view> kinds;  // the names of the RouteKinds that it allows
   Problem rejected, other_kinds;
 
   bool is_served() const { return !rejected && !certificate.problem; }

@@ -57,17 +57,8 @@ class IngressReader {
         problems_(hosts.ingresses[ingress.namespace_ + "/" + ingress.name]) {}
 
   void add(const networking::IngressSpec& spec) {
-    Route fallback;
-    if (spec.defaultBackend) add_rule({Match::Type::fallback}, *spec.defaultBackend, fallback);
-    if (spec.rules.empty()) add_route("", fallback);
-    for (const auto& rule : spec.rules) {
-      Route route = fallback;
-      if (rule.http)
-        for (const auto& path : rule.http->paths)
-          add_rule({path.pathType == "Exact" ? Match::Type::exact : Match::Type::prefix, path.path},
-                   path.backend, route);
-      add_route(rule.host, std::move(route));
-    }
+    if (spec.rules.empty()) own_host("");
+    for (const auto& rule : spec.rules) own_host(rule.host);
     bool all_have_tls = false;  // a host keeps its first certificate
     for (const auto& tls : spec.tls) {
       for (const auto& name : tls.hosts) add_tls(name, tls.secretName);
@@ -89,26 +80,6 @@ class IngressReader {
     return host.ok() ? *host : nullptr;
   }
 
-  void add_rule(Match match, const networking::IngressBackend& backend, Route& route) {
-    const auto& service = backend.service;
-    if (!service) return problems_.push_back("Only Services are supported as backends");
-    // The paths of requests have no repeated slashes either.
-    const auto are_slashes = [](char a, char b) { return a == '/' && b == '/'; };
-    match.path.erase(std::ranges::unique(match.path, are_slashes).begin(), match.path.end());
-    if (match.type == Match::Type::prefix && match.path.ends_with('/')) match.path.pop_back();
-    const Backend to{.service = ingress_.namespace_ + "/" + service->name,
-                     .port_name = service->port.name,
-                     .port = service->port.number,
-                     .status_if_missing = 503};
-    route.push_back({{std::move(match)}, {to}});
-  }
-
-  void add_route(const std::string& name, Route route) {
-    if (auto* host = own_host(name); host && !route.empty())
-      host->ingress_routes.emplace_back(ingress_.namespace_,
-                                        std::make_shared<Route>(std::move(route)));
-  }
-
   void add_tls(const std::string& name, const std::string& secret) {
     if (name.empty()) return problems_.push_back("TLS needs a host name");
     if (secret.empty() && !may_issue_certificate(name))
@@ -122,25 +93,29 @@ class IngressReader {
   std::vector<std::string>& problems_;
 };
 
+bool uses(const Tls& tls, const Reference& secret) {
+  return tls.secret_namespace == secret.namespace_ && tls.secret == secret.name;
+}
+
 Status add_listener(Hosts& hosts, const meta::ObjectMeta& gateway, const Listener& listener) {
   SHOAL_ASSIGN(auto* host, claim(hosts, listener.host, gateway.namespace_));
   host->listeners.insert({listener.secure, listener.port});
   const auto& secret = listener.certificate;
   if (!listener.secure || secret.problem) return {};
   if (!host->tls) host->tls = tls_of(gateway, false, secret);
-  if (host->tls->secret_namespace == secret.namespace_ && host->tls->secret == secret.name)
-    return {};
+  // See add_route_certificates() for listeners without a host name.
+  if (listener.host.empty() || uses(*host->tls, secret)) return {};
   return {Code::conflict, "An older Ingress or listener has another certificate for this host"};
 }
 
-// A host name of an HTTPRoute that is attached to a listener without one.
+// A host name of a route that is attached to a listener without one.
 struct RouteHost {
   Seniority since;  // when both the route and the Gateway existed
   std::string name, gateway_namespace;
   auto operator<=>(const RouteHost&) const = default;
 };
 
-// `changed` takes the place of the stored Gateway or HTTPRoute with its uid. Namespace selectors
+// `changed` takes the place of the stored Gateway or route with its uid. Namespace selectors
 // count as matching. Otherwise, a new label could attach an old route, which would win by its age.
 std::set<RouteHost> route_hosts(const objects::View& view, const Resource* changed = nullptr) {
   const auto newest = [&](const ResourcePtr& stored) -> const Resource& {
@@ -168,12 +143,12 @@ std::set<RouteHost> route_hosts(const objects::View& view, const Resource* chang
       if (listener.routes_from == "Selector") listener.routes_from = "All";
   std::set<RouteHost> all;
   if (parents.gateways.empty()) return all;
-  for (const auto& route : list_resources(view, "httproutes")) {
-    const std::string key = routing_key("httproutes", route->metadata);
+  for (const auto& [kind, route] : list_routes(view)) {
+    const std::string key = routing_key(kind->plural, route->metadata);
     if (skips(key, route)) continue;
     const WorkMark mark = mark_of(key);
     const auto spec = json::parse_or_null(newest(route).spec.text());
-    for (const auto& parent : parents_of(view, parents, spec, route->metadata.namespace_)) {
+    for (const auto& parent : parents_of(view, parents, spec, route->metadata.namespace_, *kind)) {
       const auto created = route->metadata.creationTimestamp;
       const Seniority since{std::max(created, parent.gateway->since.served),
                             std::max(created, parent.gateway->since.created)};
@@ -188,7 +163,37 @@ std::set<RouteHost> route_hosts(const objects::View& view, const Resource* chang
 
 void reserve(Hosts& hosts, const RouteHost& wanted) {
   if (const auto host = claim(hosts, wanted.name, wanted.gateway_namespace); host.ok())
-    (*host)->of_http_route = true;
+    (*host)->of_route = true;
+}
+
+// The oldest listener without a host name has the certificate for unknown names. That of another
+// one applies to the host names of its routes, unless they have a certificate already.
+void add_route_certificates(const objects::View& view, Hosts& hosts) {
+  const auto any = hosts.all.find("");
+  if (any == hosts.all.end() || !any->second.tls) return;
+  const auto has_tls = [](const auto* entry) { return !entry->first.empty() && entry->second.tls; };
+  const objects::Quarantine quarantine(view, hosts_component);
+  for (const auto& [kind, route] : list_routes(view)) {
+    const std::string key = routing_key(kind->plural, route->metadata);
+    if (quarantine.skips(key)) continue;
+    const WorkMark mark = quarantine.mark(key);
+    const auto spec = json::parse_or_null(route->spec.text());
+    for (const auto& parent : parents_of(view, hosts, spec, route->metadata.namespace_, *kind)) {
+      for (const auto& [listener, names] : parent.listeners) {
+        const auto& secret = listener->certificate;
+        if (!listener->secure || !listener->host.empty() || !listener->is_served() ||
+            uses(*any->second.tls, secret))
+          continue;
+        for (const auto& name : names)
+          if (const auto host = hosts.all.find(name);
+              host != hosts.all.end() && host->second.namespace_ == parent.gateway->namespace_ &&
+              std::ranges::none_of(hosts.covering(name), has_tls))
+            host->second.tls = Tls{.secret_namespace = secret.namespace_,
+                                   .secret = secret.name,
+                                   .object_namespace = parent.gateway->namespace_};
+      }
+    }
+  }
 }
 
 // Reserves all hosts of the route for those of its parents that have one of these keys.
@@ -214,8 +219,8 @@ void reserve_for_quarantined_routes(const objects::View& view, const Resource& g
   if (quarantine.skipped().empty()) return;
   const auto served = read_gateway(view, gateway);
   if (!served) return;
-  for (const auto& route : list_resources(view, "httproutes")) {
-    if (!quarantine.skips(routing_key("httproutes", route->metadata))) continue;
+  for (const auto& [kind, route] : list_routes(view)) {
+    if (!quarantine.skips(routing_key(kind->plural, route->metadata))) continue;
     const bool is_local = route->metadata.namespace_ == gateway.metadata.namespace_;
     const auto may_attach = [&](const Listener& listener) {
       return listener.host.empty() && (is_local || listener.routes_from != "Same");
@@ -260,7 +265,9 @@ Hosts Hosts::build(const objects::View& view, const Hosts*) {
   if (const auto kind = view.find_stored_kind(gateway_group, "gateways"))
     view.each(*kind, "", collect);
   Hosts hosts;
-  const auto add = [&](const schema::Box& object) {
+  const auto add = [&](const objects::BoxPtr& box) {
+    const schema::Box& object = *box;
+    if (object.is<networking::Ingress>()) hosts.ingresses_by_age.push_back(box);
     const std::string key = key_of_host_owner(object);
     const bool with_rules = object.is<networking::Ingress>() && !routes.skips(key);
     const WorkMark mark = (with_rules ? routes : quarantine).mark(key);
@@ -270,10 +277,11 @@ Hosts Hosts::build(const objects::View& view, const Hosts*) {
   };
   auto next = by_age.begin();
   for (const auto& host : route_hosts(view)) {
-    for (; next != by_age.end() && next->first <= host.since; ++next) add(*next->second);
+    for (; next != by_age.end() && next->first <= host.since; ++next) add(next->second);
     reserve(hosts, host);
   }
-  for (; next != by_age.end(); ++next) add(*next->second);
+  for (; next != by_age.end(); ++next) add(next->second);
+  add_route_certificates(view, hosts);
   return hosts;
 }
 
@@ -295,7 +303,7 @@ std::vector<const Hosts::Entry*> Hosts::covering(const std::string& name) const 
   std::vector<const Entry*> entries;
   for (const auto& pattern : patterns_of(name)) {
     const auto found = all.find(pattern);
-    if (found != all.end() && (found->second.has_listener() || found->second.of_http_route ||
+    if (found != all.end() && (found->second.has_listener() || found->second.of_route ||
                                pattern.empty() || pattern == name || pattern == wildcard_of(name)))
       entries.push_back(&*found);
   }
@@ -336,14 +344,14 @@ std::string contested_host(const objects::View& view, std::string_view plural,
     for (const auto& host : route_hosts(view, &after.as<Resource>()))
       if (!known.contains(host)) reserve(by_namespace[host.gateway_namespace], host);
     // The listeners of a quarantined Gateway are unknown, so its release may attach any host.
-    if (plural == "httproutes")
+    if (find_route_kind(plural))
       reserve_for_parents(quarantine.skipped(), after.as<Resource>(), by_namespace);
     else if (before.as<Resource>().spec.text() != after.as<Resource>().spec.text())
       reserve_for_quarantined_routes(view, after.as<Resource>(), by_namespace);
     for (const auto& [namespace_, hosts] : by_namespace)
       if (auto host = overlapping_host(view, hosts); !host.empty()) return host;
   }
-  if (plural == "httproutes") return "";
+  if (find_route_kind(plural)) return "";
   Hosts old, added;
   // Reading a quarantined object would crash the update that repairs it.
   const std::string key = key_of_host_owner(before);

@@ -1,6 +1,6 @@
 #pragma once
 // Hosts combines all Ingresses and Gateways that shoal serves. Get it with Hosts::of(). A host
-// name belongs to the namespace of the oldest object that uses it. An HTTPRoute counts for the
+// name belongs to the namespace of the oldest object that uses it. A route counts for the
 // namespace of its Gateway. Pure.
 
 #include <map>
@@ -27,10 +27,8 @@ struct Tls {
 struct Host {
   std::string namespace_;  // empty for the host without a name, which all namespaces share
   std::set<ListenerPort> listeners;
-  bool of_http_route = false;
+  bool of_route = false;
   std::optional<Tls> tls;
-  // By namespace, the oldest first.
-  std::vector<std::pair<std::string, std::shared_ptr<const Route>>> ingress_routes;
 
   bool has_listener() const { return !listeners.empty(); }
 };
@@ -42,6 +40,7 @@ struct Hosts {
                                                  "gateway.networking.k8s.io/gatewayclasses/",
                                                  "gateway.networking.k8s.io/referencegrants/",
                                                  "gateway.networking.k8s.io/httproutes/",
+                                                 "gateway.networking.k8s.io/grpcroutes/",
                                                  "/namespaces/",
                                                  objects::quarantines_prefix};
   static std::shared_ptr<const Hosts> of(const objects::View& view);  // cached
@@ -50,15 +49,16 @@ struct Hosts {
   void add(const objects::View& view, const schema::Box& object);
 
   // Returns the entries that cover a name, the most specific one first. The wildcard of an Ingress
-  // stands for one label, that of a Gateway or an HTTPRoute for any number.
+  // stands for one label, that of a Gateway or a route for any number.
   using Entry = std::pair<const std::string, Host>;
   std::vector<const Entry*> covering(const std::string& name) const;
   std::string owner_of(const std::string& name) const;  // empty: the name is free
 
   std::map<std::string, Host> all;  // by name or wildcard; "": any name
-  // By namespace/name. For an Ingress: its parts that have no effect, and why.
+  // By namespace/name. For an Ingress: its hosts and certificates that have no effect, and why.
   std::map<std::string, std::vector<std::string>> ingresses;
   std::map<std::string, Gateway> gateways;
+  std::vector<objects::BoxPtr> ingresses_by_age;
 };
 
 // Returns "a.b.c", "*.b.c", "*.c" and "" for "a.b.c".
@@ -68,7 +68,7 @@ std::string wildcard_of(const std::string& host);
 // False for names that could also stand for an API server, a node or a Service.
 bool may_issue_certificate(const std::string& host);
 
-// Returns a host that this update of an Ingress, a Gateway or an HTTPRoute adds, and that overlaps
+// Returns a host that this update of an Ingress, a Gateway or a route adds, and that overlaps
 // with one of another namespace. Empty if there is none.
 std::string contested_host(const objects::View& view, std::string_view plural,
                            const schema::Box& before, const schema::Box& after);

@@ -1,7 +1,5 @@
 #include "actors/routing/http_route.hpp"
 
-#include <re2/re2.h>
-
 #include <algorithm>
 
 #include "schema/base/text.hpp"
@@ -11,8 +9,6 @@ namespace shoal::routing {
 namespace {
 
 constexpr int64_t weight_max = 1'000'000;
-constexpr size_t route_patterns_max = 128, pattern_length_max = 4096, pattern_bytes_max = 64 << 10;
-constexpr size_t namespace_patterns_max = 512;
 
 Status unsupported(const std::string& what) {
   return {Code::invalid, what + " is not supported"};
@@ -23,83 +19,77 @@ bool is_printable(std::string_view text, std::string_view forbidden = "") {
          std::ranges::all_of(text, [](uint8_t c) { return c >= ' ' && c != 0x7f; });
 }
 
-Pattern compile(const std::string& text) {
-  // Unicode classes are slow to parse, and have no use for bytes.
-  if (text.find("\\p") != text.npos || text.find("\\P") != text.npos) return nullptr;
-  RE2::Options options(RE2::Quiet);
-  options.set_max_mem(pattern_bytes_max);
-  // A dot matches any byte. Otherwise, %0a or %ff would let a request bypass the rule.
-  options.set_encoding(RE2::Options::EncodingLatin1);
-  options.set_dot_nl(true);
-  const auto regex = std::make_shared<const RE2>(text, options);
-  if (!regex->ok()) return nullptr;
-  return [regex](std::string_view given) {
-    return RE2::FullMatch({given.data(), given.size()}, *regex);
-  };
-}
-
-// Stands in for a regular expression that cannot be compiled. It accepts every path that begins
-// with the literal start of the expression: "/admin/" for "/admin/(?!login).*".
-Pattern possible_paths(std::string text) {
-  if (text.starts_with('^')) text.erase(0, 1);
-  size_t end = std::min(text.find_first_of("\\.[]()|^$+*?{"), text.size());
-  if (end > 0 && std::string_view("*?{").find(text[end]) != text.npos) --end;  // it is optional
-  int depth = 0;
-  for (size_t i = 0; i < text.size(); i += text[i] == '\\' ? 2 : 1) {
-    depth += (text[i] == '(') - (text[i] == ')');
-    if (text[i] == '|' && depth <= 0) end = 0;  // an alternative may begin with anything
-  }
-  return [start = text.substr(0, end)](std::string_view path) { return path.starts_with(start); };
-}
-
-struct PatternUse {
-  Patterns& all;
-  size_t& in_namespace;
-  size_t in_route = 0;
-};
-
-Status compile_pattern(const json::Value& match, PatternUse& use, Pattern& pattern) {
-  const auto type = text_at(match, "type"), text = text_at(match, "value");
+Status compile_pattern(const std::string& type, const std::string& text, PatternCompiler& patterns,
+                       Pattern& pattern) {
   if (type != "RegularExpression") return unsupported("the match type " + type);
-  if (++use.in_route > route_patterns_max || text.size() > pattern_length_max)
-    return {Code::invalid, "the regular expressions are too many or too long"};
-  if (++use.in_namespace > namespace_patterns_max)
-    return {Code::invalid, "the routes of this namespace have too many regular expressions"};
-  auto& compiled = use.all.compiled;
-  compiled.insert(use.all.reusable.extract(text));
-  if (!compiled.contains(text)) compiled[text] = compile(text);
-  pattern = compiled[text];
-  if (pattern) return {};
-  return {Code::invalid, "the regular expression " + text + " is too large or not valid for RE2"};
+  SHOAL_ASSIGN(pattern, patterns.compile(text));
+  return {};
 }
 
-Status add_match(const json::Value& from, PatternUse& patterns, Rule& rule) {
-  const auto type = text_at(at(from, "path"), "type", "PathPrefix");
-  Match match{.type = Match::Type::pattern, .method = text_at(from, "method")};
-  Status status;
+Status read_path(const json::Value& from, PatternCompiler& patterns, Match& match) {
+  const auto type = text_at(from, "type", "PathPrefix"), value = text_at(from, "value", "/");
   if (type == "Exact" || type == "PathPrefix") {
     match.type = type == "Exact" ? Match::Type::exact : Match::Type::prefix;
-    match.path = decoded_path(text_at(at(from, "path"), "value", "/"));
+    match.path = decoded_path(value);
     if (type != "Exact" && match.path.ends_with('/')) match.path.pop_back();
-  } else {
-    status = compile_pattern(at(from, "path"), patterns, match.pattern);
-    if (!status.ok()) match.pattern = possible_paths(text_at(at(from, "path"), "value"));
-    if (rule.url.only_prefix) status = unsupported("ReplacePrefixMatch with a regular expression");
+    return {};
   }
-  for (const bool headers : {true, false}) {
-    auto& fields = headers ? match.headers : match.query;
-    for (const auto& each : list_at(from, headers ? "headers" : "queryParams")) {
-      const auto name = headers ? to_lower(text_at(each, "name")) : text_at(each, "name");
-      if (std::ranges::count(fields, name, &FieldMatch::name) > 0) continue;
-      auto& field = fields.emplace_back(FieldMatch{name});
-      if (text_at(each, "type", "Exact") == "Exact")
-        field.value = text_at(each, "value");
-      else if (Status compiled = compile_pattern(each, patterns, field.pattern); !compiled.ok())
-        status = compiled;
-    }
+  match.type = Match::Type::pattern;
+  match.pattern = possible_paths(value);
+  return compile_pattern(type, value, patterns, match.pattern);
+}
+
+// The path of a gRPC request is /SERVICE/METHOD.
+Status read_grpc_method(const json::Value& from, PatternCompiler& patterns, Match& match) {
+  // A GRPCRoute must not take the other requests of a host from its HTTPRoutes.
+  match.headers.push_back({.name = "content-type", .pattern = starting_with("application/grpc")});
+  const auto type = text_at(from, "type", "Exact");
+  const auto service = text_at(from, "service"), method = text_at(from, "method");
+  if (service.empty() && method.empty()) return {};
+  if (type == "Exact" && !service.empty()) {
+    match.type = method.empty() ? Match::Type::prefix : Match::Type::exact;
+    match.path = "/" + service + (method.empty() ? "" : "/" + method);
+    return {};
   }
-  rule.matches.push_back(std::move(match));
+  match.path = "/" + service;  // a longer service ranks higher
+  const auto part = [&](const std::string& text) -> std::string {
+    return text.empty() ? "[^/]+"
+                        : "(?:" + (type == "Exact" ? quoted_for_pattern(text) : text) + ")";
+  };
+  match.pattern = possible_paths("/" + service);
+  return compile_pattern(type == "Exact" ? "RegularExpression" : type,
+                         "/" + part(service) + "/" + part(method), patterns, match.pattern);
+}
+
+Status read_fields(const json::Array& from, bool headers, PatternCompiler& patterns,
+                   std::vector<FieldMatch>& fields) {
+  Status status;
+  std::set<std::string> seen;
+  for (const auto& each : from) {
+    const auto name = headers ? to_lower(text_at(each, "name")) : text_at(each, "name");
+    if (!seen.insert(name).second) continue;
+    auto& field = fields.emplace_back(FieldMatch{name});
+    const auto type = text_at(each, "type", "Exact"), value = text_at(each, "value");
+    if (type == "Exact")
+      field.value = value;
+    else if (Status compiled = compile_pattern(type, value, patterns, field.pattern);
+             !compiled.ok())
+      status = compiled;
+  }
   return status;
+}
+
+Status add_match(const json::Value& from, bool grpc, PatternCompiler& patterns, Rule& rule) {
+  Match& match = rule.matches.emplace_back();
+  if (!grpc) match.method = text_at(from, "method");
+  const Status parts[] = {grpc ? read_grpc_method(at(from, "method"), patterns, match)
+                               : read_path(at(from, "path"), patterns, match),
+                          read_fields(list_at(from, "headers"), true, patterns, match.headers),
+                          read_fields(list_at(from, "queryParams"), false, patterns, match.query)};
+  for (const auto& part : parts) SHOAL_TRY(part);
+  if (rule.url.only_prefix && match.pattern)
+    return unsupported("ReplacePrefixMatch with a regular expression");
+  return {};
 }
 
 Status read_header_changes(const json::Value& from, HeaderChanges& changes) {
@@ -156,7 +146,8 @@ Status read_filters(const json::Value& owner, HeaderChanges& request, HeaderChan
 
 // Reads everything except the matches.
 Result<Rule> read_action(const objects::View& view, const json::Value& from,
-                         const std::string& namespace_, Problem& unresolved) {
+                         const std::string& namespace_, const RouteKind& kind,
+                         Problem& unresolved) {
   const auto other =
       unknown_member(from, {"name", "matches", "filters", "backendRefs", "timeouts"});
   if (!other.empty()) return unsupported("the field " + other);
@@ -168,7 +159,7 @@ Result<Rule> read_action(const objects::View& view, const json::Value& from,
     if (limit > 0s && (rule.timeout == 0s || limit < rule.timeout)) rule.timeout = limit;
   }
   for (const auto& each : list_at(from, "backendRefs")) {
-    const auto service = resolve(view, each, "Service", "HTTPRoute", namespace_);
+    const auto service = resolve(view, each, "Service", std::string(kind.name), namespace_);
     if (!unresolved) unresolved = service.problem;
     auto& backend = rule.backends.emplace_back();
     if (!service.problem) backend.service = service.namespace_ + "/" + service.name;
@@ -179,10 +170,19 @@ Result<Rule> read_action(const objects::View& view, const json::Value& from,
   return rule;
 }
 
+// Clients see status 503 as UNAVAILABLE, which the Gateway API prescribes for invalid backends.
+void use_grpc(Rule& rule) {
+  rule.status_without_backend = 503;
+  for (auto& backend : rule.backends) {
+    backend.http2 = true;
+    backend.status_if_missing = 503;
+  }
+}
+
 bool allows(const objects::View& view, const Gateway& gateway, const Listener& listener,
-            const std::string& namespace_) {
+            const std::string& namespace_, const RouteKind& kind) {
   const auto& from = listener.routes_from;
-  if (listener.rejected || !listener.allows_http_routes) return false;
+  if (listener.rejected || !listener.kinds.contains(kind.name)) return false;
   if (from != "Selector")
     return from == "All" || (from == "Same" && namespace_ == gateway.namespace_);
   const auto object = view.get<core::Namespace>("", namespace_);
@@ -207,18 +207,23 @@ std::vector<std::string> common_hosts(const Listener& listener, const json::Arra
 }  // namespace
 
 HttpRoute read_http_route(const objects::View& view, const json::Value& spec,
-                          const std::string& namespace_, Patterns& patterns) {
+                          const std::string& namespace_, Patterns& patterns,
+                          const RouteKind& kind) {
   HttpRoute route;
-  PatternUse use{patterns, patterns.count_by_namespace[namespace_]};
+  PatternCompiler compiler(patterns, namespace_);
+  const bool grpc = &kind == &grpc_routes;
+  const json::Array match_all(1);
   for (const auto& from : list_at(spec, "rules")) {
-    auto action = read_action(view, from, namespace_, route.unresolved);
+    auto action = read_action(view, from, namespace_, kind, route.unresolved);
     Status status = action.status();
     Rule rule = action.ok() ? std::move(*action) : Rule();
-    for (const auto& match : list_at(from, "matches"))
-      if (Status added = add_match(match, use, rule); !added.ok()) status = added;
-    if (list_at(from, "matches").empty()) rule.matches.emplace_back();
+    const auto& matches = list_at(from, "matches");
+    for (const auto& match : matches.empty() ? match_all : matches)
+      if (Status added = add_match(match, grpc, compiler, rule); !added.ok()) status = added;
     route.supported_rules += status.ok();
     if (!status.ok()) rule = {std::move(rule.matches)};
+    if (grpc) use_grpc(rule);
+    rule.namespace_ = namespace_;
     // The Gateway API prescribes the first words.
     if (!status.ok() && !route.unsupported)
       route.unsupported = {
@@ -230,7 +235,8 @@ HttpRoute read_http_route(const objects::View& view, const json::Value& spec,
 }
 
 std::vector<Parent> parents_of(const objects::View& view, const Hosts& hosts,
-                               const json::Value& spec, const std::string& namespace_) {
+                               const json::Value& spec, const std::string& namespace_,
+                               const RouteKind& kind) {
   std::vector<Parent> parents;
   for (const auto& to : list_at(spec, "parentRefs")) {
     const auto found =
@@ -245,7 +251,7 @@ std::vector<Parent> parents_of(const objects::View& view, const Hosts& hosts,
           integer_at(to, "port", listener.port) != listener.port)
         continue;
       named = true;
-      if (!allows(view, found->second, listener, namespace_)) continue;
+      if (!allows(view, found->second, listener, namespace_, kind)) continue;
       allowed = true;
       if (auto common = common_hosts(listener, list_at(spec, "hostnames")); !common.empty())
         parent.listeners.emplace_back(&listener, std::move(common));
@@ -253,8 +259,9 @@ std::vector<Parent> parents_of(const objects::View& view, const Hosts& hosts,
     if (!named)
       parent.rejected = {"NoMatchingParent", "The Gateway has no listener with this name and port"};
     else if (!allowed)
-      parent.rejected = {"NotAllowedByListeners",
-                         "No accepted listener allows HTTPRoutes of this namespace"};
+      parent.rejected = {
+          "NotAllowedByListeners",
+          "No accepted listener allows " + std::string(kind.name) + "s of this namespace"};
     else if (parent.listeners.empty())
       parent.rejected = {"NoMatchingListenerHostname", "No listener has a host of this route"};
     parents.push_back(std::move(parent));

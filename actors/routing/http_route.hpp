@@ -1,15 +1,9 @@
 #pragma once
-// Reads HTTPRoutes, and finds the listeners that they attach to. Pure.
+// Reads HTTPRoutes and GRPCRoutes, and finds the listeners that they attach to. Pure.
 
 #include "actors/routing/hosts.hpp"
 
 namespace shoal::routing {
-
-// The regular expressions of the routes that have been read so far.
-struct Patterns {
-  std::map<std::string, Pattern> compiled, reusable;  // by their text; null: not valid
-  std::map<std::string, size_t> count_by_namespace;
-};
 
 struct HttpRoute {
   // A rule with anything that is unsupported has no backends, so that requests cannot bypass a
@@ -20,7 +14,8 @@ struct HttpRoute {
   Problem unsupported, unresolved;  // the first of each
 };
 HttpRoute read_http_route(const objects::View& view, const json::Value& spec,
-                          const std::string& namespace_, Patterns& patterns);
+                          const std::string& namespace_, Patterns& patterns,
+                          const RouteKind& kind = http_routes);
 
 // A parentRef that names a Gateway of shoal. Its pointers point into the Hosts.
 struct Parent {
@@ -31,6 +26,7 @@ struct Parent {
   Problem rejected;
 };
 std::vector<Parent> parents_of(const objects::View& view, const Hosts& hosts,
-                               const json::Value& spec, const std::string& namespace_);
+                               const json::Value& spec, const std::string& namespace_,
+                               const RouteKind& kind);
 
 }  // namespace shoal::routing

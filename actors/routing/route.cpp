@@ -29,7 +29,7 @@ bool has_all(std::span<const Field> given, const std::vector<FieldMatch>& wanted
   return std::ranges::all_of(wanted, [&](const FieldMatch& field) {
     const auto found = std::ranges::find(given, field.name, &Field::first);
     return found != given.end() && (!field.value || found->second == *field.value) &&
-           (!field.pattern || field.pattern(found->second));
+           (!field.pattern || field.pattern.matches(found->second));
   });
 }
 
@@ -37,7 +37,7 @@ bool has_all(std::span<const Field> given, const std::vector<FieldMatch>& wanted
 
 bool Match::accepts(const Request& request, std::string_view given) const {
   const bool same_path =
-      pattern ? pattern(given)
+      pattern ? pattern.matches(given)
               : given == path ||
                     (type != Type::exact && given.starts_with(path) && given[path.size()] == '/');
   return same_path && (method.empty() || method == request.method) &&
@@ -51,44 +51,11 @@ bool Match::precedes(const Match& other) const {
   return rank(*this) > rank(other);
 }
 
-const Backend* Rule::backend_for(uint64_t random) const {
-  uint64_t total = 0, passed = 0;
-  for (const auto& backend : backends) total += backend.weight;
-  for (const auto& backend : backends)
-    if (total > 0 && random % total < (passed += backend.weight)) return &backend;
-  return nullptr;
-}
-
 std::string decoded_path(std::string_view target) {
   std::string path;
   for (auto rest = target.substr(0, target.find('?')); !rest.empty();)
     path += take_path_character(rest);
   return path;
-}
-
-std::string changed_target(const UrlChange& change, const Match& match, std::string_view target) {
-  if (!change.path) return std::string(target);
-  std::string out = *change.path;
-  if (change.only_prefix) {
-    for (size_t i = 0; i < match.path.size(); ++i) take_path_character(target);
-    if (out.ends_with('/')) out.pop_back();
-  } else {
-    target.remove_prefix(std::min(target.find('?'), target.size()));
-  }
-  out += target;
-  return out.starts_with('/') ? out : "/" + out;
-}
-
-std::string redirect_location(const UrlChange& change, const Match& match, const Request& request,
-                              int64_t own_port) {
-  const std::string scheme = !change.scheme.empty() ? change.scheme
-                             : request.port.secure  ? "https"
-                                                    : "http";
-  const int64_t port = change.port == 0 && change.scheme.empty() ? own_port : change.port;
-  const bool implied = port == 0 || port == (scheme == "https" ? 443 : 80);
-  return scheme + "://" + (change.host.empty() ? request.host : change.host) +
-         (implied ? "" : ":" + std::to_string(port)) +
-         changed_target(change, match, request.target);
 }
 
 }  // namespace shoal::routing

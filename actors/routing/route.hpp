@@ -1,13 +1,15 @@
 #pragma once
-// Route is the common form of an HTTPRoute and of the paths of one host of an Ingress. Pure.
+// Route is the common form of an HTTPRoute, a GRPCRoute and the paths of one host of an Ingress.
+// Pure.
 
-#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
 #include <string>
 #include <vector>
 
+#include "actors/routing/access.hpp"
+#include "actors/routing/pattern.hpp"
 #include "schema/base/time.hpp"
 
 namespace shoal::routing {
@@ -33,13 +35,10 @@ struct Request {
   std::span<const Field> headers, query;
 };
 
-// Whether a regular expression matches the whole text. Thread safe.
-using Pattern = std::function<bool(std::string_view)>;
-
 struct FieldMatch {
   std::string name;
   std::optional<std::string> value;  // nothing: any
-  Pattern pattern;                   // null: any
+  Pattern pattern;                   // empty: any
 };
 
 struct Match {
@@ -47,7 +46,7 @@ struct Match {
   std::string path;    // decoded; a prefix has no final slash
   std::string method;  // empty: any
   std::vector<FieldMatch> headers, query;
-  Pattern pattern;  // for Type::pattern, instead of `path`
+  Pattern pattern;  // if set, it decides, and `type` and `path` only rank the match
 
   bool accepts(const Request& request, std::string_view decoded_path) const;
   bool precedes(const Match& other) const;
@@ -65,6 +64,9 @@ struct Backend {
   uint32_t weight = 1;
   int status_if_missing = 500;  // if the Service or its port does not exist
   HeaderChanges request, response;
+  // A Service port with the appProtocol kubernetes.io/h2c also gets HTTP/2.
+  bool http2 = false;
+  bool tls = false;  // the certificate of the backend is not verified
 };
 
 // A redirect or a rewrite. Empty members leave their part of the URL as it is.
@@ -74,6 +76,9 @@ struct UrlChange {
   int64_t port = 0;
   std::optional<std::string> path;
   bool only_prefix = false;  // `path` replaces the prefix that has matched
+  // `path` may contain $1 to $9, which stand for the groups of the match's pattern.
+  bool with_groups = false;
+  std::string location;  // if set, the whole URL of a redirect; printable, without spaces
 };
 
 struct Rule {
@@ -82,19 +87,16 @@ struct Rule {
   HeaderChanges request, response;
   UrlChange url;
   Duration timeout{};  // zero: none
-
-  // Chooses by weight. Returns null if no backend has any.
-  const Backend* backend_for(uint64_t random) const;
+  int status_without_backend = 500;
+  std::shared_ptr<const Access> access;  // null: the rule is public
+  // From annotations of an Ingress. Nothing: Table::redirects_to_https() decides for the host.
+  std::optional<bool> redirects_to_https;
+  std::string namespace_, object;  // of the Ingress or route; `object` is namespace/name
 };
 
 using Route = std::vector<Rule>;
 
 // Decodes %XX, keeps invalid escapes, and merges slashes.
 std::string decoded_path(std::string_view target);
-// `match` must accept the target. The query and the encoding of the remaining path are kept.
-std::string changed_target(const UrlChange& change, const Match& match, std::string_view target);
-// `own_port` is the one that the client has used, or 0 for the default of its scheme.
-std::string redirect_location(const UrlChange& change, const Match& match, const Request& request,
-                              int64_t own_port);
 
 }  // namespace shoal::routing

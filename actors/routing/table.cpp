@@ -16,23 +16,26 @@ Table Table::build(const objects::View& view, const Table* previous) {
   table.hosts_ = Hosts::of(view);
   if (previous) table.patterns_.reusable = previous->patterns_.compiled;
   const objects::Quarantine hosts(view, hosts_component), routes(view, routes_component);
-  for (const auto& route : list_resources(view, "httproutes")) {
-    const std::string key = routing_key("httproutes", route->metadata);
+  table.ingresses_ = read_ingress_routes(view, *table.hosts_, table.patterns_);
+  for (const auto& [kind, route] : list_routes(view)) {
+    const std::string key = routing_key(kind->plural, route->metadata);
     if (hosts.skips(key) || routes.skips(key)) continue;
     const WorkMark mark = routes.mark(key);
-    table.add(view, *route);
+    table.add(view, *kind, *route);
   }
   table.patterns_.reusable.clear();
   return table;
 }
 
-void Table::add(const objects::View& view, const Resource& object) {
+void Table::add(const objects::View& view, const RouteKind& kind, const Resource& object) {
   const auto spec = json::parse_or_null(object.spec.text());
-  const auto parents = parents_of(view, *hosts_, spec, object.metadata.namespace_);
+  const auto parents = parents_of(view, *hosts_, spec, object.metadata.namespace_, kind);
   if (parents.empty()) return;
-  const auto read = std::make_shared<const HttpRoute>(
-      read_http_route(view, spec, object.metadata.namespace_, patterns_));
-  http_routes_[object.metadata.namespace_ + "/" + object.metadata.name] = read;
+  const auto read = std::make_shared<HttpRoute>(
+      read_http_route(view, spec, object.metadata.namespace_, patterns_, kind));
+  const std::string id = object.metadata.namespace_ + "/" + object.metadata.name;
+  for (auto& rule : read->rules) rule.object = id;
+  by_id_[{kind.name, id}] = read;
   const std::shared_ptr<const Route> route(read, &read->rules);
   std::set<const Listener*> seen;
   for (const auto& parent : parents) {
@@ -49,39 +52,65 @@ void Table::add(const objects::View& view, const Resource& object) {
 
 Table::Found Table::find(const Request& request) const {
   const auto path = decoded_path(request.target);
-  const auto entries = hosts_->covering(request.host);
-  Found best;
-  const auto consider = [&](const Routes& routes) {
-    const auto& owner = entries[0]->second.namespace_;
-    for (const auto& [namespace_, route] : routes) {
-      // A host must not lead to another namespace, which would get its cookies.
-      if (!owner.empty() && namespace_ != owner) continue;
-      for (const auto& rule : *route)
-        for (const auto& match : rule.matches)
-          if ((!best.match || match.precedes(*best.match)) && match.accepts(request, path))
-            best = {&rule, &match};
-    }
-  };
-  for (const auto* entry : entries) {
-    const auto& [name, host] = *entry;
-    const bool listens = host.listeners.contains(request.port);
-    if (listens)
-      for (const auto& pattern : patterns_of(request.host))
-        if (const auto found = routes_.find({request.port, name, pattern});
-            !best.rule && found != routes_.end())
-          consider(found->second);
-    const bool has_ingress = request.port.is_standard() && !host.ingress_routes.empty();
-    if (has_ingress && (!name.starts_with('*') || name == wildcard_of(request.host)))
-      consider(host.ingress_routes);
-    if (listens || has_ingress) break;
-  }
-  return best;
+  for (const Found& each : candidates(request.port, request.host))
+    if (each.match->accepts(request, path)) return each;
+  return {};
 }
 
-const HttpRoute& Table::http_route(const std::string& id) const {
+std::vector<Table::Found> Table::candidates(ListenerPort port, const std::string& name) const {
+  const auto entries = hosts_->covering(name);
+  std::vector<Found> all;
+  const auto add = [&](const Routes& routes) {
+    const auto& owner = entries[0]->second.namespace_;
+    for (const auto& [namespace_, route] : routes)
+      // A host must not lead to another namespace, which would get its cookies.
+      if (owner.empty() || namespace_ == owner)
+        for (const auto& rule : *route)
+          for (const auto& match : rule.matches) all.push_back({&rule, &match});
+  };
+  auto patterns = patterns_of(name);
+  patterns.erase(std::ranges::unique(patterns).begin(), patterns.end());
+  for (const auto* entry : entries) {
+    const auto& key = entry->first;
+    const bool listens = entry->second.listeners.contains(port);
+    const auto ingresses = ingresses_.by_host.find(key);
+    const bool has_ingress = port.is_standard() && ingresses != ingresses_.by_host.end();
+    if (!listens && !has_ingress) continue;
+    // Routes with a more specific host name come first, whatever their paths are.
+    for (const auto& pattern : patterns) {
+      const auto start = std::ssize(all);
+      if (const auto found = routes_.find({port, key, pattern}); listens && found != routes_.end())
+        add(found->second);
+      if (has_ingress && pattern == key && (!key.starts_with('*') || key == wildcard_of(name)))
+        add(ingresses->second);
+      std::stable_sort(all.begin() + start, all.end(),
+                       [](const Found& a, const Found& b) { return a.match->precedes(*b.match); });
+    }
+    break;
+  }
+  return all;
+}
+
+std::set<std::string> Table::distinct_hosts() const {
+  std::set<std::string> all{""};
+  const auto add = [&](const std::string& name) {
+    all.insert(name);
+    if (name.starts_with("*.")) all.insert("*." + name);
+  };
+  for (const auto& [name, host] : hosts_->all) add(name);
+  for (const auto& [key, routes] : routes_) add(std::get<2>(key));
+  return all;
+}
+
+const HttpRoute& Table::route(const RouteKind& kind, const std::string& id) const {
   static const HttpRoute skipped{.unsupported = {"Quarantined", "The route is quarantined"}};
-  const auto found = http_routes_.find(id);
-  return found == http_routes_.end() ? skipped : *found->second;
+  const auto found = by_id_.find({kind.name, id});
+  return found == by_id_.end() ? skipped : *found->second;
+}
+
+IngressReport Table::ingress_report(const std::string& id) const {
+  const auto found = ingresses_.reports.find(id);
+  return found == ingresses_.reports.end() ? IngressReport() : found->second;
 }
 
 const Hosts::Entry* Table::find_tls(const std::string& host) const {
@@ -94,8 +123,9 @@ bool Table::redirects_to_https(const std::string& host) const {
   const auto* entry = find_tls(host);
   if (!entry || !entry->second.tls->of_ingress) return false;
   const auto entries = hosts_->covering(host);
-  const auto* closest = *std::ranges::find_if(entries, [](const Hosts::Entry* each) {
-    return each->second.has_listener() || each->second.tls || !each->second.ingress_routes.empty();
+  const auto* closest = *std::ranges::find_if(entries, [&](const Hosts::Entry* each) {
+    return each->second.has_listener() || each->second.tls ||
+           ingresses_.by_host.contains(each->first);
   });
   return entries[0]->second.namespace_ == entry->second.namespace_ &&
          !closest->second.listeners.contains({.secure = false});

@@ -1,8 +1,9 @@
 #pragma once
-// Table finds the rule for a request among all Ingresses and HTTPRoutes. Get it with
+// Table finds the rule for a request among all Ingresses and routes. Get it with
 // Table::of(). Immutable; pure.
 
 #include "actors/routing/http_route.hpp"
+#include "actors/routing/ingress_routes.hpp"
 
 namespace shoal::routing {
 
@@ -18,25 +19,31 @@ class Table {
     const Match* match = nullptr;
   };
   Found find(const Request& request) const;
+  // Returns the matches that apply to a host. The first one that accepts a request wins.
+  std::vector<Found> candidates(ListenerPort port, const std::string& host) const;
+  // Returns one host for each set of hosts that the table treats alike: every name, "*.a.b" for
+  // other names with one label before ".a.b", "*.*.a.b" for those with more, and "" for the rest.
+  std::set<std::string> distinct_hosts() const;
   // Returns the entry whose certificate applies to a host, or null.
   const Hosts::Entry* find_tls(const std::string& host) const;
   bool redirects_to_https(const std::string& host) const;
 
   const Hosts& hosts() const { return *hosts_; }
   // `id` is namespace/name. The route must name a Gateway of shoal as a parent.
-  const HttpRoute& http_route(const std::string& id) const;
+  const HttpRoute& route(const RouteKind& kind, const std::string& id) const;
+  IngressReport ingress_report(const std::string& id) const;
   // `gateway` is namespace/name.
   int64_t attached_routes(const std::string& gateway, const std::string& listener) const;
 
  private:
-  using Routes = decltype(Host::ingress_routes);
-  void add(const objects::View& view, const Resource& route);
+  void add(const objects::View& view, const RouteKind& kind, const Resource& route);
 
   std::shared_ptr<const Hosts> hosts_;
   // By the listener's port, the listener's host, and the route's host.
   std::map<std::tuple<ListenerPort, std::string, std::string>, Routes> routes_;
   std::map<const Listener*, int64_t> attached_;
-  std::map<std::string, std::shared_ptr<const HttpRoute>> http_routes_;
+  std::map<std::pair<std::string_view, std::string>, std::shared_ptr<const HttpRoute>> by_id_;
+  IngressRoutes ingresses_;
   Patterns patterns_;
 };
 

@@ -9,6 +9,7 @@
 #include "actors/routing/table.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
+#include "schema/kinds/apiextensions/apiextensions.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/core/service.hpp"
@@ -25,6 +26,42 @@ using routing::Problem;
 
 constexpr size_t addresses_max = 16;  // a limit of the Gateway API
 
+// The names that the conformance suite uses, sorted.
+constexpr const char* supported_features[] = {"GRPCRoute",
+                                              "GRPCRouteNamedRouteRule",
+                                              "Gateway",
+                                              "GatewayHTTPListenerIsolation",
+                                              "HTTPRoute",
+                                              "HTTPRoute303RedirectStatusCode",
+                                              "HTTPRoute307RedirectStatusCode",
+                                              "HTTPRoute308RedirectStatusCode",
+                                              "HTTPRouteBackendProtocolH2C",
+                                              "HTTPRouteBackendProtocolWebSocket",
+                                              "HTTPRouteBackendRequestHeaderModification",
+                                              "HTTPRouteBackendTimeout",
+                                              "HTTPRouteDestinationPortMatching",
+                                              "HTTPRouteHostRewrite",
+                                              "HTTPRouteMethodMatching",
+                                              "HTTPRouteNamedRouteRule",
+                                              "HTTPRoutePathRedirect",
+                                              "HTTPRoutePathRewrite",
+                                              "HTTPRoutePortRedirect",
+                                              "HTTPRouteQueryParamMatching",
+                                              "HTTPRouteRequestTimeout",
+                                              "HTTPRouteResponseHeaderModification",
+                                              "HTTPRouteSchemeRedirect",
+                                              "ReferenceGrant"};
+
+// Before version 1.4 of the Gateway API, the field is missing or has another type.
+bool has_supported_features(const View& view) {
+  const std::string group = routing::gateway_group;
+  const auto definition =
+      view.get<apiextensions::CustomResourceDefinition>("", "gatewayclasses." + group);
+  const auto* version =
+      definition ? definition->metadata.annotations.get(group + "/bundle-version") : nullptr;
+  return version && version->starts_with("v1.") && std::atoi(version->c_str() + 3) >= 4;
+}
+
 // The definitions may be installed at any time. These stand-ins say which keys to watch.
 schema::Kind stand_in(std::string_view name, std::string_view plural) {
   auto kind = custom::unknown_kind(name != "GatewayClass");
@@ -38,6 +75,7 @@ struct StandIns {
   schema::Kind classes = stand_in("GatewayClass", "gatewayclasses");
   schema::Kind gateways = stand_in("Gateway", "gateways");
   schema::Kind routes = stand_in("HTTPRoute", "httproutes");
+  schema::Kind grpc_routes = stand_in("GRPCRoute", "grpcroutes");
   schema::Kind grants = stand_in("ReferenceGrant", "referencegrants");
 };
 const StandIns& stand_ins() {
@@ -67,7 +105,13 @@ class StatusWriter {
       : view_(view), object_(object), now_(now) {}
 
   void of_class(Value& status) const {
-    if (const auto problem = routing::check_class(object_)) require(status, "Accepted", *problem);
+    const auto problem = routing::check_class(object_);
+    if (!problem) return;
+    require(status, "Accepted", *problem);
+    if (*problem || !has_supported_features(view_)) return;
+    json::Array features;
+    for (const auto* name : supported_features) features.emplace_back(Members{{"name", name}});
+    status.set("supportedFeatures", std::move(features));
   }
 
   void of_gateway(const std::string& id, Value& status) const {
@@ -98,7 +142,7 @@ class StatusWriter {
     status.set("listeners", std::move(listeners));
   }
 
-  void of_route(Value& status) const {
+  void of_route(const routing::RouteKind& kind, Value& status) const {
     const auto& namespace_ = object_.metadata.namespace_;
     const auto spec = json::parse_or_null(object_.spec.text());
     const auto table = routing::Table::of(view_);
@@ -106,8 +150,8 @@ class StatusWriter {
     json::Array own, next;
     for (const auto& each : before)
       (text_at(each, "controllerName") == routing::gateway_controller ? own : next).push_back(each);
-    for (const auto& parent : routing::parents_of(view_, table->hosts(), spec, namespace_)) {
-      const auto& route = table->http_route(namespace_ + "/" + object_.metadata.name);
+    for (const auto& parent : routing::parents_of(view_, table->hosts(), spec, namespace_, kind)) {
+      const auto& route = table->route(kind, namespace_ + "/" + object_.metadata.name);
       auto& entry = next.emplace_back(entry_in(own, "parentRef", parent.reference));
       entry.set("controllerName", routing::gateway_controller);
       const auto& rejected =
@@ -165,8 +209,10 @@ class StatusWriter {
     require(status, "ResolvedRefs", certificate ? certificate : listener.other_kinds);
     require(status, "Programmed", idle);
     flag(status, "Conflicted", listener.rejected.reason == "HostnameConflict", listener.rejected);
-    const Value kind(Members{{"group", routing::gateway_group}, {"kind", "HTTPRoute"}});
-    status.set("supportedKinds", json::Array(listener.allows_http_routes ? 1 : 0, kind));
+    json::Array kinds;
+    for (const auto kind : listener.kinds)
+      kinds.emplace_back(Members{{"group", routing::gateway_group}, {"kind", std::string(kind)}});
+    status.set("supportedKinds", std::move(kinds));
     return !idle;
   }
 
@@ -195,9 +241,9 @@ class StatusWriter {
         if (port == service->spec.ports.end())
           return {"BackendNotFound",
                   "The Service " + id + " has no TCP port " + std::to_string(backend.port)};
-        for (const auto* other : {"kubernetes.io/h2c", "kubernetes.io/wss", "https"})
+        for (const auto* other : {"kubernetes.io/wss", "https"})
           if (port->appProtocol == other)
-            return {"UnsupportedProtocol", "The Service " + id + " must accept plain HTTP/1.1"};
+            return {"UnsupportedProtocol", "The Service " + id + " must accept HTTP without TLS"};
       }
     }
     return {};
@@ -216,6 +262,11 @@ void enqueue(const schema::Kind& kind, const std::string& text, const View& view
       out.push_back({&kind, each->metadata.namespace_, each->metadata.name});
 }
 
+void enqueue_routes(const std::string& text, const View& view, std::vector<ObjectName>& out) {
+  enqueue(stand_ins().routes, text, view, out);
+  enqueue(stand_ins().grpc_routes, text, view, out);
+}
+
 bool is_irrelevant(const ObjectChange& seen) {
   return seen.before && seen.after && routing::same_for_routing(*seen.before, *seen.after);
 }
@@ -228,7 +279,7 @@ void enqueue_gateways_and_routes(const ObjectChange& seen, const View& view,
                                  std::vector<ObjectName>& out) {
   if (is_irrelevant(seen)) return;
   enqueue_gateways(seen, view, out);
-  enqueue(stand_ins().routes, "", view, out);
+  enqueue_routes("", view, out);
 }
 
 // A host's owner may have changed, or the number of regular expressions in a namespace.
@@ -236,19 +287,21 @@ void enqueue_for_hosts(const ObjectChange& seen, const View& view, std::vector<O
   if (is_irrelevant(seen)) return;
   enqueue_gateways(seen, view, out);
   for (const auto* text : {R"("hostnames")", R"("RegularExpression")"})
-    enqueue(stand_ins().routes, text, view, out);
+    enqueue_routes(text, view, out);
 }
 
 void enqueue_users(const ObjectChange& seen, const View& view, std::vector<ObjectName>& out) {
   if (is_irrelevant(seen)) return;
-  const auto& users = seen.kind->plural == "secrets" ? stand_ins().gateways : stand_ins().routes;
-  enqueue(users, '"' + seen.metadata().name + '"', view, out);
+  const std::string name = '"' + seen.metadata().name + '"';
+  if (seen.kind->plural == "secrets") return enqueue(stand_ins().gateways, name, view, out);
+  enqueue_routes(name, view, out);
 }
 
 }  // namespace
 
 std::vector<const schema::Kind*> GatewayController::primaries() {
-  return {&stand_ins().classes, &stand_ins().gateways, &stand_ins().routes};
+  return {&stand_ins().classes, &stand_ins().gateways, &stand_ins().routes,
+          &stand_ins().grpc_routes};
 }
 
 objects::Plan GatewayController::reconcile(const Observed& observed, const Inputs& inputs) {
@@ -261,7 +314,7 @@ objects::Plan GatewayController::reconcile(const Observed& observed, const Input
   const StatusWriter writer(view, *object, inputs.now);
   if (plural == "gatewayclasses") writer.of_class(status);
   if (plural == "gateways") writer.of_gateway(name.path(), status);
-  if (plural == "httproutes") writer.of_route(status);
+  if (const auto* route = routing::find_route_kind(plural)) writer.of_route(*route, status);
   if (status == before) return {};
   auto next = *object;
   next.status = api::Json::trusted(json::print(status));
@@ -273,12 +326,13 @@ objects::Plan GatewayController::reconcile(const Observed& observed, const Input
 }
 
 std::vector<Watch> GatewayController::watches() {
-  const auto& [classes, gateways, routes, grants] = stand_ins();
+  const auto& [classes, gateways, routes, grpc_routes, grants] = stand_ins();
   return {{&classes, enqueue_gateways_and_routes},
           {&grants, enqueue_gateways_and_routes},
           {&gateways, enqueue_for_hosts},
           {&gateways, enqueue_users},
           {&routes, enqueue_for_hosts},
+          {&grpc_routes, enqueue_for_hosts},
           watch<core::Namespace>(enqueue_gateways_and_routes),
           watch<core::Service>(enqueue_users),
           watch<core::Secret>(enqueue_users),

@@ -1,5 +1,5 @@
 #pragma once
-// Writes the status of the GatewayClasses, Gateways and HTTPRoutes that shoal is responsible for.
+// Writes the status of the GatewayClasses, Gateways and routes that shoal is responsible for.
 // Conditions and parents of other controllers are kept. Pure.
 
 #include "actors/controllers/framework/controller.hpp"

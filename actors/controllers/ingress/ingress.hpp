@@ -1,6 +1,7 @@
 #pragma once
 // Writes the addresses of the ready nodes that serve Ingresses into their status, and reports the
-// parts of an Ingress that have no effect. Does nothing if no node serves Ingresses. Pure.
+// parts of an Ingress that have no effect or are closed. Does nothing if no node serves Ingresses.
+// Pure.
 
 #include "actors/controllers/framework/controller.hpp"
 #include "schema/kinds/networking/networking.hpp"
@@ -13,7 +14,7 @@ struct IngressController {
   struct Observed {
     objects::Typed<networking::Ingress> ingress;  // null unless shoal serves it
     std::vector<std::string> addresses;
-    std::vector<std::string> problems;
+    std::vector<std::string> problems, closed;
   };
   static Observed observe(const objects::View& view, const ObjectName& object);
   static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);

@@ -10,6 +10,42 @@
 namespace shoal::controllers {
 namespace {
 
+std::string describe(const routing::Access& access) {
+  std::string out;
+  for (const auto& range : access.denied) out += "[not from " + range + "] ";
+  for (const auto& range : access.allowed) out += "[from " + range + "] ";
+  if (access.address_or_password) out += "or ";
+  if (access.basic_auth) out += "[password in " + access.basic_auth->secret + "] ";
+  if (access.requests_per_second) out += "[" + std::to_string(access.requests_per_second) + "/s] ";
+  return out;
+}
+
+std::string describe(const routing::Rule& rule) {
+  if (rule.access && rule.access->closed) return "503";
+  std::string out = rule.access ? describe(*rule.access) : "";
+  const auto& url = rule.url;
+  const std::string path =
+      url.path ? (url.only_prefix ? " with the prefix " : " with the path ") + *url.path : "";
+  if (url.redirect_status)
+    return out + "redirect" + (url.location.empty() && url.scheme.empty() ? "" : " to ") +
+           url.location + url.scheme + path;
+  for (const auto& backend : rule.backends)
+    if (backend.weight > 0 && !backend.service.empty())
+      return out + backend.service + (backend.http2 ? " (HTTP/2)" : "") +
+             (backend.tls ? " (TLS)" : "") + path;
+  return out + std::to_string(rule.status_without_backend);
+}
+
+// "certificates HOST ..." prints the Secret of each host.
+std::string certificates(const objects::View& view, const std::vector<std::string>& words) {
+  std::string out;
+  for (const auto& word : words)
+    if (const auto* entry =
+            word.find('.') == word.npos ? nullptr : routing::Table::of(view)->find_tls(word))
+      out += word + ": " + entry->second.tls->secret + "\n";
+  return out;
+}
+
 // "requests [METHOD] [HEADER=VALUE] URL ..." prints what happens to each request.
 std::string requests(const objects::View& view, const std::vector<std::string>& words) {
   const auto table = routing::Table::of(view);
@@ -29,14 +65,8 @@ std::string requests(const objects::View& view, const std::vector<std::string>& 
     if (colon < path) port.number = std::stoi(word.substr(colon + 1));
     const routing::Request request{port, word.substr(host, colon - host),
                                    std::string_view(word).substr(path), method, headers};
-    const auto [rule, match] = table->find(request);
-    const auto* backend = rule ? rule->backend_for(0) : nullptr;
-    if (backend && !backend->service.empty())
-      out += backend->service + " " + changed_target(rule->url, *match, request.target) + "\n";
-    else if (rule && rule->url.redirect_status)
-      out += "redirect to " + redirect_location(rule->url, *match, request, 0) + "\n";
-    else
-      out += rule ? "500\n" : "404\n";
+    const auto* rule = table->find(request).rule;
+    out += (rule ? describe(*rule) : "404") + "\n";
   }
   return out;
 }
@@ -66,9 +96,11 @@ std::string conditions(const objects::View& view, const std::vector<std::string>
 
 TEST(Ingress, does_what_the_stories_say) {
   std::vector<ControllerRow> rows{row<IngressController>(), row<GatewayController>()};
-  EXPECT_EQ(testing::failed_stories("testdata", rows,
-                                    {{"requests", requests}, {"conditions", conditions}}),
-            "");
+  EXPECT_EQ(
+      testing::failed_stories(
+          "testdata", rows,
+          {{"requests", requests}, {"conditions", conditions}, {"certificates", certificates}}),
+      "");
 }
 
 TEST(IngressRoutes, prefer_the_most_specific_host_and_path) {
@@ -132,7 +164,7 @@ TEST(HttpRoutes, reuse_regular_expressions_and_have_a_limit_per_namespace) {
   const auto spec = json::parse_or_null(
       R"({"rules":[{"matches":[{"path":{"type":"RegularExpression","value":"/a"}}]}]})");
   routing::Patterns patterns;
-  patterns.reusable["/a"] = [](std::string_view path) { return path == "/reused"; };
+  patterns.reusable["/a"] = routing::starting_with("/reused");
   const auto read = [&](const std::string& namespace_) {
     return routing::read_http_route(stage.world().model().view(), spec, namespace_, patterns);
   };

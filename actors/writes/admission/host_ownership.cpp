@@ -1,17 +1,36 @@
 // The plugin HostOwnership, which Kubernetes does not have. The oldest object gets a
-// host, so an update of an old object could otherwise take any host from another namespace.
+// host, so an update of an old object could otherwise take any host from another namespace. It also
+// warns of annotations that close an Ingress.
 
+#include "actors/routing/annotations.hpp"
 #include "actors/routing/hosts.hpp"
 #include "actors/routing/serving_nodes.hpp"
 #include "actors/writes/admission/plugins.hpp"
+#include "storage/objects/codec.hpp"
 
 namespace shoal::api {
+namespace {
+
+void warn_of_closed_routes(AdmissionRequest& request) {
+  const auto& metadata = objects::metadata_of(request.kind, *request.object);
+  const auto annotations = routing::read_annotations(metadata);
+  if (annotations.closed_because.empty()) return;
+  routing::Hosts alone;
+  alone.add(request.view, *request.object);
+  if (alone.ingresses.empty() || !request.view.derived<routing::ServingNodes>()->exist) return;
+  request.planned.warnings.push_back("all requests for this Ingress get status 503, because " +
+                                     annotations.closed_because[0]);
+}
+
+}  // namespace
 
 Status check_host_ownership(AdmissionRequest& request) {
   const auto& kind = request.kind;
   const bool has_hosts = (kind.plural == "ingresses" && kind.group == "networking.k8s.io") ||
-                         ((kind.plural == "gateways" || kind.plural == "httproutes") &&
+                         ((kind.plural == "gateways" || routing::find_route_kind(kind.plural)) &&
                           kind.group == routing::gateway_group);
+  if (has_hosts && kind.plural == "ingresses" && request.object && request.subresource.empty())
+    warn_of_closed_routes(request);
   if (!has_hosts || request.action != Action::update) return {};
   // A status update can change annotations, and with them the class of an Ingress.
   if (!request.subresource.empty() && request.subresource != "status") return {};

@@ -1,0 +1,70 @@
+#include "actors/routing/access.hpp"
+
+#include <re2/re2.h>
+
+#include <algorithm>
+
+#include "schema/base/text.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "storage/objects/view.hpp"
+
+namespace shoal::routing {
+namespace {
+
+constexpr size_t users_max = 256;
+
+bool matches(std::string_view text, const RE2& form) {
+  return RE2::FullMatch({text.data(), text.size()}, form);
+}
+
+// The proxy computes a hash for each request, in a thread that all tenants share.
+bool is_cheap_hash(std::string_view hash) {
+  static const RE2 form(R"(\$(1|apr1)\$[./0-9A-Za-z]{1,8}\$[./0-9A-Za-z]{22})"
+                        R"(|\$2[aby]\$0[4-8]\$[./0-9A-Za-z]{53})"
+                        R"(|\$5\$(rounds=[1-5]000\$)?[./0-9A-Za-z]{1,16}\$[./0-9A-Za-z]{43})"
+                        R"(|\$6\$(rounds=[1-5]000\$)?[./0-9A-Za-z]{1,16}\$[./0-9A-Za-z]{86})"
+                        R"(|\{SHA\}[+/0-9A-Za-z]{27}=)");
+  return matches(hash, form);
+}
+
+// Messages name neither users nor hashes, because more people can read Events than Secrets.
+Status add_user(std::string_view name, std::string_view hash, std::vector<User>& users) {
+  static const RE2 name_form("[0-9A-Za-z._@+-]{1,128}");
+  if (users.size() == users_max)
+    return {Code::invalid, "has more than " + std::to_string(users_max) + " users"};
+  if (!matches(name, name_form))
+    return {Code::invalid, "has a user name with characters other than letters, digits and ._@+-"};
+  if (!is_cheap_hash(hash))
+    return {Code::invalid,
+            "has a password hash that is not supported or too slow; create it with htpasswd -B"};
+  if (std::ranges::count(users, name, &User::name) == 0)
+    users.push_back({std::string(name), std::string(hash)});
+  return {};
+}
+
+Status read_secret(const core::Secret& secret, bool key_for_each_user, std::vector<User>& users) {
+  if (key_for_each_user) {
+    for (const auto& [name, hash] : secret.data) SHOAL_TRY(add_user(name, trim(hash), users));
+  } else if (const auto* file = secret.data.get("auth")) {
+    for (const auto line : split_at(*file, '\n')) {
+      if (trim(line).empty() || line.starts_with('#')) continue;
+      const auto fields = split_at(trim(line), ':');
+      SHOAL_TRY(add_user(fields[0], fields.size() > 1 ? fields[1] : "", users));
+    }
+  }
+  if (!users.empty()) return {};
+  return {Code::invalid, key_for_each_user ? "has no keys" : "has no users in the key auth"};
+}
+
+}  // namespace
+
+Result<std::vector<User>> read_users(const objects::View& view, const BasicAuth& auth) {
+  const auto secret = view.get<core::Secret>(auth.secret_namespace, auth.secret);
+  std::vector<User> users;
+  const Status status = secret ? read_secret(*secret, auth.key_for_each_user, users)
+                               : Status(Code::not_found, "does not exist");
+  if (status.ok()) return users;
+  return Status(status.code(), "the Secret " + auth.secret + " " + status.message());
+}
+
+}  // namespace shoal::routing

@@ -1,0 +1,119 @@
+#include "actors/routing/pattern.hpp"
+
+#include <pcre2.h>
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <memory>
+
+#include "schema/base/text.hpp"
+
+namespace shoal::routing {
+namespace {
+
+constexpr size_t object_patterns_max = 128, namespace_patterns_max = 512;
+constexpr size_t pattern_length_max = 4096, pattern_bytes_max = 64 << 10;
+// The proxy embeds the expression in a larger one, and PCRE2 compiles at most 64 KiB.
+constexpr size_t pcre_bytes_max = 32 << 10;
+constexpr uint32_t pcre_depth_max = 50;
+
+bool is_alphanumeric(char c) {
+  return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+}
+
+std::string escaped(char c) {
+  return "\\x" + to_hex(std::string_view(&c, 1));
+}
+
+// Returns an empty string if the text has an escape that the two libraries treat differently, or
+// that is slow to parse: Unicode classes, quotations, and \1 to \7.
+std::string for_pcre(std::string_view text) {
+  std::string out;
+  for (size_t i = 0; i < text.size(); ++i) {
+    const bool is_escape = text[i] == '\\' && i + 1 < text.size();
+    const char c = text[i += is_escape];
+    if (is_escape && std::string_view("pPQE1234567").find(c) != text.npos) return "";
+    if (is_escape && is_alphanumeric(c))
+      out += c == 'v' ? escaped('\v') : std::string{'\\', c};
+    else if (is_escape || c <= ' ' || c > '~' || c == '"' || c == '\'' || c == '#')
+      out += escaped(c);
+    else
+      out += c;
+  }
+  return "\\A(?s:" + out + ")\\z";
+}
+
+bool pcre_compiles(const std::string& text) {
+  const std::unique_ptr<pcre2_compile_context, void (*)(pcre2_compile_context*)> context(
+      pcre2_compile_context_create(nullptr), pcre2_compile_context_free);
+  pcre2_set_parens_nest_limit(context.get(), pcre_depth_max);
+  int error = 0;
+  PCRE2_SIZE offset = 0;
+  pcre2_code* code = pcre2_compile(reinterpret_cast<PCRE2_SPTR>(text.data()), text.size(), 0,
+                                   &error, &offset, context.get());
+  if (!code) return false;
+  size_t bytes = 0;
+  pcre2_pattern_info(code, PCRE2_INFO_SIZE, &bytes);
+  pcre2_code_free(code);
+  return bytes <= pcre_bytes_max;
+}
+
+Pattern compile_for_both(const std::string& text) {
+  auto pcre = for_pcre(text);
+  if (pcre.empty()) return {};
+  RE2::Options options(RE2::Quiet);
+  options.set_max_mem(pattern_bytes_max);
+  // A dot matches any byte. Otherwise, %0a or %ff would let a request bypass the rule.
+  options.set_encoding(RE2::Options::EncodingLatin1);
+  options.set_dot_nl(true);
+  const auto regex = std::make_shared<const RE2>(text, options);
+  if (!regex->ok() || !pcre_compiles(pcre)) return {};
+  return {std::move(pcre), true, [regex](std::string_view given) {
+            return RE2::FullMatch({given.data(), given.size()}, *regex);
+          }};
+}
+
+}  // namespace
+
+Result<Pattern> PatternCompiler::compile(const std::string& text) {
+  if (++in_object_ > object_patterns_max || text.size() > pattern_length_max)
+    return Status(Code::invalid, "the regular expressions are too many or too long");
+  if (++in_namespace_ > namespace_patterns_max)
+    return Status(Code::invalid, "the routes of this namespace have too many regular expressions");
+  auto& compiled = all_.compiled;
+  compiled.insert(all_.reusable.extract(text));
+  if (!compiled.contains(text)) compiled[text] = compile_for_both(text);
+  if (const Pattern& pattern = compiled[text]) return pattern;
+  return Status(Code::invalid,
+                "the regular expression " + text + " is too large or not valid for RE2");
+}
+
+Pattern starting_with(std::string_view text, bool ignore_case) {
+  // PCRE2 limits the size of an expression. No request has a path of this length by accident.
+  const std::string start(text.substr(0, pattern_length_max));
+  return {(ignore_case ? "\\A(?i)" : "\\A") + quoted_for_pattern(start), false,
+          [start, ignore_case](std::string_view given) {
+            given = given.substr(0, start.size());
+            return ignore_case ? to_lower(given) == to_lower(start) : given == start;
+          }};
+}
+
+Pattern possible_paths(std::string text, bool ignore_case) {
+  if (text.starts_with('^')) text.erase(0, 1);
+  size_t end = std::min(text.find_first_of(pattern_operators), text.size());
+  if (end > 0 && std::string_view("*?{").find(text[end]) != text.npos) --end;  // it is optional
+  int depth = 0;
+  for (size_t i = 0; i < text.size(); i += text[i] == '\\' ? 2 : 1) {
+    depth += (text[i] == '(') - (text[i] == ')');
+    if (text[i] == '|' && depth <= 0) end = 0;  // an alternative may begin with anything
+  }
+  return starting_with(text.substr(0, end), ignore_case);
+}
+
+std::string quoted_for_pattern(std::string_view text) {
+  std::string out;
+  for (const char c : text) out += is_alphanumeric(c) || c == '/' ? std::string(1, c) : escaped(c);
+  return out;
+}
+
+}  // namespace shoal::routing
