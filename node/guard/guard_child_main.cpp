@@ -1,26 +1,18 @@
 // Replaces shoald in the guard's tests. Records each start in FILE, then behaves as requested:
-//   guard-child FILE live|deaf|spin|exit0|exit5|store|stop
+//   guard-child FILE live|deaf|spin|exit0|exit5|stop
 // live: updates the heartbeat until SIGTERM, then exits with 0. deaf: updates the heartbeat and
 // ignores all signals. spin: updates the heartbeat once, then handles one message forever.
 // stop: stops itself for a second as a fault does, while it handles a message; then exits with 0.
-// store: fails while it finds the message of its predecessor in the socket store.
 
 #include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 #include "node/guard/fault_table.hpp"
 #include "node/guard/page.hpp"
-
-static int use_store(unsigned incarnation) {
-  char byte = 0;
-  if (incarnation == 1) send(shoal::guard::store_write_fd, &byte, 1, 0);
-  return recv(shoal::guard::store_read_fd, &byte, 1, MSG_PEEK | MSG_DONTWAIT) == 1 ? 5 : 0;
-}
 
 static void announce_stop() {
   using namespace shoal::guard;
@@ -50,7 +42,6 @@ int main(int argc, char** argv) {
   if (write(fd, line, size_t(size)) != size) return 2;
   close(fd);
   if (stops) return raise(SIGSTOP);
-  if (strcmp(argv[2], "store") == 0) return use_store(page->incarnation);
   if (strncmp(argv[2], "exit", 4) == 0) return atoi(argv[2] + 4);
   for (; deaf || strcmp(argv[2], "live") == 0; page->beat()) usleep(10'000);
   for (;;) pause();

@@ -6,7 +6,7 @@
 // has asked for in the shared page. Ends together with PROGRAM if that exits with 0 or
 // do_not_restart. Enforces the leases of fence.hpp and the watchdog of page.hpp, even while PROGRAM
 // is stopped or hangs in a loop. To keep failures of the guard itself unlikely, it allocates no
-// memory after its start and has no threads. It keeps the socket store of page.hpp open, and
+// memory after its start and has no threads. It
 // charges a failure to the object that has caused it (blame.hpp). It ends injected faults at their
 // deadline, and all of them when it is told to stop (fault_table.hpp).
 
@@ -18,7 +18,6 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
-#include <sys/socket.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -79,13 +78,6 @@ struct Guard {
   int run();
   void remove_files() const;
 };
-
-// Receiving a message without its descriptor closes that descriptor.
-void close_stored_sockets() {
-  char byte;
-  while (recv(store_read_fd, &byte, 1, MSG_DONTWAIT) > 0) {
-  }
-}
 
 bool Guard::start() {
   page->incarnation.fetch_add(1);
@@ -218,8 +210,6 @@ bool Guard::child_ended(int status, int& code) {
   record(status, now);
   if (shutdown_ns != 0 && ++shutdown_restarts > shutdown_restarts_max) return true;
   const int64_t until = now + restart_delay(deaths, now - started_ns);
-  // While shoald keeps failing, clients must be refused, so that they turn to another node.
-  if (until > now) close_stored_sockets();
   while (boot_now_ns() < until) {
     int got = wait_for_signal(long(std::min(tick_ns, until - boot_now_ns() + 1)));
     tick();
@@ -269,21 +259,8 @@ Table* open_table(const char* dir, const char* name, const char* variable,
   return table;
 }
 
-// Closes all other inherited descriptors: a shoald that has lost its guard executes this program
-// with its ports still open.
-bool open_store() {
-  const bool inherited = getenv(store_variable) != nullptr;
-  closefrom(inherited ? store_write_fd + 1 : store_read_fd);
-  if (inherited) return true;
-  // The kernel assigns the lowest free numbers, so the standard streams must be open.
-  for (int fd = 0; fd < store_read_fd; ++fd)
-    if (fcntl(fd, F_GETFD) < 0 && open("/dev/null", O_RDWR) != fd) return false;
-  int ends[2];
-  return socketpair(AF_UNIX, SOCK_DGRAM, 0, ends) == 0 && setenv(store_variable, "1", 1) == 0;
-}
-
 bool prepare(Guard& guard, const char* dir) {
-  if (!open_store()) return false;
+  closefrom(3);  // a shoald that has lost its guard executes this program with its ports still open
   guard.on_tmpfs = make_memory_folder(dir, guard.memory_folder, sizeof guard.memory_folder);
   if (!guard.on_tmpfs)
     fprintf(stderr, "shoal-guard: no tmpfs at /run or /dev/shm; shoald stops if %s hangs\n", dir);

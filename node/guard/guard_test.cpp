@@ -218,12 +218,6 @@ TEST(FaultTables, an_entry_is_replaced_only_after_it_was_undone) {
   EXPECT_EQ(table->find(2, 2)->undone_ns, 20);
 }
 
-TEST_F(Guarded, the_socket_store_is_kept_until_the_backoff_begins) {
-  guard("store");
-  EXPECT_EQ(end(), 0);
-  EXPECT_GT(deaths().size(), fast_deaths_free);
-}
-
 TEST_F(Guarded, a_child_that_fails_immediately_is_restarted_with_backoff) {
   guard("exit5");
   ASSERT_GE(starts(8).size(), 8u);

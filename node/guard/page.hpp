@@ -60,10 +60,5 @@ inline constexpr const char* page_variable = "SHOAL_GUARD_PAGE";  // path of the
 // replaces itself with a new guard that has the same arguments (it executes the shoal-guard next to
 // its own program). Pods keep running, and the node is without a guard only for this moment.
 inline constexpr const char* alive_variable = "SHOAL_GUARD_ALIVE";
-// If this is set, shoald has inherited the socket store: a pair of datagram sockets that the guard
-// keeps open. shoald sends its listening sockets into it, and the next shoald receives them. An
-// unread message keeps its socket open. shoald passes the store on to a new guard.
-inline constexpr const char* store_variable = "SHOAL_GUARD_SOCKET_STORE";
-inline constexpr int store_read_fd = 3, store_write_fd = 4;
 
 }  // namespace shoal::guard

@@ -70,11 +70,6 @@ GuardWatch* running_watch = nullptr;  // a process has one guard, and watches it
 // exec() deletes the timers of a process but keeps a pending stop, which would then never end.
 std::mutex exec_or_stop;
 
-void set_store_flags(int flags) {
-  if (!getenv(guard::store_variable)) return;
-  for (const int fd : {guard::store_read_fd, guard::store_write_fd}) fcntl(fd, F_SETFD, flags);
-}
-
 void log_restart(const guard::Death& death) {
   std::string actors;
   for (const auto& message : death.active_messages)
@@ -144,7 +139,6 @@ void replace_lost_guard(const std::string& data_dir, int argc, char** argv) {
   int alive = std::atoi(number);
   // Neither the shims nor the next guard may inherit this descriptor.
   fcntl(alive, F_SETFD, FD_CLOEXEC);
-  set_store_flags(FD_CLOEXEC);
   // systemd replaces its main process itself, and could not stop a guard that it has not started.
   const char* main_process = getenv("SYSTEMD_EXEC_PID");
   const bool supervised = main_process && std::atoi(main_process) == getppid();
@@ -152,7 +146,6 @@ void replace_lost_guard(const std::string& data_dir, int argc, char** argv) {
     std::lock_guard lock(exec_or_stop);
     unsetenv(guard::page_variable);
     unsetenv(guard::alive_variable);
-    set_store_flags(0);  // the next guard inherits it
     if (!supervised) (void)exec_under_guard(data_dir, argc, argv);
     _exit(1);
   };
