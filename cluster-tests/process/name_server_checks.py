@@ -124,10 +124,22 @@ class NameServerChecks:
         until("the queries are counted", lambda: re.search(
             r'shoal_dns_requests_total{proto="tcp",rcode="NOERROR",type="A",zone="stub"} [1-9]', self.cluster.api.get("/metrics")))
 
+    def test_a_silent_server_does_not_fail_lookups(self):
+        silent = self.enterContext(self.open("n1", socket.SOCK_DGRAM))
+        silent.bind(("127.0.0.1", 8601))
+        self.cluster.api.call("POST", SETTINGS, {"metadata": {"name": "shoal-dns"}, "data": {
+            "stubDomains": '{"half.test": ["127.0.0.1:8601", "127.0.0.1:8600"]}'}})
+        self.addCleanup(self.cluster.api.call, "DELETE", f"{SETTINGS}/shoal-dns")
+        self.resolves("first.half.test", "192.0.2.8")
+        for number in range(10):
+            self.assertEqual(self.dig("+short", f"n{number}.half.test"), "192.0.2.8\n")
+
     def test_answers_are_cached(self):
-        self.resolves("cached.example", "192.0.2.7")
-        self.resolves("cached.example", "192.0.2.7")
-        self.assertLess(sum(b"\6cached" in query for query in self.upstream_queries), 4)
+        def needs_no_query():
+            before = len(self.upstream_queries)
+            return self.dig("+short", "cached.example") == "192.0.2.7\n" and len(self.upstream_queries) == before
+
+        until("an answer comes from the cache", needs_no_query)
 
     def test_an_absent_name_server_refuses_nothing(self):
         """The nftables rule simulates a node without shoald and its guard, where no socket has this address."""

@@ -17,12 +17,14 @@ TEST(ResolvConf, names_at_most_three_servers) {
 }
 
 TEST(Unbound, gets_only_valid_servers_and_never_asks_the_root_servers) {
-  const auto text = unbound_configuration(
+  const auto texts = unbound_configurations(
       {{"corp", {"169.254.20.10", "x", "::1%\"", "192.0.2.1@8600", "fe80::1%eth0"}}},
       "169.254.20.10");
-  EXPECT_EQ(text.substr(text.find("forward-zone")), R"(forward-zone:
+  ASSERT_EQ(texts.size(), 3u);
+  EXPECT_TRUE(texts[2].ends_with("\"corp.\"\n  forward-addr: \"fe80::1%eth0\"\n"));
+  EXPECT_EQ(texts[0].substr(texts[0].find("forward-zone")), R"(forward-zone:
   name: "."
-  forward-addr: "0.0.0.0"
+  forward-addr: 0.0.0.0
 forward-zone:
   name: "corp."
   forward-addr: "192.0.2.1@8600"

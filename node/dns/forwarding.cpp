@@ -20,13 +20,14 @@ constexpr std::string_view unbound_options = R"(server:
   unblock-lan-zones: yes
   local-zone: "test." nodefault
   local-zone: "home.arpa." nodefault
-  # Use the server that answers fastest. Unbound blocks a server after 16 s of timeouts, which a
-  # tenant can cause with a name that nobody answers, so it forgets them earlier.
+  # Use the server that answers fastest. Late answers are dropped, so wait long for each. Unbound
+  # blocks a server after 10.5 s of timeouts, which a tenant can cause with a name that nobody
+  # answers, so it must forget them earlier.
   fast-server-permil: 1000
   fast-server-num: 1
-  unknown-server-time-limit: 250
-  infra-cache-min-rtt: 250
-  infra-host-ttl: 15
+  infra-cache-min-rtt: 1500
+  outbound-msg-retry: 2
+  infra-host-ttl: 9
   infra-keep-probing: yes
   cache-max-ttl: 30
   cache-max-negative-ttl: 5
@@ -47,6 +48,18 @@ bool is_server(const std::string& text) {
          text.find_first_of(std::string_view("\"'\\\0", 4)) == text.npos;
 }
 
+std::string configuration_of(const Forwarding& forwarding) {
+  std::string options(unbound_options), zones;
+  for (const auto& [domain, servers] : forwarding) {
+    // Unbound answers for some domains by itself, such as "invalid".
+    if (!domain.empty()) options += "  local-zone: \"" + domain + ".\" transparent\n";
+    zones += "forward-zone:\n  name: \"" + domain + ".\"\n";
+    for (const auto& server : servers) zones += "  forward-addr: \"" + server + "\"\n";
+    if (servers.empty()) zones += "  forward-addr: 0.0.0.0\n";
+  }
+  return options + zones;
+}
+
 }  // namespace
 
 std::vector<std::string> name_servers_in(const std::string& resolv_conf) {
@@ -60,19 +73,25 @@ std::vector<std::string> name_servers_in(const std::string& resolv_conf) {
   return servers;
 }
 
-std::string unbound_configuration(Forwarding forwarding, const std::string& own_address) {
-  std::string options(unbound_options), zones;
+std::vector<std::string> unbound_configurations(Forwarding forwarding,
+                                                const std::string& own_address) {
   forwarding.try_emplace("");
+  size_t longest = 0;
   for (auto& [domain, servers] : forwarding) {
     std::erase_if(servers,
                   [&](const auto& each) { return each == own_address || !is_server(each); });
-    if (servers.empty()) servers = {"0.0.0.0"};
-    // Unbound answers for some domains by itself, such as "invalid".
-    if (!domain.empty()) options += "  local-zone: \"" + domain + ".\" transparent\n";
-    zones += "forward-zone:\n  name: \"" + domain + ".\"\n";
-    for (const auto& server : servers) zones += "  forward-addr: \"" + server + "\"\n";
+    longest = std::max(longest, servers.size());
   }
-  return options + zones;
+  std::vector<std::string> configurations{configuration_of(forwarding)};
+  for (size_t place = 0; place < longest; ++place) {
+    Forwarding single;
+    for (const auto& [domain, servers] : forwarding) {
+      auto& chosen = single[domain];
+      if (place < servers.size()) chosen = {servers[place]};
+    }
+    configurations.push_back(configuration_of(single));
+  }
+  return configurations;
 }
 
 }  // namespace shoal::dns

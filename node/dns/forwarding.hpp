@@ -15,7 +15,9 @@ using Forwarding = std::map<std::string, std::vector<std::string>>;
 // Returns the first three name servers in the text of a resolv.conf.
 std::vector<std::string> name_servers_in(const std::string& resolv_conf);
 
-// Leaves out `own_address` and invalid addresses. Queries fail for a domain without servers.
-std::string unbound_configuration(Forwarding forwarding, const std::string& own_address);
+// The first configuration has all servers. Each further one has one server of each domain. They
+// leave out `own_address` and invalid addresses. Queries fail for a domain without servers.
+std::vector<std::string> unbound_configurations(Forwarding forwarding,
+                                                const std::string& own_address);
 
 }  // namespace shoal::dns

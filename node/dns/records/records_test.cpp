@@ -82,8 +82,9 @@ TEST(Zone, limits_the_records_of_a_service) {
   Zone zone(1, domains);
   EXPECT_LT(records_of(entry, domains).size(), service_records_max);
   for (uint16_t port = 1; port <= 120; ++port) slice.ports.push_back({"", "tcp", port});
-  EXPECT_GE(records_of(entry, domains).size(), service_records_max);
-  zone.replace("a/a", records_of(entry, domains));
+  auto records = records_of(entry, domains);
+  EXPECT_GE(records.size(), service_records_max);
+  zone.replace("a/a", std::move(records));
   EXPECT_LT(zone.resolve("a.a.svc.cluster.local", Type::srv)->answer.records.size(), 100'000u);
   EXPECT_EQ(zone.resolve("a.a.svc.cluster.local", Type::a)->answer.records.size(), 1000u);
 }

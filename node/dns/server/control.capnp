@@ -24,7 +24,7 @@ struct Record {
 }
 
 struct Resolver {
-  configuration @0 :Text;  # For Unbound. The cache is kept while it stays the same.
+  configurations @0 :List(Text);  # For Unbound. The cache is kept while they stay the same.
   stubDomains @1 :List(Text);  # The domains that have their own servers.
 }
 

@@ -41,7 +41,10 @@ class Control {
       std::set<std::string> stub_domains;
       for (const auto domain : update.getResolver().getStubDomains())
         stub_domains.insert(domain.cStr());
-      server_.set_resolver(update.getResolver().getConfiguration(), std::move(stub_domains));
+      std::vector<std::string> configurations;
+      for (const auto text : update.getResolver().getConfigurations())
+        configurations.push_back(text.cStr());
+      server_.set_resolver(configurations, std::move(stub_domains));
     }
     if (update.hasDomains()) {
       Domains domains;

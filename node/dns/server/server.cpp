@@ -83,10 +83,11 @@ void Server::serve(std::shared_ptr<const Zone> zone) {
   asio::co_spawn(io_, accept_connections(), end_process_on_error);
 }
 
-void Server::set_resolver(const std::string& configuration, std::set<std::string> stub_domains) {
-  if (configuration == configuration_) return;
-  resolver_ = std::make_shared<Resolver>(io_, configuration);
-  configuration_ = configuration;
+void Server::set_resolver(const std::vector<std::string>& configurations,
+                          std::set<std::string> stub_domains) {
+  if (configurations == configurations_) return;
+  resolver_ = std::make_shared<Resolver>(io_, configurations);
+  configurations_ = configurations;
   stub_domains_ = std::move(stub_domains);
 }
 

@@ -34,7 +34,8 @@ class Server {
   // Queries wait in the kernel until the first call, because clients would cache that names do not
   // exist. The resolver must have been set.
   void serve(std::shared_ptr<const Zone> zone);
-  void set_resolver(const std::string& configuration, std::set<std::string> stub_domains);
+  void set_resolver(const std::vector<std::string>& configurations,
+                    std::set<std::string> stub_domains);
   // Leaves new queries and connections to the next process.
   void stop_accepting();
   bool is_idle() const { return pending_total_ == 0; }
@@ -62,7 +63,7 @@ class Server {
   std::map<std::pair<boost::asio::ip::address, std::string>, size_t> pending_;  // by share
   size_t pending_total_ = 0;
   std::shared_ptr<const Zone> zone_;
-  std::string configuration_;
+  std::vector<std::string> configurations_;
   std::set<std::string> stub_domains_;
   std::shared_ptr<Resolver> resolver_;
   Random random_{entropy()};

@@ -136,7 +136,8 @@ class DnsSync final : public node::Sync {
                                                  : settings_.upstreams;
     return send(update_with([&](control::Update::Builder update) {
       auto resolver = update.initResolver();
-      resolver.setConfiguration(unbound_configuration(forwarding, print_ipv4(setup_.ip)).c_str());
+      const auto configurations = unbound_configurations(forwarding, print_ipv4(setup_.ip));
+      set_texts(resolver.initConfigurations(configurations.size()), configurations);
       set_texts(resolver.initStubDomains(stub_domains.size()), stub_domains);
     }));
   }
