@@ -59,7 +59,7 @@ class Images(ClusterTest):
         self.fleet.shoal("push", self.archive("kept"), "-n", self.namespace)
         self.fleet.add_spare()
         self.addCleanup(self.fleet.spare.discard)
-        self.addCleanup(self.fleet.shoal, "node", "remove", self.fleet.spare.name, "--yes")
+        self.addCleanup(self.fleet.shoal, "node", "remove", self.fleet.spare.name, "--force")
         first = self.fleet.machines[0]
         self.addCleanup(first.power_on)
         first.power_off()
