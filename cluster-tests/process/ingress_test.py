@@ -5,11 +5,14 @@
 import base64
 import concurrent.futures
 import contextlib
+import hashlib
 import http.client
 import http.server
 import json
 import os
 import re
+import resource
+import signal
 import socket
 import socketserver
 import ssl
@@ -28,6 +31,29 @@ from harness.waiting import until
 GATEWAYS = "/apis/gateway.networking.k8s.io/v1"
 ACME = {"kubernetes.io/tls-acme": "true"}
 
+DEBIAN_PYTHON = "/usr/bin/python3"  # which has the package python3-grpcio
+GRPC_SERVER = """
+import concurrent.futures, grpc
+server = grpc.server(concurrent.futures.ThreadPoolExecutor(2))
+shout = grpc.stream_stream_rpc_method_handler(lambda requests, _: (each.upper() for each in requests))
+server.add_generic_rpc_handlers([grpc.method_handlers_generic_handler("app", {"Shout": shout})])
+server.add_insecure_port("0.0.0.0:9000")
+server.start()
+server.wait_for_termination()
+"""
+# Sends the second message only after the answer to the first one.
+GRPC_CLIENT = """
+import grpc, queue, sys
+messages = queue.Queue()
+channel = grpc.insecure_channel(sys.argv[1], [("grpc.default_authority", sys.argv[2]), ("grpc.enable_http_proxy", 0)])
+answers = channel.stream_stream("/app/Shout")(iter(messages.get, None), timeout=60)
+for word in (b"a", b"b"):
+    messages.put(word)
+    print(next(answers).decode())
+messages.put(None)
+print(answers.code())
+"""
+
 
 class Echo(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
@@ -35,9 +61,7 @@ class Echo(http.server.BaseHTTPRequestHandler):
 
     def do_GET(self):
         if self.headers["Upgrade"]:
-            self.wfile.write(b"HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n")
-            self.wfile.write(self.rfile.readline().upper())
-            return
+            return self.echo_frames()
         sent = self.rfile.read(int(self.headers["Content-Length"] or 0)).decode()
         self.paths.append(self.path)
         time.sleep(float(self.headers["Sleep"] or 0))
@@ -46,6 +70,23 @@ class Echo(http.server.BaseHTTPRequestHandler):
             self.server.release.wait()
         body = json.dumps({"pod": self.server.name, "path": self.path, "body": sent, **self.headers}).encode()
         self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n" % len(body) + body)
+
+    def echo_frames(self):
+        """Serves a WebSocket with short messages."""
+        key = hashlib.sha1(f"{self.headers['Sec-WebSocket-Key']}258EAFA5-E914-47DA-95CA-C5AB0DC85B11".encode()).digest()
+        self.wfile.write(b"HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
+                         b"Sec-WebSocket-Accept: %s\r\n\r\n" % base64.b64encode(key))
+        self.close_connection = True
+        while head := self.rfile.read(6):
+            payload = bytes(byte ^ head[2 + i % 4] for i, byte in enumerate(self.rfile.read(head[1] & 127)))
+            self.wfile.write(bytes([head[0], len(payload)]) + payload)
+
+    def do_PUT(self):
+        """Answers with the size of the body."""
+        size, buffer = 0, memoryview(bytearray(1 << 20))
+        while count := self.rfile.readinto(buffer[:int(self.headers["Content-Length"]) - size]):
+            size += count
+        self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\n%010d" % size)
 
     def do_HEAD(self):
         self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: 7\r\n\r\n")
@@ -76,17 +117,16 @@ class WithBackend(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.cluster = cluster = PodCluster(SHOAL, "ing", cls.NODES, [
-            "--listen-http", "0.0.0.0:80", "--listen-https", "0.0.0.0:443", "--gateway-https-ports", "8443"])
+        cls.cluster = cluster = PodCluster(SHOAL, "ing", cls.NODES, ["--gateway-https-ports", "8443"])
         cls.addClassCleanup(cluster.down)
         cls.start_backend("web", "n2")
         secrets = "/api/v1/namespaces/kube-system/secrets?fieldSelector=metadata.name=shoal-ingress-ca"
         authority = until("the authority exists", lambda: cluster.api.get(secrets)["items"])[0]["data"]["tls.crt"]
         cls.trusts_cluster = ssl.create_default_context(cadata=base64.b64decode(authority).decode())
 
-    def publish(self, name, **spec):
+    def publish(self, name, port=(), **spec):
         """Publishes http://NAME.example/app."""
-        self.cluster.create(f"{CORE}/services", name, {"selector": {"app": "web"}, "ports": [{"port": 80, "targetPort": 8080}]})
+        self.cluster.create(f"{CORE}/services", name, {"selector": {"app": "web"}, "ports": [{"port": 80, "targetPort": 8080, **dict(port)}]})
         path = {"path": "/app", "pathType": "Prefix", "backend": {"service": {"name": name, "port": {"number": 80}}}}
         self.cluster.create(f"{NETWORKING}/ingresses", name, {"rules": [{"host": f"{name}.example", "http": {"paths": [path]}}], **spec})
         return f"{name}.example"
@@ -110,6 +150,16 @@ class WithBackend(unittest.TestCase):
 
     def expect(self, status, host, **options):
         until(f"{host} answers {status}", lambda: self.ask(host, **options)[0] == status)
+
+    def haproxy(self, node="n1"):
+        """The status of the process that listens on port 80, as in /proc/PID/status."""
+        def find():
+            pids = re.findall(r'"haproxy",pid=(\d+)', self.cluster.run(node, "ss", "-Hltnp", "sport = 80"))
+            with contextlib.suppress(OSError, ValueError):
+                [pid] = pids
+                with open(f"/proc/{pid}/status") as status:
+                    return dict(re.findall(r"(\w+):\s*(\S+)", status.read()))
+        return until("one HAProxy listens", find)
 
     def define_gateway_api(self):
         """Installs minimal CRDs, or the published ones if GATEWAY_API_CRDS names their file or folder."""
@@ -151,7 +201,6 @@ class Ingress(WithBackend):
             self.assertEqual(self.ask(host, headers={"Host": given})[0], status, given)
         for path, status in {"/apple": 404, "/app/../admin": 400, "/app/%2e%2e%2fadmin": 400}.items():
             self.assertEqual(self.ask(host, path)[0], status, path)
-        self.assertEqual(self.ask(host, headers={"Content-Length": "2000000"})[0], 413)
         self.assertEqual(len(self.ask(host)[1]), int(self.last_headers["Content-Length"]))
         with self.connect(80) as link:
             link.sendall(f"HEAD /app HTTP/1.1\r\nHost: {host}\r\n\r\n".encode())
@@ -161,30 +210,71 @@ class Ingress(WithBackend):
         self.cluster.patch(f"{CORE}/services/plain", {"spec": {"selector": {"app": "none"}}})
         self.expect(503, host)
 
-    def test_an_upgraded_connection_and_a_restart(self):
+    def test_connections_survive_reloads_and_restarts(self):
         host = self.publish("socket")
         self.expect(200, host)
-        upgrade = f"GET /app HTTP/1.1\r\nHost: {host}\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n"
-        with self.connect(80) as link:
-            link.sendall(upgrade.encode())
-            self.assertIn(b" 101 ", link.recv(1000))
-            link.sendall(b"ping\n")
-            self.assertEqual(link.recv(1000), b"PING\n")
-            self.cluster.shoal("kill", "n1/machine/ingress")
-            self.assertEqual(link.recv(1000), b"")
-        self.expect(200, host)
+        link = self.enterContext(self.connect(80))
+        link.sendall(f"GET /app HTTP/1.1\r\nHost: {host}\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
+                     f"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: {'A' * 22}==\r\n\r\n".encode())
+        self.assertIn(b" 101 ", link.recv(1000))
+        idle = self.enterContext(contextlib.closing(http.client.HTTPConnection(host)))
+        idle.sock = self.connect(80)
+        idle.request("GET", "/app")
+        idle.getresponse().read()
 
-    def test_connections_wait_while_shoald_restarts(self):
-        host = self.publish("patient")
-        self.expect(200, host, node="n2")
-        with self.cluster.without_shoald("n2"):
-            link = self.enterContext(self.connect(80, "n2"))
-            link.sendall(f"GET /app HTTP/1.1\r\nHost: {host}\r\n\r\n".encode())
-        # After a slow restart, n2 has been declared dead, and its backend is not ready yet.
-        self.assertRegex(link.recv(1000), rb"^HTTP/1.1 (200|503) ")
-        until("n2 is ready", lambda: "taints" not in self.cluster.api.get("/api/v1/nodes/n2")["spec"])
+        def check():
+            link.sendall(b"\x81\x84\0\0\0\0ping")
+            self.assertEqual((link.recv(1000), self.ask(host)[0]), (b"\x81\x04ping", 200))
+
+        self.expect(200, self.publish("reloaded"))
+        check()
+        idle.request("POST", "/app", "x")
+        self.assertEqual(idle.getresponse().status, 200)
+        self.cluster.shoal("kill", "n1/machine/ingress")
+        check()
+        with self.cluster.without_shoald("n1"):
+            check()
+        until("n1 serves", lambda: self.cluster.serves("n1"))
+        self.cluster.api = self.cluster.client("n1", 60)
         for node in self.cluster.nodes:
-            self.expect(200, host, node=node)
+            until(f"{node} is ready", lambda: "taints" not in self.cluster.api.get(f"/api/v1/nodes/{node}")["spec"])
+        self.expect(200, self.publish("adopted"))
+        check()
+
+    def test_haproxy_has_no_privileges_and_is_restarted(self):
+        host = self.publish("killed")
+        self.expect(200, host)
+        before = self.haproxy()
+        self.assertEqual([before["Uid"] != "0", int(before["CapPrm"], 16), before["NoNewPrivs"]], [True, 0, "1"])
+        os.kill(int(before["Pid"]), signal.SIGKILL)
+        until("a new process", lambda: self.haproxy()["Pid"] != before["Pid"])
+        self.assertEqual(self.ask(host)[0], 200)
+
+    def test_requests_are_logged_and_counted(self):
+        host = self.publish("logged")
+        self.expect(200, host)
+        self.ask(host, "/app/last?secret", headers={"User-Agent": 'a","status":1'})
+
+        def logged():
+            with open(f"{self.cluster.data_dir('n1')}/ingress/access.log") as file:
+                return [json.loads(line) for line in file if "last" in line and line.endswith("\n")]
+
+        [entry] = until("the request is logged", logged)
+        self.assertEqual([entry[key] for key in ("status", "route", "service", "host", "path", "client", "user_agent")],
+                         [200, "default/logged", "default/logged:80", host, "/app/last", self.cluster.ips["switch"], 'a","status":1'])
+        self.assertIn('shoal_ingress_requests_total{namespace="default",route="logged",code="200"} 2',
+                      self.cluster.client("n1", 60).get("/metrics"))
+
+    def test_grpc(self):
+        with inside(self.cluster.networks["web"]):
+            server = subprocess.Popen([DEBIAN_PYTHON, "-c", GRPC_SERVER])
+            self.addCleanup(server.wait)
+            self.addCleanup(server.kill)
+            until("the server listens", lambda: socket.socket().connect_ex(("127.0.0.1", 9000)) == 0)
+        host = self.publish("grpc", port={"targetPort": 9000, "appProtocol": "kubernetes.io/h2c"})
+        until("the route exists", lambda: self.ask(host)[0] not in (404, 503))
+        self.assertEqual(self.cluster.run("switch", DEBIAN_PYTHON, "-c", GRPC_CLIENT, f"{self.cluster.ips['n1']}:80", host).split(),
+                         ["A", "B", "StatusCode.OK"])
 
     def test_only_safe_requests_are_repeated(self):
         with inside(self.cluster.networks["web"]):
@@ -196,7 +286,6 @@ class Ingress(WithBackend):
             "metadata": {"name": "dead", "labels": {"kubernetes.io/service-name": "flaky"}}, "addressType": "IPv4",
             "ports": [{"port": 9}], "endpoints": [{"addresses": [self.cluster.ips["web"]]}]})
         self.expect(502, host, body="x")
-        time.sleep(5)  # the proxy avoids a failed endpoint for this long
         self.assertEqual({self.ask(host)[0] for _ in range(6)}, {200})
 
     def test_certificates(self):
@@ -207,10 +296,12 @@ class Ingress(WithBackend):
         self.assertEqual(self.ask(host, "/app?a"), (308, f"https://{host}/app?a"))
         for other in ("kubernetes.default.svc", "unknown.example", self.cluster.ips["n1"]):
             self.assertIn("UNRECOGNIZED_NAME", self.ask(other, tls=self.trusts_cluster)[1])
-        pem = self_signed(f"DNS:{host}")
+        pid, pem = self.haproxy()["Pid"], self_signed(f"DNS:{host},DNS:unknown.example")
         self.cluster.api.call("POST", f"{CORE}/secrets", {"metadata": {"name": "own"}, "stringData": {"tls.crt": pem, "tls.key": pem}})
         trusts_own = ssl.create_default_context(cadata=pem)
         self.expect(200, host, tls=trusts_own)
+        self.assertEqual(self.haproxy()["Pid"], pid, "a new certificate needs no reload")
+        self.assertIn("UNRECOGNIZED_NAME", self.ask("unknown.example", tls=trusts_own)[1])
         self.cluster.patch(f"{CORE}/secrets/own", {"stringData": {"tls.key": "broken"}})
         self.expect(200, self.publish("later"))
         self.assertEqual(self.ask(host, tls=trusts_own)[0], 200)
@@ -229,13 +320,14 @@ class Ingress(WithBackend):
     def test_many_hosts_take_bounded_memory(self):
         def resident_kib():
             with open(f"/proc/{pid}/status") as status:
-                return int(status.read().split("VmRSS:")[1].split()[0])
+                return int(status.read().split("VmRSS:")[1].split()[0]) + int(self.haproxy()["VmRSS"])
 
         pid = self.cluster.processes("n1")[1]
         before = resident_kib()
         host = self.publish("many", tls=[{"hosts": ["many.example", *(f"h{n}.example" for n in range(9_999))]}])
         self.addCleanup(self.cluster.api.call, "DELETE", f"{NETWORKING}/ingresses/many")
         self.expect(200, host, tls=self.trusts_cluster)
+        self.expect(404, "h9998.example", tls=self.trusts_cluster)
         self.assertLess(resident_kib() - before, 100_000, "a certificate for each host takes 180 MB")
 
     def test_a_service_cannot_take_over_the_ports(self):
@@ -248,17 +340,23 @@ class Ingress(WithBackend):
             until("the Service works", lambda: socket.socket().connect_ex((ip, 81)) == 0)
         self.assertEqual(self.ask("unknown.example")[0], 404)
 
-    def test_bodies_take_bounded_memory(self):
+    def test_a_large_upload_beside_many_idle_connections(self):
         host = self.publish("full")
         self.expect(200, host)
-        head = f"POST /app/held HTTP/1.1\r\nHost: {host}\r\nSleep: 300\r\nContent-Length: {1 << 20}\r\n\r\n"
-        with contextlib.ExitStack() as links:
-            for _ in range(128):
-                links.enter_context(self.connect(80)).sendall(head.encode() + bytes(1 << 20))
-            until("all are held", lambda: Echo.paths.count("/app/held") == 128)
-            self.expect(503, host, body="x" * (1 << 20))
-            self.assertEqual(self.ask(host)[0], 200)
-        self.expect(200, host, body="x")
+        resource.setrlimit(resource.RLIMIT_NOFILE, [resource.getrlimit(resource.RLIMIT_NOFILE)[1]] * 2)
+        with inside(self.cluster.networks["switch"]):
+            idle = [self.enterContext(socket.create_connection((self.cluster.ips["n1"], 80), timeout=60)) for _ in range(10_000)]
+        idle[0].sendall(f"PUT /app HTTP/1.1\r\nHost: {host}\r\nContent-Length: {1 << 30}\r\n\r\n".encode())
+        piece = bytes(1 << 20)
+        for _ in range(1024):
+            idle[0].sendall(piece)
+        for link, answer in {idle[0]: b"%d" % (1 << 30), idle[-1]: b'"web"'}.items():
+            if link is idle[-1]:
+                link.sendall(f"GET /app HTTP/1.1\r\nHost: {host}\r\n\r\n".encode())
+            with http.client.HTTPResponse(link) as response:
+                response.begin()
+                self.assertIn(answer, response.read())
+        self.assertLess(int(self.haproxy()["VmHWM"]), 200_000)
 
     def test_gateway(self):
         def rule(path, *filters, backends=({"name": "routed", "port": 80},), **more):

@@ -1,4 +1,7 @@
-# Serves Ingresses and Gateways over HTTP and HTTPS.
+# Serves Ingresses and Gateways with HAProxy.
 shoal_module(node_ingress
-             LINKS node_sync routing acme network_rules cluster_rules kept_sockets http_server http_client logging)
+             LINKS node_sync node_child haproxy_config routing acme network_rules network_kernel cluster_rules
+                   http_server shim_host tls metrics logging
+             EXTERNAL fmt
+             TEST_LINKS controllers_testing)
 shoal_subfolders()

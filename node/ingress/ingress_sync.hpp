@@ -2,7 +2,7 @@
 // Serves the Ingresses and Gateways of the cluster on this node; see docs/reference/ingress.md.
 
 #include "actors/routing/route.hpp"
-#include "node/network/sockets/kept_sockets.hpp"
+#include "node/network/rules/addresses.hpp"
 #include "node/sync/sync.hpp"
 #include "node/sync/writer.hpp"
 #include "storage/store/watch_window.hpp"
@@ -12,11 +12,14 @@ namespace shoal::network {
 struct IngressSetup {
   std::map<routing::ListenerPort, Address> addresses;  // at which the node listens
   LocalNode node;                                      // only its name and zone are used
+  bool reaches_cluster_ips = false;
+  std::string data_dir;
+  std::string access_log;  // the path of the file; empty: none
   node::WriterSetup writer;
-  // Both must outlive the Sync.
+  // All must outlive the Sync.
   const store::WatchWindow* window = nullptr;
   const Clock* clock = nullptr;
-  std::shared_ptr<KeptSockets> sockets;
+  metrics::Registry* metrics = nullptr;
 };
 
 node::SyncSpec ingress_sync(IngressSetup setup);

@@ -39,8 +39,19 @@ inline Status set_seconds(const po::variables_map& given, const char* flag, Dura
   return {};
 }
 
+// flags_json.cpp
+std::string flags_json(std::string_view usage, const po::options_description& flags);
+
+// ingress_flags.cpp. Options::manage_network and the other ports must be set before.
+void add_ingress_flags(po::options_description& flags);
+Status set_ingress_options(const po::variables_map& given, Options& options);
+
 // tls_names.cpp: --tls-san. Options::witness and tls_cert_file must be set before.
 Status set_tls_names(const po::variables_map& given, Options& options);
+
+// range_flags.cpp: the ranges of pods and Services, and --open-firewall.
+void add_range_flags(po::options_description& flags);
+Status set_range_options(const po::variables_map& given, Options& options);
 
 // pod_flags.cpp: the runtime, cgroups and eviction. Options::dev must be set before.
 void add_pod_flags(po::options_description& flags);

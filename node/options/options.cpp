@@ -106,14 +106,8 @@ void add_network_and_volume_flags(po::options_description& flags) {
       "resolv-conf", text(),
       "file with the name servers for names outside the cluster (default: /etc/resolv.conf; "
       "/dev/null: none)")("volumes-dir", text(),
-                          "folder for the data of local-path volumes (default: DATA-volumes)")(
-      "listen-http", text(),
-      "address:port at which this node serves Ingresses, such as 0.0.0.0:80 (default: none)")(
-      "listen-https", text(), "the same with TLS, such as 0.0.0.0:443 (default: none)")(
-      "gateway-http-ports", po::value<std::vector<std::string>>(),
-      "further ports that listeners of Gateways may use, such as 8080,8081. They are open at the "
-      "address of --listen-http")("gateway-https-ports", po::value<std::vector<std::string>>(),
-                                  "the same for --listen-https");
+                          "folder for the data of local-path volumes (default: DATA-volumes)");
+  add_ingress_flags(flags);
 }
 
 // Flags of the API server, for users of kube-apiserver and for test environments.
@@ -203,7 +197,7 @@ po::options_description described() {
       "runtime", text(),
       "cri (containerd; default), process (programs of this host; default with --dev) or "
       "simulated")("pod-cidr", text(),
-                   "range of this node's pods (default: chosen from 10.244.0.0/14)")(
+                   "range of this node's pods (default: chosen from --cluster-cidr)")(
       "cgroup-root", text(), "cgroup of this node below every hierarchy (default: shoal)")(
       "dev", po::bool_switch(),
       "run a single node for development, with all files in one private directory")(
@@ -228,7 +222,7 @@ po::options_description described() {
       "no-guard", po::bool_switch(),
       "run without shoal-guard, the parent process that restarts shoald")(
       "feature-level-max", po::value<uint32_t>(),
-      "highest feature level to support, for rehearsing an upgrade; see docs/how-to/operations.md")(
+      "highest feature level to support, for rehearsing an upgrade; see docs/how-to/upgrades.md")(
       "api-only", po::bool_switch(),
       "tests: only run the API, without scheduler, pods and controllers. Deleted namespaces "
       "disappear with their contents after 2 s")("log-level", text(),
@@ -240,6 +234,7 @@ po::options_description described() {
   add_audit_flags(flags);
   add_scheduler_flags(flags);
   add_network_and_volume_flags(flags);
+  add_range_flags(flags);
   add_api_flags(flags);
   add_simulation_flags(flags);
   return flags;
@@ -279,19 +274,6 @@ Status set_size(const po::variables_map& given, const char* flag, uint64_t& targ
   if (!size.ok() || !size->bytes)
     return wrong(flag, "'" + text + "' is not a size (512MiB, 2GiB, bytes)");
   target = *size->bytes;
-  return {};
-}
-
-Status set_service_range(const po::variables_map& given, std::optional<Ipv4Range>& target) {
-  constexpr const char* flag = "service-cluster-ip-range";
-  constexpr int bits_min = 12, bits_max = 29;
-  if (!given.count(flag)) return {};
-  const auto& text = given[flag].as<std::string>();
-  target = parse_ipv4_range(text);
-  if (!target) return wrong(flag, "'" + text + "' is not one IPv4 range, such as 10.96.0.0/16");
-  if (target->bits < bits_min || target->bits > bits_max)
-    return wrong(flag, "the length of the prefix must be between " + std::to_string(bits_min) +
-                           " and " + std::to_string(bits_max));
   return {};
 }
 
@@ -391,24 +373,6 @@ Status set_kubelet_endpoint(const po::variables_map& given, Options& o) {
   return o.listen_kubelet.port == 0 ? wrong("listen-kubelet", "needs a port, or none") : Status();
 }
 
-Status add_gateway_ports(const po::variables_map& given, bool secure, Options& o) {
-  const char* flag = secure ? "gateway-https-ports" : "gateway-http-ports";
-  std::vector<std::string> texts;
-  set_texts(given, flag, true, texts);
-  if (!texts.empty() && (secure ? o.listen_https : o.listen_http).port == 0)
-    return wrong(flag, secure ? "needs --listen-https" : "needs --listen-http");
-  for (const auto& text : texts) {
-    const auto endpoint = parse_endpoint("0.0.0.0:" + text);
-    if (!endpoint.ok() || endpoint->port == 0) return wrong(flag, "'" + text + "' is not a port");
-    const uint16_t taken[] = {
-        80, 443, o.listen_http.port, o.listen_https.port, o.listen_api.port, o.listen_peer.port};
-    if (std::ranges::count(taken, endpoint->port) > 0 ||
-        !o.gateway_ports.emplace(endpoint->port, secure).second)
-      return wrong(flag, "the port " + text + " has another purpose");
-  }
-  return {};
-}
-
 Status set_network_and_volumes(const po::variables_map& given, Options& o) {
   o.manage_network = given["manage-network"].as<bool>();
   o.vxlan = given["vxlan"].as<bool>();
@@ -427,14 +391,9 @@ Status set_network_and_volumes(const po::variables_map& given, Options& o) {
     return wrong("cluster-dns", "'" + o.cluster_dns + "' is not an IPv4 address");
   if (o.manage_network && !o.cluster_dns.starts_with("169.254."))
     return wrong("cluster-dns", "must be in 169.254.0.0/16, because every node takes this address");
-  SHOAL_TRY(set_endpoint(given, "listen-http", o.listen_http));
-  SHOAL_TRY(set_endpoint(given, "listen-https", o.listen_https));
-  for (const bool secure : {false, true}) SHOAL_TRY(add_gateway_ports(given, secure, o));
-  if (o.serves_ingress() && (o.api_only || o.witness))
-    return wrong("listen-http", "nodes with --api-only or --witness cannot serve Ingresses");
   if (o.manage_network && (o.api_only || o.witness))
     return wrong("manage-network", "cannot be given together with --api-only or --witness");
-  return {};
+  return set_ingress_options(given, o);
 }
 
 Status set_front_proxy(const po::variables_map& given, FrontProxyOptions& o) {
@@ -497,7 +456,7 @@ Result<Options> from_flags(const po::variables_map& given) {
   SHOAL_TRY(set_endpoint(given, "listen-api", o.listen_api));
   SHOAL_TRY(set_endpoint(given, "listen-peer", o.listen_peer));
   SHOAL_TRY(set_endpoint(given, "join", o.join));
-  SHOAL_TRY(set_service_range(given, o.service_range));
+  SHOAL_TRY(set_range_options(given, o));
   SHOAL_TRY(set_levels(given, o.levels));
   SHOAL_TRY(set_limit(given, "disk-soft", o.disk_limits.soft));
   SHOAL_TRY(set_limit(given, "disk-critical", o.disk_limits.critical));
@@ -554,6 +513,8 @@ Result<Endpoint> parse_endpoint(std::string_view text) {
 
 Result<Invocation> parse(const std::vector<std::string>& arguments) {
   auto flags = described();
+  if (arguments.size() == 1 && arguments[0] == "--help=json")
+    return Invocation{Invocation::Act::print, {}, flags_json(usage, flags)};
   po::variables_map given;
   try {
     po::store(po::command_line_parser(arguments).options(flags).positional({}).run(), given);

@@ -15,6 +15,7 @@
 #include "schema/base/log/logging.hpp"
 #include "schema/base/result.hpp"
 #include "schema/base/time.hpp"
+#include "schema/base/version.hpp"
 #include "storage/disk_pressure/disk_pressure.hpp"
 #include "storage/log/level/feature_level.hpp"
 
@@ -81,6 +82,7 @@ struct Options {
   std::string pod_manifest_path;           // folder of static pods; empty: none
   std::string pod_cidr;                    // this node's range of pod addresses
   std::optional<Ipv4Range> service_range;  // of ClusterIPs, for a new cluster; default 10.96.0.0/16
+  std::optional<Ipv4Range> cluster_cidr;   // of all pods, for a new cluster; default 10.244.0.0/14
   std::string cgroup_root = "shoal";       // parent of the pods' cgroups, in each cgroup hierarchy
   uint32_t simulated_nodes = 0;            // additional nodes that this process simulates
   uint32_t simulated_cpus = 0;             // of each of them; 0: they are as large as this machine
@@ -122,12 +124,14 @@ struct Options {
   // Whether this node changes the routes and nftables of its network namespace, and serves DNS.
   bool manage_network = false;
   bool vxlan = false;  // whether traffic to the pods of other nodes is encapsulated
+  bool open_firewall = true;  // whether other programs' firewalls get a rule for the cluster
   // The name server of pods. With manage_network, this node serves DNS at this address. Empty: the
   // cluster has no DNS, and pods use the name servers of resolv_conf.
   std::string cluster_dns;
   std::string resolv_conf = "/etc/resolv.conf";  // name servers for names outside the cluster
   Endpoint listen_http, listen_https;            // for Ingresses; port 0: none
   std::map<uint16_t, bool> gateway_ports;        // further ports for Gateways; true: with TLS
+  std::string ingress_access_log;                // empty: in data_dir; "none": none
   bool serves_ingress() const { return listen_http.port != 0 || listen_https.port != 0; }
   std::vector<uint16_t> own_ports() const;  // the TCP ports that shoald listens on
   std::string volumes_dir;  // of local-path volumes; empty: DATA-volumes, beside the data directory
@@ -158,8 +162,6 @@ struct Invocation {
 // Returns `invalid` for an unknown flag, a malformed value, or flags that contradict each other.
 // The message names the flag and says what to do.
 Result<Invocation> parse(const std::vector<std::string>& arguments);
-
-inline constexpr std::string_view version = "0.1.0";
 
 Result<Endpoint> parse_endpoint(std::string_view text);
 // Whether the text consists of DNS labels and dots. An IPv4 address does, too.

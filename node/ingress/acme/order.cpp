@@ -156,8 +156,8 @@ Status Order::read_order(const Value& order) {
     const bool unproven =
         status == "pending" && authorized_ < list_at(order, "authorizations").size();
     step_ = unproven ? Step::authorization : Step::poll;
-    // Before the first challenge, this gives all nodes time to see the hosts and the account.
-    pause_ = std::max(pause_, poll_every);
+    // Before the first challenge, all nodes need time to tell HAProxy the hosts and the account.
+    pause_ = std::max<Duration>(pause_, unproven ? 2s : poll_every);
   } else {
     return failure("the order has failed", at(order, "error"));
   }

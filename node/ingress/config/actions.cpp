@@ -1,0 +1,185 @@
+#include "node/ingress/config/actions.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "node/ingress/config/access.hpp"
+#include "node/ingress/config/text.hpp"
+#include "schema/base/text.hpp"
+
+namespace shoal::haproxy {
+namespace {
+
+constexpr size_t actions_per_namespace_max = 1000, bytes_per_namespace_max = 4 << 20;
+constexpr int64_t timeout_ms_max = 2'000'000'000;  // HAProxy counts in 31 bits
+constexpr std::string_view no_backend = "The route has no valid backend";
+
+std::string set_text(std::string_view variable, std::string_view text) {
+  return fmt::format("  http-request set-var-fmt(txn.{}) {}\n", variable, word(in_format(text)));
+}
+
+std::string refusal_line(int status, std::string_view reason) {
+  return fmt::format("  http-request return status {} content-type text/plain string {}\n", status,
+                     word(std::string(reason) + "\n"));
+}
+
+// Also matches X_User for X-User, because CGI and its successors do not tell them apart.
+std::string pattern_of_header(std::string_view name) {
+  std::string pattern = "^";
+  for (const char& c : name) {
+    const std::string_view one(&c, 1);
+    pattern += c == '-' ? "[-_]" : is_plain(one, "_") ? std::string(one) : "\\x" + to_hex(one);
+  }
+  return pattern + "$";
+}
+
+std::string header_lines(std::string_view phase, const routing::HeaderChanges& changes) {
+  std::string out;
+  for (const auto& name : changes.remove)
+    // Without these, the other side would find the end of the message elsewhere than HAProxy.
+    if (name != "content-length" && name != "transfer-encoding")
+      out += fmt::format("  {} del-header {} -m reg\n", phase, word(pattern_of_header(name)));
+  for (const auto& [name, value] : changes.add)
+    out += fmt::format("  {} add-header {} {}\n", phase, word(name),
+                       value.empty() ? "%[str()]" : word(in_format(value)));
+  return out;
+}
+
+// Returns lines that store the path after a change in txn.new_path.
+std::string path_lines(const routing::UrlChange& change, const routing::Match& match) {
+  if (!change.path) return "  http-request set-var(txn.new_path) path\n";
+  if (change.with_groups) return render_groups(change, match);
+  std::string path = *change.path;
+  if (change.only_prefix && path.ends_with('/')) path.pop_back();
+  if (!path.starts_with('/') && !(change.only_prefix && path.empty())) path.insert(0, "/");
+  if (!change.only_prefix) return set_text("new_path", path);
+  return fmt::format(
+      "  http-request set-var-fmt(txn.new_path) {}\n"
+      "  http-request set-var(txn.new_path) str(/) if {{ var(txn.new_path) -m len 0 }}\n",
+      word(fmt::format("{}%[path,lua.without_prefix({})]", in_format(path), match.path.size())));
+}
+
+std::string redirect_lines(const routing::UrlChange& change, const routing::Match& match) {
+  const auto answer = [&](const std::string& location) {
+    return fmt::format("  http-request return status {} hdr location {}\n", change.redirect_status,
+                       word(location));
+  };
+  if (!change.location.empty()) return answer(in_format(change.location));
+  std::string out = path_lines(change, match);
+  if (!change.scheme.empty()) out += set_text("scheme", change.scheme);
+  if (change.port != 0)
+    out += set_text("port", fmt::format(":{}", change.port));
+  else if (change.scheme.empty())
+    out += "  http-request set-var(txn.port) 'req.fhdr(host),regsub(\"^.*?(?=:[0-9]+$|$)\",)'\n";
+  out +=
+      "  http-request unset-var(txn.port) if "
+      "{ var(txn.scheme),concat(,txn.port) -m str http:80 https:443 }\n"
+      "  http-request set-var(txn.query) 'pathq,regsub(\"^[^?]*\",)'\n";
+  return out + answer(fmt::format(
+                   "%[var(txn.scheme)]://{}%[var(txn.port)]%[var(txn.new_path)]%[var(txn.query)]",
+                   change.host.empty() ? "%[var(txn.host)]" : in_format(change.host)));
+}
+
+const ServicePort* find_port(const Services& services, const routing::Backend& backend) {
+  const auto service = services.find(backend.service);
+  if (service == services.end()) return nullptr;
+  for (const auto& port : service->second)
+    if (backend.port ? backend.port == port.number : backend.port_name == port.name) return &port;
+  return nullptr;
+}
+
+}  // namespace
+
+const std::vector<WeightedAction>& Actions::of(const routing::Rule& rule,
+                                               const routing::Match& match) {
+  auto& found = by_match_[&match];
+  if (found.empty()) found = render(rule, match);
+  return found;
+}
+
+std::vector<WeightedAction> Actions::render(const routing::Rule& rule,
+                                            const routing::Match& match) {
+  if (usage_[rule.namespace_].bytes > bytes_per_namespace_max)
+    return {{over_limit(rule.namespace_)}};
+  const auto of_rule = [&](Action action) {
+    action.namespace_ = rule.namespace_;
+    action.lines = set_text("route", rule.object) + access_lines(rule) + action.lines +
+                   header_lines("http-after-response", rule.response);
+    return add(std::move(action));
+  };
+  if (rule.url.redirect_status != 0) return {{of_rule({.lines = redirect_lines(rule.url, match)})}};
+  std::vector<WeightedAction> all;
+  for (const auto& backend : rule.backends)
+    if (backend.weight > 0)
+      all.push_back({of_rule(forwarding(rule, match, backend)), backend.weight});
+  if (all.empty())
+    all.push_back({of_rule({.lines = refusal_line(rule.status_without_backend, no_backend)})});
+  return all;
+}
+
+const std::string& Actions::access_lines(const routing::Rule& rule) {
+  const auto [entry, is_new] = access_.try_emplace(rule.access.get());
+  if (is_new && rule.access) {
+    auto rendered = render_access(*rule.access, view_);
+    entry->second = std::move(rendered.rules);
+    for (const auto& section : rendered.sections)
+      if (sections_.insert(section).second) usage_[rule.namespace_].bytes += section.size();
+  }
+  return entry->second;
+}
+
+Action Actions::forwarding(const routing::Rule& rule, const routing::Match& match,
+                           const routing::Backend& backend) {
+  config_.services.insert(backend.service);
+  const auto* port = find_port(services_, backend);
+  if (!port) return {.lines = refusal_line(backend.status_if_missing, no_backend)};
+  Action action{.service = backend.service, .port = port->number};
+  auto& out = action.lines;
+  out = set_text("service", fmt::format("{}:{}", backend.service, port->number));
+  if (rule.url.path)
+    out += path_lines(rule.url, match) + "  http-request set-path %[var(txn.new_path)]\n";
+  if (!rule.url.host.empty())
+    out += fmt::format("  http-request set-header host {}\n", word(in_format(rule.url.host)));
+  out += header_lines("http-request", rule.request) +
+         header_lines("http-request", backend.request) +
+         header_lines("http-after-response", backend.response);
+  if (rule.timeout > 0s)
+    out += fmt::format("  timeout server {}ms\n",
+                       std::clamp<int64_t>(rule.timeout / 1ms, 1, timeout_ms_max));
+  // A process that was replaced hears of no new endpoints, but the rules of the kernel do.
+  if (port->cluster_ip != 0) out += "  use-server fallback if { stopping }\n";
+  const bool http2 = backend.http2 || port->http2;
+  if (backend.tls) action.server_options = " ssl verify none sni var(txn.host)";
+  if (http2) action.server_options += backend.tls ? " alpn h2" : " proto h2";
+  return action;
+}
+
+std::string Actions::add(Action action) {
+  const std::string name = short_hash(action.lines + action.server_options);
+  if (config_.actions.contains(name)) return name;
+  if (!action.namespace_.empty()) {
+    auto& usage = usage_[action.namespace_];
+    usage.bytes += action.lines.size();
+    if (++usage.actions > actions_per_namespace_max || usage.bytes > bytes_per_namespace_max)
+      return over_limit(action.namespace_);
+  }
+  config_.actions.emplace(name, std::move(action));
+  return name;
+}
+
+std::string Actions::refusal(int status, std::string_view reason) {
+  return add({.lines = refusal_line(status, reason)});
+}
+
+std::string Actions::redirect_to_https(uint16_t port) {
+  return add(
+      {.lines = redirect_lines({.redirect_status = 308, .scheme = "https", .port = port}, {})});
+}
+
+std::string Actions::over_limit(const std::string& namespace_) {
+  config_.over_limit.insert(namespace_);
+  return refusal(503, "The namespace of this route has too many rules");
+}
+
+}  // namespace shoal::haproxy

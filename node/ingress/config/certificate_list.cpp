@@ -1,0 +1,130 @@
+#include "node/ingress/config/certificate_list.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "node/ingress/config/text.hpp"
+#include "schema/base/text.hpp"
+
+namespace shoal::haproxy {
+namespace {
+
+constexpr size_t hosts_per_entry_max = 100, entries_per_namespace_max = 1000;
+constexpr size_t filter_bytes_max = 30'000, filters_max = 1000;  // of one line or command
+
+// A wildcard gets an entry of its own, which has room for its exceptions.
+std::vector<CertificateUse> group_hosts(
+    const routing::Hosts& hosts, const std::function<bool(const routing::Tls&)>& has_secret) {
+  std::vector<CertificateUse> uses;
+  std::map<std::string, size_t> open, count;  // indexes into `uses`, and entries by namespace
+  for (const auto& [name, host] : hosts.all) {
+    if (!host.tls || !(name.empty() || is_host_or_wildcard(name))) continue;
+    const auto& tls = *host.tls;
+    const bool issued = !has_secret(tls), alone = name.empty() || name[0] == '*';
+    if (issued && !routing::may_issue_certificate(name)) continue;
+    const auto key =
+        fmt::format("{} {} {}/{}", tls.object_namespace, alone ? name + "!" : "",
+                    issued ? "" : tls.secret_namespace, issued ? tls.object_uid : tls.secret);
+    if (!open.contains(key) || uses[open[key]].hosts.size() == hosts_per_entry_max) {
+      if (++count[tls.object_namespace] > entries_per_namespace_max) continue;
+      open[key] = uses.size();
+      uses.push_back({tls.object_namespace, &tls, issued});
+    }
+    uses[open[key]].hosts.push_back(name);
+  }
+  return uses;
+}
+
+// HAProxy would prefer an ECDSA certificate for "*.a.b" to an RSA certificate for "x.a.b".
+std::string exceptions_of(const std::vector<std::string>& names) {
+  std::string out;
+  for (size_t i = 0; i < std::min(names.size(), filters_max) && out.size() < filter_bytes_max; ++i)
+    out += " !" + names[i];
+  return out;
+}
+
+}  // namespace
+
+CertificateList list_certificates(
+    const routing::Hosts& hosts, const std::function<bool(const routing::Tls&)>& has_secret,
+    const std::function<std::string(const CertificateUse&)>& pem_for) {
+  std::map<std::string, std::vector<std::string>> below;  // by wildcard
+  for (const auto& [name, host] : hosts.all)
+    if (host.tls && is_plain(name, "._-")) below[routing::wildcard_of(name)].push_back(name);
+  CertificateList list;
+  for (const auto& use : group_hosts(hosts, has_secret)) {
+    std::string pem = pem_for(use), filters;
+    if (pem.empty()) continue;
+    const bool is_default = use.hosts[0].empty();
+    for (const auto& name : use.hosts) filters += " " + (is_default ? "default.invalid" : name);
+    if (use.hosts[0].starts_with('*')) filters += exceptions_of(below[use.hosts[0]]);
+    list[is_default ? CertificateList::default_file : short_hash(filters) + ".pem"] = {
+        use.namespace_, filters, std::move(pem)};
+  }
+  return list;
+}
+
+CertificateList CertificateList::without(const std::set<std::string>& namespaces) const {
+  CertificateList rest;
+  for (const auto& entry : *this)
+    if (!namespaces.contains(entry.second.namespace_)) rest.insert(entry);
+  return rest;
+}
+
+// The first line has the default certificate.
+std::string CertificateList::render() const {
+  std::string out;
+  for (const auto& [file, entry] : *this)
+    out.insert(file == default_file ? 0 : out.size(), file + entry.filters + "\n");
+  return out;
+}
+
+std::string CertificateList::digest() const {
+  std::string parts;
+  for (const auto& [file, entry] : *this) parts += file + short_hash(entry.pem);
+  return short_hash(parts);
+}
+
+// New entries come first, so that a host is never without a certificate in between.
+std::vector<Command> certificate_commands(const CertificateList& before,
+                                          const CertificateList& after) {
+  std::vector<Command> commands;
+  for (const auto& [file, entry] : after) {
+    const auto old = before.find(file);
+    if (old != before.end() && old->second.pem == entry.pem) continue;
+    if (old == before.end()) commands.push_back({"new ssl cert " + file, "New empty certificate"});
+    commands.push_back({fmt::format("set ssl cert {} <<\n{}", file, entry.pem), "Transaction"});
+    commands.push_back({"commit ssl cert " + file, "Success!"});
+    if (old == before.end())
+      commands.push_back({fmt::format("add ssl crt-list {} <<\n{}{}\n", certificate_list_file, file,
+                                      entry.filters),
+                          "Success!"});
+  }
+  for (const auto& [file, entry] : before) {
+    if (after.contains(file)) continue;
+    commands.push_back(
+        {fmt::format("del ssl crt-list {} {}", certificate_list_file, file), "deleted"});
+    commands.push_back({"del ssl cert " + file, "deleted"});
+  }
+  return commands;
+}
+
+std::vector<std::string> challenge_commands(std::string_view before, std::string_view after) {
+  const auto lines_of = [](std::string_view text) {
+    const auto lines = split_at(text, '\n');
+    return std::set(lines.begin(), lines.end() - 1);
+  };
+  const auto old_lines = lines_of(before), new_lines = lines_of(after);
+  std::vector<std::string> commands;
+  for (const auto line : old_lines)
+    if (!new_lines.contains(line))
+      commands.push_back(
+          fmt::format("del map {} {}", challenges_file, line.substr(0, line.find(' '))));
+  for (const auto line : new_lines)
+    if (!old_lines.contains(line))
+      commands.push_back(fmt::format("add map {} {}", challenges_file, line));
+  return commands;
+}
+
+}  // namespace shoal::haproxy

@@ -1,0 +1,207 @@
+#include "node/ingress/config/config.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "node/ingress/config/access.hpp"
+#include "node/ingress/config/sites.hpp"
+#include "node/ingress/config/text.hpp"
+
+namespace shoal::haproxy {
+namespace {
+
+constexpr uint64_t connections_max = 50'000;
+
+// A connection that is idle needs no second descriptor, so `maxconn` exceeds half of the limit.
+constexpr std::string_view global_section = R"(global
+  stats socket fd@{control_fd} level admin
+  log fd@1 len 4000 format raw local0 info
+  nbthread {threads}
+  maxconn {connections}
+  no strict-limits
+  tune.bufsize 40960
+  tune.maxrewrite 8192
+  tune.http.maxhdr 256
+  ssl-default-bind-options ssl-min-ver TLSv1.2
+  ssl-load-extra-files none
+  lua-load-per-thread requests.lua
+  lua-load-per-thread access.lua
+)";
+
+constexpr std::string_view defaults_section = R"(
+defaults
+  mode http
+  timeout http-request 1m
+  timeout http-keep-alive 5m
+  timeout client 1h
+  timeout client-fin 30s
+  timeout server 1h
+  timeout tunnel 24h
+  timeout connect 300ms
+  retries 3
+  option redispatch 1
+  balance roundrobin
+  http-reuse safe
+  option clitcpka
+  clitcpka-idle 1m
+  clitcpka-intvl 10s
+  clitcpka-cnt 6
+  option srvtcpka
+  srvtcpka-idle 5s
+  srvtcpka-intvl 1s
+
+frontend ingress
+)";
+
+// The metrics come from the fields before "client" (access_log.hpp).
+constexpr std::string_view logging_lines = R"(  log global
+  option dontlognull
+  option http-ignore-probes
+  option idle-close-on-response
+  log-format '{"time":"%[date,utime(%Y-%m-%dT%H:%M:%SZ)]","status":%ST,"duration_ms":%Ta,"route":"%[var(txn.route)]","client":"%ci","method":"%[var(txn.method),bytes(0,32),json(utf8s)]","scheme":"%[ssl_fc,iif(https,http)]","host":"%[var(txn.host),json(utf8s)]","path":"%[var(txn.logged_path),json(utf8s)]","service":"%[var(txn.service)]","endpoint":"%si:%sp","retries":"%rc","received_bytes":%U,"sent_bytes":%B,"end":"%ts","user_agent":"%[var(txn.agent),json(utf8s)]"}'
+  error-log-format '{"time":"%[date,utime(%Y-%m-%dT%H:%M:%SZ)]","client":"%ci","end":"%ts","error":"%[fc_err_str,json(utf8s)]"}'
+  http-request set-var(txn.method) method,concat()
+  http-request set-var(txn.logged_path) path,bytes(0,1024)
+  http-request set-var(txn.agent) req.fhdr(user-agent),bytes(0,256)
+)";
+
+// A backend may resolve a path with dot segments to one that its route does not publish. Backends
+// and redirects build URLs from the host, where "a.test:@b.test" would lead to b.test.
+constexpr std::string_view checking_lines =
+    R"(  http-request set-var(txn.path) path,url_dec,regsub(//+,/,g)
+  acl valid_path var(txn.path) -m beg /
+  acl invalid_path path -m sub %00 '#'
+  acl invalid_path var(txn.path) -m reg '[/\\;]\.\.?([/\\;]|$)'
+  http-request return status 400 content-type text/plain string "The path must start with / and must not contain . or .. or an invalid escape\n" if !valid_path || invalid_path
+  acl invalid_host req.fhdr(host) -i -m reg '^(?=.{261}|(?!([a-z0-9._-]*|\[[0-9a-f:.]*\])(:[0-9]*)?$))'
+  http-request return status 400 content-type text/plain string "The header Host is not valid\n" if invalid_host
+  http-request set-var(txn.host) 'req.fhdr(host),lower,regsub("\.?(:[0-9]*)?$",)'
+  http-request set-var(txn.scheme) ssl_fc,iif(https,http)
+  acl challenge path -m reg '^/\.well-known/acme-challenge/[A-Za-z0-9_-]+$'
+  http-request return status 200 content-type text/plain lf-string '%[path,word(3,/)].%[var(txn.host),map_str(challenges.map)]' if challenge { var(txn.host),map_str(challenges.map) -m found }
+)";
+
+// Backends trust these headers, so clients must not set them, nor have the next proxy remove them
+// through Connection. After an upgrade to HTTP/2, requests would bypass the rules.
+constexpr std::string_view header_lines_of_all =
+    R"(  http-request del-header '^(x[-_](forwarded|remote)[-_]|impersonate[-_]|(forwarded|x[-_]real[-_]ip|proxy|proxy-authorization|proxy-connection|keep-alive)$)' -m reg
+  http-request del-header upgrade if { req.hdr(upgrade) -i -m beg h2 } || !{ req.hdr(connection) -i -m str upgrade }
+  acl upgrade req.fhdr(upgrade) -m found
+  http-request del-header connection
+  http-request set-header connection upgrade if upgrade
+  http-request add-header x-forwarded-for %[src]
+  http-request add-header x-forwarded-host %[req.fhdr(host)]
+  http-request add-header x-forwarded-proto %[var(txn.scheme)]
+)";
+
+// See sites.hpp. txn.choice is RANK/ACTION, and RANK is 0 if no `use_backend` line ranks higher.
+constexpr std::string_view choosing_lines =
+    R"(  http-request set-var-fmt(txn.key) %[var(txn.host)]/%[so_name]
+  http-request set-var(txn.site) var(txn.key),map_str_int(hosts.map)
+  http-request set-var(txn.site) 'var(txn.key),regsub("^[^./]+",*),map_str_int(hosts.map)' unless { var(txn.site) -m found }
+  http-request set-var(txn.site) var(txn.key),map_end_int(suffixes.map) unless { var(txn.site) -m found }
+  http-request set-var(txn.choice) var(txn.site),concat(,txn.path),map_str(exact.map)
+  http-request set-var(txn.choice) var(txn.site),concat(,txn.path,/),map_beg(prefixes.map) unless { var(txn.choice) -m found }
+  http-request set-var(txn.rank) var(txn.choice),word(1,/),add(0)
+  http-request set-var(txn.kind) str(-any)
+  http-request set-var(txn.kind) str(-get) if METH_GET !upgrade
+  use_backend %[var(txn.choice),word(2,/),concat(,txn.kind)] if { var(txn.rank) -m int 0 }
+)";
+constexpr std::string_view last_line =
+    "  use_backend %[var(txn.choice),word(2,/),concat(,txn.kind)]\n";
+
+constexpr std::string_view requests_lua = R"lua(local function decoded(text)
+  return (text:gsub("%+", " "):gsub("%%(%x%x)", function(hex) return string.char(tonumber(hex, 16)) end))
+end
+
+-- Returns the first value of a query parameter, or nothing. Many rules may ask about one query.
+local last_query, values
+core.register_converters("parameter", function(query, name)
+  if query ~= last_query then
+    last_query, values = nil, {}
+    for pair in query:gmatch("[^&]+") do
+      local key, value = pair:match("^([^=]*)=?(.*)$")
+      key = decoded(key)
+      values[key] = values[key] or decoded(value)
+    end
+    last_query = query
+  end
+  if values[name] then return values[name] end
+end)
+
+-- Removes characters from the start of an encoded path. Repeated slashes count as one.
+core.register_converters("without_prefix", function(path, count)
+  local at = 1
+  local function after_slash() return path:match("^/()", at) or path:match("^%%2[fF]()", at) end
+  for _ = 1, tonumber(count) do
+    if after_slash() then
+      while after_slash() do at = after_slash() end
+    else
+      at = path:match("^%%%x%x()", at) or at + 1
+    end
+  end
+  return path:sub(at)
+end)
+)lua";
+
+std::string bind_lines(const Settings& settings, bool has_default_certificate) {
+  std::string out;
+  int descriptor = settings.first_socket_fd;
+  for (const auto& [port, address] : settings.ports) {
+    out += fmt::format("  bind fd@{} name {}", descriptor++, name_of(port));
+    if (port.secure)
+      out += fmt::format(" ssl crt-list {} alpn h2,http/1.1{}", certificate_list_file,
+                         has_default_certificate ? "" : " strict-sni");
+    out += "\n";
+  }
+  return out;
+}
+
+}  // namespace
+
+bool same_for_config(const std::vector<ServicePort>& a, const std::vector<ServicePort>& b) {
+  return std::ranges::equal(a, b, [](const ServicePort& x, const ServicePort& y) {
+    return x.name == y.name && x.number == y.number && x.http2 == y.http2 &&
+           (x.cluster_ip == 0) == (y.cluster_ip == 0);
+  });
+}
+
+std::string Config::digest() const {
+  std::string parts = short_hash(head);
+  for (const auto& [name, action] : actions) parts += name;
+  for (const auto& [name, content] : files) parts += short_hash(content);
+  return short_hash(parts);
+}
+
+Config render_config(const routing::Table& table, const objects::View& view,
+                     const Settings& settings, const Services& services,
+                     const std::set<std::string>& closed, bool has_default_certificate) {
+  Config config;
+  config.files = {{"requests.lua", std::string(requests_lua)},
+                  {"access.lua", std::string(access_lua())}};
+  Actions actions(view, services, config);
+  auto& out = config.head;
+  out = fmt::format(
+      global_section, fmt::arg("control_fd", settings.control_fd),
+      fmt::arg("threads", settings.threads),
+      fmt::arg("connections", std::min(connections_max, settings.open_files_max * 3 / 4)));
+  out.append(defaults_section).append(bind_lines(settings, has_default_certificate));
+  out.append(logging_lines)
+      .append(checking_lines)
+      .append(header_lines_of_all)
+      .append(choosing_lines);
+  out.append(render_sites(table, settings, closed, actions, config)).append(last_line);
+  for (const auto& section : actions.sections()) out += "\n" + section;
+  return config;
+}
+
+std::string render_challenges(const routing::Hosts& hosts, const std::string& thumbprint) {
+  std::string out;
+  if (thumbprint.empty()) return out;
+  for (const auto& [name, host] : hosts.all)
+    if (host.tls && host.tls->acme && is_plain(name, "._-")) out += name + " " + thumbprint + "\n";
+  return out;
+}
+
+}  // namespace shoal::haproxy

@@ -1,0 +1,112 @@
+#include "node/ingress/config/config.hpp"
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include "actors/controllers/testing/story.hpp"
+#include "node/ingress/config/certificate_list.hpp"
+#include "node/ingress/config/servers.hpp"
+#include "node/ingress/config/text.hpp"
+#include "schema/base/golden/golden.hpp"
+
+namespace shoal::haproxy {
+namespace {
+
+class Rendering : public ::testing::Test {
+ protected:
+  void given(const std::string& yaml) { ASSERT_EQ(stage_.run("given\n" + yaml), ""); }
+  Config render() {
+    const auto view = stage_.world().model().view();
+    const Settings settings{{{{false}, {0, 80}}, {{true}, {0, 443}}}, 3, 4};
+    return render_config(*routing::Table::of(view), view, settings, services_, {}, false);
+  }
+  CertificateList certificates() {
+    return list_certificates(
+        routing::Table::of(stage_.world().model().view())->hosts(),
+        [](const routing::Tls& tls) { return !tls.secret.empty(); },
+        [](const CertificateUse& use) { return use.issued ? "issued\n" : use.tls->secret + "\n"; });
+  }
+
+  controllers::testing::Stage stage_{std::span<const controllers::ControllerRow>()};
+  Services services_{{"default/web", {{"http", 80, false, 0x0a600001, {{0x0af40001, 8080}}}}}};
+};
+
+constexpr const char* one_ingress = R"(kind: Ingress
+metadata: {name: web}
+spec:
+  tls: [{hosts: [a.test]}, {hosts: ["*.b.test"], secretName: wild}, {hosts: [x.b.test], secretName: x}]
+  rules:
+  - host: a.test
+    http: {paths: [{path: /app, pathType: Prefix, backend: {service: {name: web, port: {name: http}}}}]}
+)";
+
+TEST_F(Rendering, gives_the_files_of_one_ingress) {
+  given(one_ingress);
+  const auto config = render();
+  std::string text = config.head + Servers(config, services_, 0).render(config);
+  for (const auto& [name, content] : config.files)
+    if (name.ends_with(".map")) text += "\n# " + name + "\n" + content;
+  text += "\n# certificates.list\n" + certificates().render();
+  EXPECT_EQ(golden::check_text("testdata/one_ingress.cfg", text), "");
+}
+
+TEST_F(Rendering, enables_a_new_endpoint_before_it_disables_the_old_one) {
+  given(one_ingress);
+  Servers servers(render(), services_, 0);
+  services_["default/web"][0].endpoints = {{0x0af40002, 8080}};
+  std::vector<std::string> commands;
+  ASSERT_TRUE(servers.update(services_, {"default/web"}, commands));
+  ASSERT_EQ(commands.size(), 6u);
+  EXPECT_TRUE(commands.front().ends_with("-get/s2 addr 10.244.0.2 port 8080"));
+  EXPECT_TRUE(commands.back().ends_with("-any/s1 state maint"));
+}
+
+TEST_F(Rendering, adds_a_certificate_before_it_deletes_its_predecessor) {
+  given(one_ingress);
+  const auto before = certificates();
+  EXPECT_TRUE(certificate_commands(before, before).empty());
+  ASSERT_EQ(stage_.run("patch ingress default/web\nspec: {tls: [{hosts: [a.test, c.test]}]}"), "");
+  std::string verbs;
+  for (const auto& command : certificate_commands(before, certificates()))
+    verbs += command.request.substr(0, 3) + " ";
+  EXPECT_EQ(verbs, "new set com add del del del del del del ");
+}
+
+TEST_F(Rendering, closes_the_rules_beyond_the_limit_of_a_namespace) {
+  given(one_ingress);
+  std::string yaml =
+      "kind: Ingress\nmetadata: {name: big, namespace: big}\nspec:\n  rules:\n  - host: big.test\n "
+      "   http:\n      paths:\n";
+  for (int i = 0; i < 1001; ++i) {
+    yaml += fmt::format(
+        "      - {{path: /{0}, pathType: Exact, backend: {{service: {{name: s{0}, port: {{number: "
+        "80}}}}}}}}\n",
+        i);
+    auto& port = services_[fmt::format("big/s{}", i)].emplace_back(ServicePort{.number = 80});
+    for (uint32_t ip = 1; ip < 40; ++ip) port.endpoints.push_back({ip, 80});
+  }
+  given(yaml);
+  const auto config = render();
+  EXPECT_EQ(config.over_limit, std::set<std::string>{"big"});
+  EXPECT_EQ(std::ranges::count_if(config.actions,
+                                  [](const auto& each) { return !each.second.service.empty(); }),
+            1001);
+  EXPECT_EQ(std::ranges::count(config.files.at("exact.map"), '\n'), 2 * 1001) << "for both ports";
+  const auto sections = Servers(config, services_, 0).render(config);
+  EXPECT_NE(sections.find("server s15 "), sections.npos);
+  EXPECT_EQ(sections.find("server s16 "), sections.npos);
+}
+
+TEST(Words, are_hosts_only_with_a_wildcard_at_their_start) {
+  for (const char* good : {"a.test", "*.a.test"}) EXPECT_TRUE(is_host_or_wildcard(good)) << good;
+  for (const char* bad : {"*", "*.", "a.*.test", "a.test 1", "a\nb", "!a.test"})
+    EXPECT_FALSE(is_host_or_wildcard(bad)) << bad;
+}
+
+TEST(Words, cannot_end_their_line_or_their_quotes) {
+  EXPECT_EQ(word("a'\n\xff$b #"), R"('a'\x27''\x0a''\xff'$b #')");
+  EXPECT_EQ(in_format("%[src]"), "%%[src]");
+}
+
+}  // namespace
+}  // namespace shoal::haproxy

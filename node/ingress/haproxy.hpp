@@ -1,0 +1,85 @@
+#pragma once
+// Haproxy keeps the HAProxy process of this node in line with the cluster. It changes endpoints,
+// certificates and ACME challenges through the runtime API. For all other changes, it starts a new
+// process, and the previous one finishes its connections. All functions block.
+
+#include "node/child/child.hpp"
+#include "node/ingress/config/certificate_list.hpp"
+#include "node/ingress/config/servers.hpp"
+#include "node/ingress/ingress_measures.hpp"
+
+namespace shoal::network {
+
+inline constexpr const char* haproxy_path = "/usr/sbin/haproxy";
+
+struct HaproxySetup {
+  std::map<routing::ListenerPort, Address> addresses;  // at which the node listens
+  std::string data_dir;
+  std::string access_log;                // the path of the file; empty: none
+  metrics::Registry* metrics = nullptr;  // must outlive the object
+  std::function<void()> on_exit = {};    // called on another thread when a process has ended
+  std::string program = haproxy_path;
+};
+
+class Haproxy {
+ public:
+  struct Wanted {
+    std::shared_ptr<const routing::Table> table;
+    haproxy::Services services;
+    haproxy::CertificateList certificates;
+    std::string challenges;  // see render_challenges()
+  };
+
+  // Adopts a process that runs. The first update() replaces it.
+  static Result<std::unique_ptr<Haproxy>> open(const HaproxySetup& setup);
+  Haproxy(const HaproxySetup& setup, std::unique_ptr<node::Child> child);
+
+  // These say what the next update() has to look at. The first one stands for the table, the
+  // certificates, the challenges and Secrets with passwords.
+  void routes_changed() { may_differ_ = certificates_changed_ = true; }
+  void service_changed(const std::string& id, bool only_endpoints);
+
+  // After an error, the previous configuration stays in use.
+  Status update(const objects::View& view, const Wanted& wanted);
+  // Whether a reload has to wait for the pause after the previous one. Call update() again soon.
+  bool waits() const { return may_differ_ || must_reload_; }
+  // Kills a process that has not answered three calls in a row. Call this every few seconds.
+  void check_health();
+  uid_t user_id() const { return child_->user_id(); }
+
+ private:
+  // The state of the serving process.
+  struct Installed {
+    std::string version;
+    haproxy::Servers servers;
+    haproxy::CertificateList certificates;
+    std::string challenges;
+  };
+  using Namespaces = std::set<std::string>;
+
+  bool change_at_runtime(const Wanted& wanted);
+  bool send_all(const std::vector<std::string>& commands);
+  Status reload_if_needed(const objects::View& view, const Wanted& wanted);
+  std::string version_of(const haproxy::Config& config, const Wanted& wanted) const;
+  haproxy::Config render(const objects::View& view, const Wanted& wanted,
+                         const Namespaces& closed) const;
+  Result<Installed> write_files(const haproxy::Config& config, const Wanted& wanted,
+                                const Namespaces& closed);
+  Status start(const haproxy::Config& config, const Wanted& wanted, const std::string& version);
+  Result<Namespaces> find_refused(const objects::View& view, const Wanted& wanted,
+                                  Namespaces suspects);
+
+  const std::string program_;
+  const haproxy::Settings settings_;
+  const uint32_t seed_;
+  const std::unique_ptr<node::Child> child_;
+  const IngressMeasures measures_;
+  std::optional<Installed> installed_;
+  std::set<std::string> used_services_, changed_services_;
+  Namespaces refused_, over_limit_;
+  bool may_differ_ = true, must_reload_ = true, certificates_changed_ = false;
+  MonoTime next_reload_{};
+  int unanswered_ = 0;
+};
+
+}  // namespace shoal::network

@@ -1,0 +1,94 @@
+#include "node/ingress/host_certificates.hpp"
+
+#include "actors/net/http/tls_channel.hpp"
+#include "actors/net/tls/authority.hpp"
+#include "schema/base/log/logging.hpp"
+#include "schema/kinds/core/core.hpp"
+
+namespace shoal::network {
+namespace {
+
+// HAProxy keeps serving while shoald is down, so a certificate lasts much longer than it is used.
+constexpr Duration issued_life = std::chrono::hours(30 * 24),
+                   reissue_after = std::chrono::hours(24);
+constexpr size_t pem_bytes_max = 30'000;       // a command must fit into one buffer of HAProxy
+constexpr size_t public_key_bytes_max = 1100;  // a larger key makes handshakes stall other hosts
+
+// Prints the parsed objects again, because any other text could end a command of the runtime API.
+Result<std::string> pem_of(const core::Secret& secret) {
+  const auto *chain = secret.data.get("tls.crt"), *key = secret.data.get("tls.key");
+  if (!chain || !key) return Status(Code::invalid, "the Secret needs tls.crt and tls.key");
+  if (chain->size() + key->size() > pem_bytes_max)
+    return Status(Code::invalid, "the certificates and the key have more than 30,000 bytes");
+  SHOAL_TRY(http::TlsContext::server({.certificate_pem = *chain, .key_pem = *key}, ""));
+  constexpr std::string_view begin = "-----BEGIN CERTIFICATE-----";
+  std::string pem;
+  for (size_t at = chain->find(begin); at != chain->npos; at = chain->find(begin, at + 1)) {
+    SHOAL_ASSIGN(const auto certificate,
+                 tls::Certificate::from_pem(std::string_view(*chain).substr(at)));
+    pem += certificate.to_pem();
+  }
+  if (pem.empty()) return Status(Code::invalid, "tls.crt has no certificate");
+  SHOAL_ASSIGN(const auto parsed_key, tls::PrivateKey::from_pem(*key));
+  if (parsed_key.public_key().to_der().size() > public_key_bytes_max)
+    return Status(Code::invalid, "the key has more than 8,192 bits");
+  return pem + parsed_key.to_pem();
+}
+
+Result<std::string> issue_for(const std::vector<std::string>& hosts,
+                              const Result<tls::Authority>& signer, WallTime now) {
+  if (!signer.ok())
+    return Status(Code::invalid,
+                  "the Secret kube-system/shoal-ingress-ca has no usable authority; delete it to "
+                  "get a new one");
+  SHOAL_ASSIGN(const auto issued,
+               signer->issue_server("shoal ingress", {.dns = hosts}, now, issued_life));
+  return issued.certificate_pem + issued.key_pem;
+}
+
+std::string key_of_secret(const routing::Tls& tls) {
+  return "/secrets/" + tls.secret_namespace + "/" + tls.secret;
+}
+
+}  // namespace
+
+haproxy::CertificateList HostCertificates::list(const objects::View& view,
+                                                const routing::Hosts& hosts,
+                                                const std::optional<tls::KeyPair>& authority,
+                                                WallTime now) {
+  const auto pair = authority.value_or(tls::KeyPair());
+  const auto signer = tls::Authority::from_pem(pair.certificate_pem, pair.key_pem);
+  const std::string signer_text = pair.certificate_pem + pair.key_pem;
+  if (std::exchange(authority_, signer_text) != signer_text)
+    for (auto& [key, entry] : entries_) entry.issued = {};
+  auto before = std::exchange(entries_, {});
+  const objects::Quarantine quarantine(view, "ingress");
+  const auto has_secret = [&](const routing::Tls& tls) {
+    return !tls.secret.empty() && !quarantine.skips(key_of_secret(tls)) &&
+           view.get<core::Secret>(tls.secret_namespace, tls.secret);
+  };
+  return haproxy::list_certificates(hosts, has_secret, [&](const haproxy::CertificateUse& use) {
+    std::string key = use.issued ? "" : key_of_secret(*use.tls);
+    if (use.issued)
+      for (const auto& name : use.hosts) key += name + " ";
+    entries_.insert(before.extract(key));
+    Entry& entry = entries_[key];
+    const auto replace = [&](const Result<std::string>& pem) {
+      if (pem.ok()) return void(entry.pem = *pem);
+      log_error("ingress_certificate_failed",
+                {{"host", use.hosts[0]}, {"error", pem.status().message()}});
+    };
+    if (!use.issued) {
+      const WorkMark mark = quarantine.mark(key);
+      const auto secret = view.get<core::Secret>(use.tls->secret_namespace, use.tls->secret);
+      if (std::exchange(entry.revision, secret.revision) != secret.revision)
+        replace(pem_of(*secret));
+    } else if (authority && std::chrono::abs(now - entry.issued) > reissue_after) {
+      entry.issued = now;
+      replace(issue_for(use.hosts, signer, now));
+    }
+    return entry.pem;
+  });
+}
+
+}  // namespace shoal::network
