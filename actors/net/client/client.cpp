@@ -18,13 +18,6 @@ namespace asio = boost::asio;
 namespace {
 constexpr size_t response_header_bytes_max = 256 * 1024;
 constexpr Duration finish_timeout = std::chrono::seconds(10);
-// See Call::suspect_machine(). A machine that lives answers a probe after each idle second.
-constexpr Duration suspicion_lasts = 10s, suspect_silence_max = 1300ms;
-constexpr Duration suspect_check_interval = 200ms;  // also the time for answering the first probe
-
-Status silent_machine() {
-  return {Code::unavailable, "the machine of the server does not respond"};
-}
 
 std::string print_request(const ClientRequest& request, const ClientOptions& options) {
   std::string out = request.method + " " + request.target + " HTTP/1.1\r\n";
@@ -130,8 +123,7 @@ class Client::Impl::Exchanging final : public Call,
         request_(std::move(request)),
         events_(std::move(events)),
         timer_(loop_->context()),
-        connect_timer_(loop_->context()),
-        silence_timer_(loop_->context()) {}
+        connect_timer_(loop_->context()) {}
 
   void cancel() override {
     loop_->post([self = shared_from_this()] {
@@ -159,19 +151,12 @@ class Client::Impl::Exchanging final : public Call,
       self->cancel();
     });
   }
-  void suspect_machine() override {
-    loop_->post([self = shared_from_this()] {
-      if (self->client_ && !self->suspected_) self->watch_suspect(suspicion_lasts);
-    });
-  }
   void start();
   void end(Status status);
 
  private:
   void new_parser();
   void end_after(Duration timeout);
-  void watch_silence(bool was_silent);
-  void watch_suspect(Duration left);
   void upgrade();
   void on_sent();
   void attempt(bool fresh);
@@ -185,7 +170,6 @@ class Client::Impl::Exchanging final : public Call,
   StreamEvents events_;
   asio::steady_timer timer_;
   asio::steady_timer connect_timer_;
-  asio::steady_timer silence_timer_;
   std::shared_ptr<ClientConnection> connection_;
   std::unique_ptr<H1Parser> parser_;
   LineEndRepair line_ends_;
@@ -196,7 +180,6 @@ class Client::Impl::Exchanging final : public Call,
   bool upgraded_ = false;
   bool sending_ = false;  // bytes of write() are not sent yet
   bool finishing_ = false;
-  bool suspected_ = false;  // watch_suspect() has taken over silence_timer_
 };
 
 void Client::Impl::Exchanging::start() {
@@ -207,7 +190,6 @@ void Client::Impl::Exchanging::start() {
   if (!client_->tls_status_.ok()) return end(client_->tls_status_);
   if (!is_clean(request_)) return end(Status(Code::bad_request, "a line break in the request"));
   end_after(request_.timeout);
-  watch_silence(false);
   connection_ = client_->take_idle();
   attempt(connection_ == nullptr);
 }
@@ -216,32 +198,6 @@ void Client::Impl::Exchanging::end_after(Duration timeout) {
   timer_.expires_after(timeout);
   timer_.async_wait([self = shared_from_this()](auto error) {
     if (!error) self->end(Status(Code::timeout, "no complete response in time"));
-  });
-}
-
-// One check is not enough, because it may come just after a packet was sent.
-void Client::Impl::Exchanging::watch_silence(bool was_silent) {
-  if (request_.silence_max == Duration::zero()) return;
-  silence_timer_.expires_after(request_.silence_max);
-  silence_timer_.async_wait([this, self = shared_from_this(), was_silent](auto error) {
-    if (error || !client_ || suspected_) return;
-    connection_->probe_often(!parser_->started());
-    if (parser_->started()) return;
-    const auto silence = connection_->silence();
-    if (was_silent && silence >= request_.silence_max) return end(silent_machine());
-    watch_silence(silence.has_value());
-  });
-}
-
-void Client::Impl::Exchanging::watch_suspect(Duration left) {
-  suspected_ = left > Duration::zero();
-  connection_->probe_often(suspected_);
-  if (!suspected_) return watch_silence(false);
-  silence_timer_.expires_after(suspect_check_interval);
-  silence_timer_.async_wait([this, self = shared_from_this(), left](auto error) {
-    if (error || !client_) return;
-    if (connection_->since_last_packet() >= suspect_silence_max) return end(silent_machine());
-    watch_suspect(left - suspect_check_interval);
   });
 }
 
@@ -342,13 +298,11 @@ void Client::Impl::Exchanging::end(Status status) {
   auto self = shared_from_this();
   timer_.cancel();
   connect_timer_.cancel();
-  silence_timer_.cancel();
   auto connection = std::exchange(connection_, nullptr);
   if (connection) connection->hold(false);
   bool reusable = status.ok() && connection && connection->is_open() && input_.empty() &&
                   parser_->head().keep_alive;
   if (reusable) {
-    connection->probe_often(false);
     client->put_idle(std::move(connection));
   } else if (connection) {
     connection->close();

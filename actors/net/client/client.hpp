@@ -50,10 +50,6 @@ struct ClientRequest {
   size_t response_max = response_bytes_max;
   // Whether a POST may be sent again if the server closes an idle connection at the same moment.
   bool repeatable = false;
-  // Tells a slow server from a machine that is gone. While the response has not begun, the client
-  // checks its socket at this interval. If a SYN, data or keepalive probes stay unacknowledged from
-  // one check to the next, the request fails with Code::unavailable. Zero: no such checks.
-  Duration silence_max{};
   // Called on the I/O thread before the first byte is sent. If a request fails without this call,
   // the server has not seen it.
   std::function<void()> before_sending = {};
@@ -71,10 +67,6 @@ class Call {
   virtual void write(std::string bytes) = 0;
   // Ends the call like cancel(), but first tries for some seconds to send what write() was given.
   virtual void finish() = 0;
-  // Call this if there is a reason to believe that the server's machine is gone. For the next 10 s,
-  // the client sends keepalive probes, and ends the call with Code::unavailable as soon as the
-  // machine has been silent for 1.3 s. This also applies to a response that has begun.
-  virtual void suspect_machine() = 0;
 };
 
 // Callbacks for responses without an end, such as watches. They are called on the I/O thread, in

@@ -31,14 +31,10 @@ class SocketClient final : public ClientConnection,
   void hold(bool held) override;
   void close() override;
   bool is_open() const override { return open_; }
-  std::optional<Duration> silence() override;
-  Duration since_last_packet() override;
-  void probe_often(bool often) override;
 
  private:
   void connect(const std::vector<std::string>& addresses, uint16_t port);
   void on_connected();
-  std::optional<tcp_info> tcp_state();
   void wait_readable();
   void on_readable();
   void take(std::string_view bytes);
@@ -55,7 +51,6 @@ class SocketClient final : public ClientConnection,
   ConnectionEvents events_;
   std::string output_;   // not yet passed to the socket
   std::string writing_;  // being written by the socket
-  int probe_interval_s_ = 0;
   bool open_ = false;
   bool closed_ = false;
   bool held_ = false;
@@ -98,41 +93,11 @@ void SocketClient::on_connected() {
   socket_.set_option(tcp::no_delay(true), ignored);
   // Otherwise, a quiet stream would never notice that the server's machine is gone.
   socket_.set_option(tcp::socket::keep_alive(true), ignored);
-  probe_often(false);
+  for (const int option : {TCP_KEEPINTVL, TCP_KEEPIDLE})
+    setsockopt(socket_.native_handle(), IPPROTO_TCP, option, &keep_alive_s, sizeof keep_alive_s);
   wait_readable();
   if (channel_) return take({});  // the client begins the TLS handshake
   opened();
-}
-
-void SocketClient::probe_often(bool often) {
-  const int seconds = often ? 1 : keep_alive_s;
-  if (std::exchange(probe_interval_s_, seconds) == seconds) return;
-  // Setting the idle time may send a probe at once, and the next one follows after the interval.
-  for (const int option : {TCP_KEEPINTVL, TCP_KEEPIDLE})
-    setsockopt(socket_.native_handle(), IPPROTO_TCP, option, &seconds, sizeof seconds);
-}
-
-std::optional<tcp_info> SocketClient::tcp_state() {
-  tcp_info state{};
-  socklen_t size = sizeof state;
-  if (getsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_INFO, &state, &size) != 0)
-    return std::nullopt;
-  return state;
-}
-
-std::optional<Duration> SocketClient::silence() {
-  const auto state = tcp_state();
-  if (!state) return std::nullopt;
-  if (state->tcpi_state == TCP_SYN_SENT) return Duration::max();
-  // One probe may be lost, and Linux limits the rate at which it answers them.
-  if (state->tcpi_unacked == 0 && state->tcpi_probes < 2) return std::nullopt;
-  return std::chrono::milliseconds(state->tcpi_last_ack_recv);
-}
-
-Duration SocketClient::since_last_packet() {
-  const auto state = tcp_state();
-  if (!state || state->tcpi_state == TCP_SYN_SENT) return Duration::max();
-  return std::chrono::milliseconds(std::min(state->tcpi_last_ack_recv, state->tcpi_last_data_recv));
 }
 
 void SocketClient::opened() {

@@ -32,12 +32,6 @@ class ClientConnection {
   virtual void hold(bool held) = 0;  // while held, the socket is not read
   virtual void close() = 0;
   virtual bool is_open() const = 0;
-  // While TCP waits for an acknowledgment, returns the time since the last one.
-  virtual std::optional<Duration> silence() = 0;
-  // The time since the last data or acknowledgment; the maximum if TCP is not connected.
-  virtual Duration since_last_packet() = 0;
-  // Switches between one keepalive probe per second and the usual long interval.
-  virtual void probe_often(bool often) = 0;
 };
 
 // Without `tls`, the connection is not encrypted.

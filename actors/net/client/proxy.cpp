@@ -57,10 +57,10 @@ void join_values(Headers& headers, std::string_view name, std::string_view separ
   if (!joined.empty()) headers.add(std::string(name), std::move(joined));
 }
 
-// One forwarded request. Runs on the proxy's thread, except receive() and suspect_machine(). The
+// One forwarded request. Runs on the proxy's thread, except receive(). The
 // callbacks of the call own it, and those of the exchange while the end of the response waits for
 // the client.
-class ProxySession final : public Forwarding, public std::enable_shared_from_this<ProxySession> {
+class ProxySession final : public std::enable_shared_from_this<ProxySession> {
  public:
   ProxySession(std::shared_ptr<IoLoop> loop, std::shared_ptr<Exchange> client,
                std::function<void(const Status&)> on_unreachable)
@@ -81,12 +81,6 @@ class ProxySession final : public Forwarding, public std::enable_shared_from_thi
     };
     call_ = server.stream(std::move(request), std::move(events));
     client_->on_close(on_own_thread(&ProxySession::client_closed));
-  }
-
-  void suspect_machine() override {
-    loop_->post([weak = weak_from_this()] {
-      if (const auto self = weak.lock(); self && self->call_) self->call_->suspect_machine();
-    });
   }
 
   void evict() {
@@ -298,9 +292,9 @@ void Proxy::close() {
   impl_->close();
 }
 
-std::weak_ptr<Forwarding> Proxy::forward(std::string tenant, ClientOptions server,
-                                         ClientRequest request, std::shared_ptr<Exchange> client,
-                                         std::function<void(const Status&)> on_unreachable) {
+void Proxy::forward(std::string tenant, ClientOptions server, ClientRequest request,
+                    std::shared_ptr<Exchange> client,
+                    std::function<void(const Status&)> on_unreachable) {
   auto session = std::make_shared<ProxySession>(impl_->loop, std::move(client), on_unreachable);
   const Status accepted =
       impl_->submit(proxy_sessions_max, std::move(tenant), session, std::move(server),
@@ -308,7 +302,6 @@ std::weak_ptr<Forwarding> Proxy::forward(std::string tenant, ClientOptions serve
                       session->run(to, request, std::move(release));
                     });
   if (!accepted.ok()) on_unreachable(accepted);
-  return session;
 }
 
 void Proxy::send(ClientOptions server, ClientRequest request,

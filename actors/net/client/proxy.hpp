@@ -25,13 +25,6 @@ inline constexpr Duration proxy_response_timeout = std::chrono::hours(4);
 // X-Remote-*. The client's address is appended to X-Forwarded-For.
 ClientRequest forwarded_request(const Request& request);
 
-// A request that a Proxy forwards. Thread safe.
-class Forwarding {
- public:
-  virtual ~Forwarding() = default;
-  virtual void suspect_machine() = 0;  // see Call
-};
-
 class Proxy {
  public:
   Proxy();
@@ -40,12 +33,11 @@ class Proxy {
   ActorSpec actor(std::string id);
 
   // If the server gives no answer, `on_unreachable` is called and must answer the exchange. If the
-  // client disconnects, the request is cancelled. The result expires after the request has ended.
+  // client disconnects, the request is cancelled.
   // SessionShares divides the sessions by `tenant`, such as a namespace. A request that it refuses
   // or evicts fails with too_many_requests, or is aborted if its response has begun.
-  std::weak_ptr<Forwarding> forward(std::string tenant, ClientOptions server, ClientRequest request,
-                                    std::shared_ptr<Exchange> client,
-                                    std::function<void(const Status&)> on_unreachable);
+  void forward(std::string tenant, ClientOptions server, ClientRequest request,
+               std::shared_ptr<Exchange> client, std::function<void(const Status&)> on_unreachable);
   // Like Client::send, with the connections of the proxy. `done` must not block.
   void send(ClientOptions server, ClientRequest request,
             std::function<void(Result<Response>)> done);
