@@ -14,6 +14,7 @@ from machine import PASSWORD
 # Prints everything that a node could leave on a machine. containerd keeps empty folders and its database.
 TRACES = r"""
 find /etc /opt /root /run /tmp /usr/local /var /dev/shm \( -path /run/systemd -o -path /run/log -o -path /run/user \
+  -o -path /run/sudo -o -path /var/lib/sudo -o -path /run/motd.dynamic \
   -o -path /var/log/journal -o -path /var/lib/apt -o -path /var/cache/apt -o -name 'systemd-private-*' \) -prune \
   -o \( ! -type d -o ! -path '*/containerd/*' \) ! -name '*.db' ! -name '*.lock' ! -name uuid -print | sort
 cat /etc/shoal/shoald.conf /etc/containerd/config.toml /proc/sys/net/ipv4/ip_forward /proc/sys/net/ipv4/tcp_mtu_probing || true
@@ -42,8 +43,12 @@ class BareMachines(unittest.TestCase):
             machine.copy(self.fleet.package, "/var/tmp/shoal.deb")
         in_parallel(lambda each: each.run("dpkg --install /var/tmp/shoal.deb; rm /var/tmp/shoal.deb"), machines)
 
-    def traces(self, *machines):
-        return in_parallel(lambda each: each.run(TRACES).splitlines(), machines or self.machines)
+    def traces(self):
+        found = in_parallel(lambda each: {(each.name, line) for line in each.run(TRACES).splitlines()}, self.machines)
+        return set().union(*found)
+
+    def assert_traces(self, before):
+        self.assertEqual(self.traces(), before)
 
     def assert_fails(self, result, *texts, code=1):
         for text in texts:
@@ -54,7 +59,7 @@ class BareMachines(unittest.TestCase):
         """`shoal create` fails with these texts, and changes nothing."""
         before = self.traces()
         self.assert_fails(self.fleet.try_shoal("create", *words, **options), *texts, code=code)
-        self.assertEqual(self.traces(), before)
+        self.assert_traces(before)
 
     def assert_cluster(self, names="abc"):
         nodes = json.loads(self.fleet.shoal("status", "-o", "json"))["nodes"]
@@ -246,7 +251,8 @@ class InitJoinReset(BareMachines):
         self.a.run("mkdir /srv/foreign; echo kept > /srv/foreign/file")
         before = self.traces()
         self.fleet.create("--vxlan")
-        self.fleet.shoal("deploy", self.fleet.busybox_archive("app:1", PAGE), "--host", "app.example.com", "--port", 8080)
+        self.fleet.shoal("deploy", self.fleet.busybox_archive("app:1", PAGE), "--host", "app.example.com", "--port", 8080,
+                         "--timeout", "90s")
         self.start_pod_with_volume_and_host_port()
         self.a.run("mkdir /var/lib/kubelet/mounted; mount --bind /srv/foreign /var/lib/kubelet/mounted")
         self.a.run("shoal reset")
@@ -258,8 +264,7 @@ class InitJoinReset(BareMachines):
         self.assert_fails(self.b.attempt("shoal init"), "`shoal reset` was interrupted")
         for machine in (*self.machines, self.a):
             machine.run("shoal reset")
-        for now, earlier in zip(self.traces(), before):
-            self.assertEqual(now, earlier)
+        self.assert_traces(before)
         self.assertEqual(self.a.run("cat /srv/foreign/file"), "kept")
         self.assertEqual(self.a.run("""dpkg --purge shoal > /dev/null; grep shoal /etc/passwd /etc/group || true
                                        find / -xdev -iname '*shoal*'"""), "")

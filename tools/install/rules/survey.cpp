@@ -19,14 +19,14 @@ free_kib() {
 }
 data=$(setting data-dir); data=${data:-/var/lib/shoal}
 echo "host=$(uname -n)"
-(. /etc/os-release; printf 'distribution=%s\nrelease=%s\npretty=%s\n' "$ID" "$VERSION_ID" "$PRETTY_NAME")
+(. /etc/os-release; echo "distribution=$ID"; echo "release=$VERSION_ID"; echo "pretty=$PRETTY_NAME")
 echo "architecture=$(dpkg --print-architecture)"
 [ -d /run/systemd/system ] && echo systemd=yes
 for unit in k3s k3s-agent kubelet rke2-server rke2-agent k0scontroller k0sworker; do
   systemctl is-active -q $unit && echo other=$unit
 done
 echo "free-data=$(free_kib "$data")"
-echo "free-program=$(for path in /usr /var/cache/shoal; do free_kib $path; done | sort -n | head -1)"
+echo "free-program=$({ free_kib /usr; free_kib /var/cache/shoal; } | sort -n | head -1)"
 dpkg-query -W -f '${db:Status-Status}=${Version}\n' shoal
 ip -o -4 address show up scope global | sed -n 's/.* inet \([^ ]*\) .*/address=\1/p'
 ip -4 route get 192.0.2.1 | sed -n 's/.* src \([^ ]*\).*/default=\1/p'
@@ -37,7 +37,8 @@ echo "advertise=$(setting advertise)"
 if [ -e "$data/VERSION" ]; then
   echo "cluster=$(cat "$data/identity/cluster" || echo unknown)"
   tr , '\n' < "$data-cluster" | sed 's/^ *\([^ ]*\).*/member=\1/'
-  timeout 10 shoal status -o json | grep -o '{"name":"[^"]*","api"' | cut -d '"' -f 4 | sed 's/^/member=/'
+  timeout 10 shoal status -o json | grep -o '{"name":"[^"]*","api"' |
+    cut -d '"' -f 4 | sed 's/^/member=/'
   timeout 10 shoal kubeconfig --ttl 1m | sed -n 's|^ *server: https://\(.*\):.*|api=\1|p'
 fi
 if [ -n "$probed" ]; then
