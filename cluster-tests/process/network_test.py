@@ -5,6 +5,7 @@
 Pod a runs on n1, pods b and c on n2. The switch between the nodes is a client outside the cluster.
 """
 import contextlib
+import functools
 import errno
 import os
 import signal
@@ -53,12 +54,13 @@ def serve(network, address, respond):
         threading.Thread(target=loop, daemon=True).start()
 
 
-def upstream_answer(request, _, over_tcp):
-    """Resolves every name to 192.0.2.7."""
+def upstream_answer(address, queries, request, _, over_tcp):
+    """Resolves every name to `address`, and appends the query to a list."""
+    queries.append(request)
     query = request[2:] if over_tcp else request
     question = query[12:query.index(0, 12) + 5]
     response = (query[:2] + bytes.fromhex("8180 0001 0001 0000 0000") + question
-                + bytes.fromhex("c00c 0001 0001 0000003c 0004 c0000207"))
+                + bytes.fromhex("c00c 0001 0001 0000003c 0004") + socket.inet_aton(address))
     return len(response).to_bytes(2, "big") + response if over_tcp else response
 
 
@@ -92,7 +94,9 @@ class WithPods(unittest.TestCase):
                               hostname=name, subdomain="members")
         for name in ("a", "b", "c", "n2", "switch"):
             serve(cluster.networks[name], ("", 8080), lambda _, client, __, name=name: f"{name} {client}".encode())
-        serve(cluster.networks["n1"], (UPSTREAM, 53), upstream_answer)
+        cls.upstream_queries = []
+        serve(cluster.networks["n1"], (UPSTREAM, 53), functools.partial(upstream_answer, "192.0.2.7", cls.upstream_queries))
+        serve(cluster.networks["n1"], ("127.0.0.1", 8600), functools.partial(upstream_answer, "192.0.2.8", []))
         cluster.run("switch", "ip", "route", "add", "198.51.100.0/24", "via", cls.ips["n1"])
 
     def tearDown(self):

@@ -33,6 +33,8 @@ constexpr Plugin table[] = {
     {.name = "PodResizeValidator", .validate = check_resize},
     {.name = "LeaseBoundPods", .validate = check_lease_bound},
     {.name = "HostOwnership", .validate = check_host_ownership},
+    {.name = "ClusterSettings", .validate = check_cluster_settings},
+    {.name = "BackupSettings", .validate = check_backup_settings},
     {.name = "Devices", .validate = check_devices},
     // Policies and webhooks come here: they see what the plugins above have set.
     {.name = "MutatingAdmissionPolicy", .mutate = apply_mutating_policies},

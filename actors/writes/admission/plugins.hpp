@@ -62,8 +62,12 @@ Status add_topology_labels(AdmissionRequest& request);
 Status check_lease_bound(AdmissionRequest& request);
 // host_ownership.cpp
 Status check_host_ownership(AdmissionRequest& request);
+// cluster_settings.cpp
+Status check_cluster_settings(AdmissionRequest& request);
 // external_ips.cpp
 Status deny_external_ips(AdmissionRequest& request);
+// backup_settings.cpp
+Status check_backup_settings(AdmissionRequest& request);
 // devices.cpp
 Status check_devices(AdmissionRequest& request);
 // mutating_policies.cpp
