@@ -55,64 +55,80 @@ frontend ingress
 )";
 
 // The metrics come from the fields before "client" (access_log.hpp).
-constexpr std::string_view logging_lines = R"(  log global
-  option dontlognull
-  option http-ignore-probes
-  option idle-close-on-response
-  log-format '{"time":"%[date,utime(%Y-%m-%dT%H:%M:%SZ)]","status":%ST,"duration_ms":%Ta,"route":"%[var(txn.route)]","client":"%ci","method":"%[var(txn.method),bytes(0,32),json(utf8s)]","scheme":"%[ssl_fc,iif(https,http)]","host":"%[var(txn.host),json(utf8s)]","path":"%[var(txn.logged_path),json(utf8s)]","service":"%[var(txn.service)]","endpoint":"%si:%sp","retries":"%rc","received_bytes":%U,"sent_bytes":%B,"end":"%ts","user_agent":"%[var(txn.agent),json(utf8s)]"}'
-  error-log-format '{"time":"%[date,utime(%Y-%m-%dT%H:%M:%SZ)]","client":"%ci","end":"%ts","error":"%[fc_err_str,json(utf8s)]"}'
-  http-request set-var(txn.method) method,concat()
-  http-request set-var(txn.logged_path) path,bytes(0,1024)
-  http-request set-var(txn.agent) req.fhdr(user-agent),bytes(0,256)
-)";
+constexpr std::string_view logging_lines =
+    "  log global\n"
+    "  option dontlognull\n"
+    "  option http-ignore-probes\n"
+    "  option idle-close-on-response\n"
+    "  log-format '{\"time\":\"%[date,utime(%Y-%m-%dT%H:%M:%SZ)]\","
+    "\"status\":%ST,\"duration_ms\":%Ta,\"route\":\"%[var(txn.route)]\",\"client\":\"%ci\","
+    "\"method\":\"%[var(txn.method),bytes(0,32),json(utf8s)]\","
+    "\"scheme\":\"%[ssl_fc,iif(https,http)]\",\"host\":\"%[var(txn.host),json(utf8s)]\","
+    "\"path\":\"%[var(txn.logged_path),json(utf8s)]\",\"service\":\"%[var(txn.service)]\","
+    "\"endpoint\":\"%si:%sp\",\"retries\":\"%rc\","
+    "\"received_bytes\":%U,\"sent_bytes\":%B,\"end\":\"%ts\","
+    "\"user_agent\":\"%[var(txn.agent),json(utf8s)]\"}'\n"
+    "  error-log-format '{\"time\":\"%[date,utime(%Y-%m-%dT%H:%M:%SZ)]\",\"client\":\"%ci\","
+    "\"end\":\"%ts\",\"error\":\"%[fc_err_str,json(utf8s)]\"}'\n"
+    "  http-request set-var(txn.method) method,concat()\n"
+    "  http-request set-var(txn.logged_path) path,bytes(0,1024)\n"
+    "  http-request set-var(txn.agent) req.fhdr(user-agent),bytes(0,256)\n";
 
 // A backend may resolve a path with dot segments to one that its route does not publish. Backends
 // and redirects build URLs from the host, where "a.test:@b.test" would lead to b.test.
 constexpr std::string_view checking_lines =
-    R"(  http-request set-var(txn.path) path,url_dec,regsub(//+,/,g)
-  acl valid_path var(txn.path) -m beg /
-  acl invalid_path path -m sub %00 '#'
-  acl invalid_path var(txn.path) -m reg '[/\\;]\.\.?([/\\;]|$)'
-  http-request return status 400 content-type text/plain string "The path must start with / and must not contain . or .. or an invalid escape\n" if !valid_path || invalid_path
-  acl invalid_host req.fhdr(host) -i -m reg '^(?=.{261}|(?!([a-z0-9._-]*|\[[0-9a-f:.]*\])(:[0-9]*)?$))'
-  http-request return status 400 content-type text/plain string "The header Host is not valid\n" if invalid_host
-  http-request set-var(txn.host) 'req.fhdr(host),lower,regsub("\.?(:[0-9]*)?$",)'
-  http-request set-var(txn.scheme) ssl_fc,iif(https,http)
-  acl challenge path -m reg '^/\.well-known/acme-challenge/[A-Za-z0-9_-]+$'
-  http-request return status 200 content-type text/plain lf-string '%[path,word(3,/)].%[var(txn.host),map_str(challenges.map)]' if challenge { var(txn.host),map_str(challenges.map) -m found }
-)";
+    "  http-request set-var(txn.path) path,url_dec,regsub(//+,/,g)\n"
+    "  acl valid_path var(txn.path) -m beg /\n"
+    "  acl invalid_path path -m sub %00 '#'\n"
+    "  acl invalid_path var(txn.path) -m reg '[/\\\\;]\\.\\.?([/\\\\;]|$)'\n"
+    "  http-request return status 400 content-type text/plain string \"The path must start with "
+    "/ and must not contain . or .. or an invalid escape\\n\" if !valid_path || invalid_path\n"
+    "  acl invalid_host req.fhdr(host) -i -m reg '^(?=.{261}|(?!([a-z0-9._-]*|"
+    "\\[[0-9a-f:.]*\\])(:[0-9]*)?$))'\n"
+    "  http-request return status 400 content-type text/plain string \"The header Host is not "
+    "valid\\n\" if invalid_host\n"
+    "  http-request set-var(txn.host) 'req.fhdr(host),lower,regsub(\"\\.?(:[0-9]*)?$\",)'\n"
+    "  http-request set-var(txn.scheme) ssl_fc,iif(https,http)\n"
+    "  acl challenge path -m reg '^/\\.well-known/acme-challenge/[A-Za-z0-9_-]+$'\n"
+    "  http-request return status 200 content-type text/plain lf-string "
+    "'%[path,word(3,/)].%[var(txn.host),map_str(challenges.map)]' "
+    "if challenge { var(txn.host),map_str(challenges.map) -m found }\n";
 
 // Backends trust these headers, so clients must not set them, nor have the next proxy remove them
 // through Connection. After an upgrade to HTTP/2, requests would bypass the rules.
 constexpr std::string_view header_lines_of_all =
-    R"(  http-request del-header '^(x[-_](forwarded|remote)[-_]|impersonate[-_]|(forwarded|x[-_]real[-_]ip|proxy|proxy-authorization|proxy-connection|keep-alive)$)' -m reg
-  http-request del-header upgrade if { req.hdr(upgrade) -i -m beg h2 } || !{ req.hdr(connection) -i -m str upgrade }
-  acl upgrade req.fhdr(upgrade) -m found
-  http-request del-header connection
-  http-request set-header connection upgrade if upgrade
-  http-request add-header x-forwarded-for %[src]
-  http-request add-header x-forwarded-host %[req.fhdr(host)]
-  http-request add-header x-forwarded-proto %[var(txn.scheme)]
-)";
+    "  http-request del-header '^(x[-_](forwarded|remote)[-_]|impersonate[-_]|(forwarded|"
+    "x[-_]real[-_]ip|proxy|proxy-authorization|proxy-connection|keep-alive)$)' -m reg\n"
+    "  http-request del-header upgrade if { req.hdr(upgrade) -i -m beg h2 } "
+    "|| !{ req.hdr(connection) -i -m str upgrade }\n"
+    "  acl upgrade req.fhdr(upgrade) -m found\n"
+    "  http-request del-header connection\n"
+    "  http-request set-header connection upgrade if upgrade\n"
+    "  http-request add-header x-forwarded-for %[src]\n"
+    "  http-request add-header x-forwarded-host %[req.fhdr(host)]\n"
+    "  http-request add-header x-forwarded-proto %[var(txn.scheme)]\n";
 
 // See sites.hpp. txn.choice is RANK/ACTION, and RANK is 0 if no `use_backend` line ranks higher.
 constexpr std::string_view choosing_lines =
-    R"(  http-request set-var-fmt(txn.key) %[var(txn.host)]/%[so_name]
-  http-request set-var(txn.site) var(txn.key),map_str_int(hosts.map)
-  http-request set-var(txn.site) 'var(txn.key),regsub("^[^./]+",*),map_str_int(hosts.map)' unless { var(txn.site) -m found }
-  http-request set-var(txn.site) var(txn.key),map_end_int(suffixes.map) unless { var(txn.site) -m found }
-  http-request set-var(txn.choice) var(txn.site),concat(,txn.path),map_str(exact.map)
-  http-request set-var(txn.choice) var(txn.site),concat(,txn.path,/),map_beg(prefixes.map) unless { var(txn.choice) -m found }
-  http-request set-var(txn.rank) var(txn.choice),word(1,/),add(0)
-  http-request set-var(txn.kind) str(-any)
-  http-request set-var(txn.kind) str(-get) if METH_GET !upgrade
-  use_backend %[var(txn.choice),word(2,/),concat(,txn.kind)] if { var(txn.rank) -m int 0 }
-)";
+    "  http-request set-var-fmt(txn.key) %[var(txn.host)]/%[so_name]\n"
+    "  http-request set-var(txn.site) var(txn.key),map_str_int(hosts.map)\n"
+    "  http-request set-var(txn.site) 'var(txn.key),regsub(\"^[^./]+\",*),"
+    "map_str_int(hosts.map)' unless { var(txn.site) -m found }\n"
+    "  http-request set-var(txn.site) var(txn.key),map_end_int(suffixes.map) "
+    "unless { var(txn.site) -m found }\n"
+    "  http-request set-var(txn.choice) var(txn.site),concat(,txn.path),map_str(exact.map)\n"
+    "  http-request set-var(txn.choice) var(txn.site),concat(,txn.path,/),map_beg(prefixes.map) "
+    "unless { var(txn.choice) -m found }\n"
+    "  http-request set-var(txn.rank) var(txn.choice),word(1,/),add(0)\n"
+    "  http-request set-var(txn.kind) str(-any)\n"
+    "  http-request set-var(txn.kind) str(-get) if METH_GET !upgrade\n"
+    "  use_backend %[var(txn.choice),word(2,/),concat(,txn.kind)] if { var(txn.rank) -m int 0 }\n";
 constexpr std::string_view last_line =
     "  use_backend %[var(txn.choice),word(2,/),concat(,txn.kind)]\n";
 
 constexpr std::string_view requests_lua = R"lua(local function decoded(text)
-  return (text:gsub("%+", " "):gsub("%%(%x%x)", function(hex) return string.char(tonumber(hex, 16)) end))
+  local function byte_of(hex) return string.char(tonumber(hex, 16)) end
+  return (text:gsub("%+", " "):gsub("%%(%x%x)", byte_of))
 end
 
 -- Returns the first value of a query parameter, or nothing. Many rules may ask about one query.

@@ -34,10 +34,15 @@ class Rendering : public ::testing::Test {
 constexpr const char* one_ingress = R"(kind: Ingress
 metadata: {name: web}
 spec:
-  tls: [{hosts: [a.test]}, {hosts: ["*.b.test"], secretName: wild}, {hosts: [x.b.test], secretName: x}]
+  tls:
+  - {hosts: [a.test]}
+  - {hosts: ["*.b.test"], secretName: wild}
+  - {hosts: [x.b.test], secretName: x}
   rules:
   - host: a.test
-    http: {paths: [{path: /app, pathType: Prefix, backend: {service: {name: web, port: {name: http}}}}]}
+    http:
+      paths:
+      - {path: /app, pathType: Prefix, backend: {service: {name: web, port: {name: http}}}}
 )";
 
 TEST_F(Rendering, gives_the_files_of_one_ingress) {
