@@ -77,6 +77,7 @@ class Nodes(Backups):
         self.until("status asks for the key", lambda: "shoal backup key" in str(self.status()["warnings"]))
         self.key.write_text(self.run_shoal("backup", "key"))
         self.assertEqual([], self.status()["warnings"])
+        self.until("the data key is rotated", lambda: self.attempt("rotate", "data-key").returncode == 0)
         self.run_shoal("backup", "configure", "--keep", "1", "--keep-daily", "0")
         first, second = (json.loads(self.run_shoal("backup", "now", "-o", "json"))["backups"] for _ in range(2))
         self.assertEqual(["n1", "n2"], [backup["node"] for backup in second])
@@ -130,7 +131,7 @@ class Nodes(Backups):
                 self.attempt("backup", "now", "--timeout", "0s")
                 self.until("another backup", lambda: {file for file in self.files("n1") if file.suffix == ".shoal"} - set(before))
                 self.nodes["n1"].end(signal.SIGKILL)
-                upload.settimeout(60)
+                upload.settimeout(20)  # shorter than the job would wait for the server
                 while upload.recv(1 << 16):  # the job ends with its node
                     pass
 

@@ -18,6 +18,7 @@ from harness.waiting import PATIENCE_S, until
 
 CORE = "/api/v1/namespaces/default"
 SECRETS = f"{CORE}/secrets"
+RECOVERY_KEY = "/api/v1/namespaces/kube-system/secrets/shoal-recovery-key"
 
 
 class RotationTest(group.Group):
@@ -36,6 +37,7 @@ class RotationTest(group.Group):
         self.start(name, "--join", f"127.0.0.1:{self.nodes['n1'].peer_port}", "--token-file", token)
 
     def create_secrets(self, count):
+        until("the recovery key exists", lambda: self.client.get(RECOVERY_KEY))  # the counts below include it
         for i in range(count):
             self.client.call("POST", SECRETS, {"metadata": {"name": f"s{i}"}, "stringData": {"value": str(i)}})
         return self.secrets("n1")
@@ -49,12 +51,12 @@ class RotationTest(group.Group):
         self.grow(3)
         expected = self.create_secrets(150)
         first = self.rotate("n2", "data-key")
-        self.assertEqual((first["phase"], first["secretsCurrent"]), ("Complete", 150))
+        self.assertEqual((first["phase"], first["secretsCurrent"]), ("Complete", 151))
         leader = self.leader()
         other = next(name for name in self.nodes if name != leader)
         begun = self.rotate(other, "data-key", "--timeout", "0")
         self.nodes[leader].end(signal.SIGKILL)
-        self.until("the next leader completes it", lambda: self.rotate(other, "status")["secretsCurrent"] == 150)
+        self.until("the next leader completes it", lambda: self.rotate(other, "status")["secretsCurrent"] == 151)
         last = self.rotate(other, "data-key")
         self.assertEqual(len({one["dataKey"] for one in (first, begun, last)}), 3)
         self.start(leader)
@@ -79,7 +81,7 @@ class RotationTest(group.Group):
             self.assertEqual(restored.returncode, 0, restored.stderr)
             self.start("n1").ready()
             self.assertEqual(self.secrets("n1"), expected)
-            self.assertEqual(self.rotate("n1", "data-key")["secretsCurrent"], 3)
+            self.assertEqual(self.rotate("n1", "data-key")["secretsCurrent"], 4)
 
     def connect(self, name, tls):
         link = api.Api(f"https://127.0.0.1:{self.nodes[name].api_port}", tls, group.COMMAND_S)
@@ -180,7 +182,7 @@ class RotationTest(group.Group):
             self.start(name, "--edge", "--join", f"{first.host}:{first.peer_port}", "--token-file", first.data / "join-token").ready()
         expected = self.create_secrets(3)
         self.nodes["n3"].end(signal.SIGKILL)
-        self.assertEqual(self.rotate("n2", "data-key")["secretsCurrent"], 3)
+        self.assertEqual(self.rotate("n2", "data-key")["secretsCurrent"], 4)
         for step, authorities in (("start", 2), ("switch", 2), ("finish", 1)):
             tls = self.ca_step(step, authorities)
         self.start("n3")

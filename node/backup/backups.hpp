@@ -18,7 +18,7 @@ struct BackupSetup {
   std::string cluster;   // its id
   std::string data_key;  // see job/recovery_key.hpp
   disk_pressure::DiskLimit soft_limit;
-  agent::ResourcePolicy evictions;
+  std::vector<agent::Thresholds> evictions;
   std::function<bool()> has_leader;
   metrics::Registry* metrics = nullptr;
 };

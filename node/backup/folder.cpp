@@ -37,8 +37,8 @@ uint64_t free_bytes_min(const BackupSetup& setup, const std::string& folder,
                         const Backups& backups) {
   const Disk disk = disk_of(folder, backups);
   std::vector<uint64_t> wanted;
-  for (const auto* thresholds : {&setup.evictions.hard, &setup.evictions.soft})
-    for (const auto& [signal, threshold] : *thresholds)
+  for (const auto& thresholds : setup.evictions)
+    for (const auto& [signal, threshold] : thresholds)
       if (signal == agent::Signal::node_bytes || signal == agent::Signal::image_bytes)
         wanted.push_back(threshold.of(static_cast<int64_t>(disk.size)));
   return free_bytes_min(disk, setup.soft_limit.of(disk.size), wanted);

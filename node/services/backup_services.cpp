@@ -20,7 +20,8 @@ Status add_backups(Parts& node) {
   setup.cluster = secrets.cluster;
   setup.data_key = secrets.data_key;
   setup.soft_limit = node.options.disk_limits.soft;
-  setup.evictions = node.options.resources;
+  if (node.options.runtime != RuntimeChoice::simulated)
+    setup.evictions = {node.options.resources.hard, node.options.resources.soft};
   setup.has_leader = [&state] { return bool(state.leadership().leader()); };
   setup.metrics = &node.metrics;
   const SyncSpec sync = backup::backup_sync(std::move(setup));

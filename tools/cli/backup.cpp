@@ -18,6 +18,18 @@ constexpr Duration backup_poll_every = std::chrono::milliseconds(200);
 constexpr Duration first_report_wait = std::chrono::seconds(15);
 constexpr Duration backup_progress_after = std::chrono::seconds(3);
 
+// A connection breaks when the API address moves. `request` must be idempotent.
+template <class Request>
+auto with_reconnects(const Request& request) {
+  auto result = request();
+  for (int left = 2; left > 0 && shoal::detail::status_of(result).code() == Code::unavailable;
+       --left) {
+    std::this_thread::sleep_for(backup_poll_every);
+    result = request();
+  }
+  return result;
+}
+
 Option backup_timeout_option() {
   return {"timeout", "DURATION", "how long to wait for the backup", "10m"};
 }
@@ -127,7 +139,8 @@ Status run_backup_configure(const Arguments& arguments) {
   SHOAL_TRY(change_backup_settings(arguments, after));
   const auto settings = backup::parse_settings(after);
   if (!settings.ok()) return {Code::bad_request, settings.status().message()};
-  if (after != before) SHOAL_TRY(store_backup_settings(session, before, after));
+  if (after != before)
+    SHOAL_TRY(with_reconnects([&] { return store_backup_settings(session, before, after); }));
   print(arguments.json() ? json::print(backup::settings_json(*settings)) + "\n"
                          : backup::settings_text(*settings));
   const bool names_bucket = std::ranges::any_of(after, [&](const auto& entry) {
@@ -180,12 +193,15 @@ Command backup_configure_verb() {
 }  // namespace
 
 backup::GetObject getter_of(ApiSession& session) {
-  return [&session](const std::string& target) { return session.send("GET", target); };
+  return [&session](const std::string& target) {
+    return with_reconnects([&] { return session.send("GET", target); });
+  };
 }
 
 Result<backup::Overview> backup_overview(ApiSession& session, bool stale) {
   const int64_t now_s = to_unix_ns(system_clock().wall()) / 1'000'000'000;
-  return backup::read_overview(getter_of(session), now_s, stale);
+  const auto get = [&](const std::string& target) { return session.send("GET", target); };
+  return backup::read_overview(get, now_s, stale);
 }
 
 // The patch creates the ConfigMap if no node has reported yet.
@@ -193,7 +209,8 @@ Status request_backups(ApiSession& session) {
   const std::string body = fmt::format(
       R"({{"apiVersion":"v1","kind":"ConfigMap","metadata":{{"name":"{}"}},"data":{{"{}":"{}"}}}})",
       backup::status_config_map, backup::request_entry, to_hex(entropy()));
-  return session.apply(backup::status_path(), body, "shoal-backup").status();
+  return with_reconnects(
+      [&] { return session.apply(backup::status_path(), body, "shoal-backup").status(); });
 }
 
 Command backup_command() {

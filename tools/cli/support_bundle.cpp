@@ -37,19 +37,21 @@ constexpr const char* bundle_lists[] = {
     "apis/gateway.networking.k8s.io/v1/gateways", "apis/gateway.networking.k8s.io/v1/httproutes",
     "apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations",
     "apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations",
-    "apis/apiregistration.k8s.io/v1/apiservices"};
+    "apis/gateway.networking.k8s.io/v1/grpcroutes", "apis/apiregistration.k8s.io/v1/apiservices"};
 
 // No script may print the command lines or the environment of processes.
 constexpr std::pair<const char*, const char*> bundle_scripts[] = {
     {"shoald.log", "journalctl -u shoal -n 20000 --no-pager -o short-iso"},
-    {"containerd.log", "journalctl -u containerd -n 5000 --no-pager -o short-iso | grep -E 'level=(warn|error|fatal)' | grep -vi exec"},
+    {"containerd.log", "journalctl -u containerd -n 5000 --no-pager -o short-iso | "
+                       "grep -E 'level=(warn|error|fatal)' | grep -vi exec"},
     {"kernel.log", "dmesg | tail -n 500"},
     {"doctor.txt", "shoal doctor"},
     {"shoald.conf", "cat /etc/shoal/shoald.conf"},
-    {"machine.txt", "uname -a; date -u; cat /etc/os-release /proc/loadavg /proc/meminfo; df -h; df -i; "
-                    "dpkg-query -W shoal containerd haproxy nftables; "
+    {"machine.txt", "uname -a; date -u; cat /etc/os-release /proc/loadavg /proc/meminfo; "
+                    "df -h; df -i; dpkg-query -W shoal containerd haproxy nftables; "
                     "systemctl show shoal containerd -p Id,ActiveState,SubState,NRestarts"},
-    {"network.txt", "ip address; ip route; cat /etc/resolv.conf; ls /etc/cni/net.d; nft list ruleset"}};
+    {"network.txt", "ip address; ip route; cat /etc/resolv.conf; ls /etc/cni/net.d; "
+                    "nft list ruleset"}};
 // clang-format on
 
 // A part that cannot be collected is a problem and no error: a bundle matters most when the cluster
@@ -77,7 +79,7 @@ void collect_commands(const Arguments& arguments, SupportBundle& bundle) {
   std::error_code ignored;
   const std::string self = std::filesystem::read_symlink("/proc/self/exe", ignored);
   for (std::vector<std::string> words : std::vector<std::vector<std::string>>{
-           {"status"}, {"raft", "status"}, {"upgrade"}, {"backup", "list"}, {"tree"}}) {
+           {"status"}, {"raft", "status"}, {"upgrade", "status"}, {"backup", "list"}, {"tree"}}) {
     const std::string path = "cluster/" + words[0] + ".txt";
     words.insert(words.begin(), self);
     for (const std::string flag : {"kubeconfig", "context", "data-dir", "config", "at", "name"})

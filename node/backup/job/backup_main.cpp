@@ -30,7 +30,7 @@ namespace fs = std::filesystem;
 
 constexpr uint64_t mib = 1 << 20;
 constexpr Duration connect_timeout = std::chrono::seconds(10);
-constexpr int nice_level = 10;
+constexpr int nice_level = 5;
 // The lowest priority of the class "best effort". The class "idle" could starve a backup.
 constexpr int io_priority = (2 << 13) | 7;
 
