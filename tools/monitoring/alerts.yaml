@@ -50,13 +50,13 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: A log entry crashes a node.
-      description: '{{ $labels.instance }} has stopped applying the log. See "A log entry crashes nodes" in operations.md.'
+      description: '{{ $labels.instance }} has stopped applying the log. See "A log entry crashes nodes" in repairs.md.'
   - alert: ShoalReplicasDiffer
     expr: increase(shoal_state_hashes_differing_total[1h]) > 0
     labels: {severity: critical}
     annotations:
       summary: Two replicas have different states.
-      description: '{{ $labels.instance }} differs from another replica. See "Replicas differ" in operations.md.'
+      description: '{{ $labels.instance }} differs from another replica. See "Replicas differ" in repairs.md.'
   - alert: ShoalDiskDamaged
     expr: shoal_scrub_damage_total > 0
     labels: {severity: critical}
@@ -111,6 +111,27 @@ groups:
     annotations:
       summary: shoald runs out of file descriptors.
       description: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its limit. Raise LimitNOFILE of the service.'
+  - alert: ShoalBackupTooOld
+    expr: min(shoal_backup_age_seconds) > 2 * max(shoal_backup_interval_seconds > 0)
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: No node has made a good backup in time.
+      description: 'shoal status says why.'
+  - alert: ShoalBackupNotUploaded
+    expr: min(shoal_backup_s3_age_seconds) > 2 * max(shoal_backup_interval_seconds > 0)
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: The bucket has no recent backup.
+      description: 'shoal status says why.'
+  - alert: ShoalRecoveryKeyNotSaved
+    expr: min(shoal_backup_key_unsaved) == 1
+    for: 1h
+    labels: {severity: warning}
+    annotations:
+      summary: Backups cannot be restored after the loss of all machines.
+      description: 'Run shoal backup key, and keep its output on another machine.'
   - alert: ShoalVersionsDiffer
     expr: count(count by (version) (shoal_build_info)) > 1
     for: 6h

@@ -55,6 +55,10 @@ tests:
   - {series: 'shoal_mailbox_oldest_seconds{instance="n1", branch="api"}', values: 60x400}
   - {series: 'shoal_node_sync_failures_total{instance="n1", part="routes"}', values: 0+12x400}
   - {series: 'process_open_fds{instance="n1"}', values: 90x400}
+  - {series: 'shoal_backup_interval_seconds{instance="n1"}', values: 3600x400}
+  - {series: 'shoal_backup_age_seconds{instance="n1"}', values: 0+60x400}
+  - {series: 'shoal_backup_s3_age_seconds{instance="n1"}', values: 0+60x400}
+  - {series: 'shoal_backup_key_unsaved{instance="n1"}', values: 1x400}
   - {series: 'process_max_fds{instance="n1"}', values: 100x400}
   promql_expr_test:
   - expr: count by (alertname) (ALERTS{alertstate="firing"})
@@ -76,4 +80,7 @@ tests:
     - {labels: '{alertname="ShoalActorStuck"}', value: 1}
     - {labels: '{alertname="ShoalNodeSyncFails"}', value: 1}
     - {labels: '{alertname="ShoalFileDescriptorsLow"}', value: 1}
+    - {labels: '{alertname="ShoalBackupTooOld"}', value: 1}
+    - {labels: '{alertname="ShoalBackupNotUploaded"}', value: 1}
+    - {labels: '{alertname="ShoalRecoveryKeyNotSaved"}', value: 1}
     - {labels: '{alertname="ShoalVersionsDiffer"}', value: 1}
