@@ -289,6 +289,24 @@ spec: {defaultBackend: {service: {name: s, port: {number: 80}}}, rules: [{host: 
   EXPECT_TRUE(serves());
 }
 
+TEST_F(Quarantined, a_restricted_ingress_closes_its_host) {
+  run(R"(given
+kind: Ingress
+metadata: {name: a, annotations: {nginx.ingress.kubernetes.io/whitelist-source-range: 10.0.0.1}}
+spec: {rules: [{host: a.test}]}
+---
+kind: Ingress
+metadata: {name: public}
+spec: {defaultBackend: {service: {name: s, port: {number: 80}}}, rules: [{host: a.test}]}
+)");
+  const auto access = [&] {
+    return routing::Table::of(view())->find({{}, "a.test", "/"}).rule->access;
+  };
+  EXPECT_FALSE(access());
+  quarantine("routes", "networking.k8s.io/ingresses/default/a");
+  EXPECT_TRUE(access() && access()->closed);
+}
+
 std::string gateway_definition(std::string_view plural, std::string_view kind,
                                std::string_view scope) {
   return fmt::format(R"(given
