@@ -7,16 +7,19 @@ add_test(NAME kill_every_actor
          COMMAND ${Python3_EXECUTABLE} -B kill_every_actor.py $<TARGET_FILE:shoal>
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(kill_every_actor PROPERTIES TIMEOUT 1200 RUN_SERIAL TRUE)
-foreach(story chaos_run edge_nodes fencing host_faults short_cut)
+foreach(story api_address chaos_run edge_nodes fencing host_faults push short_cut)
   add_test(NAME ${story} COMMAND ${Python3_EXECUTABLE} -B ${story}_test.py $<TARGET_FILE:shoal>
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(${story} PROPERTIES TIMEOUT 900)
 endforeach()
-foreach(topic ingress network volumes)
+foreach(topic ingress ingress_annotations network volumes)
   add_test(NAME ${topic} COMMAND ${Python3_EXECUTABLE} -B ${topic}_test.py $<TARGET_FILE:shoal>
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(${topic} PROPERTIES TIMEOUT 1200 RUN_SERIAL TRUE)
 endforeach()
+add_test(NAME unclean_machines COMMAND ${Python3_EXECUTABLE} -B unclean_machines_test.py $<TARGET_FILE:shoal> Handled
+         WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+set_tests_properties(unclean_machines PROPERTIES TIMEOUT 1200 RUN_SERIAL TRUE)
 add_test(NAME bad_input
          COMMAND ${Python3_EXECUTABLE} -B bad_input_test.py $<TARGET_FILE:shoald>
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
@@ -93,6 +96,12 @@ endforeach()
 test_through_edge(metrics_api $<TARGET_FILE:shoal>)
 test_through_edge(websocket $<TARGET_FILE:shoal>)
 test_through_edge(proxy $<TARGET_FILE:shoal> Connections)  # its other test kills the only replica
+add_test(NAME backup COMMAND ${Python3_EXECUTABLE} -B backup_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal> Nodes Space
+         WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+add_test(NAME backup_s3 CONFIGURATIONS Clients
+         COMMAND ${Python3_EXECUTABLE} -B backup_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal> Bucket
+         WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+set_tests_properties(backup backup_s3 PROPERTIES TIMEOUT 900)
 add_test(NAME scrub
          COMMAND ${Python3_EXECUTABLE} -B scrub_test.py $<TARGET_FILE:shoald>
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
