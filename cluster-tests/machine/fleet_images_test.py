@@ -1,18 +1,19 @@
 """`shoal deploy` and `shoal push` on machines with Debian's containerd and without a registry."""
 import json
 import os
-import ssl
 import tempfile
 import unittest
-import urllib.request
 from base64 import b64decode
+from pathlib import Path
 
 from fleet import ClusterTest
+from guest import output
 from harness.archives import Image, busybox_layer, write_archive
 from harness.waiting import until
 
 SERVE = ["httpd", "-f", "-p", "8080", "-h", "/www"]
-HOST = ["--host", "app.example.com", "--port", 8080]
+HOST = "images.example.com"  # has no DNS record
+URL = f"https://{HOST}/"
 
 
 class Images(ClusterTest):
@@ -31,9 +32,8 @@ class Images(ClusterTest):
 
     def page(self):
         authority = self.fleet.kubectl("-n", "kube-system", "get", "secret", "shoal-ingress-ca", "-o", r"jsonpath={.data.tls\.crt}")
-        trust = ssl.create_default_context(cadata=b64decode(authority).decode())
-        with urllib.request.urlopen("https://app.example.com/", context=trust, timeout=10) as answer:
-            return answer.read().decode()
+        Path(self.folder, "ca.crt").write_bytes(b64decode(authority))
+        return output("curl", "-fsS", "--cacert", f"{self.folder}/ca.crt", "--resolve", f"{HOST}:443:{self.fleet.API_ADDRESS}", URL)
 
     def output_on(self, machine):
         overrides = json.dumps({"spec": {"nodeName": machine.name}})
@@ -42,11 +42,11 @@ class Images(ClusterTest):
         return self.kubectl("logs", machine.name)
 
     def test_deploy_update_fail_and_undo(self):
-        deploy = ["deploy", "-n", self.namespace, *HOST]
+        deploy = ["deploy", "-n", self.namespace, "--host", HOST, "--port", 8080]
         self.assertIn("kind: Ingress", self.fleet.shoal(*deploy, self.archive("one"), "--dry-run"))
         self.assertEqual("", self.kubectl("get", "deployments,pushedimages", "-o", "name").strip())
         for text in ("one", "two"):
-            self.assertEqual("https://app.example.com/", self.fleet.shoal(*deploy, self.archive(text)).strip())
+            self.assertEqual(URL, self.fleet.shoal(*deploy, self.archive(text)).strip())
             self.assertEqual(text, self.page())
         failed = self.fleet.try_shoal(*deploy, self.archive("three", ["sh", "-c", "exit 3"]))
         self.assertEqual(1, failed.returncode)

@@ -91,8 +91,10 @@ Status print_objects(const Arguments& arguments, DeployOrder order) {
   const Status surveyed = session.ok()
                               ? deploy::survey(cluster_api(*session, ""), application, order.chosen)
                               : Status(Code::unavailable, session.status().message());
-  if (surveyed.code() != Code::unavailable) SHOAL_TRY(surveyed);
-  if (!surveyed.ok()) say("note: the objects do not depend on a cluster: " + surveyed.message());
+  if (surveyed.code() == Code::unavailable)
+    say("note: the objects ignore the settings of the cluster: " + surveyed.message());
+  else if (!surveyed.ok())
+    say("warning: without --dry-run, the command would fail: " + surveyed.message());
   json::Array items;
   std::string text;
   for (const deploy::Object& object : deploy::objects_of(application)) {

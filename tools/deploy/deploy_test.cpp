@@ -74,11 +74,21 @@ TEST_F(Deploy, replaces_neither_the_objects_nor_the_site_of_others) {
   answer("/services/app", R"({"kind": "Service"})");
   EXPECT_EQ(survey(api(), app_, {.name = true}).code(), Code::already_exists);
   answers_.clear();
-  answer("/ingresses/app", "{" + own_ + R"(, "spec": {"rules": [{"host": "old.example.com"}]}})");
-  EXPECT_EQ(survey(api(), app_, {}).code(), Code::already_exists);
-  EXPECT_TRUE(survey(api(), app_, {.name = true}).ok());
   answer("/ingresses", R"({"items": [{"spec": {"rules": [{"host": "app.example.com"}]}}]})");
   EXPECT_EQ(survey(api(), app_, {.name = true}).code(), Code::already_exists);
+}
+
+TEST_F(Deploy, knows_an_application_by_its_host) {
+  answer("/ingresses", R"({"items": [{"spec": {"rules": [{"host": "app.example.com"}]},
+      "metadata": {"name": "first", "namespace": "shop",
+                   "labels": {"app.kubernetes.io/managed-by": "shoal-deploy"}}}]})");
+  ASSERT_TRUE(survey(api(), app_, {}).ok());
+  EXPECT_EQ(app_.name, "first");
+  app_.host = "second.example.com";
+  ASSERT_TRUE(survey(api(), app_, {.name = true}).ok());
+  EXPECT_EQ(app_.name, "first");
+  ASSERT_TRUE(survey(api(), app_, {}).ok());
+  EXPECT_EQ(app_.name, "second-example-com");
 }
 
 TEST_F(Deploy, gives_up_early_only_if_its_own_pods_keep_failing) {

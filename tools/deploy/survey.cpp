@@ -9,9 +9,13 @@
 namespace shoal::deploy {
 namespace {
 
+bool is_deployed(const json::Value& object) {
+  return oci::member_of(value_at(object, "metadata.labels"), manager_label) == manager_name;
+}
+
 Status check_existing(const json::Value& existing, Application& application, Chosen chosen) {
   const std::string_view kind = value_at(existing, "kind").text_or_empty();
-  if (oci::member_of(value_at(existing, "metadata.labels"), manager_label) != manager_name)
+  if (!is_deployed(existing))
     return {Code::already_exists,
             fmt::format("the {} {} exists, and `shoal deploy` has not created it. Choose another "
                         "name with --app",
@@ -19,14 +23,21 @@ Status check_existing(const json::Value& existing, Application& application, Cho
   const json::Value& replicas = value_at(existing, "spec.replicas");
   if (!chosen.replicas && replicas.is_integer() && replicas.integer() > 0)
     application.replicas = int(replicas.integer());
-  for (const json::Value& rule : oci::list_of(value_at(existing, "spec"), "rules"))
-    if (const auto host = value_at(rule, "host").text_or_empty();
-        host != application.host && !chosen.name)
-      return {Code::already_exists,
-              fmt::format("the application {0} exists and serves {1}. To move it to {2}, add "
-                          "--app {0}; for a second application, choose another name with --app",
-                          application.name, host, application.host)};
   return {};
+}
+
+// The host identifies an application, whatever the name of its image is.
+void choose_name(const json::Value& ingresses, Application& application) {
+  bool is_taken = false;
+  for (const json::Value& ingress : oci::list_of(ingresses, "items")) {
+    if (value_at(ingress, "metadata.namespace") != application.namespace_ || !is_deployed(ingress))
+      continue;
+    const std::string_view name = value_at(ingress, "metadata.name").text_or_empty();
+    for (const json::Value& rule : oci::list_of(value_at(ingress, "spec"), "rules"))
+      if (value_at(rule, "host") == application.host) return (void)(application.name = name);
+    is_taken |= name == application.name;
+  }
+  if (is_taken) application.name = application_name({.path = application.host});
 }
 
 // Ingresses of one namespace can share a host if their paths differ.
@@ -42,13 +53,17 @@ bool takes_host(const json::Value& ingress, const Application& application) {
   return false;
 }
 
-Status check_host(const ClusterApi& api, const Application& application) {
+// Returns those of all namespaces if the user may list them.
+Result<json::Value> list_ingresses(const ClusterApi& api, const Application& application) {
+  if (application.host.empty()) return json::Value();
   const std::string group = "/apis/networking.k8s.io/v1/";
-  auto list = get_object(api, group + "ingresses");
-  if (list.status().code() == Code::forbidden)
-    list = get_object(api, group + "namespaces/" + application.namespace_ + "/ingresses");
-  SHOAL_TRY(list);
-  for (const json::Value& ingress : oci::list_of(*list, "items"))
+  const auto all = get_object(api, group + "ingresses");
+  if (all.status().code() != Code::forbidden) return all;
+  return get_object(api, group + "namespaces/" + application.namespace_ + "/ingresses");
+}
+
+Status check_host(const json::Value& ingresses, const Application& application) {
+  for (const json::Value& ingress : oci::list_of(ingresses, "items"))
     if (takes_host(ingress, application))
       return {
           Code::already_exists,
@@ -80,17 +95,18 @@ Result<json::Value> get_object(const ClusterApi& api, const std::string& url) {
 }
 
 Status survey(const ClusterApi& api, Application& application, Chosen chosen) {
-  for (const Object& object : objects_of(application)) {
-    SHOAL_ASSIGN(const json::Value existing, get_object(api, object.path));
-    if (!existing.is_null()) SHOAL_TRY(check_existing(existing, application, chosen));
-  }
+  SHOAL_ASSIGN(const json::Value ingresses, list_ingresses(api, application));
+  if (!chosen.name) choose_name(ingresses, application);
   pin_pushed_image(api, application);
-  if (application.host.empty()) return {};
   // Most tenants may not read the setting. Without ACME, the annotation only causes an Event.
   const auto acme = get_object(api, "/api/v1/namespaces/kube-system/configmaps/shoal-acme");
   if (acme.status().code() != Code::forbidden) SHOAL_TRY(acme);
   application.acme = application.tls && (!acme.ok() || !acme->is_null());
-  return check_host(api, application);
+  for (const Object& object : objects_of(application)) {
+    SHOAL_ASSIGN(const json::Value existing, get_object(api, object.path));
+    if (!existing.is_null()) SHOAL_TRY(check_existing(existing, application, chosen));
+  }
+  return check_host(ingresses, application);
 }
 
 }  // namespace shoal::deploy

@@ -50,7 +50,7 @@ TEST_F(DefaultObjectsTest, a_new_cluster_needs_one_transaction_for_each_kind) {
   EXPECT_EQ(complete(), 2u);  // status; an APIService gets its own when it is created
   EXPECT_EQ(complete(), 0u);
   const auto view = model_.view();
-  EXPECT_EQ(view.list<rbac::ClusterRole>("").size(), 74u);
+  EXPECT_EQ(view.list<rbac::ClusterRole>("").size(), 75u);
   EXPECT_EQ(view.get<flowcontrol::FlowSchema>("", "probes")->status.conditions.size(), 1u);
 }
 
