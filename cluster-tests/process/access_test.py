@@ -62,7 +62,7 @@ class Tokens(Access):
     def test_a_token_works_through_later_members_after_the_first_node_is_gone(self):
         made = shoal("token", "create", "--data-dir", self.nodes["n1"].data)
         token = self.save("token", made.stdout)
-        self.assertIn(f"shoald --join 127.0.0.1:{self.nodes['n1'].peer_port} --token-file", made.stderr)
+        self.assertIn(f"shoal join 127.0.0.1:{self.nodes['n1'].peer_port} --token-file", made.stderr)
         self.start("n2", *self.through("n1", token)).ready()
         self.start("n3", *self.through("n2", token)).ready()
         self.until("three vote", lambda: len(self.voters()) == 3)
