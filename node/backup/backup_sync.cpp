@@ -9,6 +9,7 @@
 #include "schema/base/log/logging.hpp"
 #include "schema/base/metrics/metrics.hpp"
 #include "storage/objects/operation.hpp"
+#include "storage/objects/read_check.hpp"
 
 namespace shoal::backup {
 namespace {
@@ -77,6 +78,14 @@ struct Round {
   }
 };
 
+// Settings that cannot be read are not missing: the default retention would delete backups.
+Result<Settings> read_backup_settings(const objects::View& view) {
+  const objects::ReadCheck reads;
+  const auto secret = view.get<core::Secret>(objects_namespace, settings_secret);
+  SHOAL_TRY(reads.status());
+  return parse_settings(secret ? secret->data : Entries());
+}
+
 struct BackupMeasures {
   explicit BackupMeasures(metrics::Registry& metrics)
       : failures(metrics.counters("shoal_backup_failures_total",
@@ -114,7 +123,7 @@ class BackupSync final : public node::Sync {
     if (!std::exchange(resumed_, true))
       report_ = parse_reports(round.stored.status_entries())[self()];
     // Admission refuses such settings. If they exist nevertheless, nothing is deleted or uploaded.
-    SHOAL_ASSIGN(round.settings, parse_settings(round.stored.settings_entries()));
+    SHOAL_ASSIGN(round.settings, read_backup_settings(view));
     for (const auto& [name, member] : cluster::members_of(view.snapshot())) {
       if (member.has_replica()) round.replicas.push_back(name);
       if (member.has_replica() && !member.dead && !member.stalled) round.healthy.push_back(name);
