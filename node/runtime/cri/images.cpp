@@ -172,6 +172,9 @@ Task<Result<Image>> Images::pull_with(ImageRequest request, RegistryFiles files)
     };
     auto stored = co_await with_ctr("image-pulls", request.image, job);
     if (stored.ok()) {
+      // A registry can serve a manifest that names the configuration of a pushed image.
+      if (is_hidden(*stored, stored->image.id))
+        co_return Status(Code::invalid, "the registry has named an image that was pushed");
       stored->image.pulled = true;
       co_return stored->image;
     }
