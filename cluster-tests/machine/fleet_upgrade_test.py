@@ -11,7 +11,7 @@ import unittest
 from fleet import ClusterTest
 from harness.waiting import until
 
-HOST, IMAGE = "upgraded.example.com", "example.com/upgraded:1"
+HOST, IMAGE = "upgraded.example.com", "upgraded:1"
 # Looks a name up ten times a second, and prints a line if it fails twice in a row.
 APPLICATION = """httpd -p 8080 -h /bin
     ask() { timeout 3 nslookup -type=a kubernetes.default.svc.cluster.local >/dev/null; }
@@ -56,7 +56,7 @@ class WithApplication(ClusterTest):
         return until("one owner of the API address", owners, lambda found: len(found) == 1)[0]
 
     def leader(self):
-        name = json.loads(self.fleet.shoal("raft", "status", "-o", "json"))["leader"]
+        name = json.loads(self.fleet.shoal("raft", "status", "-o", "json"))["items"][0]["status"]["leader"]
         return next(each for each in self.fleet.machines if each.name == name)
 
     def deploy(self, replicas):
@@ -65,7 +65,7 @@ class WithApplication(ClusterTest):
         self.fleet.kubectl("create", "deployment", "upgraded", f"--image={IMAGE}", f"--replicas={replicas}")
         self.fleet.kubectl("expose", "deployment", "upgraded", "--port=8080")
         self.fleet.kubectl("create", "ingress", "upgraded", f"--rule={HOST}/*=upgraded:8080")
-        self.fleet.kubectl("rollout", "status", "deployment/upgraded")
+        self.fleet.kubectl("rollout", "status", "deployment/upgraded", "--timeout=2m")
 
     def visit(self):
         with contextlib.closing(http.client.HTTPConnection(self.fleet.API_ADDRESS, timeout=5)) as link:

@@ -37,13 +37,14 @@ mv "$folder/progress.new" "$folder/progress"
 sync "$folder"
 )sh";
 
-// A witness has no API.
+// The node is asked through its own API, unless it is a witness and has none.
 constexpr std::string_view service_script = R"sh(
-ask() { timeout 5 shoal "$@" --data-dir "$data" --node "$node" >/dev/null 2>&1; }
+set -- --kubeconfig "$data/admin.kubeconfig"
+[ -e "$2" ] || set -- --data-dir "$data"
 pids=$(pidof shoald || true)
 echo $(systemctl show -P MainPID -P NRestarts shoal) "${pids##* }"
 systemctl show -P ActiveState shoal
-if ask raft status && { [ ! -e "$data/admin.kubeconfig" ] || ask tree; }; then echo yes; else echo no; fi
+timeout 10 shoal raft status "$@" --node "$node" >/dev/null 2>&1 && echo yes || echo no
 )sh";
 
 // Only the main process is killed: the others serve DNS and the Ingress, and enforce leases.

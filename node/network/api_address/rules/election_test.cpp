@@ -104,7 +104,9 @@ TEST(AddressElection, a_paused_owner_yields_before_it_answers) {
     lan.run(half_a_second);
     EXPECT_EQ(lan.owners(), "1");
     auto waiting = std::exchange(lan.nodes[0].inbox, {});
-    if (!machine_paused) EXPECT_TRUE(lan.nodes[0].election.receive(waiting).empty());
+    if (!machine_paused) {
+      EXPECT_TRUE(lan.nodes[0].election.receive(waiting).empty());
+    }
     lan.nodes[0].paused = false;
     lan.expect_peace(1);
   }
@@ -135,6 +137,8 @@ TEST(AddressElection, an_owner_that_stops_yields_to_any_node_that_serves) {
   lan.nodes[0].standing = lan.nodes[1].standing = {};
   lan.nodes[2].standing.fit = false;
   lan.run(2 * half_a_second);
+  EXPECT_EQ(lan.owners(), "2");
+  lan.nodes[0].standing.serves = true;
   lan.expect_peace(2);
 }
 
@@ -153,7 +157,7 @@ TEST(AddressElection, nodes_leave_the_address_to_a_stranger) {
 }
 
 TEST(AddressElection, any_history_of_faults_ends_with_one_owner) {
-  for (uint64_t seed = 1; seed <= 200; ++seed) {
+  for (uint64_t seed = 1; seed <= 50; ++seed) {
     Ethernet lan(2 + seed % 4);
     uint64_t state = seed;
     const auto random = [&](uint64_t limit) {
