@@ -102,6 +102,15 @@ TEST_F(Rendering, closes_the_rules_beyond_the_limit_of_a_namespace) {
   EXPECT_EQ(sections.find("server s16 "), sections.npos);
 }
 
+TEST_F(Rendering, keeps_a_long_path_out_of_the_maps) {
+  std::string yaml = one_ingress;
+  given(yaml.insert(yaml.find("/app") + 1, 50'000, 'a'));
+  const auto config = render();
+  EXPECT_LT(config.files.at("prefixes.map").size(), 1000u);
+  EXPECT_NE(config.head.find("var(txn.path),bytes(0,4096)"), config.head.npos);
+  EXPECT_LT(config.head.size(), 20'000u);
+}
+
 TEST(Words, are_hosts_only_with_a_wildcard_at_their_start) {
   for (const char* good : {"a.test", "*.a.test"}) EXPECT_TRUE(is_host_or_wildcard(good)) << good;
   for (const char* bad : {"*", "*.", "a.*.test", "a.test 1", "a\nb", "!a.test"})

@@ -19,12 +19,15 @@ constexpr size_t tests_per_match_max = 44;  // a line has at most 64 words
 // PCRE2 backtracks. The expressions of a site share a number of steps for each request.
 constexpr size_t steps_per_site = 100'000, steps_min = 200, steps_max = 10'000;
 constexpr size_t subject_bytes_max = 4096;
+// HAProxy reads the rest of a long line of a map as another entry, which could name another site.
+constexpr size_t path_bytes_max = 4096;
 // Those of an HTTP token, except for the quote. They have no meaning in an argument of a fetch.
 constexpr std::string_view name_characters = "!#$%&*+-.^_`|~";
 constexpr std::string_view path_characters = "!\"#$%&'()*+,-./:;<=>?@[\\]^_`{|}~";
 
 bool has_only_plain_path(const Match& match) {
   return !match.pattern && match.method.empty() && match.headers.empty() && match.query.empty() &&
+         match.path.size() <= path_bytes_max &&
          (match.path.empty() || (match.path[0] == '/' && is_plain(match.path, path_characters)));
 }
 
@@ -213,6 +216,9 @@ class SiteRenderer {
     };
     if (match.pattern)
       add_pattern("var(txn.path)", match.pattern);
+    else if (match.path.size() > path_bytes_max)  // no request begins like this by accident
+      out.certain += acl(equals(fmt::format("var(txn.path),bytes(0,{})", path_bytes_max),
+                                match.path.substr(0, path_bytes_max)));
     else if (match.type == Match::Type::exact)
       out.certain += acl(equals("var(txn.path)", match.path));
     else if (!match.path.empty())
