@@ -1,5 +1,6 @@
 #include "node/identity/node_certificates.hpp"
 
+#include "actors/dns_settings/dns_settings.hpp"
 #include "actors/writes/registry/service_ranges.hpp"
 #include "node/identity/credentials.hpp"
 
@@ -8,6 +9,14 @@ namespace {
 
 // The time that open requests get when an authority is retired. One of them may be the rotation.
 constexpr Duration retired_connections_grace = std::chrono::seconds(1);
+
+// Also has the name of the Service kubernetes in the cluster's own domain.
+api::ApiSettings settings_to_certify(const objects::View& view) {
+  auto settings = api::api_settings_of(view);
+  if (const auto domain = dns::cluster_domain_of(view); domain != dns::default_domain)
+    settings.names.push_back("kubernetes.default.svc." + domain);
+  return settings;
+}
 
 }  // namespace
 
@@ -60,7 +69,7 @@ Renewed NodeCertificates::api_certificate(TlsServers& servers, Renewed::Source s
     if (source == Renewed::Source::file)
       return read_certificate(options_.tls_cert_file, options_.tls_private_key_file);
     SHOAL_ASSIGN(const auto signer, keys_.authority());
-    certified_settings_ = api::api_settings_of(state_.view());
+    certified_settings_ = settings_to_certify(state_.view());
     Options named = with_api_names(options_, certified_settings_);
     named.service_range = certified_range_ = service_range();
     return server_certificate(signer, named, now);
@@ -82,7 +91,7 @@ Ipv4Range NodeCertificates::service_range() const {
 Status NodeCertificates::renew() {
   std::lock_guard lock(mutex_);
   return renew_locked(certified_range_ != service_range() ||
-                      certified_settings_ != api::api_settings_of(state_.view()));
+                      certified_settings_ != settings_to_certify(state_.view()));
 }
 
 Status NodeCertificates::renew_locked(bool all) {
