@@ -162,6 +162,14 @@ class Images(ContainerTest):
         self.assertEqual("new\n", self.cluster.output(pod("pushed-new", None, {"image": "pushed"})))
         until("the old version", lambda: self.cluster.logs("pushed-old") == "old\n")
 
+    def test_deploy_waits_for_the_answer_of_the_application(self):
+        image = Image(busybox_layer(), {"index.html": "hello"}, command=["httpd", "-f", "-p", "8080"])
+        archive = write_archive(self.cluster.folder / "site.tar", image.docker_files())
+        self.addCleanup(self.cluster.api.call, "DELETE", "/apis/apps/v1/namespaces/default/deployments")
+        done = self.cluster.attempt("deploy", archive, "--host", "localhost", "--port", 8080, "--replicas", 1, "--no-tls")
+        self.assertEqual("http://localhost/\n", done.stdout, done.stderr)
+        self.assertIn(f"{self.address()} answers with status 200", done.stderr)
+
     def test_a_tenant_cannot_get_the_pushed_image_of_another_one(self):
         api, theirs = self.cluster.api, "/api/v1/namespaces/other"
         api.call("POST", "/api/v1/namespaces", {"metadata": {"name": "other"}})

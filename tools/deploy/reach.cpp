@@ -9,6 +9,7 @@
 
 #include "actors/net/client/client.hpp"
 #include "schema/base/base64.hpp"
+#include "tools/local_cluster/addresses.hpp"
 
 namespace shoal::deploy {
 namespace {
@@ -16,6 +17,7 @@ namespace {
 constexpr Duration url_poll_gap = 200ms;
 constexpr Duration status_patience = 20s;       // until a node reports that it serves the Ingress
 constexpr Duration certificate_patience = 90s;  // until ACME delivers or fails
+constexpr Duration acme_retry_patience = 12s;   // the first retry begins after 5 seconds
 constexpr Duration not_found_patience = 3s;     // the proxy answers 404 until it knows the host
 constexpr size_t addresses_max = 4;
 
@@ -81,18 +83,25 @@ class UrlProbe {
   // Returns the first answer of the application. With a pin, the certificate must have that key.
   Result<Reached> attempt(const std::string& pin) {
     Status failure;
+    std::optional<Reached> not_found;
     for (const std::string& address : addresses_) {
       const auto status = request(address, pin);
-      const Code code = status.status().code();
-      if (status.ok() && is_own_answer(*status)) return Reached{address, *status, ""};
-      if (status.ok()) return Status(Code::unavailable, fmt::format("it answers with {}", *status));
-      if (failure.ok()) failure = {code, address + ": " + status.status().message()};
+      if (status.ok() && *status == 404 && !not_found) not_found = Reached{address, 404, ""};
+      if (status.ok() && *status != 404 && (*status < 502 || *status > 504))
+        return Reached{address, *status, ""};
+      const std::string why =
+          status.ok() ? fmt::format("status {}", *status) : status.status().message();
+      if (failure.ok() || status.ok()) failure = {Code::unavailable, address + ": " + why};
     }
-    return failure;
+    if (!not_found) return failure;
+    if (!first_not_found_) first_not_found_ = api_.clock->mono();
+    if (api_.clock->mono() - *first_not_found_ < not_found_patience) return failure;
+    return *not_found;
   }
 
  private:
   Result<int> request(const std::string& address, const std::string& pin) const {
+    SHOAL_TRY(local::reach(address));  // the nodes of `shoal up` have networks of their own
     http::ClientOptions server;
     server.host = address;
     server.port = application_.tls ? 443 : 80;
@@ -118,12 +127,6 @@ class UrlProbe {
     return answer.get();
   }
 
-  bool is_own_answer(int status) {
-    if (status != 404) return status < 502 || status > 504;
-    if (!first_not_found_) first_not_found_ = api_.clock->mono();
-    return api_.clock->mono() - *first_not_found_ >= not_found_patience;
-  }
-
   const ClusterApi& api_;
   const Application& application_;
   const std::vector<std::string> addresses_;
@@ -133,14 +136,15 @@ class UrlProbe {
 // Returns whether the site has the certificate of its Secret, and that is valid for the host.
 bool await_certificate(const ClusterApi& api, const Application& application, UrlProbe& probe,
                        MonoTime deadline) {
-  const MonoTime end = std::min(deadline, api.clock->mono() + certificate_patience);
+  MonoTime end = std::min(deadline, api.clock->mono() + certificate_patience);
   for (bool first = true;; first = false, api.pause(url_poll_gap)) {
     const std::string pin = pin_in_secret(api, application);
     if (!pin.empty() && probe.attempt(pin).ok()) return true;
     if (!application.acme) return false;
     if (first) api.say("Waiting for the certificate of the ACME server");
     const std::string failure = pin.empty() ? acme_failure(api, application) : "";
-    if (failure.empty() && api.clock->mono() < end) continue;
+    if (!failure.empty()) end = std::min(end, api.clock->mono() + acme_retry_patience);
+    if (api.clock->mono() < end) continue;
     api.say(
         fmt::format("warning: {} has no certificate from ACME yet{}{}\nThe cluster keeps trying. "
                     "The name must lead to a node, and port 80 must be open.",
@@ -155,16 +159,19 @@ Result<Reached> await_url(const ClusterApi& api, const Application& application,
                           const std::string& api_host, MonoTime deadline) {
   SHOAL_ASSIGN(const auto nodes, await_addresses(api, application));
   // The addresses of the nodes may be private, while the user reaches the API from outside.
-  std::vector<std::string> own = {api_host};
+  // A loopback address is a tunnel for the API alone.
+  std::vector<std::string> own;
+  for (const std::string& address : resolved(api_host))
+    if (!address.starts_with("127.") && address != "::1" && !std::ranges::count(nodes, address))
+      own.push_back(address);
+  own.resize(std::min(own.size(), addresses_max / 2));
   own.insert(own.end(), nodes.begin(), nodes.end());
-  std::ranges::copy(resolved(api_host), std::back_inserter(own));
   const std::set<std::string> named = resolved(application.host);
   const auto is_named = [&](const std::string& address) { return named.contains(address); };
   const bool leads_here = std::ranges::any_of(own, is_named);
-  std::vector<std::string> addresses = own;
-  std::ranges::stable_partition(addresses, is_named);
-  addresses.resize(std::min(addresses.size(), addresses_max));
-  UrlProbe probe(api, application, addresses);
+  std::ranges::stable_partition(own, is_named);
+  own.resize(std::min(own.size(), addresses_max));
+  UrlProbe probe(api, application, own);
   auto reached = probe.attempt("");
   for (; !reached.ok() && api.clock->mono() < deadline; reached = probe.attempt(""))
     api.pause(url_poll_gap);
