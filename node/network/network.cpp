@@ -126,7 +126,7 @@ class PolicySync final : public node::Sync {
     SHOAL_TRY(apply_table(table_, verify));
     if (kernel_has_ipv6()) SHOAL_TRY(apply_table(ipv6_table_, verify));
     if (has_bridge_) SHOAL_TRY(enable_bridge_filter());
-    policy_gate_->update(has_policies_, interfaces_.connected());
+    if (policy_gate_) policy_gate_->update(has_policies_, interfaces_.connected());
     return runtime_status_;
   }
 

@@ -42,7 +42,8 @@ struct NetworkSetup {
   runtime::RuntimeRef runtime;
   const objects::LocalReplica* replica = nullptr;
   replica::CatchUp catch_up;
-  // Is updated whenever the kernel has the current rules for NetworkPolicies.
+  // Is updated whenever the kernel has the current rules for NetworkPolicies. Null if the pods are
+  // simulated.
   std::shared_ptr<agent::PolicyGate> policy_gate;
   std::shared_ptr<MeasuredPaths> paths = std::make_shared<MeasuredPaths>();
 };
