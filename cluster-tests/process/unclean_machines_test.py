@@ -329,6 +329,20 @@ class BeforeTheNode(Machines):
         self.expect_finding(report, "peers", "error", "no route to 198.51.100.1")
 
 
+class Joining(Machines):
+    def test_a_node_joins_over_a_narrow_path(self):
+        self.shell("n1", "ip link set eth0 gso_max_segs 1")
+        self.shell("switch", "ip link set br0 mtu 1499 gso_max_segs 1; ip link set p1 mtu 1200")
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        with inside(self.cluster.networks["switch"]):
+            node = self.enterContext(subprocess.Popen(
+                [f"{SHOAL}d", "--no-guard", "--runtime=simulated", "--name=late", f"--data-dir={folder}", "--manage-network",
+                 "--listen-http=none", "--listen-https=none", "--advertise", self.ips["switch"], "--join", f"{self.ips['n1']}:6444",
+                 "--token-file", f"{self.cluster.data_dir('n1')}/join-token"], stderr=subprocess.DEVNULL))
+        self.addCleanup(node.terminate)
+        self.expect_condition("late", "NoProblemFound")
+
+
 class OtherRanges(unittest.TestCase):
     def test_later_nodes_get_their_ranges_from_that_of_the_first(self):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))

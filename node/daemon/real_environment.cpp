@@ -1,5 +1,4 @@
 #include "node/daemon/real_environment.hpp"
-#include "node/network/kernel/machine.hpp"
 
 #include <unistd.h>
 #include <csignal>
@@ -55,8 +54,6 @@ SystemOptions RealEnvironment::system_options() {
 
 Result<std::unique_ptr<State>> RealEnvironment::open_state(metrics::Registry& metrics) {
   SHOAL_TRY(make_private_directory(options_.data_dir));
-  // Joining over a path with a small MTU needs it already. A loopback address is refused later.
-  if (options_.manage_network && !options_.advertise.starts_with("127.")) network::tune_kernel();
   return open_data_directory(options_, metrics, disk_);
 }
 

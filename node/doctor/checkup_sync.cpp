@@ -35,11 +35,11 @@ struct Neighbours {
       const auto pods = parse_ipv4_range(member.pod_cidr);
       if (!ip || !pods) continue;
       all.ranges.push_back({*pods, true, *ip});
-      if (member.dead) continue;
       const auto node = view.get<core::Node>("", name);
       const auto* ready = node ? condition_in(*node, "Ready") : nullptr;
-      const bool has_probe = ready && ready->status == "True" && !member.stalled &&
+      const bool has_probe = ready && ready->status == "True" && !member.stalled && !member.dead &&
                              node->metadata.annotations.get(probe_annotation);
+      // The path to a dead node is measured too, because its MTU may be the reason.
       all.peers.push_back({name, *ip, has_probe ? network::probe_ip_in(*pods) : 0});
     }
     for (const auto& object : view.list<networking::ServiceCIDR>(""))
@@ -74,6 +74,7 @@ class CheckupSync final : public node::Sync {
 
   Status run(const objects::View& view, bool) override {
     SHOAL_ASSIGN(const auto cards, network::list_cards());
+    if (view.snapshot().count(cluster::members_prefix) == 0) return {};
     const auto neighbours = view.derived<Neighbours>();
     warn_of_unused_flag(view);
     SHOAL_TRY(test_network(neighbours->peers, card_with(setup_.node.ip, cards).mtu));
@@ -97,8 +98,7 @@ class CheckupSync final : public node::Sync {
   void warn_of_unused_flag(const objects::View& view) {
     const auto kept = cluster::cluster_cidr_of(view.snapshot());
     const Ipv4Range range = kept.value_or(cluster::default_cluster_cidr);
-    if (view.snapshot().count(cluster::members_prefix) > 0 &&
-        setup_.cluster_cidr.value_or(range) != range && !std::exchange(warned_, true))
+    if (setup_.cluster_cidr.value_or(range) != range && !std::exchange(warned_, true))
       log_warning("cluster_cidr_kept", {{"flag", "--cluster-cidr"}, {"range", range.to_string()}});
   }
 
@@ -136,7 +136,7 @@ class CheckupSync final : public node::Sync {
     // The agent's first writes must not conflict with these.
     const bool is_registered = stored && condition_in(*stored, "Ready");
     run_again_ = !is_registered && ++runs_without_node_ < early_runs_max;
-    if (!is_registered) return {};
+    if (!is_registered || *writing_) return {};
     core::Node node = *stored;
     if (set_annotations(node, cards)) return write(view, objects::update_of(std::move(node)));
     const auto* before = condition_in(*stored, problem_condition);
@@ -186,7 +186,11 @@ class CheckupSync final : public node::Sync {
   Status write(const objects::View& view, const objects::Operation& operation) {
     SHOAL_ASSIGN(auto transaction, setup_.plan(view, operation));
     run_again_ = transaction.has_value();
-    if (transaction) setup_.writer.propose(std::move(*transaction), {});
+    if (!transaction) return {};
+    *writing_ = true;
+    setup_.writer.propose(
+        std::move(*transaction),
+        Reply<store::Outcome>([writing = writing_](const auto&) { *writing = false; }));
     return {};
   }
 
@@ -197,6 +201,8 @@ class CheckupSync final : public node::Sync {
   network::Table table_{"shoal-paths"};
   network::PathMtus logged_mtus_;
   std::string probe_error_, reported_;
+  // Without a leader, a write stays open for long.
+  const std::shared_ptr<std::atomic<bool>> writing_ = std::make_shared<std::atomic<bool>>(false);
   int runs_without_node_ = 0;
   bool measured_ = false, warned_ = false, run_again_ = false;
 };
@@ -211,6 +217,7 @@ std::vector<node::SyncSpec> doctor_syncs(const DoctorSetup& setup) {
           {.name = "checkup",
            .sources = {cluster::members_prefix},
            .make = [=] { return std::make_unique<CheckupSync>(setup, closed); },
+           .leader_wait_max = leader_wait_max,
            .poll_gap = 1s}};
 }
 

@@ -30,6 +30,7 @@ class FirewallSync final : public node::Sync {
       : setup_(std::move(setup)), closed_(std::move(closed)) {}
 
   Status run(const objects::View& view, bool verify) override {
+    if (view.snapshot().count(cluster::members_prefix) == 0) return {};  // the replica is empty
     SHOAL_ASSIGN(const auto cards, network::list_cards());
     SHOAL_ASSIGN(const auto filters, reader_.read(card_with(setup_.node.ip, cards).name));
     const auto ranges = view.derived<network::CurrentRanges>();
@@ -95,9 +96,10 @@ class FirewallSync final : public node::Sync {
 }  // namespace
 
 node::SyncSpec firewall_sync(const DoctorSetup& setup, std::shared_ptr<ClosedFirewalls> closed) {
-  return {.name = "firewall", .sources = {cluster::members_prefix}, .make = [=] {
-            return std::make_unique<FirewallSync>(setup, closed);
-          }};
+  return {.name = "firewall",
+          .sources = {cluster::members_prefix},
+          .make = [=] { return std::make_unique<FirewallSync>(setup, closed); },
+          .leader_wait_max = leader_wait_max};
 }
 
 }  // namespace shoal::doctor

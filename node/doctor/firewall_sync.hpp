@@ -6,6 +6,9 @@
 
 namespace shoal::doctor {
 
+// A narrow path can keep nodes from electing a leader until they have measured it.
+inline constexpr Duration leader_wait_max = std::chrono::seconds(2);
+
 // The firewalls that drop by default and lack shoal's rule. Thread safe.
 class ClosedFirewalls {
  public:

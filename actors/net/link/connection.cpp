@@ -27,7 +27,14 @@ std::string text_of(const boost::system::error_code& error) {
 Connection::Connection(asio::io_context& io, asio::ssl::context& tls, Duration handshake_max)
     : stream_(io, tls), deadline_(io), handshake_max_(handshake_max), release_(io) {}
 
-void Connection::connect(const Tcp::endpoint& to) {
+void Connection::connect(const Tcp::endpoint& to, Segments segments) {
+  if (segments == Segments::small) {
+    constexpr int segment_bytes = 536;
+    boost::system::error_code ignored;  // async_connect() tries again, and reports it
+    stream_.lowest_layer().open(to.protocol(), ignored);
+    ::setsockopt(stream_.lowest_layer().native_handle(), IPPROTO_TCP, TCP_MAXSEG, &segment_bytes,
+                 sizeof segment_bytes);
+  }
   auto self = shared_from_this();
   stream_.lowest_layer().async_connect(to, [self](boost::system::error_code error) {
     if (self->closed_) return;

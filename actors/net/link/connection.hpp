@@ -46,7 +46,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
   Connection(asio::io_context& io, asio::ssl::context& tls, Duration handshake_max);
   // May be called from within one of the callbacks it replaces.
   void set_events(Events events) { events_ = std::make_shared<Events>(std::move(events)); }
-  void connect(const Tcp::endpoint& to);
+  // Small segments pass any path, also one that silently drops packets below the interface's MTU.
+  enum class Segments : uint8_t { normal, small };
+  void connect(const Tcp::endpoint& to, Segments segments = Segments::normal);
   void accept(Tcp::socket socket);
   // Call this after the handshake: ends its deadline and allows messages up to `message_max`.
   void trust(size_t message_max);

@@ -490,7 +490,7 @@ void Impl::join(const PeerAddress& peer, const KeyPin& expected, Bytes token, Du
     };
     connection->set_events(std::move(events));
     connection->allow(join_answer_max + 1024);
-    connection->connect({host, peer.port});
+    connection->connect({host, peer.port}, Connection::Segments::small);
   });
 }
 
