@@ -81,7 +81,7 @@ class WithApplication(ClusterTest):
         """No request to the API, to DNS or to the Ingress fails, and no pod restarts."""
         self.deploy(replicas=1)
         before = self.pods()
-        reader, writer = self.fleet.api(), self.fleet.api()
+        reader, writer = (self.enterContext(contextlib.closing(self.fleet.api())) for _ in range(2))
 
         def write():
             writer.call("PATCH", "/api/v1/namespaces/default", {"metadata": {"annotations": {"at": str(time.time())}}},

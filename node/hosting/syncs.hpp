@@ -4,15 +4,19 @@
 #include <memory>
 
 #include "node/hosting/agents.hpp"
+#include "node/network/api_address/api_address.hpp"
 #include "node/options/options.hpp"
 #include "node/state/state.hpp"
 #include "node/sync/sync.hpp"
 
 namespace shoal::node {
 
-// The Syncs write through the node's own agent. The arguments must outlive the result.
+// The Syncs write through the node's own agent. The references must outlive the result, which also
+// runs the `others`.
 Result<std::unique_ptr<Syncs>> open_syncs(const Options& options, const SyncSetup& setup,
                                           const State& state, const Agents& agents,
-                                          const Clock& clock);
+                                          const Clock& clock,
+                                          const std::shared_ptr<network::ApiAddress>& api_address,
+                                          std::vector<SyncSpec> others);
 
 }  // namespace shoal::node

@@ -15,6 +15,7 @@
 #include "node/api/live_views.hpp"
 #include "node/inspection/inspection_views.hpp"
 #include "node/inspection/timeline_actor.hpp"
+#include "node/network/api_address/api_address.hpp"
 #include "node/services/services.hpp"
 #include "schema/base/log/logging.hpp"
 
@@ -180,7 +181,9 @@ Status open_api_ports(Parts& node) {
       std::make_shared<api::KubeletResponder>(node.api, node.api_actors, node.options.name);
   node.listeners = std::make_unique<ApiListeners>(node.options, node.responder, kubelet,
                                                   node.api_actors.supervisor);
-  return node.certificates->open(*node.listeners);
+  SHOAL_TRY(node.certificates->open(*node.listeners));
+  if (node.api_address) node.api_address->begin_serving();
+  return {};
 }
 
 }  // namespace shoal::node

@@ -29,7 +29,10 @@ Status add_authentication(Parts& node) {
 Status add_certificates(Parts& node) {
   const std::function<Status()> renew =
       std::bind_front(&NodeCertificates::renew, node.certificates.get());
-  node.add(worker<CertificatesActor>("certificates", make_ref<CertificatesActor>(), renew));
+  const auto actor = make_ref<CertificatesActor>();
+  node.add(worker<CertificatesActor>("certificates", actor, renew));
+  node.state->on_object_changed(api::api_settings_key,
+                                [actor] { (void)actor.send(NamesChanged{}); });
   return {};
 }
 

@@ -2,6 +2,8 @@
 
 #include "actors/access/auth/external_tokens.hpp"
 #include "node/chaos/injector/injector.hpp"
+#include "node/images/cluster_images.hpp"
+#include "node/network/api_address/api_address.hpp"
 #include "node/services/services.hpp"
 #include "node/state/hand_over.hpp"
 
@@ -34,6 +36,7 @@ void Node::stop_pods() {
 }
 
 void Node::stop() {
+  if (parts_.api_address) parts_.api_address->hand_over();
   parts_.stopping = true;
   if (parts_.faults) parts_.faults->stop();
   hand_over(parts_.raft, parts_.state->leadership(), parts_.state->member(), hand_over_timeout);
@@ -49,11 +52,13 @@ Node::~Node() {
   if (parts_.faults) parts_.faults->close();
   if (parts_.certificates) parts_.certificates->close();
   parts_.listeners.reset();
+  if (parts_.images) parts_.images->close();
   if (parts_.proxy) parts_.proxy->close();
   if (parts_.api && parts_.api->external_tokens) parts_.api->external_tokens->close();
   if (parts_.cluster) parts_.cluster->close();
   parts_.system.reset();
   if (parts_.syncs) parts_.syncs->stop();
+  if (parts_.backups) parts_.backups->stop();
   if (parts_.state) parts_.state->close();  // until now, it notifies the agents and the cluster
   parts_.tree.clear();
   parts_.agents.reset();

@@ -19,8 +19,13 @@
 #include "node/sync/sync.hpp"
 #include "storage/replica/write_journal.hpp"
 
+namespace shoal::network {
+struct ApiAddress;
+}
+
 namespace shoal::node {
 
+class ClusterImages;
 class FaultInjector;
 
 struct Parts {
@@ -64,8 +69,11 @@ struct Parts {
   std::shared_ptr<FaultInjector> faults;
   std::unique_ptr<cluster::Cluster> cluster;
   std::unique_ptr<ControlPlane> control_plane;
+  std::shared_ptr<ClusterImages> images;
   std::unique_ptr<Agents> agents;
   std::unique_ptr<Syncs> syncs;
+  std::unique_ptr<Syncs> backups;
+  std::shared_ptr<network::ApiAddress> api_address;
   std::shared_ptr<http::Proxy> proxy;
   std::unique_ptr<PodStreams> streams;
   std::shared_ptr<api::ApiSetup> api;  // services may add to it until the actors run
