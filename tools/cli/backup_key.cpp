@@ -107,8 +107,8 @@ Command backup_key_verb() {
               "A backup contains the keys of the cluster, sealed for the recovery key. The\n"
               "cluster creates this key itself. Keep a copy on another machine, such as in a\n"
               "password manager; `shoal status` warns until the key was printed once.\n\n"
-              "Replace the key if it has leaked, or if a node was compromised. With --use, the\n"
-              "cluster never sees the private half, and printing it fails with exit code 3.\n\n"
+              "After a leak of the key, pass --new. After the theft of a node, pass --use: the\n"
+              "cluster then has no private half, and printing it fails with exit code 3.\n\n"
               "  shoal backup key > recovery.key\n"
               "  shoal snapshot new-key own.key && shoal backup key --use own.key.pub\n",
           .options = with_cluster_options(
