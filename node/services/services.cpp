@@ -11,6 +11,7 @@ namespace {
 constexpr unsigned serving_roles = role_replica | role_edge;  // they have a state and an API
 constexpr unsigned raft_roles = role_replica | role_witness;  // they have a Raft log
 constexpr unsigned all_roles = role_replica | role_edge | role_witness;
+constexpr Needs needs_network = needs_cryptography | needs_sockets;
 
 // clang-format off
 constexpr Service service_table[] = {
@@ -26,6 +27,7 @@ constexpr Service service_table[] = {
     {open_control_plane,       serving_roles},
     {open_faults,              all_roles,     needs_host},
     {open_links,               all_roles},
+    {open_images,              serving_roles, needs_pods | needs_host | needs_network},
     {open_agents,              serving_roles},
 
     // The supervision tree, and the changes of the state that each branch is notified of.
@@ -51,7 +53,9 @@ constexpr Service service_table[] = {
     {add_inspection,           serving_roles, needs_sockets},
     {add_controllers,          serving_roles},
     {add_controller_sessions,  serving_roles, needs_cryptography | needs_sockets},
+    {add_image_api,            serving_roles, needs_pods | needs_host | needs_network},
     {add_machine,              serving_roles, needs_pods | needs_host},
+    {add_backups,              serving_roles, needs_pods | needs_host | needs_cryptography},
     {add_agents,               serving_roles, needs_pods},
     {add_faults,               all_roles,     needs_host},
     {add_fault_api,            serving_roles, needs_host},

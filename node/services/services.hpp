@@ -51,6 +51,11 @@ Status add_controllers(Parts& node);
 Status add_controller_sessions(Parts& node);
 Status add_machine(Parts& node);
 Status add_agents(Parts& node);
+// backup_services.cpp
+Status add_backups(Parts& node);
+// image_services.cpp
+Status open_images(Parts& node);
+Status add_image_api(Parts& node);
 // quarantine_services.cpp
 Status skip_charged_objects(Parts& node);
 Status add_quarantine(Parts& node);
