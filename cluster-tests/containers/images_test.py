@@ -184,6 +184,14 @@ class Images(ContainerTest):
         for number, guess in enumerate(("theirs:1", image_id, image_id[7:15], inner)):
             self.cluster.create(pod(f"guess-{number}", None, {"image": guess, "imagePullPolicy": "Never"}))
             self.waiting(f"guess-{number}", "ErrImageNeverPull")
+        # A registry serves the manifest that containerd has made, whose blobs the node has.
+        row = next(line.split() for line in self.cluster.on_node("ctr -n k8s.io images ls").splitlines() if line.startswith(inner))
+        manifest = self.layout.store("manifest.v1+json", self.cluster.on_node(f"ctr -n k8s.io content get {row[2]}").encode())
+        self.layout.list_images({"stolen:1": {**manifest, "annotations": {images.NAME_ANNOTATION: "stolen:1"}}})
+        api.call("POST", CONFIGS, {"metadata": {"name": "cluster"}, "spec": {"registries": [{"host": REGISTRY, "plainHTTP": True}]}})
+        self.addCleanup(api.call, "DELETE", CONFIGS + "/cluster")
+        self.cluster.create(self.pod_of("stolen", "stolen"))
+        self.cluster.wait_event("stolen", "Failed", "an image that was pushed")
         # containerd would reuse the unpacked layers that this image claims to have.
         forged = Image(busybox_layer(), {"text": "anything"})
         forged.config = secret.config

@@ -164,9 +164,8 @@ Result<std::string> BlobStore::read(const StoredBlob& stored, uint64_t offset,
 bool BlobStore::drop_if_damaged(const StoredBlob& stored) {
   if (!has(stored)) return false;
   const auto digest = digest_of_file(path(stored));
-  // Of all reasons why a file cannot be read, only this one says something about the file.
-  const bool damaged = digest.ok() ? *digest != stored.blob.digest : errno == EIO;
-  return damaged && unlink(path(stored).c_str()) == 0;
+  // A read error may pass, and this may be the only copy.
+  return digest.ok() && *digest != stored.blob.digest && unlink(path(stored).c_str()) == 0;
 }
 
 std::shared_ptr<void> BlobStore::pin(std::vector<StoredBlob> blobs) {
