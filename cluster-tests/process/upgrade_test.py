@@ -100,7 +100,7 @@ class Upgrade(unittest.TestCase):
 
     def upgrade(self, verb, name="n1"):
         node = self.nodes[name]
-        done = subprocess.run([SHOAL, "upgrade", verb, "--data-dir", str(node.data), "--node", name,
+        done = subprocess.run([SHOAL, "upgrade", "--data-dir", str(node.data), verb, "--node", name,
                                "--at", f"127.0.0.1:{node.peer_port}", "-o", "json"],
                               capture_output=True, text=True, timeout=60)
         self.assertEqual(0, done.returncode, done.stderr)

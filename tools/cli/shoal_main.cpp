@@ -76,7 +76,14 @@ int run_verb(const Command& command, const std::vector<std::string>& words) {
   std::string list;
   for (const auto& verb : command.verbs()) {
     const std::string name = verb.name.substr(command.name.size() + 1);
-    if (name == first) return run(verb, {words.begin() + 1, words.end()});
+    // Options may come before the verb.
+    const auto at = std::ranges::find(words, name);
+    std::vector<std::string> others(words.begin(), at);
+    const auto before = Arguments::parse(verb.options, others);
+    if (at != words.end() && before.ok() && before->words().empty()) {
+      others.insert(others.end(), at + 1, words.end());
+      return run(verb, others);
+    }
     list += fmt::format("  {:<10} {}\n", name, verb.summary);
   }
   if (first.empty() || first == "--help" || first == "-h") {
