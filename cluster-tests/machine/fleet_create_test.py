@@ -278,6 +278,7 @@ class InitJoinReset(BareMachines):
                "terminationGracePeriodSeconds": 1,
                "volumes": [{"name": "v", "persistentVolumeClaim": {"claimName": "busy"}}]}
         for kind, spec in (("PersistentVolumeClaim", claim), ("Pod", pod)):
-            self.fleet.api().call("POST", f"/api/v1/namespaces/default/{kind.lower()}s",
-                                  {"apiVersion": "v1", "kind": kind, "metadata": {"name": "busy"}, "spec": spec})
+            (self.folder / "object.json").write_text(
+                json.dumps({"apiVersion": "v1", "kind": kind, "metadata": {"name": "busy"}, "spec": spec}))
+            self.fleet.kubectl("create", "-f", self.folder / "object.json")
         self.fleet.kubectl("wait", "--for=condition=Ready", "pod/busy", "--timeout=120s")

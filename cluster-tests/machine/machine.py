@@ -14,7 +14,8 @@ from guest import CACHE, apt_sources, dependencies_of, output
 from harness.processes import pids_of, process_runs
 from harness.waiting import until
 
-NAME = "shoal-machines"  # of the workstation's network namespace, and of the cgroups
+# The name of the workstation's network namespace, and of the cgroups.
+NAME = os.environ.get("SHOAL_MACHINES", "shoal-machines")
 STATE = Path("/var/tmp") / NAME
 GATEWAY = "10.88.0.1"
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
