@@ -55,6 +55,23 @@ Result<DoctorReport> ask_doctor(const Settings& added, const Entry& entry) {
   return read_doctor_report(finished);
 }
 
+// `shoal reset` empties these folders, so they must not begin with the files of others.
+Status check_own_folders(const Settings& settings) {
+  for (const char* name : {"data-dir", "identity-dir", "kubelet-dir", "pod-logs-dir"}) {
+    const std::string folder = value_of(settings, name);
+    const auto has = [&](const char* file) { return exists(folder + file); };
+    if (folder.empty() || has("/identity") || has("/node.key") || has("/shoal-data")) continue;
+    std::error_code error;
+    for (const auto& file : std::filesystem::directory_iterator(folder, error))
+      if (file.path().filename() != "lost+found")
+        return {Code::conflict,
+                fmt::format("{} = {} has other files, which `shoal reset` would delete; name an "
+                            "empty folder",
+                            name, folder)};
+  }
+  return {};
+}
+
 // The settings that every node gets from this command, if its file lacks them.
 Status add_name_and_address(const Survey& survey, const Entry& entry, Settings& added) {
   SHOAL_ASSIGN(const auto address, address_of(survey, entry));
@@ -118,6 +135,7 @@ Result<Settings> OwnMachine::settings_of_new_node(const Entry& entry, const Surv
   SHOAL_TRY(add_name_and_address(survey, entry, added));
   const bool founds = entry.join_address.empty();
   Settings all = settings_in(with_settings(read_file(config_file), added));
+  if (!exists(setup_folder)) SHOAL_TRY(check_own_folders(all));
   SHOAL_ASSIGN(auto report, ask_doctor(added, entry));
   must_recheck_containerd_ = !report.containerd_errors.empty() && !entry.skip_checks;
   for (const auto& warning : report.warnings) say_("warning: " + warning);
