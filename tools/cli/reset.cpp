@@ -27,8 +27,8 @@ Status confirm(const install::OwnMachine& machine) {
   return {Code::conflict, "nothing was changed"};
 }
 
-// Returns whether the cluster has removed the node. The machine is erased in any case.
-bool leave_cluster(const install::OwnMachine& machine) {
+// Returns whether the cluster has removed the node. Fails only if the cluster needs this node.
+Result<bool> leave_cluster(const install::OwnMachine& machine, bool insists) {
   const auto own = client_of(machine.data_dir());
   const bool has_others = access((machine.data_dir() + "-cluster").c_str(), F_OK) == 0;
   if (!own.ok() || own->node.empty() || !has_others) return false;
@@ -36,6 +36,12 @@ bool leave_cluster(const install::OwnMachine& machine) {
   const auto left = remote::output_of({"shoal", "node", "remove", own->node, "--force",
                                        "--timeout=20s", "--config", install::config_file},
                                       {.timeout = leave_timeout});
+  if (!left.ok() && !insists &&
+      left.status().message().find("must work first") != std::string::npos)
+    return Status(
+        Code::conflict,
+        "another voter is down, so the cluster would lose its majority without this node. "
+        "Repair or remove that voter first. To erase this node anyway, add --yes");
   if (!left.ok())
     say(
         fmt::format("warning: if the cluster still lists this node, run `shoal node remove {}` "
@@ -55,7 +61,7 @@ Status run_reset(const Arguments& arguments) {
   if (had_node) {
     if (!arguments.has("yes") && isatty(STDIN_FILENO)) SHOAL_TRY(confirm(*machine));
     explain_interruption();
-    left = leave_cluster(*machine);
+    SHOAL_ASSIGN(left, leave_cluster(*machine, arguments.has("yes")));
     SHOAL_TRY(machine->erase());
   }
   print(arguments.json()
