@@ -45,6 +45,9 @@ NodeState state_of(const json::Value& peer, const json::Value& raft, const json:
   state.host = address.substr(0, address.rfind(':'));
   state.api = text_at(peer, {"status", "address"});
   state.ssh = text_at(node, {"metadata", "annotations", "shoal.dev/ssh"});
+  state.in_maintenance =
+      is_true_at(node, {"spec", "unschedulable"}) &&
+      text_at(node, {"metadata", "annotations", "shoal.dev/maintenance"}) == "true";
   state.connected = is_true_at(peer, {"status", "connected"});
   for (const char* group : {"voters", "votersOutgoing"})
     state.voter |=

@@ -19,6 +19,7 @@ struct NodeState {
   bool follows = false;  // it has the leader's log, or needs none
   uint32_t highest_level = 0;
   std::string trouble;  // completes "NAME ..."; empty if the node is healthy
+  bool in_maintenance = false;
 };
 
 struct ClusterState {

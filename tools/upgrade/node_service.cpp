@@ -83,7 +83,9 @@ Status check_volumes(ClusterControl& cluster, const DrainRequest& request) {
 
 // A witness has no Node.
 Status set_schedulable(ClusterControl& cluster, const std::string& node, bool schedulable) {
-  const auto patch = fmt::format(R"({{"spec":{{"unschedulable":{}}}}})", !schedulable);
+  const auto patch = fmt::format(
+      R"({{"metadata":{{"annotations":{{"shoal.dev/maintenance":{}}}}},"spec":{{"unschedulable":{}}}}})",
+      schedulable ? "null" : R"("true")", !schedulable);
   const Status status = cluster.send("PATCH", node_path(node), patch).status();
   return status.code() == Code::not_found ? Status() : status;
 }
@@ -160,9 +162,17 @@ Result<size_t> begin_maintenance(ClusterControl& cluster, const DrainRequest& re
     return Status(Code::conflict, request.node +
                                       " does not answer, so it cannot stop its pods; to "
                                       "keep new pods away when it returns, use `kubectl cordon`");
-  if (const Status status = state.check_majority_without(request.node);
+  // The machine of a node in maintenance may be shut down at any moment.
+  ClusterState planned = state;
+  std::string advice;
+  for (auto& node : planned.nodes)
+    if (node.in_maintenance && node.voter && node.name != request.node) {
+      node.connected = false;
+      advice += "; " + node.name + " is in maintenance";
+    }
+  if (const Status status = planned.check_majority_without(request.node);
       !status.ok() && !request.force)
-    return refusal(status.message());
+    return refusal(status.message() + advice);
   SHOAL_TRY(check_pods(cluster, request));
   return drain(cluster, request);
 }

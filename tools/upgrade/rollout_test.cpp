@@ -4,6 +4,8 @@
 
 #include <map>
 
+#include "tools/upgrade/node_service.hpp"
+
 namespace shoal::upgrade {
 namespace {
 
@@ -66,7 +68,8 @@ struct World final : ClusterControl {
                              .voter = true,
                              .follows = host.works(),
                              .highest_level = host.version == "1" ? 1u : 2u,
-                             .trouble = host.works() ? "" : "does not answer"});
+                             .trouble = host.works() ? "" : "does not answer",
+                             .in_maintenance = host.planned});
     return state;
   }
   Result<json::Value> send(const std::string&, const std::string& target,
@@ -143,6 +146,13 @@ TEST(Rollout, the_hold_of_an_administrator_stays) {
   world.request.keep_hold = false;
   EXPECT_EQ(world.apply("3"), "ok");
   EXPECT_EQ(world.summary(), "333 held");
+}
+
+TEST(Maintenance, is_refused_for_a_second_voter_of_three) {
+  World world;
+  world.hosts["b"].planned = true;
+  const auto refused = begin_maintenance(world, {"c", std::chrono::seconds(1), false});
+  EXPECT_NE(refused.status().message().find("b is in maintenance"), std::string::npos);
 }
 
 TEST(Rollout, failed_checks_change_nothing) {
