@@ -17,7 +17,7 @@ find /sys/fs/cgroup /run/systemd/transient /run/systemd/system.control -name '*[
 systemctl list-units --all --no-legend 'shoal-*_????_*' 'cri-containerd-*'
 find /run/netns {DATA}/pods /var/lib/kubelet/pods /var/log/pods /var/log/containers {DATA}/pod-addresses/shoal -mindepth 1 -prune ! -name lock ! -name 'last_*' 2>&-
 grep -E '{DATA}/|/var/lib/kubelet/|/run/containerd/' /proc/mounts
-ip -o link show type veth
+ip -o link show type veth | grep -v shoal-probe
 pgrep -a 'containerd-shim|shoal-shim'
 true"""
 guest = Guest()
