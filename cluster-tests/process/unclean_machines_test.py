@@ -10,6 +10,7 @@ import contextlib
 import json
 import os
 import pathlib
+import signal
 import socket
 import subprocess
 import sys
@@ -330,7 +331,15 @@ class BeforeTheNode(Machines):
 
 
 class Joining(Machines):
+    def stop_name_server(self):
+        """It outlives its shoald."""
+        for process in pathlib.Path("/proc").glob("[0-9]*"):
+            with contextlib.suppress(OSError):
+                if (process / "comm").read_text() == "shoal-dns\n" and (process / "ns/net").samefile(self.cluster.networks["switch"]):
+                    os.kill(int(process.name), signal.SIGKILL)
+
     def test_a_node_joins_over_a_narrow_path(self):
+        self.addCleanup(self.stop_name_server)
         self.shell("n1", "ip link set eth0 gso_max_segs 1")
         self.shell("switch", "ip link set br0 mtu 1499 gso_max_segs 1; ip link set p1 mtu 1200")
         folder = self.enterContext(tempfile.TemporaryDirectory())
