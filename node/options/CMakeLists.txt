@@ -1,2 +1,2 @@
 # Defines and parses all flags of shoald.
-shoal_module(options LINKS base walk kinds disk_pressure feature_level resource_policy EXTERNAL options)
+shoal_module(options LINKS base json walk kinds disk_pressure feature_level resource_policy EXTERNAL options)
