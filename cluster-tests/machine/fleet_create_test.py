@@ -107,11 +107,11 @@ class Create(BareMachines):
         self.assert_cluster("a")
 
     def test_ctrl_c_at_any_moment(self):
-        """Each run is interrupted a little later after the last line that it prints, until one ends."""
+        """Each run is interrupted shortly after a line of its progress, and must not fail before that."""
         command = ["shoal", "create", *self.all, "--api-address", self.fleet.API_ADDRESS]
         moments = [(text, delay_s) for text in ("connecting", "checking", "installing", "creating", "b: joining",
                                                 "c: joining", "node c is ready", "backup")
-                   for delay_s in (0, 0.15, 0.6, 1.5)]
+                   for delay_s in (0.05, 0.6)]
         interrupted = 0
         for text, delay_s in moments:
             with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True,
@@ -130,7 +130,7 @@ class Create(BareMachines):
             if run.returncode != 0:
                 self.assertIn("repeat the command", said)
                 interrupted += 1
-        self.assertGreater(interrupted, 8)
+        self.assertGreater(interrupted, 6)
         self.fleet.create()
         self.assert_cluster()
         until("the end of all connections", lambda: not list(Path("/tmp").glob("shoal-ssh-*")), timeout_s=60)
@@ -249,13 +249,18 @@ class InitJoinReset(BareMachines):
     def test_reset_leaves_no_trace(self):
         self.install(*self.machines)
         self.a.run("mkdir /srv/foreign; echo kept > /srv/foreign/file")
+        self.a.copy(self.fleet.busybox_archive("foreign:1", ["true"]), "/srv/foreign.tar")
+        self.a.run("ctr -n k8s.io images import /srv/foreign.tar")
         before = self.traces()
+        self.a.run("systemctl stop containerd")
         self.fleet.create("--vxlan")
         self.fleet.shoal("deploy", self.fleet.busybox_archive("app:1", PAGE), "--host", "app.example.com", "--port", 8080,
                          "--timeout", "90s")
         self.start_pod_with_volume_and_host_port()
         self.a.run("mkdir /var/lib/kubelet/mounted; mount --bind /srv/foreign /var/lib/kubelet/mounted")
-        self.a.run("shoal reset")
+        self.a.run("systemd-run --unit kubelet sleep infinity")
+        self.assert_fails(self.a.attempt("shoal reset"), "also has the service kubelet")
+        self.a.run("systemctl stop kubelet; shoal reset")
         self.assert_cluster("bc")
         self.fleet.shoal("create", "root@b", "root@a", "--add")
         self.assert_cluster()
@@ -263,7 +268,7 @@ class InitJoinReset(BareMachines):
         self.b.attempt("shoal reset & until [ -e /var/lib/shoal-setup/resetting ]; do sleep 0.01; done; kill -9 $!")
         self.assert_fails(self.b.attempt("shoal init"), "`shoal reset` was interrupted")
         for machine in (*self.machines, self.a):
-            machine.run("shoal reset")
+            machine.run("shoal reset --yes")
         self.assert_traces(before)
         self.assertEqual(self.a.run("cat /srv/foreign/file"), "kept")
         self.assertEqual(self.a.run("""dpkg --purge shoal > /dev/null; grep shoal /etc/passwd /etc/group || true

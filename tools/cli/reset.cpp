@@ -59,6 +59,7 @@ Status run_reset(const Arguments& arguments) {
   const bool had_node = machine->has_traces();
   bool left = false;
   if (had_node) {
+    SHOAL_TRY(machine->check_erasable());
     if (!arguments.has("yes") && isatty(STDIN_FILENO)) SHOAL_TRY(confirm(*machine));
     explain_interruption();
     SHOAL_ASSIGN(left, leave_cluster(*machine, arguments.has("yes")));

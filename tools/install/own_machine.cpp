@@ -215,6 +215,10 @@ Status OwnMachine::enter(const Entry& entry, const std::function<Status()>& is_r
   return started.ok() ? written : started;
 }
 
+Status OwnMachine::check_erasable() const {
+  return remote::output_of({"/usr/lib/shoal/clean_machine", "check"}).status();
+}
+
 Status OwnMachine::erase() {
   const Settings present = settings();
   const auto clean = [&](const std::string& step) {

@@ -37,6 +37,8 @@ class OwnMachine {
   // If the node does not enter the cluster, the service is stopped and its configuration restored.
   Status enter(const Entry& entry, const std::function<Status()>& is_ready);
 
+  // Fails if erase() would harm another Kubernetes on this machine.
+  Status check_erasable() const;
   // Removes the node with its pods, data, volumes and network; see tools/debian/clean_machine.
   Status erase();
 
