@@ -214,8 +214,7 @@ po::options_description described() {
       "history-seconds", po::value<int64_t>(),
       "how long the cluster keeps the history of changes. A watch or a paged list that goes on "
       "from an older resourceVersion gets 410 Expired and has to list again. More needs more "
-      "memory "
-      "on every node. Give every node the same value: the leader's counts (default: 300)")(
+      "memory on every node. Give every node the same value: the leader's counts (default: 300)")(
       "event-ttl-seconds", po::value<int64_t>(),
       "how long an Event is kept after it was last written. Give every node the same value: the "
       "leader's counts (default: 3600)")(

@@ -8,7 +8,8 @@ namespace {
 
 constexpr std::pair<std::string_view, std::string_view> completion_scripts[] = {
     {"bash", R"script(_shoal() {
-  mapfile -t COMPREPLY < <("${COMP_WORDS[0]}" --complete "${COMP_WORDS[@]:1:COMP_CWORD}" 2>/dev/null | cut -f 1)
+  local words=("${COMP_WORDS[@]:1:COMP_CWORD}")
+  mapfile -t COMPREPLY < <("${COMP_WORDS[0]}" --complete "${words[@]}" 2>/dev/null | cut -f 1)
 }
 complete -o default -F _shoal shoal
 )script"},
