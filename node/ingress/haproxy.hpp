@@ -19,6 +19,7 @@ struct HaproxySetup {
   metrics::Registry* metrics = nullptr;  // must outlive the object
   std::function<void()> on_exit = {};    // called on another thread when a process has ended
   std::string program = haproxy_path;
+  uint64_t open_files_max = 1 << 20;  // HAProxy uses no more, even if its limit is higher
 };
 
 class Haproxy {

@@ -95,15 +95,19 @@ class RealHaproxy : public ::testing::Test {
       ASSERT_EQ(proxy_->update(view, wanted_).message(), "");
   }
 
-  std::string ask(const std::string& host, const std::string& target,
+  Fd send_request(const std::string& host, const std::string& target,
                   const std::string& headers = "", const std::string& method = "GET") {
-    const Fd link(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+    Fd link(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
     const sockaddr_in to{AF_INET, htons(setup_.addresses[{}].port), {htonl(INADDR_LOOPBACK)}};
     EXPECT_EQ(connect(link.get(), reinterpret_cast<const sockaddr*>(&to), sizeof to), 0);
     const auto request = fmt::format("{} {} HTTP/1.1\r\nhost: {}\r\nconnection: close\r\n{}\r\n",
                                      method, target, host, headers);
     send(link.get(), request.data(), request.size(), MSG_NOSIGNAL);
-    return receive_until(link, "");
+    return link;
+  }
+  std::string ask(const std::string& host, const std::string& target,
+                  const std::string& headers = "", const std::string& method = "GET") {
+    return receive_until(send_request(host, target, headers, method), "");
   }
 
   // Returns "SERVICE METHOD TARGET", the location of a redirect, or the status.
@@ -220,6 +224,41 @@ TEST_F(RealHaproxy, closes_only_the_namespace_that_it_refuses) {
   EXPECT_EQ(outcome_of(ask("other.test", "/a")), "503");
   EXPECT_EQ(outcome_of(ask("a.ingress.test", "/a")), "default/one GET /a");
   EXPECT_EQ(IngressMeasures(registry_).closed_namespaces.value(), 1);
+}
+
+TEST_F(RealHaproxy, leaves_room_for_others_beside_a_backend_that_hangs) {
+  setup_.open_files_max = 64;  // 32 requests, of which a namespace gets 24
+  const Fd hanging(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  wanted_.services["other/four"][0].endpoints = {listen_on(hanging)};
+  ASSERT_NO_FATAL_FAILURE(update());
+  std::vector<Fd> held;
+  for (int i = 0; i < 24; ++i) {
+    held.push_back(send_request("other.test", "/"));
+    held.emplace_back(accept4(hanging.get(), nullptr, nullptr, SOCK_CLOEXEC));
+  }
+  EXPECT_EQ(outcome_of(ask("other.test", "/")), "503");
+  EXPECT_EQ(outcome_of(ask("a.ingress.test", "/a")), "default/one GET /a");
+}
+
+TEST_F(RealHaproxy, limits_the_password_hashes_of_a_namespace_but_not_its_known_users) {
+  ASSERT_EQ(stage_.run("given\n" + read_file("testdata/passwords.yaml")), "");
+  ASSERT_NO_FATAL_FAILURE(update());
+  const auto log_in = [&](const std::string& host, const std::string& credentials) {
+    return outcome_of(ask(host, "/", "authorization: Basic " + credentials + "\r\n"));
+  };
+  const std::string right = "YTpi", wrong = "YTpj";  // a:b and a:c
+  EXPECT_EQ(log_in("near.test", wrong), "default/one GET /") << "its address is allowed";
+  for (int i = 0; i < 2; ++i) EXPECT_EQ(log_in("locked.test", wrong), "401");
+  EXPECT_EQ(log_in("locked.test", right), "default/one GET /");
+  std::set<std::string> outcomes;
+  for (int round = 0; round < 20 && !outcomes.contains("503"); ++round) {
+    std::vector<Fd> guesses;
+    for (int i = 0; i < 50; ++i)
+      guesses.push_back(send_request("locked.test", "/", "authorization: Basic " + wrong + "\r\n"));
+    for (const auto& link : guesses) outcomes.insert(outcome_of(receive_until(link, "")));
+  }
+  EXPECT_EQ(outcomes, (std::set<std::string>{"401", "503"}));
+  EXPECT_EQ(log_in("locked.test", right), "default/one GET /");
 }
 
 TEST_F(RealHaproxy, has_an_access_log_of_bounded_size) {

@@ -13,7 +13,8 @@ constexpr size_t ranges_per_line = 50;   // a line has at most 64 words
 constexpr int password_bytes_max = 128;  // the cost of some hashes grows with its square
 // With the limits of the annotation, the rewritten path fits into one buffer of HAProxy.
 constexpr int rewritten_path_bytes_max = 2048;
-constexpr int tracked_clients_max = 10'000;  // for each limit; the oldest entry is dropped
+constexpr int tracked_clients_max = 10'000;  // for each Ingress; the oldest entry is dropped
+constexpr int hashes_per_second_max = 20;    // for each namespace
 
 std::string refusal(int status, const std::string& message, const std::string& condition = "") {
   return fmt::format("  http-request return status {} content-type text/plain string {}{}\n",
@@ -35,36 +36,30 @@ std::string source_acl(std::string_view name, const std::vector<std::string>& ra
   return lines;
 }
 
-// Tracks the client in a table that all rules of the Ingress share.
-void track(const routing::Access& access, int counter, const std::string& stored, int64_t seconds,
-           AccessConfig& out) {
-  const auto table =
-      "limit_" + short_hash(fmt::format("{} {} {}", access.ingress, counter, stored));
+// All rules of the Ingress share one table. Refused requests do not count, so a client that is too
+// fast still gets its share.
+void add_limits(const routing::Access& access, AccessConfig& out) {
+  const std::string message = "Too many requests from this address";
+  std::string stored = "conn_cur", refusals, counting;
+  int64_t seconds = 1;
+  if (access.concurrent_requests)
+    refusals = refusal(503, message,
+                       fmt::format("if {{ sc0_conn_cur gt {} }}", access.concurrent_requests));
+  for (const int counter : {0, 1}) {
+    const int64_t rate = counter == 0 ? access.requests_per_second : access.requests_per_minute;
+    if (rate == 0) continue;
+    seconds = access.burst * (counter == 0 ? 1 : 60);
+    stored += fmt::format(",gpc{}_rate({}s)", counter, seconds);
+    refusals += refusal(503, message,
+                        fmt::format("if {{ sc0_gpc{}_rate ge {} }}", counter, rate * access.burst));
+    counting += fmt::format("  http-request sc-inc-gpc{}(0)\n", counter);
+  }
+  if (refusals.empty()) return;
+  const auto table = "limit_" + short_hash(access.ingress + " " + stored);
   out.sections.push_back(
       fmt::format("backend {}\n  stick-table type ipv6 size {} expire {}s store {}\n", table,
                   tracked_clients_max, 2 * seconds, stored));
-  out.rules += fmt::format("  http-request track-sc{} src table {}\n", counter, table);
-}
-
-// Refused requests do not count, so a client that is too fast still gets its share.
-void add_limits(const routing::Access& access, AccessConfig& out) {
-  const std::string message = "Too many requests from this address";
-  if (access.concurrent_requests) {
-    track(access, 2, "conn_cur", 1, out);
-    out.rules += refusal(503, message,
-                         fmt::format("if {{ sc2_conn_cur gt {} }}", access.concurrent_requests));
-  }
-  std::string counting;
-  for (const int counter : {0, 1}) {
-    const int64_t rate = counter == 0 ? access.requests_per_second : access.requests_per_minute;
-    const int64_t seconds = access.burst * (counter == 0 ? 1 : 60);
-    if (rate == 0) continue;
-    track(access, counter, fmt::format("gpc0_rate({}s)", seconds), seconds, out);
-    out.rules += refusal(
-        503, message, fmt::format("if {{ sc{}_gpc0_rate ge {} }}", counter, rate * access.burst));
-    counting += fmt::format("  http-request sc-inc-gpc0({})\n", counter);
-  }
-  out.rules += counting;
+  out.rules += "  http-request track-sc0 src table " + table + "\n" + refusals + counting;
 }
 
 // HAProxy checks the hashes that crypt(3) knows, and Lua those that only htpasswd has.
@@ -84,12 +79,28 @@ void add_passwords(const routing::Access& access, const std::vector<routing::Use
     out.sections.push_back("userlist " + list + "\n" + listed);
     out.rules += "  acl has_password http_auth(" + list + ")\n";
   }
+  // Hashes take the time of threads that all tenants share. A namespace may therefore compute only
+  // a few each second, and HAProxy remembers the credentials that were right.
+  const bool by_address = access.address_or_password;
+  const std::string unchecked = fmt::format("if {{ var(txn.login) -m found }} !known_login{}",
+                                            by_address ? " !allowed_source" : "");
+  out.rules += fmt::format(
+      "  http-request set-var(txn.login) req.fhdr(authorization,1),concat({}),sha2,hex\n"
+      "  acl known_login var(txn.login),in_table(logins) -m bool\n",
+      short_hash(listed + for_lua));
+  out.rules +=
+      refusal(503, "Too many attempts to log in",
+              fmt::format("{} {{ sc1_gpc0_rate ge {} }}", unchecked, hashes_per_second_max));
   const auto& realm = access.basic_auth->realm;
   out.rules += fmt::format(
-      "  http-request auth realm {} unless {}{{ http_auth_pass -m len le {} }} has_password\n"
+      "  http-request sc-inc-gpc0(1) {}\n"
+      "  http-request auth realm {} unless {}known_login or "
+      "{{ http_auth_pass -m len le {} }} has_password\n"
+      "  http-request track-sc2 var(txn.login) table logins{}\n"
       "  http-request del-header authorization\n",
-      word(realm.empty() ? "Authentication required" : realm),
-      access.address_or_password ? "allowed_source or " : "", password_bytes_max);
+      unchecked, word(realm.empty() ? "Authentication required" : realm),
+      by_address ? "allowed_source or " : "", password_bytes_max,
+      by_address ? " unless allowed_source" : "");
 }
 
 }  // namespace

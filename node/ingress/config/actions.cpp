@@ -24,6 +24,17 @@ std::string refusal_line(int status, std::string_view reason) {
                      word(std::string(reason) + "\n"));
 }
 
+// A namespace with a backend that hangs, or with many WebSockets, must leave room for the others.
+// It gets three quarters of the capacity, and a sixteenth once that much of it is in use.
+std::string share_lines(const std::string& namespace_, uint64_t requests_max) {
+  return fmt::format(
+      "  http-request track-sc1 {0} table namespaces\n"
+      "  http-request return status 503 content-type text/plain string {1} "
+      "if {{ sc1_conn_cur gt {2} }} || {{ fe_conn(ingress) gt {2} }} {{ sc1_conn_cur gt {3} }}\n",
+      word("str(" + namespace_ + ")"), word("This namespace has too many requests in progress\n"),
+      requests_max * 3 / 4, requests_max / 16);
+}
+
 // Also matches X_User for X-User, because CGI and its successors do not tell them apart.
 std::string pattern_of_header(std::string_view name) {
   std::string pattern = "^";
@@ -104,7 +115,8 @@ std::vector<WeightedAction> Actions::render(const routing::Rule& rule,
     return {{over_limit(rule.namespace_)}};
   const auto of_rule = [&](Action action) {
     action.namespace_ = rule.namespace_;
-    action.lines = set_text("route", rule.object) + access_lines(rule) + action.lines +
+    action.lines = set_text("route", rule.object) + share_lines(rule.namespace_, requests_max_) +
+                   access_lines(rule) + action.lines +
                    header_lines("http-after-response", rule.response);
     return add(std::move(action));
   };

@@ -14,8 +14,9 @@ struct WeightedAction {
 class Actions {
  public:
   // All arguments must outlive the object.
-  Actions(const objects::View& view, const Services& services, Config& config)
-      : view_(view), services_(services), config_(config) {}
+  Actions(const objects::View& view, const Services& services, uint64_t requests_max,
+          Config& config)
+      : view_(view), services_(services), requests_max_(requests_max), config_(config) {}
 
   // Returns at least one action, each with a weight above 0.
   const std::vector<WeightedAction>& of(const routing::Rule& rule, const routing::Match& match);
@@ -40,6 +41,7 @@ class Actions {
 
   const objects::View& view_;
   const Services& services_;
+  const uint64_t requests_max_;  // that HAProxy can forward at a time
   Config& config_;
   std::map<const routing::Match*, std::vector<WeightedAction>> by_match_;
   std::map<const routing::Access*, std::string> access_;

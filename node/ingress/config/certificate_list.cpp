@@ -51,7 +51,8 @@ CertificateList list_certificates(
     const std::function<std::string(const CertificateUse&)>& pem_for) {
   std::map<std::string, std::vector<std::string>> below;  // by wildcard
   for (const auto& [name, host] : hosts.all)
-    if (host.tls && is_plain(name, "._-")) below[routing::wildcard_of(name)].push_back(name);
+    if (host.tls && is_host_or_wildcard(name) && name[0] != '*')
+      below[routing::wildcard_of(name)].push_back(name);
   CertificateList list;
   for (const auto& use : group_hosts(hosts, has_secret)) {
     std::string pem = pem_for(use), filters;

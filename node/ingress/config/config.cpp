@@ -51,6 +51,12 @@ defaults
   srvtcpka-idle 5s
   srvtcpka-intvl 1s
 
+backend namespaces
+  stick-table type string len 64 size 100k expire 1m store conn_cur,gpc0_rate(1s)
+
+backend logins
+  stick-table type string len 65 size 100k expire 10m
+
 frontend ingress
 )";
 
@@ -108,6 +114,7 @@ constexpr std::string_view header_lines_of_all =
     "  http-request add-header x-forwarded-host %[req.fhdr(host)]\n"
     "  http-request add-header x-forwarded-proto %[var(txn.scheme)]\n";
 
+// An idle event stream is not of the first kind, for which one lost keepalive probe is the end.
 // See sites.hpp. txn.choice is RANK/ACTION, and RANK is 0 if no `use_backend` line ranks higher.
 constexpr std::string_view choosing_lines =
     "  http-request set-var-fmt(txn.key) %[var(txn.host)]/%[so_name]\n"
@@ -121,7 +128,8 @@ constexpr std::string_view choosing_lines =
     "unless { var(txn.choice) -m found }\n"
     "  http-request set-var(txn.rank) var(txn.choice),word(1,/),add(0)\n"
     "  http-request set-var(txn.kind) str(-any)\n"
-    "  http-request set-var(txn.kind) str(-get) if METH_GET !upgrade\n"
+    "  http-request set-var(txn.kind) str(-get) if METH_GET !upgrade "
+    "!{ req.hdr(accept) -i -m beg text/event-stream }\n"
     "  use_backend %[var(txn.choice),word(2,/),concat(,txn.kind)] if { var(txn.rank) -m int 0 }\n";
 constexpr std::string_view last_line =
     "  use_backend %[var(txn.choice),word(2,/),concat(,txn.kind)]\n";
@@ -196,7 +204,7 @@ Config render_config(const routing::Table& table, const objects::View& view,
   Config config;
   config.files = {{"requests.lua", std::string(requests_lua)},
                   {"access.lua", std::string(access_lua())}};
-  Actions actions(view, services, config);
+  Actions actions(view, services, std::min(connections_max, settings.open_files_max / 2), config);
   auto& out = config.head;
   out = fmt::format(
       global_section, fmt::arg("control_fd", settings.control_fd),
@@ -216,7 +224,8 @@ std::string render_challenges(const routing::Hosts& hosts, const std::string& th
   std::string out;
   if (thumbprint.empty()) return out;
   for (const auto& [name, host] : hosts.all)
-    if (host.tls && host.tls->acme && is_plain(name, "._-")) out += name + " " + thumbprint + "\n";
+    if (host.tls && host.tls->acme && is_host_or_wildcard(name) && name[0] != '*')
+      out += name + " " + thumbprint + "\n";
   return out;
 }
 

@@ -115,6 +115,7 @@ TEST(Words, are_hosts_only_with_a_wildcard_at_their_start) {
   for (const char* good : {"a.test", "*.a.test"}) EXPECT_TRUE(is_host_or_wildcard(good)) << good;
   for (const char* bad : {"*", "*.", "a.*.test", "a.test 1", "a\nb", "!a.test"})
     EXPECT_FALSE(is_host_or_wildcard(bad)) << bad;
+  EXPECT_FALSE(is_host_or_wildcard(std::string(256, 'a')));
 }
 
 TEST(Words, cannot_end_their_line_or_their_quotes) {

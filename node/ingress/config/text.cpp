@@ -8,6 +8,9 @@
 namespace shoal::haproxy {
 namespace {
 
+// HAProxy reads the rest of a long line of a map or a crt-list as another entry.
+constexpr size_t host_bytes_max = 255;
+
 bool is_alphanumeric(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
 }
@@ -38,7 +41,8 @@ bool is_plain(std::string_view text, std::string_view others) {
 }
 
 bool is_host_or_wildcard(std::string_view text) {
-  return is_plain(text.substr(text.starts_with("*.") ? 2 : 0), "._-");
+  return text.size() <= host_bytes_max &&
+         is_plain(text.substr(text.starts_with("*.") ? 2 : 0), "._-");
 }
 
 std::string short_hash(std::string_view text) {
