@@ -14,7 +14,7 @@ constexpr int password_bytes_max = 128;  // the cost of some hashes grows with i
 // With the limits of the annotation, the rewritten path fits into one buffer of HAProxy.
 constexpr int rewritten_path_bytes_max = 2048;
 constexpr int tracked_clients_max = 10'000;  // for each Ingress; the oldest entry is dropped
-constexpr int hashes_per_second_max = 20;    // for each namespace
+constexpr int recent_hashes_max = 100;       // for each namespace, in the period of the table
 
 std::string refusal(int status, const std::string& message, const std::string& condition = "") {
   return fmt::format("  http-request return status {} content-type text/plain string {}{}\n",
@@ -88,9 +88,8 @@ void add_passwords(const routing::Access& access, const std::vector<routing::Use
       "  http-request set-var(txn.login) req.fhdr(authorization,1),concat({}),sha2,hex\n"
       "  acl known_login var(txn.login),in_table(logins) -m bool\n",
       short_hash(listed + for_lua));
-  out.rules +=
-      refusal(503, "Too many attempts to log in",
-              fmt::format("{} {{ sc1_gpc0_rate ge {} }}", unchecked, hashes_per_second_max));
+  out.rules += refusal(503, "Too many attempts to log in",
+                       fmt::format("{} {{ sc1_gpc0_rate ge {} }}", unchecked, recent_hashes_max));
   const auto& realm = access.basic_auth->realm;
   out.rules += fmt::format(
       "  http-request sc-inc-gpc0(1) {}\n"

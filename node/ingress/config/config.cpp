@@ -52,7 +52,7 @@ defaults
   srvtcpka-intvl 1s
 
 backend namespaces
-  stick-table type string len 64 size 100k expire 1m store conn_cur,gpc0_rate(1s)
+  stick-table type string len 64 size 100k expire 1m store conn_cur,gpc0_rate(5s)
 
 backend logins
   stick-table type string len 65 size 100k expire 10m
