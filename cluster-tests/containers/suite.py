@@ -10,7 +10,8 @@ from harness.containers import ContainerCluster
 from harness.processes import pids_of
 from harness.waiting import until
 
-# Each command prints one line for each thing that belongs to a pod.
+# Each command prints one line for each thing that belongs to a pod. One shim without processes does not count:
+# containerd itself can lose one when it deletes a task (its issues 8931 and 12344), and CRI does not show it.
 REMAINS = """
 ctr -n k8s.io containers ls -q
 find /run/netns /var/lib/kubelet/pods /var/log/pods /var/log/containers -mindepth 1 -prune 2>&-
@@ -19,7 +20,8 @@ find /sys/fs/cgroup -path '*/{cgroup}/kubepods/*' -type d ! -name burstable ! -n
 ls {data}/pod-addresses/shoal | grep '^[0-9]'
 ip -o link | grep ': veth'
 iptables -t nat -S | grep CNI-DN-
-pgrep -a --ns $$ --nslist net containerd-shim
+shims=$(pgrep -d , --ns $$ --nslist net containerd-shim)
+[ -z "$shims" ] || ! {{ echo "$shims" | grep -q , || pgrep -P "$shims" >/dev/null; }} || ps -o pid=,args= -p "$shims"
 true
 """
 
