@@ -7,7 +7,7 @@ import unittest
 from fleet import ClusterTest
 from harness.waiting import until
 
-HOST, IMAGE = "proxied.example.com", "example.com/proxied:1"
+HOST, IMAGE = "proxied.example.com", "proxied:1"
 
 
 class Ingress(ClusterTest):
