@@ -35,7 +35,7 @@ json::Value settings_json(const Settings& settings);
 std::string backups_table(const Backups& backups, int64_t now_s);
 json::Value backups_json(const Backups& backups, int64_t now_s);
 
-// How far the nodes are with the request of `shoal backup now`.
+// The progress of the nodes with the request of `shoal backup now`.
 struct Progress {
   std::string waiting_for;  // empty: the request is finished
   Backups saved;

@@ -11,7 +11,7 @@ using push::ClusterApi;
 // Sends a GET. Returns a null value if the object does not exist.
 Result<json::Value> get_object(const ClusterApi& api, const std::string& url);
 
-// What the user has said explicitly.
+// The values that the user has set explicitly.
 struct Chosen {
   bool name = false, replicas = false;
 };

@@ -1,5 +1,5 @@
 #pragma once
-// What the long operations of this folder share.
+// Progress reports and waiting, for the long operations of this folder.
 
 #include <functional>
 #include <thread>

@@ -1,5 +1,5 @@
 #pragma once
-// What a command must know about a cluster before it stops one of its nodes. Pure.
+// The facts about a cluster that a command checks before it stops one of its nodes. Pure.
 
 #include <string>
 #include <vector>

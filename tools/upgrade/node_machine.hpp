@@ -9,7 +9,7 @@
 
 namespace shoal::upgrade {
 
-// How far an upgrade has come on a machine. The machine keeps it, so that an interrupted upgrade
+// The progress of an upgrade on one machine. The machine keeps it, so that an interrupted upgrade
 // can be continued from any workstation.
 struct Progress {
   enum Stage : uint8_t {
