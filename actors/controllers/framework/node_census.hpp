@@ -40,9 +40,9 @@ struct NodeCensus {
   // The cause is then more likely the network or a bad configuration than the machines, and the
   // other nodes could not take the pods. Nothing is evicted.
   bool most_are_unhealthy() const { return 2 * unhealthy.size() > nodes; }
-  // How long evictions from this node wait for those from nodes that failed before it. `since` is
-  // when the timer of its taint began. If that was long after the taint, all timers were restarted
-  // together, and the nodes count as having failed at that time.
+  // The time for which evictions from this node wait for those from nodes that failed before it.
+  // `since` is when the timer of its taint began. If that was long after the taint, all timers were
+  // restarted together, and the nodes count as having failed at that time.
   Duration eviction_delay(const std::string& node, WallTime since) const;
 };
 

@@ -1,7 +1,7 @@
 #pragma once
-// How long a failed pod stays before its controller replaces it by one in the same place: with the
-// same name, or on the same node. A node that has no room for a pod fails it at once, and would
-// fail its replacement just as quickly. Pure.
+// The delay before a controller replaces a failed pod by one in the same place: with the same name,
+// or on the same node. A node that has no room for a pod fails it at once, and would fail
+// its replacement just as quickly. Pure.
 
 #include <string>
 

@@ -54,7 +54,7 @@ class WorkQueue {
   size_t in_hand() const { return in_hand_; }
   size_t waiting() const { return entries_.size() - in_hand_; }
   uint64_t added() const { return added_; }  // total number of names added so far
-  // How long each of the names that take() returned last had been due.
+  // The waiting times of the names that take() returned last, since they became due.
   const std::vector<Duration>& waited() const { return waited_; }
   bool idle() const { return in_hand_ == 0 && due_.empty(); }
 

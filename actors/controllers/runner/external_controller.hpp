@@ -92,8 +92,8 @@ struct ExternalOptions {
   // Whether this node may raise the shard's epoch above the one in this snapshot, and may go on
   // hosting the shard. Any thread calls it. Unset: always.
   std::function<bool(const store::Snapshot&)> may_host = {};
-  // What close() has returned for the last session. Objects with `crashes` are reconciled late, so
-  // that the others get their turn.
+  // The result of close() for the last session. Objects with `crashes` are reconciled late, so that
+  // the others get their turn.
   std::vector<FailingObject> suspects = {};
   ExternalBounds bounds = {};
   // See decision::Scope.

@@ -73,7 +73,7 @@ struct ControllersSetup {
 
 class Switchboard;
 
-// What the actors of one shard have in common.
+// The settings that the actors of one shard share.
 struct ShardSetup {
   std::shared_ptr<const ControllersSetup> setup;
   ControllerRow row;

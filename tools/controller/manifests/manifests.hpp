@@ -14,15 +14,15 @@ inline constexpr size_t controller_name_bytes_max = 52;
 // Returns `invalid` unless the name can be that of a Controller object.
 Status check_controller_name(const std::string& name);
 
-// How the API serves a kind.
+// The resource under which the API serves a kind.
 struct Resource {
   std::string plural;
   bool namespaced = true;
 };
 
 struct Installation {
-  // The namespace of the service account and of the Deployment. Whoever may create pods there can
-  // act as the controller. Empty: NAME-system. Only that namespace is among the objects.
+  // The namespace of the service account and of the Deployment. A user who may create pods there
+  // can act as the controller. Empty: NAME-system. Only that namespace is among the objects.
   std::string namespace_;
   std::vector<std::string> watched_namespaces = {};  // empty: all
   std::string image = {};                            // empty: no Deployment

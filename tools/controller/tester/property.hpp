@@ -17,8 +17,8 @@ class Baseline {
   std::optional<Finding> judge(const Attempt& attempt);
 
  private:
-  // What differs even between runs without faults: times, addresses, and all that follows from
-  // them.
+  // The fields that differ even between runs without faults: times, addresses, and values that
+  // depend on them.
   struct Noise {
     std::set<std::pair<std::string, std::string>> fields;  // kind and path; no path: names
     std::set<size_t> steps;                                // that may fail

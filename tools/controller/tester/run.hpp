@@ -9,7 +9,7 @@ namespace shoal::tester {
 
 using Steps = std::vector<scenario::Step>;
 
-// What follows the last step.
+// The phase that follows the last step.
 enum class Ending : uint8_t {
   deletion,          // of the primary objects; nothing may hang or be left behind
   rest,              // time passes; reconciles must not write

@@ -1,4 +1,4 @@
-// What a run does after its steps, other than a deletion.
+// The endings of a run, other than a deletion.
 
 #include <fmt/format.h>
 

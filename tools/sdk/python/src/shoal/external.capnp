@@ -46,8 +46,8 @@ struct Hello {
 }
 
 struct Description {
-  # What the program is. `shoal controller` derives the Controller object, RBAC and manifests from
-  # it.
+  # The program's kinds and actors. `shoal controller` derives the Controller object, RBAC and
+  # manifests from it.
   name @0 :Text;  # The name of its Controller object.
   primary @1 :Kind;  # The kind that it reconciles.
   definition @2 :Text;
