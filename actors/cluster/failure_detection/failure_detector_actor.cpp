@@ -1,6 +1,5 @@
 #include "actors/cluster/failure_detection/failure_detector_actor.hpp"
 
-#include "actors/cluster/rules/planned_restart.hpp"
 #include "schema/base/log/logging.hpp"
 #include "storage/log/leader_shard.hpp"
 #include "storage/planted/planted.hpp"
@@ -86,16 +85,16 @@ void FailureDetectorActor::judge() {
   const auto stored = view.derived<StoredMembers>();
   const Members& members = stored->all;
   const auto seen = cluster_->peer_observations.seen();
-  auto deaths = decide_deaths(members, seen, tenure_->leader, now);
-  if (auto planned = planned_restarts(view, deaths.suspected); !planned.empty())
-    deaths = decide_deaths(members, seen, tenure_->leader, now, {.planned_restarts = planned});
+  const auto restarts = tenure_->restarts.decide(nodes_.announced_restarts(view), now);
+  const auto deaths =
+      decide_deaths(members, seen, tenure_->leader, now, {.planned_restarts = restarts.valid});
   const auto stalls = tenure_->stalls.decide(members, deaths.suspected, now);
   Members wanted = members;
   for (const auto& name : deaths.dead) wanted.at(name).dead = true;
   for (const auto& name : deaths.back) wanted.at(name).dead = false;
   for (const auto& name : stalls.stalled) wanted.at(name).stalled = true;
   for (const auto& name : stalls.recovered) wanted.at(name).stalled = false;
-  reconcile(view, members, wanted);
+  reconcile(view, members, wanted, restarts.expired);
   if (stalls.stalled.contains(cluster_->name())) hand_over(members, stalls.keeping_up);
   std::erase_if(tenure_->asked,
                 [&](const auto& each) { return now - each.second >= member_ask_gap; });
@@ -152,11 +151,12 @@ void FailureDetectorActor::hand_over(const Members& members,
 }
 
 void FailureDetectorActor::reconcile(const objects::View& view, const Members& stored,
-                                     const Members& wanted) {
+                                     const Members& wanted,
+                                     const std::set<NodeName>& expired_restarts) {
   std::erase_if(tenure_->writes, [&](const auto& each) {
     return !each.second.in_flight && context().now() - each.second.ended >= write_backoff_reset;
   });
-  auto outdated = nodes_.outdated(view, wanted, cluster_->name());
+  auto outdated = nodes_.outdated(view, wanted, cluster_->name(), expired_restarts);
   for (const auto& [name, member] : wanted) {
     auto nodes = outdated.extract(name);
     if (nodes.empty() && member == stored.at(name)) continue;

@@ -13,6 +13,7 @@
 #include "actors/cluster/context/cluster_context.hpp"
 #include "actors/cluster/rules/cluster_actors.capnp.hpp"
 #include "actors/cluster/rules/node_liveness.hpp"
+#include "actors/cluster/rules/planned_restart.hpp"
 #include "actors/cluster/rules/stall.hpp"
 #include "schema/actor/actor.hpp"
 
@@ -38,6 +39,7 @@ class FailureDetectorActor final : public Actor<FailureDetectorActor, FailureDet
     Term term;
     ObservingLeader leader;
     StallDetector stalls = StallDetector();
+    PlannedRestarts restarts = PlannedRestarts();
     std::map<NodeName, Writes> writes = {};
     std::map<NodeName, MonoTime> asked = {};
     MonoTime handed_over{};
@@ -50,7 +52,8 @@ class FailureDetectorActor final : public Actor<FailureDetectorActor, FailureDet
   void ask(const NodeName& name);
   void probe_disks();
   void hand_over(const Members& members, const std::vector<NodeName>& keeping_up);
-  void reconcile(const objects::View& view, const Members& stored, const Members& wanted);
+  void reconcile(const objects::View& view, const Members& stored, const Members& wanted,
+                 const std::set<NodeName>& expired_restarts);
   void write(const objects::View& view, const NodeName& host, const Member* stored,
              const Member* wanted, OutdatedNodes outdated);
   void propose(const NodeName& host, log::Transaction transaction, Verdict verdict);

@@ -8,6 +8,7 @@
 #include "actors/cluster/rules/death.hpp"
 #include "actors/cluster/rules/node_liveness.hpp"
 #include "actors/cluster/rules/placement.hpp"
+#include "actors/cluster/rules/planned_restart.hpp"
 #include "actors/cluster/rules/stall.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/codec.hpp"
@@ -87,6 +88,25 @@ TEST(Death, a_planned_restart_delays_the_verdict_only_while_the_machine_answers)
   EXPECT_EQ(decide(61000).dead.size(), 1u);
   mesh.all_links(3, PeerHealth::silent, 5000);
   EXPECT_EQ(decide(6200).dead.size(), 1u);
+}
+
+TEST(PlannedRestarts, an_announcement_expires_unless_its_value_changes) {
+  PlannedRestarts restarts;
+  const auto is_valid = [&](const std::string& value, int seconds) {
+    const auto plans = restarts.decide({{"n3", value}}, at_ms(1000 * seconds));
+    EXPECT_EQ(plans.valid.size() + plans.expired.size(), 1u);
+    return plans.valid.contains("n3");
+  };
+  EXPECT_TRUE(is_valid("60", 0));
+  EXPECT_TRUE(is_valid("60", 59));
+  EXPECT_FALSE(is_valid("60", 60));
+  EXPECT_TRUE(is_valid("60 again", 61));
+  EXPECT_FALSE(is_valid("60 again", 121));
+  restarts.decide({}, at_ms(122'000));
+  EXPECT_TRUE(is_valid("60 again", 123));
+  EXPECT_FALSE(is_valid("soon", 124));
+  EXPECT_TRUE(is_valid("99999", 200));
+  EXPECT_FALSE(is_valid("99999", 200 + 1800));
 }
 
 TEST(Death, one_broken_link_does_not_make_a_node_dead) {

@@ -5,6 +5,7 @@
 #include "actors/cluster/rules/dead_node.hpp"
 #include "actors/cluster/rules/document_writer.hpp"
 #include "actors/cluster/rules/former_member.hpp"
+#include "actors/cluster/rules/planned_restart.hpp"
 #include "schema/base/text.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/codec.hpp"
@@ -140,20 +141,29 @@ void NodeLiveness::refresh(const objects::View& view) {
       nodes_.insert(nodes_.end(), before.extract(known));
     } else if (const auto node = view.get<core::Node>("", name)) {
       const auto* host = node->metadata.annotations.get(std::string(hosted_by_annotation));
-      nodes_[NodeName(name)] = {
-          object->revision,
-          host ? *host : NodeName(),
-          {agrees(*node, HostState::healthy), agrees(*node, HostState::stalled),
-           agrees(*node, HostState::lost)},
-          node->spec.podCIDR};
+      const auto* restart = node->metadata.annotations.get(planned_restart_annotation);
+      nodes_[NodeName(name)] = {object->revision,
+                                host ? *host : NodeName(),
+                                {agrees(*node, HostState::healthy),
+                                 agrees(*node, HostState::stalled), agrees(*node, HostState::lost)},
+                                node->spec.podCIDR,
+                                restart ? *restart : std::string()};
     }
     return true;
   });
 }
 
-std::map<NodeName, OutdatedNodes> NodeLiveness::outdated(const objects::View& view,
-                                                         const Members& members,
-                                                         const NodeName& leader) {
+std::map<NodeName, std::string> NodeLiveness::announced_restarts(const objects::View& view) {
+  refresh(view);
+  std::map<NodeName, std::string> announced;
+  for (const auto& [name, summary] : nodes_)
+    if (!summary.planned_restart.empty()) announced[name] = summary.planned_restart;
+  return announced;
+}
+
+std::map<NodeName, OutdatedNodes> NodeLiveness::outdated(
+    const objects::View& view, const Members& members, const NodeName& leader,
+    const std::set<NodeName>& expired_restarts) {
   refresh(view);
   std::map<NodeName, OutdatedNodes> by_host;
   if (members.empty()) return by_host;  // the first member has not written its record yet
@@ -164,13 +174,15 @@ std::map<NodeName, OutdatedNodes> NodeLiveness::outdated(const objects::View& vi
     const HostState state = member == members.end() ? HostState::lost : state_of(member->second);
     const auto range = member == members.end() ? std::string_view() : member->second.pod_cidr;
     if (summary.agrees[static_cast<size_t>(state)] &&
-        (simulated || !is_other_range(summary.pod_cidr, range)))
+        (simulated ||
+         !(is_other_range(summary.pod_cidr, range) || expired_restarts.contains(name))))
       continue;
     if (member == members.end() && (host == leader || !is_former_member(view.snapshot(), host)))
       continue;
     auto& outdated = by_host[host];
     outdated.host = state;
     outdated.pod_cidr = range;
+    outdated.restart_expired = expired_restarts.contains(host);
     outdated.nodes.insert(simulated ? outdated.nodes.end() : outdated.nodes.begin(), name);
   }
   return by_host;
@@ -187,6 +199,8 @@ log::Transaction correct_nodes(const objects::View& view, const NodeName& host,
     if (!node) continue;
     core::Node next = corrected(*node, outdated.host, now);
     if (name == host) correct_range(next.spec, outdated.pod_cidr);
+    if (name == host && outdated.restart_expired)
+      next.metadata.annotations.erase(planned_restart_annotation);
     auto write = write_of(std::move(next));
     bytes += write.body->size();
     transaction.preconditions.push_back(log::precondition::AtRevision{write.key, node.revision});

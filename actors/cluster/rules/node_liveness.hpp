@@ -11,10 +11,12 @@
 // and that never belonged to a member is left alone. Pure; it only caches what it has decoded.
 //
 // If a Node has a spec.podCIDR, it is the range of the member with that name. The Node of a former
-// member loses it, because the next member may get that range.
+// member loses it, because the next member may get that range. A Node also loses the annotation of
+// a planned restart that has expired.
 
 #include <array>
 #include <map>
+#include <set>
 #include <vector>
 
 #include "actors/cluster/rules/member.hpp"
@@ -38,13 +40,17 @@ struct OutdatedNodes {
   HostState host = HostState::healthy;
   std::vector<NodeName> nodes;  // the host's own Node comes first
   std::string pod_cidr = {};    // the host's range; empty if it has none
+  bool restart_expired = false;
 };
 
 class NodeLiveness {
  public:
   // Returns the Nodes that disagree with `members`, by host. `leader` never counts as removed.
   std::map<NodeName, OutdatedNodes> outdated(const objects::View& view, const Members& members,
-                                             const NodeName& leader);
+                                             const NodeName& leader,
+                                             const std::set<NodeName>& expired_restarts = {});
+  // Returns the values of planned_restart_annotation.
+  std::map<NodeName, std::string> announced_restarts(const objects::View& view);
 
  private:
   struct Summary {
@@ -52,6 +58,7 @@ class NodeLiveness {
     NodeName hosted_by;
     std::array<bool, 3> agrees{true, true, true};  // with each HostState
     std::string pod_cidr;
+    std::string planned_restart;
   };
   void refresh(const objects::View& view);
 

@@ -1,23 +1,28 @@
 #include "actors/cluster/rules/planned_restart.hpp"
 
+#include <algorithm>
 #include <charconv>
-
-#include "schema/kinds/core/node.hpp"
-#include "storage/objects/view.hpp"
 
 namespace shoal::cluster {
 
-std::map<NodeName, Duration> planned_restarts(const objects::View& view,
-                                              const std::set<NodeName>& nodes) {
-  std::map<NodeName, Duration> planned;
-  for (const auto& name : nodes) {
-    const auto node = view.get<core::Node>("", name);
-    const auto* text = node ? node->metadata.annotations.get(planned_restart_annotation) : nullptr;
-    uint32_t seconds = 0;
-    if (text) std::from_chars(text->data(), text->data() + text->size(), seconds);
-    if (seconds > 0) planned[name] = std::min(std::chrono::seconds(seconds), planned_restart_max);
+PlannedRestarts::Plans PlannedRestarts::decide(const std::map<NodeName, std::string>& announced,
+                                               MonoTime now) {
+  std::erase_if(seen_, [&](const auto& each) { return !announced.contains(each.first); });
+  Plans plans;
+  for (const auto& [name, value] : announced) {
+    Announcement& seen = seen_[name];
+    if (seen.value != value) {
+      uint32_t seconds = 0;
+      std::from_chars(value.data(), value.data() + value.size(), seconds);
+      seen = {value, now + std::min(std::chrono::seconds(seconds), planned_restart_max)};
+    }
+    // Renewals can extend one outage only up to the maximum.
+    if (now < seen.end)
+      plans.valid[name] = planned_restart_max;
+    else
+      plans.expired.insert(name);
   }
-  return planned;
+  return plans;
 }
 
 }  // namespace shoal::cluster

@@ -1,27 +1,38 @@
 #pragma once
 // An annotation of a Node announces that its shoald is about to restart. While its port refuses
 // connections, its machine and its pods still run, so the leader waits longer before it declares
-// the node dead. Pure.
+// the node dead. The announcement expires, because its writer may fail to remove it. Pure.
 
 #include <map>
 #include <set>
+#include <string>
 #include <string_view>
 
 #include "schema/base/ids.hpp"
 #include "schema/base/time.hpp"
 
-namespace shoal::objects {
-class View;
-}
-
 namespace shoal::cluster {
 
-// Its value is the time that the restart may take, in seconds.
+// Its value begins with the number of seconds for which it is valid. Any text may follow.
 inline constexpr std::string_view planned_restart_annotation = "shoal.dev/planned-restart-seconds";
 inline constexpr std::chrono::seconds planned_restart_max = std::chrono::minutes(30);
 
-// Returns those of the `nodes` that have a valid annotation, with their times.
-std::map<NodeName, Duration> planned_restarts(const objects::View& view,
-                                              const std::set<NodeName>& nodes);
+// A leader counts the seconds from when it first sees a value, so no clocks are compared.
+class PlannedRestarts {
+ public:
+  struct Plans {
+    std::map<NodeName, Duration> valid;  // for DeathRules
+    std::set<NodeName> expired;          // or malformed
+  };
+  // `announced` has the values of the annotation of all Nodes.
+  Plans decide(const std::map<NodeName, std::string>& announced, MonoTime now);
+
+ private:
+  struct Announcement {
+    std::string value;
+    MonoTime end;
+  };
+  std::map<NodeName, Announcement> seen_;
+};
 
 }  // namespace shoal::cluster
