@@ -5,8 +5,11 @@
 #include <fstream>
 #include <set>
 
+#include "actors/cluster/identity/cluster_note.hpp"
 #include "actors/cluster/rules/dead_node.hpp"
+#include "actors/cluster/rules/planned_restart.hpp"
 #include "actors/cluster/three_nodes.hpp"
+#include "schema/base/files.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/view.hpp"
@@ -22,6 +25,18 @@ TEST(Cluster, the_first_node_elects_itself_and_writes_a_join_token) {
   EXPECT_TRUE(
       eventually([&] { return std::filesystem::exists(three.m1.data_dir + "/join-token"); }));
   EXPECT_EQ(three["n1"].cluster->members().at("n1").pod_cidr, "10.244.0.0/24");
+}
+
+TEST(Cluster, a_node_without_init_corrects_the_note_that_it_has_written_with_init) {
+  Three three;
+  const std::string note = cluster_note_of(three.m1.data_dir);
+  three.found();
+  std::ofstream(note) << "removed at 127.0.0.1:1\n";
+  three.join(three.m2);
+  // The node deletes the note if it has not saved its members before the file was written.
+  EXPECT_TRUE(eventually([&] { return !read_file(note).starts_with("removed"); }));
+  three.nodes.clear();
+  std::filesystem::remove(note);
 }
 
 TEST(Cluster, three_nodes_join_and_a_follower_writes) {
@@ -117,11 +132,14 @@ TEST(Cluster, a_leader_whose_log_device_hangs_is_replaced_and_returns) {
   EXPECT_TRUE(eventually([&] { return hung->value("demo/k/after") == "v"; }));
 }
 
-Status put_node(TestNode& at, const std::string& name, const std::string& host) {
+Status put_node(TestNode& at, const std::string& name, const std::string& host,
+                const std::string& restart = "") {
   core::Node node;
   node.metadata.name = name;
   node.metadata.uid = "uid-" + name;
   if (!host.empty()) node.metadata.annotations[std::string(hosted_by_annotation)] = host;
+  if (!restart.empty())
+    node.metadata.annotations[std::string(planned_restart_annotation)] = restart;
   const auto& kind = objects::View::kind_of<core::Node>();
   auto encoded = objects::encode(kind, schema::Box::of(std::move(node)));
   return at.put(objects::key_of(kind, "", name), std::string(encoded.body.view()),
@@ -145,6 +163,18 @@ TEST(Cluster, a_dead_node_and_its_simulated_nodes_are_declared_dead_together) {
     EXPECT_EQ(is_declared_dead(*node), dead) << name;
     EXPECT_EQ(snapshot.node_epoch(name).value, dead ? 1u : 0u) << name;
   }
+}
+
+TEST(Cluster, the_leader_removes_the_annotation_of_a_planned_restart_that_has_expired) {
+  Three three;
+  three.found();
+  auto& n1 = three["n1"];
+  ASSERT_TRUE(put_node(n1, "n1", "", "1").ok());
+  EXPECT_TRUE(eventually([&] {
+    const objects::View view(n1.disk->store().snapshot(), std::make_shared<objects::Cache>());
+    const auto node = view.get<core::Node>("", "n1");
+    return node && !node->metadata.annotations.get(planned_restart_annotation);
+  }));
 }
 
 TEST(Cluster, a_node_that_joins_after_log_compaction_gets_a_snapshot) {

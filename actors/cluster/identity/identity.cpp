@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "actors/cluster/identity/ask_to_join.hpp"
+#include "actors/cluster/identity/cluster_note.hpp"
 #include "actors/net/tls/authority.hpp"
 #include "actors/net/tls/pem_file.hpp"
 #include "actors/net/tls/token.hpp"
@@ -97,14 +98,6 @@ size_t others_in_group(const std::string& data_dir, const NodeName& self) {
   size_t count = 0;
   for (const auto& [name, member] : *known) count += name != self && !member.edge;
   return count;
-}
-
-// Links are not followed, because they may lead to the disk that is lost.
-std::string cluster_note_of(const std::string& data_dir) {
-  std::error_code error;
-  std::string path = fs::absolute(data_dir, error).lexically_normal();
-  if (path.ends_with('/')) path.pop_back();
-  return path + "-cluster";
 }
 
 Status check_first_start(const EntryOptions& options) {

@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "actors/cluster/identity/cluster_note.hpp"
 #include "actors/cluster/membership/joins.hpp"
 #include "actors/cluster/membership/tokens.hpp"
 #include "actors/net/tls/pem_file.hpp"
@@ -104,7 +105,10 @@ void MembersActor::keep_members_file() {
   // Verdicts are not saved. This node learns that it is stalled when its disk hangs.
   for (auto& [name, member] : *now) member.dead = member.stalled = false;
   if (kept_ && *kept_ == *now) return;
-  if (cluster_->setup.init)
+  // An existing note is kept up to date after --init was removed.
+  std::error_code error;
+  if (cluster_->setup.init ||
+      std::filesystem::is_regular_file(cluster_note_of(cluster_->setup.data_dir), error))
     if (auto noted = keep_cluster_note(cluster_->setup.data_dir, cluster_->name(), *now);
         !noted.ok())
       log_error("cluster_note_not_saved", {{"reason", noted.message()},

@@ -36,9 +36,9 @@ echo "advertise=$(setting advertise)"
 [ -e /var/lib/shoal-setup/resetting ] && echo resetting=yes
 if [ -e "$data/VERSION" ]; then
   echo "cluster=$(cat "$data/identity/cluster" || echo unknown)"
-  tr , '\n' < "$data-cluster" | sed 's/^ *\([^ ]*\).*/member=\1/'
   timeout 10 shoal status -o json | grep -o '{"name":"[^"]*","api"' |
-    cut -d '"' -f 4 | sed 's/^/member=/'
+    cut -d '"' -f 4 | sed 's/^/member=/' | grep . ||
+    tr , '\n' < "$data-cluster" | sed 's/^ *\([^ ]*\).*/member=\1/'
   timeout 10 shoal kubeconfig --ttl 1m | sed -n 's|^ *server: https://\(.*\):.*|api=\1|p'
 fi
 if [ -n "$probed" ]; then
