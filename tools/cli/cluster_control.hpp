@@ -6,6 +6,9 @@
 
 namespace shoal::cli {
 
+// `shoal node` ends with it if the cluster cannot do without the node.
+constexpr int exit_majority_needed = 3;
+
 // The arguments must outlive the result.
 std::unique_ptr<upgrade::ClusterControl> control_of(ApiSession& session,
                                                     const Arguments& arguments);

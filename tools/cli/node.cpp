@@ -101,6 +101,15 @@ Status run_node_remove(const Arguments& arguments) {
   return print_node_result(arguments, "Removed", evicted, request.node + " is removed" + rest);
 }
 
+template <Status (*run)(const Arguments&)>
+Result<int> with_exit_code(const Arguments& arguments) {
+  const Status status = run(arguments);
+  if (status.ok()) return 0;
+  if (status.code() == Code::bad_request) return status;
+  say(status.message());
+  return status.code() == upgrade::majority_needed ? exit_majority_needed : exit_failed;
+}
+
 std::vector<Command> node_verbs() {
   const Option timeout{"timeout", "DURATION", "how long to wait for the pods or the node", "5m"};
   return {
@@ -110,7 +119,8 @@ std::vector<Command> node_verbs() {
        "away from it, and evicts its pods. It respects PodDisruptionBudgets. Pods of DaemonSets\n"
        "and static pods stay. The node passes the API address and the leadership on when it "
        "stops.\n\n"
-       "With --end, it waits until the node is healthy, and lets it get pods again.\n\n"
+       "With --end, it waits until the node is healthy, and lets it get pods again.\n"
+       "The exit code is 3 if the cluster would lose its majority.\n\n"
        "  shoal node maintenance b\n"
        "  ssh root@b reboot\n"
        "  shoal node maintenance b --end\n",
@@ -118,11 +128,12 @@ std::vector<Command> node_verbs() {
            {{"end", "", "end the maintenance"},
             {"force", "", "go on if the majority or pods without a controller would be lost"},
             timeout}),
-       run_node_maintenance},
+       nullptr, false, with_exit_code<run_node_maintenance>},
       {"node remove", "NODE [--reset] [--force] [--timeout DURATION] [-o json]",
        "Removes a node from the cluster for good",
        "The command evicts the pods of the node, ends its membership, and deletes its Node. It\n"
-       "also removes a node that is down. It refuses if the cluster would lose its majority.\n\n"
+       "also removes a node that is down. If the cluster would lose its majority, it refuses\n"
+       "with the exit code 3.\n\n"
        "The machine keeps its data and the keys of the cluster until you run `shoal reset` there.\n"
        "With --reset, the command does that through ssh.\n\n"
        "  shoal node remove c\n"
@@ -133,7 +144,7 @@ std::vector<Command> node_verbs() {
             {"force", "",
              "go on if volumes or bare pods would be lost, or pods remain after the timeout"},
             timeout})),
-       run_node_remove},
+       nullptr, false, with_exit_code<run_node_remove>},
   };
 }
 

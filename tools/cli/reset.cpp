@@ -5,8 +5,10 @@
 
 #include <cstdio>
 
+#include "actors/cluster/identity/identity.hpp"
 #include "schema/base/text.hpp"
 #include "tools/cli/cluster_access.hpp"
+#include "tools/cli/cluster_control.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/cli/node_entry.hpp"
 #include "tools/install/own_machine.hpp"
@@ -30,24 +32,27 @@ Status confirm(const install::OwnMachine& machine) {
 // Returns whether the cluster has removed the node. Fails only if the cluster needs this node.
 Result<bool> leave_cluster(const install::OwnMachine& machine, bool insists) {
   const auto own = client_of(machine.data_dir());
-  const bool has_others = access((machine.data_dir() + "-cluster").c_str(), F_OK) == 0;
-  if (!own.ok() || own->node.empty() || !has_others) return false;
+  if (!own.ok() || own->node.empty() || !cluster::knows_others(machine.data_dir(), own->node))
+    return false;
   say("leaving the cluster");
-  const auto left = remote::output_of({"shoal", "node", "remove", own->node, "--force",
-                                       "--timeout=20s", "--config", install::config_file},
-                                      {.timeout = leave_timeout});
-  if (!left.ok() && !insists &&
-      left.status().message().find("must work first") != std::string::npos)
-    return Status(
-        Code::conflict,
-        "another voter is down, so the cluster would lose its majority without this node. "
-        "Repair or remove that voter first. To erase this node anyway, add --yes");
-  if (!left.ok())
-    say(
-        fmt::format("warning: if the cluster still lists this node, run `shoal node remove {}` "
-                    "there. Leaving has failed: {}",
-                    own->node, split_at(left.status().message(), '\n').back()));
-  return left.ok();
+  const auto left = remote::run_program({"shoal", "node", "remove", own->node, "--force",
+                                         "--timeout=20s", "--config", install::config_file},
+                                        {.timeout = leave_timeout});
+  if (left.ok() && left->exit_code == 0) return true;
+  const std::string complaint = left.ok() ? left->complaint() : left.status().message();
+  std::string_view why = split_at(complaint, '\n').back();
+  if (constexpr std::string_view prefix = "shoal: "; why.starts_with(prefix))
+    why.remove_prefix(prefix.size());
+  if (left.ok() && left->exit_code == exit_majority_needed && !insists)
+    return Status(Code::conflict,
+                  fmt::format("{}\nRepair or remove the other voter first. To erase this node "
+                              "anyway, add --yes",
+                              why));
+  say(
+      fmt::format("warning: if the cluster still lists this node, run `shoal node remove {}` "
+                  "there. Leaving has failed: {}",
+                  own->node, why));
+  return false;
 }
 
 Status run_reset(const Arguments& arguments) {

@@ -1,5 +1,7 @@
 #include "tools/upgrade/cluster_control.hpp"
 
+#include <fmt/format.h>
+
 #include <thread>
 
 #include "actors/cluster/admin/requests.hpp"
@@ -21,13 +23,6 @@ class LiveControl final : public ClusterControl {
     std::string found;
     SHOAL_TRY(with_link("", [&](ClientLink& link) { return found = link.cluster(), Status(); }));
     return found;
-  }
-
-  Result<ClusterState> state() override {
-    SHOAL_ASSIGN(const auto peers, send("GET", "/apis/shoal.dev/v1alpha1/peers", ""));
-    SHOAL_ASSIGN(const auto raft, send("GET", "/apis/shoal.dev/v1alpha1/raftstatuses", ""));
-    SHOAL_ASSIGN(const auto nodes, send("GET", "/api/v1/nodes?resourceVersion=0", ""));
-    return read_cluster_state(peers, raft, nodes);
   }
 
   Result<json::Value> send(const std::string& method, const std::string& target,
@@ -78,9 +73,21 @@ class LiveControl final : public ClusterControl {
 
 }  // namespace
 
+// The marks must be current (absence.hpp). They are read first, because a command removes its mark
+// only after the members show the result of its work.
+Result<ClusterState> ClusterControl::state() {
+  SHOAL_ASSIGN(const auto nodes, send("GET", "/api/v1/nodes"));
+  SHOAL_ASSIGN(const auto stand_ins,
+               send("GET", fmt::format("{}?labelSelector={}", stand_ins_path, stand_in_label)));
+  SHOAL_ASSIGN(const auto peers, send("GET", "/apis/shoal.dev/v1alpha1/peers"));
+  SHOAL_ASSIGN(const auto raft, send("GET", "/apis/shoal.dev/v1alpha1/raftstatuses"));
+  return read_cluster_state(peers, raft, nodes, stand_ins);
+}
+
 Status ClusterControl::poll(Duration timeout, const std::function<Status()>& attempt) {
   for (const MonoTime deadline = now() + timeout;; pause())
-    if (Status status = attempt(); status.ok() || now() >= deadline) return status;
+    if (Status status = attempt(); status.ok() || status.code() == Code::gone || now() >= deadline)
+      return status;
 }
 
 std::unique_ptr<ClusterControl> control_through(ClusterConnections connections) {

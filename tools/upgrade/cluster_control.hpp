@@ -18,7 +18,7 @@ class ClusterControl {
  public:
   virtual ~ClusterControl() = default;
   virtual Result<std::string> id() = 0;
-  virtual Result<ClusterState> state() = 0;
+  virtual Result<ClusterState> state();  // uses send()
   // A PATCH is a strategic merge patch. Returns the answer.
   virtual Result<json::Value> send(const std::string& method, const std::string& target,
                                    const std::string& body = "") = 0;
@@ -31,7 +31,7 @@ class ClusterControl {
   virtual void pause() = 0;                          // between two polls
   virtual void report(const std::string& line) = 0;  // progress, for the user
 
-  // Calls `attempt` until it succeeds or the time is over, and returns its last result.
+  // Calls `attempt` until it succeeds, returns `gone`, or the time is over. Returns its last result.
   Status poll(Duration timeout, const std::function<Status()>& attempt);
 };
 

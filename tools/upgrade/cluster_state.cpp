@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "actors/cluster/rules/planned_restart.hpp"
 #include "actors/cluster/rules/roles.hpp"
 
 namespace shoal::upgrade {
@@ -38,20 +39,26 @@ std::string trouble_of(const NodeState& state, const json::Value& peer, const js
   return "is not Ready" + (message.empty() ? "" : " (" + message + ")");
 }
 
-NodeState state_of(const json::Value& peer, const json::Value& raft, const json::Value& nodes) {
+NodeState state_of(const json::Value& peer, const json::Value& raft, const json::Value& nodes,
+                   const json::Value& stand_ins) {
   NodeState state{.name = text_at(peer, {"metadata", "name"})};
   const std::string address = text_at(peer, {"status", "peerAddress"});
   const auto& node = element_with(array_at(nodes, {"items"}), {"metadata", "name"}, state.name);
   state.host = address.substr(0, address.rfind(':'));
   state.api = text_at(peer, {"status", "address"});
   state.ssh = text_at(node, {"metadata", "annotations", "shoal.dev/ssh"});
+  const auto& stand_in =
+      element_with(array_at(stand_ins, {"items"}), {"metadata", "name"}, stand_in_name(state.name));
+  const auto& marks = value_at(node.is_null() ? stand_in : node, {"metadata", "annotations"});
+  state.cordoned = is_true_at(node, {"spec", "unschedulable"});
   state.in_maintenance =
-      is_true_at(node, {"spec", "unschedulable"}) &&
-      text_at(node, {"metadata", "annotations", "shoal.dev/maintenance"}) == "true";
+      (state.cordoned || node.is_null()) && text_at(marks, {maintenance_annotation}) == "true";
+  state.restarting = !text_at(marks, {cluster::planned_restart_annotation}).empty();
   state.connected = is_true_at(peer, {"status", "connected"});
-  for (const char* group : {"voters", "votersOutgoing"})
-    state.voter |=
-        !element_with(array_at(raft, {"configuration", group}), {}, state.name).is_null();
+  state.stalled =
+      is_true_at(peer, {"status", "stalled"}) || is_true_at(peer, {"status", "declaredDead"});
+  state.learner =
+      !element_with(array_at(raft, {"configuration", "learners"}), {}, state.name).is_null();
   const auto& progress = element_with(array_at(raft, {"peers"}), {"name"}, state.name);
   state.follows =
       progress.is_null() || state.name == text_at(raft, {"leader"}) ||
@@ -88,27 +95,41 @@ const NodeState* ClusterState::find(const std::string& name) const {
   return found == nodes.end() ? nullptr : &*found;
 }
 
-size_t ClusterState::voters() const {
-  return std::ranges::count(nodes, true, &NodeState::voter);
+std::string NodeState::absence() const {
+  if (in_maintenance || restarting)
+    return fmt::format("{0} is {1} (afterwards, run `shoal node maintenance {0} --end`{2})", name,
+                       in_maintenance ? "in maintenance" : "being restarted",
+                       in_maintenance ? "" : " if its upgrade was abandoned");
+  return connected && follows && !stalled ? "" : name + " " + trouble;
+}
+
+bool ClusterState::has_one_voter() const {
+  return voter_groups.size() == 1 && voter_groups.front().size() == 1;
 }
 
 Status ClusterState::check_majority_without(const std::string& name) const {
+  // The leader may still hear a node to which the node that has answered has no link.
   const NodeState* node = find(name);
-  if (!node || !node->voter || !node->connected) return {};
-  std::vector<std::string> missing;
-  for (const auto& other : nodes)
-    if (other.voter && other.name != name && !(other.connected && other.follows))
-      missing.push_back(other.name);
-  if (2 * (voters() - missing.size() - 1) > voters()) return {};
-  const std::string why = missing.empty()
-                              ? fmt::format("it is one of only {} voters", voters())
-                              : fmt::format("{} must work first", fmt::join(missing, ", "));
-  return {Code::conflict, fmt::format("the cluster would lose its majority without {}: {}", name,
-                                      voters() == 1 ? "it is the only voter" : why)};
+  if (!node || (!node->connected && !node->follows)) return {};
+  for (const auto& group : voter_groups) {
+    if (!group.contains(name)) continue;
+    std::vector<std::string> absences;
+    for (const auto& voter : group) {
+      const NodeState* other = find(voter);
+      auto absence = other ? other->absence() : "a removed member still has a vote";
+      if (voter != name && !absence.empty()) absences.push_back(std::move(absence));
+    }
+    if (2 * (group.size() - absences.size() - 1) > group.size()) continue;
+    if (absences.empty())
+      absences.push_back(group.size() == 1 ? "it is the only voter" : "it is one of only 2 voters");
+    return {majority_needed, fmt::format("the cluster would lose its majority without {}: {}", name,
+                                         fmt::join(absences, "; "))};
+  }
+  return {};
 }
 
 Result<ClusterState> read_cluster_state(const json::Value& peers, const json::Value& raftstatuses,
-                                        const json::Value& nodes) {
+                                        const json::Value& nodes, const json::Value& stand_ins) {
   const json::Value* raft = nullptr;
   for (const auto& item : array_at(raftstatuses, {"items"})) {
     const json::Value& status = value_at(item, {"status"});
@@ -120,7 +141,13 @@ Result<ClusterState> read_cluster_state(const json::Value& peers, const json::Va
                      .level = uint32_t(integer_at(*raft, {"featureLevel", "level"})),
                      .level_held = is_true_at(*raft, {"featureLevel", "held"})};
   for (const auto& peer : array_at(peers, {"items"}))
-    state.nodes.push_back(state_of(peer, *raft, nodes));
+    state.nodes.push_back(state_of(peer, *raft, nodes, stand_ins));
+  for (const char* name : {"voters", "votersOutgoing"}) {
+    std::set<std::string> group;
+    for (const auto& voter : array_at(*raft, {"configuration", name}))
+      group.emplace(voter.text_or_empty());
+    if (!group.empty()) state.voter_groups.push_back(std::move(group));
+  }
   std::ranges::sort(state.nodes, {}, &NodeState::name);
   return state;
 }

@@ -37,12 +37,18 @@ mv "$folder/progress.new" "$folder/progress"
 sync "$folder"
 )sh";
 
+constexpr std::string_view claim_script = R"sh(
+mkdir -p "$folder"
+cat > "$folder/owner"
+)sh";
+constexpr int claimed_by_another = 75;  // an exit code
+
 // The node is asked through its own API, unless it is a witness and has none.
 constexpr std::string_view service_script = R"sh(
 set -- --kubeconfig "$data/admin.kubeconfig"
 [ -e "$2" ] || set -- --data-dir "$data"
 pids=$(pidof shoald || true)
-echo $(systemctl show -P MainPID -P NRestarts shoal) "${pids##* }"
+echo $(systemctl show -P NRestarts shoal) "${pids##* }"
 systemctl show -P ActiveState shoal
 timeout 10 shoal raft status "$@" --node "$node" >/dev/null 2>&1 && echo yes || echo no
 )sh";
@@ -90,15 +96,26 @@ class SshMachine final : public NodeMachine {
                   parse_progress(lines[5])};
   }
 
+  Status claim(const std::string& run_id) override {
+    SHOAL_TRY(run(claim_script, {.input = run_id}));
+    claim_check_ = fmt::format("[ \"$(cat \"$folder/owner\")\" = {} ] || exit {}\n",
+                               remote::shell_quoted(run_id), claimed_by_another);
+    return {};
+  }
+
   Status record(const Progress& progress) override {
     const auto line = fmt::format("{} {} {:d}\n", stage_names[progress.stage], progress.digest,
                                   progress.holds_level);
     return run(record_script, {.input = line}).status();
   }
 
-  Status save_installed() override { return remote::save_installed_package(*machine_).status(); }
+  Status save_installed() override {
+    SHOAL_TRY(check_claim());
+    return remote::save_installed_package(*machine_).status();
+  }
 
   Status upload(const remote::Package& package) override {
+    SHOAL_TRY(check_claim());
     SHOAL_ASSIGN(uploaded_, remote::upload_package(*machine_, package));
     return {};
   }
@@ -127,10 +144,16 @@ class SshMachine final : public NodeMachine {
 
  private:
   Result<std::string> run(std::string_view script, const remote::RunOptions& options = {}) {
-    return machine_->run(
-        fmt::format("folder={}/upgrade{}{}", remote::package_folder, find_node_script, script),
-        options);
+    const auto whole = fmt::format("folder={}/upgrade{}{}{}", remote::package_folder,
+                                   find_node_script, claim_check_, script);
+    SHOAL_ASSIGN(auto finished, machine_->attempt(whole, options));
+    if (finished.exit_code == claimed_by_another && !claim_check_.empty())
+      return Status(Code::gone, "another `shoal upgrade apply` has taken over, so this one stops");
+    if (finished.exit_code != 0) return Status(Code::internal, finished.complaint());
+    return std::move(finished.out);
   }
+
+  Status check_claim() { return run("true").status(); }
 
   // The user's profile may print lines of its own.
   Result<std::vector<std::string>> last_lines_of(std::string_view script, size_t count) {
@@ -143,12 +166,14 @@ class SshMachine final : public NodeMachine {
   }
 
   Status install(const std::string& path) {
+    SHOAL_TRY(check_claim());
     SHOAL_TRY(remote::install_package(*machine_, path));
     return run(start_script).status();
   }
 
   const std::unique_ptr<remote::Machine> machine_;
   std::string uploaded_;
+  std::string claim_check_;  // begins each script after claim()
 };
 
 }  // namespace

@@ -1,6 +1,6 @@
 #pragma once
-// NodeMachine is the machine of a node, as an upgrade sees it. Its functions block. No error names
-// the machine.
+// An upgrade reaches the machine of a node through NodeMachine. Its functions block, and can be
+// repeated after a lost connection (`unavailable`) or a `timeout`. No error names the machine.
 
 #include <memory>
 
@@ -42,6 +42,9 @@ class NodeMachine {
   virtual ~NodeMachine() = default;
   // Waits for an installation that is still running.
   virtual Result<Survey> survey() = 0;
+  // Takes the machine from any other command. That command's calls then return `gone`, so an
+  // interrupted upgrade leaves no lock, and two upgrades never go on at once.
+  virtual Status claim(const std::string& run_id) = 0;
   virtual Status record(const Progress& progress) = 0;
   virtual Status save_installed() = 0;  // deletes uploads
   virtual Status upload(const remote::Package& package) = 0;

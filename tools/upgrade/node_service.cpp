@@ -5,11 +5,15 @@
 #include <algorithm>
 #include <set>
 
+#include "tools/upgrade/absence.hpp"
+
 namespace shoal::upgrade {
 namespace {
 
 constexpr size_t names_shown_max = 5;
 constexpr Duration departure_wait_max = std::chrono::seconds(30);
+// A change of the voters, or a voter's short lag, must not refuse a command.
+constexpr Duration majority_wait_max = std::chrono::seconds(10);
 
 struct DrainedPod {
   std::string namespace_, name;
@@ -23,8 +27,8 @@ std::string some_of(std::vector<std::string> names) {
   return fmt::format("{}{}", fmt::join(names, ", "), more ? fmt::format(" and {} more", more) : "");
 }
 
-Status refusal(const std::string& why) {
-  return {Code::conflict, why + "\nNothing was changed. To go on anyway, add --force."};
+Status refusal(const std::string& why, Code code = Code::conflict) {
+  return {code, why + "\nNothing was changed. To go on anyway, add --force."};
 }
 
 Status no_such_node(const std::string& name) {
@@ -81,18 +85,17 @@ Status check_volumes(ClusterControl& cluster, const DrainRequest& request) {
   return refusal("only " + request.node + " has the data of these claims: " + some_of(claims));
 }
 
-// A witness has no Node.
-Status set_schedulable(ClusterControl& cluster, const std::string& node, bool schedulable) {
-  const auto patch = fmt::format(
-      R"({{"metadata":{{"annotations":{{"shoal.dev/maintenance":{}}}}},"spec":{{"unschedulable":{}}}}})",
-      schedulable ? "null" : R"("true")", !schedulable);
-  const Status status = cluster.send("PATCH", node_path(node), patch).status();
-  return status.code() == Code::not_found ? Status() : status;
+// A refusal leaves the node as it was.
+Status close_node(ClusterControl& cluster, const NodeState& node,
+                  const std::function<Status(const ClusterState&)>& check) {
+  return begin_absence(cluster, majority_wait_max, check, [&](bool marked) {
+    return mark_maintenance(cluster, node.name, marked || node.in_maintenance,
+                            marked || node.cordoned);
+  });
 }
 
 // An eviction is refused while a budget forbids it, or until the pod's replacement is available.
 Result<size_t> drain(ClusterControl& cluster, const DrainRequest& request) {
-  SHOAL_TRY(set_schedulable(cluster, request.node, false));
   cluster.report(request.node + " gets no new pods");
   std::set<std::string> seen;
   const Status drained = cluster.poll(request.timeout, [&]() -> Status {
@@ -121,24 +124,30 @@ Result<size_t> drain(ClusterControl& cluster, const DrainRequest& request) {
 
 // --force cannot override this, because the cluster would need `shoal recover` afterwards.
 Status check_removal(const ClusterState& state, const std::string& name) {
-  if (state.voters() > 1) return state.check_majority_without(name);
-  // The only voter passes its vote on.
-  if (std::ranges::any_of(state.nodes, [&](const NodeState& node) {
-        return node.name != name && node.connected && !node.api.empty();
-      }))
-    return {};
-  return {
+  if (!state.has_one_voter() || name != state.leader) return state.check_majority_without(name);
+  // The only voter passes its vote on. Witnesses and edge nodes cannot take it.
+  Status status(
       Code::conflict,
-      name + " is the last node that works; to end the cluster, run `shoal reset` on its machine"};
+      name +
+          " is the last node with a replica; to end the cluster, run `shoal reset` on its machine");
+  for (const auto& node : state.nodes) {
+    if (!node.learner) continue;
+    if (node.absence().empty()) return {};
+    status = {majority_needed, name + " is the only voter, and " + node.absence()};
+  }
+  return status;
 }
 
 Result<size_t> end_membership(ClusterControl& cluster, const DrainRequest& request,
                               const ClusterState& state) {
   const std::string& name = request.node;
-  SHOAL_TRY(check_removal(state, name));
   SHOAL_TRY(check_volumes(cluster, request));
   const bool drains = state.find(name)->connected;
   if (drains) SHOAL_TRY(check_pods(cluster, request));
+  SHOAL_TRY(close_node(cluster, *state.find(name),
+                       [&](const ClusterState& now) { return check_removal(now, name); }));
+  // A planned restart would delay the verdict that the removal of a stopped node needs.
+  if (!drains) SHOAL_TRY(mark_restart(cluster, name, ""));
   const auto evicted = drains ? drain(cluster, request) : Result<size_t>(0);
   if (!evicted.ok() && !request.force) return evicted;
   SHOAL_TRY(cluster.poll(departure_wait_max, [&]() -> Status {
@@ -146,7 +155,7 @@ Result<size_t> end_membership(ClusterControl& cluster, const DrainRequest& reque
     const NodeState* node = now.find(name);
     if (!node) return {};
     SHOAL_TRY(check_removal(now, name));
-    const bool passes_vote_on = node->voter && now.voters() == 1;
+    const bool passes_vote_on = now.has_one_voter() && name == now.leader;
     return cluster.remove_member(name, drains && node->connected, passes_vote_on ? name : "");
   }));
   cluster.report(name + " is no longer a member");
@@ -162,18 +171,12 @@ Result<size_t> begin_maintenance(ClusterControl& cluster, const DrainRequest& re
     return Status(Code::conflict, request.node +
                                       " does not answer, so it cannot stop its pods; to "
                                       "keep new pods away when it returns, use `kubectl cordon`");
-  // The machine of a node in maintenance may be shut down at any moment.
-  ClusterState planned = state;
-  std::string advice;
-  for (auto& node : planned.nodes)
-    if (node.in_maintenance && node.voter && node.name != request.node) {
-      node.connected = false;
-      advice += "; " + node.name + " is in maintenance";
-    }
-  if (const Status status = planned.check_majority_without(request.node);
-      !status.ok() && !request.force)
-    return refusal(status.message() + advice);
   SHOAL_TRY(check_pods(cluster, request));
+  const Status closed =
+      close_node(cluster, *state.find(request.node), [&](const ClusterState& now) {
+        return request.force ? Status() : now.check_majority_without(request.node);
+      });
+  SHOAL_TRY(closed.code() == majority_needed ? refusal(closed.message(), majority_needed) : closed);
   return drain(cluster, request);
 }
 
@@ -188,7 +191,8 @@ Status end_maintenance(ClusterControl& cluster, const DrainRequest& request) {
     if (!now || now->trouble.empty()) return {};
     return {Code::timeout, now->name + " " + now->trouble + ", so it stays in maintenance"};
   }));
-  return set_schedulable(cluster, request.node, true);
+  SHOAL_TRY(mark_restart(cluster, request.node, ""));
+  return mark_maintenance(cluster, request.node, false, false);
 }
 
 Result<size_t> remove_node(ClusterControl& cluster, const DrainRequest& request,
@@ -203,6 +207,7 @@ Result<size_t> remove_node(ClusterControl& cluster, const DrainRequest& request,
   SHOAL_TRY(clean_machine());
   // Until it has stopped, the node could register again.
   SHOAL_TRY(cluster.poll(departure_wait_max, [&]() -> Status {
+    SHOAL_TRY(delete_stand_in(cluster, request.node));
     const Status status = cluster.send("DELETE", node_path(request.node)).status();
     if (status.code() == Code::not_found) return {};
     return status.ok() ? Status(Code::timeout, "the Node " + request.node + " still exists")

@@ -1,6 +1,7 @@
 #pragma once
 // Takes a node out of service, for a while or for good (docs/how-to/maintenance.md). After an error
-// or an interruption, each function can be called again.
+// or an interruption, each function can be called again. If the cluster cannot do without the
+// node, the error is `majority_needed`.
 
 #include "tools/upgrade/cluster_control.hpp"
 
@@ -15,7 +16,7 @@ struct DrainRequest {
 // Keeps new pods away, and evicts all pods but those of DaemonSets and static pods. Returns their
 // number.
 Result<size_t> begin_maintenance(ClusterControl& cluster, const DrainRequest& request);
-// Waits until the node is healthy, and lets it get pods again.
+// Waits until the node is healthy, removes its marks, and lets it get pods again.
 Status end_maintenance(ClusterControl& cluster, const DrainRequest& request);
 
 // Drains a node that is running, ends its membership, calls `clean_machine`, and deletes the Node.

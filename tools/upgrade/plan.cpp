@@ -88,7 +88,11 @@ Status check_restart(const ClusterState& state, const std::string& node,
               fmt::format("{0} {1}; repair it, remove it with `shoal node remove {0}`, or leave it "
                           "out with --skip {0}",
                           each.name, each.trouble)};
-  return state.voters() == 1 ? Status() : state.check_majority_without(node);
+  return check_majority_for_restart(state, node);
+}
+
+Status check_majority_for_restart(const ClusterState& state, const std::string& node) {
+  return state.has_one_voter() ? Status() : state.check_majority_without(node);
 }
 
 Result<std::vector<Target>> plan_upgrade(ClusterControl& cluster, const Request& request) {
@@ -104,12 +108,18 @@ Result<std::vector<Target>> plan_upgrade(ClusterControl& cluster, const Request&
   std::ranges::stable_sort(targets, {}, [&](const Target& target) {
     return std::pair(!excused.contains(target.name()), target.name() == state.leader);
   });
-  const auto first = std::ranges::find_if(
-      targets, [&](const Target& target) { return !has_package(target.found, request.package); });
-  if (first == targets.end()) return targets;
+  std::vector<const Target*> pending;
+  for (const auto& target : targets)
+    if (!has_package(target.found, request.package)) pending.push_back(&target);
+  if (pending.empty()) return targets;
+  // The others can be restarted only after an interrupted installation is repaired.
+  if (excused.contains(pending.front()->name())) pending.resize(1);
   SHOAL_TRY(cluster.poll(first_health_wait, [&]() -> Status {
     SHOAL_ASSIGN(state, cluster.state());
-    return check_restart(state, first->name(), excused);
+    SHOAL_TRY(check_restart(state, pending.front()->name(), excused));
+    for (const Target* target : pending)
+      SHOAL_TRY(check_majority_for_restart(state, target->name()));
+    return {};
   }));
   return targets;
 }

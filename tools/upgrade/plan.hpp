@@ -14,6 +14,7 @@ struct Request {
   std::vector<std::string> destinations;
   std::set<std::string> skipped;               // nodes that stay as they are, and may be down
   Duration timeout = std::chrono::minutes(2);  // for each node to become healthy
+  std::string run_id;                          // differs between two commands
   bool keep_hold = false;                      // of the feature level, after a success
   std::function<Result<std::unique_ptr<NodeMachine>>(const std::string& destination)> connect;
 };
@@ -32,10 +33,11 @@ Result<std::vector<Target>> plan_upgrade(ClusterControl& cluster, const Request&
 bool has_package(const Survey& machine, const remote::Package& package);
 
 // Returns an error unless `node` may be restarted now: all nodes that are not `excused` are
-// healthy, and a majority remains. A cluster with one voter cannot have that, and is only
-// interrupted.
+// healthy, and a majority remains.
 Status check_restart(const ClusterState& state, const std::string& node,
                      const std::set<std::string>& excused);
+// A cluster with one voter cannot keep its majority, and is only interrupted.
+Status check_majority_for_restart(const ClusterState& state, const std::string& node);
 
 // Returns `status` with a prefix for its message.
 Status about(const std::string& subject, const Status& status);

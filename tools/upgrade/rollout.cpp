@@ -4,27 +4,78 @@
 
 #include <algorithm>
 
-#include "actors/cluster/rules/planned_restart.hpp"
+#include "tools/upgrade/absence.hpp"
 
 namespace shoal::upgrade {
 namespace {
 
 constexpr Duration healthy_time_min = std::chrono::seconds(5);  // many crashes follow the start
 constexpr int instances_max = 4;                                // more show a crash loop
-constexpr Duration install_time = std::chrono::minutes(1);      // a part of the planned restart
+constexpr int restore_attempts_max = 3;
+// There is no alternative to going back, so a slow machine gets this much more time for it.
+constexpr Duration extra_time_back = std::chrono::minutes(10);
+// A planned restart cannot be renewed during an installation, so it must outlast a slow one.
+constexpr std::chrono::seconds plan_life = std::chrono::minutes(10);
+constexpr Duration plan_renewal_gap = std::chrono::seconds(30);
 
+// A command that has been replaced by another one needs no advice.
 Status with_advice(const Status& status, const std::string& advice) {
-  if (status.ok()) return status;
+  if (status.ok() || status.code() == Code::gone) return status;
   const Code code = status.code() == Code::bad_request ? Code::bad_request : Code::unavailable;
   return {code, status.message() + "\n" + advice};
 }
 
+bool is_transient(const Status& status) {
+  return status.code() == Code::unavailable || status.code() == Code::timeout ||
+         status.code() == Code::too_many_requests;
+}
+
+bool is_installing(const Target& target) {
+  return target.found.progress.stage == Progress::installing;
+}
+
+// Keeps the restart of one node planned, so that its pods stay in their Services.
+class RestartPlan {
+ public:
+  RestartPlan(ClusterControl& cluster, std::string run_id)
+      : cluster_(cluster), run_id_(std::move(run_id)) {}
+
+  // The leader counts anew when the value changes.
+  Status begin(const std::string& node) {
+    node_ = node;
+    written_ = cluster_.now();
+    return mark_restart(cluster_, node,
+                        fmt::format("{} {}-{}", plan_life.count(), run_id_, ++writes_));
+  }
+
+  // A failure is ignored, because the node that is down may be the only voter.
+  void renew() {
+    if (!node_.empty() && cluster_.now() - written_ >= plan_renewal_gap) (void)begin(node_);
+  }
+
+  Status end(const std::string& node) {
+    node_.clear();
+    return mark_restart(cluster_, node, "");
+  }
+
+ private:
+  ClusterControl& cluster_;
+  const std::string run_id_;
+  std::string node_;
+  MonoTime written_{};
+  int writes_ = 0;
+};
+
 class Rollout {
  public:
   Rollout(ClusterControl& cluster, const Request& request, std::vector<Target> targets)
-      : cluster_(cluster), request_(request), targets_(std::move(targets)) {}
+      : cluster_(cluster),
+        request_(request),
+        targets_(std::move(targets)),
+        plan_(cluster, request.run_id) {}
 
   Result<UpgradeResult> run() {
+    SHOAL_TRY(with_advice(claim_machines(), "This command has restarted no node."));
     UpgradeResult result;
     for (const auto& target : targets_) {
       result.nodes.push_back({target.name(), target.found.version, !is_done(target)});
@@ -35,9 +86,10 @@ class Rollout {
       if (is_done(target)) continue;
       SHOAL_TRY(with_advice(begin_restart(target), std::string(repeat_advice)));
       cluster_.report(fmt::format("{}: installing {}", target.name(), request_.package.version));
-      const Status installed = target.machine->install_uploaded();
+      const Status installed = insist(target, [&] { return target.machine->install_uploaded(); });
       const Status status = installed.ok() ? await_health(target) : installed;
-      if (!status.ok()) return go_back(target, about(target.name(), status), installed.ok());
+      if (status.code() == Code::gone) return status;
+      if (!status.ok()) return go_back(target, status, installed.ok());
       SHOAL_TRY(with_advice(end_restart(target, Progress::installed), std::string(repeat_advice)));
       target.found.version = request_.package.version;
     }
@@ -54,9 +106,43 @@ class Rollout {
 
   bool is_done(const Target& target) const { return has_package(target.found, request_.package); }
 
+  Duration patience() const {
+    return request_.timeout + (going_back_ ? extra_time_back : Duration());
+  }
+
+  // Repeats a step while the machine or the cluster cannot be reached.
+  Status insist(const std::function<Status()>& step) {
+    std::optional<MonoTime> deadline;
+    for (;; cluster_.pause()) {
+      plan_.renew();
+      const Status status = step();
+      if (!is_transient(status) || (deadline && cluster_.now() >= *deadline)) return status;
+      if (deadline) continue;
+      deadline = cluster_.now() + patience();
+      cluster_.report(fmt::format("{}; trying again for {} s", status.message(),
+                                  patience() / std::chrono::seconds(1)));
+    }
+  }
+  Status insist(const Target& target, const std::function<Status()>& step) {
+    return insist([&] { return about(target.name(), step()); });
+  }
+
+  // Another command may have gone on since the plan was made.
+  Status claim_machines() {
+    for (auto& target : targets_)
+      SHOAL_TRY(insist(target, [&] { return target.machine->claim(request_.run_id); }));
+    for (auto& target : targets_)
+      SHOAL_TRY(insist(target, [&]() -> Status {
+        SHOAL_ASSIGN(target.found, target.machine->survey());
+        return {};
+      }));
+    std::ranges::stable_partition(targets_, is_installing);
+    return {};
+  }
+
   Status record(Target& target, Progress::Stage stage) {
     target.found.progress = {stage, request_.package.sha256, holds_level_};
-    return about(target.name(), target.machine->record(target.found.progress));
+    return insist(target, [&] { return target.machine->record(target.found.progress); });
   }
 
   // All machines get both packages first, so that a full disk stops the upgrade before it begins.
@@ -67,46 +153,46 @@ class Rollout {
       if (is_done(target)) continue;
       cluster_.report(target.name() + ": saving the installed package, and copying the new one");
       // The files of an interrupted installation must not replace the saved package.
-      if (target.found.progress.stage != Progress::installing)
-        SHOAL_TRY(about(target.name(), target.machine->save_installed()));
-      SHOAL_TRY(about(target.name(), target.machine->upload(request_.package)));
+      if (!is_installing(target))
+        SHOAL_TRY(insist(target, [&] { return target.machine->save_installed(); }));
+      SHOAL_TRY(insist(target, [&] { return target.machine->upload(request_.package); }));
     }
-    SHOAL_ASSIGN(const auto state, cluster_.state());
+    ClusterState state;
+    SHOAL_TRY(insist([&]() -> Status {
+      SHOAL_ASSIGN(state, cluster_.state());
+      return {};
+    }));
     holds_level_ |= !state.level_held;
     for (auto& target : targets_)
-      if (!is_done(target) && target.found.progress.stage != Progress::installing)
-        SHOAL_TRY(record(target, Progress::prepared));
-    if (state.voters() == 1)
+      if (!is_done(target) && !is_installing(target)) SHOAL_TRY(record(target, Progress::prepared));
+    if (state.has_one_voter())
       cluster_.report("the cluster has one voter, so its API pauses while " + state.leader +
                       " restarts");
     cluster_.report(fmt::format("holding the feature level at {}", state.level));
-    return cluster_.hold_level(true);
+    return insist([&] { return cluster_.hold_level(true); });
   }
 
-  Status annotate(const Target& target, const std::string& value) {
-    const auto patch = fmt::format(R"({{"metadata":{{"annotations":{{"{}":{}}}}}}})",
-                                   cluster::planned_restart_annotation, value);
-    const Status status = cluster_.send("PATCH", node_path(target.name()), patch).status();
-    return status.code() == Code::not_found ? Status() : status;  // a witness has no Node
-  }
-
-  // The planned restart is long enough to go back, so even a failed upgrade replaces no pod.
+  // Only a node whose stage is `installing` has a mark, so a repeated command begins with it. Going
+  // back needs only a majority, because the new package may be the trouble of the other nodes.
   Status begin_restart(Target& target) {
     std::set<std::string> excused = request_.skipped;
     for (const auto& each : targets_)
-      if (each.found.progress.stage == Progress::installing) excused.insert(each.name());
-    SHOAL_TRY(cluster_.poll(request_.timeout, [&]() -> Status {
-      SHOAL_ASSIGN(const auto state, cluster_.state());
-      return check_restart(state, target.name(), excused);
-    }));
-    SHOAL_TRY(record(target, Progress::installing));
-    const auto seconds = (request_.timeout + install_time) / std::chrono::seconds(1);
-    return annotate(target, fmt::format("\"{}\"", seconds));
+      if (is_installing(each)) excused.insert(each.name());
+    const auto check = [&](const ClusterState& state) {
+      return going_back_ ? check_majority_for_restart(state, target.name())
+                         : check_restart(state, target.name(), excused);
+    };
+    const Progress::Stage before = target.found.progress.stage;
+    return begin_absence(cluster_, patience(), check, [&](bool marked) -> Status {
+      if (!marked) SHOAL_TRY(insist([&] { return plan_.end(target.name()); }));
+      SHOAL_TRY(record(target, marked ? Progress::installing : before));
+      return marked ? insist([&] { return plan_.begin(target.name()); }) : Status();
+    });
   }
 
   Status end_restart(Target& target, Progress::Stage stage) {
     cluster_.report(target.name() + ": healthy");
-    SHOAL_TRY(annotate(target, "null"));
+    SHOAL_TRY(insist([&] { return plan_.end(target.name()); }));
     return record(target, stage);
   }
 
@@ -118,34 +204,48 @@ class Rollout {
     return node ? node->trouble : "is no longer a member";
   }
 
+  // The error is `internal` if shoald does not stay up.
   Status await_health(Target& target) {
-    const MonoTime deadline = cluster_.now() + request_.timeout;
+    const MonoTime deadline = cluster_.now() + patience();
     MonoTime healthy_since = cluster_.now();
     std::set<std::string> instances;
     for (;; cluster_.pause()) {
-      SHOAL_ASSIGN(const auto service, target.machine->service());
+      ServiceState service;
+      SHOAL_TRY(insist(target, [&]() -> Status {
+        SHOAL_ASSIGN(service, target.machine->service());
+        return {};
+      }));
       const bool is_new = instances.insert(service.instance).second;
-      if (service.given_up) return {Code::unavailable, "shoald refuses to start"};
-      if (instances.size() > instances_max) return {Code::unavailable, "shoald keeps crashing"};
+      if (service.given_up) return {Code::internal, target.name() + ": shoald refuses to start"};
+      if (instances.size() > instances_max)
+        return {Code::internal, target.name() + ": shoald keeps crashing"};
       std::string trouble = service.answers ? trouble_of(target) : "does not answer";
       if (is_new && trouble.empty() && instances.size() > 1) trouble = "has crashed";
       if (!trouble.empty()) healthy_since = cluster_.now();
-      if (cluster_.now() - healthy_since >= healthy_time_min) return {};
+      // One slow look does not show that the node has stayed up.
+      if (!is_new && cluster_.now() - healthy_since >= healthy_time_min) return {};
       if (!trouble.empty() && cluster_.now() >= deadline)
-        return {Code::timeout, fmt::format("the node {} after {} s", trouble,
-                                           request_.timeout / std::chrono::seconds(1))};
+        return {Code::timeout, fmt::format("{}: the node {} after {} s", target.name(), trouble,
+                                           patience() / std::chrono::seconds(1))};
     }
   }
 
+  // apt and systemd have time limits of their own, which a slow machine can exceed.
   Status restore(Target& target, bool broken) {
     cluster_.report(target.name() + ": going back to the previous package");
-    if (target.found.progress.stage != Progress::installing) SHOAL_TRY(begin_restart(target));
-    SHOAL_TRY(about(target.name(), target.machine->install_saved(broken)));
-    SHOAL_TRY(about(target.name(), await_health(target)));
-    return end_restart(target, Progress::prepared);
+    if (!is_installing(target)) SHOAL_TRY(begin_restart(target));
+    for (int attempt = 1;; ++attempt) {
+      Status status = insist(target, [&] { return target.machine->install_saved(broken); });
+      if (status.ok()) status = await_health(target);
+      if (status.ok()) return end_restart(target, Progress::prepared);
+      if (status.code() != Code::internal || attempt == restore_attempts_max) return status;
+      cluster_.report(status.message() + "; trying again");
+      broken = true;
+    }
   }
 
   Status go_back(Target& failed, const Status& failure, bool broken) {
+    going_back_ = true;
     cluster_.report(failure.message());
     if (const auto log = failed.machine->last_log_lines(); !log.empty())
       cluster_.report("the end of its log:\n" + log);
@@ -153,25 +253,42 @@ class Rollout {
     for (auto target = targets_.rbegin(); status.ok() && target != targets_.rend(); ++target)
       if (target->found.progress.stage == Progress::installed && is_done(*target))
         status = restore(*target, false);
-    if (status.ok()) status = finish(Progress::none, !would_level_rise());
-    if (status.ok())
-      return with_advice(about("the upgrade has failed", failure),
-                         "All nodes that it had changed run their previous packages again.");
-    return with_advice(about("the upgrade has failed, and so has going back", status),
-                       "The feature level is held. Repair the node, and run this command again "
-                       "with the new package or with the previous one.");
+    const bool stays_held = status.ok() && holds_level_ && !await_previous_levels();
+    if (status.ok()) status = finish(Progress::none, !stays_held);
+    if (!status.ok())
+      return with_advice(about("the upgrade has failed, and so has going back", status),
+                         advice_after_going_back_halfway());
+    if (stays_held)
+      cluster_.report(
+          "the feature level stays held, because it might rise; see `shoal upgrade status`");
+    return with_advice(about("the upgrade has failed", failure),
+                       "All nodes that it had changed run their previous packages again.");
+  }
+
+  std::string advice_after_going_back_halfway() const {
+    std::vector<std::string> left;
+    for (const auto& target : targets_)
+      if (is_installing(target) || target.found.progress.stage == Progress::installed)
+        left.push_back(target.name());
+    return fmt::format(
+        "The feature level is held. These nodes have not gone back: {}. Repair the cause, and "
+        "repeat the command: it tries the new package again, and goes back if that fails. To only "
+        "go back, give it the previous package, which these machines keep in {}.",
+        left.empty() ? "none" : fmt::format("{}", fmt::join(left, ", ")), remote::package_folder);
   }
 
   // A node that is back may not have reported its levels yet. A higher level would lock it out.
-  bool would_level_rise() {
-    const auto state = cluster_.state();
-    return !state.ok() || std::ranges::all_of(state->nodes, [&](const NodeState& node) {
-      return node.highest_level > state->level;
-    });
+  bool await_previous_levels() {
+    const auto check = [&]() -> Status {
+      SHOAL_ASSIGN(const auto state, cluster_.state());
+      const auto is_ahead = [&](const NodeState& node) { return node.highest_level > state.level; };
+      return std::ranges::all_of(state.nodes, is_ahead) ? Status(Code::conflict, "") : Status();
+    };
+    return cluster_.poll(patience(), check).ok();
   }
 
   Status finish(Progress::Stage stage, bool release) {
-    if (holds_level_ && release) SHOAL_TRY(cluster_.hold_level(false));
+    if (holds_level_ && release) SHOAL_TRY(insist([&] { return cluster_.hold_level(false); }));
     holds_level_ = false;
     for (auto& target : targets_) {
       const Progress& progress = target.found.progress;
@@ -184,6 +301,8 @@ class Rollout {
   ClusterControl& cluster_;
   const Request& request_;
   std::vector<Target> targets_;
+  RestartPlan plan_;
+  bool going_back_ = false;
   bool holds_level_ = false;  // otherwise an administrator holds it, and it stays held
 };
 

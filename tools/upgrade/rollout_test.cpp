@@ -4,28 +4,35 @@
 
 #include <map>
 
-#include "tools/upgrade/node_service.hpp"
-
 namespace shoal::upgrade {
 namespace {
 
 struct Interruption {};
 
-// Three voters, of which a leads. Each change is a step, before which the command may be killed.
+// Three voters, of which a leads. Each change is a step, before which `interrupt` may be called.
 struct World final : ClusterControl {
   struct Host {
     std::string version = "1", saved = "";
     Progress progress = {};
     std::string fails_with = "";  // its node does not work with this version
-    bool off = false, planned = false;
+    std::string owner = "";
+    bool off = false, planned = false, in_maintenance = false;
+    MonoTime planned_until{}, starts_until{};
     uint64_t free_bytes = 1 << 30;
-    bool works() const { return !off && version != fails_with; }
   };
+  bool works(const Host& host) const {
+    return !host.off && host.version != host.fails_with && time >= host.starts_until;
+  }
 
   struct Machine final : NodeMachine {
     Machine(World& its_world, std::string its_name) : world(its_world), name(std::move(its_name)) {}
     Result<Survey> survey() override {
       return Survey{name, "id", host.version, "amd64", "12", host.free_bytes, host.progress};
+    }
+    Status claim(const std::string& run_id) override {
+      SHOAL_TRY(world.change(host.owner, run_id));
+      owner = run_id;
+      return {};
     }
     Status record(const Progress& progress) override { return change(host.progress, progress); }
     Status save_installed() override { return change(host.saved, host.version); }
@@ -34,64 +41,92 @@ struct World final : ClusterControl {
     }
     Status install_uploaded() override { return install(uploaded); }
     Status install_saved(bool) override { return install(host.saved); }
-    Result<ServiceState> service() override { return ServiceState{"1", false, host.works()}; }
+    Result<ServiceState> service() override {
+      SHOAL_TRY(step());
+      return ServiceState{"1", false, world.works(host)};
+    }
     std::string last_log_lines() override { return ""; }
     Status reset() override { return {}; }
 
     Status install(const std::string& version) {
-      EXPECT_TRUE(world.held && host.planned) << name;
+      SHOAL_TRY(step());
+      world.time += world.install_time;
+      EXPECT_TRUE(world.held && host.planned && world.time < host.planned_until) << name;
       for (const auto& [other, each] : world.hosts)
-        EXPECT_TRUE(other == name || each.works()) << other;
-      SHOAL_TRY(change(host.version, version));
+        EXPECT_TRUE(other == name || world.works(each)) << other;
+      if (version == "1" && world.failing_installs_of_old-- > 0) return {Code::internal, "dpkg"};
+      host.version = version;
+      if (version == "1") host.starts_until = world.time + world.old_start_time;
       world.installs += name + version + " ";
       return {};
     }
-    Status change(auto& field, const auto& value) { return world.change(field, value); }
+    Status step() {
+      SHOAL_TRY(world.step());
+      return host.owner == owner ? Status() : Status(Code::gone, "taken over");
+    }
+    Status change(auto& field, const auto& value) {
+      SHOAL_TRY(step());
+      field = value;
+      return {};
+    }
 
     World& world;
-    std::string name, uploaded;
+    std::string name, uploaded, owner;
     Host& host = world.hosts.at(name);
   };
 
+  Status step() {
+    if (steps_left-- == 0) interrupt();
+    return time < unreachable_until ? Status(Code::unavailable, "connection lost") : Status();
+  }
   Status change(auto& field, const auto& value) {
-    if (steps_left-- == 0) throw Interruption();
+    SHOAL_TRY(step());
     field = value;
     return {};
   }
   Result<std::string> id() override { return std::string("id"); }
   Result<ClusterState> state() override {
     ClusterState state{.leader = "a", .level = 1, .level_held = held};
+    state.voter_groups.push_back({"a", "b", "c"});
     for (const auto& [name, host] : hosts)
       state.nodes.push_back({.name = name,
                              .ssh = name,
-                             .connected = host.works(),
-                             .voter = true,
-                             .follows = host.works(),
+                             .connected = works(host),
+                             .follows = works(host),
                              .highest_level = host.version == "1" ? 1u : 2u,
-                             .trouble = host.works() ? "" : "does not answer",
-                             .in_maintenance = host.planned});
+                             .trouble = works(host) ? "" : "does not answer",
+                             .in_maintenance = host.in_maintenance,
+                             .restarting = host.planned});
     return state;
   }
   Result<json::Value> send(const std::string&, const std::string& target,
                            const std::string& body) override {
-    SHOAL_TRY(
-        change(hosts.at(target.substr(target.size() - 1)).planned, !body.ends_with("null}}}")));
+    Host& host = hosts.at(target.substr(target.size() - 1));
+    SHOAL_TRY(change(host.planned, !body.ends_with("null}}}")));
+    if (host.planned && std::exchange(last_plan, body) != body)
+      host.planned_until = time + 1s * std::stoi(body.substr(body.rfind(":\"") + 2));
     return json::Value();
   }
   Status hold_level(bool wanted) override { return change(held, wanted); }
   Status remove_member(const std::string&, bool, const std::string&) override { return {}; }
   MonoTime now() override { return time; }
-  void pause() override { time += std::chrono::seconds(1); }
+  void pause() override {
+    time += 1s;
+    for (const auto& [name, host] : hosts)
+      EXPECT_TRUE(!host.planned || time < host.planned_until) << name;
+  }
   void report(const std::string&) override {}
 
   // Returns "ok", or the last line of the error.
   std::string apply(const std::string& version) {
-    request.package = {.version = version, .architecture = "amd64", .sha256 = "digest" + version};
-    request.connect = [this](const std::string& name) -> Result<std::unique_ptr<NodeMachine>> {
+    Request own = request;
+    own.run_id = std::to_string(++runs);
+    own.package = {.version = version, .architecture = "amd64", .sha256 = "digest" + version};
+    own.connect = [this](const std::string& name) -> Result<std::unique_ptr<NodeMachine>> {
       if (hosts.at(name).off) return Status(Code::unavailable, "no route");
       return std::unique_ptr<NodeMachine>(std::make_unique<Machine>(*this, name));
     };
-    const Status status = apply_upgrade(*this, request).status();
+    const Status status = apply_upgrade(*this, own).status();
     error = status.message();
     return status.ok() ? "ok" : error.substr(error.rfind('\n') + 1);
   }
@@ -105,9 +140,11 @@ struct World final : ClusterControl {
   std::map<std::string, Host> hosts = {{"a", {}}, {"b", {}}, {"c", {}}};
   Request request;
   bool held = false;
-  int steps_left = -1;
-  MonoTime time{};
-  std::string installs, error;
+  int steps_left = -1, runs = 0, failing_installs_of_old = 0;
+  std::function<void()> interrupt = [] { throw Interruption(); };
+  Duration install_time{}, old_start_time{};
+  MonoTime time{}, unreachable_until{};
+  std::string installs, error, last_plan;
 };
 
 constexpr const char* went_back =
@@ -148,21 +185,62 @@ TEST(Rollout, the_hold_of_an_administrator_stays) {
   EXPECT_EQ(world.summary(), "333 held");
 }
 
-TEST(Maintenance, is_refused_for_a_second_voter_of_three) {
+TEST(Rollout, a_lost_connection_at_any_step_only_delays_the_work) {
+  for (const std::string failing : {"", "a"})
+    for (int steps = 0;; ++steps) {
+      World world;
+      if (!failing.empty()) world.hosts[failing].fails_with = "2";
+      world.steps_left = steps;
+      world.interrupt = [&] { world.unreachable_until = world.time + 1min; };
+      SCOPED_TRACE(failing + " " + std::to_string(steps));
+      EXPECT_EQ(world.apply("2"), failing.empty() ? "ok" : went_back) << world.error;
+      EXPECT_EQ(world.summary(), failing.empty() ? "222" : "111");
+      if (world.steps_left >= 0) break;
+    }
+}
+
+TEST(Rollout, slow_machines_go_back_while_their_restarts_stay_planned) {
   World world;
-  world.hosts["b"].planned = true;
-  const auto refused = begin_maintenance(world, {"c", std::chrono::seconds(1), false});
-  EXPECT_NE(refused.status().message().find("b is in maintenance"), std::string::npos);
+  world.hosts["a"].fails_with = "2";
+  world.install_time = 5min;
+  world.old_start_time = 8min;
+  world.failing_installs_of_old = 2;
+  EXPECT_EQ(world.apply("2"), went_back) << world.error;
+  EXPECT_EQ(world.summary(), "111");
+}
+
+TEST(Rollout, going_back_names_the_remaining_nodes_if_it_fails_and_can_be_repeated) {
+  World world;
+  world.hosts["a"].fails_with = "2";
+  world.failing_installs_of_old = 3;
+  EXPECT_NE(world.apply("2").find("have not gone back: b, c, a."), std::string::npos);
+  EXPECT_EQ(world.apply("1"), "ok");
+  EXPECT_EQ(world.summary(), "111");
+}
+
+TEST(Rollout, a_second_command_takes_over_at_any_step) {
+  for (int steps = 3;; ++steps) {  // the first three claim the machines
+    World world;
+    world.steps_left = steps;
+    world.interrupt = [&] { EXPECT_EQ(world.apply("3"), "ok"); };
+    SCOPED_TRACE(steps);
+    const std::string first = world.apply("2");
+    if (world.steps_left >= 0) break;
+    EXPECT_TRUE(first.ends_with("taken over")) << first;
+    for (const auto& [name, host] : world.hosts) EXPECT_EQ(host.version, "3");
+  }
 }
 
 TEST(Rollout, failed_checks_change_nothing) {
   const std::pair<const char*, void (*)(World&)> cases[] = {
       {"c has 1 MiB free", [](World& world) { world.hosts["c"].free_bytes = 1 << 20; }},
+      {"the cluster would lose its majority without c: b is in maintenance",
+       [](World& world) { world.hosts["b"].in_maintenance = true; }},
       {"c: no route", [](World& world) { world.hosts["c"].off = true; }},
       {"c does not answer", [](World& world) { world.hosts["c"].fails_with = "1"; }},
       {"c has no complete installation",
        [](World& world) { world.hosts["c"].version = "", world.hosts["c"].fails_with = "x"; }},
-      {"the cluster would lose its majority without b: c must work first",
+      {"the cluster would lose its majority without b: c does not answer",
        [](World& world) { world.hosts["c"].off = true, world.request.skipped = {"c"}; }},
   };
   for (const auto& [message, spoil] : cases) {
