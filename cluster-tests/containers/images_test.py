@@ -1,6 +1,8 @@
 """Pulls from a registry that needs a password, hangs or serves corrupt layers; mirrors; pushed images; garbage
 collection."""
 import base64
+import functools
+import gzip
 import json
 import os
 import re
@@ -11,8 +13,8 @@ import threading
 from types import SimpleNamespace
 
 from suite import ContainerTest, main
-from harness.archives import Image, busybox_layer, write_archive
-from harness.containers import BUSYBOX, PODS, pod
+from harness.archives import Image, add_blob, busybox_layer, digest_of, tar_of, write_archive
+from harness.containers import BUSYBOX, PODS, container, pod
 from harness.programs import ROOT
 from harness.waiting import until
 
@@ -22,15 +24,24 @@ CONFIGS = "/apis/shoal.dev/v1alpha1/imageconfigs"
 LOGIN = base64.b64encode(b"ann:s3cret").decode()
 
 
+def as_zstd(content):
+    """One frame with one raw block."""
+    return bytes.fromhex("28b52ffd0038") + (len(content) << 3 | 1).to_bytes(3, "little") + content
+
+
 class DifficultPull(images.Pull):
     timeout = None
     hanging, abandoned = threading.Event(), threading.Event()
+    stalled = []
 
     def do_GET(self):
         if "/hangs/" in self.path:
             self.hanging.set()
             self.rfile.read()
             self.abandoned.set()
+        elif "/stalls/" in self.path:
+            self.stalled.append(self.path)
+            self.rfile.read()
         elif "/private/" in self.path and self.headers["Authorization"] != "Basic " + LOGIN:
             self.send_response(401)
             self.send_header("WWW-Authenticate", 'Basic realm="test"')
@@ -123,6 +134,21 @@ class Images(ContainerTest):
         self.cluster.api.call("DELETE", PODS + "/hangs")
         until("the pull cancelled", DifficultPull.abandoned.is_set)
 
+    def tenant(self, name):
+        """Creates a namespace, and returns its path."""
+        self.cluster.api.call("POST", "/api/v1/namespaces", {"metadata": {"name": name}})
+        path = "/api/v1/namespaces/" + name
+        self.addCleanup(self.cluster.api.call, "DELETE", path)
+        until("its service account", lambda: self.cluster.api.get(path + "/serviceaccounts/default"))
+        return path
+
+    def test_the_hanging_pulls_of_one_namespace_leave_room_for_others(self):
+        many = [container(f"c{i}", image=f"{REGISTRY}/stalls/{i}:1") for i in range(32)]
+        self.cluster.api.call("POST", self.tenant("greedy") + "/pods", pod("many", containers=many))
+        until("their pulls", lambda: len(DifficultPull.stalled) >= 4)
+        self.publish("beside", "fine\n")
+        self.assertEqual("fine\n", self.cluster.output(self.pod_of("beside", "beside")))
+
     def test_a_mirror_with_a_private_ca_and_a_password(self):
         key, certificate = self.cluster.folder / "mirror.key", self.cluster.folder / "mirror.crt"
         self.cluster.run(*"openssl req -x509 -newkey ed25519 -nodes -subj /CN=mirror".split(),
@@ -170,24 +196,61 @@ class Images(ContainerTest):
         self.assertEqual("http://localhost/\n", done.stdout, done.stderr)
         self.assertIn(f"{self.address()} answers with status 200", done.stderr)
 
+    def run_in(self, namespace, image):
+        """Starts a pod, and returns its imageID."""
+        self.cluster.api.call("POST", namespace + "/pods", pod("app", app={"image": image}))
+        return until("their container", lambda: self.cluster.api.get(namespace + "/pods/app")["status"],
+                     lambda status: status["phase"] == "Running")["containerStatuses"][0]["imageID"]
+
+    def test_a_registry_cannot_claim_pushed_layers_by_their_digests(self):
+        theirs = self.tenant("victim")
+        secret = Image(busybox_layer(), *({"text": f"secret {each}"} for each in range(3)))
+        diff_ids, files = secret.config["rootfs"]["diff_ids"], {"oci-layout": '{"imageLayoutVersion": "1.0.0"}'}
+        forms = [("", bytes), ("", bytes), ("+gzip", gzip.compress), ("+zstd", as_zstd)]
+        layers = [add_blob(files, "layer.v1.tar" + media, encode(each)) for (media, encode), each in zip(forms, secret.layers)]
+        root = add_blob(files, "manifest.v1+json",
+                        {"schemaVersion": 2, "layers": layers, "config": add_blob(files, "config.v1+json", secret.config)})
+        pushed = self.push({**files, "index.json": json.dumps({"schemaVersion": 2, "manifests": [root]})},
+                           "-n", "victim", "--as", "theirs:1")
+        image_id = self.run_in(theirs, "theirs:1")
+
+        junk = [self.layout.store("layer.v1.tar", tar_of({"junk": str(each)})) for each in range(6)]
+        # A first layer that depends only on the namespace would give no protection.
+        unpacked = [digest_of(bytes(1024) + self.cluster.api.get(theirs)["metadata"]["uid"].encode()), *diff_ids]
+        chain_id = functools.reduce(lambda parent, each: digest_of(f"{parent} {each}".encode()), unpacked)
+        claims = {f"blob-{i}": ([layers[i]], [diff_ids[i]]) for i in (1, 2, 3)}
+        claims.update({"diff-ids": (junk[:5], unpacked), "chain-id": (junk[5:], [chain_id])})
+        for name, (claimed, ids) in claims.items():
+            config = json.dumps({**secret.config, "rootfs": {"type": "layers", "diff_ids": ids}}).encode()
+            manifest = {"schemaVersion": 2, "layers": claimed, "config": self.layout.store("config.v1+json", config)}
+            self.serve(name, json.dumps(manifest))
+            self.cluster.create(self.pod_of(name, name, restartPolicy="Never"))
+        for name in claims:
+            with self.subTest(name):
+                state = self.cluster.wait_container(
+                    name, lambda c: "terminated" in c["state"] or "Pull" in c["state"]["waiting"]["reason"])["state"]
+                self.assertIn("waiting", state, "the pull has succeeded")
+                self.assertIn("not found" if name.startswith("blob") else "wrong diff id", state["waiting"]["message"])
+        self.assertEqual(pushed.partition("@")[2], image_id)
+
+    def serve(self, name, manifest):
+        entry = self.layout.store("manifest.v1+json", manifest.encode())
+        self.layout.list_images({f"{name}:1": {**entry, "annotations": {images.NAME_ANNOTATION: f"{name}:1"}}})
+
     def test_a_tenant_cannot_get_the_pushed_image_of_another_one(self):
-        api, theirs = self.cluster.api, "/api/v1/namespaces/other"
-        api.call("POST", "/api/v1/namespaces", {"metadata": {"name": "other"}})
-        self.addCleanup(api.call, "DELETE", theirs)
+        api, theirs = self.cluster.api, self.tenant("other")
         secret = Image(busybox_layer(), {"text": "secret\n"})
         self.push(secret.docker_files("theirs:1"), "-n", "other")
-        until("their pod", lambda: api.call("POST", theirs + "/pods", pod("app", app={"image": "theirs:1"})))
-        image_id = until("their container", lambda: api.get(theirs + "/pods/app")["status"],
-                         lambda status: status["phase"] == "Running")["containerStatuses"][0]["imageID"]
-        names = self.cluster.on_node("ctr -n k8s.io images ls -q").split()
-        inner = next(name for name in names if api.get(theirs)["metadata"]["uid"] in name)
+        self.run_in(theirs, "theirs:1")
+        # Only root on the node knows this name, this manifest and this id.
+        uid = api.get(theirs)["metadata"]["uid"]
+        inner, _, digest = next(line.split()[:3] for line in self.cluster.on_node("ctr -n k8s.io images ls").splitlines() if uid in line)
+        manifest = self.cluster.on_node(f"ctr -n k8s.io content get {digest}")
+        image_id = json.loads(manifest)["config"]["digest"]
         for number, guess in enumerate(("theirs:1", image_id, image_id[7:15], inner)):
             self.cluster.create(pod(f"guess-{number}", None, {"image": guess, "imagePullPolicy": "Never"}))
             self.waiting(f"guess-{number}", "ErrImageNeverPull")
-        # A registry serves the manifest that containerd has made, whose blobs the node has.
-        row = next(line.split() for line in self.cluster.on_node("ctr -n k8s.io images ls").splitlines() if line.startswith(inner))
-        manifest = self.layout.store("manifest.v1+json", self.cluster.on_node(f"ctr -n k8s.io content get {row[2]}").encode())
-        self.layout.list_images({"stolen:1": {**manifest, "annotations": {images.NAME_ANNOTATION: "stolen:1"}}})
+        self.serve("stolen", manifest)
         api.call("POST", CONFIGS, {"metadata": {"name": "cluster"}, "spec": {"registries": [{"host": REGISTRY, "plainHTTP": True}]}})
         self.addCleanup(api.call, "DELETE", CONFIGS + "/cluster")
         self.cluster.create(self.pod_of("stolen", "stolen"))

@@ -5,6 +5,7 @@ from pathlib import Path
 
 from suite import ContainerTest, main
 import failover
+from harness.archives import Image, busybox_layer, digest_of, write_archive
 from harness.containers import PODS, pod
 from harness.waiting import until
 
@@ -27,6 +28,19 @@ class Nodes(ContainerTest):
     def wait_notes(self, *lines):
         notes = self.folder / "static-n1"
         until("the notes", lambda: notes.exists() and notes.read_text().splitlines(), lambda seen: seen == list(lines))
+
+    def test_a_damaged_pushed_layer_is_repaired_when_a_pod_needs_it(self):
+        cluster, image = self.cluster, Image(busybox_layer(), {"text": "intact"})
+        cluster.shoal("push", write_archive(cluster.folder / "app.tar", image.docker_files("app:1")))
+        owner = cluster.api.get("/api/v1/namespaces/kube-public")["metadata"]["uid"]
+        blobs = {node: Path(cluster.data_dir(node), "images", owner, digest_of(image.layers[1])[7:]) for node in cluster.nodes}
+        until("three copies", lambda: all(each.exists() for each in blobs.values()))
+        blobs["n2"].write_bytes(image.layers[1].replace(b"intact", b"broken"))
+        self.assertEqual("intact", cluster.output(pod("repaired", None, {"image": "app:1"}, nodeName="n2")))
+        self.assertEqual(image.layers[1], blobs["n2"].read_bytes())
+        events = cluster.api.get("/api/v1/namespaces/default/events?fieldSelector=involvedObject.name%3Drepaired")["items"]
+        self.assertEqual([], [each["message"] for each in events if "cannot load" in each["message"]])
+        cluster.delete_pods()
 
     def test_a_forged_mirror_pod_takes_no_room(self):
         forged = pod("forged", app={"resources": {"requests": {"cpu": "999"}}}, nodeName="n1")

@@ -215,7 +215,7 @@ bool read_image_config(std::string_view config) {
       oci::variants_of({oci::digest_of(manifest), manifest.size()}, [&](const oci::Blob& wanted) {
         return Result<std::string>(wanted == blob ? std::string(config) : manifest);
       });
-  return variants.ok() && !oci::owned_image("a", "b", variants->front(), {}).empty();
+  return variants.ok() && !oci::private_image("a", "b", variants->front(), {}).empty();
 }
 
 // The first line is the target of a request, and the rest is the spec of an HTTPRoute.

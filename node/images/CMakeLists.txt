@@ -1,5 +1,5 @@
 # Stores the images of `shoal push`, copies them between nodes, and hands them to the container runtime.
 shoal_module(node_images
-             LINKS image_rules oci node_sync apiserver http_client cluster_rules runtime shim_host options logging
+             LINKS image_rules oci node_sync apiserver http_client cluster_rules runtime shim_host options logging tls
              EXTERNAL fmt)
 shoal_subfolders()

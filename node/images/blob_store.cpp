@@ -51,7 +51,10 @@ Result<std::string> digest_of_file(const std::string& path) {
   ssize_t count = -1;
   while (file && (count = TEMP_FAILURE_RETRY(::read(file.get(), buffer.data(), buffer.size()))) > 0)
     digester.add({buffer.data(), size_t(count)});
-  if (count < 0) return Status(Code::internal, shim::with_errno("cannot read " + path));
+  // Only a failed read of an open file indicates a bad disk.
+  if (count < 0)
+    return Status(file ? Code::internal : Code::unavailable,
+                  shim::with_errno("cannot read " + path));
   return digester.finish();
 }
 
@@ -161,11 +164,12 @@ Result<std::string> BlobStore::read(const StoredBlob& stored, uint64_t offset,
   return bytes;
 }
 
-bool BlobStore::drop_if_damaged(const StoredBlob& stored) {
+bool BlobStore::drop_if_damaged(const StoredBlob& stored, bool has_other_copy) {
   if (!has(stored)) return false;
   const auto digest = digest_of_file(path(stored));
-  // A read error may pass, and this may be the only copy.
-  return digest.ok() && *digest != stored.blob.digest && unlink(path(stored).c_str()) == 0;
+  const bool damaged = digest.ok() ? *digest != stored.blob.digest
+                                   : has_other_copy && digest.status().code() == Code::internal;
+  return damaged && unlink(path(stored).c_str()) == 0;
 }
 
 std::shared_ptr<void> BlobStore::pin(std::vector<StoredBlob> blobs) {

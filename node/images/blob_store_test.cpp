@@ -85,6 +85,16 @@ TEST_F(Blobs, are_dropped_if_the_disk_has_damaged_them) {
   EXPECT_FALSE(store_.has(blob));
 }
 
+TEST_F(Blobs, are_dropped_after_a_read_error_only_if_another_node_has_them) {
+  const StoredBlob blob = put(std::string(size_t(getpagesize()), 'x'));
+  std::filesystem::remove(store_.path(blob));
+  // This file has the size of a page, and reading it fails.
+  std::filesystem::create_symlink("/sys/class/net/lo/speed", store_.path(blob));
+  EXPECT_FALSE(store_.drop_if_damaged(blob));
+  EXPECT_TRUE(store_.drop_if_damaged(blob, true));
+  EXPECT_FALSE(store_.has(blob));
+}
+
 TEST_F(Blobs, are_collected_unless_something_may_need_them) {
   const StoredBlob needed = put("1"), released = put("2"), uploaded = put("3"), in_use = put("4");
   auto pin = store_.pin({in_use});

@@ -4,9 +4,11 @@
 
 #include <future>
 
+#include "actors/net/tls/token.hpp"
 #include "node/images/rules/registries.hpp"
 #include "node/images/rules/versions.hpp"
 #include "schema/base/log/logging.hpp"
+#include "schema/base/sha256.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/oci/digest.hpp"
 
@@ -32,6 +34,11 @@ std::vector<StoredBlob> blobs_of(const objects::View& view, const images::Pushed
       blobs.push_back({owner->metadata.uid, {each.digest, uint64_t(each.size)}});
   return blobs;
 }
+
+ClusterImages::ClusterImages(ImagesSetup setup)
+    : setup_(std::move(setup)),
+      store_(setup_.folder, setup_.reserve),
+      secret_(tls::random_bytes(32)) {}
 
 void ClusterImages::close() {
   closed_ = true;
@@ -126,7 +133,7 @@ Result<oci::Variant> ClusterImages::own_variant(const images::PushedImage& image
     const StoredBlob stored{root->owner, blob};
     if (!std::ranges::count(blobs, stored))
       return Status(Code::not_found, "it lacks the blob " + blob.digest);
-    store_.drop_if_damaged(stored);
+    drop_damaged(image, {stored});
     if (const Status status = fetch(image, {stored}, enough); !status.ok())
       return Status(Code::unavailable, status.message());
     return store_.read(stored, 0, oci::document_bytes_max);
@@ -139,6 +146,20 @@ Result<oci::Variant> ClusterImages::own_variant(const images::PushedImage& image
                             oci::own_architecture()));
 }
 
+bool ClusterImages::drop_damaged(const images::PushedImage& image,
+                                 const std::vector<StoredBlob>& blobs) {
+  const auto sources = images::sources_of(image, setup_.node, nodes(setup_.view()));
+  const bool has_other_copy =
+      !sources.empty() && std::ranges::count(image.status.nodes, sources.front()) > 0;
+  bool dropped = false;
+  for (const StoredBlob& stored : blobs) {
+    if (!store_.drop_if_damaged(stored, has_other_copy)) continue;
+    log_warning("image_blob_damaged", {{"path", store_.path(stored)}});
+    dropped = true;
+  }
+  return dropped;
+}
+
 Status ClusterImages::load(const images::PushedImage& image, const runtime::LoadRequest& request) {
   const auto lock = in_use();
   const std::function<bool()> cancelled = [&] { return closed_ || request.cancelled(); };
@@ -147,21 +168,25 @@ Status ClusterImages::load(const images::PushedImage& image, const runtime::Load
   const auto pinned = store_.pin(blobs);
   SHOAL_ASSIGN(const oci::Variant variant, own_variant(image, blobs, cancelled));
   std::vector<StoredBlob> layers;
-  std::vector<std::string> paths;
   for (const oci::Blob& layer : variant.layers) {
     layers.push_back({blobs.front().owner, layer});
     if (!std::ranges::count(blobs, layers.back()))
       return {Code::invalid, "it lacks the blob " + layer.digest};
-    paths.push_back(store_.path(layers.back()));
   }
-  const auto loadable = oci::owned_image(request.name, blobs.front().owner, variant, paths);
+  const std::string secret = sha256_hex(blobs.front().owner + secret_);
+  const auto import = [&]() -> Status {
+    std::vector<oci::LayerFile> files;
+    for (const StoredBlob& layer : layers) {
+      SHOAL_ASSIGN(std::string magic, store_.read(layer, 0, oci::magic_bytes));
+      files.push_back({store_.path(layer), std::move(magic)});
+    }
+    return request.import(oci::private_image(request.name, secret, variant, files), cancelled);
+  };
   SHOAL_TRY(fetch(image, layers, cancelled));
-  const Status status = request.import(loadable, cancelled);
-  if (status.ok() || cancelled()) return status;
-  for (const StoredBlob& layer : layers)
-    if (store_.drop_if_damaged(layer))
-      log_warning("image_blob_damaged", {{"path", store_.path(layer)}});
-  return status;
+  const Status status = import();
+  if (status.ok() || cancelled() || !drop_damaged(image, layers)) return status;
+  SHOAL_TRY(fetch(image, layers, cancelled));
+  return import();
 }
 
 std::optional<runtime::PushedImage> ClusterImages::find_pushed(const std::string& namespace_,

@@ -34,8 +34,7 @@ std::vector<StoredBlob> blobs_of(const objects::View& view, const images::Pushed
 class ClusterImages final : public runtime::ImageSource,
                             public std::enable_shared_from_this<ClusterImages> {
  public:
-  explicit ClusterImages(ImagesSetup setup)
-      : setup_(std::move(setup)), store_(setup_.folder, setup_.reserve) {}
+  explicit ClusterImages(ImagesSetup setup);
 
   std::optional<runtime::PushedImage> find_pushed(const std::string& namespace_,
                                                   const oci::Name& name) override;
@@ -66,10 +65,12 @@ class ClusterImages final : public runtime::ImageSource,
   Result<oci::Variant> own_variant(const images::PushedImage& image,
                                    const std::vector<StoredBlob>& blobs,
                                    const std::function<bool()>& enough);
+  bool drop_damaged(const images::PushedImage& image, const std::vector<StoredBlob>& blobs);
   Status load(const images::PushedImage& image, const runtime::LoadRequest& request);
 
   const ImagesSetup setup_;
   BlobStore store_;
+  const std::string secret_;  // for oci::private_image(); exists only in this process
   std::shared_mutex users_;
   std::atomic<bool> closed_{false};
 };

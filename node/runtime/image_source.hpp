@@ -18,7 +18,7 @@ struct LoadRequest {
 };
 
 struct PushedImage {
-  std::string id;  // PATH:TAG; identifies the content and the namespace that owns it
+  std::string id;  // UID:HEX, the namespace that owns the image and the digits of its digest
   // Gets the files from other nodes if necessary, and calls `import`. Errors are for the user.
   std::function<Status(const LoadRequest&)> load;
 };

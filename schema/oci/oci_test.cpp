@@ -107,15 +107,31 @@ TEST_F(Variants, cost_bounded_work) {
   EXPECT_EQ(architectures(root), "the image has more than 64 manifests");
 }
 
-TEST(Loadable, shares_no_layers_between_owners) {
+TEST(Loadable, has_no_name_or_digest_that_is_known_without_the_secret) {
   const Variant variant{{}, {{some_digest, 7}}, "amd64", {some_digest}, {}};
-  const auto diff_ids = [&](const char* owner) {
-    const Loadable files = owned_image("name", owner, variant, {"/layer"});
-    return list_of(member_of(*json::parse(files.at(2).content), "rootfs"), "diff_ids");
-  };
-  ASSERT_EQ(diff_ids("a").size(), 2u);
-  EXPECT_NE(diff_ids("a")[0].text(), diff_ids("b")[0].text());
-  EXPECT_EQ(diff_ids("a")[1].text(), some_digest);
+  for (const char* magic : {"\x1f\x8b\x08\x01", "\x28\xb5\x2f\xfd", "\x5f\x2a\x4d\x18", "bin/"}) {
+    const Loadable a = private_image("name", "a", variant, {{"/layer", magic}});
+    const Loadable b = private_image("name", "b", variant, {{"/layer", magic}});
+    ASSERT_EQ(a.size(), 4u);
+    for (size_t i = 0; i < 3; ++i) {
+      EXPECT_NE(a[i].name, b[i].name);
+      EXPECT_NE(a[i].content, b[i].content);
+    }
+    EXPECT_EQ(a[1].in_blocks, std::string(magic) == "bin/");
+    const json::Array diff_ids =
+        list_of(member_of(*json::parse(a[2].content), "rootfs"), "diff_ids");
+    EXPECT_TRUE(diff_ids == (json::Array{digest_of(a[0].content), some_digest}));
+  }
+}
+
+TEST(Loadable, marks_only_the_last_block_of_a_layer) {
+  const TarFile even{"a", "", "/a", 2 * piece_bytes, true},
+      odd{"a", "", "/a", piece_bytes + 1, true};
+  EXPECT_EQ(piece_header(even, 0), std::string("\0\0\x10", 3));
+  EXPECT_EQ(piece_header(even, piece_bytes), std::string("\x01\0\x10", 3));
+  EXPECT_EQ(piece_header(odd, piece_bytes), std::string("\x09\0\0", 3));
+  EXPECT_EQ(even.size(), 2 * piece_bytes + 6);
+  EXPECT_EQ(odd.size(), piece_bytes + 7);
 }
 
 TEST(Loadable, has_sizes_from_8_gib_in_binary) {

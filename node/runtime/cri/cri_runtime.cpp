@@ -11,6 +11,8 @@ namespace {
 // SIGTERM delay nothing else. A call that waits costs a socket, but no thread.
 constexpr size_t queries_max = 8, changes_max = 16, pulls_max = 32, log_reads_max = 4;
 constexpr size_t stops_max = 512, execs_max = 256, loads_max = 8;
+// A tenant can make its pulls hang and its imports slow, so a namespace gets only some of the turns.
+constexpr size_t downloads_of_namespace_max = 4;
 
 // Whether the node can answer a request without a pull.
 bool settles(const ImageRequest& request, const Result<Image>& found) {
@@ -171,8 +173,17 @@ class CriDriver final : public Driver {
     const bool has_sandbox = co_await pods_.has_sandbox(request.pod_uid);
     if (!has_sandbox) co_return Status(Code::unavailable, "the pod has no sandbox");
     pulling.answer(Done{});
-    if (pushed) co_return co_await loads_.run(pushed->id, images_.load(*pushed));
-    co_return co_await pulls_.run(request.image, pull(request));
+    const std::shared_ptr<Turns> share = downloads_of(request.pod_namespace);
+    if (pushed)
+      co_return co_await share->run(pushed->id, loads_.run(pushed->id, images_.load(*pushed)));
+    co_return co_await share->run(request.image, pulls_.run(request.image, pull(request)));
+  }
+
+  std::shared_ptr<Turns> downloads_of(const std::string& namespace_) {
+    std::erase_if(downloads_, [](const auto& each) { return each.second.use_count() == 1; });
+    auto& turns = downloads_[namespace_];
+    if (!turns) turns = std::make_shared<Turns>(loop_, downloads_of_namespace_max);
+    return turns;
   }
 
   Task<Result<Image>> pull(ImageRequest request) {
@@ -201,6 +212,7 @@ class CriDriver final : public Driver {
   Turns queries_{loop_, queries_max}, changes_{loop_, changes_max}, pulls_{loop_, pulls_max};
   Turns stops_{loop_, stops_max}, execs_{loop_, execs_max}, log_reads_{loop_, log_reads_max};
   Turns loads_{loop_, loads_max}, sandbox_image_{loop_, 1};
+  std::map<std::string, std::shared_ptr<Turns>> downloads_;  // by namespace
   bool has_sandbox_image_ = false;
   std::map<Uid, TaskGroup> image_tasks_;  // the removal of a pod's sandbox cancels them
   TaskGroup calls_{loop_};

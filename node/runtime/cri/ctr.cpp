@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <spawn.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
@@ -16,6 +15,7 @@
 
 #include "node/runtime/cri/pod_files.hpp"
 #include "node/runtime/host/files.hpp"
+#include "node/spawn/spawn.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/sha256.hpp"
 #include "schema/base/text.hpp"
@@ -31,7 +31,7 @@ Status ctr_error(const std::string& what) {
   return {Code::internal, shim::with_errno(what)};
 }
 
-// Its destructor kills the process.
+// CtrProcess runs one ctr command. The destructor kills the process if it is still running.
 class CtrProcess {
  public:
   explicit CtrProcess(const CtrCall& call)
@@ -45,33 +45,18 @@ class CtrProcess {
   // Runs `ctr images VERB WORDS`.
   Status start(const std::string& verb, const std::vector<std::string>& words, int input) {
     if (!errors_) return ctr_error("cannot run ctr");
-    // Its own limit ends a ctr that outlives this process.
+    // ctr gets its own timeout, so that it also ends if shoald dies.
     const std::string limit = "--timeout=" + std::to_string(call_.timeout / 1s + 1) + "s";
     std::vector<std::string> all = {
         "ctr", "--address=" + call_.socket, "--namespace=k8s.io", limit, "images", verb};
     if (!call_.snapshotter.empty()) all.push_back("--snapshotter=" + call_.snapshotter);
     all.insert(all.end(), words.begin(), words.end());
-    std::vector<char*> arguments;
-    for (std::string& word : all) arguments.push_back(word.data());
-    arguments.push_back(nullptr);
-    posix_spawn_file_actions_t files;
-    posix_spawn_file_actions_init(&files);
-    posix_spawn_file_actions_adddup2(&files, input, STDIN_FILENO);
-    posix_spawn_file_actions_adddup2(&files, errors_.get(), STDERR_FILENO);
-    posix_spawn_file_actions_addopen(&files, STDOUT_FILENO, "/dev/null", O_WRONLY, 0);
-    posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);
-    posix_spawnattr_t attributes;
-    posix_spawnattr_init(&attributes);
-    sigset_t none;
-    sigemptyset(&none);
-    posix_spawnattr_setsigmask(&attributes, &none);
-    posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK);
-    errno = posix_spawnp(&pid_, "ctr", &files, &attributes, arguments.data(), environ);
-    const Status status = errno ? ctr_error("cannot run ctr, a program of containerd") : Status();
-    posix_spawnattr_destroy(&attributes);
-    posix_spawn_file_actions_destroy(&files);
-    if (!status.ok()) pid_ = 0;
-    return status;
+    const auto pid =
+        node::spawn_program({.command = all, .files = {input, node::null_device, errors_.get()}});
+    if (!pid.ok())
+      return {Code::internal, "cannot run ctr, a program of containerd: " + pid.status().message()};
+    pid_ = *pid;
+    return {};
   }
 
   // Returns success if ctr has stopped reading; finish() then reports why.
@@ -116,15 +101,18 @@ class CtrProcess {
 };
 
 Status send_content(const CtrProcess& ctr, int socket, const oci::TarFile& file) {
-  if (file.path.empty()) return ctr.send(socket, file.content);
+  SHOAL_TRY(ctr.send(socket, file.content));
+  if (file.path.empty()) return {};
   const shim::Fd source(open(file.path.c_str(), O_RDONLY | O_CLOEXEC));
-  std::string buffer(256 << 10, '\0');
-  for (uint64_t left = file.size; left > 0;) {
-    const ssize_t count =
-        read(source.get(), buffer.data(), std::min<uint64_t>(buffer.size(), left));
-    if (count <= 0) return ctr_error("cannot read " + file.path);
-    SHOAL_TRY(ctr.send(socket, {buffer.data(), size_t(count)}));
-    left -= uint64_t(count);
+  if (!source) return ctr_error("cannot read " + file.path);
+  std::string piece;
+  for (uint64_t offset = 0; offset < file.path_bytes; offset += piece.size()) {
+    piece.resize(std::min<uint64_t>(oci::piece_bytes, file.path_bytes - offset));
+    errno = EIO;  // for a short read
+    if (read(source.get(), piece.data(), piece.size()) != ssize_t(piece.size()))
+      return ctr_error("cannot read " + file.path);
+    SHOAL_TRY(ctr.send(socket, oci::piece_header(file, offset)));
+    SHOAL_TRY(ctr.send(socket, piece));
   }
   return {};
 }
@@ -138,7 +126,8 @@ struct Terminal {
 Result<Terminal> terminal_with(std::string password) {
   if (password.size() > password_bytes_max)
     return Status(Code::invalid, "the password of the registry is longer than 4,000 bytes");
-  // Some registries take a JSON document as the password, in which these are only white space.
+  // A line break would end the password. Some registries take a JSON document as the password, and
+  // JSON treats line breaks like spaces.
   std::ranges::replace_if(
       password, [](char c) { return c == '\n' || c == '\r'; }, ' ');
   password += '\n';
@@ -179,7 +168,7 @@ Status ctr_import(const CtrCall& call, const oci::Loadable& image) {
 
 Status ctr_pull(const CtrCall& call, const std::string& name, const RegistryFiles& files,
                 const std::string& folder, const RegistryLogin& login) {
-  // Each content has a folder of its own, so a change cannot disturb a pull in progress.
+  // Each version of the settings has its own folder, so a change cannot disturb a pull in progress.
   const std::string hosts = folder + "/" + sha256_hex(files.hosts + files.ca).substr(0, 16);
   {
     static std::mutex writing;  // the temporary file has a fixed name

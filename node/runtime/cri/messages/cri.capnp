@@ -343,6 +343,7 @@ struct ContainerDetails {
   annotations @9 :List(Api.Entry(Text)) $Api.proto(13);
   logPath @10 :Text $Api.proto(15);
   resources @11 :ResourcesInEffect $Api.proto(16) $Api.always;
+  image @12 :ImageSpec $Api.proto(8) $Api.always;  # The first tag of its image, if that has one.
 }
 
 struct ResourcesInEffect {

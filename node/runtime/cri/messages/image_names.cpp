@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "schema/base/text.hpp"
+#include "schema/oci/digest.hpp"
 #include "schema/oci/name.hpp"
 
 namespace shoal::runtime::cri {
@@ -12,6 +13,11 @@ bool is_hidden(const StoredImage& found, std::string_view asked) {
   if (found.tags.empty() && found.digests.empty()) return asked != found.image.id;
   return std::ranges::any_of(found.tags,
                              [](const auto& tag) { return tag.starts_with(pushed_registry); });
+}
+
+std::string public_digest(std::string_view tag, const std::string& id_or_digest) {
+  if (!tag.starts_with(pushed_registry)) return id_or_digest;
+  return std::string(oci::digest_prefix).append(tag.substr(tag.rfind(':') + 1));
 }
 
 bool is_stock_sandbox_image(std::string_view text) {

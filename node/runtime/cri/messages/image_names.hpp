@@ -17,6 +17,10 @@ inline std::string pushed_name(const std::string& id) {
 // runtime also takes a name for the beginning of an id, so a few guesses find any image.
 bool is_hidden(const StoredImage& found, std::string_view asked);
 
+// Returns the imageID for the status of a container whose image has this tag. The id of a pushed
+// image stays on the node, because a registry could name it; users see the digest of their push.
+std::string public_digest(std::string_view tag, const std::string& id_or_digest);
+
 // Whether this is a sandbox image of the Kubernetes project, which shoal-pause can replace.
 bool is_stock_sandbox_image(std::string_view name);
 

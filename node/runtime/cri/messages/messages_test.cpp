@@ -151,6 +151,18 @@ TEST(CriImages, that_were_pushed_are_hidden_from_names_and_ids) {
   EXPECT_FALSE(is_hidden(unnamed, "sha256:ab"));
 }
 
+TEST(CriImages, that_were_pushed_keep_their_id_on_the_node) {
+  v1::ContainerStatusResponse container;
+  container.status.imageRef = "sha256:ab";
+  EXPECT_EQ(read_container(container).status.image_digest, "sha256:ab");
+  container.status.image.image = pushed_name("uid:12");
+  EXPECT_EQ(read_container(container).status.image_digest, "sha256:12");
+  v1::ImageStatusResponse found;
+  found.image.id = "sha256:ab";
+  found.image.tags = {pushed_name("uid:12")};
+  EXPECT_EQ(read_image(found)->image.digest, "sha256:12");
+}
+
 TEST(CriImages, of_sandboxes_are_replaced_unless_an_administrator_has_chosen_them) {
   EXPECT_TRUE(is_stock_sandbox_image("images.k8s.example/pause:3.6"));
   EXPECT_FALSE(is_stock_sandbox_image("r.example/pause:3.6"));

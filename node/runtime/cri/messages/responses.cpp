@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "node/runtime/cri/messages/image_names.hpp"
 #include "node/runtime/cri/messages/requests.hpp"
 #include "schema/base/json/parse.hpp"
 
@@ -48,6 +49,7 @@ StoredImage stored_image(const v1::ImageDetails& details) {
   Image& image = stored.image;
   image.id = details.id;
   image.digest = stored.digests.empty() ? image.id : stored.digests.front();
+  for (const std::string& tag : stored.tags) image.digest = public_digest(tag, image.digest);
   image.bytes = uint64_t(details.bytes);
   image.user = details.userName.empty() ? std::to_string(details.uid.value) : details.userName;
   return stored;
@@ -97,7 +99,7 @@ Container read_container(const v1::ContainerStatusResponse& response) {
   status.name = details.metadata.name;
   status.attempt = uint32_t(details.metadata.attempt);
   status.started = time_at(details.started);
-  status.image_digest = details.imageRef;
+  status.image_digest = public_digest(details.image.image, details.imageRef);
   status.image = value_at(details.annotations, image_annotation);
   status.log_path = details.logPath;
   if (const auto& limits = details.resources.onLinux; limits && *limits != v1::LinuxResources())
