@@ -78,7 +78,9 @@ class RuleReader {
         rule = {.matches = std::move(rule.matches),
                 .access = rule.access,
                 .namespace_ = rule.namespace_,
-                .object = rule.object};
+                .object = rule.object,
+                .kind = rule.kind,
+                .uid = rule.uid};
     }
     return route;
   }
@@ -91,6 +93,8 @@ class RuleReader {
     rule.matches = {std::move(match)};
     rule.namespace_ = ingress_.metadata.namespace_;
     rule.object = ingress_.metadata.namespace_ + "/" + ingress_.metadata.name;
+    rule.kind = "Ingress";
+    rule.uid = ingress_.metadata.uid;
     return rule;
   }
 

@@ -92,6 +92,8 @@ struct Rule {
   // From annotations of an Ingress. Nothing: Table::redirects_to_https() decides for the host.
   std::optional<bool> redirects_to_https;
   std::string namespace_, object;  // of the Ingress or route; `object` is namespace/name
+  std::string_view kind;           // of that object
+  std::string uid;
 };
 
 using Route = std::vector<Rule>;

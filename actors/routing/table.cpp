@@ -34,7 +34,11 @@ void Table::add(const objects::View& view, const RouteKind& kind, const Resource
   const auto read = std::make_shared<HttpRoute>(
       read_http_route(view, spec, object.metadata.namespace_, patterns_, kind));
   const std::string id = object.metadata.namespace_ + "/" + object.metadata.name;
-  for (auto& rule : read->rules) rule.object = id;
+  for (auto& rule : read->rules) {
+    rule.object = id;
+    rule.kind = kind.name;
+    rule.uid = object.metadata.uid;
+  }
   by_id_[{kind.name, id}] = read;
   const std::shared_ptr<const Route> route(read, &read->rules);
   std::set<const Listener*> seen;
@@ -57,36 +61,46 @@ Table::Found Table::find(const Request& request) const {
   return {};
 }
 
-std::vector<Table::Found> Table::candidates(ListenerPort port, const std::string& name) const {
-  const auto entries = hosts_->covering(name);
+const Hosts::Entry* Table::serving_entry(ListenerPort port, const std::string& name) const {
+  for (const auto* entry : hosts_->covering(name))
+    if (entry->second.listeners.contains(port) ||
+        (port.is_standard() && ingresses_.by_host.contains(entry->first)))
+      return entry;
+  return nullptr;
+}
+
+std::vector<Table::Found> Table::candidates(ListenerPort port, const std::string& name,
+                                            size_t count_max) const {
+  const auto* entry = serving_entry(port, name);
+  if (!entry) return {};
+  const std::string owner = hosts_->owner_of(name);
   std::vector<Found> all;
   const auto add = [&](const Routes& routes) {
-    const auto& owner = entries[0]->second.namespace_;
-    for (const auto& [namespace_, route] : routes)
+    for (const auto& [namespace_, route] : routes) {
       // A host must not lead to another namespace, which would get its cookies.
-      if (owner.empty() || namespace_ == owner)
-        for (const auto& rule : *route)
-          for (const auto& match : rule.matches) all.push_back({&rule, &match});
+      if (!owner.empty() && namespace_ != owner) continue;
+      for (const auto& rule : *route)
+        for (const auto& match : rule.matches) {
+          if (all.size() > count_max) return;
+          all.push_back({&rule, &match});
+        }
+    }
   };
   auto patterns = patterns_of(name);
   patterns.erase(std::ranges::unique(patterns).begin(), patterns.end());
-  for (const auto* entry : entries) {
-    const auto& key = entry->first;
-    const bool listens = entry->second.listeners.contains(port);
-    const auto ingresses = ingresses_.by_host.find(key);
-    const bool has_ingress = port.is_standard() && ingresses != ingresses_.by_host.end();
-    if (!listens && !has_ingress) continue;
-    // Routes with a more specific host name come first, whatever their paths are.
-    for (const auto& pattern : patterns) {
-      const auto start = std::ssize(all);
-      if (const auto found = routes_.find({port, key, pattern}); listens && found != routes_.end())
-        add(found->second);
-      if (has_ingress && pattern == key && (!key.starts_with('*') || key == wildcard_of(name)))
-        add(ingresses->second);
-      std::stable_sort(all.begin() + start, all.end(),
-                       [](const Found& a, const Found& b) { return a.match->precedes(*b.match); });
-    }
-    break;
+  const auto& key = entry->first;
+  const bool listens = entry->second.listeners.contains(port);
+  const auto ingresses = ingresses_.by_host.find(key);
+  const bool has_ingress = port.is_standard() && ingresses != ingresses_.by_host.end();
+  // Routes with a more specific host name come first, whatever their paths are.
+  for (const auto& pattern : patterns) {
+    const auto start = std::ssize(all);
+    if (const auto found = routes_.find({port, key, pattern}); listens && found != routes_.end())
+      add(found->second);
+    if (has_ingress && pattern == key && (!key.starts_with('*') || key == wildcard_of(name)))
+      add(ingresses->second);
+    std::stable_sort(all.begin() + start, all.end(),
+                     [](const Found& a, const Found& b) { return a.match->precedes(*b.match); });
   }
   return all;
 }

@@ -19,8 +19,12 @@ class Table {
     const Match* match = nullptr;
   };
   Found find(const Request& request) const;
-  // Returns the matches that apply to a host. The first one that accepts a request wins.
-  std::vector<Found> candidates(ListenerPort port, const std::string& host) const;
+  // Returns the matches that apply to a host. The first one that accepts a request wins. If there
+  // are more than `count_max`, it returns an arbitrary selection of count_max + 1.
+  std::vector<Found> candidates(ListenerPort port, const std::string& host,
+                                size_t count_max = SIZE_MAX) const;
+  // Returns the entry whose listeners and Ingresses provide these matches, or null.
+  const Hosts::Entry* serving_entry(ListenerPort port, const std::string& host) const;
   // Returns one host for each set of hosts that the table treats alike: every name, "*.a.b" for
   // other names with one label before ".a.b", "*.*.a.b" for those with more, and "" for the rest.
   std::set<std::string> distinct_hosts() const;

@@ -102,6 +102,18 @@ class Annotations(ingress_test.WithBackend):
         self.annotate("closed", auth_url=None)
         self.expect(200, host, path="/private")
 
+    def test_a_namespace_with_too_many_rules_gets_an_event(self):
+        api, backend = self.cluster.api, {"service": {"name": "web", "port": {"number": 80}}}
+        api.call("POST", "/api/v1/namespaces", {"metadata": {"name": "large"}})
+        self.addCleanup(api.call, "DELETE", "/api/v1/namespaces/large")
+        paths = [{"path": f"/{i}", "pathType": "Prefix", "backend": backend} for i in range(4001)]
+        uid = api.call("POST", "/apis/networking.k8s.io/v1/namespaces/large/ingresses",
+                       {"metadata": {"name": "many", "annotations": nginx({"use_regex": "true"})},
+                        "spec": {"rules": [{"host": "many.example", "http": {"paths": paths}}]}})["metadata"]["uid"]
+        event = until("the Event", lambda: api.get("/api/v1/namespaces/large/events?fieldSelector=reason%3DRouteClosed")["items"])[0]
+        self.assertEqual(("Ingress", uid), (event["involvedObject"]["kind"], event["involvedObject"]["uid"]))
+        self.assertIn("too many rules", event["message"])
+
     def test_limits(self):
         busy, slow = self.ingress("busy", limit_connections="1"), self.ingress("slow", limit_rpm="1")
         self.expect(200, slow)

@@ -138,9 +138,12 @@ haproxy::Config Haproxy::render(const objects::View& view, const Wanted& wanted,
 }
 
 Status Haproxy::reload_if_needed(const objects::View& view, const Wanted& wanted) {
-  const auto config = render(view, wanted, {});
+  auto config = render(view, wanted, {});
   used_services_.insert(config.services.begin(), config.services.end());
-  if (!must_reload_ && installed_->version == version_of(config, wanted)) return {};
+  if (!must_reload_ && installed_->version == version_of(config, wanted)) {
+    if (refused_.empty()) note_closed(config);
+    return {};
+  }
   auto refused_before = std::exchange(refused_, {});
   Status status = start(config, wanted, version_of(config, wanted));
   if (status.code() == Code::invalid) {
@@ -157,13 +160,20 @@ Status Haproxy::reload_if_needed(const objects::View& view, const Wanted& wanted
     return status;
   }
   used_services_ = config.services;
-  for (const auto& name : config.over_limit)
-    if (!over_limit_.contains(name))
-      log_error("ingress_routes_closed",
-                {{"namespace", name}, {"reason", "it has too many rules"}});
-  over_limit_ = config.over_limit;
-  measures_.closed_namespaces.set(int64_t(refused_.size() + over_limit_.size()));
+  if (!refused_.empty()) config = render(view, wanted, refused_);
+  note_closed(config);
   return {};
+}
+
+void Haproxy::note_closed(const haproxy::Config& config) {
+  closed_ = config.closed;
+  const Namespaces before = std::exchange(over_limit_, {});
+  for (const auto& object : closed_)
+    if (!object.refused && over_limit_.insert(object.namespace_).second &&
+        !before.contains(object.namespace_))
+      log_error("ingress_routes_closed",
+                {{"namespace", object.namespace_}, {"reason", "it has too many rules"}});
+  measures_.closed_namespaces.set(int64_t(refused_.size() + over_limit_.size()));
 }
 
 Result<Haproxy::Installed> Haproxy::write_files(const haproxy::Config& config, const Wanted& wanted,

@@ -46,6 +46,7 @@ class Haproxy {
   bool waits() const { return may_differ_ || must_reload_; }
   // Kills a process that has not answered three calls in a row. Call this every few seconds.
   void check_health();
+  const std::set<haproxy::ClosedObject>& closed_objects() const { return closed_; }
   uid_t user_id() const { return child_->user_id(); }
 
  private:
@@ -61,6 +62,7 @@ class Haproxy {
   bool change_at_runtime(const Wanted& wanted);
   bool send_all(const std::vector<std::string>& commands);
   Status reload_if_needed(const objects::View& view, const Wanted& wanted);
+  void note_closed(const haproxy::Config& config);
   std::string version_of(const haproxy::Config& config, const Wanted& wanted) const;
   haproxy::Config render(const objects::View& view, const Wanted& wanted,
                          const Namespaces& closed) const;
@@ -78,6 +80,7 @@ class Haproxy {
   std::optional<Installed> installed_;
   std::set<std::string> used_services_, changed_services_;
   Namespaces refused_, over_limit_;
+  std::set<haproxy::ClosedObject> closed_;
   bool may_differ_ = true, must_reload_ = true, certificates_changed_ = false;
   MonoTime next_reload_{};
   int unanswered_ = 0;

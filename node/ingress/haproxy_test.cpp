@@ -98,6 +98,8 @@ class RealHaproxy : public ::testing::Test {
   Fd send_request(const std::string& host, const std::string& target,
                   const std::string& headers = "", const std::string& method = "GET") {
     Fd link(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+    const sockaddr_in from{AF_INET, 0, {htonl(client_)}};
+    EXPECT_EQ(bind(link.get(), reinterpret_cast<const sockaddr*>(&from), sizeof from), 0);
     const sockaddr_in to{AF_INET, htons(setup_.addresses[{}].port), {htonl(INADDR_LOOPBACK)}};
     EXPECT_EQ(connect(link.get(), reinterpret_cast<const sockaddr*>(&to), sizeof to), 0);
     const auto request = fmt::format("{} {} HTTP/1.1\r\nhost: {}\r\nconnection: close\r\n{}\r\n",
@@ -129,6 +131,7 @@ class RealHaproxy : public ::testing::Test {
   uint64_t reloads() { return IngressMeasures(registry_).reloads.value(); }
 
   controllers::testing::Stage stage_{std::span<const controllers::ControllerRow>()};
+  uint32_t client_ = INADDR_LOOPBACK;  // the source address of requests
   metrics::Registry registry_;
   HaproxySetup setup_{.data_dir = "/tmp/shoal-haproxy-test-" + std::to_string(getpid()),
                       .metrics = &registry_};
@@ -210,7 +213,13 @@ TEST_F(RealHaproxy, changes_endpoints_and_challenges_without_a_reload) {
   EXPECT_EQ(reloads(), 1u);
   std::vector<Address> many;
   for (int i = 0; i < 8; ++i) many.push_back(servers_.emplace_back("new").address);
-  EXPECT_EQ(set_endpoints(many), "new GET /");
+  // The previous process accepts connections until it has handled its signal.
+  std::string outcome = set_endpoints(many);
+  for (int i = 0; i < 3000 && outcome != "new GET /"; ++i) {
+    std::this_thread::sleep_for(10ms);
+    outcome = outcome_of(ask("other.test", "/"));
+  }
+  EXPECT_EQ(outcome, "new GET /");
   EXPECT_EQ(reloads(), 2u);
 }
 
@@ -224,6 +233,9 @@ TEST_F(RealHaproxy, closes_only_the_namespace_that_it_refuses) {
   EXPECT_EQ(outcome_of(ask("other.test", "/a")), "503");
   EXPECT_EQ(outcome_of(ask("a.ingress.test", "/a")), "default/one GET /a");
   EXPECT_EQ(IngressMeasures(registry_).closed_namespaces.value(), 1);
+  ASSERT_EQ(proxy_->closed_objects().size(), 1u);
+  const auto& closed = *proxy_->closed_objects().begin();
+  EXPECT_TRUE(closed.refused && closed.namespace_ == "other" && closed.name == "web");
 }
 
 TEST_F(RealHaproxy, leaves_room_for_others_beside_a_backend_that_hangs) {
@@ -253,12 +265,24 @@ TEST_F(RealHaproxy, limits_the_password_hashes_of_a_namespace_but_not_its_known_
   std::set<std::string> outcomes;
   for (int round = 0; round < 20 && !outcomes.contains("503"); ++round) {
     std::vector<Fd> guesses;
-    for (int i = 0; i < 50; ++i)
+    for (int i = 0; i < 50; ++i, ++client_)  // new addresses have no limit of their own yet
       guesses.push_back(send_request("locked.test", "/", "authorization: Basic " + wrong + "\r\n"));
     for (const auto& link : guesses) outcomes.insert(outcome_of(receive_until(link, "")));
   }
   EXPECT_EQ(outcomes, (std::set<std::string>{"401", "503"}));
   EXPECT_EQ(log_in("locked.test", right), "default/one GET /");
+}
+
+TEST_F(RealHaproxy, lets_a_new_client_log_in_while_others_guess_passwords) {
+  ASSERT_EQ(stage_.run("given\n" + read_file("testdata/passwords.yaml")), "");
+  ASSERT_NO_FATAL_FAILURE(update());
+  const auto log_in = [&](uint32_t client, const std::string& credentials) {
+    client_ = INADDR_LOOPBACK + client;
+    return outcome_of(ask("locked.test", "/", "authorization: Basic " + credentials + "\r\n"));
+  };
+  for (uint32_t guess = 0; guess < 200; ++guess)
+    EXPECT_NE(log_in(1 + guess % 20, "YTpj"), "default/one GET /");
+  EXPECT_EQ(log_in(99, "YTpi"), "default/one GET /");
 }
 
 TEST_F(RealHaproxy, has_an_access_log_of_bounded_size) {

@@ -1,6 +1,7 @@
 #include "node/ingress/ingress_sync.hpp"
 
 #include "actors/cluster/rules/dead_node.hpp"
+#include "actors/routing/serving_nodes.hpp"
 #include "actors/runtime/services/skewed_clock.hpp"
 #include "node/ingress/acme/certificates.hpp"
 #include "node/ingress/acme/order.hpp"
@@ -19,6 +20,9 @@ namespace {
 constexpr std::string_view nodes_prefix = "/nodes/";
 // Renews issued certificates, and notices an upgrade of HAProxy.
 constexpr Duration refresh_every = std::chrono::minutes(1);
+// Events expire, so the node repeats those about closed routes.
+constexpr Duration report_again_after = std::chrono::minutes(10);
+constexpr size_t reports_per_namespace_max = 16;
 
 std::string acme_thumbprint(const objects::View& view) {
   const auto key = acme::read_account_key(view);
@@ -28,6 +32,32 @@ std::string acme_thumbprint(const objects::View& view) {
 
 Revision last_change_of(const objects::View& view, std::string_view prefix) {
   return view.snapshot().last_change(store::Resources::place_of(prefix));
+}
+
+// All serving nodes close the same routes, so only the first one that is ready reports them.
+bool reports_closed_routes(const objects::View& view, const std::string& node) {
+  std::string first;
+  view.each(objects::View::kind_of<core::Node>(), "", [&](const objects::BoxPtr& box) {
+    if (!routing::serving_address(box).value_or("").empty())
+      first = box->as<core::Node>().metadata.name;
+    return first.empty();
+  });
+  return first.empty() || first == node;
+}
+
+controllers::About about_closed(const haproxy::ClosedObject& object) {
+  return {object.kind == "Ingress" ? "networking.k8s.io/v1" : "gateway.networking.k8s.io/v1",
+          object.kind, object.namespace_, object.name, object.uid};
+}
+
+objects::Report why_closed(const haproxy::ClosedObject& object) {
+  return {true, "RouteClosed",
+          object.refused
+              ? "All requests get status 503, because HAProxy has refused a route or a certificate "
+                "of this namespace. Undo the last change, or ask an administrator for the log "
+                "event ingress_routes_closed"
+              : "Some requests get status 503, because the namespace or the listener has too many "
+                "rules. Remove hosts, paths or backends, or move some to another namespace"};
 }
 
 class IngressSync final : public node::Sync {
@@ -48,6 +78,7 @@ class IngressSync final : public node::Sync {
     if (verify) proxy_->check_health();
     const Status updated = proxy_->update(view, wanted_);
     in_progress_ = updated.ok() && proxy_->waits();
+    report_closed_routes(view);
     // The cluster knows only that shoald is silent there. The pods may still answer.
     if (const size_t count = end_connections_to_silent(suspects, proxy_->user_id()))
       log_info("ingress_connections_ended", {{"count", count}});
@@ -62,6 +93,20 @@ class IngressSync final : public node::Sync {
 
  private:
   WallTime now() const { return true_clock_of(*setup_.clock).wall(); }
+
+  void report_closed_routes(const objects::View& view) {
+    if (const MonoTime time = setup_.clock->mono(); time >= next_report_) {
+      next_report_ = time + report_again_after;
+      reported_.clear();
+    }
+    if (reported_ == proxy_->closed_objects()) return;
+    const auto before = std::exchange(reported_, proxy_->closed_objects());
+    if (!reports_closed_routes(view, setup_.node.name)) return;
+    std::map<std::string, size_t> counts;
+    for (const auto& object : reported_)
+      if (!before.contains(object) && ++counts[object.namespace_] <= reports_per_namespace_max)
+        writer_.report(view, about_closed(object), why_closed(object));
+  }
 
   void read_routes(const objects::View& view) {
     const auto table = routing::Table::of(view);
@@ -130,6 +175,8 @@ class IngressSync final : public node::Sync {
   HostCertificates certificates_;
   Haproxy::Wanted wanted_;
   std::unique_ptr<Haproxy> proxy_;
+  std::set<haproxy::ClosedObject> reported_;
+  MonoTime next_report_{};
   bool in_progress_ = false;
 };
 

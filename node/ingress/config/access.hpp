@@ -8,7 +8,8 @@ namespace shoal::haproxy {
 struct AccessConfig {
   // The first lines of the rule's backends, each indented by two spaces. They may use the variables
   // txn.host and txn.path (decoded). Several backends can have the same lines. The counter sc1
-  // already tracks the namespace; the lines use sc0 for the client and sc2 for the table `logins`.
+  // already tracks the namespace; the lines use sc0 for the client and sc2 for the table `logins`
+  // or `guessers`.
   std::string rules;
   // Whole sections, such as stick tables. Equal texts are written once.
   std::vector<std::string> sections;

@@ -100,6 +100,11 @@ const ServicePort* find_port(const Services& services, const routing::Backend& b
   return nullptr;
 }
 
+ClosedObject closed_object(const routing::Rule& rule, bool refused) {
+  return {rule.namespace_, rule.object.substr(rule.object.find('/') + 1), std::string(rule.kind),
+          rule.uid, refused};
+}
+
 }  // namespace
 
 const std::vector<WeightedAction>& Actions::of(const routing::Rule& rule,
@@ -111,14 +116,13 @@ const std::vector<WeightedAction>& Actions::of(const routing::Rule& rule,
 
 std::vector<WeightedAction> Actions::render(const routing::Rule& rule,
                                             const routing::Match& match) {
-  if (usage_[rule.namespace_].bytes > bytes_per_namespace_max)
-    return {{over_limit(rule.namespace_)}};
+  if (usage_[rule.namespace_].bytes > bytes_per_namespace_max) return {{over_limit(rule)}};
   const auto of_rule = [&](Action action) {
     action.namespace_ = rule.namespace_;
     action.lines = set_text("route", rule.object) + share_lines(rule.namespace_, requests_max_) +
                    access_lines(rule) + action.lines +
                    header_lines("http-after-response", rule.response);
-    return add(std::move(action));
+    return add(std::move(action), &rule);
   };
   if (rule.url.redirect_status != 0) return {{of_rule({.lines = redirect_lines(rule.url, match)})}};
   std::vector<WeightedAction> all;
@@ -167,14 +171,14 @@ Action Actions::forwarding(const routing::Rule& rule, const routing::Match& matc
   return action;
 }
 
-std::string Actions::add(Action action) {
+std::string Actions::add(Action action, const routing::Rule* rule) {
   const std::string name = short_hash(action.lines + action.server_options);
   if (config_.actions.contains(name)) return name;
-  if (!action.namespace_.empty()) {
+  if (rule) {
     auto& usage = usage_[action.namespace_];
     usage.bytes += action.lines.size();
     if (++usage.actions > actions_per_namespace_max || usage.bytes > bytes_per_namespace_max)
-      return over_limit(action.namespace_);
+      return over_limit(*rule);
   }
   config_.actions.emplace(name, std::move(action));
   return name;
@@ -189,9 +193,14 @@ std::string Actions::redirect_to_https(uint16_t port) {
       {.lines = redirect_lines({.redirect_status = 308, .scheme = "https", .port = port}, {})});
 }
 
-std::string Actions::over_limit(const std::string& namespace_) {
-  config_.over_limit.insert(namespace_);
+std::string Actions::over_limit(const routing::Rule& rule) {
+  config_.closed.insert(closed_object(rule, false));
   return refusal(503, "The namespace of this route has too many rules");
+}
+
+std::string Actions::refused(const routing::Rule& rule) {
+  config_.closed.insert(closed_object(rule, true));
+  return refusal(503, "HAProxy has refused the routes of this namespace");
 }
 
 }  // namespace shoal::haproxy

@@ -23,8 +23,9 @@ class Actions {
   // These two belong to no rule.
   std::string refusal(int status, std::string_view reason);
   std::string redirect_to_https(uint16_t port);
-  // For a rule that is beyond the limits of its namespace.
-  std::string over_limit(const std::string& namespace_);
+  // These two replace the actions of a rule, and add its object to Config::closed.
+  std::string over_limit(const routing::Rule& rule);
+  std::string refused(const routing::Rule& rule);
 
   const std::set<std::string>& sections() const { return sections_; }
 
@@ -37,7 +38,7 @@ class Actions {
   const std::string& access_lines(const routing::Rule& rule);
   Action forwarding(const routing::Rule& rule, const routing::Match& match,
                     const routing::Backend& backend);
-  std::string add(Action action);
+  std::string add(Action action, const routing::Rule* rule = nullptr);
 
   const objects::View& view_;
   const Services& services_;

@@ -57,6 +57,9 @@ backend namespaces
 backend logins
   stick-table type string len 65 size 100k expire 10m
 
+backend guessers
+  stick-table type string len 80 size 100k expire 10m store gpc0_rate(5s)
+
 frontend ingress
 )";
 

@@ -25,18 +25,18 @@ struct ServicePort {
 };
 using Services = std::map<std::string, std::vector<ServicePort>>;  // by namespace/name
 
-// Whether both give the same Config, which is true if only their endpoints differ.
+// Returns true if two versions of a Service differ only in their endpoints, and so give one Config.
 bool same_for_config(const std::vector<ServicePort>& a, const std::vector<ServicePort>& b);
 
 struct Settings {
-  // HAProxy has these as its descriptors from `first_socket_fd` on, in this order.
+  // HAProxy inherits the sockets of these ports in this order, starting at `first_socket_fd`.
   std::map<routing::ListenerPort, network::Address> ports;
   int control_fd = 0, first_socket_fd = 0;
   unsigned threads = 1;
   uint64_t open_files_max = 1024;
 };
 
-// What a rule does with a request. It becomes one `backend` section for each RequestKind.
+// An Action answers or forwards a request. It becomes one `backend` section for each RequestKind.
 struct Action {
   std::string namespace_;  // of the rule
   std::string lines;
@@ -45,7 +45,7 @@ struct Action {
   std::string server_options;
 };
 
-// The first kind may be repeated at another endpoint, so it gives up on a silent one early.
+// HAProxy may repeat a GET request at another endpoint, so it gives up on a silent endpoint early.
 // tcp-ut limits the time for which data or keepalive probes stay unacknowledged.
 struct RequestKind {
   std::string_view suffix;  // of the name of the section
@@ -55,19 +55,26 @@ inline constexpr RequestKind request_kinds[] = {
     {"-get", "  retry-on conn-failure empty-response\n", " tcp-ut 300ms"},
     {"-any", "", " tcp-ut 60s"}};
 
+// An Ingress or a route of which some rules answer 503, although the object itself is valid.
+struct ClosedObject {
+  std::string namespace_, name, kind, uid;
+  bool refused = false;  // HAProxy has refused the namespace; otherwise, a limit is exceeded
+  auto operator<=>(const ClosedObject&) const = default;
+};
+
 struct Config {
   std::string head;                          // all sections except those of `actions`
   std::map<std::string, Action> actions;     // by name
-  std::map<std::string, std::string> files;  // that `head` refers to, by name
-  std::set<std::string> services;            // on which the result depends, also missing ones
-  std::set<std::string> namespaces;          // that have rules
-  std::set<std::string> over_limit;          // namespaces whose further rules answer 503
+  std::map<std::string, std::string> files;  // the maps and scripts of `head`, by name
+  std::set<std::string> services;            // the Services of all rules, also missing ones
+  std::set<std::string> namespaces;          // the namespaces that have rules
+  std::set<ClosedObject> closed;
 
   std::string digest() const;
 };
 
-// The rules of the namespaces in `closed` answer 503, and none of their texts except for paths is
-// in the result. Without a default certificate, the handshake for an unknown name fails.
+// The rules of the namespaces in `closed` answer 503, and the result contains only their hosts and
+// paths. Without a default certificate, the handshake for an unknown name fails.
 Config render_config(const routing::Table& table, const objects::View& view,
                      const Settings& settings, const Services& services,
                      const std::set<std::string>& closed, bool has_default_certificate);

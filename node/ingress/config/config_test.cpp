@@ -7,6 +7,7 @@
 #include "node/ingress/config/certificate_list.hpp"
 #include "node/ingress/config/servers.hpp"
 #include "node/ingress/config/text.hpp"
+#include "schema/base/files.hpp"
 #include "schema/base/golden/golden.hpp"
 
 namespace shoal::haproxy {
@@ -19,6 +20,12 @@ class Rendering : public ::testing::Test {
     const auto view = stage_.world().model().view();
     const Settings settings{{{{false}, {0, 80}}, {{true}, {0, 443}}}, 3, 4};
     return render_config(*routing::Table::of(view), view, settings, services_, {}, false);
+  }
+  static std::string closed_in(const Config& config) {
+    std::string text;
+    for (const auto& each : config.closed)
+      text += fmt::format("{} {}/{} ", each.kind, each.namespace_, each.name);
+    return text;
   }
   CertificateList certificates() {
     return list_certificates(
@@ -92,7 +99,7 @@ TEST_F(Rendering, closes_the_rules_beyond_the_limit_of_a_namespace) {
   }
   given(yaml);
   const auto config = render();
-  EXPECT_EQ(config.over_limit, std::set<std::string>{"big"});
+  EXPECT_EQ(closed_in(config), "Ingress big/big ");
   EXPECT_EQ(std::ranges::count_if(config.actions,
                                   [](const auto& each) { return !each.second.service.empty(); }),
             1001);
@@ -100,6 +107,57 @@ TEST_F(Rendering, closes_the_rules_beyond_the_limit_of_a_namespace) {
   const auto sections = Servers(config, services_, 0).render(config);
   EXPECT_NE(sections.find("server s15 "), sections.npos);
   EXPECT_EQ(sections.find("server s16 "), sections.npos);
+}
+
+constexpr const char* shared_gateway = R"(kind: GatewayClass
+metadata: {name: shoal}
+spec: {controllerName: shoal.dev/gateway}
+---
+kind: Gateway
+metadata: {name: main}
+spec:
+  gatewayClassName: shoal
+  listeners:
+  - {name: a, protocol: HTTP, port: 80, hostname: "*.a.test", allowedRoutes: {namespaces: {from: All}}}
+  - {name: z, protocol: HTTP, port: 80, hostname: z.test, allowedRoutes: {namespaces: {from: All}}}
+)";
+
+std::string repeated(std::string_view format, int count) {
+  std::string text;
+  for (int i = 0; i < count; ++i) text += (i ? ", " : "") + fmt::format(fmt::runtime(format), i);
+  return text;
+}
+
+std::string route_yaml(const std::string& namespace_, const std::string& name,
+                       const std::string& listener, const std::string& hosts,
+                       const std::string& matches) {
+  return fmt::format(
+      "---\nkind: HTTPRoute\nmetadata: {{namespace: {}, name: {}}}\nspec:\n"
+      "  parentRefs: [{{namespace: default, name: main, sectionName: {}}}]\n"
+      "  hostnames: [{}]\n  rules: [{{matches: [{}]}}]\n",
+      namespace_, name, listener, hosts, matches);
+}
+
+TEST_F(Rendering, keeps_a_listener_open_when_another_one_has_too_many_matches) {
+  given(read_file("../testdata/definitions.yaml"));
+  given(shared_gateway +
+        route_yaml("evil", "big", "a", repeated("h{}.a.test", 1000),
+                   repeated("{{path: {{value: /{}}}}}", 1000)) +
+        route_yaml("good", "small", "z", "z.test", "{path: {value: /good}}"));
+  const auto config = render();
+  EXPECT_EQ(closed_in(config), "HTTPRoute evil/big ");
+  EXPECT_NE(config.files.at("prefixes.map").find("/good/"), std::string::npos);
+}
+
+TEST_F(Rendering, does_not_charge_a_namespace_for_the_hosts_of_another_one) {
+  given(read_file("../testdata/definitions.yaml"));
+  const std::string methods = repeated("{{path: {{value: /{}}}, method: PUT}}", 500);
+  std::string yaml = shared_gateway + route_yaml("good", "general", "a", "", methods) +
+                     route_yaml("good", "own", "z", "z.test", "{method: PUT}");
+  for (int i = 0; i < 10; ++i)
+    yaml += route_yaml("evil", fmt::format("r{}", i), "a", fmt::format("h{}.a.test", i), "{}");
+  given(yaml);
+  EXPECT_EQ(closed_in(render()), "HTTPRoute good/general ") << "only for the hosts of evil";
 }
 
 TEST_F(Rendering, keeps_a_long_path_out_of_the_maps) {
@@ -113,7 +171,7 @@ TEST_F(Rendering, keeps_a_long_path_out_of_the_maps) {
 
 TEST(Words, are_hosts_only_with_a_wildcard_at_their_start) {
   for (const char* good : {"a.test", "*.a.test"}) EXPECT_TRUE(is_host_or_wildcard(good)) << good;
-  for (const char* bad : {"*", "*.", "a.*.test", "a.test 1", "a\nb", "!a.test"})
+  for (const char* bad : {"*", "*.", "a.*.test", "a.test 1", "a\nb", "!a.test", "A.test"})
     EXPECT_FALSE(is_host_or_wildcard(bad)) << bad;
   EXPECT_FALSE(is_host_or_wildcard(std::string(256, 'a')));
 }

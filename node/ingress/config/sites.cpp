@@ -67,6 +67,28 @@ struct Conditions {
   std::string matched, not_refuted;
 };
 
+// Limits the matches for the hosts of one owner. The listeners of a Gateway may serve different
+// tenants, so each has a share that the others cannot use. Beyond it, they use a common reserve.
+class MatchBudget {
+ public:
+  void add_listener() { ++shares_; }
+  size_t left(const std::string& listener) { return share_left(listener) + reserve_; }
+  void spend(const std::string& listener, size_t count) {
+    const size_t of_share = std::min(count, share_left(listener));
+    spent_[listener] += of_share;
+    reserve_ -= std::min(reserve_, count - of_share);
+  }
+
+ private:
+  size_t share_left(const std::string& listener) {
+    return matches_per_owner_max / shares_ - spent_[listener];
+  }
+
+  size_t shares_ = 2;  // for the Ingresses, and for the listeners without a host name
+  size_t reserve_ = matches_per_owner_max;
+  std::map<std::string, size_t> spent_;
+};
+
 class SiteRenderer {
  public:
   SiteRenderer(const routing::Table& table, const Settings& settings,
@@ -74,6 +96,8 @@ class SiteRenderer {
       : table_(table), closed_(closed), actions_(actions), config_(config) {
     if (const auto https = settings.ports.find({.secure = true}); https != settings.ports.end())
       https_port_ = https->second.port;
+    for (const auto& [name, host] : table.hosts().all)
+      if (!name.empty() && host.has_listener()) budgets_[host.namespace_].add_listener();
   }
 
   void add_host(routing::ListenerPort port, const std::string& host) {
@@ -102,24 +126,30 @@ class SiteRenderer {
   // The state while one site is rendered.
   struct Site {
     size_t id = 0, steps = 0;
-    size_t rank = 0;  // the number of matches so far that have lines
+    std::string author;  // the namespace of the most specific route
+    size_t rank = 0;     // the number of matches so far that have lines
     std::set<std::string, std::less<>> exact, prefixes;
     std::string lines;
   };
   struct Usage {
-    size_t matches = 0, tests = 0, bytes = 0;
+    size_t tests = 0, bytes = 0;
+    size_t inherited_tests = 0;  // see tests_account()
   };
   enum class Redirect : uint8_t { impossible, by_rule, by_default };
 
   size_t site_of(routing::ListenerPort port, const std::string& host) {
-    const std::string owner = table_.hosts().owner_of(host);
-    if (!owner.empty() && usage_[owner].matches > matches_per_owner_max) {
-      const std::string refusal = actions_.over_limit(owner);
+    const auto* served_by = table_.serving_entry(port, host);
+    const bool listens = served_by && served_by->second.listeners.contains(port);
+    const std::string listener = listens ? served_by->first : "/ingresses";
+    MatchBudget& budget = budgets_[table_.hosts().owner_of(host)];
+    const size_t left = budget.left(listener);
+    const Candidates candidates = table_.candidates(port, host, left);
+    budget.spend(listener, candidates.size());
+    if (candidates.size() > left) {
+      const std::string refusal = actions_.over_limit(*candidates.front().rule);
       if (!site_over_limit_) site_over_limit_ = add_site({}, Redirect::impossible, refusal);
       return *site_over_limit_;
     }
-    const Candidates candidates = table_.candidates(port, host);
-    usage_[owner].matches += candidates.size();
     const Redirect redirect = port != routing::ListenerPort{.secure = false} || https_port_ == 0
                                   ? Redirect::impossible
                               : table_.redirects_to_https(host) ? Redirect::by_default
@@ -138,11 +168,11 @@ class SiteRenderer {
 
   size_t add_site(const Candidates& candidates, Redirect redirect, const std::string& otherwise) {
     Site site{.id = ++sites_, .steps = steps_for(candidates)};
+    if (!candidates.empty()) site.author = candidates.front().rule->namespace_;
     for (const auto& [rule, match] : candidates) {
       config_.namespaces.insert(rule->namespace_);
       if (closed_.contains(rule->namespace_))
-        close(site, *match,
-              actions_.refusal(503, "HAProxy has refused the routes of this namespace"));
+        close(site, *match, actions_.refused(*rule));
       else if (redirect != Redirect::impossible &&
                rule->redirects_to_https.value_or(redirect == Redirect::by_default))
         add_match(site, *rule, *match, {{actions_.redirect_to_https(https_port_)}});
@@ -178,9 +208,10 @@ class SiteRenderer {
     if (!can_render(match))
       return close(site, match, actions_.refusal(500, "The route has an invalid match"));
     auto& usage = usage_[rule.namespace_];
-    if ((usage.tests += actions.size() * tests_of(match)) > tests_per_namespace_max ||
+    size_t& tests = tests_account(site, rule, match);
+    if ((tests += actions.size() * tests_of(match)) > tests_per_namespace_max ||
         usage.bytes > test_bytes_per_namespace_max)
-      return close(site, match, actions_.over_limit(rule.namespace_));
+      return close(site, match, actions_.over_limit(rule));
     const size_t bytes_before = acl_lines_.size();
     const Conditions conditions = conditions_of(match, site.steps);
     usage.bytes += acl_lines_.size() - bytes_before;
@@ -199,6 +230,14 @@ class SiteRenderer {
     if (!conditions.matched.empty())
       add_line(actions_.refusal(500, "The request is too complex for a regular expression"),
                conditions.not_refuted);
+  }
+
+  // A route without a host name is repeated in the site of each host of its listener. A tenant who
+  // adds such hosts pays for these copies, or else could use up the limit of another namespace.
+  size_t& tests_account(const Site& site, const routing::Rule& rule, const Match& match) {
+    const bool is_copy = !with_lines_.insert(&match).second;
+    return is_copy && site.author != rule.namespace_ ? usage_[site.author].inherited_tests
+                                                     : usage_[rule.namespace_].tests;
   }
 
   Conditions conditions_of(const Match& match, size_t steps) {
@@ -254,7 +293,9 @@ class SiteRenderer {
   std::optional<size_t> site_over_limit_;
   std::map<std::pair<Redirect, std::vector<const Match*>>, size_t> site_ids_;
   std::map<std::string, size_t> acl_ids_;
-  std::map<std::string, Usage> usage_;  // by namespace
+  std::map<std::string, Usage> usage_;          // by namespace
+  std::map<std::string, MatchBudget> budgets_;  // by the owner of the hosts
+  std::set<const Match*> with_lines_;
   std::vector<std::string> suffixes_, lines_by_site_;
   std::string acl_lines_;
 };

@@ -41,12 +41,13 @@ bool is_plain(std::string_view text, std::string_view others) {
 }
 
 bool is_host_or_wildcard(std::string_view text) {
-  return text.size() <= host_bytes_max &&
+  // HAProxy ignores the case of the names of a certificate, but their owners depend on it.
+  return text.size() <= host_bytes_max && to_lower(text) == text &&
          is_plain(text.substr(text.starts_with("*.") ? 2 : 0), "._-");
 }
 
 std::string short_hash(std::string_view text) {
-  return sha256_hex(text).substr(0, 16);
+  return sha256_hex(text).substr(0, 32);
 }
 
 }  // namespace shoal::haproxy

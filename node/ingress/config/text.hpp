@@ -14,9 +14,10 @@ std::string word(std::string_view text);
 std::string in_format(std::string_view text);
 // Whether the text has only letters, digits and the `others`, and is not empty.
 bool is_plain(std::string_view text, std::string_view others);
-// Whether the text is a host name, or "*." and a host name.
+// Whether the text is a host name in lower case, or "*." and a host name.
 bool is_host_or_wildcard(std::string_view text);
-// Returns 16 hexadecimal digits for the name of a section or a file.
+// Returns 32 hexadecimal digits for the name of a section or a file. With fewer, a tenant could
+// search for a rule that has the name of another tenant's rule.
 std::string short_hash(std::string_view text);
 
 }  // namespace shoal::haproxy
