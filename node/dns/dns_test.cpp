@@ -2,8 +2,10 @@
 
 #include <gtest/gtest.h>
 
+#include "node/dns/answer_budget.hpp"
 #include "node/dns/forwarding.hpp"
 #include "node/dns/message.hpp"
+#include "node/dns/zone.hpp"
 
 namespace shoal::dns {
 namespace {
@@ -14,6 +16,34 @@ TEST(ResolvConf, names_at_most_three_servers) {
   EXPECT_EQ(name_servers_in("#nameserver 9\nnameserver\nnameserver 1;x\nsearch a\nnameserver\t::2\n"
                             "nameserver 3\nnameserver 4"),
             (std::vector<std::string>{"1", "::2", "3"}));
+}
+
+TEST(Zone, copies_only_the_selected_records_of_a_large_name) {
+  const std::string name = "a.a.svc.cluster.local";
+  std::set<Record> records;
+  for (uint32_t i = 0; i < 1000; ++i) {
+    records.insert({name, Type::a, encode_32(i)});
+    records.insert({name, Type::srv, encode_32(0) + encode_16(i) + encode_name(name)});
+  }
+  Zone zone(1, {"cluster.local"});
+  zone.replace("a/a", records);
+  const auto addresses = zone.resolve(name, Type::a, {2, 1999})->answer.records;
+  EXPECT_TRUE(addresses == (std::vector<Record>{{name, Type::a, encode_32(999)},
+                                                {name, Type::a, encode_32(0)}}));
+  const Answer services = zone.resolve(name, Type::srv, {3})->answer;
+  EXPECT_EQ(services.records.size(), 3u);
+  EXPECT_EQ(services.additional.size(), 3u);
+  zone.replace("a/a", {});
+  EXPECT_EQ(zone.resolve(name, Type::a)->answer.code, Rcode::no_such_name);
+}
+
+TEST(AnswerBudget, leaves_half_to_other_clients_and_is_renewed_each_second) {
+  AnswerBudget budget;
+  int64_t records = 0;
+  for (; budget.allows(1, 7); records += 1000) budget.spend(1, 1000);
+  EXPECT_EQ(records, AnswerBudget::records_per_second_max / 2);
+  EXPECT_TRUE(budget.allows(2, 7));
+  EXPECT_TRUE(budget.allows(1, 8));
 }
 
 TEST(Unbound, gets_only_valid_servers_and_never_asks_the_root_servers) {

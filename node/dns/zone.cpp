@@ -63,26 +63,52 @@ const std::string* Zone::domain_of(const std::string& name) const {
 
 void Zone::replace(const std::string& owner, std::set<Record> records) {
   auto& own = by_owner_[owner];
-  std::erase_if(own, [&](const Record& record) {
-    if (records.erase(record)) return false;
-    const auto entry = by_name_.find(reversed(record.name));
-    std::erase(entry->second, &record);
-    if (entry->second.empty()) by_name_.erase(entry);
-    return true;
-  });
+  std::set<const Record*> removed;
+  std::set<std::pair<std::string, Type>> lists;
+  for (const Record& record : own) {
+    if (records.erase(record)) continue;
+    removed.insert(&record);
+    lists.emplace(reversed(record.name), record.type);
+  }
+  const auto is_removed = [&](const Record* record) { return removed.contains(record); };
+  for (const auto& [name, type] : lists) {
+    auto& by_type = by_name_.at(name);
+    std::erase_if(by_type.at(type), is_removed);
+    if (by_type.at(type).empty()) by_type.erase(type);
+    if (by_type.empty()) by_name_.erase(name);
+  }
+  for (const Record* record : removed) own.erase(own.find(*record));
   for (const auto& record : records)
-    by_name_[reversed(record.name)].push_back(&*own.insert(record).first);
+    by_name_[reversed(record.name)][record.type].push_back(&*own.insert(record).first);
   if (own.empty()) by_owner_.erase(owner);
 }
 
-std::vector<Record> Zone::records_at(const std::string& name) const {
-  if (auto labels = pod_labels(name, domain_of(name)); labels && labels->size() == 2) {
-    std::ranges::replace(labels->front(), '-', '.');
-    if (const auto ip = parse_ipv4(labels->front())) return {{name, Type::a, encode_32(*ip)}};
-  }
+std::optional<Record> Zone::pod_record(const std::string& name) const {
+  auto labels = pod_labels(name, domain_of(name));
+  if (!labels || labels->size() != 2) return std::nullopt;
+  std::ranges::replace(labels->front(), '-', '.');
+  const auto ip = parse_ipv4(labels->front());
+  if (!ip) return std::nullopt;
+  return Record{name, Type::a, encode_32(*ip)};
+}
+
+bool Zone::has_records(const std::string& name) const {
+  return by_name_.contains(reversed(name)) || pod_record(name);
+}
+
+std::vector<Record> Zone::records_at(const std::string& name, Type type,
+                                     Selection selection) const {
+  const auto is_wanted = [&](Type each) { return each == type || type == Type::any; };
   std::vector<Record> records;
-  if (const auto found = by_name_.find(reversed(name)); found != by_name_.end())
-    for (const auto* record : found->second) records.push_back(*record);
+  if (auto record = pod_record(name); record && is_wanted(Type::a)) return {std::move(*record)};
+  const auto found = by_name_.find(reversed(name));
+  if (found == by_name_.end()) return records;
+  for (const auto& [each, list] : found->second) {
+    if (!is_wanted(each)) continue;
+    const size_t start = each == Type::a ? selection.start % list.size() : 0;
+    for (size_t i = 0; i < list.size() && records.size() < selection.count_max; ++i)
+      records.push_back(*list[(start + i) % list.size()]);
+  }
   return records;
 }
 
@@ -93,20 +119,22 @@ bool Zone::has_names_below(const std::string& name) const {
   return first != by_name_.end() && first->first.starts_with(prefix);
 }
 
-std::optional<Resolution> Zone::resolve(const std::string& asked, Type type) const {
+std::optional<Resolution> Zone::resolve(const std::string& asked, Type type,
+                                        Selection selection) const {
   std::string name = asked;
-  auto found = records_at(name);
-  if (found.empty() && !domain_of(name)) return std::nullopt;
+  if (!domain_of(name) && !has_records(name)) return std::nullopt;
   Answer answer;
-  while (!found.empty() && found[0].type == Type::cname && type != Type::cname) {
+  while (type != Type::cname) {
+    const auto alias = records_at(name, Type::cname, {.count_max = 1});
+    if (alias.empty()) break;
     if (answer.records.size() == aliases_max) return Resolution{{Rcode::server_failure}};
-    answer.records.push_back(found[0]);
-    name = target_of(found[0]);
+    answer.records.push_back(alias[0]);
+    name = target_of(alias[0]);
     if (!domain_of(name)) return Resolution{std::move(answer), name};
-    found = records_at(name);
   }
-  if (found.empty() && !has_names_below(name)) answer.code = Rcode::no_such_name;
-  std::erase_if(found, [&](const Record& r) { return r.type != type && type != Type::any; });
+  auto found = records_at(name, type, selection);
+  if (found.empty() && !has_records(name) && !has_names_below(name))
+    answer.code = Rcode::no_such_name;
   if (const auto* domain = found.empty() ? domain_of(name) : nullptr)
     answer.authority = {start_of_authority(*domain)};
   std::set<std::string> hosts;
@@ -115,8 +143,8 @@ std::optional<Resolution> Zone::resolve(const std::string& asked, Type type) con
     answer.records.push_back(std::move(record));
   }
   for (const auto& host : hosts)
-    for (auto& record : records_at(host))
-      if (record.type == Type::a) answer.additional.push_back(std::move(record));
+    for (auto& record : records_at(host, Type::a, {selection.count_max - answer.additional.size()}))
+      answer.additional.push_back(std::move(record));
   return Resolution{std::move(answer)};
 }
 

@@ -21,6 +21,8 @@ using boost::system::error_code;
 using control::Route;
 
 constexpr size_t datagram_bytes_max = 4096, durations_max = 10'000;
+// More records than these fit into no datagram, or into no message at all.
+constexpr size_t small_answer_records = 128, large_answer_records = message_bytes_max / 12;
 constexpr std::chrono::milliseconds client_timeout(10'000), accept_pause(100);
 
 // Closes the socket after `timeout`, unless the result is destroyed before.
@@ -115,13 +117,27 @@ Server::Slot Server::reserve(const asio::ip::address& client, const std::string&
 std::optional<Server::Request> Server::look_up(std::string_view message, bool over_tcp) {
   auto query = parse_query(message);
   if (!query) return std::nullopt;
-  auto local = query->error == Rcode::ok ? zone_->resolve(query->name, query->type)
+  auto local = query->error == Rcode::ok ? zone_->resolve(query->name, query->type,
+                                                          {small_answer_records, random_.next()})
                                          : Resolution{{query->error}};
-  // Many clients use only the first address.
-  if (auto* all = local ? &local->answer.records : nullptr;
-      all && !all->empty() && all->front().type == Type::a)
-    std::ranges::rotate(*all, all->begin() + random_.below(all->size()));
   return Request{std::move(*query), over_tcp, std::move(local)};
+}
+
+// Adds the records that look_up() has left out, which only TCP can carry.
+void Server::complete_answer(Request& request, uint32_t client) {
+  const auto size = [&] {
+    return request.local->answer.records.size() + request.local->answer.additional.size();
+  };
+  if (!request.local || size() < small_answer_records) return;
+  const auto second = std::chrono::steady_clock::now().time_since_epoch() / std::chrono::seconds(1);
+  if (!large_answers_.allows(client, second)) {
+    ++counts.rejected;
+    request.local = Resolution{{Rcode::server_failure}};
+    return;
+  }
+  const Query& query = request.query;
+  request.local = zone_->resolve(query.name, query.type, {large_answer_records, random_.next()});
+  large_answers_.spend(client, int64_t(size()));
 }
 
 std::string Server::counted(const Request& request, std::string response) {
@@ -189,6 +205,7 @@ awaitable<void> Server::serve_connection(tcp::socket socket, Slot slot) {
     std::string message = co_await read_message(socket);
     auto request = look_up(message, true);
     if (!request) co_return;
+    complete_answer(*request, client.to_v4().to_uint());
     if (request->needs_resolver())
       message = co_await forward(*request, client);
     else

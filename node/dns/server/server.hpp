@@ -6,6 +6,7 @@
 #include <boost/asio/ip/udp.hpp>
 #include <set>
 
+#include "node/dns/answer_budget.hpp"
 #include "node/dns/server/control.capnp.h"
 #include "node/dns/server/resolver.hpp"
 #include "node/dns/zone.hpp"
@@ -50,6 +51,7 @@ class Server {
 
   Slot reserve(const boost::asio::ip::address& client, const std::string& share);
   std::optional<Request> look_up(std::string_view message, bool over_tcp);
+  void complete_answer(Request& request, uint32_t client);
   std::string counted(const Request& request, std::string response);
   Task<std::string> forward(Request& request, boost::asio::ip::address client);
   Task<void> forward_datagram(Request request, boost::asio::ip::udp::endpoint client);
@@ -66,6 +68,7 @@ class Server {
   std::vector<std::string> configurations_;
   std::set<std::string> stub_domains_;
   std::shared_ptr<Resolver> resolver_;
+  AnswerBudget large_answers_;
   Random random_{entropy()};
   bool accepting_ = true;
 };
