@@ -1,6 +1,10 @@
 #include <gtest/gtest.h>
 
+#include <filesystem>
+#include <fstream>
+
 #include "tools/install/doctor_report.hpp"
+#include "tools/install/own_machine.hpp"
 #include "tools/install/user_kubeconfig.hpp"
 #include "tools/local_cluster/kubeconfig.hpp"
 
@@ -41,6 +45,20 @@ TEST(UserKubeconfig, RefusesOtherFiles) {
     EXPECT_FALSE(merge_kubeconfig(text, issued_for("new"), "shoal-1").ok()) << text;
   for (const char* path : {"/dev/null", "/tmp", "/dev/null/config"})
     EXPECT_FALSE(check_kubeconfig(path).ok()) << path;
+}
+
+TEST(OwnFolders, MustNotHoldTheFilesOfOtherPrograms) {
+  const std::string folder = testing::TempDir() + "own-folders-" + std::to_string(getpid());
+  const auto check = [&](const char* flag) { return check_own_folders({{flag, folder}}).code(); };
+  EXPECT_EQ(check("data-dir"), Code::ok);
+  std::filesystem::create_directories(folder + "/lost+found");
+  EXPECT_EQ(check("data-dir"), Code::ok);
+  std::ofstream(folder + "/notes") << "mine";
+  for (const char* flag : {"data-dir", "identity-dir", "kubelet-dir", "pod-logs-dir"})
+    EXPECT_EQ(check(flag), Code::conflict) << flag;
+  std::ofstream(folder + "/identity") << "a node";
+  EXPECT_EQ(check("data-dir"), Code::ok);
+  std::filesystem::remove_all(folder);
 }
 
 TEST(DoctorReport, FreeRangesAvoidTheNetworksAndEachOther) {

@@ -55,7 +55,16 @@ Result<DoctorReport> ask_doctor(const Settings& added, const Entry& entry) {
   return read_doctor_report(finished);
 }
 
-// `shoal reset` empties these folders, so they must not begin with the files of others.
+// The settings that every node gets from this command, if its file lacks them.
+Status add_name_and_address(const Survey& survey, const Entry& entry, Settings& added) {
+  SHOAL_ASSIGN(const auto address, address_of(survey, entry));
+  added.push_back({"name", survey.name()});
+  added.push_back({"advertise", address});
+  return {};
+}
+
+}  // namespace
+
 Status check_own_folders(const Settings& settings) {
   for (const char* name : {"data-dir", "identity-dir", "kubelet-dir", "pod-logs-dir"}) {
     const std::string folder = value_of(settings, name);
@@ -71,16 +80,6 @@ Status check_own_folders(const Settings& settings) {
   }
   return {};
 }
-
-// The settings that every node gets from this command, if its file lacks them.
-Status add_name_and_address(const Survey& survey, const Entry& entry, Settings& added) {
-  SHOAL_ASSIGN(const auto address, address_of(survey, entry));
-  added.push_back({"name", survey.name()});
-  added.push_back({"advertise", address});
-  return {};
-}
-
-}  // namespace
 
 Result<std::unique_ptr<OwnMachine>> OwnMachine::lock(Say say) {
   if (geteuid() != 0) return Status(Code::forbidden, "this command needs root; run it with sudo");

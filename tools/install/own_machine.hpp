@@ -25,6 +25,9 @@ struct Entry {
   bool skip_checks = false;
 };
 
+// Fails if a folder that `shoal reset` would empty has files that are not a node's.
+Status check_own_folders(const Settings& settings);
+
 class OwnMachine {
  public:
   // Waits until no other command changes this machine.
