@@ -48,16 +48,25 @@ class Load(threading.Thread):
 
 
 class WithApplication(ClusterTest):
+    def get(self, path, machine=None):
+        with contextlib.closing(self.fleet.api(machine)) as api:
+            return api.get(path)
+
     def owner(self):
         def owners():
-            return [each for each in self.fleet.machines
-                    if "shoal_api_address_owned 1" in self.fleet.api(each).get("/metrics")]
+            return [each for each in self.fleet.machines if "shoal_api_address_owned 1" in self.get("/metrics", each)]
 
         return until("one owner of the API address", owners, lambda found: len(found) == 1)[0]
 
     def leader(self):
-        name = json.loads(self.fleet.shoal("raft", "status", "-o", "json"))["items"][0]["status"]["leader"]
-        return next(each for each in self.fleet.machines if each.name == name)
+        """Waits until all nodes serve and follow the same leader. A Node stays Ready during a short restart."""
+        def leaders():
+            for each in self.fleet.machines:
+                self.get("/readyz", each)
+            return [item["status"].get("leader") for item in self.get("/apis/shoal.dev/v1alpha1/raftstatuses")["items"]]
+
+        names = until("one leader", leaders, lambda found: found[0] and found == found[:1] * len(self.fleet.machines))
+        return next(each for each in self.fleet.machines if each.name == names[0])
 
     def deploy(self, replicas):
         self.fleet.shoal("push", self.fleet.busybox_archive(IMAGE, APPLICATION))
@@ -97,11 +106,7 @@ class WithApplication(ClusterTest):
 
 class ApiAddress(WithApplication):
     def gap_after_power_loss(self, machine):
-        def read():
-            with contextlib.closing(self.fleet.api()) as api:
-                api.get("/api/v1/nodes")
-
-        with Load(read) as load:
+        with Load(lambda: self.get("/api/v1/nodes")) as load:
             lost = machine.power_off()
             until("requests succeed again", lambda: load.successes[-1] > lost + 3)
         self.fleet.ensure_cluster()
@@ -114,12 +119,11 @@ class ApiAddress(WithApplication):
 
     def test_the_gap_is_below_a_second_if_the_leader_has_the_address(self):
         def restart_owner():
-            if (owner := self.owner()).name == self.leader().name:
+            if self.leader() is (owner := self.owner()):
                 return owner
             owner.run("systemctl restart shoal")
-            self.fleet.wait_ready()
-            if self.owner().name != self.leader().name:
-                self.leader().run("systemctl restart shoal")
+            if (leader := self.leader()) is not self.owner():
+                leader.run("systemctl restart shoal")
             return None
 
         self.assertLess(self.gap_after_power_loss(until("the leader has the address", restart_owner, timeout_s=300)), 1)
@@ -172,19 +176,25 @@ class Upgrade(WithApplication):
 
 class Nodes(WithApplication):
     def test_maintenance_and_the_removal_of_the_leader(self):
-        self.deploy(replicas=3)
+        self.fleet.machines[0].run("systemctl restart shoal")  # the first node now runs without --init
         leader = self.leader()
+        others = [each for each in self.fleet.machines if each is not leader]
+        self.deploy(replicas=3)
         with Load(self.visit) as visits:
             visits.failures.clear()
             self.fleet.shoal("node", "maintenance", leader.name)
             self.assertNotIn(leader.name, self.fleet.kubectl("get", "pods", "-l", "app=upgraded", "-o",
                                                              "jsonpath={.items[*].spec.nodeName}").split())
+            if len(others) == 2:
+                refused = others[-1].attempt("shoal reset")
+                self.assertEqual(1, refused.returncode, refused.stderr)
+                self.assertIn(f"{leader.name} is in maintenance", refused.stderr)
             self.fleet.shoal("node", "maintenance", leader.name, "--end")
         self.assertEqual([], visits.failures)
         self.fleet.shoal("node", "remove", leader.name, "--reset")
         self.assertNotIn(f"node/{leader.name}", self.fleet.kubectl("get", "nodes", "-o", "name").split())
         self.assertNotEqual(0, leader.attempt("test -e /var/lib/shoal").returncode)
-        self.fleet.create()
+        self.fleet.shoal("create", *(each.destination for each in (*others, leader)))
 
 
 if __name__ == "__main__":
