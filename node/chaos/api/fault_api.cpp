@@ -51,8 +51,10 @@ struct FaultCall {
 };
 using FaultCallPtr = std::shared_ptr<FaultCall>;
 
+// A lost link is `unavailable` too, but only the node itself says when to try again.
 bool is_unanswered(const Status& status) {
-  return status.code() == Code::timeout || status.code() == Code::unavailable;
+  return status.code() == Code::timeout ||
+         (status.code() == Code::unavailable && status.details().retry_after_s == 0);
 }
 
 void warn_of_missing_nodes(const FaultAnswers& answers, FaultCall& client) {

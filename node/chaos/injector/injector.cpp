@@ -143,7 +143,8 @@ void FaultInjector::close() {
 
 void FaultInjector::describe(cluster::NodeStatus& status) const {
   const std::lock_guard lock(mutex_);
-  status.faults_allowed = setup_.allowed;
+  // Links answer before the actors run: on an edge node, while it waits for its first state.
+  status.faults_allowed = setup_.allowed && running_;
   status.faults_stopped_at = last_stop_.at;
   status.faults_stopped_by = last_stop_.user;
 }
@@ -168,7 +169,10 @@ void FaultInjector::serve(const cluster::FaultRequest& request) {
 Status FaultInjector::submit(const cluster::FaultRequest& request) {
   SHOAL_ASSIGN(const auto fault, read_new_fault(request.fault, setup_));
   const std::lock_guard lock(mutex_);
-  if (!running_) return {Code::unavailable, "node " + setup_.node + " is starting or stopping"};
+  if (!running_)
+    return {Code::unavailable,
+            "node " + setup_.node + " is starting or stopping, so nothing was injected; try again",
+            {.retry_after_s = 1}};
   Lane* lane = lane_of(live::find_fault_type(fault.spec.type)->family);
   if (!lane) return chaos::refuse_field("spec.type", "node " + setup_.node + " cannot inject it");
   if (waiting_requests_ >= waiting_requests_max)

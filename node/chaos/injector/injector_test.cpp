@@ -57,6 +57,10 @@ class Injector : public ::testing::Test {
   }
 
   void restart(bool allowed = true, const std::string& cluster = "one") {
+    reopen(allowed, cluster);
+    injector_->start();
+  }
+  void reopen(bool allowed, const std::string& cluster) {
     injector_.reset();
     injector_ = std::make_unique<FaultInjector>(
         InjectorSetup{"n1", allowed, folder_ + "/faults", cluster, [] {
@@ -66,7 +70,6 @@ class Injector : public ::testing::Test {
     rows.push_back({live::FaultFamily::disk, "disk", std::make_unique<NotingFamily>(world_)});
     rows.push_back({live::FaultFamily::link, "links", std::make_unique<NotingFamily>(world_)});
     if (injector_->needs_families()) injector_->add_families(std::move(rows));
-    injector_->start();
   }
   Result<live::Fault> ask(cluster::FaultRequest request) {
     const auto answer = std::make_shared<std::promise<Result<std::vector<std::string>>>>();
@@ -140,6 +143,24 @@ TEST_F(Injector, a_node_that_stops_leaves_nothing_behind) {
   EXPECT_EQ(world_.take_calls(), "prepare begin end ");
   EXPECT_FALSE(std::filesystem::exists(folder_ + "/faults"));
   EXPECT_EQ(create("1h").status().code(), Code::unavailable);
+}
+
+TEST_F(Injector, a_node_offers_faults_only_while_it_can_inject_them) {
+  const auto is_offered = [&] {
+    cluster::NodeStatus status;
+    injector_->describe(status);
+    return status.faults_allowed;
+  };
+  reopen(true, "one");
+  EXPECT_FALSE(is_offered());
+  const Status refused = create("1h").status();
+  EXPECT_EQ(refused.code(), Code::unavailable);
+  EXPECT_GT(refused.details().retry_after_s, 0) << "the sender must not take it for a lost link";
+  injector_->start();
+  EXPECT_TRUE(is_offered());
+  EXPECT_TRUE(create("1h").ok());
+  injector_->stop();
+  EXPECT_FALSE(is_offered());
 }
 
 TEST_F(Injector, a_fault_that_fails_is_undone_until_that_succeeds) {
