@@ -23,10 +23,7 @@ RECOVERY_KEY = "/api/v1/namespaces/kube-system/secrets/shoal-recovery-key"
 
 class RotationTest(group.Group):
     def rotate(self, at, *words):
-        def attempt():  # a node that has just started refuses until it has published its key
-            done = shoal("rotate", *words, *self.asked_at(at), "-o", "json")
-            return "has published its public key yet" not in done.stderr and done
-        done = until("a node has published its key", attempt)
+        done = shoal("rotate", *words, *self.asked_at(at), "-o", "json")
         self.assertEqual(done.returncode, 0, done.stderr)
         return json.loads(done.stdout)
 
@@ -52,7 +49,7 @@ class RotationTest(group.Group):
         expected = self.create_secrets(150)
         first = self.rotate("n2", "data-key")
         self.assertEqual((first["phase"], first["secretsCurrent"]), ("Complete", 151))
-        leader = self.leader()
+        leader = self.await_leader()
         other = next(name for name in self.nodes if name != leader)
         begun = self.rotate(other, "data-key", "--timeout", "0")
         self.nodes[leader].end(signal.SIGKILL)
@@ -65,6 +62,9 @@ class RotationTest(group.Group):
         for name in self.nodes:
             self.assertEqual(self.secrets(name), expected, name)
             self.assertEqual(self.rotate(name, "status"), last, name)
+
+    def test_a_new_cluster_rotates_as_soon_as_it_is_ready(self):
+        self.assertEqual(self.rotate("n1", "data-key")["phase"], "Complete")
 
     def test_snapshots_and_identities_from_before_and_after_a_rotation_fit_together(self):
         node, folder = self.nodes["n1"], pathlib.Path(self.folder)

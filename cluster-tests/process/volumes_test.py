@@ -2,7 +2,6 @@
 
     volumes_test.py SHOAL-BINARY [NAMES OF TESTS]
 """
-import contextlib
 import pathlib
 import sys
 import tempfile
@@ -123,11 +122,7 @@ class TokenVolumes(unittest.TestCase):
             review = token and link.call("POST", "/apis/authentication.k8s.io/v1/tokenreviews", {"spec": {"token": token}})
             return review and review["status"].get("authenticated") and token
         before = until("the pod has a token", lambda: valid_token(cluster.api))
-
-        def rotates():  # a node that has just started refuses until it has published its key
-            with contextlib.suppress(AssertionError):
-                return cluster.shoal("rotate", "all")
-        until("the keys are rotated", rotates)
+        cluster.shoal("rotate", "all")
         link = api.Api(cluster.nodes["n1"]["api"], api.tls_of(f"{cluster.folder}/kubeconfig"), timeout_s=60)
         self.addCleanup(link.close)
         self.assertNotEqual(until("the pod has a new token", lambda: valid_token(link)), before)

@@ -71,6 +71,16 @@ void KeysActor::on(const Rotate& m) {
 
 void KeysActor::rotate(const Rotate& m, int tries_left) {
   const auto state = setup_->replica->view().snapshot();
+  // A new node serves before its next check, and could not read the keys that it creates.
+  auto publication = plan_publication(state, setup_->node, setup_->keys->public_key());
+  if (!publication.writes.empty() && tries_left > 0) {
+    const auto again = [this, m, tries_left](Result<store::Outcome> outcome) {
+      if (!outcome.ok()) return m.reply.answer(outcome.status());
+      rotate(m, tries_left - 1);
+    };
+    return setup_->propose(std::move(publication),
+                           reply_here<store::Outcome>(outcome_timeout, again));
+  }
   auto step =
       plan_step(state, *setup_->keys->current(), m.step, true_clock_of(context().clock()).wall());
   if (!step.ok()) return m.reply.answer(step.status());
