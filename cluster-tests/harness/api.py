@@ -4,8 +4,15 @@ import contextlib
 import http.client
 import json
 import re
+import select
 import ssl
 import tempfile
+import threading
+
+# Without a timeout of its own, a client waits longer than the 30 s after which a node answers that it has given up.
+# A request that is repeated anyway gets less time, so that a wait also looks at other things.
+AUTOMATIC, SINGLE_S, REPEATED_S = object(), 40, 5
+_THREAD = threading.local()
 
 
 class Refused(Exception):
@@ -18,6 +25,16 @@ class Refused(Exception):
 
 class Unsure(Exception):
     """The server has not answered. The request may or may not have taken effect."""
+
+
+@contextlib.contextmanager
+def repeated():
+    """Says that the caller repeats the requests of this block if they get no answer."""
+    before, _THREAD.repeats = getattr(_THREAD, "repeats", False), True
+    try:
+        yield
+    finally:
+        _THREAD.repeats = before
 
 
 def credentials_of(kubeconfig):
@@ -45,20 +62,35 @@ def tls_of(kubeconfig, as_admin=True):
 class Api:
     """A client of one node. It is not thread-safe."""
 
-    def __init__(self, address, tls, timeout_s=5):
+    def __init__(self, address, tls, timeout_s=AUTOMATIC):
         self.host = address.split("//")[1]
         self.tls, self.timeout_s = tls, timeout_s
         self.link = None
 
+    def _timeout_s(self):
+        if self.timeout_s is not AUTOMATIC:
+            return self.timeout_s
+        return REPEATED_S if getattr(_THREAD, "repeats", False) else SINGLE_S
+
+    def _connection(self):
+        """Like other clients, this one does not use a connection that the server has closed since the last request."""
+        if self.link is not None and self.link.sock is not None:
+            closed = select.poll()
+            closed.register(self.link.sock, select.POLLIN)
+            if not closed.poll(0):
+                self.link.sock.settimeout(self._timeout_s())
+                return self.link
+        self.close()
+        self.link = http.client.HTTPSConnection(self.host, context=self.tls, timeout=self._timeout_s())
+        return self.link
+
     def call(self, method, path, body=None, kind="application/json"):
         """Sends a request and returns the body of the response, parsed if it is JSON. Raises Refused or Unsure."""
         try:
-            if self.link is None:
-                self.link = http.client.HTTPSConnection(self.host, context=self.tls,
-                                                        timeout=self.timeout_s)
+            link = self._connection()
             text = None if body is None else json.dumps(body)
-            self.link.request(method, path, text, {"Content-Type": kind} if text else {})
-            answer = self.link.getresponse()
+            link.request(method, path, text, {"Content-Type": kind} if text else {})
+            answer = link.getresponse()
             data = answer.read()
         except (OSError, http.client.HTTPException) as error:
             self.close()
@@ -73,7 +105,7 @@ class Api:
 
     def watch(self, path):
         """Yields the events of a watch, which has its own connection, until it ends. Raises Refused or Unsure."""
-        link = http.client.HTTPSConnection(self.host, context=self.tls, timeout=self.timeout_s)
+        link = http.client.HTTPSConnection(self.host, context=self.tls, timeout=self._timeout_s())
         with contextlib.closing(link):
             try:
                 link.request("GET", path)

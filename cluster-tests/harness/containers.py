@@ -9,7 +9,7 @@ import os
 import signal
 import subprocess
 
-from harness.local_cluster import LocalCluster, inside, output_of
+from harness.local_cluster import LocalCluster, inside, is_ready, output_of
 from harness.programs import ROOT
 from harness.waiting import PATIENCE_S, until
 
@@ -39,10 +39,9 @@ class ContainerCluster(LocalCluster):
         return self.up()
 
     def wait_until_usable(self):
-        until("the default service account", lambda: self.api.get(DEFAULT + "/serviceaccounts/default"))
+        super().wait_until_usable()
         for node in self.nodes:
-            until(f"{node} ready", lambda: self.api.get(f"/api/v1/nodes/{node}"),
-                  lambda found: is_ready(found) and not found["spec"].get("taints"))
+            until(f"{node} has no taints", lambda: not self.api.get(f"/api/v1/nodes/{node}")["spec"].get("taints"))
 
     def run(self, *command, **options):
         return output_of(subprocess.run(command, capture_output=True, text=True, timeout=4 * PATIENCE_S,
@@ -116,8 +115,3 @@ class ContainerCluster(LocalCluster):
         name = self.create({**manifest, "spec": {**manifest["spec"], "restartPolicy": "Never"}})["metadata"]["name"]
         self.wait_container(name, lambda status: status["state"]["terminated"])
         return self.logs(name, "container=app")
-
-
-def is_ready(pod_or_node):
-    return any(each["type"] == "Ready" and each["status"] == "True"
-               for each in pod_or_node["status"].get("conditions", []))

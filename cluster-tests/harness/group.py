@@ -53,7 +53,7 @@ class Group(unittest.TestCase):
     def setUp(self):
         self.folder = tempfile.mkdtemp(prefix="shoal-test-")
         self.addCleanup(shutil.rmtree, self.folder, ignore_errors=True)
-        self.nodes, self.flags, self.links = {}, {}, {}
+        self.nodes, self.flags, self.links, self.unanswered = {}, {}, {}, set()
         self.client = self.start("n1", "--init").ready()
 
     def start(self, name, *flags):
@@ -81,6 +81,13 @@ class Group(unittest.TestCase):
         self.until(f"{voters} vote", lambda: shoald_node.THROUGH_EDGE or self.voters() == voters)
         for name in names:
             self.until(f"{name} serves", lambda: self.link(name).get(MAPS))
+        self.await_links(names)
+
+    def await_links(self, names):
+        """Waits until each of these nodes reaches the others. Followers connect to each other later than to the leader."""
+        for name in names:
+            self.until(f"{name} reaches {names}", lambda: set(names) <= {
+                peer["metadata"]["name"] for peer in self.link(name).get(PEERS)["items"] if peer["status"]["connected"]})
 
     def until(self, what, condition, patience_s=PATIENCE_S):
         """Like waiting.until(), but a failure also shows the end of each node's log."""
@@ -95,10 +102,10 @@ class Group(unittest.TestCase):
             self.links[name] = self.own_link(name)
         return self.links[name]
 
-    def own_link(self, name):
-        """Returns a new client of a node, for use in another thread."""
+    def own_link(self, name, timeout_s=api.AUTOMATIC):
+        """Returns a new client of a node, for another thread or for a request that is expected to hang."""
         node = self.nodes[name]
-        link = api.Api(f"https://{node.host}:{node.api_port}", self.client.tls)
+        link = api.Api(f"https://{node.host}:{node.api_port}", self.client.tls, timeout_s)
         self.addCleanup(link.close)
         return link
 
@@ -108,9 +115,13 @@ class Group(unittest.TestCase):
         return {item["metadata"]["name"]: item["status"] for item in items}
 
     def leader(self, at="n1"):
+        """Returns None during an election, and if the leader answers late. await_leader() waits for a name."""
         leading = [(status["term"], name) for name, status in self.statuses(at).items()
                    if status.get("role") == "Leader"]
         return max(leading)[1] if leading else None
+
+    def await_leader(self, at="n1"):
+        return until(f"{at} finds a leader", lambda: self.leader(at))
 
     def voters(self, at="n1"):
         statuses = self.statuses(at)
@@ -140,7 +151,15 @@ class Group(unittest.TestCase):
 
     def write(self, at, name):
         """Creates a ConfigMap through the node `at`. Returns True, so that until() can retry it."""
-        self.link(at).call("POST", MAPS, {"metadata": {"name": name}})
+        try:
+            self.link(at).call("POST", MAPS, {"metadata": {"name": name}})
+        except api.Unsure:
+            self.unanswered.add(name)
+            raise
+        except api.Refused as refused:
+            if refused.status != 409 or name not in self.unanswered:  # otherwise an earlier attempt has succeeded
+                raise
+        self.unanswered.discard(name)
         return True
 
     def names(self, link, prefix=""):

@@ -13,7 +13,7 @@ import shutil
 import subprocess
 import tempfile
 
-from harness.api import Api, Refused, Unsure, tls_of
+from harness.api import AUTOMATIC, Api, Refused, Unsure, tls_of
 from harness.processes import Process
 from harness.waiting import PATIENCE_S, CommandFailed, until
 
@@ -89,7 +89,13 @@ class LocalCluster:
         self.api = self.client("n1", timeout_s=60)
 
     def wait_until_usable(self):
-        """Subclasses wait here for what their tests need besides the API."""
+        """`shoal up` waits only for the API. Pods also need their service account, and nodes that have registered."""
+        if "--api-only" in self._words:
+            return
+        until("the default service account", lambda: self.api.get("/api/v1/namespaces/default/serviceaccounts/default"))
+        for node in self.nodes:
+            until(f"{node} is ready", lambda: self.api.get(f"/api/v1/nodes/{node}"), lambda found: is_ready(found) and not any(
+                taint["key"].endswith("/not-ready") for taint in found["spec"].get("taints", [])))
 
     def down(self):
         if hasattr(self, "api"):
@@ -121,7 +127,7 @@ class LocalCluster:
         """Waits until a node leads, and returns its status."""
         return until("a node leads", lambda: [node for node in self.status().values() if node["leader"]], every_s=0.2)[0]
 
-    def client(self, node, timeout_s=5):
+    def client(self, node, timeout_s=AUTOMATIC):
         return Api(self.nodes[node]["api"], self.tls, timeout_s)
 
     def failover_client(self, timeout_s=5):
@@ -131,7 +137,7 @@ class LocalCluster:
 
     def serves(self, node):
         """Returns whether a node answers that it is ready."""
-        with contextlib.suppress(Refused, Unsure), contextlib.closing(self.client(node)) as client:
+        with contextlib.suppress(Refused, Unsure), contextlib.closing(self.client(node, 5)) as client:
             return bool(client.get("/readyz"))
         return False
 
@@ -145,6 +151,11 @@ class LocalCluster:
     def network(self, place):
         """Returns the network namespace of a node, or of the "switch" between the nodes."""
         return f"/run/netns/shoal-{self.name}-{place}"
+
+
+def is_ready(pod_or_node):
+    return any(each["type"] == "Ready" and each["status"] == "True"
+               for each in pod_or_node["status"].get("conditions", []))
 
 
 def output_of(done):

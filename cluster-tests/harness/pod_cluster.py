@@ -24,9 +24,6 @@ class PodCluster(LocalCluster):
         self.ips = {each: node["address"] for each, node in self.nodes.items()}
         self.ips["switch"] = self.ips["n1"].rsplit(".", 1)[0] + ".1"
 
-    def wait_until_usable(self):
-        until("the default ServiceAccount", lambda: self.api.get(f"{CORE}/serviceaccounts")["items"])
-
     def run(self, place, *command, check=True):
         with inside(self.networks[place]):
             return subprocess.run(command, stdout=subprocess.PIPE, text=True, check=check).stdout

@@ -1,4 +1,5 @@
 """Runs one shoald process on this host. Also defines constants that the process tests share."""
+import contextlib
 import os
 import pathlib
 import random
@@ -10,7 +11,7 @@ import time
 import unittest
 
 from harness import api
-from harness.waiting import PATIENCE_S
+from harness.waiting import NOT_YET, PATIENCE_S
 
 MAPS = "/api/v1/namespaces/default/configmaps"
 PEERS = "/apis/shoal.dev/v1alpha1/peers"
@@ -102,13 +103,12 @@ class Node:
         return client
 
     def until(self, condition):
+        """Like waiting.until(), but it fails at once if the process has ended."""
         deadline = time.monotonic() + PATIENCE_S
         while True:
-            try:
+            with contextlib.suppress(*NOT_YET), api.repeated():
                 if condition():
                     return
-            except (api.Unsure, api.Refused):
-                pass
             if time.monotonic() > deadline or (self.process and self.process.poll() is not None):
                 raise AssertionError(f"{self.name} is not ready:\n{self.log_tail()}")
             time.sleep(0.02)

@@ -1,7 +1,8 @@
 """Tests wait for conditions, not for time."""
+import json
 import time
 
-from harness.api import Refused, Unsure
+from harness.api import Refused, Unsure, repeated
 
 PATIENCE_S = 180  # only tests that hang wait that long; a busy machine can need a minute
 
@@ -10,18 +11,23 @@ class CommandFailed(AssertionError):
     """A command has ended with an exit code other than 0."""
 
 
+# These errors may race with the change that is awaited: a request is refused or gets no answer, a command fails or
+# prints nothing, a file is missing, or a field is not set yet.
+NOT_YET = (Refused, Unsure, CommandFailed, json.JSONDecodeError, FileNotFoundError, LookupError)
+
+
 def until(what, read, accept=bool, timeout_s=PATIENCE_S, every_s=0.02):
     """Calls read() until accept() is true for its result, and returns that result.
 
-    A request that is refused or gets no answer counts as "not yet". So do a failed command and a missing file, since
-    both may race with the change that is awaited, and a LookupError in accept(), which means that a field is not set
-    yet. Raises AssertionError after `timeout_s`."""
+    The errors NOT_YET of read() count as "not yet", and so does a LookupError in accept(). Raises AssertionError after
+    `timeout_s`."""
     deadline = time.monotonic() + timeout_s
     while True:
         try:
-            seen = read()
-        except (Refused, Unsure, CommandFailed, FileNotFoundError) as error:
-            seen = error
+            with repeated():
+                seen = read()
+        except NOT_YET as error:
+            seen = f"{type(error).__name__}: {error}"
         else:
             try:
                 if accept(seen):
