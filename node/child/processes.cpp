@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <pwd.h>
-#include <spawn.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -11,6 +10,8 @@
 #include <cstring>
 #include <filesystem>
 #include <sstream>
+
+#include "node/spawn/spawn.hpp"
 
 namespace shoal::node {
 namespace {
@@ -20,13 +21,6 @@ constexpr const char* record_file = "processes";
 constexpr const char* marker_variable = "SHOAL_LOCAL_NODE";
 // If memory runs out, the kernel kills pods first, then the child, and shoald last.
 constexpr const char* child_oom_score = "-900";
-
-std::vector<char*> pointers_to(std::vector<std::string>& words) {
-  std::vector<char*> pointers;
-  for (auto& word : words) pointers.push_back(word.data());
-  pointers.push_back(nullptr);
-  return pointers;
-}
 
 // posix_spawn() cannot change the user, and fork() would copy the page tables of shoald.
 std::vector<std::string> without_privileges(const std::vector<std::string>& command,
@@ -41,34 +35,9 @@ std::vector<std::string> without_privileges(const std::vector<std::string>& comm
   return words;
 }
 
-// Returns 0 or an errno.
-int run_program(pid_t& pid, std::vector<std::string> words, const std::string& folder,
-                const std::vector<Fd>& descriptors) {
-  posix_spawn_file_actions_t actions;
-  posix_spawn_file_actions_init(&actions);
-  posix_spawn_file_actions_addchdir_np(&actions, folder.c_str());
-  posix_spawn_file_actions_addopen(&actions, 0, "/dev/null", O_RDONLY, 0);
-  int number = 1;
-  for (const auto& each : descriptors)
-    posix_spawn_file_actions_adddup2(&actions, each.get(), number++);
-  posix_spawn_file_actions_addclosefrom_np(&actions, number);
-  posix_spawnattr_t attributes;
-  posix_spawnattr_init(&attributes);
-  sigset_t signals;
-  sigemptyset(&signals);
-  posix_spawnattr_setsigmask(&attributes, &signals);
-  sigfillset(&signals);
-  posix_spawnattr_setsigdefault(&attributes, &signals);
-  posix_spawnattr_setflags(&attributes,
-                           POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
-  std::vector<std::string> environment;
-  if (const char* marker = getenv(marker_variable))
-    environment.push_back(std::string(marker_variable) + "=" + marker);
-  const int error = posix_spawn(&pid, words[0].c_str(), &actions, &attributes,
-                                pointers_to(words).data(), pointers_to(environment).data());
-  posix_spawnattr_destroy(&attributes);
-  posix_spawn_file_actions_destroy(&actions);
-  return error;
+std::vector<std::string> child_environment() {
+  const char* marker = getenv(marker_variable);
+  return marker ? std::vector{std::string(marker_variable) + "=" + marker} : no_variables;
 }
 
 }  // namespace
@@ -110,14 +79,17 @@ Result<ChildAccount> account_of(const ChildUser& user) {
 
 Result<ChildProcess> spawn_child(const std::vector<std::string>& command, ChildAccount account,
                                  const std::string& folder, const std::vector<int>& descriptors) {
-  std::vector<Fd> above_targets;  // so that no descriptor replaces one that is still needed
-  for (const int each : descriptors)
-    if (!above_targets.emplace_back(fcntl(each, F_DUPFD_CLOEXEC, int(descriptors.size()) + 1)))
-      return failure_to("start " + command[0]);
-  pid_t pid = 0;
-  if (const int error =
-          run_program(pid, without_privileges(command, account), folder, above_targets))
-    return Status(Code::unavailable, "cannot start " + command[0] + ": " + std::strerror(error));
+  std::vector<int> files{null_device};
+  files.insert(files.end(), descriptors.begin(), descriptors.end());
+  const auto started = spawn_program({.command = without_privileges(command, account),
+                                      .files = files,
+                                      .environment = child_environment(),
+                                      .folder = folder,
+                                      .leads = Spawn::Leads::session});
+  if (!started.ok())
+    return Status(Code::unavailable,
+                  "cannot start " + command[0] + ": " + started.status().message());
+  const pid_t pid = *started;
   ChildProcess process{.id = guard::identify(pid),
                        .pidfd = Fd(int(syscall(SYS_pidfd_open, pid, 0)))};
   if (!process.pidfd) {

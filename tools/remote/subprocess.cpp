@@ -4,13 +4,13 @@
 #include <fmt/format.h>
 #include <poll.h>
 #include <signal.h>
-#include <spawn.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <cstring>
 
+#include "node/spawn/spawn.hpp"
 #include "schema/base/text.hpp"
 
 namespace shoal::remote {
@@ -31,8 +31,8 @@ struct Descriptor {
   int fd = -1;
 };
 
-Status system_error(const std::string& what, int error = errno) {
-  return {Code::internal, fmt::format("{}: {}", what, std::strerror(error))};
+Status system_error(const std::string& what) {
+  return {Code::internal, fmt::format("{}: {}", what, std::strerror(errno))};
 }
 
 // Collects what a program writes to one of its descriptors.
@@ -79,28 +79,11 @@ Status open_output(const std::string& path, Capture& out) {
 }
 
 Result<pid_t> spawn(const std::vector<std::string>& command, int input, int out, int err) {
-  std::vector<char*> words;
-  for (const auto& word : command) words.push_back(const_cast<char*>(word.c_str()));
-  words.push_back(nullptr);
-  posix_spawn_file_actions_t actions;
-  posix_spawn_file_actions_init(&actions);
-  posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO);
-  posix_spawn_file_actions_adddup2(&actions, out, STDOUT_FILENO);
-  posix_spawn_file_actions_adddup2(&actions, err, STDERR_FILENO);
-  posix_spawnattr_t attributes;
-  posix_spawnattr_init(&attributes);
-  sigset_t defaults;
-  sigemptyset(&defaults);
-  sigaddset(&defaults, SIGPIPE);
-  posix_spawnattr_setsigdefault(&attributes, &defaults);
-  posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGDEF);
-  pid_t pid = 0;
-  const int error = posix_spawnp(&pid, words[0], &actions, &attributes, words.data(), environ);
-  posix_spawnattr_destroy(&attributes);
-  posix_spawn_file_actions_destroy(&actions);
-  if (error == ENOENT) return Status(Code::not_found, command[0] + " is not installed");
-  if (error != 0) return system_error("cannot start " + command[0], error);
-  return pid;
+  const auto pid = node::spawn_program({.command = command, .files = {input, out, err}});
+  if (pid.ok()) return pid;
+  if (pid.status().code() == Code::not_found)
+    return Status(Code::not_found, command[0] + " is not installed");
+  return Status(Code::internal, "cannot start " + command[0] + ": " + pid.status().message());
 }
 
 }  // namespace

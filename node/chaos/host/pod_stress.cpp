@@ -4,7 +4,6 @@
 
 #include <fmt/format.h>
 #include <signal.h>
-#include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -15,6 +14,7 @@
 #include "node/runtime/host/files.hpp"
 #include "node/runtime/host/subfolders.hpp"
 #include "node/runtime/process/process_runtime.hpp"
+#include "node/spawn/spawn.hpp"
 #include "schema/kinds/core/pod.hpp"
 
 namespace shoal::chaos {
@@ -35,22 +35,15 @@ bool is_cgroup_of(const std::string& name, const core::Container& container, con
 
 Status run_stress(const std::vector<std::string>& words) {
   const std::string program = runtime::beside_own_executable(stress_name);
-  std::vector<char*> arguments;
-  for (const auto& word : words) arguments.push_back(const_cast<char*>(word.c_str()));
-  arguments.push_back(nullptr);
-  char* environment[] = {nullptr};
-  posix_spawn_file_actions_t files;
-  posix_spawn_file_actions_init(&files);
-  posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);
-  pid_t pid = 0;
-  int error = posix_spawn(&pid, program.c_str(), &files, nullptr, arguments.data(), environment);
-  posix_spawn_file_actions_destroy(&files);
-  if (int status = -1; error == 0) {
-    TEMP_FAILURE_RETRY(waitpid(pid, &status, 0));
-    error = WIFEXITED(status) ? WEXITSTATUS(status) : EINTR;
+  const auto pid =
+      node::spawn_program({.command = words, .path = program, .environment = node::no_variables});
+  std::string reason = pid.status().message();
+  if (int status = -1; pid.ok()) {
+    TEMP_FAILURE_RETRY(waitpid(*pid, &status, 0));
+    if (status == 0) return {};
+    reason = strerror(WIFEXITED(status) ? WEXITSTATUS(status) : EINTR);
   }
-  if (error == 0) return {};
-  return {Code::internal, fmt::format("cannot run {} in the pod: {}", program, strerror(error))};
+  return {Code::internal, fmt::format("cannot run {} in the pod: {}", program, reason)};
 }
 
 class PodStress final : public PodFault {

@@ -1,16 +1,15 @@
 #include <poll.h>
 #include <signal.h>
-#include <spawn.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <array>
 #include <cstring>
 
 #include "node/network/kernel/netlink.hpp"
 #include "node/network/kernel/scripts.hpp"
+#include "node/spawn/spawn.hpp"
 #include "schema/base/text.hpp"
 
 namespace shoal::network {
@@ -20,21 +19,9 @@ constexpr int tool_timeout_ms = 120'000;
 constexpr size_t error_bytes_max = 1024, output_bytes_max = 32u << 20;
 
 // `files` become its standard input, output and error.
-Result<pid_t> start_tool(const std::vector<std::string>& command, std::array<int, 3> files) {
-  posix_spawn_file_actions_t actions;
-  posix_spawn_file_actions_init(&actions);
-  for (int i = 0; i < 3; ++i) posix_spawn_file_actions_adddup2(&actions, files[i], i);
-  posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1);
-  std::vector<char*> arguments;
-  for (const auto& word : command) arguments.push_back(const_cast<char*>(word.c_str()));
-  arguments.push_back(nullptr);
-  char* environment[] = {nullptr};
-  const std::string path = find_tool(command[0]);
-  pid_t pid = 0;
-  const int error =
-      posix_spawn(&pid, path.c_str(), &actions, nullptr, arguments.data(), environment);
-  posix_spawn_file_actions_destroy(&actions);
-  if (error != 0) return Status(Code::unavailable, command[0] + ": " + std::strerror(error));
+Result<pid_t> start_tool(const std::vector<std::string>& command, const std::vector<int>& files) {
+  const auto pid = node::spawn_program({command, find_tool(command[0]), files, node::no_variables});
+  if (!pid.ok()) return Status(Code::unavailable, command[0] + ": " + pid.status().message());
   return pid;
 }
 

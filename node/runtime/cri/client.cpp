@@ -1,11 +1,11 @@
 #include "node/runtime/cri/client.hpp"
 
 #include <signal.h>
-#include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "actors/net/grpc/grpc.hpp"
+#include "node/spawn/spawn.hpp"
 #include "schema/base/json/parse.hpp"
 
 namespace shoal::runtime::cri {
@@ -26,27 +26,10 @@ Code code_of(const http::GrpcAnswer& answer) {
 // Starts a process that does nothing but keep the socket open. Returns its PID, or 0 if it cannot
 // be started.
 pid_t keep_open(int socket, Duration duration) {
-  posix_spawn_file_actions_t files;
-  posix_spawn_file_actions_init(&files);
-  for (const int fd : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO})
-    posix_spawn_file_actions_adddup2(&files, socket, fd);
-  posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);
-  // shoald blocks SIGTERM, but a shutdown of the machine must not wait for this process.
-  posix_spawnattr_t attributes;
-  posix_spawnattr_init(&attributes);
-  sigset_t none;
-  sigemptyset(&none);
-  posix_spawnattr_setsigmask(&attributes, &none);
-  posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK);
-  const std::string seconds = std::to_string(duration / 1s);
-  const char* arguments[] = {"sleep", seconds.c_str(), nullptr};
-  char* environment[] = {nullptr};
-  pid_t pid = 0;
-  const int error = posix_spawnp(&pid, arguments[0], &files, &attributes,
-                                 const_cast<char**>(arguments), environment);
-  posix_spawnattr_destroy(&attributes);
-  posix_spawn_file_actions_destroy(&files);
-  return error == 0 ? pid : 0;
+  const auto pid = node::spawn_program({.command = {"sleep", std::to_string(duration / 1s)},
+                                        .files = {socket, socket, socket},
+                                        .environment = node::no_variables});
+  return pid.ok() ? *pid : 0;
 }
 
 // Hands the process over for reaping when its call ends, also if the call is cancelled.

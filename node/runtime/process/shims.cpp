@@ -1,7 +1,6 @@
 #include "node/runtime/process/shims.hpp"
 
 #include <fcntl.h>
-#include <spawn.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 
@@ -11,6 +10,7 @@
 
 #include "node/runtime/host/cgroup.hpp"
 #include "node/runtime/process/records.hpp"
+#include "node/spawn/spawn.hpp"
 
 namespace shoal::runtime {
 namespace {
@@ -40,26 +40,20 @@ Result<std::string> start_shim(const ProcessOptions& options, const std::string&
                                  isolation,         "--hide", options.pods_dir};
   for (const std::string& hidden : options.hidden_paths)
     words.push_back("--hide"), words.push_back(hidden);
-  std::vector<char*> argv;
-  for (std::string& word : words) argv.push_back(word.data());
-  argv.push_back(nullptr);
-  // Containers can read the environment of their parent process, so it must be empty.
-  char* environment[] = {nullptr};
   const std::string errors = folder + "/errors";
-  posix_spawn_file_actions_t files;
-  posix_spawn_file_actions_init(&files);
-  posix_spawn_file_actions_addopen(&files, 0, "/dev/null", O_RDONLY, 0);
-  posix_spawn_file_actions_addopen(&files, 1, "/dev/null", O_WRONLY, 0);
-  posix_spawn_file_actions_addopen(&files, 2, errors.c_str(), O_WRONLY | O_CREAT | O_TRUNC, 0600);
-  pid_t starter = 0;
-  const int failed = posix_spawn(&starter, argv[0], &files, nullptr, argv.data(), environment);
-  posix_spawn_file_actions_destroy(&files);
-  if (failed != 0) {
+  const shim::Fd output(open(errors.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
+  // Containers can read the environment of their parent process, so it must be empty.
+  const node::Spawn spawn{.command = words,
+                          .files = {node::null_device, node::null_device, output.get()},
+                          .environment = node::no_variables};
+  const auto starter = output ? node::spawn_program(spawn)
+                              : Status(Code::internal, shim::with_errno("cannot make " + errors));
+  if (!starter.ok()) {
     remove_folder(folder);  // the pod is not entered, so remove_sandbox() would leave it
-    errno = failed;
-    return Status(Code::internal, shim::with_errno("cannot start " + options.shim_path));
+    return Status(Code::internal,
+                  "cannot start " + options.shim_path + ": " + starter.status().message());
   }
-  while (waitpid(starter, nullptr, 0) < 0 && errno == EINTR) {
+  while (waitpid(*starter, nullptr, 0) < 0 && errno == EINTR) {
   }
   return shim::read_file(errors, shim::answer_message_bytes_max);
 }

@@ -4,13 +4,13 @@
 #include <fmt/format.h>
 #include <poll.h>
 #include <signal.h>
-#include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <future>
 
+#include "node/spawn/spawn.hpp"
 #include "schema/base/text.hpp"
 
 namespace shoal::chaos {
@@ -21,28 +21,11 @@ constexpr int exit_poll_ms = 5;
 
 // Returns the PID, which is also that of the process group, or -1.
 pid_t spawn_shell(const std::string& command, int output) {
-  posix_spawn_file_actions_t files;
-  posix_spawn_file_actions_init(&files);
-  posix_spawn_file_actions_addopen(&files, 0, "/dev/null", O_RDONLY, 0);
-  posix_spawn_file_actions_adddup2(&files, output, 1);
-  posix_spawn_file_actions_adddup2(&files, output, 2);
-  posix_spawn_file_actions_addclosefrom_np(&files, 3);
-  posix_spawnattr_t attributes;
-  posix_spawnattr_init(&attributes);
-  sigset_t signals;
-  sigemptyset(&signals);
-  posix_spawnattr_setsigmask(&attributes, &signals);
-  sigfillset(&signals);
-  posix_spawnattr_setsigdefault(&attributes, &signals);
-  posix_spawnattr_setflags(&attributes,
-                           POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
-  const char* arguments[] = {"sh", "-c", command.c_str(), nullptr};
-  pid_t pid = -1;
-  if (posix_spawn(&pid, "/bin/sh", &files, &attributes, const_cast<char**>(arguments), environ))
-    pid = -1;
-  posix_spawnattr_destroy(&attributes);
-  posix_spawn_file_actions_destroy(&files);
-  return pid;
+  const auto pid = node::spawn_program({.command = {"sh", "-c", command},
+                                        .path = "/bin/sh",
+                                        .files = {node::null_device, output, output},
+                                        .leads = node::Spawn::Leads::group});
+  return pid.ok() ? *pid : -1;
 }
 
 // Leaves the zombie in place, so that its PID is not reused before its group is killed.

@@ -1,0 +1,2 @@
+# Starts programs with posix_spawn().
+shoal_module(spawn LINKS base)
