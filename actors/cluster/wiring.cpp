@@ -148,7 +148,7 @@ class RealCluster final : public Cluster {
   uint16_t port_ = 0;
   const std::shared_ptr<link::LinkFaults> link_faults_ = std::make_shared<link::LinkFaults>();
   RealLinks* real_links_ = nullptr;  // owned by cluster_; null in the simulator
-  MemberId logged_leader_;  // used only by the Raft actor
+  MemberId logged_leader_;           // used only by the Raft actor
 };
 
 // Handles incoming frames. They are decoded on the links' thread, which does not copy their Data.
@@ -237,7 +237,8 @@ struct Inbox {
   }
   void down(const NodeName& peer, LinkClass lane, LinkDown why, const std::string& text) const {
     if (lane != LinkClass::control) return edges->forget(peer);
-    if (why == LinkDown::forgotten) return;
+    // The link of a program of this node always ends this way.
+    if (why == LinkDown::forgotten) return cluster->exports.close_all_of(peer);
     log_info("link_down", {{"peer", peer}, {"reason", text}});
     bool refused = why == LinkDown::peer_refused;
     if (refused)

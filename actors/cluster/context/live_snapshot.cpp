@@ -27,12 +27,10 @@ Result<SnapshotPart> read_part(ClusterContext& cluster, const NodeName& client, 
   return SnapshotPart{id, head.applied, head.term, std::move(*part), secrets};
 }
 
-void begin(const ClusterContextPtr& cluster, const NodeName& client,
+void begin(const ClusterContextPtr& cluster, const NodeName& client, uint64_t id,
            const Reply<SnapshotPart>& reply) {
-  auto id = cluster->exports.reserve(client, cluster->setup.clock->mono());
-  if (!id.ok()) return reply.answer(id.status());
   cluster->setup.disk->export_snapshot(
-      [cluster, client, reply, id = *id](Result<replica::Disk::Exported> exported) {
+      [cluster, client, reply, id](Result<replica::Disk::Exported> exported) {
         if (!exported.ok()) {
           cluster->exports.close(id);
           return reply.answer(exported.status());
@@ -47,9 +45,13 @@ void begin(const ClusterContextPtr& cluster, const NodeName& client,
 // state may still be the newest that is left.
 void begin_when_current(const ClusterContextPtr& cluster, const NodeName& client,
                         const Reply<SnapshotPart>& reply) {
+  // Reserved first, so that the end of the link also closes an export that is still waiting.
+  const auto id = cluster->exports.reserve(client, cluster->setup.clock->mono());
+  if (!id.ok()) return reply.answer(id.status());
   if (cluster->setup.leadership->leader() == MemberId{} || cluster->setup.disk->held_at())
-    return begin(cluster, client, reply);
-  cluster->setup.catch_up(Reply<Done>([=](const Result<Done>&) { begin(cluster, client, reply); }));
+    return begin(cluster, client, *id, reply);
+  cluster->setup.catch_up(
+      Reply<Done>([=](const Result<Done>&) { begin(cluster, client, *id, reply); }));
 }
 
 }  // namespace
@@ -81,6 +83,12 @@ LiveExports::Source LiveExports::find(uint64_t id, const NodeName& client, MonoT
 void LiveExports::close(uint64_t id) {
   std::lock_guard lock(mutex_);
   open_.erase(id);
+  count_ = open_.size();
+}
+
+void LiveExports::close_all_of(const NodeName& client) {
+  std::lock_guard lock(mutex_);
+  std::erase_if(open_, [&](const auto& open) { return open.second.client == client; });
   count_ = open_.size();
 }
 

@@ -1,8 +1,9 @@
 #pragma once
 // LiveExports lets programs of this node read its state while the node is running. Each export is a
 // consistent snapshot at one applied index and is transferred in parts. An open export needs disk
-// space for later changes, so their number is limited, and exports that are idle for too long are
-// closed at the next write. Thread safe. For this folder only.
+// space for later changes, so their number is limited. An export is closed when its client's link
+// ends. A client of the API has no link, so exports that are idle for too long are closed at the
+// next write. Thread safe. For this folder only.
 
 #include <atomic>
 #include <map>
@@ -34,6 +35,7 @@ class LiveExports {
   // Returns null if the export was closed, never existed, or belongs to another client.
   Source find(uint64_t id, const NodeName& client, MonoTime now);
   void close(uint64_t id);
+  void close_all_of(const NodeName& client);
   // Call this after each write, to close idle exports. Costs nothing if there are none.
   void written(MonoTime now);
   size_t open() const { return count_.load(); }

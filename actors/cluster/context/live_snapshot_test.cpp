@@ -39,6 +39,17 @@ TEST(LiveExports, only_the_client_that_opened_an_export_can_read_it) {
   EXPECT_EQ(exports.find(id + 1, "c", {}), nullptr);
 }
 
+TEST(LiveExports, a_client_that_leaves_loses_its_exports_even_before_they_are_filled) {
+  LiveExports exports;
+  opened(exports, "c", {});
+  const auto waiting = *exports.reserve("c", {});
+  const auto others = opened(exports, "other", {});
+  exports.close_all_of("c");
+  exports.fill(waiting, std::make_shared<NoParts>());
+  EXPECT_EQ(exports.open(), 1u);
+  EXPECT_NE(exports.find(others, "other", {}), nullptr);
+}
+
 TEST(LiveExports, an_idle_export_is_closed_by_the_next_write) {
   LiveExports exports;
   const MonoTime began{};

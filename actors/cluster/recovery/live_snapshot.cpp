@@ -8,12 +8,6 @@ namespace {
 
 constexpr Duration part_timeout = std::chrono::seconds(30);
 
-// An open export keeps the node from freeing the space of deleted objects. The node closes it when
-// a client asks for a part that does not exist.
-void close_export(ClientLink& link, uint64_t id) {
-  (void)ask_node(link, ReadSnapshot{id, UINT64_MAX}, part_timeout);
-}
-
 }  // namespace
 
 Result<archive::Summary> save_live_snapshot(ClientLink& link, WallTime now,
@@ -23,12 +17,8 @@ Result<archive::Summary> save_live_snapshot(ClientLink& link, WallTime now,
   archive::Head head{link.cluster(), {part.applied, part.term}, now};
   SHOAL_ASSIGN(auto writer, archive::Writer::create(target.file, head));
   for (uint64_t number = 1; part.bytes.size(); ++number) {
-    Status saved = has_room ? has_room(part.bytes.size()) : Status();
-    if (saved.ok()) saved = writer->add(part.bytes);
-    if (!saved.ok()) {
-      close_export(link, part.export_id);
-      return saved;
-    }
+    if (has_room) SHOAL_TRY(has_room(part.bytes.size()));
+    SHOAL_TRY(writer->add(part.bytes));
     SHOAL_ASSIGN(part, ask_node(link, ReadSnapshot{part.export_id, number}, part_timeout));
   }
   SHOAL_ASSIGN(const auto secrets, decode_secrets(part.secrets));

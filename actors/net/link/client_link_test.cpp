@@ -24,11 +24,13 @@ struct Shoald {
     LinkCallbacks callbacks;
     callbacks.on_frame = [](const NodeName&, const Frame&) { FAIL() << "a client is no peer"; };
     callbacks.on_up = [](const NodeName&, LinkClass) { FAIL() << "a client is no peer"; };
-    callbacks.on_down = [](const NodeName&, LinkClass, LinkDown, const std::string&) {
-      FAIL() << "a client is no peer";
+    callbacks.on_down = [this](const NodeName& client, LinkClass, LinkDown why, std::string) {
+      EXPECT_EQ(why, LinkDown::forgotten) << "a client is no peer";
+      if (client == asking) asking_has_left.set_value();
     };
     callbacks.is_pinned = [](const KeyPin&) { return NodeName(); };
     callbacks.on_client = [this](const NodeName& client, const Frame& frame) {
+      asking = client;
       std::string text(frame.payload.view());
       std::reverse(text.begin(), text.end());
       auto answer = text.empty() ? Result<Bytes>(Code::bad_request, "nothing was asked")
@@ -40,6 +42,8 @@ struct Shoald {
   ClientLinkOptions client() const { return {"n1", "c1", key, "127.0.0.1", links->port()}; }
 
   NodeKey key = *make_node_key();
+  NodeName asking;
+  std::promise<void> asking_has_left;
   std::unique_ptr<RealLinks> links;
 };
 
@@ -60,6 +64,15 @@ TEST(ClientLink, a_program_with_the_nodes_key_asks_and_is_answered) {
   auto refused = ask_link(**link, {});
   EXPECT_EQ(refused.status().code(), Code::bad_request);
   EXPECT_EQ(refused.status().message(), "nothing was asked");
+}
+
+TEST(ClientLink, the_node_learns_when_a_program_has_left) {
+  Shoald shoald;
+  const auto left = shoald.asking_has_left.get_future();
+  auto link = ClientLink::open(shoald.client(), client_timeout);
+  ASSERT_TRUE(link.ok() && ask_link(**link, Bytes::copy("abc")).ok());
+  link->reset();
+  EXPECT_EQ(left.wait_for(client_timeout), std::future_status::ready);
 }
 
 TEST(ClientLink, another_key_is_refused) {

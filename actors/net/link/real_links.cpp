@@ -173,15 +173,16 @@ void Impl::listen() {
   accept();
 }
 
-// Programs of this node are peers without an address. Nobody connects to them, and their
-// connections are not reported.
+// Programs of this node are peers without an address. This node never connects to them, so it
+// forgets one when its connection ends. Only that end is reported.
 LinkCallbacks Impl::client_callbacks() {
   LinkCallbacks callbacks;
   callbacks.on_frame = callbacks_.on_client;
   callbacks.on_up = [](const NodeName&, LinkClass) {};
-  callbacks.on_down = [this](const NodeName& client, LinkClass, LinkDown, const std::string&) {
+  callbacks.on_down = [this](const NodeName& client, LinkClass lane, LinkDown, std::string text) {
     --clients_;
     forget(client);
+    if (callbacks_.on_down) callbacks_.on_down(client, lane, LinkDown::forgotten, std::move(text));
   };
   return callbacks;
 }
