@@ -1,7 +1,7 @@
 """Three nodes on small disks that fill up: deleting objects makes room for others, and nothing is lost.
 
-A compaction may need more space than is left. shoald then ends with code 74, and its guard starts it again, as
-this test does."""
+If compactions fall far behind the writes, one may need more space than is left. shoald then ends with code 74, and its
+guard starts it again, as this test does."""
 import base64
 import os
 import random
@@ -18,7 +18,7 @@ DISK = "192m"  # with less, the files of one compaction do not fit between the l
 SOFT, CRITICAL = "25%", "10%"
 TEXT = base64.b64encode(random.Random(1).randbytes(375_000)).decode()  # cannot be compressed with LZ4
 CREATES_MAX = 1000
-AGAIN_S = 45  # maximum time from the deletes until creates succeed again
+AGAIN_S = 45  # maximum time for which a create is refused after the deletes
 ROUNDS = 2
 DISK_FAILED = 74
 RESTARTS_MAX = 4  # the sum over all nodes
@@ -99,7 +99,13 @@ class DiskSpace(group.Group):
         return self.persist(f"{method} {path} has an answer", attempt)
 
     def create(self, name):
-        return self.change("POST", MAPS, {"metadata": {"name": name}, "data": {"text": TEXT}}, 409)
+        """Also waits for all replicas. The log of such a disk keeps only three of these objects, and a replica that falls
+        further behind needs a snapshot, for which a full disk has no room."""
+        refused = self.change("POST", MAPS, {"metadata": {"name": name}, "data": {"text": TEXT}}, 409)
+        if not refused:
+            for node in list(self.nodes):
+                self.persist(f"{node} has caught up", lambda: self.link(node).get("/api/v1/namespaces/default"))
+        return refused
 
     def fill(self, prefix):
         """Creates objects until the disks are too full, and returns their names."""
@@ -117,8 +123,7 @@ class DiskSpace(group.Group):
         """Creates `count` objects and retries those that are refused. Returns the elapsed seconds."""
         began = time.monotonic()
         for number in range(count):
-            self.until(f"{prefix}-{number} of {count} is created",
-                            lambda: self.create(f"{prefix}-{number}") is None, began + AGAIN_S - time.monotonic())
+            self.until(f"{prefix}-{number} of {count} is created", lambda: self.create(f"{prefix}-{number}") is None, AGAIN_S)
         return time.monotonic() - began
 
     def test_a_node_starts_although_an_unfinished_compaction_fills_its_disk(self):

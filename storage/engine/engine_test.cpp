@@ -1,6 +1,7 @@
 #include "storage/engine/engine.hpp"
 
 #include <gtest/gtest.h>
+#include <sys/mount.h>
 #include <sys/stat.h>
 
 #include <filesystem>
@@ -191,6 +192,47 @@ TEST_F(Rocks, reclaim_gives_back_the_space_of_removed_keys) {
   ASSERT_TRUE(rocks->reclaim().ok());
   EXPECT_LT(*rocks->disk_bytes(), 2u << 20);
   EXPECT_TRUE((*rocks->get(Family::objects, "29")).has_value());
+}
+
+// A state of 26 MiB on a disk of 48 MiB. Its first keys come from an Intake, and enclose the others.
+class RocksOnSmallDisk : public Rocks {
+ protected:
+  void SetUp() override {
+    Rocks::SetUp();
+    disk_ = std::filesystem::path(directory_).parent_path();
+    ASSERT_EQ(::mount("shoal-test", disk_.c_str(), "tmpfs", 0, "size=48m"), 0) << "it needs root";
+    rocks_ = open(Durability::state);
+    auto intake = std::move(*rocks_->intake());
+    for (const char* key : {"0", "9"}) ASSERT_TRUE(intake->add(Family::objects, key, "v").ok());
+    ASSERT_TRUE(intake->finish().ok() && rocks_->take(std::move(intake)).ok());
+    for (int i = 10; i < 36; ++i) ASSERT_TRUE(put(std::to_string(i)));
+  }
+  void TearDown() override {
+    rocks_.reset();
+    ::umount2(disk_.c_str(), MNT_DETACH);
+    Rocks::TearDown();
+  }
+  bool put(const std::string& key) {
+    WriteBatch batch;
+    batch.put(Family::objects, key, Bytes::copy(value_));
+    return rocks_->write(batch).ok() && rocks_->sync().ok();
+  }
+
+  const std::string value_ = random_megabyte();
+  std::string disk_;
+  std::unique_ptr<Engine> rocks_;
+};
+
+TEST_F(RocksOnSmallDisk, a_reclaim_rewrites_the_state_in_steps_that_fit) {
+  EXPECT_EQ(rocks_->reclaim().message(), "");
+}
+
+TEST_F(RocksOnSmallDisk, an_intake_that_does_not_fit_leaves_room_for_writes) {
+  const auto intake = std::move(*rocks_->intake());
+  Status added;
+  for (int i = 10; added.ok(); ++i) added = intake->add(Family::records, std::to_string(i), value_);
+  EXPECT_EQ(added.code(), Code::too_many_requests);
+  EXPECT_TRUE(put("50"));
 }
 
 TEST_F(Rocks, its_directory_is_private) {

@@ -34,7 +34,8 @@ bool Disk::cut_short() {
   return true;
 }
 
-// An error here means a lack of space, not damaged data. The next step tries again.
+// An error here means a lack of space or an open export, not damaged data. The next step tries
+// again.
 void Disk::reclaim() {
   if (parts_.log->holds_garbage())
     (void)parts_.log->reclaim();

@@ -26,6 +26,16 @@ int64_t bytes_gone_with(const Change& change) {
   return (change.before ? bytes_of(change.before) : 0) + (change.after ? 0 : bytes_of(nullptr));
 }
 
+uint64_t surplus(uint64_t bytes, uint64_t over) {
+  return bytes > over ? bytes - over : 0;
+}
+
+// The size of the engine's files before compression.
+uint64_t content_bytes(const engine::Engine& engine) {
+  const auto files = engine.disk_bytes();
+  return files.ok() ? *files + engine.bytes_saved_by_compression() : 0;
+}
+
 // Remove only ranges that contain keys: RocksDB would otherwise merge the range tombstone with all
 // files of a snapshot that is installed afterwards.
 Status clear_all(const engine::Reader& engine, engine::WriteBatch& batch) {
@@ -86,7 +96,8 @@ Status StateStore::write(const Applied& applied) {
     versions_.push_back(recorded);
   }
   gone_.insert(gone_.end(), applied.compacted.begin(), applied.compacted.end());
-  for (const auto& gone : applied.compacted) stored_ -= bytes_gone_with(gone.change);
+  // Large deletions reach the engine at once, because only then can a reclaim free them.
+  for (const auto& gone : applied.compacted) gathered_ += bytes_gone_with(gone.change);
   for (const auto& record : applied.records) {
     bytes += record.key.size() + (record.value ? record.value->size() : 0);
     records_.push_back(record);
@@ -148,8 +159,12 @@ Status StateStore::spill() {
   if (fault_.ok()) fault_ = gather_outcomes(batch);
   if (!fault_.ok()) return fault_;
   batch.put(Family::meta, std::string(meta_key::applied), print_head(head_));
+  int64_t gone_bytes = 0;
+  for (const auto& gone : gone_) gone_bytes += bytes_gone_with(gone.change);
   forget_gathered();
-  return fault_ = engine_->write(batch);
+  fault_ = engine_->write(batch);
+  stored_ -= gone_bytes;
+  return fault_;
 }
 
 void StateStore::forget_outcomes(std::string_view origin) {
@@ -217,6 +232,11 @@ Result<Content> StateStore::finish_import(std::unique_ptr<SnapshotSink> sink) {
   replaced.put(Family::meta, std::string(meta_key::importing), print_head(sink->head()));
   SHOAL_TRY(engine_->write(replaced));
   SHOAL_TRY(engine_->sync());
+  // Otherwise the engine would rewrite the whole snapshot before it frees the old state.
+  const auto is_range = [](const auto& operation) {
+    return operation.kind == engine::WriteBatch::Operation::Kind::remove_range;
+  };
+  if (std::ranges::any_of(replaced.operations(), is_range)) (void)engine_->reclaim();
   SHOAL_TRY(engine_->take(std::move(sink->intake_)));
   engine::WriteBatch done;
   done.remove(Family::meta, std::string(meta_key::importing));
@@ -251,10 +271,7 @@ Result<uint64_t> StateStore::disk_bytes() const {
 }
 
 uint64_t StateStore::garbage_bytes() const {
-  const auto files = disk_bytes();
-  const auto useful = std::max<int64_t>(stored_, 0) + residue_;
-  const auto content = files.ok() ? *files + engine_->bytes_saved_by_compression() : 0;
-  return content > useful ? content - useful : 0;
+  return surplus(content_bytes(*engine_), std::max<int64_t>(stored_, 0) + residue_);
 }
 
 bool StateStore::holds_garbage() const {
@@ -266,13 +283,17 @@ bool StateStore::is_mostly_garbage() const {
   return garbage_bytes() >= std::max(garbage_bytes_always, stored);
 }
 
-// The remaining excess may belong to an older state that is still being read, or may not be garbage
-// at all. Only growth beyond it justifies another reclaim.
+// The size of the state is an estimate, so the files can exceed it without containing garbage. Only
+// a complete reclaim that frees nothing proves this, and only for the excess at its start.
 Status StateStore::reclaim() {
-  auto status = engine_->reclaim();
-  residue_ = 0;
-  residue_ = garbage_bytes();
-  return status;
+  const uint64_t before = content_bytes(*engine_);
+  const uint64_t excess_before = surplus(before, std::max<int64_t>(stored_, 0));
+  SHOAL_TRY(engine_->reclaim());
+  const uint64_t after = content_bytes(*engine_);
+  const bool in_vain = surplus(before, after) < garbage_bytes_min;
+  residue_ = std::min(in_vain ? excess_before : residue_.load(),
+                      surplus(after, std::max<int64_t>(stored_, 0)));
+  return {};
 }
 
 }  // namespace shoal::store

@@ -1,4 +1,5 @@
 #include "storage/store/state_store.hpp"
+#include "storage/engine/forwarding_engine.hpp"
 
 #include <gtest/gtest.h>
 
@@ -213,32 +214,107 @@ log::Transaction large_object(uint64_t sequence, bool there) {
   return transaction;
 }
 
-TEST(StateStore, deleted_objects_are_garbage_once_they_are_out_of_history) {
-  std::string name = ::testing::TempDir() + "shoal-state-XXXXXX";
-  ASSERT_NE(::mkdtemp(name.data()), nullptr);
-  {
-    StateStore disk(std::move(*engine::open_rocks(name + "/a", Durability::state)));
-    Store store;
-    const auto write = [&](const log::Transaction& transaction) {
-      const auto applied =
-          store.apply(store.applied().next(), Term{1}, testing::entry_of({transaction}, 1));
-      ASSERT_TRUE(applied.outcomes.at(0).outcome.committed());
-      ASSERT_TRUE(disk.write(applied).ok());
-    };
-    for (uint64_t sequence = 1; sequence <= 20; ++sequence)
-      write(large_object(sequence, sequence <= 10));
-    ASSERT_TRUE(disk.flush().ok());
-    EXPECT_FALSE(disk.holds_garbage()) << disk.garbage_bytes() << " bytes: history has them";
-    auto compaction = testing::proposal(21);
-    compaction.records.push_back(log::record::Compaction{store.window().last()});
-    write(compaction);
-    ASSERT_TRUE(disk.flush().ok());
-    EXPECT_TRUE(disk.holds_garbage()) << disk.garbage_bytes();
-    ASSERT_TRUE(disk.reclaim().ok());
-    EXPECT_FALSE(disk.holds_garbage()) << disk.garbage_bytes();
-    EXPECT_LT(*disk.disk_bytes(), 1u << 20);
+// A state in RocksDB with ten objects of 1 MiB.
+class Garbage : public ::testing::Test {
+ protected:
+  struct Scripted : engine::ForwardingEngine {
+    using ForwardingEngine::ForwardingEngine;
+    Status reclaim() override {
+      SHOAL_TRY(Status(failure));
+      SHOAL_TRY(ForwardingEngine::reclaim());
+      if (at_the_end) std::exchange(at_the_end, nullptr)();
+      return {};
+    }
+    Result<uint64_t> disk_bytes() const override {
+      return *ForwardingEngine::disk_bytes() + overhead;
+    }
+    Status failure;
+    std::function<void()> at_the_end;
+    uint64_t overhead = 0;
+  };
+
+  void SetUp() override {
+    ASSERT_NE(::mkdtemp(folder_.data()), nullptr);
+    engine_ = new Scripted(std::move(*engine::open_rocks(folder_ + "/a", Durability::state)));
+    disk_.emplace(std::unique_ptr<engine::Engine>(engine_));
+    for (int i = 0; i < 10; ++i) write(large_object(++sequence_, true));
+    ASSERT_TRUE(disk_->flush().ok());
   }
-  std::filesystem::remove_all(name);
+  void TearDown() override {
+    disk_.reset();
+    std::filesystem::remove_all(folder_);
+  }
+
+  void write(const log::Transaction& transaction) {
+    const auto applied =
+        store_.apply(store_.applied().next(), Term{1}, testing::entry_of({transaction}, 1));
+    ASSERT_TRUE(applied.outcomes.at(0).outcome.committed());
+    ASSERT_TRUE(disk_->write(applied).ok());
+  }
+  void delete_objects() {
+    for (int i = 0; i < 10; ++i) write(large_object(++sequence_, false));
+  }
+  void drop_history() {
+    auto compaction = testing::proposal(++sequence_);
+    compaction.records.push_back(log::record::Compaction{store_.window().last()});
+    write(compaction);
+  }
+  void expect_that_a_reclaim_frees_all() {
+    EXPECT_TRUE(disk_->holds_garbage()) << disk_->garbage_bytes();
+    ASSERT_TRUE(disk_->reclaim().ok());
+    EXPECT_FALSE(disk_->holds_garbage()) << disk_->garbage_bytes();
+    EXPECT_LT(*disk_->disk_bytes() + engine_->bytes_saved_by_compression(),
+              engine_->overhead + (1u << 20));
+  }
+
+  std::string folder_ = ::testing::TempDir() + "shoal-state-XXXXXX";
+  Scripted* engine_ = nullptr;
+  std::optional<StateStore> disk_;
+  Store store_;
+  uint64_t sequence_ = 0;
+};
+
+TEST_F(Garbage, arises_when_deleted_objects_leave_the_history) {
+  delete_objects();
+  ASSERT_TRUE(disk_->flush().ok());
+  EXPECT_FALSE(disk_->holds_garbage()) << disk_->garbage_bytes();
+  drop_history();
+  expect_that_a_reclaim_frees_all();
+}
+
+TEST_F(Garbage, that_an_export_has_pinned_is_freed_afterwards) {
+  auto source = disk_->export_snapshot();
+  delete_objects();
+  drop_history();
+  EXPECT_FALSE(disk_->reclaim().ok());
+  source->reset();
+  expect_that_a_reclaim_frees_all();
+}
+
+TEST_F(Garbage, is_freed_after_a_failed_reclaim) {
+  delete_objects();
+  drop_history();
+  engine_->failure = {Code::too_many_requests, "no space"};
+  EXPECT_FALSE(disk_->reclaim().ok());
+  engine_->failure = {};
+  expect_that_a_reclaim_frees_all();
+}
+
+TEST_F(Garbage, that_arises_during_a_reclaim_is_freed_by_the_next_one) {
+  delete_objects();
+  engine_->at_the_end = [this] { drop_history(); };
+  ASSERT_TRUE(disk_->reclaim().ok());
+  expect_that_a_reclaim_frees_all();
+}
+
+TEST_F(Garbage, does_not_include_what_a_reclaim_has_failed_to_free) {
+  engine_->overhead = 2 * garbage_bytes_min;
+  EXPECT_TRUE(disk_->holds_garbage());
+  ASSERT_TRUE(disk_->reclaim().ok());
+  EXPECT_FALSE(disk_->holds_garbage());
+  delete_objects();
+  drop_history();
+  expect_that_a_reclaim_frees_all();
 }
 
 // Returns the bytes of the stored outcomes of an origin.
@@ -290,6 +366,16 @@ Status import(StateStore& from, StateStore& to, uint64_t parts_max = UINT64_MAX)
     SHOAL_TRY(sink->add(number, chunk));
   }
   return to.finish_import(std::move(sink)).status();
+}
+
+TEST_F(Garbage, of_the_old_state_is_freed_by_an_import) {
+  MemoryDisk other{Durability::state};
+  StateStore from(other.open());
+  Store store;
+  const auto entry = testing::entry_of({large_object(1, true)}, 1);
+  ASSERT_TRUE(from.write(store.apply(LogIndex{1}, Term{1}, entry)).ok());
+  ASSERT_TRUE(import(from, *disk_).ok());
+  EXPECT_LT(*disk_->disk_bytes() + engine_->bytes_saved_by_compression(), 2u << 20);
 }
 
 // Returns all pairs of a snapshot in one chunk, beginning with those of the family `first`.

@@ -97,7 +97,7 @@ class RocksView : public Reader {
 
 // An Intake consists of sorted files in its own folder. RocksDB adds these files to the database
 // without a memtable, a write-ahead log or rewriting them.
-constexpr uint64_t intake_file_bytes = 64u << 20;
+constexpr uint64_t intake_file_factor = 4;  // their size, in ordinary files
 // Otherwise syncs of the log could wait for a large file.
 constexpr uint64_t intake_sync_bytes = 1u << 20;
 // Followed by a number; inside the database's directory.
@@ -120,6 +120,7 @@ class RocksIntake : public Intake {
   RocksIntake(rocksdb::DB& db, const std::vector<rocksdb::ColumnFamilyHandle*>& handles,
               std::filesystem::path folder)
       : db_(db), handles_(handles), folder_(std::move(folder)) {}
+  Status check_room() const;
   Status open(Family family);
   Status close();
 
@@ -128,7 +129,9 @@ class RocksIntake : public Intake {
   std::filesystem::path folder_;
   std::unique_ptr<rocksdb::SstFileWriter> writer_;  // for the current file
   Family family_ = Family::meta;
-  std::string last_;  // the last key
+  const uint64_t file_bytes_ = intake_file_factor * db_.GetOptions().target_file_size_base;
+  uint64_t unchecked_bytes_ = 0;  // added since check_room()
+  std::string last_;              // the last key
   std::vector<std::string> files_[families];
   Status fault_;
 };
@@ -155,11 +158,24 @@ Status RocksIntake::add(Family family, std::string_view key, std::string_view va
   SHOAL_TRY(Status(fault_));
   if (family == family_ && !last_.empty() && key <= last_)
     return fault_ = {Code::bad_request, "keys are added in rising order"};
-  if (writer_ && (family != family_ || writer_->FileSize() >= intake_file_bytes))
-    SHOAL_TRY(close());
+  if ((unchecked_bytes_ += key.size() + value.size()) >= intake_sync_bytes) {
+    unchecked_bytes_ = 0;
+    SHOAL_TRY(fault_ = check_room());
+  }
+  if (writer_ && (family != family_ || writer_->FileSize() >= file_bytes_)) SHOAL_TRY(close());
   if (!writer_) SHOAL_TRY(open(family));
   last_ = key;
   return fault_ = to_status(writer_->Put(slice(key), slice(value)));
+}
+
+// A database that finds its disk full fails for good, so an Intake leaves room for a compaction.
+Status RocksIntake::check_room() const {
+  uint64_t stored = 0;
+  (void)db_.GetAggregatedIntProperty(rocksdb::DB::Properties::kLiveSstFilesSize, &stored);
+  const uint64_t needed = std::min(stored, db_.GetOptions().max_compaction_bytes);
+  std::error_code error;
+  if (std::filesystem::space(folder_, error).available >= needed || error) return {};
+  return {Code::too_many_requests, "no space left on device beside the current state"};
 }
 
 Status RocksIntake::open(Family family) {
@@ -284,7 +300,14 @@ class RocksEngine : public Engine {
 
   Status reclaim() override {
     SHOAL_TRY(failed());
+    // A compaction would copy everything that the view still sees.
+    if (uint64_t views = 0;
+        db_->GetIntProperty(rocksdb::DB::Properties::kNumSnapshots, &views) && views > 0)
+      return {Code::unavailable, "a view of the database is open"};
     rocksdb::CompactRangeOptions options;
+    // Compactions during an earlier view may have moved garbage to the last level.
+    if (durability_ == Durability::state)
+      options.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForceOptimized;
     options.exclusive_manual_compaction = false;  // automatic compactions keep running
     for (auto* handle : handles_)
       SHOAL_TRY(to_status(db_->CompactRange(options, handle, nullptr, nullptr)));
@@ -388,6 +411,13 @@ std::shared_ptr<rocksdb::TableFactory> table_factory(const std::shared_ptr<rocks
   return std::shared_ptr<rocksdb::TableFactory>(rocksdb::NewBlockBasedTableFactory(table));
 }
 
+// Some versions of RocksDB exceed max_compaction_bytes by default: a compaction into a file with a
+// wide range of keys, such as the first snapshot of a node, rewrites everything in that range.
+void keep_compactions_small(auto& options) {
+  if constexpr (requires { options.ignore_max_compaction_bytes_for_input; })
+    options.ignore_max_compaction_bytes_for_input = false;
+}
+
 rocksdb::ColumnFamilyOptions family_options(Durability durability,
                                             const std::shared_ptr<rocksdb::Cache>& cache,
                                             const disk_pressure::DatabaseSizes& sizes) {
@@ -399,6 +429,7 @@ rocksdb::ColumnFamilyOptions family_options(Durability durability,
   options.target_file_size_base = sizes.file;
   options.max_bytes_for_level_base = sizes.first_level;
   options.max_compaction_bytes = sizes.compaction;
+  keep_compactions_small(options);
   options.max_write_buffer_number = 3;
   // In the state, neighboring values are mostly versions of one object or pods of one workload. A
   // compressed log would fit into the first level, which is rewritten after each cut of the log.
