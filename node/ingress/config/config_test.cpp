@@ -118,7 +118,8 @@ metadata: {name: main}
 spec:
   gatewayClassName: shoal
   listeners:
-  - {name: a, protocol: HTTP, port: 80, hostname: "*.a.test", allowedRoutes: {namespaces: {from: All}}}
+  - {name: a, protocol: HTTP, port: 80, hostname: "*.a.test",
+     allowedRoutes: {namespaces: {from: All}}}
   - {name: z, protocol: HTTP, port: 80, hostname: z.test, allowedRoutes: {namespaces: {from: All}}}
 )";
 
