@@ -9,8 +9,10 @@
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/writes/registry/metadata_rules.hpp"
 #include "actors/writes/registry/versions.hpp"
+#include "actors/writes/registry/write_steps.hpp"
 #include "schema/apply/tree.hpp"
 #include "schema/base/json/extent.hpp"
+#include "schema/base/json/member_index.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/kinds/kinds.hpp"
 #include "storage/objects/codec.hpp"
@@ -36,6 +38,19 @@ Status too_much_work() {
                                std::to_string(work_bytes_max >> 20) + " MiB in all"};
 }
 
+// The same as merge(live, configuration, rule) == live, but it copies only lists and values.
+bool is_merged(const json::Value& live, const json::Value& configuration, const apply::Rule& rule) {
+  if ((rule.form != apply::Form::record && rule.form != apply::Form::map) || !live.is_object() ||
+      !configuration.is_object())
+    return apply::merge(live, configuration, rule) == live;
+  const json::MemberIndex in_live(&live);
+  return std::ranges::all_of(configuration.members(), [&](const json::Member& wanted) {
+    const json::Value* found = in_live.find(wanted.key);
+    const auto inner = found ? rule.member(wanted.key) : std::nullopt;
+    return found && is_merged(*found, wanted.value, inner ? inner->rule : apply::Rule());
+  });
+}
+
 // Returns whether the manager owns exactly the fields of the configuration, and they have these
 // values. This is several times faster than an apply. It is false if defaults have changed a value.
 bool is_in_force(const schema::Kind& kind, const schema::Box& stored,
@@ -58,8 +73,9 @@ bool is_in_force(const schema::Kind& kind, const schema::Box& stored,
   if (!errors.empty() || apply::print_fields(fields) != own->fieldsV1.text()) return false;
   schema::Box bare = stored.clone();
   objects::metadata_of(kind, bare).managedFields.clear();
-  const json::Value live = api::tree_of(bare);
-  return apply::merge(live, configuration, *rule) == live;
+  if (kind.has_status && !configuration.find("status"))
+    api::clear_field(*kind.structure, "status", bare);
+  return is_merged(api::tree_of(bare), configuration, *rule);
 }
 
 Result<schema::Box> merged_object(const Draft& draft, const std::string& manager, WallTime now,
@@ -203,6 +219,7 @@ Status Drafter::replace(Draft& draft, std::string_view text) {
   auto& metadata = objects::metadata_of(kind, body.value);
   metadata.namespace_ = draft.place.namespace_;
   metadata.name = draft.place.name;
+  metadata.managedFields.clear();  // the program must not write the entries of other managers
   if (creates)
     draft.operation = objects::create_of(kind, std::move(body.value));
   else if (draft.wanted.subresource.empty())

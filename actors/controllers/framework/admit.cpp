@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "actors/controllers/framework/applied_operation.hpp"
 #include "actors/writes/registry/managed_fields.hpp"
 #include "actors/writes/webhook/webhook_calls.hpp"
 #include "schema/base/text.hpp"
-#include "storage/objects/codec.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -20,18 +20,6 @@ void merge_preconditions(std::vector<log::Precondition>& into,
   }
 }
 
-// Returns whether the object results from a server-side apply of this controller, which has
-// recorded its fields already. See decision::plan_of().
-bool is_applied_by(const api::Caller& caller, const objects::Operation& operation) {
-  if (!operation.object || &operation.object.type() != operation.kind->structure) return false;
-  constexpr std::string_view prefix = "controller/";
-  const auto& entries = objects::metadata_of(*operation.kind, operation.object).managedFields;
-  return std::ranges::any_of(entries, [&](const meta::ManagedFieldsEntry& entry) {
-    return entry.manager.starts_with(prefix) && entry.operation == apply::operation_apply &&
-           caller.user.ends_with(":" + entry.manager.substr(prefix.size()) + "-controller");
-  });
-}
-
 // The transaction is empty if no operation changes anything.
 Result<log::Transaction> admit_unit(api::WriteContext context, const objects::View& view,
                                     const objects::Unit& unit) {
@@ -41,7 +29,7 @@ Result<log::Transaction> admit_unit(api::WriteContext context, const objects::Vi
   const std::string manager = context.manager.name;
   for (const auto& operation : unit.operations) {
     context.seed = random.next();
-    context.manager.name = is_applied_by(context.caller, operation) ? std::string() : manager;
+    context.manager.name = is_applied(operation) ? std::string() : manager;
     auto planned = api::plan_operation(context, view, operation);
     if (context.webhook_calls && !context.webhook_calls->conversions()->failure().ok())
       return context.webhook_calls->conversions()->failure();
