@@ -4,7 +4,7 @@ import json
 import time
 
 import suite
-from harness.controllers import Background
+from harness.controllers import CONTROLLERS, Background
 from harness.waiting import until
 
 TAKEOVER_S_MAX = 1
@@ -64,6 +64,28 @@ class Failover(suite.ControllerCase):
 
     def test_a_standby_on_another_node_takes_over(self):
         self.check_takeover("n2", "n3")
+
+    def test_the_program_goes_on_with_a_renewed_token_and_stops_without_one(self):
+        account = self.api.get(f"{CONTROLLERS}/{self.name}")["spec"]["serviceAccount"]
+        secrets = "/api/v1/namespaces/{namespace}/secrets".format(**account)
+
+        def issue(name):
+            """Deleting the Secret with this name revokes the token."""
+            self.api.call("POST", secrets, {"metadata": {"name": name}})
+            answer = self.api.call("POST", "/api/v1/namespaces/{namespace}/serviceaccounts/{name}/token".format(**account),
+                                   {"spec": {"boundObjectRef": {"apiVersion": "v1", "kind": "Secret", "name": name}}})
+            (self.folder / "token").write_text(answer["status"]["token"])
+
+        issue("first")
+        replica = self.start_active("n1")
+        epoch = self.controller.status()["epoch"]
+        issue("second")
+        self.api.call("DELETE", secrets + "/first")
+        self.wait_for_status("a new epoch", lambda status: status["epoch"] > epoch and status["active"])
+        self.expect_work()
+        self.api.call("DELETE", secrets + "/second")
+        replica.wait_for("answered 401")
+        self.wait_for_status("no replica is active", lambda status: "active" not in status)
 
     def test_its_actors_can_be_seen_traced_and_killed(self):
         self.start_active("n1")

@@ -13,6 +13,7 @@ import threading
 
 from harness import api, group
 from harness.waiting import PATIENCE_S, until
+from harness.webhook_server import Webhooks, patched
 from shoal import wire
 
 RBAC = "/apis/rbac.authorization.k8s.io/v1"
@@ -230,6 +231,38 @@ class Permissions(group.Group):
         until("the writes are audited", self.audited, lambda seen: seen >= {
             ("delete", DEFAULT + "/secrets/key", 403), ("create", RBAC + "/clusterrolebindings", 403),
             ("patch", DEFAULT + "/configmaps/own", 201)})
+
+    def test_webhooks_and_the_audit_log_see_writes_and_events_as_those_of_the_account(self):
+        hooks = Webhooks(self.folder)
+        self.addCleanup(hooks.close)
+        hooks.answers["/mutating"] = lambda _: patched({"op": "replace", "path": "/data/a", "value": "changed"})
+        hooks.answers["/validating"] = lambda request: {
+            "allowed": request["name"] != "bad" and request["object"].get("reason") != "ReconcileFailed",
+            "status": {"message": "not this one", "code": 403}}
+        for kind, resources in (("mutating", ["configmaps"]), ("validating", ["configmaps", "events"])):
+            self.client.call("POST", f"/apis/admissionregistration.k8s.io/v1/{kind}webhookconfigurations", {
+                "metadata": {"name": kind}, "webhooks": [{
+                    "name": f"{kind}.example.com", "clientConfig": hooks.client_config("/" + kind), "timeoutSeconds": 30,
+                    "matchConditions": [{"name": "user", "expression": f"request.userInfo.username == '{USER}'"}],
+                    "rules": [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["*"], "resources": resources}],
+                    "sideEffects": "None", "admissionReviewVersions": ["v1"]}]})
+        program = self.connect()
+        program.outcome = desired(named("ConfigMap", "bad", data={"a": "mine"}))
+        self.allow("site", rule("get list", "widgets"), rule("list create patch", "configmaps"), rule("create", "events"))
+        until("the program gets the refusal", lambda: self.poke() or "not this one" in "".join(program.refusals))
+        until("shoald writes a warning", lambda: json.dumps(self.client.get(DEFAULT + "/events")),
+              lambda events: "not this one" in events)
+        program.outcome = {"error": "refused by the webhook"}
+        until("the Events are audited", lambda: self.poke() or self.audited(), lambda seen: seen >= {
+            ("create", DEFAULT + "/events", 201), ("create", DEFAULT + "/events", 403)}, every_s=0.3)
+        self.assertNotIn("ReconcileFailed", json.dumps(self.client.get(DEFAULT + "/events")))
+        self.assertNotIn("bad", self.names(DEFAULT + "/configmaps"))
+
+        program.outcome = desired(named("ConfigMap", "own", data={"a": "mine"}))
+        self.poke()
+        self.assertEqual({"a": "changed"}, until("the child exists", lambda: self.client.get(DEFAULT + "/configmaps/own"))["data"])
+        until("the controller accepts the webhook's value", lambda: self.client.get(CONTROLLERS + "/site")["status"],
+              lambda status: status["writes"] <= 1 and status["failingCount"] == 0)
 
 
 if __name__ == "__main__":

@@ -41,8 +41,7 @@ std::string object_path(const std::string& namespace_, const std::string& name) 
 }
 
 std::string describe_fight(const external::ControllerFight& fight) {
-  return fmt::format("the controller and the manager {} keep changing {} of {}", fight.manager,
-                     fight.field, fight.object);
+  return external::describe_fight(fight.object, fight.field, fight.manager);
 }
 
 std::string_view api_group(std::string_view api_version) {

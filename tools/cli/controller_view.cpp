@@ -30,8 +30,10 @@ std::map<std::string, std::string> controller_lines(const json::Value& controlle
     lines[std::string(failing_subject) + primary_name(controller, each)] =
         fmt::format("{} fails: {}", primary_name(controller, each), text_at(each, "message"));
   for (const auto& each : json::list_at(status, "fights")) {
-    const auto line = fmt::format("{} keeps changing {} of {}", text_at(each, "manager"),
-                                  text_at(each, "field"), text_at(each, "object"));
+    const std::string manager = text_at(each, "manager");
+    const auto line =
+        fmt::format("{} keeps changing {} of {}", manager.empty() ? "another writer" : manager,
+                    text_at(each, "field"), text_at(each, "object"));
     lines["fight " + line] = line;
   }
   for (const auto& each : json::list_at(status, "endedSessions"))

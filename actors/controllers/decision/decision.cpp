@@ -5,6 +5,7 @@
 #include "actors/apiserver/rest/print.hpp"
 #include "actors/controllers/decision/admitted_write.hpp"
 #include "actors/controllers/decision/fights.hpp"
+#include "actors/controllers/framework/applied_operation.hpp"
 #include "actors/writes/webhook/webhook_calls.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "storage/objects/codec.hpp"
@@ -106,10 +107,12 @@ class Committer {
     }
   }
 
+  // Events that are allowed are audited when they are written; see admit_events().
   void events(const Draft& draft) {
+    if (draft.refused.ok()) return;
     auto record = access_.record(draft.wanted);
     if (record) ended_.emplace_back(std::move(record), draft.refused);
-    if (!draft.refused.ok()) add_refusal(decided_.admitted.settled, "write Events", draft.refused);
+    add_refusal(decided_.admitted.settled, "write Events", draft.refused);
   }
 
   // Writes the audit events of the requests that need no proposal.
@@ -136,17 +139,26 @@ class Committer {
     if (draft.applied && !written.empty() && written.front().body)
       decided_.memory.settled.insert(draft.settled_with(*written.front().body));
     if (planned->unchanged) return true;
-    std::optional<Fight> taken;
-    const schema::Kind& kind = *draft.place.kind;
-    if (draft.stored && draft.operation.verb != Writing::remove)
-      taken = taken_field(draft.place, objects::metadata_of(kind, *draft.stored),
-                          objects::metadata_of(kind, planned->object), access_.scope().manager());
+    auto taken = contested_field(draft, planned->object);
     writes.push_back({&draft, std::move(*planned), std::move(record), std::move(taken)});
     return true;
   }
 
+  std::optional<Fight> contested_field(const Draft& draft, const schema::Box& next) {
+    if (!draft.stored || draft.operation.verb == Writing::remove) {
+      forget_added_field(decided_.memory, draft.place.key());
+      return std::nullopt;
+    }
+    const auto& before = objects::metadata_of(*draft.place.kind, *draft.stored);
+    const auto& after = objects::metadata_of(*draft.place.kind, next);
+    const std::string own = access_.scope().manager();
+    auto taken = taken_field(draft.place, before, after, own);
+    return taken ? taken : added_field(decided_.memory, draft.place, before, after, own);
+  }
+
   bool must_wait(const Accepted& write) const {
-    return write.taken && is_paused(decided_.memory, write.draft->place.key(), context_.now);
+    return write.taken &&
+           is_paused(decided_.memory, write.draft->place.key(), *write.taken, context_.now);
   }
 
   void propose(std::span<Accepted> writes, std::string why, bool needs_primary) {
@@ -200,6 +212,7 @@ void add_unit(Batch batch, objects::Plan& plan) {
     if (!draft.refused.ok())
       return plan.reports.push_back({true, "InvalidDecision", draft.refused.message(), ""});
     if (unit.why.empty()) unit.why = draft.why();
+    if (draft.applied) controllers::mark_applied(draft.operation);
     unit.operations.push_back(std::move(draft.operation));
   }
   if (!unit.operations.empty()) plan.units.push_back(std::move(unit));

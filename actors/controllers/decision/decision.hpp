@@ -25,21 +25,23 @@ inline constexpr size_t atomic_bytes_max = 2u << 20;
 
 // Another manager keeps changing a field that the controller keeps changing back.
 struct Fight {
-  std::string object;   // "Deployment default/web"
-  std::string field;    // ".spec.replicas"
-  std::string manager;  // the other one
+  std::string object;    // "Deployment default/web"
+  std::string field;     // ".spec.replicas"
+  std::string manager;   // the other one; empty if it is unknown
+  bool removed = false;  // the other one removes the field
   bool operator==(const Fight&) const = default;
 };
 
 // Keep this between the reconciles of one primary object. Losing it costs some time, and delays the
 // report of a fight.
 struct Memory {
-  // The controller has recently taken a field of an object from another manager.
+  // The controller has recently taken a field of an object from another manager, or added one.
   struct Contest {
     Fight fight;
     std::string version;  // of the object that was last repaired
     uint32_t repairs = 0;
     WallTime last{};
+    bool unconfirmed = false;  // see confirm_repairs()
   };
   std::map<std::string, Contest> contests;  // by the key of the object
   // Hashes of configurations, each with the body of an object that it does not change.

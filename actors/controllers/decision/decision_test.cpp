@@ -2,6 +2,8 @@
 //
 //   put [MANAGER]              applies a list of objects as an administrator, with force
 //   as USER                    applies a list of objects with the permissions of a user
+//   patch TYPE [NS/]NAME MANAGER   sends a merge patch
+//   lose                       the next decision is not committed
 //   delete TYPE [NS/]NAME      TYPE is apiVersion/Kind
 //   show TYPE [NS/]NAME FIELD...
 //   controller                 starts a session of the controller `site`, with this spec
@@ -27,11 +29,13 @@
 #include "actors/apiserver/audit/event.hpp"
 #include "actors/apiserver/rest/print.hpp"
 #include "actors/apiserver/rest/testing.hpp"
+#include "actors/controllers/decision/fights.hpp"
 #include "schema/base/golden/golden.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/codec/yaml/yaml.hpp"
 #include "schema/kinds/core/core.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::decision {
 namespace {
@@ -135,6 +139,7 @@ class Story {
     if (command == "decide") last_ = decision_of(body);
     if (command == "decide" || command == "again") return commit(namespace_, name, last_);
     if (command == "forget") return memory_ = {}, "";
+    if (command == "lose") return loses_ = true, "";
     if (command == "audit") return std::exchange(audited_, "");
     if (command == "wait") return now_ += std::chrono::seconds(std::stoi(first)), "";
     if (command == "permissions") {
@@ -149,7 +154,9 @@ class Story {
     std::tie(read.namespace_, read.name) = split_last(second);
     if (command == "show") return show(read, words);
     if (command == "delete") return send("DELETE", read, "", "admin", "");
-    words >> read.label_selector;
+    words >> third;
+    if (command == "patch") return send("MERGE", read, json::print(body), third, "");
+    read.label_selector = third;
     const auto items = Reader(scope, log.view(), 1).read(read);
     return items.ok() ? names_of(*items) : items.status().to_string() + "\n";
   }
@@ -185,12 +192,14 @@ class Story {
     if (scope.built_in) {
       decided.plan = plan_of(scope, log.view(), namespace_, name, decision, now_);
       context.caller = *caller_of(scope, log.view());
-      context.caller.user += "-controller";
       context.manager.name = api::manager_controllers;
       decided.admitted = controllers::admit(context, log.view(), decided.plan);
     } else {
+      confirm_repairs(memory_, committed_);
       decided = decide(scope, log.view(), namespace_, name, decision, context, memory_);
     }
+    if (std::exchange(loses_, false)) decided.admitted.proposals.clear();
+    committed_ = !decided.admitted.proposals.empty();
     memory_ = decided.memory;
     std::string out;
     for (auto& proposal : decided.admitted.proposals) {
@@ -207,7 +216,8 @@ class Story {
     for (const auto& read : decided.reads.all()) out += "watches " + read.key + "\n";
     for (const auto& report : decided.plan.reports) out += "event " + report.reason + "\n";
     for (const Fight& fight : decided.fights)
-      out += "fight with " + fight.manager + " over " + fight.field + " of " + fight.object + "\n";
+      out += "fight with " + (fight.manager.empty() ? "?" : fight.manager) + " over " +
+             fight.field + " of " + fight.object + "\n";
     if (decided.plan.requeue_after)
       out += "again in " + std::to_string(*decided.plan.requeue_after / 1s) + " s\n";
     return out.empty() ? "nothing\n" : out;
@@ -224,8 +234,11 @@ class Story {
     if (kind->namespaced)
       path += "/namespaces/" + (object.namespace_.empty() ? "default" : object.namespace_);
     path += "/" + std::string(kind->plural) + "/" + object.name + (of_status ? "/status" : "");
-    auto call =
-        api::testing::call(method, path, body, {{"fieldManager", manager}, {"force", "true"}});
+    auto call = method == "MERGE"
+                    ? api::testing::call("PATCH", path, body, {{"fieldManager", manager}})
+                    : api::testing::call(method, path, body,
+                                         {{"fieldManager", manager}, {"force", "true"}});
+    if (method == "MERGE") call.content_type = "application/merge-patch+json";
     call.kind = kind;
     for (const auto& part : kind->subresources)
       if (part.name == call.target.subresource) call.subresource = &part;
@@ -303,6 +316,7 @@ class Story {
   WallTime now_ = wall_from_unix_ns(1'700'000'000'000'000'000);
   external::Decision last_;
   Memory memory_;
+  bool loses_ = false, committed_ = false;
   uint64_t permissions_ = 0;
   std::string audited_;
 };
@@ -372,6 +386,24 @@ TEST(Decision, remembers_the_configuration_of_an_object_that_it_writes) {
   EXPECT_EQ(settled(reconcile()), after_write);
 }
 
+TEST(Admit, records_a_built_in_controller_although_the_object_has_an_entry_in_its_name) {
+  Story story;
+  story.run({"",
+             {"put controller/deployment",
+              "[{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {a: b}}]"}});
+  core::ConfigMap next = *story.log.view().get<core::ConfigMap>("default", "a");
+  next.data["a"] = "c";
+  objects::Plan plan;
+  plan.units.emplace_back().operations.push_back(
+      objects::update_of(objects::View::kind_of<core::ConfigMap>(), schema::Box::of(next)));
+  api::WriteContext context = story.log.context();
+  context.caller = controllers::caller_of({.name = "deployment"});
+  context.manager.name = api::manager_controllers;
+  story.log.commit(controllers::admit(context, story.log.view(), plan).proposals.at(0).transaction);
+  const auto stored = story.log.view().get<core::ConfigMap>("default", "a");
+  EXPECT_EQ(stored->metadata.managedFields.at(0).manager, api::manager_controllers);
+}
+
 TEST(Reader, watches_the_definitions_after_a_read_of_an_unknown_kind) {
   Story story;
   start_unrestricted(story);
@@ -379,6 +411,26 @@ TEST(Reader, watches_the_definitions_after_a_read_of_an_unknown_kind) {
   EXPECT_FALSE(reader.read({0, {"example.com/v1", "Optional"}, "", "", ""}).ok());
   ASSERT_EQ(reader.recorded().all().size(), 1u);
   EXPECT_EQ(reader.recorded().all().front().key, "apiextensions.k8s.io/customresourcedefinitions/");
+}
+
+TEST(Reader, watches_what_it_may_read_but_cannot_return) {
+  Story story;
+  const auto watches = [&](ReadBounds bounds, const std::string& name) {
+    Reader reader(story.scope, story.log.view(), 1, bounds);
+    (void)reader.read({0, {"v1", "ServiceAccount"}, "default", "", "a=b"});
+    EXPECT_FALSE(reader.read({0, {"v1", "ConfigMap"}, "default", name, "!a"}).ok());
+    std::string text;
+    for (const auto& read : reader.recorded().all()) text += read.key + read.selector + " ";
+    return text;
+  };
+  story.start(json::Value::object());
+  EXPECT_EQ(watches({}, "") + watches({}, "c0"), "");
+  start_unrestricted(story);
+  commit_maps(story, 3, 1000);
+  const std::string accounts = "/serviceaccounts/default/";
+  EXPECT_EQ(watches({.bytes_max = 500}, "c0"), "/configmaps/default/c0 " + accounts + "a=b ");
+  EXPECT_EQ(watches({.bytes_max = 500}, ""), "/configmaps/default/!a " + accounts + "a=b ");
+  EXPECT_EQ(watches({.visited_max = 3}, ""), "/configmaps/default/ " + accounts + " ");
 }
 
 TEST(Reader, bounds_the_reads_the_objects_and_the_bytes_of_a_reconcile) {

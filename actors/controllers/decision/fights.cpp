@@ -24,6 +24,37 @@ apply::FieldSet first_leaf(const apply::FieldSet& fields) {
   return leaf;
 }
 
+std::string first_path(const apply::FieldSet& fields) {
+  std::string first;
+  first_leaf(fields).each_path(
+      [&](const std::string& path) { first = path.substr(0, field_bytes_max); });
+  return first;
+}
+
+apply::FieldSet owned_fields(const meta::ObjectMeta& metadata, const std::string& manager) {
+  apply::FieldSet fields;
+  for (const auto& entry : metadata.managedFields)
+    if (entry.manager == manager) fields = apply::unite(fields, apply::fields_of(entry));
+  return fields;
+}
+
+// Returns the only client that has set a field since the last repair. Built-in controllers only
+// react to the repair. A client that has done nothing but remove fields remains unknown.
+std::string only_updater(const meta::ObjectMeta& metadata, const std::string& own, WallTime since) {
+  const auto second = api::Time::from_unix_ns(to_unix_ns(since));
+  std::set<std::string> names;
+  for (const auto& entry : metadata.managedFields)
+    if (entry.operation == apply::operation_update && entry.time >= second &&
+        entry.manager != own && entry.manager != api::manager_controllers)
+      names.insert(entry.manager);
+  return names.size() == 1 ? *names.begin() : "";
+}
+
+bool is_about(const Memory::Contest& contest, const Fight& fight) {
+  return contest.fight.removed == fight.removed &&
+         (!fight.removed || contest.fight.field == fight.field);
+}
+
 }  // namespace
 
 std::optional<Fight> taken_field(const Place& place, const meta::ObjectMeta& before,
@@ -39,25 +70,55 @@ std::optional<Fight> taken_field(const Place& place, const meta::ObjectMeta& bef
     const apply::FieldSet lost = apply::subtract(
         apply::fields_of(entry), stays ? apply::fields_of(*kept) : apply::FieldSet());
     if (lost.empty()) continue;
-    Fight fight{place.text(), "", entry.manager};
-    first_leaf(lost).each_path(
-        [&](const std::string& path) { fight.field = path.substr(0, field_bytes_max); });
-    return fight;
+    return Fight{place.text(), first_path(lost), entry.manager};
   }
   return std::nullopt;
 }
 
-bool is_paused(const Memory& memory, const std::string& key, WallTime now) {
+std::optional<Fight> added_field(Memory& memory, const Place& place, const meta::ObjectMeta& before,
+                                 const meta::ObjectMeta& after, const std::string& own) {
+  const apply::FieldSet had = owned_fields(before, own), has = owned_fields(after, own);
+  if (!apply::subtract(had, has).empty()) {
+    forget_added_field(memory, place.key());
+    return std::nullopt;
+  }
+  const apply::FieldSet added = apply::subtract(has, had);
+  if (added.empty()) return std::nullopt;
+  Fight fight{place.text(), first_path(added), "", true};
+  if (const auto known = memory.contests.find(place.key()); known != memory.contests.end())
+    fight.manager = only_updater(before, own, known->second.last);
+  return fight;
+}
+
+void forget_added_field(Memory& memory, const std::string& key) {
+  const auto known = memory.contests.find(key);
+  if (known != memory.contests.end() && known->second.fight.removed) memory.contests.erase(known);
+}
+
+void confirm_repairs(Memory& memory, bool committed) {
+  for (auto& [key, contest] : memory.contests) {
+    if (!std::exchange(contest.unconfirmed, false) || committed) continue;
+    --contest.repairs;
+    contest.version.clear();
+  }
+}
+
+bool is_paused(const Memory& memory, const std::string& key, const Fight& fight, WallTime now) {
   const auto found = memory.contests.find(key);
-  return found != memory.contests.end() && now < end_of_pause(found->second);
+  return found != memory.contests.end() && is_about(found->second, fight) &&
+         now < end_of_pause(found->second);
 }
 
 void note_repair(Memory& memory, const std::string& key, const std::string& version, Fight fight,
                  WallTime now) {
   if (memory.contests.size() >= contests_max && !memory.contests.contains(key)) return;
   Memory::Contest& contest = memory.contests[key];
-  if (contest.version == version) return;
-  contest = {std::move(fight), version, contest.repairs + 1, now};
+  // A new field is normal, and must not hide a fight over another one.
+  if (contest.version == version || (fight.removed && !contest.fight.removed && contest.repairs))
+    return;
+  const uint32_t earlier = is_about(contest, fight) ? contest.repairs : 0;
+  const bool unconfirmed = fight.removed;
+  contest = {std::move(fight), version, earlier + 1, now, unconfirmed};
 }
 
 void expire_contests(Memory& memory, WallTime now) {

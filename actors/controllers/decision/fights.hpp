@@ -21,8 +21,19 @@ inline constexpr size_t contests_max = 64;  // for one primary object
 std::optional<Fight> taken_field(const Place& place, const meta::ObjectMeta& before,
                                  const meta::ObjectMeta& after, const std::string& own);
 
-// Whether a repair of the object must wait.
-bool is_paused(const Memory& memory, const std::string& key, WallTime now);
+// A removal leaves no trace in the managed fields. The controller notices it when it adds the same
+// field again and again, without dropping one in between. Returns a field that `own` gains by a
+// write, and updates the memory if it drops one.
+std::optional<Fight> added_field(Memory& memory, const Place& place, const meta::ObjectMeta& before,
+                                 const meta::ObjectMeta& after, const std::string& own);
+// Call this when the controller drops a field, or creates or deletes the object.
+void forget_added_field(Memory& memory, const std::string& key);
+// Call this before each decision. `committed`: the last one has written something. If not, the
+// fields that it has added do not count, because the next decision must add them again.
+void confirm_repairs(Memory& memory, bool committed);
+
+// Whether this repair of the object must wait.
+bool is_paused(const Memory& memory, const std::string& key, const Fight& fight, WallTime now);
 // Counts a repair of the object at this resourceVersion. Repeating it does not count again.
 void note_repair(Memory& memory, const std::string& key, const std::string& version, Fight fight,
                  WallTime now);

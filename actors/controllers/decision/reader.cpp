@@ -92,6 +92,13 @@ struct Reader::State {
     });
   }
 
+  // The objects that selectors have rejected count against the bound too, so a read can succeed
+  // once some of them are deleted.
+  void watch_without_selectors() {
+    const controllers::RecordedReads selected = std::exchange(recorded, {});
+    for (const auto& read : selected.all()) recorded.add({read.key, ""});
+  }
+
   // The children of a cluster-scoped object are listed in each namespace that has some. Those that
   // the account may not list are left out, because anybody could create one to stop the controller.
   Status children(const schema::KindPtr& kind, const Place& owner, const std::string& uid,
@@ -151,6 +158,8 @@ Result<Subject> Reader::subject(const std::string& namespace_, const std::string
   return subject;
 }
 
+// A read that fails is a watch too, because the program may decide without its result. A forbidden
+// one is not: the reconciles would tell the program when the objects change.
 Result<std::vector<std::string>> Reader::read(const external::Read& query) {
   State& state = *state_;
   if (++state.reads > state.bounds.reads_max) return beyond(state.bounds.reads_max, "reads");
@@ -163,8 +172,10 @@ Result<std::vector<std::string>> Reader::read(const external::Read& query) {
   SHOAL_ASSIGN(const Place place, Place::of(std::move(*kind), query.namespace_, query.name));
   Items items;
   if (!place.name.empty()) {
-    SHOAL_TRY(state.get(place, items));
-    state.recorded.get(*place.kind, place.namespace_, place.name);
+    const Status status = state.get(place, items).status();
+    if (status.code() != Code::forbidden)
+      state.recorded.get(*place.kind, place.namespace_, place.name);
+    SHOAL_TRY(status);
     return items;
   }
   const auto selector = schema::LabelSelector::parse(query.label_selector);
@@ -173,8 +184,11 @@ Result<std::vector<std::string>> Reader::read(const external::Read& query) {
   const auto& covered = state.access.scope().spec.namespaces;
   if (place.kind->namespaced && place.namespace_.empty() && !covered.empty()) namespaces = covered;
   for (const std::string& namespace_ : namespaces) {
-    SHOAL_TRY(state.list({place.kind, namespace_, ""}, *selector, items));
-    state.recorded.list(*place.kind, namespace_, query.label_selector);
+    const Status status = state.list({place.kind, namespace_, ""}, *selector, items);
+    if (status.code() != Code::forbidden)
+      state.recorded.list(*place.kind, namespace_, query.label_selector);
+    if (state.visited > state.bounds.visited_max) state.watch_without_selectors();
+    SHOAL_TRY(status);
   }
   return items;
 }

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "actors/controllers/decision/fights.hpp"
+#include "actors/controllers/decision/permissions.hpp"
 #include "actors/controllers/runner/object_health.hpp"
 #include "actors/controllers/runner/switchboard.hpp"
 #include "actors/runtime/services/cpu.hpp"
@@ -207,13 +209,21 @@ void Consultation::accept() {
 }
 
 void Consultation::admit_decision() {
-  // The view is that of the reconcile, and does not know a later quarantine.
-  if (is_quarantined(shard_.setup->view()))
+  // The view of the reconcile knows neither a later quarantine nor a later revocation.
+  const objects::View newest = shard_.setup->view();
+  if (is_quarantined(newest))
     return fail("Quarantined", "shoald has failed on an answer of the program");
+  if (!decision::has_same_permissions(board_.scope, reader_->view(), newest)) {
+    result_->program.emplace();
+    result_->requeue_after = Duration::zero();
+    return answer();
+  }
   const WorkMark mark(component_of(shard_.row), board_.controller_key);
   const objects::ReadCheck readable;
+  decision::Memory memory = board_.memory_of(name_);
+  decision::confirm_repairs(memory, request_.last.committed > 0 && request_.last.refused == 0);
   auto decided = decision::decide(board_.scope, reader_->view(), name_.namespace_, name_.name,
-                                  *decision_, write_, board_.memory_of(name_));
+                                  *decision_, write_, memory);
   if (write_.webhook_calls && write_.webhook_calls->is_waiting())
     return webhook::ask_all(shard_.setup->webhooks.webhook_dispatcher, write_.webhook_calls,
                             context_.reentry(), [weak = weak_from_this()] {

@@ -1,10 +1,9 @@
 #include "actors/controllers/runner/controller_actor.hpp"
 
-#include "actors/access/authorization/authorizer.hpp"
+#include "actors/controllers/runner/external_events.hpp"
 #include "actors/controllers/runner/external_shard.hpp"
 #include "actors/controllers/runner/queue_measures.hpp"
 #include "actors/controllers/runner/read_watches.hpp"
-#include "actors/controllers/runner/switchboard.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -14,31 +13,10 @@ bool is_unknown(const Status& status) {
   return status.code() == Code::timeout || status.code() == Code::unavailable;
 }
 
-// The write must be audited even if the actor ends first, which a program can cause at will.
-Reply<store::Outcome> with_audit(Reply<store::Outcome> reply,
-                                 std::function<void(const Status&)> audit) {
-  return Reply<store::Outcome>(
-      [reply = std::move(reply), audit = std::move(audit)](Result<store::Outcome> result) {
-        audit(result.ok() ? store::to_status(*result) : result.status());
-        reply.answer(std::move(result));
-      });
-}
-
 size_t written_bytes(const log::Transaction& transaction) {
   size_t bytes = 0;
   for (const auto& write : transaction.writes) bytes += write.body ? write.body->size() : 0;
   return bytes;
-}
-
-// The warning about a failure quotes the program, so it needs the same permission as its Events.
-bool may_warn(const decision::Scope& scope, const objects::View& view, const ObjectName& name) {
-  const auto caller = decision::caller_of(scope, view);
-  api::Attributes wanted;
-  wanted.verb = "create";
-  wanted.resource = "events";
-  wanted.namespace_ = name.namespace_.empty() ? std::string("default") : name.namespace_;
-  return caller.ok() && scope.covers(wanted.namespace_) &&
-         api::Authorizer(view).allows(*caller, wanted);
 }
 
 }  // namespace
@@ -212,8 +190,7 @@ void ControllerActor::propose(std::shared_ptr<const Unit> unit, log::Transaction
       [this, unit = std::move(unit), round](Result<store::Outcome> result) {
         if (round == round_) outcome(*unit, std::move(result));
       });
-  if (ended) reply = with_audit(std::move(reply), std::move(ended));
-  setup_.propose(std::move(transaction), std::move(reply), explained);
+  setup_.propose(std::move(transaction), with_audit(std::move(reply), std::move(ended)), explained);
 }
 
 void ControllerActor::outcome(const Unit& unit, Result<store::Outcome> result) {
@@ -266,8 +243,7 @@ void ControllerActor::finish(const ObjectName& name, bool failed) {
   if (job.program) {
     const ExternalShard::Finished finished{job.about.uid, *job.program, job.last, bool(job.written),
                                            !failed && !job.postponed};
-    const auto event = external_->finish(name, finished, done);
-    if (event && may_warn(shard_setup_->board->scope, setup_.view(), name))
+    if (const auto event = external_->finish(name, finished, done))
       events_.note(job.about, *event, context().wall(), context().now());
     write_events_later();
   }

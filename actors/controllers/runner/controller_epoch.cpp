@@ -1,6 +1,7 @@
 // Taking over and losing the shard, and reading changes.
 
 #include "actors/controllers/runner/controller_actor.hpp"
+#include "actors/controllers/runner/external_events.hpp"
 #include "actors/controllers/runner/external_shard.hpp"
 #include "actors/controllers/runner/read_watches.hpp"
 #include "storage/objects/codec.hpp"
@@ -12,7 +13,7 @@ namespace shoal::controllers {
 namespace {
 
 constexpr Duration raise_again = 50ms;  // after a failed attempt to raise the epoch
-// How often to check whether the local replica includes the new epoch.
+// The period of the check whether the local replica includes the new epoch.
 constexpr Duration include_again = 2ms;
 // A change may have to be compared with all selectors of its namespace. After this time, the
 // remaining changes wait for a pause, so that shoal-guard does not take the work for a hang.
@@ -290,15 +291,16 @@ void ControllerActor::write_events_later() {
 // Also after the shard has moved, because its next host does not know these Events.
 void ControllerActor::write_events() {
   objects::View view = setup_.view();
+  auto plan = events_.take(view, setup_.bounds.events_at_once_max);
+  write_events_later();
+  if (external_) return write_external_events(context(), shard_setup_, view, std::move(plan));
   api::WriteContext write;
   write.caller = caller_of(row_);
   write.manager.name = manager_of(row_);
   write.now = context().wall();
   write.seed = context().random().next();
-  const auto plan = events_.take(view, setup_.bounds.events_at_once_max);
   for (auto& proposal : admit(write, view, plan).proposals)
     setup_.propose(std::move(proposal.transaction), {});
-  write_events_later();
 }
 
 }  // namespace shoal::controllers

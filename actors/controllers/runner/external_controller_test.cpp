@@ -144,6 +144,38 @@ TEST(ExternalController, a_new_permission_takes_effect_at_once) {
   EXPECT_EQ(program.link->report().problem_reason, "");
 }
 
+TEST(ExternalController, a_revocation_also_stops_the_decisions_of_open_reconciles) {
+  for (const auto& [binding, written] : {std::pair("site", ""), std::pair("other", "1")}) {
+    FakeProgram program;
+    program.behaviour = [](const Call&) { return Answer(); };
+    program.put("{kind: ClusterRoleBinding, metadata: {name: other}, roleRef: {name: other}}");
+    program.put_widget("a");
+    program.connect();
+    program.world.run_for(1s);
+    program.drop("ClusterRoleBinding", binding);
+    program.world.run_for(1s);
+    program.decide(Call(program.open.begin()->second), FakeProgram::wanting("a", "1"));
+    program.world.run_for(1s);
+    EXPECT_EQ(value_in(program, "a"), written);
+  }
+}
+
+TEST(ExternalController, reports_a_fight_over_a_field_that_another_writer_removes) {
+  FakeProgram program;
+  program.put_widget("a");
+  program.connect();
+  for (int i = 0; i < 3; ++i) {
+    program.world.run_for(200ms);
+    EXPECT_TRUE(program.link->report().fights.empty());
+    core::ConfigMap map = *program.world.model().view().get<core::ConfigMap>("default", "a");
+    map.data.clear();
+    map.metadata.managedFields.clear();
+    program.world.model().put(objects::View::kind_of<core::ConfigMap>(), schema::Box::of(map));
+  }
+  program.world.run_for(200ms);
+  EXPECT_EQ(program.link->report().fights.at(0).field, ".data.v");
+}
+
 TEST(ExternalController, cannot_write_events_through_failures_without_the_permission) {
   FakeProgram program;
   program.put(R"({kind: ClusterRole, metadata: {name: site},

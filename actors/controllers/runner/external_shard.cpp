@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/controllers/decision/permissions.hpp"
 #include "actors/controllers/runner/proxy_actor.hpp"
 #include "actors/controllers/runner/switchboard.hpp"
 #include "schema/kinds/common/meta.hpp"
@@ -14,10 +15,6 @@ namespace {
 constexpr Duration publish_delay = 100ms, health_sweep_period = 10s;
 constexpr Duration proxy_start_deadline = 30s, proxy_start_retry = 10ms;
 constexpr std::string_view definitions_resource = "apiextensions.k8s.io/customresourcedefinitions/";
-constexpr std::string_view permission_resources[] = {
-    "/serviceaccounts/", "rbac.authorization.k8s.io/roles/",
-    "rbac.authorization.k8s.io/rolebindings/", "rbac.authorization.k8s.io/clusterroles/",
-    "rbac.authorization.k8s.io/clusterrolebindings/"};
 
 std::string_view group_in(std::string_view api_version) {
   const size_t slash = api_version.find('/');
@@ -111,7 +108,8 @@ bool ExternalShard::follow_kinds(const objects::View& view) {
   child_prefixes_.clear();
   missing_kind_.clear();
   resources_ = store::Resources::of(definitions_resource);
-  for (const auto resource : permission_resources) resources_.add(store::Resources::of(resource));
+  for (const auto resource : decision::permission_resources)
+    resources_.add(store::Resources::of(resource));
   for (const auto& name : names) {
     const auto kind = decision::find_kind(view, name.apiVersion, name.kind);
     const bool is_primary = served_.empty();
@@ -133,9 +131,7 @@ bool ExternalShard::follow_kinds(const objects::View& view) {
 }
 
 bool ExternalShard::follow_permissions(const objects::View& view) {
-  Revision changed;
-  for (const auto resource : permission_resources)
-    changed = std::max(changed, view.snapshot().last_change(store::Resources::place_of(resource)));
+  const Revision changed = decision::last_change_of_permissions(view);
   if (std::exchange(permissions_changed_, changed) == changed) return false;
   const uint64_t permissions = decision::permissions_of(board_->scope, view);
   return std::exchange(permissions_, permissions) != permissions;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "schema/base/json/parse.hpp"
+#include "schema/kinds/external/controller_conditions.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -112,8 +113,7 @@ FailingObject ObjectHealth::trouble_of(const Key& key) const {
   } else {
     const FieldFight& fight = state.fights.front();
     object.reason = "FieldFight";
-    object.message = excerpt("the controller and " + fight.manager + " keep changing " +
-                             fight.field + " of " + fight.object + "; leave it to one of them");
+    object.message = excerpt(external::describe_fight(fight.object, fight.field, fight.manager));
   }
   return object;
 }

@@ -1,0 +1,31 @@
+#pragma once
+// Detects changes of a controller's permissions without reading its roles each time. Pure.
+
+#include <algorithm>
+#include <string_view>
+
+#include "actors/controllers/decision/scope.hpp"
+#include "storage/store/resources.hpp"
+
+namespace shoal::decision {
+
+// permissions_of() depends only on these.
+inline constexpr std::string_view permission_resources[] = {
+    "/serviceaccounts/", "rbac.authorization.k8s.io/roles/",
+    "rbac.authorization.k8s.io/rolebindings/", "rbac.authorization.k8s.io/clusterroles/",
+    "rbac.authorization.k8s.io/clusterrolebindings/"};
+
+inline Revision last_change_of_permissions(const objects::View& view) {
+  Revision changed;
+  for (const auto resource : permission_resources)
+    changed = std::max(changed, view.snapshot().last_change(store::Resources::place_of(resource)));
+  return changed;
+}
+
+inline bool has_same_permissions(const Scope& scope, const objects::View& older,
+                                 const objects::View& newer) {
+  return last_change_of_permissions(newer) <= older.revision() ||
+         permissions_of(scope, older) == permissions_of(scope, newer);
+}
+
+}  // namespace shoal::decision

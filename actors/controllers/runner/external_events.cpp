@@ -1,0 +1,51 @@
+#include "actors/controllers/runner/external_events.hpp"
+
+#include "actors/controllers/decision/events.hpp"
+#include "actors/controllers/runner/switchboard.hpp"
+#include "actors/writes/webhook/client/ask_all.hpp"
+#include "storage/objects/quarantine.hpp"
+
+namespace shoal::controllers {
+namespace {
+
+struct UnwrittenEvents {
+  std::shared_ptr<const ShardSetup> shard;
+  objects::View view;
+  objects::Plan plan;
+  api::WriteContext write;
+  Reentry actor;
+};
+
+void admit_and_propose(const std::shared_ptr<const UnwrittenEvents>& events) {
+  const ShardSetup& shard = *events->shard;
+  const WorkMark mark(component_of(shard.row), shard.board->controller_key);
+  auto proposals =
+      decision::admit_events(shard.board->scope, events->view, events->plan, events->write);
+  if (const auto& calls = events->write.webhook_calls; calls && calls->is_waiting())
+    return webhook::ask_all(shard.setup->webhooks.webhook_dispatcher, calls, events->actor,
+                            [events] { admit_and_propose(events); });
+  for (auto& proposal : proposals)
+    shard.setup->propose(std::move(proposal.transaction),
+                         with_audit({}, std::move(proposal.ended)));
+}
+
+}  // namespace
+
+Reply<store::Outcome> with_audit(Reply<store::Outcome> reply,
+                                 std::function<void(const Status&)> audit) {
+  if (!audit) return reply;
+  return Reply<store::Outcome>(
+      [reply = std::move(reply), audit = std::move(audit)](Result<store::Outcome> result) {
+        audit(result.ok() ? store::to_status(*result) : result.status());
+        reply.answer(std::move(result));
+      });
+}
+
+void write_external_events(Context& context, std::shared_ptr<const ShardSetup> shard,
+                           objects::View view, objects::Plan events) {
+  auto write = write_context(*shard->setup, context.wall(), context.random().next());
+  admit_and_propose(std::make_shared<const UnwrittenEvents>(UnwrittenEvents{
+      std::move(shard), std::move(view), std::move(events), std::move(write), context.reentry()}));
+}
+
+}  // namespace shoal::controllers
