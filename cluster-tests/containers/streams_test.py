@@ -190,8 +190,11 @@ class Streams(ContainerTest):
         self.assertTrue(0 < token["usedBytes"] < token["capacityBytes"], token)
 
     def test_top(self):
-        self.assertRegex(self.run_kubectl("top", "pod", "far"), rb"\nfar +\d+m +\d+Mi")
-        self.assertEqual(len(re.findall(rb"\nn\d +[1-9]\d*m +\d+% +[1-9]\d+Mi", self.run_kubectl("top", "node"))), 3)
+        """The answer leaves out a node that needs more than a second."""
+        for words, row, count in ((("pod", "far"), rb"\nfar +\d+m +\d+Mi", 1),
+                                  (("node",), rb"\nn\d +[1-9]\d*m +\d+% +[1-9]\d+Mi", 3)):
+            until(f"top {words}", lambda: b"".join(self.start("top", *words).communicate()),
+                  lambda output: len(re.findall(row, output)) == count)
 
     def test_when_the_leader_dies_a_session_continues_and_when_containerd_dies_it_fails(self):
         """Runs last, because tests are ordered by name."""

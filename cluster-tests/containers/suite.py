@@ -2,6 +2,7 @@
 
     python3 fields_test.py PATH_OF_SHOAL [arguments of unittest]
 """
+import contextlib
 import glob
 import sys
 import unittest
@@ -51,10 +52,10 @@ class ContainerTest(unittest.TestCase):
     def program(self, name, argument):
         """Returns the PID of a program of this cluster and that of its parent."""
         for pid in pids_of(str(argument)):
-            with open(f"/proc/{pid}/stat") as file:
+            with contextlib.suppress(OSError), open(f"/proc/{pid}/stat") as file:  # a short-lived child may have ended
                 fields = file.read().split()
-            if fields[1] == f"({name})":
-                return pid, int(fields[3])
+                if fields[1] == f"({name})":
+                    return pid, int(fields[3])
         self.fail(f"{name} is not running")
 
     def containerd(self):

@@ -31,10 +31,10 @@ class ApiAddress(unittest.TestCase):
     def configure(self, **data):
         self.cluster.api.call("POST", SETTINGS, {"metadata": {"name": "shoal-api"}, "data": data})
 
-    def connect(self, place="switch", name=None):
+    def connect(self, place="switch", name=None, timeout_s=2):
         """Returns a TLS connection to the address. The certificate must contain `name`, or else the address."""
         with inside(self.cluster.networks[place]):
-            link = socket.create_connection((self.address, 6443), timeout=2)
+            link = socket.create_connection((self.address, 6443), timeout=timeout_s)
         return self.enterContext(self.tls.wrap_socket(link, server_hostname=name or self.address))
 
     def serves(self, place="switch", name=None):
@@ -54,6 +54,15 @@ class ApiAddress(unittest.TestCase):
     def node(self, verb, *words):
         return subprocess.run([self.cluster.program, "node", verb, "--name", self.cluster.name, *words], text=True,
                               env=self.cluster.environment, capture_output=True, timeout=4 * PATIENCE_S, check=False)
+
+    def await_refusal(self, reason, *words):
+        """The command gives another reason while a node is no voter yet, answers late, or knows no leader."""
+        def refusal():
+            done = self.node(*words)
+            self.assertNotEqual(0, done.returncode, done.stdout)
+            return done.stderr
+
+        until(f"{words} is refused", refusal, lambda text: reason in text, every_s=0.2)
 
     def only_voter(self, asked):
         group = self.cluster.client(asked).get(f"/apis/shoal.dev/v1alpha1/raftstatuses/{asked}")["status"]["configuration"]
@@ -80,8 +89,7 @@ class ApiAddress(unittest.TestCase):
     def check_maintenance(self):
         node = "/api/v1/nodes/n2"
         self.cluster.start_pod("bare", "n2", {}, terminationGracePeriodSeconds=0)
-        self.assertIn("no controller would replace these pods: default/bare",
-                      self.node("maintenance", "n2").stderr)
+        self.await_refusal("no controller would replace these pods: default/bare", "maintenance", "n2")
         self.assertFalse(self.cluster.api.get(node)["spec"].get("unschedulable"))
         until("n2 is drained", lambda: self.node("maintenance", "n2", "--force").returncode == 0)
         self.assertEqual([], self.cluster.api.get("/api/v1/pods")["items"])
@@ -91,13 +99,12 @@ class ApiAddress(unittest.TestCase):
 
     def check_power_loss(self):
         dead = self.owner()
-        watch = self.connect()
+        watch = self.connect(timeout_s=PATIENCE_S)
         watch.sendall(b"GET /api/v1/secrets?watch=1 HTTP/1.1\r\nHost: api\r\n\r\n")
         watch.recv(1000)
         self.cluster.run(dead, "ip", "link", "set", "eth0", "down")
         self.cluster.shoal("kill", "--node", dead)
         self.owner(other_than=dead)
-        watch.settimeout(PATIENCE_S)
         with contextlib.suppress(ConnectionResetError):  # the client sends nothing, so only the new owner can end this
             while watch.recv(1000):
                 pass
@@ -112,7 +119,8 @@ class ApiAddress(unittest.TestCase):
         self.check_hang()
         dead = self.check_power_loss()
         alive = next(node for node in self.cluster.nodes if node != dead)
-        self.assertIn(f"{dead} must work first", self.node("remove", alive).stderr)
+        self.cluster.leader()
+        self.await_refusal(f"{dead} must work first", "remove", alive)
         self.node("remove", dead).check_returncode()
         leader = until("one voter is left", lambda: self.only_voter(alive))
         self.node("remove", leader).check_returncode()

@@ -110,8 +110,7 @@ class BadInput(unittest.TestCase):
         one.start("--init").ready()
         two.start("--init").ready()
         two.end()
-        self.check_refused(two, ["--join", f"127.0.0.1:{one.peer_port}", "--token-file",
-                                 str(one.data / "join-token")], "belongs to cluster")
+        self.check_refused(two, one.join_flags(), "belongs to cluster")
         version = two.data / "VERSION"
         before = version.read_text()
         version.write_text(before.replace("format 1", "format 2"))

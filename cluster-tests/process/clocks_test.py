@@ -13,7 +13,7 @@ from harness import group
 FALSE_CLOCK = os.environ.get("FALSE_CLOCK")  # the library built from false_clock.cpp
 DAY_S = 24 * 3600
 TOLERATION_S = 4
-SLACK_S = 3  # for a busy machine
+SKEW_S = 60
 PODS = "/api/v1/namespaces/default/pods"
 EVENTS = "/api/v1/namespaces/default/events"
 
@@ -50,7 +50,10 @@ class Certificates(FalseClocks):
     def is_served(self, offset_s):
         """Returns whether the node serves a client that shares its clock and uses the current admin.kubeconfig."""
         node = self.nodes["n1"]
-        shown = ssl.get_server_certificate((node.host, node.api_port))
+        try:
+            shown = ssl.get_server_certificate((node.host, node.api_port))
+        except OSError:  # the node closes its connections when it changes the certificate
+            return False
         begin, end = self.dates_of(shown)
         if not begin < time.time() + offset_s < end:
             return False
@@ -69,7 +72,7 @@ class Certificates(FalseClocks):
 
 class Durations(FalseClocks):
     def first_offset_s(self, name):
-        return {"n1": 0, "n2": 60, "n3": -60}[name]
+        return {"n1": 0, "n2": SKEW_S, "n3": -SKEW_S}[name]
 
     def events(self, reason):
         return [event["involvedObject"]["name"] for event in self.client.get(EVENTS)["items"]
@@ -85,13 +88,15 @@ class Durations(FalseClocks):
         self.until("each node has reported that it is ready",
                         lambda: sorted(self.events("NodeReady")) == ["n1", "n2", "n3"])
         self.assertEqual([], self.events("NodeNotReady"))
+        killed = time.monotonic()
         self.nodes["n3"].end(signal.SIGKILL)
         self.until("it is declared dead", lambda: any(
             condition["status"] == "Unknown"
             for condition in self.client.get("/api/v1/nodes/n3")["status"]["conditions"]))
-        lost = time.monotonic()
         self.until("the pod is gone", lambda: not self.client.get(PODS)["items"])
-        self.assertAlmostEqual(TOLERATION_S, time.monotonic() - lost, delta=SLACK_S)
+        # A comparison of two clocks would evict the pod at once, or SKEW_S later. Taints have whole seconds.
+        self.assertGreater(time.monotonic() - killed, TOLERATION_S - 1)
+        self.assertLess(time.monotonic() - killed, SKEW_S / 2)
         self.until("the loss is reported", lambda: self.events("NodeNotReady") == ["n3"])
 
 

@@ -37,8 +37,7 @@ class Faults(group.Group):
         for name in ("n2", "n3"):
             self.create_fault("n1", f"hang-{name}", type="HangDisk", node=name)
         self.refused(409, "already exists", "n3", "hang-n3", type="HangDisk", node="n1")
-        impatient = self.own_link("n1")
-        impatient.timeout_s = 0.3
+        impatient = self.own_link("n1", 0.3)
 
         def a_write_hangs():
             with self.assertRaises((api.Unsure, api.Refused)):
@@ -73,8 +72,7 @@ class Faults(group.Group):
             self.create_fault("n1", "fail", type="FailDisk", node="n1")
 
         def write_fails():
-            link = self.own_link("n1")
-            link.timeout_s = 0.3
+            link = self.own_link("n1", 0.3)
             with contextlib.suppress(api.Unsure, api.Refused):
                 link.call("POST", MAPS, {"metadata": {"generateName": "during-"}})
             return "event=disk_failed" in self.nodes["n1"].log.read_text()

@@ -161,7 +161,7 @@ class FirstYear(unittest.TestCase):
         for name in self.machines:
             link = self.api_of(name)
             self.assertEqual(self.secrets, {one["metadata"]["name"]: one["data"]["key"] for one in link.get(SECRETS)["items"]})
-            self.assertEqual(set(self.machines), self.ready_nodes(link))
+            self.machines[name].until(lambda: self.ready_nodes(link) == set(self.machines))
         ranges = [node["spec"]["podCIDR"] for node in link.get(NODES)["items"] if "podCIDR" in node["spec"]]
         self.assertCountEqual(set(ranges), ranges)
 

@@ -34,8 +34,8 @@ class WrongClocks(group.Group):
 
     def change_leader(self):
         """Stops the leader until the cluster has elected another one."""
-        asked = "n1" if self.led_by("n1") != "n1" else "n2"
-        leader = until("somebody leads", lambda: self.led_by(asked))
+        leader = until("somebody leads", lambda: self.led_by("n1"))
+        asked = "n2" if leader == "n1" else "n1"
         self.send(leader, signal.SIGSTOP)
         try:
             until("another leads", lambda: self.led_by(asked) not in (None, "", leader))
@@ -102,16 +102,22 @@ class SmallDisk(group.Group):
         until("it says that its disk is full", lambda: re.search("[Nn]o space left", joiner.log.read_text()))
         self.client.call("POST", MAPS, {"metadata": {"name": "others-go-on"}})
         self.assertEqual(["n1"], self.voters())
-        if joiner.process.poll() is None:
-            code, status, _ = self.status_of("n2")
+        # The node may exit at any moment.
+        status = until("it answers or exits", lambda: self.status_of("n2")[1],
+                       lambda found: found or joiner.process.poll() is not None)
+        if status:
             self.assertLess(status["log"]["applied"], self.statuses()["n1"]["log"]["committed"])
             with self.assertRaises((group.api.Refused, group.api.Unsure)):
-                self.link("n2").get(MAPS)
+                self.own_link("n2", 2).get(MAPS)
         self.mount(joiner, LARGE_BYTES)
-        if joiner.process.poll() is not None:
-            self.start("n2")  # as the guard would
         wanted = {f"big-{i}" for i in range(count)} | {"others-go-on"}
-        until("it has everything", lambda: wanted <= self.names(self.link("n2")))
+
+        def has_everything():
+            if joiner.process.poll() is not None:
+                self.assertEqual(DISK_FAILED, joiner.process.returncode, joiner.log_tail())
+                self.start("n2")  # as the guard would
+            return wanted <= self.names(self.link("n2"))
+        until("it has everything", has_everything)
 
     def test_a_follower_with_a_full_disk_exits_and_the_others_continue(self):
         follower = self.nodes["n3"] = Node(self.folder, "n3")

@@ -150,9 +150,10 @@ class WithBackend(unittest.TestCase):
 
     def expect(self, status, host, **options):
         until(f"{host} answers {status}", lambda: self.ask(host, **options)[0] == status)
+        self.haproxy(options.get("node", "n1"))  # until then, the previous process may get the next request
 
     def haproxy(self, node="n1"):
-        """The status of the process that listens on port 80, as in /proc/PID/status."""
+        """Waits until only one process listens on port 80. Returns its status, as in /proc/PID/status."""
         def find():
             pids = re.findall(r'"haproxy",pid=(\d+)', self.cluster.run(node, "ss", "-Hltnp", "sport = 80"))
             with contextlib.suppress(OSError, ValueError):
@@ -273,6 +274,7 @@ class Ingress(WithBackend):
             until("the server listens", lambda: socket.socket().connect_ex(("127.0.0.1", 9000)) == 0)
         host = self.publish("grpc", port={"targetPort": 9000, "appProtocol": "kubernetes.io/h2c"})
         until("the route exists", lambda: self.ask(host)[0] not in (404, 503))
+        self.haproxy()
         self.assertEqual(self.cluster.run("switch", DEBIAN_PYTHON, "-c", GRPC_CLIENT, f"{self.cluster.ips['n1']}:80", host).split(),
                          ["A", "B", "StatusCode.OK"])
 

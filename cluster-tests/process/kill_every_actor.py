@@ -102,8 +102,8 @@ class KillEveryActor(unittest.TestCase):
         self.asked, self.other = [name for name in sorted(self.nodes) if name != self.victim]
         self.api = self.client(self.asked)
 
-    def client(self, node):
-        client = self.cluster.client(node)
+    def client(self, node, timeout_s=api.AUTOMATIC):
+        client = self.cluster.client(node, timeout_s)
         self.addCleanup(client.close)
         return client
 
@@ -180,7 +180,7 @@ class KillEveryActor(unittest.TestCase):
         word = self.make_deployment(6)
         pods, pids = self.pods(), pids_of(word)
         self.assertEqual(6, len(pods))
-        writer = Writer(self.client(self.asked))
+        writer = Writer(self.client(self.asked, 5))
         writer.start()
         victims = self.victims()
         services = ["api/listener", f"links/{self.asked}", "peer-listener", "webhooks", "proxy", "disk/log", "disk/apply",
@@ -221,9 +221,11 @@ class KillEveryActor(unittest.TestCase):
         until("the other is as before", lambda: self.runs("talker"))
         self.assertEqual(0, self.status_of("talker")["containerStatuses"][0]["restartCount"])
         self.assertEqual(pids, pids_of(talker))
-        time.sleep(0.2)  # so that the log includes lines from after the restart
-        lines = self.api.get(f"{PODS}/talker/log").splitlines()
-        self.assertGreater(len(lines), 100)
+
+        def log():
+            return self.api.get(f"{PODS}/talker/log").splitlines()
+        written = len(until("its log", log))
+        lines = until("lines from after the restart", log, lambda seen: len(seen) > written + 100)
         self.assertEqual([f"line {i}" for i in range(len(lines))], lines)
 
     def test_links_and_listeners_restart_without_an_election_or_a_verdict(self):
@@ -257,7 +259,7 @@ class KillEveryActor(unittest.TestCase):
     def kill_process(self, node, meanwhile):
         """Kills a node's shoald. Returns the longest gap between two answers of its API, in seconds."""
         before = self.nodes[node]["pid"]
-        client, last = self.client(node), [0.0]
+        client, last = self.client(node, 5), [0.0]
         done, gap = threading.Event(), [0.0]
 
         def look():

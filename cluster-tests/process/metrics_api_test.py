@@ -44,7 +44,8 @@ class MetricsApi(ProxyCase):
                 "spec": {"nodeName": node, "containers": [{"name": "main", "image": "none"}]}}))
             until("the node", lambda: self.client.get(f"/api/v1/nodes/{node}"))
             proxy = f"/api/v1/nodes/{node}:10250/proxy"
-            pod, = until("it is measured", lambda: self.client.get(proxy + "/stats/summary")["pods"])
+            pod, = until("it is measured", lambda: self.client.get(proxy + "/stats/summary")["pods"],
+                         lambda pods: pods[0]["memory"]["workingSetBytes"])
             self.assertEqual([pod["podRef"]["name"], pod["memory"]["workingSetBytes"]], [node, 1 << 20])
             self.assertEqual([each["metadata"]["name"] for each in self.client.get(proxy + "/pods/")["items"]], [node])
             for page in ("resource", "cadvisor"):

@@ -61,6 +61,7 @@ class MovedNodes(group.Group):
 
     def check_links_stay(self):
         """Checks that the links are stable: both nodes of a pair may connect, but they keep one connection."""
+        self.await_links(list(self.nodes))
         before = {name: node.log.stat().st_size for name, node in self.nodes.items()}
         time.sleep(QUIET_S)
         for name, node in self.nodes.items():

@@ -61,7 +61,7 @@ class NodeFlagsTest(group.Group):
     def test_a_node_that_joins_has_a_certificate_for_the_cluster_ip_of_the_api(self):
         founder = self.start("founder", "--init", "--service-cluster-ip-range=10.50.0.0/16")
         founder.ready()
-        joined = self.start("joined", "--join", f"{founder.host}:{founder.peer_port}", "--token-file", str(founder.data / "join-token"))
+        joined = self.start("joined", *founder.join_flags())
         tls = api.tls_of(founder.data / "admin.kubeconfig")
         tls.check_hostname = True
 

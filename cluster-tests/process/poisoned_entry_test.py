@@ -7,6 +7,7 @@ import re
 
 from harness import api, group
 from harness.group import shoal
+from harness.shoald_node import MAPS
 
 NAMES = ["n1", "n2", "n3"]
 PATIENCE_S = 120
@@ -72,7 +73,7 @@ class PoisonedEntry(group.Group):
             self.write(NAMES[number % 3], name)
         self.poison(*NAMES)
         with self.assertRaises((api.Unsure, api.Refused)):
-            self.write("n1", "poison-1")
+            self.own_link("n1", 5).call("POST", MAPS, {"metadata": {"name": "poison-1"}})
         self.eventually(lambda: all(self.logged(name, "replica_held") for name in NAMES))
         entry = int(re.search(r"entry=(\d+)", self.logged("n1", "replica_held")[0]).group(1))
         for name in NAMES:

@@ -101,6 +101,7 @@ class Quarantine(group.Group):
                           kind=MERGE)
         self.await_ready("crashes", 2)
         self.until("the condition is gone", lambda: not self.message(path))
+        self.until("the release is logged", lambda: self.logged("reason=administrator"))
         self.assertEqual(["changed", "administrator"],
                          [re.search(r"reason=(\w+)", line)[1] for line in sorted(self.logged("event=object_released"))])
 
@@ -124,7 +125,9 @@ class Quarantine(group.Group):
         for number in range(3):
             self.deploy(f"throws-{number}")
         self.until("an Event about the hold", lambda: messages("Quarantined"))
-        self.assertEqual(1, len(self.logged("event=namespace_held objects=apps/deployments/default/")))
+        held = "event=namespace_held objects=apps/deployments/default/"
+        self.until("the hold is logged", lambda: self.logged(held))
+        self.assertEqual(1, len(self.logged(held)))
         key, value = messages("Quarantined")[0].split()[-1].split("=")
         self.send_request("PATCH", "/api/v1/namespaces/kube-system", {"metadata": {"annotations": {key: value}}},
                           kind=MERGE)

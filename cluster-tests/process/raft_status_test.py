@@ -30,9 +30,17 @@ class RaftStatus(group.Group):
         return until(f"{name} has applied its log", poll)
 
     def test_every_node_reports_the_same_status_over_the_api_and_its_peer_port(self):
-        leader = self.leader()
-        for name in self.nodes:
-            code, status, verdict = self.settled(name)
+        def reports():
+            """Returns nothing if a busy node has caused an election meanwhile, or was late."""
+            before = self.statuses()
+            leader = self.leader()
+            found = {name: (*self.settled(name), self.statuses(at=name)) for name in self.nodes}
+            calm = self.statuses()[leader]["term"] == before[leader]["term"] and before[leader]["role"] == "Leader"
+            complete = all(set(through_api) == set(self.nodes) for *_, through_api in found.values())
+            return calm and complete and "hears 3 of 3" in found[leader][2] and (leader, found)
+
+        leader, found = until("all nodes report within one term", reports)
+        for name, (code, status, verdict, through_api) in found.items():
             self.assertEqual(0, code, verdict)
             self.assertEqual(leader, status["leader"])
             self.assertEqual(name == leader, status["role"] == "Leader", status)
@@ -41,8 +49,6 @@ class RaftStatus(group.Group):
                 self.assertIn(f"{name} leads term {status['term']} and hears 3 of 3 voters", verdict)
             else:
                 self.assertIn(f"{name} follows {leader}, the leader of term {status['term']}", verdict)
-            through_api = self.statuses(at=name)
-            self.assertEqual(set(self.nodes), set(through_api))
             for other in through_api.values():
                 self.assertEqual([status[field] for field in SAME_ON_ALL],
                                  [other[field] for field in SAME_ON_ALL])
@@ -61,10 +67,10 @@ class RaftStatus(group.Group):
         self.assertEqual(set(answering), set(through_api))
         self.assertNotIn("Leader", [one["role"] for one in through_api.values()])
         with self.assertRaises((group.api.Refused, group.api.Unsure)):
-            self.link(name).call("POST", MAPS, {"metadata": {"name": "never"}})
+            self.own_link(name, 1).call("POST", MAPS, {"metadata": {"name": "never"}})
 
     def test_no_leader_is_reported_without_a_quorum(self):
-        leader = self.leader()
+        leader = self.await_leader()
         for dead in self.others(leader):
             self.nodes[dead].end(signal.SIGKILL)
             code, status, verdict = self.status_of(dead)
@@ -77,7 +83,7 @@ class RaftStatus(group.Group):
         until(f"{leader} knows it", lambda: self.status_of(leader)[0] == 0)
 
     def test_stopped_nodes_do_not_count_towards_the_quorum(self):
-        leader = self.leader()
+        leader = self.await_leader()
         stopped = self.others(leader)
         for name in stopped:
             self.send(name, signal.SIGSTOP)
@@ -92,8 +98,8 @@ class RaftStatus(group.Group):
             until(f"{name} knows it", lambda: self.status_of(name)[0] == 0)
 
     def test_a_paused_leader_soon_stops_reporting_itself_as_leader(self):
-        old = self.leader()
-        term = self.statuses()[old]["term"]
+        old = self.await_leader()
+        term = self.statuses(at=old)[old]["term"]
         asked = self.others(old)[0]
         self.send(old, signal.SIGSTOP)
         new = until("another leads", lambda: self.leader(at=asked))
@@ -109,7 +115,7 @@ class RaftStatus(group.Group):
         until("it serves what was written meanwhile", lambda: "meanwhile" in self.names(self.link(old)))
 
     def test_a_lagging_node_reports_its_lag(self):
-        leader = self.leader()
+        leader = self.await_leader()
         name = next(each for each in self.others(leader) if each != "n1")  # n1 runs without --allow-faults
         self.create_fault(name, "hang", type="HangDisk", node=name)
         for i in range(20):

@@ -121,11 +121,12 @@ class Recover(group.Group):
         writer.join(goes_on)
         for name in lost:
             self.nodes[name].process.kill()
-        acknowledged = writer.end()
+        writer.ending.set()  # without a quorum, its last request ends only with its node
         for name in left:
             self.nodes[name].end(dice.choice((signal.SIGKILL, signal.SIGTERM)))
         for name in lost:
             self.nodes[name].end()
+        acknowledged = writer.end()
         plan = self.plan(left)
         self.check_plan(plan, left, lost, quorum_seen=dead <= count // 2)
         done = self.recover(left)

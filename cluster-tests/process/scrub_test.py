@@ -65,13 +65,13 @@ class Scrub(wiped_node_test.WipedNode):
     def test_a_running_follower_and_a_running_leader_detect_and_repair_damage(self):
         self.write_maps("n1", 0)
         self.flush_all()
-        leader = self.leader()
+        leader = self.await_leader()
         follower = next(name for name in self.nodes if name != leader)
         page = self.link(follower).get("/metrics")
         self.assertIn("shoal_scrub_bytes_total", page)
         self.check_is_found_and_mended(follower, "state")
         third = next(name for name in self.nodes if name not in (leader, follower))
-        self.check_is_found_and_mended(self.leader(third), "log")
+        self.check_is_found_and_mended(self.await_leader(third), "log")
 
 
 if __name__ == "__main__":

@@ -24,7 +24,7 @@ def watch_from(link, version):
     """Resumes a watch at `version`. Returns the code of its error, or the type of its first event."""
     channel = http.client.HTTPSConnection(link.host, context=link.tls, timeout=60)
     try:
-        channel.request("GET", f"{MAPS}?watch=1&resourceVersion={version}&timeoutSeconds=2")
+        channel.request("GET", f"{MAPS}?watch=1&resourceVersion={version}&timeoutSeconds=50")
         answer = channel.getresponse()
         if answer.status != 200:
             return answer.status

@@ -60,11 +60,11 @@ class StaleReplica(group.Group):
 
     def test_a_follower_that_was_paused(self):
         self.grow(3)
-        self.judges_by_the_present(next(name for name in self.nodes if name != self.leader()))
+        self.judges_by_the_present(min(set(self.nodes) - {self.await_leader()}))
 
     def test_a_leader_that_was_paused_while_another_was_elected(self):
         self.grow(3)
-        self.judges_by_the_present(self.leader())
+        self.judges_by_the_present(self.await_leader())
 
 
 if __name__ == "__main__":

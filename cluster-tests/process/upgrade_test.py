@@ -129,6 +129,7 @@ class Upgrade(unittest.TestCase):
         for name in NAMES:
             self.nodes[name].until(lambda: self.level(name) == 2)
         self.assertEqual(2, self.upgrade("status", "n2")["level"])
+        self.nodes["n1"].until(lambda: len(writer.acknowledged) > 100)
         writer.stop()
 
         n3 = self.nodes["n3"]
@@ -140,7 +141,6 @@ class Upgrade(unittest.TestCase):
         stranger = Node(self.folder, "n4")
         self.check_refused(stranger, *self.join)
         self.start("n3")
-        self.assertGreater(len(writer.acknowledged), 100)
         for name in NAMES:
             self.nodes[name].until(lambda: self.links[name].get("/readyz"))
             there = {one["metadata"]["name"] for one in self.links[name].get(MAPS)["items"]}

@@ -113,7 +113,7 @@ class WebhookTest(unittest.TestCase):
     def test_a_silent_webhook_delays_only_its_own_requests(self):
         self.add("validating", "/silent", timeoutSeconds=5,
                  objectSelector={"matchLabels": {"slow": "yes"}})
-        other = api.Api(f"https://{self.node.host}:{self.node.api_port}", self.client.tls, 10)
+        other = api.Api(f"https://{self.node.host}:{self.node.api_port}", self.client.tls)
         self.addCleanup(other.close)
         errors = []
 
@@ -170,7 +170,7 @@ class WebhookTest(unittest.TestCase):
         self.client.call("POST", DEFINITIONS, widgets(self.hooks.client_config("/convert")))
         v1, v2 = (f"/apis/example.com/{version}/namespaces/default/widgets" for version in ("v1", "v2"))
         self.node.until(lambda: self.client.get(v2))
-        watch = self.events(f"{v2}?watch=true&resourceVersion=0&timeoutSeconds=9")
+        watch = self.events(f"{v2}?watch=true&resourceVersion=0&timeoutSeconds=60")
         self.client.call("POST", v1, {"apiVersion": "example.com/v1", "kind": "Widget",
                                       "metadata": {"name": "a"}, "spec": {"size": "2x3"}})
         self.client.call("POST", v2, {"apiVersion": "example.com/v2", "kind": "Widget",

@@ -69,7 +69,7 @@ class Witness(unittest.TestCase):
         for dead, left in (("n1", "n2"), ("n2", "n1")):
             self.nodes[left].until(lambda: "kept" in self.names(links[left]))
             self.nodes[dead].end(signal.SIGKILL)
-            self.nodes[left].until(lambda: self.write(links[left], f"without-{dead}"))
+            self.write(links[left], f"without-{dead}")
             self.start(dead)
             self.nodes[dead].until(lambda: f"without-{dead}" in self.names(links[dead]))
             self.nodes[left].until(lambda: self.voters(links[left]) == ["n1", "n2", "w"])

@@ -31,7 +31,7 @@ class ServerTest(unittest.TestCase):
         def generation():
             return self.cluster.api.get("/apis/shoal.dev/v1alpha1/actors/n1:scheduler")["status"]["generation"]
 
-        before, kill = generation(), "/api/kill?path=n1/scheduler"
+        before, kill = until("the scheduler runs", generation), "/api/kill?path=n1/scheduler"
         self.assertEqual(self.ui.ask("POST", kill, authorization="")[0], 401)
         self.assertEqual(self.ui.ask("POST", kill, host=f"evil.example:{self.ui.port}")[0], 403)
         self.assertEqual(self.ui.ask("POST", kill, origin="http://127.0.0.1:1")[0], 403)
