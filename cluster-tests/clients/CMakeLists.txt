@@ -32,6 +32,8 @@ foreach(file IN LISTS kubectl_stories)
   add_test(NAME kubectl_${name} COMMAND ${story} run ${file})
   list(APPEND tests kubectl_${name})
 endforeach()
+# The DaemonSet would count the Node of the other story, and the drain would find its pod.
+set_tests_properties(kubectl_daemon_sets kubectl_nodes PROPERTIES RESOURCE_LOCK story_node)
 
 # Clients that Debian lacks, or that take minutes to install. Only `tools/test --clients` runs these tests.
 add_test(NAME helm CONFIGURATIONS Clients COMMAND ${story} run ${stories}/helm.txt)

@@ -212,6 +212,8 @@ class Session:
         self.must_run(f"kubectl --kubeconfig {cluster.kubeconfig} config view --raw -o json > kubeconfig")
         self.talk_to(node_for_clients(cluster))
         self.must_run(f"kubectl delete namespace {space} --ignore-not-found && kubectl create namespace {space}")
+        for path in ("serviceaccounts/default", "configmaps/kube-root-ca.crt"):  # controllers create them
+            until(f"{space} has {path}", lambda: cluster.api.get(f"/api/v1/namespaces/{space}/{path}"))
 
     def talk_to(self, node):
         config = json.loads(self.kubeconfig.read_text())
