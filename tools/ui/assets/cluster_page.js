@@ -100,6 +100,37 @@ function faultSection(faults) {
   );
 }
 
+function externalSection(controllers) {
+  const row = (controller) => {
+    const [kind, status, active, node, message] = ["Kind", "Status", "Active", "Node", "Message"]
+      .map((name) => columnOf(controller, name))
+      .map((cell) => (cell === "<none>" ? "" : cell));
+    const facts = [
+      `Reconciles ${kind}`,
+      active && `${active} is active on ${node}`,
+      plural(columnOf(controller, "Standbys"), "standby"),
+      message,
+    ];
+    return h(
+      "div.verdict",
+      { "data-key": controller.uid },
+      h(
+        "div",
+        null,
+        h("h3", null, h("a", { href: objectLink(controller) }, controller.name)),
+        h("p", null, facts.filter(Boolean).join(" · ")),
+      ),
+      badge(status === "Running" ? "good" : "warn", status),
+    );
+  };
+  return h(
+    "section.external",
+    { "data-key": "external" },
+    sectionHead("External controllers", "Their programs run outside of shoald."),
+    h("div.card.rows", null, controllers.map(row)),
+  );
+}
+
 function podList(pods, node) {
   const status = (pod) => statusOf(pod, [node]);
   const rank = (pod) => (status(pod).tone === "good" ? 1 : 0);
@@ -131,8 +162,13 @@ function podList(pods, node) {
   );
 }
 
-function hostCard(node, pods) {
+function hostCard(node, pods, external) {
   const own = pods.value?.items.filter((pod) => columnOf(pod, "Node") === node.name);
+  // The actors of an external controller run on the node of its active replica.
+  const shards = [
+    ...node.controllers,
+    ...external.filter((each) => columnOf(each, "Node") === node.name).map(({ name }) => `${name}-0`),
+  ];
   const chip = (shard) => {
     const controller = shard.replace(/-\d+$/, "");
     const path = `${node.name}/${shard === "scheduler" ? "" : "controllers/"}${controller}`;
@@ -150,8 +186,8 @@ function hostCard(node, pods) {
     ),
     heading("Pods", own && `${count(own.length)}${pods.value.truncated ? " or more" : ""}`),
     pods.placeholder("pods") ?? podList(own, node),
-    heading("Controllers", count(node.controllers.length)),
-    h("div.chips", null, node.controllers.map(chip)),
+    heading("Controllers", count(shards.length)),
+    h("div.chips", null, shards.map(chip)),
   );
 }
 
@@ -159,10 +195,13 @@ export class ClusterPage {
   element = h("div", null, loading("Asking the nodes"));
   #cluster = null;
   #pods;
+  #external;
 
   constructor({ signal }) {
     const changed = () => this.#cluster && this.update(this.#cluster);
-    this.#pods = new Source("objects", { resource: "pods" }, { everyMs: 3000, signal, changed });
+    const read = (resource) => new Source("objects", { resource }, { everyMs: 3000, signal, changed });
+    this.#pods = read("pods");
+    this.#external = read("controllers.shoal.dev");
   }
 
   update(cluster) {
@@ -170,6 +209,7 @@ export class ClusterPage {
     if (!cluster.answered) {
       return render(this.element, empty("Nothing to show yet", "The page keeps asking the nodes."));
     }
+    const external = this.#external.value?.items ?? [];
     render(
       this.element,
       h(
@@ -179,6 +219,7 @@ export class ClusterPage {
         h("div.overview", null, nodeTable(cluster.nodes), linkFigure(cluster, healthOf)),
       ),
       cluster.faults.length > 0 && faultSection(cluster.faults),
+      external.length > 0 && externalSection(external),
       h(
         "section",
         { "data-key": "hosts" },
@@ -187,7 +228,7 @@ export class ClusterPage {
         h(
           "div.hosts",
           { "data-key": "" },
-          cluster.nodes.map((node) => hostCard(node, this.#pods)),
+          cluster.nodes.map((node) => hostCard(node, this.#pods, external)),
         ),
       ),
     );

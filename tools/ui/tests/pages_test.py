@@ -54,6 +54,16 @@ class HealthyClusterTest(PageTest):
         self.browser.click(".chip", "scheduler")
         self.browser.wait_for("#selected", "SchedulerActor")
 
+    def test_the_cluster_page_shows_external_controllers(self):
+        path = "/apis/shoal.dev/v1alpha1/controllers"
+        self.cluster.api.call("POST", path, {"metadata": {"name": "maps"}, "spec": {
+            "primary": {"apiVersion": "v1", "kind": "ConfigMap"}, "serviceAccount": {"namespace": "default", "name": "default"}}})
+        self.addCleanup(self.cluster.api.call, "DELETE", path + "/maps")
+        self.browser.wait_for(".external .badge", "NoReplica")
+        self.browser.wait_for(".external p", "Reconciles ConfigMap · 0 standbys")
+        self.browser.click(".external a", "maps")
+        self.browser.wait_for("h1", "maps")
+
     def test_search_and_keys_find_an_actor(self):
         self.visit("actors")
         self.browser.wait_for("[role=treeitem]", "scheduler")
