@@ -1,7 +1,13 @@
-"""Runs SeaweedFS as a real S3 server with one bucket. It checks the signature of every request."""
+"""S3 servers with one bucket. S3Server runs SeaweedFS, which checks the signature of every request. TlsBucket is a small
+server in this process, with certificates and faults that a test chooses."""
+import hashlib
+import http.server
 import json
 import pathlib
+import ssl
 import subprocess
+import threading
+import urllib.parse
 
 from harness.shoald_node import free_port
 from harness.waiting import until
@@ -43,3 +49,74 @@ class S3Server:
         if self.process:
             self.process.kill()
             self.process.wait()
+
+
+class BucketRequests(http.server.BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+
+    def answer(self, status, body=b""):
+        self.send_response(status)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+    def key(self):
+        return self.path.removeprefix(f"/{BUCKET}/")
+
+    def do_PUT(self):
+        body = self.rfile.read(int(self.headers["Content-Length"]))
+        if hashlib.sha256(body).hexdigest() != self.headers["x-amz-content-sha256"]:
+            return self.answer(400)
+        self.server.objects[self.key()] = body[:self.server.stored_bytes_max]
+        return self.answer(200)
+
+    def do_GET(self):
+        query = urllib.parse.parse_qs(urllib.parse.urlsplit(self.path).query)
+        if not query:
+            return self.answer(200, self.server.objects[self.key()])
+        items = "".join(f"<Contents><Key>{key}</Key><Size>{len(body)}</Size></Contents>"
+                        for key, body in dict(self.server.objects).items() if key.startswith(query["prefix"][0]))
+        return self.answer(200, f"<ListBucketResult>{items}</ListBucketResult>".encode())
+
+    def do_DELETE(self):
+        self.server.objects.pop(self.key(), None)
+        self.answer(204)
+
+    def log_message(self, *_):
+        pass
+
+
+class TlsBucket(http.server.ThreadingHTTPServer):
+    """Its certificate is signed by the private authority in the file `ca`."""
+
+    def __init__(self, folder):
+        super().__init__(("127.0.0.1", 0), BucketRequests)
+        self.folder, self.objects, self.stored_bytes_max = pathlib.Path(folder), {}, None
+        self.endpoint, self.ca = f"https://127.0.0.1:{self.server_port}", self.folder / "s3-ca.pem"
+        self.openssl("ecparam -genkey -name prime256v1 -out s3.key")
+        self.openssl("req -x509 -key s3.key -subj /CN=authority -days 2 -out s3-ca.pem")
+        self.openssl("req -new -key s3.key -subj /CN=s3 -out s3.csr")
+        self.present()
+        threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
+
+    def openssl(self, words):
+        subprocess.run(["openssl", *words.split()], cwd=self.folder, check=True, capture_output=True)
+
+    def present(self, name="IP:127.0.0.1", days=2):
+        """Replaces the certificate. With days=-1, it has expired."""
+        (self.folder / "s3.ext").write_text(f"subjectAltName={name}")
+        self.openssl(f"x509 -req -in s3.csr -CA s3-ca.pem -CAkey s3.key -extfile s3.ext -days {days} -out s3.pem")
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        tls.load_cert_chain(self.folder / "s3.pem", self.folder / "s3.key")
+        self.tls = tls
+
+    def finish_request(self, request, client_address):
+        try:
+            with self.tls.wrap_socket(request, server_side=True) as secured:
+                super().finish_request(secured, client_address)
+        except OSError:
+            pass  # the client has refused the certificate
+
+    def stop(self):
+        self.shutdown()
+        self.server_close()

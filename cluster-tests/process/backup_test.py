@@ -14,9 +14,10 @@ import tarfile
 from unittest import mock
 
 from harness import api, group
+from harness.archives import Image, write_archive
 from harness.group import shoal
 from harness.privileges import needs_root
-from harness.s3_server import BUCKET, CREDENTIALS, S3Server
+from harness.s3_server import BUCKET, CREDENTIALS, S3Server, TlsBucket
 from harness.shoald_node import MAPS, Node, free_port
 
 SECRETS = "/api/v1/namespaces/default/secrets"
@@ -57,7 +58,8 @@ class Backups(group.Group):
         """Restores a new machine. Returns its node, which has the Secret."""
         node = self.nodes["new"] = Node(self.folder, "new")
         self.addCleanup(node.end, signal.SIGKILL)
-        self.run_shoal("backup", "restore", *source, "--recovery-key", self.key, at="new")
+        self.restored = self.attempt("backup", "restore", *source, "--recovery-key", self.key, at="new")
+        self.assertEqual(0, self.restored.returncode, self.restored.stderr)
         secret = node.start().ready().get(SECRETS + "/db")
         self.assertEqual(PASSWORD, base64.b64decode(secret["data"]["password"]).decode())
         return node
@@ -90,6 +92,42 @@ class Nodes(Backups):
         self.lose_all_machines()
         self.restore(copy)
 
+    def test_a_bucket_behind_tls_learns_nothing_and_restores_the_cluster(self):
+        server = TlsBucket(self.folder)
+        self.addCleanup(server.stop)
+        url, at = f"s3://{BUCKET}", ("--s3-endpoint", server.endpoint, "--s3-ca", server.ca)
+        for certificate, options, reason in (({}, at[:2], "issuer"), ({"name": "DNS:other"}, at, "subject name"), ({"days": -1}, at, "expired")):
+            server.present(**certificate)
+            self.assertRegex(shoal("backup", "list", url, *options).stderr, reason + ".*--s3-ca")
+        server.present()
+        self.client.call("POST", MAPS, {"metadata": {"name": "c"}, "data": {"a": "planted"}})
+        archive = write_archive(pathlib.Path(self.folder, "app.tar"), Image({"a": "1"}).docker_files("app:1"))
+        self.run_shoal("push", archive)
+        self.until("the data key is rotated", lambda: self.attempt("rotate", "data-key").returncode == 0)
+        self.key.write_text(self.run_shoal("backup", "key", "--new"))
+        self.run_shoal("backup", "configure", "--s3-url", url, *at, "--interval", "off", "--keep", "1", "--keep-daily", "0")
+        good = max(server.objects)
+        self.assertNotIn(b"planted", server.objects[good])
+
+        server.stored_bytes_max = 1000
+        self.assertIn("has not stored all of it", self.attempt("backup", "now").stderr)
+        plain = self.files("n1")[-1].read_bytes()
+        self.lose_all_machines()
+        self.assertIn(good, server.objects, "an incomplete upload has replaced a good backup")
+        other = ("--data-dir", pathlib.Path(self.folder, "other"))
+        self.assertIn("pass it with --recovery-key", shoal("backup", "restore", f"{url}/{good}", *at, *other).stderr)
+        other += ("--recovery-key", self.key)
+        cut = max(server.objects)
+        self.assertIn(f"{cut}: it is damaged or cut short", shoal("backup", "restore", f"{url}/{cut}", *at, *other).stderr)
+        server.objects[cut] = plain  # as earlier versions have uploaded it
+        self.assertEqual(0, shoal("backup", "restore", f"{url}/{cut}", *at, *other).returncode)
+
+        self.restore(f"{url}/{good}", *at)
+        self.assertIn("app:1@sha256:", self.restored.stderr)
+        self.until("status names the lost image", lambda: "app:1@sha256:" in self.attempt("status", at="new").stdout)
+        self.until("the image is pushed again", lambda: self.attempt("push", archive, at="new").returncode == 0)
+        self.assertEqual([], json.loads(self.run_shoal("status", "-o", "json", at="new"))["lost_images"])
+
     def test_only_administrators_choose_or_get_the_key_and_settings_are_checked(self):
         self.key.write_text(self.run_shoal("backup", "key"))
         rules = [{"apiGroups": [""], "resources": ["*"], "verbs": ["*"]}, {"nonResourceURLs": ["*"], "verbs": ["*"]}]
@@ -116,6 +154,13 @@ class Nodes(Backups):
         self.run_shoal("backup", "now")
         self.assertEqual([0, 1], [shoal("snapshot", "verify", self.files("n1")[-1], "--recovery-key", key).returncode
                                   for key in (own, self.key)])
+
+    def test_clients_that_give_up_leave_no_export_open(self):
+        key = pathlib.Path(self.folder, "own.key")
+        shoal("snapshot", "new-key", key)
+        for _ in range(5):  # a node allows four exports
+            done = shoal("snapshot", "save", f"{self.folder}/missing/backup", "--recovery-key", key, *self.asked_at("n1"))
+            self.assertIn("No such file", done.stderr)
 
     def test_a_bucket_that_is_down_or_hangs_does_not_stop_backups(self):
         port = free_port()

@@ -17,8 +17,8 @@ namespace {
 class RecoveryKeyApi final : public api::Extensions {
  public:
   RecoveryKeyApi(std::shared_ptr<api::Extensions> others, const objects::LocalReplica& replica,
-                 std::string data_key)
-      : others_(std::move(others)), replica_(replica), data_key_(std::move(data_key)) {}
+                 std::function<DataKeys()> data_keys)
+      : others_(std::move(others)), replica_(replica), data_keys_(std::move(data_keys)) {}
 
   bool serve(const api::Call& call, const std::shared_ptr<http::Exchange>& exchange) override {
     if (call.target.path != recovery_key_path) return others_->serve(call, exchange);
@@ -42,12 +42,12 @@ class RecoveryKeyApi final : public api::Extensions {
     if (call.method != "POST") return api::method_not_allowed();
     const StoredObjects stored(view);
     if (!stored.key) return Status(Code::not_found, "the cluster has no recovery key yet");
-    return private_half(stored.key->data, data_key_);
+    return private_half(stored.key->data, data_keys_());
   }
 
   const std::shared_ptr<api::Extensions> others_;
   const objects::LocalReplica& replica_;
-  const std::string data_key_;
+  const std::function<DataKeys()> data_keys_;
 };
 
 double age_of(const std::optional<Backup>& backup, int64_t now_s) {
@@ -63,8 +63,8 @@ Settings settings_or_defaults(const StoredObjects& stored) {
 
 std::shared_ptr<api::Extensions> with_recovery_key(std::shared_ptr<api::Extensions> others,
                                                    const objects::LocalReplica& replica,
-                                                   std::string data_key) {
-  return std::make_shared<RecoveryKeyApi>(std::move(others), replica, std::move(data_key));
+                                                   std::function<DataKeys()> data_keys) {
+  return std::make_shared<RecoveryKeyApi>(std::move(others), replica, std::move(data_keys));
 }
 
 void measure_backups(metrics::Registry& metrics, const objects::LocalReplica& replica,

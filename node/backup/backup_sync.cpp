@@ -9,7 +9,6 @@
 #include "schema/base/log/logging.hpp"
 #include "schema/base/metrics/metrics.hpp"
 #include "storage/objects/operation.hpp"
-#include "storage/objects/read_check.hpp"
 
 namespace shoal::backup {
 namespace {
@@ -72,19 +71,12 @@ struct Round {
   Settings settings = {};
   std::vector<std::string> replicas = {}, healthy = {};  // sorted by name
 
+  uint64_t epoch() const { return view.snapshot().cluster_epoch().value; }
   std::string request() const {
     const std::string* value = stored.status ? stored.status->data.get(request_entry) : nullptr;
     return value ? value->substr(0, 64) : "";
   }
 };
-
-// Settings that cannot be read are not missing: the default retention would delete backups.
-Result<Settings> read_backup_settings(const objects::View& view) {
-  const objects::ReadCheck reads;
-  const auto secret = view.get<core::Secret>(objects_namespace, settings_secret);
-  SHOAL_TRY(reads.status());
-  return parse_settings(secret ? secret->data : Entries());
-}
 
 struct BackupMeasures {
   explicit BackupMeasures(metrics::Registry& metrics)
@@ -152,7 +144,7 @@ class BackupSync final : public node::Sync {
     core::Secret secret;
     secret.metadata.namespace_ = objects_namespace;
     secret.metadata.name = key_secret;
-    SHOAL_ASSIGN(secret.data, new_recovery_key(setup_.data_key));
+    SHOAL_ASSIGN(secret.data, new_recovery_key(setup_.data_keys()));
     return write(view, objects::create_of(std::move(secret)), "create the recovery key");
   }
 
@@ -185,13 +177,13 @@ class BackupSync final : public node::Sync {
   }
 
   void start_saving(const Round& round) {
-    const uint64_t epoch = round.view.snapshot().cluster_epoch().value;
-    saving_.start(setup_.program,
-                  {Task::Step::save, setup_.data_dir,
-                   backup_of(setup_.cluster, epoch, self(), round.now_s), round.stored.key->data,
-                   free_bytes_min(setup_, backup_folder(setup_.data_dir), report_.backups),
-                   free_bytes_min(setup_, setup_.data_dir, report_.backups)},
-                  round.now);
+    saving_.start(
+        setup_.program,
+        {Task::Step::save, setup_.data_dir,
+         backup_of(setup_.cluster, round.epoch(), self(), round.now_s), round.stored.key->data,
+         free_bytes_min(setup_, backup_folder(setup_.data_dir), report_.backups),
+         free_bytes_min(setup_, setup_.data_dir, report_.backups)},
+        round.now);
     serving_request_ = round.request();
   }
 
@@ -222,11 +214,14 @@ class BackupSync final : public node::Sync {
     reports[self()] = report_;
     if (!is_uploader(self(), round.healthy, reports, round.settings, round.now_s))
       return report_.upload_error.clear();
-    const auto backup = backup_to_upload(self(), reports, *bucket, round.now_s);
+    const auto backup = backup_to_upload(self(), round.epoch(), reports, *bucket, round.now_s);
     if (!backup || !uploading_.rested(round.now)) return;
-    uploading_.start(
-        setup_.program,
-        {Task::Step::upload, setup_.data_dir, *backup, round.stored.settings_entries()}, round.now);
+    // The requested backup may be the first one for a new recovery key.
+    if (report_.request != round.request()) return;
+    Task task{Task::Step::upload, setup_.data_dir, *backup, round.stored.settings_entries()};
+    if (const std::string* key = round.stored.key->data.get(public_key_entry))
+      task.public_key = *key;
+    uploading_.start(setup_.program, task, round.now);
   }
 
   void finish_uploading(const Outcome& outcome) {

@@ -4,6 +4,7 @@
 
 #include "actors/apiserver/server/extensions.hpp"
 #include "node/agent/resources/eviction/policy/policy.hpp"
+#include "node/backup/job/recovery_key.hpp"
 #include "node/sync/sync.hpp"
 #include "node/sync/writer.hpp"
 #include "storage/disk_pressure/disk_pressure.hpp"
@@ -15,8 +16,8 @@ struct BackupSetup {
   node::WriterSetup writer;
   std::string program;  // the path of shoal-backup
   std::string data_dir;
-  std::string cluster;   // its id
-  std::string data_key;  // see job/recovery_key.hpp
+  std::string cluster;  // its id
+  std::function<DataKeys()> data_keys;
   disk_pressure::DiskLimit soft_limit;
   std::vector<agent::Thresholds> evictions;
   std::function<bool()> has_leader;
@@ -36,6 +37,6 @@ void measure_backups(metrics::Registry& metrics, const objects::LocalReplica& re
 // Serves recovery_key_path, and passes all other requests on to `others`.
 std::shared_ptr<api::Extensions> with_recovery_key(std::shared_ptr<api::Extensions> others,
                                                    const objects::LocalReplica& replica,
-                                                   std::string data_key);
+                                                   std::function<DataKeys()> data_keys);
 
 }  // namespace shoal::backup

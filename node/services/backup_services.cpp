@@ -11,14 +11,19 @@ Status add_backups(Parts& node) {
   State& state = *node.state;
   const cluster::Secrets& secrets = state.identity().secrets;
   backup::measure_backups(node.metrics, state, node.clock);
-  node.api->extensions = backup::with_recovery_key(node.api->extensions, state, secrets.data_key);
+  const auto data_keys = [keys = node.keys->node_keys(), first = secrets.data_key] {
+    backup::DataKeys all = keys->current()->data_keys;
+    all.push_back(first);  // many rotations drop it from the list
+    return all;
+  };
+  node.api->extensions = backup::with_recovery_key(node.api->extensions, state, data_keys);
   if (state.self().edge) return {};
   backup::BackupSetup setup;
   setup.writer = {node.options.name, node.propose(), &node.clock};
   setup.program = runtime::beside_own_executable(backup::job_program);
   setup.data_dir = node.options.data_dir;
   setup.cluster = secrets.cluster;
-  setup.data_key = secrets.data_key;
+  setup.data_keys = data_keys;
   setup.soft_limit = node.options.disk_limits.soft;
   if (node.options.runtime != RuntimeChoice::simulated)
     setup.evictions = {node.options.resources.hard, node.options.resources.soft};

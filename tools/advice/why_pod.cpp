@@ -24,6 +24,11 @@ struct ContainerCase {
   Diagnosis image_problem(const core::ContainerStateWaiting& waiting) const {
     std::string error = event("Failed", "Failed to pull");
     if (error.empty() || waiting.reason != "ImagePullBackOff") error = waiting.message;
+    if (mentions(error, "no live node has the blob"))
+      return {"ImageNotFound",
+              "image " + spec.image + " was pushed, but no live node has its layers",
+              {"Push the same archive again, or start a node that has it. Backups have no layers."},
+              {error}};
     if (mentions(error, "not found") || waiting.reason == "ErrImageNeverPull")
       return {"ImageNotFound",
               "image " + spec.image + " was not found",

@@ -211,19 +211,38 @@ Progress progress_of(const Overview& overview, const std::string& request,
   return progress;
 }
 
-Result<Backup> choose_backup(const Backups& backups) {
-  std::map<std::string, Backups> series;
-  for (const auto& backup : backups)
-    if (backup.tried) series[backup.series()].push_back(backup);
-  if (series.empty()) return Status(Code::not_found, "has no good backup");
-  if (series.size() == 1) return *newest_good(backups, end_of_time_s);
+Result<Backup> choose_backup(Backups backups, int64_t now_s) {
+  sort_backups(backups, end_of_time_s);
+  std::map<std::string, Backup> newest_of_series;
+  for (const auto& backup : backups) {
+    Backup& newest = newest_of_series.try_emplace(backup.series(), backup).first->second;
+    if (backup.tried && !newest.tried) newest = backup;
+  }
   std::string names;
-  for (const auto& [prefix, own] : series)
-    names += "\n  " + newest_good(own, end_of_time_s)->name();
+  for (const auto& [series, newest] : newest_of_series) names += "\n  " + newest.name();
+  if (newest_of_series.size() > 1)
+    return Status(Code::conflict,
+                  "has backups of several clusters, or of restored copies of one; append the name "
+                  "of a file. The newest of each are:" +
+                      names);
+  if (backups.empty()) return Status(Code::not_found, "has no backup");
+  const auto newest = newest_good(backups, end_of_time_s), until_now = newest_good(backups, now_s);
+  if (!newest)
+    return Status(
+        Code::not_found,
+        "has no backup that was restored on trial; append the name of the newest:" + names);
+  if (!until_now || until_now == newest) return *newest;
   return Status(Code::conflict,
-                "has backups of several clusters, or of restored copies of one; append the name "
-                "of a file. The newest of each are:" +
-                    names);
+                "has a backup from the future, so the clock of a node or of this machine is wrong; "
+                "append the name of a file. The newest is one of:" +
+                    names + "\n  " + until_now->name());
+}
+
+std::optional<Backup> newer_untried(Backups backups, const Backup& chosen) {
+  sort_backups(backups, end_of_time_s);
+  if (backups.empty() || backups[0].tried || backups[0].taken_s <= chosen.taken_s)
+    return std::nullopt;
+  return backups[0];
 }
 
 }  // namespace shoal::backup

@@ -59,10 +59,21 @@ TEST(BackupProgress, fails_only_when_every_node_has_tried_to_upload) {
 TEST(BackupChoice, never_guesses_between_a_cluster_and_its_rehearsal) {
   Backups backups{saved_at(1, "a"), saved_at(3, "b"), saved_at(4, "a")};
   backups[2].tried = false;
-  EXPECT_EQ(*choose_backup(backups), backups[1]);
-  backups.push_back(saved_at(5, "spare", 77));
-  EXPECT_EQ(choose_backup(backups).status().code(), Code::conflict);
-  EXPECT_EQ(choose_backup({}).status().code(), Code::not_found);
+  EXPECT_EQ(*choose_backup(backups, 9), backups[1]);
+  EXPECT_EQ(newer_untried(backups, backups[1]), backups[2]);
+  EXPECT_FALSE(newer_untried({backups[0], backups[1]}, backups[1]));
+  const Backup rehearsal = saved_at(5, "spare", 77);
+  EXPECT_EQ(choose_backup({backups[1], rehearsal}, 9).status().code(), Code::conflict);
+  EXPECT_EQ(choose_backup({backups[2], rehearsal}, 9).status().code(), Code::conflict);
+  EXPECT_EQ(choose_backup({backups[2]}, 9).status().code(), Code::not_found);
+  EXPECT_EQ(choose_backup({}, 9).status().code(), Code::not_found);
+}
+
+TEST(BackupChoice, never_prefers_a_backup_because_a_clock_was_ahead) {
+  const Backups backups{saved_at(1000, "a"), saved_at(9000, "b")};
+  EXPECT_EQ(choose_backup(backups, 2000).status().code(), Code::conflict);
+  EXPECT_EQ(*choose_backup(backups, 9000), backups[1]);
+  EXPECT_EQ(*choose_backup(backups, 0), backups[1]) << "the clock of this machine is not set";
 }
 
 }  // namespace

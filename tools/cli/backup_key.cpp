@@ -85,7 +85,8 @@ Result<int> serve_key_command(const Arguments& arguments) {
   }
   SHOAL_TRY(print_recovery_key(session, arguments, backup::key_is_unsaved(key)));
   if (!arguments.has("new")) return 0;
-  say("older backups still need the old key");
+  say("older backups still need the old key. If a node was compromised, this locks it out only if "
+      "you have removed it and run `shoal rotate all` before; otherwise do so, and repeat --new");
   SHOAL_TRY(request_backups(session));
   return 0;
 }
@@ -100,21 +101,23 @@ Result<int> run_backup_key(const Arguments& arguments) {
 }  // namespace
 
 Command backup_key_verb() {
-  return {.name = "backup key",
-          .usage = "[--new | --use FILE] [-o json] > recovery.key",
-          .summary = "Prints or replaces the recovery key, without which no backup can be restored",
-          .help =
-              "A backup contains the keys of the cluster, sealed for the recovery key. The\n"
-              "cluster creates this key itself. Keep a copy on another machine, such as in a\n"
-              "password manager; `shoal status` warns until the key was printed once.\n\n"
-              "After a leak of the key, pass --new. After the theft of a node, pass --use: the\n"
-              "cluster then has no private half, and printing it fails with exit code 3.\n\n"
-              "  shoal backup key > recovery.key\n"
-              "  shoal snapshot new-key own.key && shoal backup key --use own.key.pub\n",
-          .options = with_cluster_options(
-              {{"new", "", "let the cluster create another key, and print that"},
-               {"use", "FILE", "seal new backups for this public key"}}),
-          .run_with_code = run_backup_key};
+  return {
+      .name = "backup key",
+      .usage = "[--new | --use FILE] [-o json] > recovery.key",
+      .summary = "Prints or replaces the recovery key, without which no backup can be restored",
+      .help =
+          "The recovery key opens the backups in a bucket, and the keys in every backup. The\n"
+          "cluster creates this key itself. Keep a copy on another machine, such as in a\n"
+          "password manager; `shoal status` warns until the key was printed once.\n\n"
+          "After a leak of the key, pass --new. After the theft of a node, first remove it and\n"
+          "run `shoal rotate all`. With --use, the cluster has no private half, and printing\n"
+          "it fails with exit code 3.\n\n"
+          "  shoal backup key > recovery.key\n"
+          "  shoal snapshot new-key own.key && shoal backup key --use own.key.pub\n",
+      .options =
+          with_cluster_options({{"new", "", "let the cluster create another key, and print that"},
+                                {"use", "FILE", "seal new backups for this public key"}}),
+      .run_with_code = run_backup_key};
 }
 
 }  // namespace shoal::cli

@@ -66,32 +66,28 @@ Status run_backup_list(const Arguments& arguments) {
   return {};
 }
 
-// The copy has no name, so nothing remains of it, however the command ends.
 Status restore_from_bucket(const Arguments& arguments, const backup::Bucket& bucket,
                            const backup::Backup& chosen) {
-  const char* variable = std::getenv("TMPDIR");
-  const std::string folder = variable && *variable ? variable : "/var/tmp";
-  std::string pattern = folder + "/shoal-backup-XXXXXX";
-  const int fd = mkostemp(pattern.data(), O_CLOEXEC);
-  if (fd < 0) return {Code::internal, folder + ": " + std::strerror(errno)};
-  unlink(pattern.c_str());
-  const std::string file = fmt::format("/proc/self/fd/{}", fd);
-  Status status = backup::download_backup(bucket, chosen, file);
-  if (status.code() == Code::internal)
-    status = {Code::internal, "cannot download into " + folder + " ($TMPDIR): " + status.message()};
-  if (status.ok()) status = restore_backup_file(arguments, file);
-  close(fd);
-  if (!status.message().starts_with(file)) return status;
-  return {status.code(), bucket.url() + chosen.name() + status.message().substr(file.size())};
+  return with_temporary_file(bucket.url() + chosen.name(), [&](const std::string& file) -> Status {
+    const Status status = backup::download_backup(bucket, chosen, file);
+    if (status.code() == Code::internal)
+      return {Code::internal, "cannot download into $TMPDIR or /var/tmp: " + status.message()};
+    return status.ok() ? restore_backup_file(arguments, file) : status;
+  });
 }
 
 Result<backup::Backup> backup_to_restore(const BackupSource& source, const std::string& name) {
   for (const auto& backup : source.backups)
     if (backup.name() == name) return backup;
   if (!name.empty()) return Status(Code::not_found, source.place + " has no backup " + name);
-  const auto chosen = backup::choose_backup(source.backups);
-  if (chosen.ok()) return chosen;
-  return Status(chosen.status().code(), source.place + " " + chosen.status().message());
+  const int64_t now_s = to_unix_ns(system_clock().wall()) / 1'000'000'000;
+  const auto chosen = backup::choose_backup(source.backups, now_s);
+  if (!chosen.ok())
+    return Status(chosen.status().code(), source.place + " " + chosen.status().message());
+  if (const auto newer = backup::newer_untried(source.backups, *chosen))
+    say("warning: " + newer->name() +
+        " is newer, but its node could not restore it on trial; to use it, append its name");
+  return chosen;
 }
 
 Status restore_from(const Arguments& arguments, std::string place) {
@@ -122,6 +118,24 @@ Status run_backup_restore(const Arguments& arguments) {
 }
 
 }  // namespace
+
+Status with_temporary_file(const std::string& content,
+                           const std::function<Status(const std::string& path)>& use) {
+  const char* variable = std::getenv("TMPDIR");
+  const std::string folder = variable && *variable ? variable : "/var/tmp";
+  std::string pattern = folder + "/shoal-backup-XXXXXX";
+  const int fd = mkostemp(pattern.data(), O_CLOEXEC);
+  if (fd < 0) return {Code::internal, folder + ": " + std::strerror(errno)};
+  unlink(pattern.c_str());
+  const std::string file = fmt::format("/proc/self/fd/{}", fd);
+  const Status status = use(file);
+  close(fd);
+  if (!status.message().starts_with(file + ":")) return status;
+  const std::string name = status.code() == Code::internal
+                               ? "the copy of the backup in " + folder + " ($TMPDIR)"
+                               : content;
+  return {status.code(), name + status.message().substr(file.size())};
+}
 
 std::vector<Option> with_s3_options(std::vector<Option> own) {
   own.push_back({"s3-endpoint", "URL", "the S3 server (default: $AWS_ENDPOINT_URL, or Amazon's)"});

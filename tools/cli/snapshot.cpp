@@ -8,6 +8,7 @@
 
 #include "actors/cluster/admin/requests.hpp"
 #include "actors/cluster/recovery/backup_keys.hpp"
+#include "actors/cluster/recovery/encrypted_backup.hpp"
 #include "actors/cluster/recovery/recovery.hpp"
 #include "actors/cluster/rules/raft_document.hpp"
 #include "actors/net/tls/pem_file.hpp"
@@ -20,6 +21,7 @@
 #include "tools/cli/command.hpp"
 #include "tools/cli/raft_view.hpp"
 #include "tools/local_cluster/record.hpp"
+#include "tools/push/lost_images.hpp"
 
 namespace shoal::cli {
 namespace {
@@ -47,18 +49,17 @@ std::string summary_text(const archive::Summary& of) {
       "bytes        {}\n"
       "state hash   {:016x}\n"
       "recovery key {}\n",
-      of.head.cluster, time_of(of), epoch_of(of), of.head.state.applied.value,
-      of.revision.value, of.objects, of.versions, of.records, of.bytes, of.state_hash,
-      cluster::recovery_key_id(of));
+      of.head.cluster, time_of(of), epoch_of(of), of.head.state.applied.value, of.revision.value,
+      of.objects, of.versions, of.records, of.bytes, of.state_hash, cluster::recovery_key_id(of));
 }
 
 std::string summary_json(const archive::Summary& of) {
   return fmt::format(
       R"({{"cluster":{},"saved":"{}","epoch":{},"index":{},"revision":{},"objects":{},)"
       R"("versions":{},"records":{},"bytes":{},"state_hash":"{:016x}","recovery_key":"{}"}})",
-      local::json_quoted(of.head.cluster), time_of(of), epoch_of(of),
-      of.head.state.applied.value, of.revision.value, of.objects, of.versions, of.records, of.bytes,
-      of.state_hash, cluster::recovery_key_id(of));
+      local::json_quoted(of.head.cluster), time_of(of), epoch_of(of), of.head.state.applied.value,
+      of.revision.value, of.objects, of.versions, of.records, of.bytes, of.state_hash,
+      cluster::recovery_key_id(of));
 }
 
 void show(const Arguments& arguments, const archive::Summary& summary) {
@@ -88,12 +89,24 @@ Status run_new_key(const Arguments& arguments, const std::string& file) {
   return {};
 }
 
+// Calls `use` with the file, or with a decrypted copy if it comes from a bucket.
+Status with_plain_backup(const std::string& file, const std::optional<tls::PrivateKey>& key,
+                         const std::function<Status(const std::string& plain)>& use) {
+  if (!cluster::is_encrypted_backup(file)) return use(file);
+  return with_temporary_file(file, [&](const std::string& plain) -> Status {
+    SHOAL_TRY(cluster::decrypt_backup(file, key ? &*key : nullptr, plain));
+    return use(plain);
+  });
+}
+
 Status run_verify(const Arguments& arguments, const std::string& file) {
   SHOAL_ASSIGN(const auto key, given_key(arguments));
-  SHOAL_ASSIGN(const auto summary, archive::verify(file));
-  if (key) SHOAL_TRY(cluster::open_keys(summary, *key));
-  show(arguments, summary);
-  return {};
+  return with_plain_backup(file, key, [&](const std::string& plain) -> Status {
+    SHOAL_ASSIGN(const auto summary, archive::verify(plain));
+    if (key) SHOAL_TRY(cluster::open_keys(summary, *key));
+    show(arguments, summary);
+    return {};
+  });
 }
 
 // The restored node cannot stop them, because a rehearsal must not stop the real cluster.
@@ -183,9 +196,16 @@ Status run_snapshot(const Arguments& arguments) {
 Status restore_backup_file(const Arguments& arguments, const std::string& file) {
   SHOAL_ASSIGN(const auto data_dir, data_dir_of(arguments));
   SHOAL_ASSIGN(const auto key, given_key(arguments));
-  SHOAL_ASSIGN(
-      const auto restored,
-      cluster::restore_snapshot({file, data_dir, key, MemberId{entropy()}, system_clock().wall()}));
+  std::vector<std::string> images;
+  const auto note_images = [&](const store::Snapshot& state) {
+    images = push::all_images(objects::View(state, std::make_shared<objects::Cache>()));
+  };
+  cluster::Restored restored;
+  SHOAL_TRY(with_plain_backup(file, key, [&](const std::string& plain) -> Status {
+    SHOAL_ASSIGN(restored, cluster::restore_snapshot({plain, data_dir, key, MemberId{entropy()},
+                                                      system_clock().wall(), note_images}));
+    return {};
+  }));
   show(arguments, restored.from);
   if (restored.unreadable_secrets > 0)
     say(fmt::format("warning: {} Secrets were already unreadable when the backup was saved",
@@ -197,6 +217,11 @@ Status restore_backup_file(const Arguments& arguments, const std::string& file) 
                     "data directory and a new "
                     "token.\n",
                     data_dir, restored.begun.epoch.value));
+  if (!images.empty())
+    say("warning: a backup has no layers of pushed images. On new machines, their pods cannot "
+        "start "
+        "until you push the same archives again; `shoal status` shows which are still missing:" +
+        push::image_lines(images));
   warn_about_old_nodes(restored.ended);
   return {};
 }
@@ -213,7 +238,8 @@ Command snapshot_command() {
       "save writes a backup while the node keeps running, or from the disk of a stopped node. It\n"
       "needs only the public half. Without --recovery-key, it creates a key in FILE.key.\n\n"
       "verify reads the whole file, and reports its contents or the position of any damage. With\n"
-      "--recovery-key, it also checks that this key opens it and that nobody has changed it.\n\n"
+      "--recovery-key, it also checks that this key opens it and that nobody has changed it.\n"
+      "A file from a bucket is encrypted, and always needs the key.\n\n"
       "restore fills an empty data directory. It checks the file, the key and the free space\n"
       "first, and changes nothing if it refuses. The node becomes the only member of a new\n"
       "cluster epoch. A directory that still has identity/ of a node needs no recovery key.\n\n"

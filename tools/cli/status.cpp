@@ -6,6 +6,8 @@
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/cluster_view.hpp"
 #include "tools/cli/command.hpp"
+#include "tools/push/lost_images.hpp"
+#include "tools/push/push.hpp"
 
 namespace shoal::cli {
 namespace {
@@ -18,24 +20,37 @@ Status require_leader(Peers peers) {
   return Status(Code::unavailable, "no node reports that it is the leader");
 }
 
-Result<backup::Overview> read_backups(const Arguments& arguments, Peers peers) {
+// It reads the answering node's own replica, so it also works without a leader.
+Result<backup::Overview> read_backups(const Arguments& arguments, Peers peers,
+                                      std::vector<std::string>& lost_images) {
   if (peers.empty()) return Status(Code::unavailable, "no node answers");
   SHOAL_ASSIGN(auto session, ApiSession::open(arguments));
   session.set_timeout(backup_status_timeout);
-  return backup_overview(session, true);
+  SHOAL_ASSIGN(auto overview, backup_overview(session, true));
+  const auto get_stale = [&](const std::string& method, const std::string& url, const auto&) {
+    return session.send(method, url + "?resourceVersion=0");
+  };
+  if (const auto images = push::pushed_images({.send = get_stale}, ""); images.ok())
+    lost_images = push::lost_images(*images);
+  return overview;
 }
 
 // `nodes` is a table or a JSON object.
 void print_with_backups(const Arguments& arguments, const std::string& nodes, Peers peers) {
-  const auto backups = read_backups(arguments, peers);
-  if (!arguments.json())
-    return print(nodes + "\n" +
-                 (backups.ok()
-                      ? backup::summary_text(*backups)
+  std::vector<std::string> lost;
+  const auto backups = read_backups(arguments, peers, lost);
+  if (arguments.json()) {
+    json::Value all = json::parse_or_null(nodes);
+    all.set("backup", backups.ok() ? backup::summary_json(*backups) : json::Value());
+    all.set("lost_images", json::Array(lost.begin(), lost.end()));
+    return print(json::print(all) + "\n");
+  }
+  print(nodes + "\n" +
+        (backups.ok() ? backup::summary_text(*backups)
                       : "Last good backup: unknown: " + backups.status().message() + "\n"));
-  json::Value all = json::parse_or_null(nodes);
-  all.set("backup", backups.ok() ? backup::summary_json(*backups) : json::Value());
-  print(json::print(all) + "\n");
+  if (!lost.empty())
+    print("Warning: no node has these pushed images; push their archives again:" +
+          push::image_lines(lost) + "\n");
 }
 
 Status show_peers(const ClusterAccess& cluster, const Arguments& arguments) {
@@ -66,7 +81,8 @@ Command status_command() {
           "The Leader, Voters and Learners have a replica of the state. An Edge node has none.\n"
           "HEALTH is what the cluster believes. A Dead node was declared dead. A Stalled node is\n"
           "alive but does not apply the log; it hosts no controllers and gets no new pods.\n"
-          "The last lines show the age of the newest backup that was restored on trial.\n"
+          "The last lines show the age of the newest backup that was restored on trial, and the\n"
+          "pushed images that no node has.\n"
           "Exit code 1 when the cluster has no leader now.\n",
           with_cluster_options({}),
           run_status};

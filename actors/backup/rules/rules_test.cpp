@@ -150,10 +150,16 @@ TEST_F(BackupUploads, send_only_what_is_newer_than_the_bucket) {
   const Bucket& bucket = *settings.bucket;
   reports["b"].uploaded = reports["b"].backups[0];
   reports["b"].bucket = "another";
-  EXPECT_EQ(backup_to_upload("a", reports, bucket, noon), at(noon - 30));
+  EXPECT_EQ(backup_to_upload("a", 0, reports, bucket, noon), at(noon - 30));
   reports["b"].bucket = bucket.location();
-  EXPECT_FALSE(backup_to_upload("a", reports, bucket, noon));
-  EXPECT_EQ(backup_to_upload("c", reports, bucket, noon), at(noon, "c"));
+  EXPECT_FALSE(backup_to_upload("a", 0, reports, bucket, noon));
+  EXPECT_EQ(backup_to_upload("c", 0, reports, bucket, noon), at(noon, "c"));
+}
+
+TEST_F(BackupUploads, of_a_restored_cluster_leave_out_the_files_of_the_original) {
+  EXPECT_FALSE(backup_to_upload("a", 77, reports, *settings.bucket, noon));
+  reports["a"].backups[0].epoch = 77;
+  EXPECT_TRUE(backup_to_upload("a", 77, reports, *settings.bucket, noon));
 }
 
 }  // namespace

@@ -82,11 +82,13 @@ bool is_uploader(const std::string& self, std::span<const std::string> healthy,
   return false;
 }
 
-std::optional<Backup> backup_to_upload(const std::string& self, const Reports& reports,
-                                       const Bucket& bucket, int64_t now_s) {
+std::optional<Backup> backup_to_upload(const std::string& self, uint64_t epoch,
+                                       const Reports& reports, const Bucket& bucket,
+                                       int64_t now_s) {
   const Report& own = reports.at(self);
   if (own.backups.empty() || own.uploaded == own.backups.front()) return std::nullopt;
   const Backup& newest = own.backups.front();
+  if (newest.epoch != std::max<uint64_t>(epoch, 1)) return std::nullopt;
   const auto there = newest_upload(reports, bucket, now_s);
   return there && there->taken_s >= newest.taken_s ? std::nullopt : std::optional(newest);
 }

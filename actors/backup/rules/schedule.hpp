@@ -43,7 +43,9 @@ Backups expired_backups(Backups backups, const Retention& retention, int64_t now
 bool is_uploader(const std::string& self, std::span<const std::string> healthy,
                  const Reports& reports, const Settings& settings, int64_t now_s);
 // Returns the newest backup of the uploader `self`, unless the bucket has one that is as new.
-std::optional<Backup> backup_to_upload(const std::string& self, const Reports& reports,
-                                       const Bucket& bucket, int64_t now_s);
+// It must be of the cluster's `epoch`: an upload deletes old backups of its own series, and a
+// restored copy of a cluster must not delete those of the original.
+std::optional<Backup> backup_to_upload(const std::string& self, uint64_t epoch,
+                                       const Reports& reports, const Bucket& bucket, int64_t now_s);
 
 }  // namespace shoal::backup

@@ -48,6 +48,12 @@ std::string element(std::string_view xml, const std::string& name) {
   return found.empty() ? "" : std::string(found.front());
 }
 
+// Makes a text of the server safe for terminals and logs.
+std::string quotable(std::string text) {
+  std::erase_if(text, [](unsigned char c) { return c < ' ' || c > '~'; });
+  return text.substr(0, quoted_bytes_max);
+}
+
 class S3Request {
  public:
   // `target` follows the bucket. A query must be sorted and encoded, as signatures require.
@@ -63,6 +69,7 @@ class S3Request {
     set(CURLOPT_LOW_SPEED_LIMIT, slow_bytes_per_s);
     set(CURLOPT_WRITEFUNCTION, &S3Request::receive);
     set(CURLOPT_WRITEDATA, this);
+    set(CURLOPT_ERRORBUFFER, error_);
     curl_blob ca{const_cast<char*>(bucket.ca_pem.data()), bucket.ca_pem.size(), CURL_BLOB_COPY};
     if (ca.len > 0) set(CURLOPT_CAINFO_BLOB, &ca);
   }
@@ -86,7 +93,7 @@ class S3Request {
     const CURLcode result = curl_easy_perform(curl_);
     if (status() >= 300) return failure(refusal());
     if (write_error_) return Status(Code::internal, std::strerror(write_error_));
-    if (result != CURLE_OK) return failure(curl_easy_strerror(result));
+    if (result != CURLE_OK) return failure(transport_error(result));
     return std::move(answer_);
   }
 
@@ -109,10 +116,14 @@ class S3Request {
   }
 
   std::string refusal() const {
-    std::string text = element(answer_, "Code") + " " + element(answer_, "Message");
-    std::erase_if(text, [](unsigned char c) { return c < ' ' || c > '~'; });
-    return std::string(
-        trim(fmt::format("status {} {}", status(), text.substr(0, quoted_bytes_max))));
+    const std::string text = element(answer_, "Code") + " " + element(answer_, "Message");
+    return std::string(trim(fmt::format("status {} {}", status(), quotable(text))));
+  }
+
+  // Only the detailed message says why a certificate is refused.
+  std::string transport_error(CURLcode result) const {
+    if (result != CURLE_PEER_FAILED_VERIFICATION) return curl_easy_strerror(result);
+    return quotable(error_) + "; check the server's certificate, --s3-endpoint and --s3-ca";
   }
 
   Status failure(const std::string& why) const {
@@ -126,6 +137,7 @@ class S3Request {
   FILE* output_ = nullptr;
   int write_error_ = 0;
   std::string answer_;
+  char error_[CURL_ERROR_SIZE] = "";
 };
 
 std::string query_encoded(const std::string& text) {
@@ -135,19 +147,46 @@ std::string query_encoded(const std::string& text) {
   return result;
 }
 
-std::string digest_of(FILE* file, const EVP_MD* algorithm) {
-  const std::unique_ptr<EVP_MD_CTX, void (*)(EVP_MD_CTX*)> context(EVP_MD_CTX_new(),
-                                                                   EVP_MD_CTX_free);
-  if (!EVP_DigestInit_ex(context.get(), algorithm, nullptr)) return "";
-  char buffer[1 << 16];
-  while (const size_t count = std::fread(buffer, 1, sizeof buffer, file))
-    EVP_DigestUpdate(context.get(), buffer, count);
-  std::rewind(file);
-  unsigned char digest[EVP_MAX_MD_SIZE];
-  unsigned size = 0;
-  EVP_DigestFinal_ex(context.get(), digest, &size);
-  return {digest, digest + size};
-}
+class RunningDigest {
+ public:
+  explicit RunningDigest(const EVP_MD* algorithm)
+      : available_(EVP_DigestInit_ex(context_.get(), algorithm, nullptr)) {}
+
+  void add(std::string_view bytes) {
+    if (available_) EVP_DigestUpdate(context_.get(), bytes.data(), bytes.size());
+  }
+  std::string finish() {
+    unsigned char digest[EVP_MAX_MD_SIZE];
+    unsigned size = 0;
+    if (available_) EVP_DigestFinal_ex(context_.get(), digest, &size);
+    return {digest, digest + size};
+  }
+
+ private:
+  const std::unique_ptr<EVP_MD_CTX, void (*)(EVP_MD_CTX*)> context_{EVP_MD_CTX_new(),
+                                                                    EVP_MD_CTX_free};
+  const bool available_;  // FIPS mode has no MD5
+};
+
+// Passes the pieces of an upload to libcurl.
+struct UploadBody {
+  const Pieces& content;
+  uint64_t next = 0;
+  Result<std::string> piece = std::string();
+  size_t sent = 0;  // bytes of `piece`
+
+  static size_t read(char* bytes, size_t, size_t count, void* context) {
+    auto& self = *static_cast<UploadBody*>(context);
+    if (self.piece.ok() && self.sent == self.piece->size()) {
+      self.piece = self.content(self.next++);
+      self.sent = 0;
+    }
+    if (!self.piece.ok()) return CURL_READFUNC_ABORT;
+    count = self.piece->copy(bytes, count, self.sent);
+    self.sent += count;
+    return count;
+  }
+};
 
 std::string target_of(const Bucket& bucket, const Backup& backup) {
   return "/" + bucket.prefix + backup.name();
@@ -162,7 +201,7 @@ Result<Backups> list_bucket(const Bucket& bucket, std::string_view series) {
   for (int page = 0; page < pages_max; ++page) {
     SHOAL_ASSIGN(const auto xml, S3Request(bucket, "GET", "?" + next + query).send());
     if (xml.find("<ListBucketResult") == xml.npos)
-      return Status(Code::unavailable, bucket.endpoint + " does not answer like an S3 server");
+      return Status(Code::invalid, bucket.endpoint + " does not answer like an S3 server");
     for (const auto object : elements(xml, "Contents")) {
       const std::string key = element(object, "Key");
       if (!key.starts_with(bucket.prefix + std::string(series))) continue;
@@ -176,16 +215,28 @@ Result<Backups> list_bucket(const Bucket& bucket, std::string_view series) {
   return Status(Code::too_large, bucket.url() + " has too many objects; use another folder");
 }
 
-Status upload_backup(const Bucket& bucket, const Backup& backup, const std::string& path) {
-  const File file(std::fopen(path.c_str(), "rbe"));
-  if (!file) return file_error(path);
+Result<Backup> upload_backup(const Bucket& bucket, Backup backup, const Pieces& content) {
+  RunningDigest md5(EVP_md5()), sha(EVP_sha256());
+  backup.bytes = 0;
+  for (uint64_t number = 0;; ++number) {
+    SHOAL_ASSIGN(const std::string piece, content(number));
+    if (piece.empty()) break;
+    md5.add(piece);
+    sha.add(piece);
+    backup.bytes += piece.size();
+  }
+  UploadBody body{content};
   S3Request request(bucket, "PUT", target_of(bucket, backup));
   request.set(CURLOPT_UPLOAD, 1L);
-  request.set(CURLOPT_READDATA, file.get());
+  request.set(CURLOPT_READFUNCTION, &UploadBody::read);
+  request.set(CURLOPT_READDATA, &body);
   request.set(CURLOPT_INFILESIZE_LARGE, static_cast<curl_off_t>(backup.bytes));
   // Buckets with Object Lock require this digest.
-  request.add_header("content-md5: " + encode_base64(digest_of(file.get(), EVP_md5())));
-  return request.send(to_hex(digest_of(file.get(), EVP_sha256()))).status();
+  request.add_header("content-md5: " + encode_base64(md5.finish()));
+  const auto answer = request.send(to_hex(sha.finish()));
+  SHOAL_TRY(body.piece);
+  SHOAL_TRY(answer);
+  return backup;
 }
 
 Status download_backup(const Bucket& bucket, const Backup& backup, const std::string& path) {

@@ -14,6 +14,7 @@
 // not belong to a node, bad_request if its disk is damaged, too_many_requests if the disk has too
 // little free space. All functions block on the disk. Not thread safe.
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -90,6 +91,8 @@ struct RestoreRequest {
   std::optional<tls::PrivateKey> recovery_key;
   MemberId member;  // 64 random bits
   WallTime now;
+  // Is shown the state of the backup before anything is written. May be null.
+  std::function<void(const store::Snapshot&)> look_at = nullptr;
 };
 struct Restored {
   archive::Summary from;

@@ -105,6 +105,7 @@ Result<Checked> check_restore(const RestoreRequest& request, const archive::Summ
   store::Store store;
   SHOAL_ASSIGN(const auto state, load_state(request.file, backup, store));
   SHOAL_ASSIGN(auto checked, choose_keys(request, backup, state));
+  if (request.look_at) request.look_at(state);
   checked.feature_level = state.feature_level();
   for (const auto& [name, member] : members_of(state))
     if (member.pin != checked.keys.pin) checked.others.push_back(member.address());

@@ -6,8 +6,10 @@
 
 #include "actors/cluster/keys/key_set.hpp"
 #include "actors/cluster/recovery/backup_keys.hpp"
+#include "actors/cluster/recovery/encrypted_backup.hpp"
 #include "actors/cluster/recovery/recovery.hpp"
 #include "actors/cluster/recovery/stopped_disk.hpp"
+#include "schema/base/files.hpp"
 #include "storage/engine/memory_engine.hpp"
 #include "storage/engine/rocks/rocks_engine.hpp"
 #include "storage/log/directory/version_file.hpp"
@@ -197,6 +199,69 @@ TEST_F(Restore, is_refused_while_another_one_writes_to_the_directory) {
   fs::create_directories(target_ + "/" + staging_folder);
   const auto other = lock_directory(target_);
   EXPECT_TRUE(is_refused(key_, "another restore"));
+}
+
+class EncryptedBackup : public Restore {
+ protected:
+  // Saves a file of this size, and returns its encrypted pieces.
+  std::vector<std::string> encrypt(size_t bytes) {
+    put({.key = "/configmaps/default/a", .body = Bytes::copy(std::string(bytes - 9000, 'z'))});
+    const auto seal_in = [&](size_t padding) {
+      return [=, this](const std::string&) -> Result<std::string> {
+        return recovery_key_id(key_.public_key()) + std::string(padding, ' ');
+      };
+    };
+    EXPECT_EQ(save(seal_in(bytes - save(seal_in(0)).bytes)).bytes, bytes);
+    const auto piece = *encrypt_backup(file_, key_.public_key());
+    std::vector<std::string> pieces;
+    while (!piece(pieces.size())->empty()) pieces.push_back(*piece(pieces.size()));
+    EXPECT_TRUE(*piece(0) == pieces[0]);
+    return pieces;
+  }
+  Code decrypt(const std::vector<std::string>& pieces, const tls::PrivateKey* key) {
+    std::ofstream file(root_ + "/encrypted");
+    for (const auto& piece : pieces) file << piece;
+    file.close();
+    return decrypt_backup(root_ + "/encrypted", key, root_ + "/plain").code();
+  }
+};
+
+TEST_F(EncryptedBackup, reveals_nothing_without_the_recovery_key) {
+  const auto pieces = encrypt(20'000);
+  for (const char* text : {"zzzzzzzz", "/secrets/", "/configmaps/"})
+    EXPECT_EQ(pieces.at(0).find(text), std::string::npos) << text;
+  const auto other = *tls::PrivateKey::generate();
+  EXPECT_EQ(decrypt(pieces, nullptr), Code::forbidden);
+  EXPECT_EQ(decrypt(pieces, &other), Code::forbidden);
+  EXPECT_EQ(decrypt(pieces, &key_), Code::ok);
+  EXPECT_TRUE(read_file(root_ + "/plain") == read_file(file_));
+  EXPECT_TRUE(is_encrypted_backup(root_ + "/encrypted"));
+  EXPECT_FALSE(is_encrypted_backup(file_));
+  EXPECT_EQ(encrypt_backup(file_, other.public_key()).status().code(), Code::conflict);
+}
+
+TEST_F(EncryptedBackup, detects_a_change_of_any_byte_of_its_head) {
+  const auto pieces = encrypt(20'000);
+  for (size_t at = 0; at < 240; ++at) {
+    auto changed = pieces;
+    changed[0][at] ^= 1;
+    EXPECT_NE(decrypt(changed, &key_), Code::ok) << at;
+  }
+}
+
+TEST_F(EncryptedBackup, detects_pieces_that_are_missing_moved_or_added) {
+  const auto p = encrypt(3 * encrypted_piece_bytes);
+  ASSERT_EQ(p.size(), 4u) << "the last piece has no content";
+  EXPECT_EQ(decrypt(p, &key_), Code::ok);
+  EXPECT_TRUE(read_file(root_ + "/plain") == read_file(file_));
+  const std::vector<std::string> cases[] = {{p[0], p[1], p[2]},
+                                            {p[0], p[1], p[3]},
+                                            {p[0], p[2], p[1], p[3]},
+                                            {p[0], p[1].substr(0, 100)},
+                                            {p[0], p[1], p[2], p[3], "x"},
+                                            {p[0].substr(0, 50)}};
+  for (const auto& pieces : cases)
+    EXPECT_EQ(decrypt(pieces, &key_), Code::bad_request) << &pieces - cases;
 }
 
 TEST(ChooseClusterEpoch, is_unique_and_above_the_state_if_the_clock_is_wrong) {

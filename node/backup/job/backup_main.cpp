@@ -16,6 +16,8 @@
 #include "actors/backup/rules/schedule.hpp"
 #include "actors/backup/s3/s3.hpp"
 #include "actors/cluster/identity/identity.hpp"
+#include "actors/cluster/keys/key_set.hpp"
+#include "actors/cluster/recovery/encrypted_backup.hpp"
 #include "actors/cluster/recovery/recovery.hpp"
 #include "node/backup/job/job.hpp"
 #include "node/backup/job/recovery_key.hpp"
@@ -101,7 +103,10 @@ Status restore_on_trial(const Task& task, const std::string& file) {
                                   MemberId{entropy()}, system_clock().wall()};
   SHOAL_ASSIGN(const auto secrets, cluster::read_cluster_secrets(task.data_dir + "/identity"));
   if (task.entries.contains(sealed_key_entry)) {
-    SHOAL_ASSIGN(request.recovery_key, private_half(task.entries, secrets.data_key));
+    const auto rotated = keys::decode_key_set(secrets.rotated_keys);
+    DataKeys data_keys = rotated.ok() ? rotated->data_keys : DataKeys();
+    data_keys.push_back(secrets.data_key);
+    SHOAL_ASSIGN(request.recovery_key, private_half(task.entries, data_keys));
   } else {
     mkdir(request.data_dir.c_str(), 0700);
     SHOAL_TRY(cluster::keep_cluster_secrets(request.data_dir + "/identity", secrets));
@@ -127,24 +132,34 @@ Status save(const Task& task) {
   return {trial.code(), "the trial restore has failed: " + trial.message()};
 }
 
-// A restored copy of the cluster has another epoch, so a rehearsal deletes no real backups.
-Status prune_bucket(const Settings& settings, const Backup& uploaded) {
-  SHOAL_ASSIGN(const auto stored, list_bucket(*settings.bucket, uploaded.series()));
+Result<Backup> upload_encrypted(const Task& task, const Bucket& bucket) {
+  SHOAL_ASSIGN(const auto key, public_half({{public_key_entry, task.public_key}}));
+  const std::string file = backup_folder(task.data_dir) + "/" + task.backup.name();
+  SHOAL_ASSIGN(const auto pieces, cluster::encrypt_backup(file, key));
+  return upload_backup(bucket, task.backup, pieces);
+}
+
+Status prune_bucket(const Settings& settings, const Backups& stored) {
   const int64_t now_s = to_unix_ns(system_clock().wall()) / 1'000'000'000;
   for (const auto& backup : expired_backups(stored, settings.retention, now_s))
     SHOAL_TRY(delete_backup(*settings.bucket, backup));
   return {};
 }
 
+// Any web server or proxy can answer an upload with success, so only the listing proves it.
 Outcome upload(const Task& task) {
   const auto settings = parse_settings(task.entries);
   if (!settings.ok() || !settings->bucket) return {false, "the settings name no bucket"};
-  const std::string file = backup_folder(task.data_dir) + "/" + task.backup.name();
-  Status status = archive::verify(file).status();
-  if (status.ok()) status = upload_backup(*settings->bucket, task.backup, file);
-  if (!status.ok()) return {false, status.message()};
-  status = prune_bucket(*settings, task.backup);
-  return {true, status.ok() ? "" : "old backups cannot be deleted: " + status.message()};
+  const Bucket& bucket = *settings->bucket;
+  const auto uploaded = upload_encrypted(task, bucket);
+  if (!uploaded.ok()) return {false, uploaded.status().message()};
+  // A restored copy of the cluster has another series, so a rehearsal deletes no real backups.
+  const auto stored = list_bucket(bucket, uploaded->series());
+  if (stored.status().code() == Code::invalid) return {false, stored.status().message()};
+  if (stored.ok() && !std::ranges::count(*stored, *uploaded))
+    return {false, bucket.location() + " has accepted the upload, but has not stored all of it"};
+  const Status pruned = stored.ok() ? prune_bucket(*settings, *stored) : stored.status();
+  return {true, pruned.ok() ? "" : "old backups cannot be deleted: " + pruned.message()};
 }
 
 Outcome carry_out(std::string_view line) {
@@ -164,9 +179,6 @@ int main(int argc, char**) {
     std::cerr << "shoald runs shoal-backup for scheduled backups; see `shoal backup --help`\n";
     return 2;
   }
-  sigset_t none;
-  sigemptyset(&none);
-  sigprocmask(SIG_SETMASK, &none, nullptr);
   signal(SIGPIPE, SIG_IGN);
   umask(077);
   lower_priorities();

@@ -1,13 +1,13 @@
 #include "node/backup/job/job.hpp"
 
 #include <signal.h>
-#include <spawn.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <cstring>
 
+#include "node/spawn/spawn.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 
@@ -17,19 +17,8 @@ namespace {
 constexpr size_t error_bytes_max = 600;
 constexpr int kill_wait_ms = 1000;
 
-Status cannot_run(const std::string& program, int error) {
-  return {Code::internal, "cannot run " + program + ": " + std::strerror(error)};
-}
-
-int spawn(pid_t& pid, const std::string& program, int input) {
-  posix_spawn_file_actions_t files;
-  posix_spawn_file_actions_init(&files);
-  posix_spawn_file_actions_adddup2(&files, input, STDIN_FILENO);
-  posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);
-  char* arguments[] = {const_cast<char*>(job_program), nullptr};
-  const int error = posix_spawn(&pid, program.c_str(), &files, nullptr, arguments, environ);
-  posix_spawn_file_actions_destroy(&files);
-  return error;
+Status cannot_run(const std::string& program, const std::string& reason) {
+  return {Code::internal, "cannot run " + program + ": " + reason};
 }
 
 }  // namespace
@@ -45,6 +34,7 @@ std::string print_task(const Task& task) {
              {"entries", std::move(entries)},
              {"free_min", static_cast<int64_t>(task.free_min)},
              {"trial_free_min", static_cast<int64_t>(task.trial_free_min)},
+             {"public_key", task.public_key},
          }) +
          "\n";
 }
@@ -53,13 +43,15 @@ Result<Task> parse_task(std::string_view line) {
   const json::Value value = json::parse_or_null(line);
   const auto backup = parse_backup(json::text_at(value, "name"), json::integer_at(value, "bytes"));
   const json::Value& entries = json::at(value, "entries");
-  if (!backup || !entries.is_object())
+  const bool saves = json::text_at(value, "step") == "save";
+  if (!backup || !entries.is_object() || (!saves && !value.find("public_key")))
     return Status(Code::bad_request, "shoal-backup does not understand its task; restart shoald");
-  Task task{json::text_at(value, "step") == "save" ? Task::Step::save : Task::Step::upload,
-            json::text_at(value, "data_dir"), *backup};
+  Task task{saves ? Task::Step::save : Task::Step::upload, json::text_at(value, "data_dir"),
+            *backup};
   for (const auto& entry : entries.members()) task.entries[entry.key] = entry.value.text_or_empty();
   task.free_min = json::integer_at(value, "free_min");
   task.trial_free_min = json::integer_at(value, "trial_free_min");
+  task.public_key = json::text_at(value, "public_key");
   return task;
 }
 
@@ -72,17 +64,18 @@ std::string print_outcome(const Outcome& outcome) {
 Result<std::unique_ptr<Job>> Job::start(const std::string& program, const Task& task) {
   int ends[2];
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
-    return cannot_run(program, errno);
+    return cannot_run(program, std::strerror(errno));
   std::unique_ptr<Job> job(new Job());
   job->socket_ = ends[0];
   // The limits of the settings make the task fit into the socket's buffer.
   const std::string line = print_task(task);
   const bool sent = send(ends[0], line.data(), line.size(), MSG_DONTWAIT) == std::ssize(line);
-  pid_t pid = 0;
-  const int error = sent ? spawn(pid, program, ends[1]) : EMSGSIZE;
+  const node::Spawn spawn{{job_program}, program, {ends[1], STDOUT_FILENO, STDERR_FILENO}};
+  const auto pid =
+      sent ? node::spawn_program(spawn) : Status(Code::internal, "its task is too long");
   close(ends[1]);
-  if (error != 0) return cannot_run(program, error);
-  job->pid_ = pid;
+  if (!pid.ok()) return cannot_run(program, pid.status().message());
+  job->pid_ = *pid;
   return job;
 }
 

@@ -32,6 +32,7 @@ struct Task {
   Entries entries;  // save: those of key_secret. upload: those of settings_secret.
   // For save: the bytes that must stay free on the disks of the two folders.
   uint64_t free_min = 0, trial_free_min = 0;
+  std::string public_key = "";  // for upload: that entry of key_secret
 };
 
 struct Outcome {

@@ -17,9 +17,9 @@ Status damaged_key() {
 
 }  // namespace
 
-Result<Entries> new_recovery_key(std::string_view data_key) {
+Result<Entries> new_recovery_key(const DataKeys& data_keys) {
   SHOAL_ASSIGN(const auto key, tls::PrivateKey::generate());
-  SHOAL_ASSIGN(const auto wrapping, wrapping_key(data_key));
+  SHOAL_ASSIGN(const auto wrapping, wrapping_key(data_keys.front()));
   SHOAL_ASSIGN(const auto sealed, keys::seal_envelope(wrapping.public_key(), key.to_pem()));
   return Entries{{public_key_entry, key.public_key().to_pem()},
                  {sealed_key_entry, encode_base64(sealed)}};
@@ -32,17 +32,21 @@ Result<tls::PublicKey> public_half(const Entries& key) {
   return half;
 }
 
-Result<tls::PrivateKey> private_half(const Entries& key, std::string_view data_key) {
+Result<tls::PrivateKey> private_half(const Entries& key, const DataKeys& data_keys) {
   SHOAL_ASSIGN(const auto expected, public_half(key));
   const std::string* text = key.get(sealed_key_entry);
   if (!text)
     return Status(Code::gone, "the cluster has only the public half of your own recovery key");
-  SHOAL_ASSIGN(const auto wrapping, wrapping_key(data_key));
   const auto sealed = decode_base64(*text);
-  const auto pem = keys::open_envelope(wrapping, sealed.ok() ? *sealed : "");
-  auto half = tls::PrivateKey::from_pem(pem.ok() ? *pem : "");
-  if (!half.ok() || half->public_key() != expected) return damaged_key();
-  return half;
+  if (!sealed.ok()) return damaged_key();
+  for (const auto& data_key : data_keys) {
+    SHOAL_ASSIGN(const auto wrapping, wrapping_key(data_key));
+    const auto pem = keys::open_envelope(wrapping, *sealed);
+    if (!pem.ok()) continue;
+    auto half = tls::PrivateKey::from_pem(*pem);
+    if (half.ok() && half->public_key() == expected) return half;
+  }
+  return damaged_key();
 }
 
 }  // namespace shoal::backup
