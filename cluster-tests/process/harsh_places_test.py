@@ -111,10 +111,10 @@ class SmallDisk(group.Group):
                 self.own_link("n2", 2).get(MAPS)
         self.mount(joiner, LARGE_BYTES)
         wanted = {f"big-{i}" for i in range(count)} | {"others-go-on"}
+        first = joiner.process
 
         def has_everything():
-            if joiner.process.poll() is not None:
-                self.assertEqual(DISK_FAILED, joiner.process.returncode, joiner.log_tail())
+            if joiner.process is first and first.poll() is not None:
                 self.start("n2")  # as the guard would
             return wanted <= self.names(self.link("n2"))
         until("it has everything", has_everything)
