@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "actors/cluster/rules/planned_restart.hpp"
 #include "tools/upgrade/absence.hpp"
 
 namespace shoal::upgrade {
@@ -15,7 +16,7 @@ constexpr int restore_attempts_max = 3;
 // There is no alternative to going back, so a slow machine gets this much more time for it.
 constexpr Duration extra_time_back = std::chrono::minutes(10);
 // A planned restart cannot be renewed during an installation, so it must outlast a slow one.
-constexpr std::chrono::seconds plan_life = std::chrono::minutes(10);
+constexpr std::chrono::seconds plan_life = cluster::planned_restart_max;
 constexpr Duration plan_renewal_gap = std::chrono::seconds(30);
 
 // A command that has been replaced by another one needs no advice.

@@ -202,7 +202,7 @@ TEST(Rollout, a_lost_connection_at_any_step_only_delays_the_work) {
 TEST(Rollout, slow_machines_go_back_while_their_restarts_stay_planned) {
   World world;
   world.hosts["a"].fails_with = "2";
-  world.install_time = 5min;
+  world.install_time = 15min;
   world.old_start_time = 8min;
   world.failing_installs_of_old = 2;
   EXPECT_EQ(world.apply("2"), went_back) << world.error;
