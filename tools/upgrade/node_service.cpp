@@ -204,10 +204,12 @@ Result<size_t> remove_node(ClusterControl& cluster, const DrainRequest& request,
   } else if (const auto node = cluster.send("GET", node_path(request.node)); !node.ok()) {
     return node.status().code() == Code::not_found ? no_such_node(request.node) : node.status();
   }
+  // A witness has no Node, so a repeated command would not find it any more.
+  SHOAL_TRY(
+      cluster.poll(departure_wait_max, [&] { return delete_stand_in(cluster, request.node); }));
   SHOAL_TRY(clean_machine());
   // Until it has stopped, the node could register again.
   SHOAL_TRY(cluster.poll(departure_wait_max, [&]() -> Status {
-    SHOAL_TRY(delete_stand_in(cluster, request.node));
     const Status status = cluster.send("DELETE", node_path(request.node)).status();
     if (status.code() == Code::not_found) return {};
     return status.ok() ? Status(Code::timeout, "the Node " + request.node + " still exists")

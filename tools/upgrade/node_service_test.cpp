@@ -190,5 +190,12 @@ TEST(Removal, leaves_no_object_of_the_member) {
   }
 }
 
+TEST(Removal, leaves_no_mark_of_a_witness_whose_machine_cannot_be_reset) {
+  FakeApi api("a b cw");
+  const auto reset = [] { return Status(Code::unavailable, "ssh has failed"); };
+  EXPECT_EQ(remove_node(api, {.node = "c"}, reset).status().message(), "ssh has failed");
+  EXPECT_EQ(api.objects.size(), 2u);
+}
+
 }  // namespace
 }  // namespace shoal::upgrade
