@@ -12,7 +12,8 @@
 
 namespace shoal::node {
 
-inline constexpr int null_device = -1;  // stands for /dev/null in Spawn::files
+// Stands for /dev/null in Spawn::files. It is not -1, which is the result of a failed open().
+inline constexpr int null_device = -2;
 
 struct Spawn {
   std::vector<std::string> command;

@@ -58,5 +58,9 @@ TEST(Spawn, sets_the_environment_and_reports_a_missing_program) {
   EXPECT_EQ(spawn_program({{"/no/such/program"}}).status().code(), Code::not_found);
 }
 
+TEST(Spawn, refuses_a_file_that_could_not_be_opened) {
+  EXPECT_FALSE(spawn_program({.command = {"true"}, .files = {0, -1, 2}}).ok());
+}
+
 }  // namespace
 }  // namespace shoal::node

@@ -20,7 +20,9 @@ constexpr size_t error_bytes_max = 1024, output_bytes_max = 32u << 20;
 
 // `files` become its standard input, output and error.
 Result<pid_t> start_tool(const std::vector<std::string>& command, const std::vector<int>& files) {
-  const auto pid = node::spawn_program({command, find_tool(command[0]), files, node::no_variables});
+  const std::string path = find_tool(command[0]);
+  if (path.empty()) return Status(Code::unavailable, command[0] + ": No such file or directory");
+  const auto pid = node::spawn_program({command, path, files, node::no_variables});
   if (!pid.ok()) return Status(Code::unavailable, command[0] + ": " + pid.status().message());
   return pid;
 }
