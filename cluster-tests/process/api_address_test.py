@@ -120,7 +120,7 @@ class ApiAddress(unittest.TestCase):
         dead = self.check_power_loss()
         alive = next(node for node in self.cluster.nodes if node != dead)
         self.cluster.leader()
-        self.await_refusal(f"{dead} must work first", "remove", alive)
+        self.await_refusal(f"{dead} does not answer", "remove", alive)
         self.node("remove", dead).check_returncode()
         leader = until("one voter is left", lambda: self.only_voter(alive))
         self.node("remove", leader).check_returncode()
