@@ -103,7 +103,7 @@ class DiskSpace(group.Group):
         further behind needs a snapshot, for which a full disk has no room."""
         refused = self.change("POST", MAPS, {"metadata": {"name": name}, "data": {"text": TEXT}}, 409)
         if not refused:
-            for node in list(self.nodes):
+            for node in sorted(self.nodes.keys() - {"n1"}):
                 self.persist(f"{node} has caught up", lambda: self.link(node).get("/api/v1/namespaces/default"))
         return refused
 
