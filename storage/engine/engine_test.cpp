@@ -1,12 +1,14 @@
 #include "storage/engine/engine.hpp"
 
 #include <gtest/gtest.h>
+#include <sched.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
 
 #include <filesystem>
 #include <fstream>
 
+#include "schema/base/files.hpp"
 #include "schema/base/random.hpp"
 #include "storage/engine/memory_engine.hpp"
 #include "storage/engine/rocks/rocks_engine.hpp"
@@ -194,13 +196,19 @@ TEST_F(Rocks, reclaim_gives_back_the_space_of_removed_keys) {
   EXPECT_TRUE((*rocks->get(Family::objects, "29")).has_value());
 }
 
-// A state of 26 MiB on a disk of 48 MiB. Its first keys come from an Intake, and enclose the others.
+// Mounts in this namespace end with the process, also after a crash. Threads stay in the namespace
+// in which they began, and RocksDB keeps its threads, so this must happen before the first test.
+const bool has_private_mounts =
+    ::unshare(CLONE_NEWNS) == 0 && ::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0;
+
+// A state of 26 MiB on a disk of 48 MiB. Two keys from an Intake enclose the others.
 class RocksOnSmallDisk : public Rocks {
  protected:
   void SetUp() override {
     Rocks::SetUp();
     disk_ = std::filesystem::path(directory_).parent_path();
-    ASSERT_EQ(::mount("shoal-test", disk_.c_str(), "tmpfs", 0, "size=48m"), 0) << "it needs root";
+    ASSERT_TRUE(has_private_mounts) << "it needs root";
+    ASSERT_EQ(::mount("shoal-test", disk_.c_str(), "tmpfs", 0, "size=48m"), 0);
     rocks_ = open(Durability::state);
     auto intake = std::move(*rocks_->intake());
     for (const char* key : {"0", "9"}) ASSERT_TRUE(intake->add(Family::objects, key, "v").ok());
@@ -222,6 +230,15 @@ class RocksOnSmallDisk : public Rocks {
   std::string disk_;
   std::unique_ptr<Engine> rocks_;
 };
+
+TEST_F(RocksOnSmallDisk, only_this_process_and_all_its_threads_see_the_disk) {
+  const auto sees_disk = [&](const std::filesystem::path& task) {
+    return read_file(task / "mounts").find(disk_) != std::string::npos;
+  };
+  EXPECT_FALSE(sees_disk("/proc/" + std::to_string(::getppid())));
+  for (const auto& thread : std::filesystem::directory_iterator("/proc/self/task"))
+    EXPECT_TRUE(sees_disk(thread) || read_file(thread.path() / "mounts").empty()) << thread;
+}
 
 TEST_F(RocksOnSmallDisk, a_reclaim_rewrites_the_state_in_steps_that_fit) {
   EXPECT_EQ(rocks_->reclaim().message(), "");

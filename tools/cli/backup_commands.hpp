@@ -21,8 +21,8 @@ Result<backup::Overview> backup_overview(ApiSession& session, bool stale = false
 // Makes each node save a backup soon.
 Status request_backups(ApiSession& session);
 
-// Calls `use` with the path of an empty file in $TMPDIR. The file has no name, so nothing remains of
-// it, however the command ends. Errors about it name `content` instead.
+// Calls `use` with the path of an empty file in $TMPDIR. The file has no name, so nothing remains
+// of it, however the command ends. Errors about it name `content` instead.
 Status with_temporary_file(const std::string& content,
                            const std::function<Status(const std::string& path)>& use);
 // `shoal snapshot restore`. A damaged file is the error bad_request.

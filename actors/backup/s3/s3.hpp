@@ -15,7 +15,7 @@ namespace shoal::backup {
 // `invalid` if the server reports success, but its answer is not a listing.
 Result<Backups> list_bucket(const Bucket& bucket, std::string_view series);
 
-// Returns the piece of an upload with this number, from 0, or "" after the last. Each is read twice.
+// Returns the piece with this number, from 0, or "" after the last. Each is read twice.
 using Pieces = std::function<Result<std::string>(uint64_t number)>;
 // The server checks the digest of the content, and stores all of it or nothing. Returns `backup`
 // with the size of the object.
