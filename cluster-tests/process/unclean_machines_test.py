@@ -265,38 +265,42 @@ class OneAtATime(Machines):
 
 
 class Locked(Machines):
-    """A script stands in for firewall-cmd. It keeps the trusted sources in a file."""
+    """A script stands in for firewall-cmd. It keeps each list in a file."""
 
     @classmethod
     def setUpClass(cls):
-        folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
-        cls.sources = folder / "sources"
-        cls.sources.write_text("192.0.2.9 ")
+        cls.lists = folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        (folder / "shoal-nodes").write_text("192.0.2.9\n")
         (folder / "firewall-cmd").write_text(f"""#!/bin/sh
+            list={folder}/${{1#*=}}; shift; touch $list
             for word; do case $word in
-                --list-sources) cat {cls.sources};; --add-source=*) printf '%s ' ${{word#*=}} >> {cls.sources};;
+                --add-*) echo "${{word#*=}}" >> $list;; --remove-*) sed -i "\\|^${{word#*=}}$|d" $list;; *) cat $list;;
             esac; done""")
         (folder / "firewall-cmd").chmod(0o755)
         cls.addClassCleanup(os.environ.update, PATH=os.environ["PATH"])
-        cls.addClassCleanup(pathlib.Path("/run/shoal-firewalld-sources").unlink, missing_ok=True)
         os.environ["PATH"] = f"{folder}:{os.environ['PATH']}"
         super().setUpClass()
 
-    def lock(self, table):
+    def lock(self, table, more=""):
         """The table lasts as long as its owner."""
         with inside(self.cluster.networks["n2"]):
             owner = self.enterContext(subprocess.Popen(["/usr/sbin/nft", "-i"], stdin=subprocess.PIPE, text=True))
-        rules = ZONES % (table, "flags owner;", DOCUMENTED_PORTS)
+        rules = ZONES % (table, "flags owner;" + more, DOCUMENTED_PORTS)
         print(rules.replace("}\n", "};").replace("\n", " "), file=owner.stdin, flush=True)
 
     def test_a_locked_table_is_reported(self):
         self.lock("guarded")
         self.expect_condition("n2", "FirewallProblem", "inet guarded")
 
-    def test_a_locked_firewalld_is_asked_to_trust_the_cluster(self):
+    def test_a_locked_firewalld_without_the_policies_is_reported(self):
         self.lock("firewalld")
-        until("the sources", lambda: set(self.sources.read_text().split()),
-              lambda found: found == {"192.0.2.9", "10.244.1.0/24", "10.244.2.0/24", self.ips["n1"], self.ips["n2"]})
+        self.expect_condition("n2", "FirewallProblem", "firewall-cmd --reload")
+
+    def test_a_locked_firewalld_gets_the_entries_of_the_cluster(self):
+        self.lock("firewalld", "chain filter_IN_policy_shoal-input { };")
+        until("the last list", (self.lists / "shoal-forward").read_text, lambda text: text.count("10.244.2.0/24") == 3)
+        self.assertEqual(set((self.lists / "shoal-nodes").read_text().split()), {self.ips["n1"], self.ips["n2"]})
+        self.assertEqual((self.lists / "shoal-pods").read_text().split(), ["10.244.1.0/24", "10.244.2.0/24"])
 
 
 class Tunnel(Machines):

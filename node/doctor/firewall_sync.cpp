@@ -39,9 +39,8 @@ class FirewallSync final : public node::Sync {
                                                    : stop_marking());
     Findings closed;
     for (const auto& filter : filters) {
-      const Status status = filter.locked && filter.table == network::firewalld_table
-                                ? trust_cluster(filter, *ranges)
-                                : change(filter);
+      const Status status =
+          is_locked_firewalld(filter) ? change_firewalld(filter, view, *ranges) : change(filter);
       if (denies(filter) && (!status.ok() || !setup_.open_firewall))
         closed.push_back(closed_firewall(
             filter, status.ok() ? "open-firewall is false"
@@ -72,16 +71,18 @@ class FirewallSync final : public node::Sync {
     return {};
   }
 
-  // firewall-cmd is slow, so it runs only after a change of the members or of firewalld's rules.
-  Status trust_cluster(const network::Filter& filter, const network::ClusterRanges& ranges) {
-    std::set<std::string> sources;
-    for (const auto& node : ranges.nodes)
-      if (node.pods && setup_.open_firewall)
-        sources.insert({node.pods->to_string(), print_ipv4(node.ip)});
-    if (trusted_ == sources && firewalld_ == filter) return {};
-    SHOAL_TRY(network::trust_in_firewalld(sources));
-    trusted_ = std::move(sources);
-    firewalld_ = filter;
+  // firewall-cmd is slow, so it runs only after a change of the entries or of firewalld's rules.
+  Status change_firewalld(const network::Filter& filter, const objects::View& view,
+                          const network::ClusterRanges& ranges) {
+    if (!has_shoal_policies(filter)) return {Code::conflict, std::string(policies_missing)};
+    network::FirewalldEntries entries;
+    if (setup_.open_firewall)
+      entries = firewalld_entries(setup_.node, ranges, *view.derived<HealthCheckPorts>());
+    if (entries_ == entries && firewalld_ == filter) return {};
+    SHOAL_ASSIGN(const bool changed, fill_firewalld(entries));
+    if (changed) log_info("firewall_changed", {{"firewall", name_of(filter)}});
+    entries_ = std::move(entries);
+    firewalld_ = changed ? network::Filter() : filter;  // a reload would bring back the same table
     return {};
   }
 
@@ -89,7 +90,7 @@ class FirewallSync final : public node::Sync {
   const std::shared_ptr<ClosedFirewalls> closed_;
   network::FilterReader reader_;
   network::Table marks_{"shoal-firewall"};
-  std::set<std::string> trusted_;
+  network::FirewalldEntries entries_;
   network::Filter firewalld_;
 };
 

@@ -21,6 +21,16 @@ std::string chosen_for(std::initializer_list<const char*> texts) {
   return chosen.ok() ? chosen->pods.to_string() + " " + chosen->services.to_string() : "none";
 }
 
+TEST(Firewalls, a_locked_firewalld_needs_the_policies_of_the_package) {
+  network::Filter filter{"nft", "inet firewalld", true, {{"filter_INPUT", {true, true}}}};
+  const Finding closed = check_firewalls({filter}, true).at(0);
+  EXPECT_EQ(closed.level, Finding::Level::error);
+  EXPECT_PRED_FORMAT2(IsSubstring, "firewall-cmd --reload", closed.fix);
+  filter.chains["filter_IN_policy_shoal-input"];
+  EXPECT_EQ(check_firewalls({filter}, true).at(0).level, Finding::Level::note);
+  EXPECT_EQ(check_firewalls({filter}, false).at(0).level, Finding::Level::warning);
+}
+
 TEST(Ranges, are_chosen_outside_the_networks_of_the_machines) {
   EXPECT_EQ(chosen_for({"192.168.1.0/24"}), "10.244.0.0/14 10.96.0.0/16");
   EXPECT_EQ(chosen_for({"10.245.3.0/24"}), "10.252.0.0/14 10.96.0.0/16");

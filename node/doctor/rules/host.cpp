@@ -7,6 +7,8 @@
 
 #include "schema/base/text.hpp"
 
+#include "node/network/firewall/rules/firewalld.hpp"
+
 namespace shoal::doctor {
 namespace {
 
@@ -60,12 +62,17 @@ std::string name_of(const network::Filter& filter) {
 }
 
 Finding closed_firewall(const network::Filter& filter, const std::string& why) {
+  std::string fix = fmt::format("accept packets with the mark {0:#x}/{0:#x} in these chains",
+                                network::admit_mark);
+  if (is_locked_firewalld(filter))
+    fix = has_shoal_policies(filter)
+              ? "let shoald fill the policies shoal-input and shoal-forward, or write your own"
+              : "run `firewall-cmd --reload`, which discards rules that are not permanent";
   return {"firewall", Finding::Level::error,
           fmt::format("A firewall ({}) drops the traffic of pods in {}, and shoald cannot open it: "
                       "{}",
                       name_of(filter), fmt::join(network::denying_chains(filter), ", "), why),
-          fmt::format("accept packets with the mark {0:#x}/{0:#x} in these chains",
-                      network::admit_mark)};
+          fix};
 }
 
 Findings check_firewalls(const std::vector<network::Filter>& filters, bool may_change) {
@@ -74,8 +81,11 @@ Findings check_firewalls(const std::vector<network::Filter>& filters, bool may_c
   for (const auto& filter : filters) {
     const auto chains = network::denying_chains(filter);
     if (chains.empty()) continue;
-    const bool can_change = !filter.locked || filter.table == network::firewalld_table;
-    if (may_change && can_change) {
+    if (may_change && is_locked_firewalld(filter) && !has_shoal_policies(filter)) {
+      findings.push_back(closed_firewall(filter, std::string(policies_missing)));
+      continue;
+    }
+    if (may_change && (!filter.locked || is_locked_firewalld(filter))) {
       findings.push_back(
           {"firewall", note,
            fmt::format("A firewall ({}) drops packets in {}; shoald lets the traffic "

@@ -21,6 +21,8 @@ Findings check_containerd(const std::string& path, std::string_view config,
 std::string name_of(const network::Filter& filter);
 // Returns the error for a firewall that shoald cannot or may not change.
 Finding closed_firewall(const network::Filter& filter, const std::string& why);
+// The reason why a locked firewalld stays closed.
+inline constexpr std::string_view policies_missing = "firewalld has not loaded shoal's policies";
 // `may_change`: shoald has --open-firewall.
 Findings check_firewalls(const std::vector<network::Filter>& filters, bool may_change);
 

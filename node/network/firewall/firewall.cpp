@@ -7,8 +7,6 @@
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nfnetlink.h>
 
-#include <fstream>
-
 #include "node/network/kernel/netlink.hpp"
 #include "node/network/kernel/scripts.hpp"
 #include "schema/base/files.hpp"
@@ -17,8 +15,6 @@
 namespace shoal::network {
 namespace {
 
-// Lists the sources that shoal has added to firewalld. Like them, it ends with a reboot.
-constexpr const char* trusted_sources_file = "/run/shoal-firewalld-sources";
 constexpr uint16_t nftables_messages = NFNL_SUBSYS_NFTABLES << 8;
 
 bool can_filter(std::string_view iptables_table) {
@@ -94,17 +90,22 @@ Result<std::vector<Filter>> read_nftables(Netlink& netlink, const std::string& c
   return filters;
 }
 
-std::set<std::string> words_in(std::string_view line) {
-  std::set<std::string> words;
-  for (const auto word : split_at(trim(line), ' '))
-    if (!word.empty()) words.emplace(word);
-  return words;
-}
-
-Status change_trusted(const std::string& flag, const std::vector<std::string>& sources) {
-  std::vector<std::string> command{"firewall-cmd", "--zone=trusted"};
-  for (const auto& source : sources) command.push_back(flag + "=" + source);
-  return sources.empty() ? Status() : run_tool(command).status();
+// `list` selects a set or a policy, and `item` is the name of its elements in the flags.
+Status fill_list(const std::string& list, const std::string& listing, const std::string& item,
+                 const std::set<std::string>& wanted, bool& changed) {
+  SHOAL_ASSIGN(const auto listed, run_tool({"firewall-cmd", list, listing}));
+  std::set<std::string> present;
+  for (const auto line : split_at(listed, '\n'))
+    if (!trim(line).empty()) present.emplace(trim(line));
+  const auto change = [&](const std::string& verb, const auto& these, const auto& except) {
+    std::vector<std::string> command{"firewall-cmd", list};
+    for (const auto& each : these)
+      if (!except.contains(each)) command.push_back(verb + item + "=" + each);
+    changed |= command.size() > 2;
+    return command.size() > 2 ? run_tool(command).status() : Status();
+  };
+  SHOAL_TRY(change("--remove-", present, wanted));
+  return change("--add-", wanted, present);
 }
 
 }  // namespace
@@ -140,34 +141,23 @@ Status change_filter(const Filter& filter, bool admit) {
   return run_tool({filter.tool + "-restore", "--noflush", "--wait", "5"}, script).status();
 }
 
-Status trust_in_firewalld(const std::set<std::string>& sources) {
-  const auto added_before = words_in(read_file(trusted_sources_file));
-  if (sources.empty() && added_before.empty()) return {};
-  SHOAL_ASSIGN(const auto listed, run_tool({"firewall-cmd", "--zone=trusted", "--list-sources"}));
-  const auto present = words_in(listed);
-  std::vector<std::string> missing, obsolete;
-  for (const auto& source : added_before)
-    if (present.contains(source) && !sources.contains(source)) obsolete.push_back(source);
-  SHOAL_TRY(change_trusted("--remove-source", obsolete));
-  std::string added;
-  for (const auto& source : sources) {
-    if (!present.contains(source)) missing.push_back(source);
-    if (!present.contains(source) || added_before.contains(source)) added += source + " ";
-  }
-  if (added.empty())
-    unlink(trusted_sources_file);
-  else
-    std::ofstream(trusted_sources_file) << added;
-  return change_trusted("--add-source", missing);
+Result<bool> fill_firewalld(const FirewalldEntries& entries) {
+  bool changed = false;
+  for (const auto& [list, wanted] :
+       {std::pair("--ipset=shoal-pods", &entries.pods), {"--ipset=shoal-nodes", &entries.nodes}})
+    SHOAL_TRY(fill_list(list, "--get-entries", "entry", *wanted, changed));
+  for (const auto& [list, wanted] : {std::pair("--policy=shoal-input", &entries.input),
+                                     {"--policy=shoal-forward", &entries.forward}})
+    SHOAL_TRY(fill_list(list, "--list-rich-rules", "rich-rule", *wanted, changed));
+  return changed;
 }
 
 Status close_firewalls() {
   SHOAL_ASSIGN(const auto filters, FilterReader().read(""));
   for (const auto& filter : filters) {
     SHOAL_TRY(change_filter(filter, false));
-    if (filter.table == firewalld_table) SHOAL_TRY(trust_in_firewalld({}));
+    if (is_locked_firewalld(filter) && has_shoal_policies(filter)) SHOAL_TRY(fill_firewalld({}));
   }
-  unlink(trusted_sources_file);
   return {};
 }
 

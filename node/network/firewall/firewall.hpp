@@ -3,9 +3,8 @@
 // explains the method. Everything blocks and needs CAP_NET_ADMIN. Not thread safe.
 
 #include <optional>
-#include <set>
 
-#include "node/network/firewall/rules/filter.hpp"
+#include "node/network/firewall/rules/firewalld.hpp"
 
 namespace shoal::network {
 
@@ -23,9 +22,9 @@ class FilterReader {
 // Applies admit_script() in one transaction.
 Status change_filter(const Filter& filter, bool admit);
 
-// Adds these addresses and ranges to the zone `trusted` until firewalld reloads. Removes those of
-// earlier calls, also of other processes.
-Status trust_in_firewalld(const std::set<std::string>& sources);
+// Makes these the only entries of shoal's sets and policies, until firewalld reloads. Returns whether
+// anything has changed.
+Result<bool> fill_firewalld(const FirewalldEntries& entries);
 
 // Removes everything that shoal has added to the firewalls of other programs.
 Status close_firewalls();

@@ -15,9 +15,6 @@ namespace shoal::network {
 
 inline constexpr uint32_t admit_mark = 0x1000;
 inline constexpr std::string_view admit_comment = "shoal: traffic of the cluster";
-// Since version 2.2, firewalld locks its table. It admits the traffic of the sources in its zone
-// `trusted` instead.
-inline constexpr std::string_view firewalld_table = "inet firewalld";
 
 struct FilterRule {
   enum class Action : uint8_t { other, log, deny, leave, admit };  // admit: shoal's rule

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "node/network/firewall/rules/firewalld.hpp"
 #include "schema/base/golden/golden.hpp"
 
 namespace shoal::network {
@@ -34,6 +35,30 @@ TEST(Filters, with_a_loop_or_cut_anywhere_can_be_read) {
       EXPECT_EQ(admit_script(filter, false), "");
   EXPECT_PRED_FORMAT2(testing::IsSubstring, "-I INPUT 2 ",
                       admit_script(parse_iptables("iptables-nft", saved, "eth0").at(0), true));
+}
+
+TEST(Firewalld, opens_only_the_ports_of_the_cluster) {
+  const auto ip = [](const char* text) { return parse_ipv4(text).value(); };
+  const LocalNode node{.ip = ip("10.0.0.1"),
+                       .pod_range = parse_ipv4_range("10.244.1.0/24").value(),
+                       .dns_ip = ip("169.254.20.10"),
+                       .own_ports = {6443},
+                       .vxlan = true};
+  const ClusterRanges::Node other{ip("10.0.0.2"), parse_ipv4_range("10.244.2.0/24").value()};
+  const ClusterRanges::Node witness{ip("10.0.0.3")};
+  const auto entries = firewalld_entries(node, {{other, witness}}, {31000});
+  using Texts = std::set<std::string>;
+  EXPECT_EQ(entries.pods, (Texts{"10.244.1.0/24", "10.244.2.0/24"}));
+  EXPECT_EQ(entries.nodes, (Texts{"10.0.0.1", "10.0.0.2"}));
+  std::string input;
+  for (const auto& rule : entries.input) input += "\n" + rule.substr(rule.find(' ', 5) + 1);
+  EXPECT_EQ(input, R"(
+destination address="169.254.20.10" port port="53" protocol="tcp" accept
+destination address="169.254.20.10" port port="53" protocol="udp" accept
+port port="31000" protocol="tcp" accept
+source ipset="shoal-nodes" icmp-type name="echo-request" accept
+source ipset="shoal-nodes" port port="4789" protocol="udp" accept
+source ipset="shoal-pods" port port="6443" protocol="tcp" accept)");
 }
 
 }  // namespace
