@@ -17,7 +17,7 @@ from guest import ROOT, output
 from harness.api import Api, tls_of
 from harness.containers import is_ready
 from harness.waiting import until
-from machine import GATEWAY, NAME, STATE, Machine
+from machine import GATEWAY, NAME, STATE, Machine, cpu_weights, make_cgroup, remove_cgroup, workstation_cgroups
 
 NODES_MAX = 8
 HOME = STATE / "home"
@@ -66,7 +66,8 @@ def on_workstation(*words):
     """Returns a command line that runs a program as the workstation."""
     if not Path("/run/netns", NAME).exists():
         raise OSError("no machines are running; start them with --keep")
-    script = f'mount --bind {STATE}/hosts /etc/hosts; mount --bind {STATE}/ssh /etc/ssh; exec "$@"'
+    script = "".join(f"echo $$ > {make_cgroup(path)}/cgroup.procs; " for path in workstation_cgroups())
+    script += f'mount --bind {STATE}/hosts /etc/hosts; mount --bind {STATE}/ssh /etc/ssh; exec "$@"'
     unset = [f"--unset={name}" for name in os.environ if name.lower().endswith("_proxy") or name == "KUBECONFIG"]
     return ["nsenter", f"--net=/run/netns/{NAME}", "unshare", "--mount", "sh", "-ec", script, "sh", "env", *unset,
             f"HOME={HOME}", f"PATH={STATE}/usr/bin:{os.environ['PATH']}", *map(str, words)]
@@ -74,6 +75,7 @@ def on_workstation(*words):
 
 def stop_all():
     in_parallel(Machine.discard, all_machines())
+    in_parallel(remove_cgroup, workstation_cgroups())
     subprocess.run(["ip", "netns", "delete", NAME], capture_output=True, check=False)
     shutil.rmtree(STATE, ignore_errors=True)
 
@@ -117,24 +119,40 @@ class Fleet:
                   lambda: {node["metadata"]["name"] for node in api.get("/api/v1/nodes")["items"]
                            if is_ready(node) and not node["spec"].get("taints")}, names.issubset, every_s=0.2)
 
-    def wipe(self):
-        """Leaves bare machines, and a workstation that knows no cluster."""
+    @contextlib.contextmanager
+    def measuring(self):
+        """Real machines have their own CPUs. For a few seconds, the host prefers them to its other work."""
+        def multiply(factor):
+            for file, usual in cpu_weights().items():
+                file.write_text(str(usual * factor))
+
+        multiply(100)
+        try:
+            yield
+        finally:
+            multiply(1)
+
+    def discard(self):
         in_parallel(Machine.discard, all_machines())
         shutil.rmtree(HOME / ".kube", ignore_errors=True)
+
+    def wipe(self):
+        """Leaves bare machines, and a workstation that knows no cluster."""
+        self.discard()
         in_parallel(Machine.power_on, self.machines)
 
     def is_cluster(self):
         """Returns whether exactly these machines are the members of the kubeconfig's cluster."""
         script = "shoal kubeconfig | grep certificate-authority-data"
         answers = in_parallel(lambda each: each.attempt(f"systemctl is-enabled -q shoal; {script}"), self.machines)
-        known = self.kubeconfig.read_text() if self.kubeconfig.exists() else ""
-        return not self.spare.disk.exists() and self.API_ADDRESS in known and all(
+        known = self.kubeconfig.read_text()
+        return not self.spare.disk.exists() and all(
             answer.returncode == 0 and answer.stdout.split()[-1] in known for answer in answers)
 
     def ensure_cluster(self):
         """Keeps a cluster that is intact, and gives it the current package. Otherwise, creates a new one."""
-        in_parallel(Machine.power_on, self.machines)
-        if self.kubeconfig.exists():
+        if self.kubeconfig.exists() and self.API_ADDRESS in self.kubeconfig.read_text():
+            in_parallel(Machine.power_on, self.machines)
             in_parallel(self.install, self.machines)
             with contextlib.suppress(AssertionError):
                 until("the kept cluster", self.is_cluster, timeout_s=0 if self.spare.disk.exists() else 15, every_s=0.5)

@@ -250,7 +250,9 @@ class InitJoinReset(BareMachines):
         self.install(*self.machines)
         self.a.run("mkdir /srv/foreign; echo kept > /srv/foreign/file")
         self.a.copy(self.fleet.busybox_archive("foreign:1", ["true"]), "/srv/foreign.tar")
-        self.a.run("ctr -n k8s.io images import /srv/foreign.tar")
+        # The archive's index is garbage after the import, and containerd would collect it at some later time.
+        self.a.run("""export CONTAINERD_NAMESPACE=k8s.io; ctr images import /srv/foreign.tar
+                      ctr leases create --id collect; ctr leases delete --sync collect""")
         before = self.traces()
         self.a.run("systemctl stop containerd")
         self.fleet.create("--vxlan")

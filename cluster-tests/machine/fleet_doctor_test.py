@@ -18,7 +18,7 @@ class UncleanMachines(unittest.TestCase):
     def test_a_cluster_works_on_them_and_leaves_them_as_they_were(self):
         fleet = Fleet()
         fleet.wipe()
-        self.addCleanup(fleet.wipe)
+        self.addCleanup(fleet.discard)
         first, second, _ = fleet.machines
         in_parallel(lambda each: each.run(DIRT), fleet.machines)
         with self.assertRaisesRegex(OSError, "does not answer at TCP port 6443, 7443"):
@@ -31,7 +31,8 @@ class UncleanMachines(unittest.TestCase):
         for machine in (first, second):
             fleet.kubectl("run", machine.name, "--image=web:1", "--port=8080", "--expose",
                           "--overrides", json.dumps({"spec": {"nodeName": machine.name}}))
-        page = f"wget -T 2 -qO- http://{second.name}.default:8080; cat /sys/class/net/eth0/mtu"
+        # The wget of Debian's busybox crashes if it gets a timeout of its own.
+        page = f"timeout 2 wget -qO- http://{second.name}.default:8080; cat /sys/class/net/eth0/mtu"
         fleet.kubectl("wait", "--for=condition=Ready", "--timeout=180s", "pod", "--all")
         until("one pod reaches the other by name", lambda: fleet.kubectl("exec", first.name, "--", "sh", "-c", page),
               lambda text: text.split() == ["hello", "1400"], every_s=0.5)

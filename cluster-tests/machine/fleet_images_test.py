@@ -63,7 +63,7 @@ class Images(ClusterTest):
         first = self.fleet.machines[0]
         self.addCleanup(first.power_on)
         first.power_off()
-        self.assertEqual("kept", until("a pod on the new node", lambda: self.output_on(self.fleet.spare)).strip())
+        self.assertEqual("kept", self.output_on(self.fleet.spare).strip())
 
     def test_versions_that_nothing_uses_leave_the_disks(self):
         for text in ("old", "new"):

@@ -51,14 +51,14 @@ class Ingress(ClusterTest):
 
     def test_a_lost_backend_costs_less_than_a_second(self):
         nodes = self.fleet.kubectl("get", "pods", "-l", "app=proxied", "-o", "jsonpath={..nodeName}").split()
-        lost = next(each for each in self.fleet.machines[1:] if each.name in nodes).power_off()
         slowest = 0
-        while (began := time.monotonic()) < lost + 5:
-            self.assertEqual(200, self.status())
-            slowest = max(slowest, time.monotonic() - began)
+        with self.fleet.measuring():
+            lost = next(each for each in self.fleet.machines[1:] if each.name in nodes).power_off()
+            while (began := time.monotonic()) < lost + 5:
+                self.assertEqual(200, self.status())
+                slowest = max(slowest, time.monotonic() - began)
         print(f"slowest request: {slowest:.3f} s")
         self.assertLess(slowest, 1)
-        self.fleet.ensure_cluster()
 
 
 if __name__ == "__main__":

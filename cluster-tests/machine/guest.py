@@ -18,12 +18,11 @@ from pathlib import Path
 
 from harness.processes import pids_of
 from harness.programs import ROOT
-from harness.waiting import until
+from harness.waiting import CommandFailed, until
 
 CACHE = ROOT / ".cache/machine"
 ADDRESS = "10.0.2.15"
 COMMAND_TIMEOUT_S = 600
-HOST_PACKAGES = {"mmdebstrap": "mmdebstrap", "mke2fs": "e2fsprogs", "ssh": "openssh-client"}
 GUEST_PACKAGES = ["linux-image-cloud-amd64", "systemd-sysv", "systemd-resolved", "udev", "openssh-server",
                   "iproute2", "procps", "busybox-static", "zstd"]
 
@@ -46,20 +45,25 @@ truncate -s 256M ../swap
 """
 
 
+class Failed(CommandFailed, OSError):
+    """until() repeats a command that raises it."""
+
+
 def output(*command, timeout=COMMAND_TIMEOUT_S, stdin=subprocess.DEVNULL, **options):
     result = subprocess.run(command, capture_output=True, text=True, timeout=timeout, stdin=stdin, **options)
     if result.returncode != 0:
-        raise OSError(f"{command[0]} ... {command[-1]}: exit code {result.returncode}\n"
-                      f"{result.stdout[-2000:]}{result.stderr[-2000:]}")
+        raise Failed(f"{command[0]} ... {command[-1]}: exit code {result.returncode}\n"
+                     f"{result.stdout[-2000:]}{result.stderr[-2000:]}")
     return result.stdout.strip()
 
 
-def check_host(virtual):
+def prepare_host(virtual):
     if os.geteuid() != 0 or (virtual and platform.machine() != "x86_64"):
         raise OSError("this test needs root on Debian, and the virtual machine needs amd64")
-    needed = {**HOST_PACKAGES, "qemu-system-x86_64": "qemu-system-x86"} if virtual else HOST_PACKAGES
-    if missing := [package for program, package in needed.items() if not shutil.which(program)]:
-        raise OSError("programs are missing; run: apt-get install --no-install-recommends " + " ".join(missing))
+    for purpose in ["machines", "qemu"] if virtual else ["machines"]:
+        if subprocess.run([ROOT / "tools/setup", "--for", purpose], stdout=sys.stderr, check=False).returncode != 0:
+            raise OSError("packages are missing; install those that tools/setup has named")
+    CACHE.mkdir(mode=0o700, parents=True, exist_ok=True)
 
 
 def apt_sources():

@@ -72,6 +72,16 @@ def make_cgroup(path):
     return path
 
 
+def cpu_weights():
+    """Returns the file with the CPU weight of each machine and of the workstation, and its usual value."""
+    return {file: usual for hierarchy in hierarchies() for name, usual in (("cpu.shares", 1024), ("cpu.weight", 100))
+            for file in hierarchy.glob(f"{NAME}-*/{name}")}
+
+
+def workstation_cgroups():
+    return [each / f"{NAME}-workstation" for each in hierarchies() if list(each.glob("cpu.stat"))]
+
+
 def remove_cgroup(path):
     """Returns whether it is gone."""
     try:
