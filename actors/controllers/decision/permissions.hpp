@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "actors/controllers/decision/scope.hpp"
+#include "storage/objects/plan.hpp"
 #include "storage/store/resources.hpp"
 
 namespace shoal::decision {
@@ -22,10 +23,10 @@ inline Revision last_change_of_permissions(const objects::View& view) {
   return changed;
 }
 
-inline bool has_same_permissions(const Scope& scope, const objects::View& older,
-                                 const objects::View& newer) {
-  return last_change_of_permissions(newer) <= older.revision() ||
-         permissions_of(scope, older) == permissions_of(scope, newer);
-}
+// Whether the account has lost a permission between the views that it needs for a decision about
+// this primary object. `writes` is Decided::plan.
+bool is_revoked(const Scope& scope, const objects::View& older, const objects::View& newer,
+                const std::string& namespace_, const std::string& name,
+                const objects::Plan& writes);
 
 }  // namespace shoal::decision

@@ -3,13 +3,18 @@
 #include <xxhash.h>
 
 #include <algorithm>
+#include <set>
 
 #include "actors/access/auth/token_claims.hpp"
 #include "actors/access/authorization/authorizer.hpp"
 #include "actors/access/authorization/grants.hpp"
+#include "actors/controllers/decision/access.hpp"
+#include "actors/controllers/decision/permissions.hpp"
+#include "actors/controllers/framework/ownership.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/kinds.hpp"
+#include "storage/objects/codec.hpp"
 
 namespace shoal::decision {
 namespace {
@@ -25,6 +30,57 @@ schema::KindPtr served_kind(const objects::View& view, std::string_view api_vers
   for (const schema::Kind& kind : *table)
     if (kind.kind == name && kind.api_version == api_version) return &kind;
   return nullptr;
+}
+
+uint64_t hash_of_rule(const rbac::PolicyRule& rule, uint64_t hash) {
+  const auto add = [&](std::string_view text) {
+    hash = XXH3_64bits_withSeed(text.data(), text.size(), hash);
+  };
+  for (const auto* list : {&rule.verbs, &rule.apiGroups, &rule.resources, &rule.resourceNames,
+                           &rule.nonResourceURLs}) {
+    add(std::to_string(list->size()));
+    for (const std::string& text : *list) add(text);
+  }
+  return hash;
+}
+
+// The hashes of the account's rules in a namespace, or outside of namespaces.
+std::set<uint64_t> rules_in(const Access& access, const std::string& namespace_) {
+  std::set<uint64_t> rules;
+  const auto grants = access.view().derived<api::Grants>();
+  for (const auto& grant : grants->everywhere(*access.caller())) {
+    const auto& binding = grants->binding(grant);
+    if (binding.rules && (binding.namespace_.empty() || binding.namespace_ == namespace_))
+      for (const rbac::PolicyRule& rule : *binding.rules) rules.insert(hash_of_rule(rule, 0));
+  }
+  return rules;
+}
+
+// The requests that may have been authorized for a write. An operation does not say whether it was
+// applied, or whether it changes the owners.
+std::vector<api::Attributes> requests_for(const objects::View& view,
+                                          const objects::Operation& operation) {
+  using Verb = objects::Operation::Verb;
+  const Place place{operation.kind, operation.namespace_, operation.name};
+  if (operation.verb == Verb::remove) return {place.request("delete")};
+  if (operation.verb == Verb::update_status)
+    return {place.request("update", "status"), place.request("patch", "status")};
+  std::vector<api::Attributes> all{place.request("patch")};
+  const auto& owners = objects::metadata_of(*place.kind, operation.object).ownerReferences;
+  if (operation.verb == Verb::create) {
+    all.push_back(place.request("create"));
+    all.push_back(Place{place.kind, place.namespace_, ""}.request("create"));
+  } else {
+    all.push_back(place.request("update"));
+    all.push_back(place.request("delete"));
+  }
+  for (const auto& owner : owners) {
+    if (!owner.blockOwnerDeletion.value_or(false)) continue;
+    if (const auto kind = controllers::kind_of_owner(view, owner))
+      all.push_back(Place{kind, kind->namespaced ? place.namespace_ : "", owner.name}.request(
+          "update", "finalizers"));
+  }
+  return all;
 }
 
 }  // namespace
@@ -116,14 +172,37 @@ uint64_t permissions_of(const Scope& scope, const objects::View& view) {
     const auto& binding = grants->binding(grant);
     if (!binding.rules) continue;
     add(binding.namespace_);
-    for (const rbac::PolicyRule& rule : *binding.rules)
-      for (const auto* list :
-           {&rule.verbs, &rule.apiGroups, &rule.resources, &rule.resourceNames}) {
-        add(std::to_string(list->size()));
-        for (const std::string& text : *list) add(text);
-      }
+    for (const rbac::PolicyRule& rule : *binding.rules) hash = hash_of_rule(rule, hash);
   }
   return hash;
+}
+
+bool is_revoked(const Scope& scope, const objects::View& older, const objects::View& newer,
+                const std::string& namespace_, const std::string& name,
+                const objects::Plan& writes) {
+  if (last_change_of_permissions(newer) <= older.revision() ||
+      permissions_of(scope, older) == permissions_of(scope, newer))
+    return false;
+  const Access before(scope, older, 0), now(scope, newer, 0);
+  if (!before.caller().ok() || !now.caller().ok() || before.caller()->uid != now.caller()->uid)
+    return true;
+  const auto is_lost = [&](const api::Attributes& wanted) {
+    return !now.check(wanted).ok() && before.check(wanted).ok();
+  };
+  if (const auto kind = find_kind(older, scope.spec.primary.apiVersion, scope.spec.primary.kind);
+      kind.ok() && is_lost(Place{*kind, namespace_, name}.request("get")))
+    return true;
+  std::set<std::string> granting;  // the namespaces in which it writes roles or bindings
+  for (const auto& unit : writes.units)
+    for (const auto& operation : unit.operations) {
+      if (std::ranges::any_of(requests_for(older, operation), is_lost)) return true;
+      if (operation.kind->group == "rbac.authorization.k8s.io")
+        granting.insert(operation.namespace_);
+    }
+  // Admission lets the account grant the permissions that it has, so each rule may be needed.
+  return std::ranges::any_of(granting, [&](const std::string& each) {
+    return !std::ranges::includes(rules_in(now, each), rules_in(before, each));
+  });
 }
 
 }  // namespace shoal::decision

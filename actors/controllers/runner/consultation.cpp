@@ -213,11 +213,6 @@ void Consultation::admit_decision() {
   const objects::View newest = shard_.setup->view();
   if (is_quarantined(newest))
     return fail("Quarantined", "shoald has failed on an answer of the program");
-  if (!decision::has_same_permissions(board_.scope, reader_->view(), newest)) {
-    result_->program.emplace();
-    result_->requeue_after = Duration::zero();
-    return answer();
-  }
   const WorkMark mark(component_of(shard_.row), board_.controller_key);
   const objects::ReadCheck readable;
   decision::Memory memory = board_.memory_of(name_);
@@ -231,6 +226,13 @@ void Consultation::admit_decision() {
                                 self->run(&Consultation::admit_decision);
                             });
   if (!readable.ok()) return fail("ReadFailed", readable.status().message());
+  if (decision::is_revoked(board_.scope, reader_->view(), newest, name_.namespace_, name_.name,
+                           decided.plan)) {
+    result_->program.emplace();  // without a decision or a failure, the reconcile is skipped
+    result_->settled = request_.last;
+    result_->requeue_after = Duration::zero();
+    return answer();
+  }
   note_decided(std::move(decided));
   answer();
 }

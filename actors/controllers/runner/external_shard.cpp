@@ -248,6 +248,12 @@ std::optional<objects::Report> ExternalShard::finish(const ObjectName& name,
     board_->remember(name, {});
     return std::nullopt;
   }
+  // A skipped reconcile says nothing about the object, so its health and its back-off stay.
+  if (!result.decided && result.failure_reason.empty()) {
+    done.progress = false;
+    done.failed |= !health_.trouble_of(key).reason.empty();
+    return std::nullopt;
+  }
   // The program's next decision depends on its writes and on the states of its actors.
   done.progress =
       finished.wrote || actors.configured || !actors.added.empty() || !actors.removed.empty();
