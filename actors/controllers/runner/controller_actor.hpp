@@ -51,8 +51,8 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
     MonoTime began{};
     LastPlan last;
     std::optional<Duration> requeue_after;
-    journal::Wake cause;  // why the object is reconciled
-    Revision written;    // the last write of the job
+    journal::Wake cause;     // why the object is reconciled
+    Revision written;        // the last write of the job
     bool postponed = false;  // a unit was not proposed
     std::unique_ptr<ProgramResult> program;
   };
@@ -115,8 +115,8 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
   MonoTime leader_seen_ = context().now();  // the last check that found a leader
   // The end of the last outage. The start of the process may be the end of a power cut.
   MonoTime leader_since_ = context().generation() == 1 ? leader_seen_ : MonoTime::min();
-  Revision seen_;                            // all changes up to here have been read
-  Revision committed_;                       // the newest revision committed by this actor
+  Revision seen_;       // all changes up to here have been read
+  Revision committed_;  // the newest revision committed by this actor
   // Objects whose last reconcile included changes after seen_, and up to which revision. Under
   // load, changes are read late, and each of them would cause another reconcile.
   std::map<ObjectName, Revision> looked_ahead_;
@@ -135,7 +135,7 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
   PendingWrites under_way_;
   std::optional<MonoTime> pump_at_;
   EventAggregator events_;
-  bool writing_events_ = false;              // the timer for writing Events is set
+  bool writing_events_ = false;              // the timer is set, or a batch waits for webhooks
   std::unique_ptr<QueueMeasures> measures_;  // null without a metrics registry
   store::Resources watched_resources_;       // the kinds to read changes of
   std::map<std::string, const schema::Kind*, std::less<>> kinds_;  // watched kinds, by key prefix

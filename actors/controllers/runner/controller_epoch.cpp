@@ -292,8 +292,15 @@ void ControllerActor::write_events_later() {
 void ControllerActor::write_events() {
   objects::View view = setup_.view();
   auto plan = events_.take(view, setup_.bounds.events_at_once_max);
+  if (external_) {
+    // One batch at a time, or a slow webhook would collect the calls of many.
+    writing_events_ = true;
+    return write_external_events(context(), shard_setup_, view, std::move(plan), [this] {
+      writing_events_ = false;
+      write_events_later();
+    });
+  }
   write_events_later();
-  if (external_) return write_external_events(context(), shard_setup_, view, std::move(plan));
   api::WriteContext write;
   write.caller = caller_of(row_);
   write.manager.name = manager_of(row_);

@@ -14,6 +14,7 @@ struct UnwrittenEvents {
   objects::Plan plan;
   api::WriteContext write;
   Reentry actor;
+  std::function<void()> proposed;
 };
 
 void admit_and_propose(const std::shared_ptr<const UnwrittenEvents>& events) {
@@ -27,6 +28,7 @@ void admit_and_propose(const std::shared_ptr<const UnwrittenEvents>& events) {
   for (auto& proposal : proposals)
     shard.setup->propose(std::move(proposal.transaction),
                          with_audit({}, std::move(proposal.ended)));
+  events->proposed();
 }
 
 }  // namespace
@@ -42,10 +44,12 @@ Reply<store::Outcome> with_audit(Reply<store::Outcome> reply,
 }
 
 void write_external_events(Context& context, std::shared_ptr<const ShardSetup> shard,
-                           objects::View view, objects::Plan events) {
+                           objects::View view, objects::Plan events,
+                           std::function<void()> proposed) {
   auto write = write_context(*shard->setup, context.wall(), context.random().next());
-  admit_and_propose(std::make_shared<const UnwrittenEvents>(UnwrittenEvents{
-      std::move(shard), std::move(view), std::move(events), std::move(write), context.reentry()}));
+  admit_and_propose(std::make_shared<const UnwrittenEvents>(
+      UnwrittenEvents{std::move(shard), std::move(view), std::move(events), std::move(write),
+                      context.reentry(), std::move(proposed)}));
 }
 
 }  // namespace shoal::controllers

@@ -12,9 +12,11 @@ namespace shoal::controllers {
 Reply<store::Outcome> with_audit(Reply<store::Outcome> reply,
                                  std::function<void(const Status&)> audit);
 
-// `events` was planned on `view`. It does not wait for webhooks or outcomes. Events that wait for a
-// webhook are lost if the actor of `context` ends.
+// `events` was planned on `view`. Calls `proposed` in the actor of `context` when the webhooks have
+// answered; it does not wait for outcomes. Events that wait for a webhook are lost if that actor
+// ends.
 void write_external_events(Context& context, std::shared_ptr<const ShardSetup> shard,
-                           objects::View view, objects::Plan events);
+                           objects::View view, objects::Plan events,
+                           std::function<void()> proposed);
 
 }  // namespace shoal::controllers
