@@ -6,6 +6,7 @@
 #include "actors/controllers/decision/admitted_write.hpp"
 #include "actors/controllers/decision/fights.hpp"
 #include "actors/controllers/framework/applied_operation.hpp"
+#include "actors/controllers/framework/ownership.hpp"
 #include "actors/writes/webhook/webhook_calls.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "storage/objects/codec.hpp"
@@ -153,7 +154,11 @@ class Committer {
     const auto& after = objects::metadata_of(*draft.place.kind, next);
     const std::string own = access_.scope().manager();
     auto taken = taken_field(draft.place, before, after, own);
-    return taken ? taken : added_field(decided_.memory, draft.place, before, after, own);
+    // The decision for another primary object may have removed a field of a shared object.
+    const std::string& primary = drafter_.primary_uid();
+    const bool is_shared = before.uid != primary && !controllers::controlled_by(before, primary);
+    return taken || is_shared ? taken
+                              : added_field(decided_.memory, draft.place, before, after, own);
   }
 
   bool must_wait(const Accepted& write) const {

@@ -4,6 +4,7 @@
 #include "actors/controllers/runner/object_health.hpp"
 #include "actors/controllers/runner/outlet.hpp"
 #include "actors/controllers/testing/fake_program.hpp"
+#include "actors/writes/webhook/hooks.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/quarantine_records.hpp"
 
@@ -158,6 +159,120 @@ TEST(ExternalController, a_revocation_also_stops_the_decisions_of_open_reconcile
     program.world.run_for(1s);
     EXPECT_EQ(value_in(program, "a"), written);
   }
+}
+
+external::Decision applying(const std::string& object) {
+  external::Plan plan;
+  plan.units.emplace_back().operations.push_back({external::Verb::apply, object});
+  external::Decision decision;
+  decision.outcome = plan;
+  return decision;
+}
+
+constexpr const char* extra_binding = R"(
+kind: RoleBinding
+metadata: {name: extra}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: site}
+subjects: [{kind: Group, name: "system:serviceaccounts"}]
+)";
+
+TEST(ExternalController, keeps_a_decision_whose_requests_are_still_allowed) {
+  FakeProgram program;
+  program.behaviour = [](const Call&) { return Answer(); };
+  program.put_widget("a");
+  program.connect();
+  for (const std::string value : {"granted", "withdrawn"}) {
+    program.world.run_for(1s);
+    if (value == "granted")
+      program.put(extra_binding);
+    else
+      program.drop("RoleBinding", "extra");
+    program.world.run_for(1s);
+    program.decide(Call(program.open.begin()->second), FakeProgram::wanting("a", value));
+    program.world.run_for(1s);
+    EXPECT_EQ(value_in(program, "a"), value);
+  }
+}
+
+TEST(ExternalController, a_dropped_decision_keeps_the_failure_and_the_refusals) {
+  FakeProgram program;
+  program.behaviour = [&](const Call&) {
+    return program.calls["a"] == 1 ? Answer(applying("{{{")) : Answer();
+  };
+  program.put_widget("a");
+  program.connect();
+  program.world.run_for(2s);
+  const Call second = program.open.begin()->second;
+  ASSERT_EQ(second.request.refusals.size(), 1u);
+  program.put(R"({kind: ClusterRole, metadata: {name: site},
+                  rules: [{apiGroups: ["*"], resources: ["*"], verbs: [get, list]}]})");
+  program.world.run_for(1s);
+  program.decide(second, FakeProgram::wanting("a", "1"));
+  program.world.run_for(3s);
+  EXPECT_EQ(value_in(program, "a"), "");
+  EXPECT_EQ(program.failing(), "a: InvalidDecision");
+  ASSERT_EQ(program.open.size(), 1u);
+  EXPECT_EQ(program.open.begin()->second.request.refusals, second.request.refusals);
+}
+
+TEST(ExternalController, asks_webhooks_about_one_batch_of_events_at_a_time) {
+  struct SlowServer final : webhook::WebhookDispatcher {
+    void ask(webhook::Question, std::function<void(webhook::Response)> done) override {
+      waiting.push_back(std::move(done));
+    }
+    std::vector<std::function<void(webhook::Response)>> waiting;
+  };
+  const auto server = std::make_shared<SlowServer>();
+  FakeProgram program;
+  program.put(R"(
+kind: ValidatingWebhookConfiguration
+metadata: {name: slow}
+webhooks:
+- {name: slow.example.com, clientConfig: {url: "https://slow.example.com/"}, sideEffects: None,
+   admissionReviewVersions: [v1],
+   rules: [{operations: ["*"], apiGroups: ["*"], apiVersions: ["*"], resources: [events]}]}
+)");
+  program.behaviour = [](const Call&) {
+    external::Decision decision;
+    decision.outcome = external::Plan();
+    decision.events.push_back({false, "Seen", "text"});
+    return decision;
+  };
+  const auto setup = std::make_shared<ControllersSetup>(*program.world.tree().setup);
+  setup->webhooks = {server, std::make_shared<webhook::HookTable>()};
+  program.world.tree().setup = setup;
+  program.connect();
+  for (const char* name : {"a", "b", "c"}) {
+    program.put_widget(name);
+    program.world.run_for(2s);
+  }
+  ASSERT_EQ(server->waiting.size(), 1u);
+  std::exchange(server->waiting, {}).front()(Status(Code::timeout, "no answer"));
+  program.world.run_for(2s);
+  EXPECT_EQ(server->waiting.size(), 2u);
+  server->waiting.clear();
+}
+
+TEST(ExternalController, does_not_fight_with_itself_over_a_shared_object) {
+  FakeProgram program;
+  const auto shared_with = [](const std::string& data) {
+    return applying(R"({"apiVersion":"v1","kind":"ConfigMap","metadata":)"
+                    R"({"name":"shared","namespace":"default"},"data":{"kept":"1")" +
+                    data + "}}");
+  };
+  std::string turn;
+  program.behaviour = [&](const Call& call) {
+    if (call.name != turn) return external::Decision();
+    return shared_with(call.name == "adds" ? R"(,"v":"1")" : "");
+  };
+  program.connect();
+  for (int generation = 1; generation <= 4; ++generation)
+    for (const std::string name : {"removes", "adds"}) {
+      program.put_widget(turn = name, generation);
+      program.world.run_for(200ms);
+      EXPECT_EQ(value_in(program, "shared"), name == "adds" ? "1" : "");
+      EXPECT_TRUE(program.link->report().fights.empty());
+    }
 }
 
 TEST(ExternalController, reports_a_fight_over_a_field_that_another_writer_removes) {
