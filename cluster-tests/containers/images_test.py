@@ -99,6 +99,37 @@ class Images(ContainerTest):
         self.assertEqual("inside\n", self.cluster.output(self.pod_of("known", "private", imagePullSecrets=secrets)))
         self.cluster.wait_event("known", "FailedToRetrieveImagePullSecret", "(missing)")
 
+    def test_a_private_image_is_only_for_pods_with_its_login(self):
+        def set_password(path, password, method="POST"):
+            logins = json.dumps({"auths": {REGISTRY: {"username": "ann", "password": password}}})
+            self.cluster.api.call(method, path + "/secrets" + "/owner" * (method == "PUT"), {
+                "metadata": {"name": "owner"}, "type": "kubernetes.io/dockerconfigjson", "stringData": {".dockerconfigjson": logins}})
+
+        manifest = self.publish("private/owned", "owned\n")
+        name, secrets, default = f"{REGISTRY}/private/owned", [{"name": "owner"}], "/api/v1/namespaces/default"
+        set_password(default, "s3cret")
+        self.cluster.create(self.pod_of("owner", "private/owned", script="sleep 999", imagePullSecrets=secrets))
+        self.cluster.wait_ready("owner")
+        records = next((self.cluster.folder / "nodes/n1").glob("**/registries/pull-records"))
+        self.assertEqual(0o600, records.stat().st_mode & 0o777)
+        set_password(default, "rotated", "PUT")  # the registry does not accept it
+        self.cluster.shoal("kill", "--process", "n1")
+        until("the restart", lambda: self.cluster.serves("n1"))
+        self.cluster.api.close()
+        thief = self.tenant("guesser")
+        set_password(thief, "guess")
+        names = [name + ":1", name + "@" + self.layout.images()["private/owned:1"]["digest"], manifest["config"]["digest"]]
+        attempts = [container(f"c{i}-{policy.lower()}", image=image, imagePullPolicy=policy)
+                    for i, image in enumerate(names) for policy in ("Never", "IfNotPresent")]
+        self.cluster.api.call("POST", thief + "/pods", pod("guess", containers=attempts, imagePullSecrets=secrets))
+
+        def refused():
+            statuses = self.cluster.api.get(thief + "/pods/guess")["status"].get("containerStatuses", [])
+            return len(attempts) == sum(c["state"].get("waiting", {}).get("reason") in (
+                ["ErrImageNeverPull"] if "never" in c["name"] else ["ErrImagePull", "ImagePullBackOff"]) for c in statuses)
+        until("all attempts refused", refused)
+        self.assertEqual("owned\n", self.cluster.output(self.pod_of("rotated", "private/owned", "Never", imagePullSecrets=secrets)))
+
     def test_credentials_for_a_name_without_a_registry(self):
         config = self.cluster.folder / "nodes/n1/containerd.toml"
         config.write_text(config.read_text().replace(':5000"]', f':5000", "http://{REGISTRY}"]'))

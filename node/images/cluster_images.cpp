@@ -203,6 +203,11 @@ std::optional<runtime::PushedImage> ClusterImages::find_pushed(const std::string
                               load_it};
 }
 
+std::string ClusterImages::namespace_uid(const std::string& namespace_) const {
+  const auto found = setup_.view().get<core::Namespace>("", namespace_);
+  return found ? found->metadata.uid : "";
+}
+
 bool ClusterImages::has_registries() const {
   const auto config = setup_.view().get<images::ImageConfig>("", images::config_name);
   return config && !config->spec.registries.empty();

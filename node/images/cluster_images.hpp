@@ -38,6 +38,7 @@ class ClusterImages final : public runtime::ImageSource,
 
   std::optional<runtime::PushedImage> find_pushed(const std::string& namespace_,
                                                   const oci::Name& name) override;
+  std::string namespace_uid(const std::string& namespace_) const override;
   bool has_registries() const override;
   std::optional<runtime::RegistryFiles> registry_files(const std::string& host) const override;
 

@@ -34,6 +34,8 @@ class ImageSource {
   // Returns the image that pods of this namespace get in place of one from a registry.
   virtual std::optional<PushedImage> find_pushed(const std::string& namespace_,
                                                  const oci::Name& name) = 0;
+  // Returns an empty string if the namespace does not exist.
+  virtual std::string namespace_uid(const std::string& namespace_) const = 0;
   virtual bool has_registries() const = 0;
   // Returns nothing if the cluster has no settings for this registry.
   virtual std::optional<RegistryFiles> registry_files(const std::string& host) const = 0;

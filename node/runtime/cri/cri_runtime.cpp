@@ -167,7 +167,7 @@ class CriDriver final : public Driver {
       const auto found = co_await queries_.run("", images_.find_loaded(*pushed));
       if (found.status().code() != Code::not_found) co_return found;
     } else if (request.policy != PullPolicy::always) {
-      const auto found = co_await queries_.run("", images_.find(request.image));
+      const auto found = co_await queries_.run("", images_.find_for(request));
       if (settles(request, found)) co_return found;
     }
     const bool has_sandbox = co_await pods_.has_sandbox(request.pod_uid);
@@ -188,7 +188,7 @@ class CriDriver final : public Driver {
 
   Task<Result<Image>> pull(ImageRequest request) {
     if (request.policy != PullPolicy::always) {
-      const auto found = co_await images_.find(request.image);  // another pod may have pulled it
+      const auto found = co_await images_.find_for(request);  // another pod may have pulled it
       if (settles(request, found)) co_return found;
     }
     co_return co_await images_.pull(request);

@@ -61,6 +61,14 @@ Task<Result<Image>> Images::find(std::string name) {
   co_return stored.image;
 }
 
+Task<Result<Image>> Images::find_for(ImageRequest request) {
+  SHOAL_CO_ASSIGN(const StoredImage stored, co_await inspect(request.image));
+  if (is_hidden(stored, request.image))
+    co_return Status(Code::not_found, "the image is not on this node");
+  SHOAL_CO_TRY(co_await access_.check(stored, request));
+  co_return stored.image;
+}
+
 Task<Result<StoredImage>> Images::with_ctr(std::string kind, std::string name, CtrJob job) {
   SHOAL_CO_ASSIGN(const auto status, co_await client_.status(true));
   const auto ended = std::make_shared<std::atomic<bool>>(false);
@@ -162,23 +170,27 @@ Task<Result<Image>> Images::pull(ImageRequest request) {
   co_return co_await pull_with(request, *files);
 }
 
+Task<Result<Image>> Images::pull_by_ctr(std::string image, RegistryFiles files,
+                                        RegistryLogin login) {
+  const CtrJob job = [image, files, folder = options_.registries_dir, login](const CtrCall& call) {
+    return ctr_pull(call, image, files, folder, login);
+  };
+  SHOAL_CO_ASSIGN(StoredImage stored, co_await with_ctr("image-pulls", image, job));
+  // A registry can serve a manifest that names the configuration of a pushed image.
+  if (is_hidden(stored, stored.image.id))
+    co_return Status(Code::invalid, "the registry has named an image that was pushed");
+  stored.image.pulled = true;
+  co_return stored.image;
+}
+
 Task<Result<Image>> Images::pull_with(ImageRequest request, RegistryFiles files) {
   if (request.logins.empty()) request.logins.emplace_back();
   Status failure;
   for (const RegistryLogin& login : request.logins) {
-    const CtrJob job = [name = request.image, files, folder = options_.registries_dir,
-                        login](const CtrCall& call) {
-      return ctr_pull(call, name, files, folder, login);
-    };
-    auto stored = co_await with_ctr("image-pulls", request.image, job);
-    if (stored.ok()) {
-      // A registry can serve a manifest that names the configuration of a pushed image.
-      if (is_hidden(*stored, stored->image.id))
-        co_return Status(Code::invalid, "the registry has named an image that was pushed");
-      stored->image.pulled = true;
-      co_return stored->image;
-    }
-    failure = stored.status();
+    const auto image =
+        co_await access_.record(request, login, pull_by_ctr(request.image, files, login));
+    if (image.ok()) co_return image;
+    failure = image.status();
     if (failure.code() == Code::timeout) break;
   }
   co_return as_failed_pull("with the settings of the ImageConfig: ", failure);
@@ -198,7 +210,8 @@ Task<Result<Image>> Images::pull_by_cri(ImageRequest request) {
   if (logins.empty()) logins.emplace_back();
   Status failure;
   for (size_t i = 0; i < logins.size(); ++i) {
-    const auto image = co_await pull_as(request.image, logins.at(i));
+    const auto image =
+        co_await access_.record(request, logins.at(i), pull_as(request.image, logins.at(i)));
     failure = image.status();
     if (failure.ok() || failure.code() == Code::unavailable) co_return image;
     if (failure.code() == Code::timeout) break;
@@ -235,7 +248,8 @@ Task<Result<ImageList>> Images::list() {
   for (const StoredImage& stored : read_images(images)) {
     std::vector<std::string> names = stored.digests;
     names.insert(names.end(), stored.tags.begin(), stored.tags.end());
-    if (is_hidden(stored, "")) continue;  // all tenants may be able to read the list
+    // All tenants may be able to read the list, and containerd serves any digest that they know.
+    if (is_hidden(stored, "") || !access_.is_public(stored)) continue;
     all.images.push_back({std::move(names), stored.image.bytes});
   }
   co_return std::move(all);
@@ -246,6 +260,7 @@ Task<Status> Images::collect_garbage(ImagePolicy policy) {
   const auto ids = images_to_remove(disk, policy, client_.loop()->now(), last_used_);
   for (const std::string& id : ids)
     SHOAL_CO_TRY(co_await client_.remove(method::remove_image, image_query(id)));
+  (void)co_await access_.settle();  // the next collection repeats it
   co_return Status();
 }
 

@@ -7,6 +7,7 @@
 #include "node/runtime/cri/client.hpp"
 #include "node/runtime/cri/cri_runtime.hpp"
 #include "node/runtime/cri/ctr.hpp"
+#include "node/runtime/cri/image_access.hpp"
 
 namespace shoal::runtime::cri {
 
@@ -14,9 +15,9 @@ class Images {
  public:
   Images(Client& client, const CriOptions& options) : client_(client), options_(options) {}
 
-  // Returns not_found if the node does not have the image, or if it is a pushed one. Counts as a
-  // use of the image.
-  Task<Result<Image>> find(std::string name);
+  // Returns not_found if the node does not have the image, if it is a pushed one, or if the pod must
+  // show its login to the registry. Counts as a use of the image.
+  Task<Result<Image>> find_for(ImageRequest request);
   // Returns the errors of EnsureImage.
   Task<Result<Image>> pull(ImageRequest request);
 
@@ -37,17 +38,20 @@ class Images {
  private:
   using CtrJob = std::function<Status(const CtrCall&)>;
   Task<Result<StoredImage>> inspect(std::string name);
+  Task<Result<Image>> find(std::string name);  // checks no login
   // Runs the job in the pool, and returns the image that it has created.
   Task<Result<StoredImage>> with_ctr(std::string kind, std::string name, CtrJob job);
   Task<Result<StoredImage>> import_pause(std::string name);
   Task<Result<std::string>> default_registry();
   Task<Result<Image>> pull_as(std::string image, RegistryLogin login);
+  Task<Result<Image>> pull_by_ctr(std::string image, RegistryFiles files, RegistryLogin login);
   Task<Result<Image>> pull_with(ImageRequest request, RegistryFiles files);
   Task<Result<Image>> pull_by_cri(ImageRequest request);
   Task<Result<ImageDisk>> measure();
 
   Client& client_;
   const CriOptions& options_;
+  ImageAccess access_{client_, options_};
   std::map<std::string, MonoTime> last_used_;
   std::set<std::string> loading_;  // ids of pushed images
   std::string default_registry_;

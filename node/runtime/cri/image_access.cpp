@@ -1,0 +1,117 @@
+#include "node/runtime/cri/image_access.hpp"
+
+#include "actors/runtime/tasks/waits.hpp"
+#include "node/runtime/host/files.hpp"
+#include "node/runtime/image_source.hpp"
+#include "schema/base/files.hpp"
+
+namespace shoal::runtime::cri {
+
+// A write goes on when its task is cancelled, so each job writes the newest text.
+struct ImageAccess::File {
+  static constexpr const char* name = "pull-records";
+
+  // Returns true if the file may lack this text.
+  bool offer(std::string text) {
+    const std::lock_guard lock(texts);
+    wanted = std::move(text);
+    return wanted != written;
+  }
+  // Blocks.
+  Status write(const std::string& folder) {
+    const std::lock_guard only_writer(writing);
+    std::unique_lock lock(texts);
+    const std::string text = wanted;
+    written.clear();
+    lock.unlock();
+    if (!shim::make_folders(folder, 0700) || !shim::write_record(folder, name, text, true))
+      return {Code::internal, shim::with_errno("cannot write " + folder + "/" + name)};
+    lock.lock();
+    written = text;
+    return {};
+  }
+
+  std::mutex writing, texts;
+  std::string wanted, written;
+};
+
+ImageAccess::ImageAccess(Client& client, const CriOptions& options)
+    : client_(client), options_(options), file_(std::make_shared<File>()) {
+  const std::string path = options.registries_dir + "/" + File::name;
+  if (::access(path.c_str(), F_OK) == 0 || errno != ENOENT)
+    records_ =
+        PullRecords::parse(shoal::read_file(path), client.loop()->now() + options.pull_timeout);
+  file_->written = records_.print();
+}
+
+std::string ImageAccess::namespace_uid(const ImageRequest& request) const {
+  return options_.image_source ? options_.image_source->namespace_uid(request.pod_namespace) : "";
+}
+
+Task<Status> ImageAccess::check(StoredImage image, ImageRequest request) {
+  if (records_.is_public(image)) co_return Status();
+  const auto proofs = records_.find_access(image, request, namespace_uid(request));
+  if (!proofs) co_return Status(Code::not_found, "the image is not on this node");
+  // The pod's namespace keeps the image after the login is rotated.
+  (void)co_await changes_.run("", grant_and_save(image.image.id, *proofs));
+  co_return Status();
+}
+
+Task<Result<Image>> ImageAccess::record(ImageRequest request, RegistryLogin login,
+                                        Task<Result<Image>> pull) {
+  const Proofs proofs = proofs_of(login, namespace_uid(request));
+  if (!proofs.empty()) co_return co_await record_login(request.image, proofs, std::move(pull));
+  const auto image = co_await pull;
+  if (image.ok()) (void)co_await changes_.run("", grant_and_save(image->id, proofs));
+  co_return image;
+}
+
+// If a write after the pull fails, the file still names the pull, and so protects the image.
+Task<Result<Image>> ImageAccess::record_login(std::string name, Proofs proofs,
+                                              Task<Result<Image>> pull) {
+  SHOAL_CO_TRY(co_await settle());
+  struct Running {
+    // The runtime may finish a pull that was cancelled.
+    ~Running() { abandon(self.options_.pull_timeout); }
+    void abandon(Duration grace) {
+      self.records_.abandon_pull(std::exchange(pull, 0), self.client_.loop()->now() + grace);
+    }
+    ImageAccess& self;
+    uint64_t pull;
+  } running{*this, records_.begin_pull(name)};
+  if (const Status saved = co_await save(); !saved.ok()) {
+    records_.end_pull(running.pull);
+    co_return saved;
+  }
+  const auto image = co_await pull;
+  const Code code = image.status().code();
+  if (image.ok()) {
+    (void)co_await changes_.run("", grant_and_save(image->id, proofs, running.pull));
+  } else if (code != Code::timeout && code != Code::unavailable) {
+    running.abandon(Duration::zero());
+    (void)co_await settle();
+  }
+  co_return image;
+}
+
+Task<Status> ImageAccess::compare_and_save() {
+  const MonoTime listed = client_.loop()->now();
+  SHOAL_CO_ASSIGN(const auto images, co_await client_.call(method::list_images));
+  records_.settle(read_images(images), listed);
+  co_return co_await save();
+}
+
+Task<Status> ImageAccess::grant_and_save(std::string id, Proofs proofs, uint64_t pull) {
+  records_.grant(id, proofs);
+  records_.end_pull(pull);
+  co_return co_await save();
+}
+
+Task<Status> ImageAccess::save() {
+  if (!file_->offer(records_.print())) co_return Status();
+  auto writing = in_pool(client_.loop(), *options_.pool, {"cri-files"},
+                         std::bind_front(&File::write, file_, options_.registries_dir));
+  co_return co_await writing;
+}
+
+}  // namespace shoal::runtime::cri

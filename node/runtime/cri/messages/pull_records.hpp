@@ -1,0 +1,58 @@
+#pragma once
+// PullRecords decides which pods may use an image without asking its registry; see
+// docs/internals/images.md. Pure.
+
+#include <map>
+
+#include "node/runtime/cri/messages/responses.hpp"
+
+namespace shoal::runtime::cri {
+
+// Hashes that prove the right to an image: one for each login, and one for their namespace.
+using Proofs = std::vector<std::string>;
+
+// An anonymous login proves nothing. `namespace_uid` is empty if it is not known.
+Proofs proofs_of(const RegistryLogin& login, const std::string& namespace_uid);
+
+class PullRecords {
+ public:
+  static constexpr size_t proofs_of_image_max = 128, unfinished_max = 1024;
+
+  // Pulls that were in progress count as abandoned, and can deliver an image until `deadline`. If
+  // the text is damaged, no image that is present by then counts as preloaded.
+  static PullRecords parse(std::string_view text, MonoTime deadline);
+  std::string print() const;
+
+  bool is_public(const StoredImage& image) const;
+  // Returns the proofs of the first login of the request that gives access to a private image.
+  std::optional<Proofs> find_access(const StoredImage& image, const ImageRequest& request,
+                                    const std::string& namespace_uid) const;
+
+  // Notes a pull with a login. Call settle() before, so that it does not affect preloaded images.
+  uint64_t begin_pull(const std::string& name);
+  // The pull can still deliver an image until `deadline`.
+  void abandon_pull(uint64_t pull, MonoTime deadline);
+  void end_pull(uint64_t pull) { unfinished_.erase(pull); }
+  // Without proofs, the image becomes public. The proofs that were added first are dropped first.
+  void grant(const std::string& id, const Proofs& proofs);
+
+  // Gives each present image a record, and removes those of other images. Then forgets the pulls
+  // whose deadline had passed when the list was requested.
+  void settle(const std::vector<StoredImage>& present, MonoTime listed);
+
+ private:
+  struct Record {
+    bool is_public = false;
+    Proofs proofs = {};
+  };
+  struct Unfinished {
+    std::string name;  // empty: it may deliver any image
+    MonoTime deadline = MonoTime::max();
+  };
+
+  std::map<std::string, Record> images_;  // by id
+  std::map<uint64_t, Unfinished> unfinished_;
+  uint64_t last_pull_ = 0;
+};
+
+}  // namespace shoal::runtime::cri
