@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "node/dns/answer_budget.hpp"
+#include "node/dns/fair_queue.hpp"
 #include "node/dns/forwarding.hpp"
 #include "node/dns/message.hpp"
 #include "node/dns/zone.hpp"
@@ -11,6 +12,34 @@ namespace shoal::dns {
 namespace {
 
 using namespace std::string_literals;
+
+TEST(FairQueue, gives_one_client_all_the_room_that_others_leave) {
+  FairQueue<size_t> queue;
+  for (size_t i = 0; i < queue.items_max; ++i) ASSERT_TRUE(queue.push(1, i));
+  EXPECT_TRUE(queue.paused().empty());
+  for (size_t i = 0; i < queue.items_max; ++i) ASSERT_EQ(queue.pop(), i);
+  EXPECT_TRUE(queue.empty());
+}
+
+TEST(FairQueue, drops_only_queries_of_the_client_that_floods) {
+  FairQueue<char> queue;
+  for (size_t i = 0; i < queue.items_max; ++i) queue.push(2, 'x');
+  for (const char each : {'a', 'b'}) EXPECT_FALSE(queue.push(1, each));
+  EXPECT_FALSE(queue.push(3, 'c'));
+  for (size_t i = 0; i < queue.items_max; ++i) queue.push(2, 'x');
+  EXPECT_EQ(queue.paused(), std::set<uint32_t>{2});
+  std::string served;
+  while (!queue.paused().empty()) served += queue.pop();
+  EXPECT_EQ(served.substr(0, 6), "axcbxx");
+  EXPECT_NEAR(served.size(), queue.items_max / 2, 3);
+}
+
+TEST(FairQueue, pauses_no_client_with_few_queries) {
+  FairQueue<int> queue;
+  for (uint32_t client = 0; client < 2 * queue.items_max; ++client)
+    ASSERT_EQ(queue.push(client, 0), client < queue.items_max);
+  EXPECT_TRUE(queue.paused().empty());
+}
 
 TEST(ResolvConf, names_at_most_three_servers) {
   EXPECT_EQ(name_servers_in("#nameserver 9\nnameserver\nnameserver 1;x\nsearch a\nnameserver\t::2\n"

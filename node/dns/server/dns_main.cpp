@@ -64,7 +64,7 @@ class Control {
   }
 
   std::string take_report() {
-    const Counts counts = std::exchange(server_.counts, {});
+    const Counts counts = server_.take_counts();
     capnp::MallocMessageBuilder message;
     auto report = message.initRoot<control::Report>();
     report.setRejected(counts.rejected);

@@ -1,8 +1,13 @@
 #include "node/dns/server/server.hpp"
 
+#include <linux/filter.h>
+#include <linux/sock_diag.h>
+#include <netinet/ip.h>
+
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/read.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -21,6 +26,7 @@ using boost::system::error_code;
 using control::Route;
 
 constexpr size_t datagram_bytes_max = 4096, durations_max = 10'000;
+constexpr size_t reads_per_turn = 1024, answers_per_turn = 32;
 // More records than these fit into no datagram, or into no message at all.
 constexpr size_t small_answer_records = 128, large_answer_records = message_bytes_max / 12;
 constexpr std::chrono::milliseconds client_timeout(10'000), accept_pause(100);
@@ -54,6 +60,27 @@ std::string closest_domain(const std::set<std::string>& domains, std::string nam
   return name;
 }
 
+// Makes the kernel drop the datagrams of these senders, and of no others.
+bool filter_senders(int socket, const std::set<uint32_t>& senders) {
+  std::vector<sock_filter> code{
+      {BPF_LD | BPF_W | BPF_ABS, 0, 0, uint32_t(SKF_NET_OFF + int(offsetof(iphdr, saddr)))}};
+  for (const uint32_t sender : senders) {
+    code.push_back({BPF_JMP | BPF_JEQ | BPF_K, 0, 1, sender});
+    code.push_back({BPF_RET | BPF_K, 0, 0, 0});
+  }
+  code.push_back({BPF_RET | BPF_K, 0, 0, UINT32_MAX});
+  const sock_fprog program{uint16_t(code.size()), code.data()};
+  return setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof program) == 0;
+}
+
+// Returns the number of datagrams that the filter or a full buffer has dropped. It wraps around.
+uint32_t drops_of(int socket) {
+  uint32_t figures[SK_MEMINFO_VARS] = {};
+  socklen_t size = sizeof figures;
+  getsockopt(socket, SOL_SOCKET, SO_MEMINFO, figures, &size);
+  return figures[SK_MEMINFO_DROPS];
+}
+
 }  // namespace
 
 struct Server::Request {
@@ -77,6 +104,13 @@ struct Server::Request {
 Server::Server(asio::io_context& io, int datagrams, int listener)
     : io_(io), datagrams_(io, udp::v4(), datagrams), acceptor_(io, tcp::v4(), listener) {
   datagrams_.non_blocking(true);
+  kernel_drops_ = drops_of(datagrams);
+}
+
+Counts Server::take_counts() {
+  const uint32_t drops = drops_of(datagrams_.native_handle());
+  counts_.rejected += drops - std::exchange(kernel_drops_, drops);
+  return std::exchange(counts_, {});
 }
 
 void Server::serve(std::shared_ptr<const Zone> zone) {
@@ -95,6 +129,7 @@ void Server::set_resolver(const std::vector<std::string>& configurations,
 
 void Server::stop_accepting() {
   accepting_ = false;
+  drop_in_kernel({});
   datagrams_.cancel();
   acceptor_.cancel();
 }
@@ -104,7 +139,7 @@ Server::Slot Server::reserve(const asio::ip::address& client, const std::string&
   const auto entry = pending_.try_emplace({client, share}, 0).first;
   if (entry->second >= std::min(pending_of_share_max, pending_max - pending_total_)) {
     if (entry->second == 0) pending_.erase(entry);
-    ++counts.rejected;
+    ++counts_.rejected;
     return {};
   }
   ++entry->second, ++pending_total_;
@@ -131,7 +166,7 @@ void Server::complete_answer(Request& request, uint32_t client) {
   if (!request.local || size() < small_answer_records) return;
   const auto second = std::chrono::steady_clock::now().time_since_epoch() / std::chrono::seconds(1);
   if (!large_answers_.allows(client, second)) {
-    ++counts.rejected;
+    ++counts_.rejected;
     request.local = Resolution{{Rcode::server_failure}};
     return;
   }
@@ -143,7 +178,7 @@ void Server::complete_answer(Request& request, uint32_t client) {
 std::string Server::counted(const Request& request, std::string response) {
   const auto type = size_t(request.query.type);
   const Rcode code = request.query.error == Rcode::ok ? code_of(response) : request.query.error;
-  ++counts.requests[{request.route, request.over_tcp, type > 255 ? 0 : type, uint8_t(code)}];
+  ++counts_.requests[{request.route, request.over_tcp, type > 255 ? 0 : type, uint8_t(code)}];
   return response;
 }
 
@@ -159,8 +194,8 @@ awaitable<std::string> Server::forward(Request& request, asio::ip::address clien
   auto lookup = resolver_->look_up(escaped_name(request.local ? encode_name(name) : query.question),
                                    query.type, std::move(slot));
   const std::string message = co_await std::move(lookup);
-  if (counts.forward_seconds.size() < durations_max)
-    counts.forward_seconds.push_back(
+  if (counts_.forward_seconds.size() < durations_max)
+    counts_.forward_seconds.push_back(
         std::chrono::duration<float>(std::chrono::steady_clock::now() - began).count());
   if (request.local) {
     for (auto& address : addresses_in(message, query.type))
@@ -178,21 +213,48 @@ awaitable<void> Server::forward_datagram(Request request, udp::endpoint client) 
   datagrams_.send_to(asio::buffer(response), client, 0, ignored);
 }
 
+void Server::enqueue(const udp::endpoint& client, std::string_view message) {
+  if (!waiting_.push(client.address().to_v4().to_uint(), {client, std::string(message)}))
+    ++counts_.rejected;
+}
+
+void Server::answer(const Datagram& datagram) {
+  auto request = look_up(datagram.message, false);
+  if (!request) return;
+  if (request->needs_resolver())
+    return asio::co_spawn(io_, forward_datagram(std::move(*request), datagram.client),
+                          asio::detached);
+  const std::string response = counted(*request, request->response());
+  error_code ignored;  // the client asks again
+  datagrams_.send_to(asio::buffer(response), datagram.client, 0, ignored);
+}
+
+// A client can send faster than this thread reads, and would fill the buffer that all share.
+void Server::drop_in_kernel(const std::set<uint32_t>& clients) {
+  if (clients != dropped_in_kernel_ && filter_senders(datagrams_.native_handle(), clients))
+    dropped_in_kernel_ = clients;
+}
+
+// Reads more than it answers, so that queries wait in the fair queue and not in the kernel.
 awaitable<void> Server::receive_datagrams() {
   std::string buffer(datagram_bytes_max, '\0');
-  while (accepting_) {
+  filter_senders(datagrams_.native_handle(), {});  // the previous process may have left a filter
+  while (accepting_ || !waiting_.empty()) {
     udp::endpoint client;
     error_code error;
-    const size_t size = co_await datagrams_.async_receive_from(
-        asio::buffer(buffer), client, asio::redirect_error(use_awaitable, error));
-    auto request = look_up(std::string_view(buffer).substr(0, size), false);
-    if (!request) continue;
-    if (request->needs_resolver()) {
-      asio::co_spawn(io_, forward_datagram(std::move(*request), client), asio::detached);
-      continue;
+    if (waiting_.empty()) {
+      const size_t size = co_await datagrams_.async_receive_from(
+          asio::buffer(buffer), client, asio::redirect_error(use_awaitable, error));
+      if (!error) enqueue(client, {buffer.data(), size});
+    } else {
+      co_await asio::post(io_, use_awaitable);
     }
-    const std::string response = counted(*request, request->response());
-    datagrams_.send_to(asio::buffer(response), client, 0, error);
+    for (size_t i = 0; accepting_ && !error && i < reads_per_turn; ++i) {
+      const size_t size = datagrams_.receive_from(asio::buffer(buffer), client, 0, error);
+      if (!error) enqueue(client, {buffer.data(), size});
+    }
+    for (size_t i = 0; i < answers_per_turn && !waiting_.empty(); ++i) answer(waiting_.pop());
+    if (accepting_) drop_in_kernel(waiting_.paused());
   }
 }
 

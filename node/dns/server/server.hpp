@@ -7,6 +7,7 @@
 #include <set>
 
 #include "node/dns/answer_budget.hpp"
+#include "node/dns/fair_queue.hpp"
 #include "node/dns/server/control.capnp.h"
 #include "node/dns/server/resolver.hpp"
 #include "node/dns/zone.hpp"
@@ -16,7 +17,7 @@ namespace shoal::dns {
 
 // Limits for TCP connections and forwarded queries. A client has a separate share for its
 // connections, for each stub domain, and for the upstream servers, so that a dead server does not
-// block the others. Queries over UDP for names of the cluster are always answered.
+// block the others.
 inline constexpr size_t pending_max = 4096, pending_of_share_max = 128;
 
 // The counts since the last report to shoald.
@@ -39,15 +40,19 @@ class Server {
                     std::set<std::string> stub_domains);
   // Leaves new queries and connections to the next process.
   void stop_accepting();
-  bool is_idle() const { return pending_total_ == 0; }
-
-  Counts counts;
+  bool is_idle() const { return pending_total_ == 0 && waiting_.empty(); }
+  // Returns the counts since the last call.
+  Counts take_counts();
 
  private:
   template <class T>
   using Task = boost::asio::awaitable<T>;
   using Slot = std::shared_ptr<void>;
   struct Request;
+  struct Datagram {
+    boost::asio::ip::udp::endpoint client;
+    std::string message;
+  };
 
   Slot reserve(const boost::asio::ip::address& client, const std::string& share);
   std::optional<Request> look_up(std::string_view message, bool over_tcp);
@@ -55,6 +60,9 @@ class Server {
   std::string counted(const Request& request, std::string response);
   Task<std::string> forward(Request& request, boost::asio::ip::address client);
   Task<void> forward_datagram(Request request, boost::asio::ip::udp::endpoint client);
+  void enqueue(const boost::asio::ip::udp::endpoint& client, std::string_view message);
+  void answer(const Datagram& datagram);
+  void drop_in_kernel(const std::set<uint32_t>& clients);
   Task<void> receive_datagrams();
   Task<void> serve_connection(boost::asio::ip::tcp::socket socket, Slot slot);
   Task<void> accept_connections();
@@ -68,6 +76,10 @@ class Server {
   std::vector<std::string> configurations_;
   std::set<std::string> stub_domains_;
   std::shared_ptr<Resolver> resolver_;
+  Counts counts_;
+  FairQueue<Datagram> waiting_;
+  std::set<uint32_t> dropped_in_kernel_;
+  uint32_t kernel_drops_ = 0;  // at the last report
   AnswerBudget large_answers_;
   Random random_{entropy()};
   bool accepting_ = true;
