@@ -11,11 +11,7 @@ Status add_backups(Parts& node) {
   State& state = *node.state;
   const cluster::Secrets& secrets = state.identity().secrets;
   backup::measure_backups(node.metrics, state, node.clock);
-  const auto data_keys = [keys = node.keys->node_keys(), first = secrets.data_key] {
-    backup::DataKeys all = keys->current()->data_keys;
-    all.push_back(first);  // many rotations drop it from the list
-    return all;
-  };
+  const auto data_keys = [keys = node.keys->node_keys()] { return keys->current()->data_keys; };
   node.api->extensions = backup::with_recovery_key(node.api->extensions, state, data_keys);
   if (state.self().edge) return {};
   backup::BackupSetup setup;

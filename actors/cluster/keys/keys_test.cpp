@@ -6,6 +6,7 @@
 #include "actors/cluster/keys/rotation.hpp"
 #include "actors/cluster/rules/member.hpp"
 #include "schema/base/text.hpp"
+#include "storage/objects/sealing/sealing.hpp"
 #include "storage/store/held_body.hpp"
 
 namespace shoal::keys {
@@ -165,6 +166,44 @@ TEST_F(Rotation, keys_of_another_history_do_not_hide_those_of_a_restored_state) 
   KeySet other = *n1->current();
   other.data_keys = {std::string(32, 'x'), other.data_keys.front()};
   EXPECT_EQ(node_with(other)->current()->data_keys.back(), first_keys.data_keys.front());
+}
+
+TEST_F(Rotation, a_key_that_never_became_active_stays_but_does_not_encrypt) {
+  const auto late = join("n2", false);
+  ASSERT_TRUE(commit(*plan("data-key")));
+  const std::string inactive = n1->current()->data_keys.front();
+  for (const char* step : {"data-key", "all"}) ASSERT_TRUE(commit(*plan(step)));
+  EXPECT_EQ(std::ranges::count(n1->current()->data_keys, inactive), 1);
+  create("a");
+  EXPECT_TRUE(reads(*late, "a"));
+}
+
+TEST_F(Rotation, a_full_list_drops_the_oldest_keys_that_nothing_needs) {
+  create("a");
+  rotate();
+  // A restored node appends the keys of the state to its own, so its list can be too long.
+  KeySet full = *n1->current();
+  const std::string spare(32, 's'), of_recovery_key(32, 'r');
+  full.data_keys.pop_back();
+  while (full.data_keys.size() < data_keys_max - 3)
+    full.data_keys.push_back((std::to_string(full.data_keys.size()) + spare).substr(0, 32));
+  auto expected = full.data_keys;
+  full.data_keys.insert(full.data_keys.end(),
+                        {spare, of_recovery_key, first_keys.data_keys[0], std::string(32, 't')});
+  expected.insert(expected.end(), {of_recovery_key, first_keys.data_keys[0]});
+  replica.write(
+      api::testing::call("POST", "/api/v1/namespaces", R"({"metadata":{"name":"kube-system"}})"));
+  replica.write(api::testing::call(
+                    "POST", "/api/v1/namespaces/kube-system/secrets",
+                    R"({"metadata":{"name":"shoal-recovery-key"},"stringData":{"data-key-id":")" +
+                        std::to_string(objects::data_key_id(of_recovery_key)) + "\"}}"),
+                true);
+  ASSERT_TRUE(state().get("/secrets/kube-system/shoal-recovery-key"));
+
+  ASSERT_TRUE(commit(*plan_step(state(), full, "data-key", {})));
+  const auto kept = n1->current()->data_keys;
+  EXPECT_TRUE(std::vector(kept.begin() + 1, kept.end()) == expected);
+  EXPECT_TRUE(reads(*n1, "a"));
 }
 
 TEST(KeyFormats, any_damage_is_refused_or_harmless) {

@@ -1,14 +1,19 @@
 #include "actors/cluster/keys/rotation.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 #include <set>
 
+#include "actors/backup/rules/settings.hpp"
 #include "actors/cluster/keys/envelope.hpp"
 #include "actors/cluster/rules/member.hpp"
 #include "actors/net/tls/authority.hpp"
 #include "actors/net/tls/token.hpp"
 #include "schema/base/text.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "storage/objects/read_check.hpp"
 #include "storage/objects/sealing/sealing.hpp"
+#include "storage/objects/view.hpp"
 #include "storage/store/held_body.hpp"
 
 namespace shoal::keys {
@@ -71,15 +76,42 @@ std::set<uint32_t> ids_of(const KeySet& keys) {
   return ids;
 }
 
+// Returns the ids of the data keys that encrypt a Secret or the cluster's recovery key.
+std::set<uint32_t> needed_ids(const store::Snapshot& state, const KeySet& keys) {
+  std::set<uint32_t> ids;
+  state.scan(secrets_prefix, "", [&](const store::ObjectPtr& secret) {
+    if (const auto id = objects::sealed_with(store::body_of(*secret).view())) ids.insert(*id);
+    return true;
+  });
+  const auto cache = std::make_shared<objects::Cache>();
+  cache->use(keys.keyring(0));
+  const objects::ReadCheck reads;
+  const auto recovery_key =
+      objects::View(state, cache).get<core::Secret>(backup::objects_namespace, backup::key_secret);
+  if (!reads.status().ok()) return ids_of(keys);
+  if (const std::string* id = recovery_key ? recovery_key->data.get(needed_key_entry) : nullptr)
+    ids.insert(static_cast<uint32_t>(std::strtoul(id->c_str(), nullptr, 10)));
+  return ids;
+}
+
+// Drops the oldest keys that nothing needs, until data_keys_max are left.
+void drop_spare_keys(const store::Snapshot& state, KeySet& keys) {
+  auto& all = keys.data_keys;
+  if (all.size() <= data_keys_max) return;
+  const auto needed = needed_ids(state, keys);
+  for (size_t i = all.size() - 1; i > keys.active && all.size() > data_keys_max; --i)
+    if (!needed.contains(objects::data_key_id(all[i]))) all.erase(all.begin() + ptrdiff_t(i));
+}
+
 void add_data_key(KeySet& keys) {
   const auto taken = ids_of(keys);
   std::string key = keys.data_keys.front();
   while (taken.contains(objects::data_key_id(key)))
     key = tls::random_bytes(objects::data_key_bytes);
-  // A key that never became active has encrypted nothing.
-  if (keys.active > 0) keys.data_keys.erase(keys.data_keys.begin());
+  // A key that never became active stays, because the recovery key may be sealed for it. It moves
+  // behind the active key, which all versions expect at index 1.
+  std::swap(keys.data_keys.front(), keys.data_keys[keys.active]);
   keys.data_keys.insert(keys.data_keys.begin(), std::move(key));
-  keys.data_keys.resize(std::min(keys.data_keys.size(), data_keys_max));
   keys.active = 1;
 }
 
@@ -145,6 +177,7 @@ Result<log::Transaction> plan_step(const store::Snapshot& state, const KeySet& k
     SHOAL_TRY(replace_all_keys(next, now));
   else
     SHOAL_TRY(advance_authority(next, step, now));
+  drop_spare_keys(state, next);
   add_envelopes(state, next, record);
   if (is_abandoned(state, record))
     return Status(Code::conflict, "no node has published its public key yet; try again");

@@ -1,7 +1,9 @@
 #include "node/backup/job/recovery_key.hpp"
 
 #include "actors/cluster/keys/envelope.hpp"
+#include "actors/cluster/keys/rotation.hpp"
 #include "schema/base/base64.hpp"
+#include "storage/objects/sealing/sealing.hpp"
 
 namespace shoal::backup {
 namespace {
@@ -22,7 +24,8 @@ Result<Entries> new_recovery_key(const DataKeys& data_keys) {
   SHOAL_ASSIGN(const auto wrapping, wrapping_key(data_keys.front()));
   SHOAL_ASSIGN(const auto sealed, keys::seal_envelope(wrapping.public_key(), key.to_pem()));
   return Entries{{public_key_entry, key.public_key().to_pem()},
-                 {sealed_key_entry, encode_base64(sealed)}};
+                 {sealed_key_entry, encode_base64(sealed)},
+                 {keys::needed_key_entry, std::to_string(objects::data_key_id(data_keys.front()))}};
 }
 
 Result<tls::PublicKey> public_half(const Entries& key) {

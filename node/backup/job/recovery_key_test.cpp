@@ -2,6 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/cluster/keys/rotation.hpp"
+#include "storage/objects/sealing/sealing.hpp"
+
 namespace shoal::backup {
 namespace {
 
@@ -11,6 +14,7 @@ TEST(RecoveryKey, survives_later_rotations_and_is_closed_to_earlier_data_keys) {
   EXPECT_TRUE(private_half(key, {second, first}).ok());
   EXPECT_TRUE(private_half(key, {third, second, first}).ok());
   EXPECT_FALSE(private_half(key, {first}).ok());
+  EXPECT_EQ(*key.get(keys::needed_key_entry), std::to_string(objects::data_key_id(second)));
 }
 
 }  // namespace
