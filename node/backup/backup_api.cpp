@@ -10,6 +10,7 @@
 #include "node/backup/job/recovery_key.hpp"
 #include "node/backup/stored_objects.hpp"
 #include "schema/base/metrics/metrics.hpp"
+#include "schema/base/unix_seconds.hpp"
 
 namespace shoal::backup {
 namespace {
@@ -73,7 +74,7 @@ void measure_backups(metrics::Registry& metrics, const objects::LocalReplica& re
   metrics.gauge_read("shoal_backup_age_seconds",
                      "Age of the newest backup of any node that was restored on trial; +Inf: none",
                      [=, &clock] {
-                       const int64_t now_s = unix_seconds(clock);
+                       const int64_t now_s = unix_seconds(clock.wall());
                        const Reports reports = parse_reports(stored().status_entries());
                        return age_of(newest_good(reports, now_s), now_s);
                      });
@@ -84,7 +85,7 @@ void measure_backups(metrics::Registry& metrics, const objects::LocalReplica& re
         const StoredObjects objects = stored();
         const auto bucket = settings_or_defaults(objects).bucket;
         if (!bucket) return NAN;
-        const int64_t now_s = unix_seconds(clock);
+        const int64_t now_s = unix_seconds(clock.wall());
         const Reports reports = parse_reports(objects.status_entries());
         return age_of(newest_upload(reports, *bucket, now_s), now_s);
       });

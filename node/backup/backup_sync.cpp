@@ -8,6 +8,7 @@
 #include "node/backup/stored_objects.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/metrics/metrics.hpp"
+#include "schema/base/unix_seconds.hpp"
 #include "storage/objects/operation.hpp"
 
 namespace shoal::backup {
@@ -107,7 +108,7 @@ class BackupSync final : public node::Sync {
 
   Status run(const objects::View& view, bool) override {
     const Clock& clock = *setup_.writer.clock;
-    Round round{view, StoredObjects(view), unix_seconds(clock), clock.mono()};
+    Round round{view, StoredObjects(view), unix_seconds(clock.wall()), clock.mono()};
     retry_with_new_settings(round.stored);
     polling_ = !round.stored.key;
     if (!view.get<core::Namespace>("", objects_namespace)) return {};

@@ -2,7 +2,6 @@
 // Reads the objects that control backups from a view. For this folder only.
 
 #include "actors/backup/rules/settings.hpp"
-#include "schema/base/time.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/read_check.hpp"
 #include "storage/objects/view.hpp"
@@ -28,10 +27,6 @@ inline Result<Settings> read_backup_settings(const objects::View& view) {
   const auto secret = view.get<core::Secret>(objects_namespace, settings_secret);
   SHOAL_TRY(reads.status());
   return parse_settings(secret ? secret->data : Entries());
-}
-
-inline int64_t unix_seconds(const Clock& clock) {
-  return to_unix_ns(clock.wall()) / 1'000'000'000;
 }
 
 }  // namespace shoal::backup

@@ -9,6 +9,7 @@
 #include "schema/base/json/writer.hpp"
 #include "schema/base/random.hpp"
 #include "schema/base/text.hpp"
+#include "schema/base/unix_seconds.hpp"
 #include "tools/cli/backup_commands.hpp"
 
 namespace shoal::cli {
@@ -86,7 +87,7 @@ Status run_backup_now(const Arguments& arguments) {
   SHOAL_ASSIGN(const int64_t timeout_s, arguments.seconds("timeout"));
   SHOAL_ASSIGN(auto session, ApiSession::open(arguments));
   SHOAL_ASSIGN(const auto done, back_up_and_wait(session, timeout_s));
-  const int64_t now_s = to_unix_ns(system_clock().wall()) / 1'000'000'000;
+  const int64_t now_s = unix_seconds(system_clock().wall());
   if (arguments.json())
     print(json::print(json::Members{
               {"backups", backup::backups_json(done.saved, now_s)},
@@ -199,7 +200,7 @@ backup::GetObject getter_of(ApiSession& session) {
 }
 
 Result<backup::Overview> backup_overview(ApiSession& session, bool stale) {
-  const int64_t now_s = to_unix_ns(system_clock().wall()) / 1'000'000'000;
+  const int64_t now_s = unix_seconds(system_clock().wall());
   const auto get = [&](const std::string& target) { return session.send("GET", target); };
   return backup::read_overview(get, now_s, stale);
 }

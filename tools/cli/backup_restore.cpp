@@ -1,7 +1,6 @@
 // `shoal backup list` and `restore`. They also work on a folder or a bucket, without a cluster.
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <filesystem>
 
@@ -9,7 +8,9 @@
 #include "actors/cluster/recovery/backup_keys.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/json/writer.hpp"
+#include "schema/base/unix_seconds.hpp"
 #include "tools/cli/backup_commands.hpp"
+#include "tools/push/temporary_file.hpp"
 
 namespace shoal::cli {
 namespace {
@@ -44,7 +45,7 @@ Result<BackupSource> open_backup_source(const Arguments& arguments, const std::s
 
 Status run_backup_list(const Arguments& arguments) {
   if (arguments.words().size() > 1) return {Code::bad_request, "name at most one folder or bucket"};
-  const int64_t now_s = to_unix_ns(system_clock().wall()) / 1'000'000'000;
+  const int64_t now_s = unix_seconds(system_clock().wall());
   backup::Backups backups;
   json::Value summary = json::Value::object();
   std::string footer;
@@ -80,7 +81,7 @@ Result<backup::Backup> backup_to_restore(const BackupSource& source, const std::
   for (const auto& backup : source.backups)
     if (backup.name() == name) return backup;
   if (!name.empty()) return Status(Code::not_found, source.place + " has no backup " + name);
-  const int64_t now_s = to_unix_ns(system_clock().wall()) / 1'000'000'000;
+  const int64_t now_s = unix_seconds(system_clock().wall());
   const auto chosen = backup::choose_backup(source.backups, now_s);
   if (!chosen.ok())
     return Status(chosen.status().code(), source.place + " " + chosen.status().message());
@@ -121,18 +122,12 @@ Status run_backup_restore(const Arguments& arguments) {
 
 Status with_temporary_file(const std::string& content,
                            const std::function<Status(const std::string& path)>& use) {
-  const char* variable = std::getenv("TMPDIR");
-  const std::string folder = variable && *variable ? variable : "/var/tmp";
-  std::string pattern = folder + "/shoal-backup-XXXXXX";
-  const int fd = mkostemp(pattern.data(), O_CLOEXEC);
-  if (fd < 0) return {Code::internal, folder + ": " + std::strerror(errno)};
-  unlink(pattern.c_str());
-  const std::string file = fmt::format("/proc/self/fd/{}", fd);
+  SHOAL_ASSIGN(const auto temporary, open_temporary_file());
+  const std::string file = fmt::format("/proc/self/fd/{}", fileno(temporary.get()));
   const Status status = use(file);
-  close(fd);
   if (!status.message().starts_with(file + ":")) return status;
   const std::string name = status.code() == Code::internal
-                               ? "the copy of the backup in " + folder + " ($TMPDIR)"
+                               ? "the copy of the backup in " + temporary_folder() + " ($TMPDIR)"
                                : content;
   return {status.code(), name + status.message().substr(file.size())};
 }

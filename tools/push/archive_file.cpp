@@ -13,6 +13,7 @@
 
 #include "schema/base/text.hpp"
 #include "schema/oci/digest.hpp"
+#include "tools/push/temporary_file.hpp"
 
 namespace shoal::push {
 namespace {
@@ -25,18 +26,15 @@ Status system_failure(const std::string& what) {
 }
 
 Result<std::shared_ptr<FILE>> spool(FILE* input) {
-  // /tmp may be in memory.
-  const char* folder = std::getenv("TMPDIR");
-  std::string path = std::string(folder ? folder : "/var/tmp") + "/shoal-push-XXXXXX";
-  const int fd = mkostemp(path.data(), O_CLOEXEC);
-  if (fd < 0) return system_failure("cannot create " + path);
-  unlink(path.c_str());
-  const std::shared_ptr<FILE> copy(fdopen(fd, "w+"), fclose);
+  const auto temporary = open_temporary_file();
+  if (!temporary.ok()) return Status(Code::invalid, temporary.status().message());
+  const std::shared_ptr<FILE> copy = *temporary;
   std::string buffer(read_bytes, '\0');
   while (const size_t count = fread(buffer.data(), 1, buffer.size(), input))
     if (fwrite(buffer.data(), 1, count, copy.get()) != count) break;
   if (ferror(input)) return system_failure("cannot read it");
-  if (fflush(copy.get()) != 0 || ferror(copy.get())) return system_failure("cannot write " + path);
+  if (fflush(copy.get()) != 0 || ferror(copy.get()))
+    return system_failure("cannot write its copy in " + temporary_folder() + " ($TMPDIR)");
   return copy;
 }
 

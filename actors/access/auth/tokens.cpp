@@ -5,6 +5,7 @@
 #include "actors/access/auth/bootstrap_token.hpp"
 #include "actors/access/request/errors.hpp"
 #include "schema/base/random.hpp"
+#include "schema/base/unix_seconds.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/core/pod.hpp"
@@ -18,10 +19,6 @@ using Audiences = std::vector<std::string>;
 // tokens are valid for longer than clients are told.
 constexpr int64_t extended_seconds = 3607;
 constexpr int64_t extended_life_seconds = 365 * 24 * 3600;
-
-int64_t unix_seconds(WallTime time) {
-  return std::chrono::floor<std::chrono::seconds>(time).time_since_epoch().count();
-}
 
 bool contains(const Audiences& all, const std::string& one) {
   return std::find(all.begin(), all.end(), one) != all.end();
