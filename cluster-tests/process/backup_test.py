@@ -104,20 +104,24 @@ class Nodes(Backups):
         archive = write_archive(pathlib.Path(self.folder, "app.tar"), Image({"a": "1"}).docker_files("app:1"))
         self.run_shoal("push", archive)
         self.until("the data key is rotated", lambda: self.attempt("rotate", "data-key").returncode == 0)
+        self.until("the rotation is complete", lambda: "Complete" in self.run_shoal("rotate", "status"))
+        (self.nodes["n1"].data / "identity/keys").unlink()  # as on a node that has not yet saved the new keys
         self.key.write_text(self.run_shoal("backup", "key", "--new"))
         self.run_shoal("backup", "configure", "--s3-url", url, *at, "--interval", "off", "--keep", "1", "--keep-daily", "0")
         good = max(server.objects)
+        self.assertTrue(good.endswith(".shoal"), good)
         self.assertNotIn(b"planted", server.objects[good])
 
         server.stored_bytes_max = 1000
         self.assertIn("has not stored all of it", self.attempt("backup", "now").stderr)
+        cut = self.files("n1")[-1].name
         plain = self.files("n1")[-1].read_bytes()
+        self.until("the incomplete upload is deleted", lambda: max(server.objects) == good)
         self.lose_all_machines()
-        self.assertIn(good, server.objects, "an incomplete upload has replaced a good backup")
         other = ("--data-dir", pathlib.Path(self.folder, "other"))
         self.assertIn("pass it with --recovery-key", shoal("backup", "restore", f"{url}/{good}", *at, *other).stderr)
         other += ("--recovery-key", self.key)
-        cut = max(server.objects)
+        server.objects[cut] = server.objects[good][:1000]
         self.assertIn(f"{cut}: it is damaged or cut short", shoal("backup", "restore", f"{url}/{cut}", *at, *other).stderr)
         server.objects[cut] = plain  # as earlier versions have uploaded it
         self.assertEqual(0, shoal("backup", "restore", f"{url}/{cut}", *at, *other).returncode)

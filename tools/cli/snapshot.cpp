@@ -147,7 +147,8 @@ Result<archive::Summary> run_save(const Arguments& arguments, const cluster::Bac
   const auto status = cluster::ask_node(*link, cluster::GetRaftReport{}, leader_question_timeout);
   if (status.ok() && !view_raft({{"", cluster::raft_item(*status), ""}}).led)
     say("warning: the node reaches no leader, so the backup may lack the newest writes");
-  return cluster::save_live_snapshot(*link, now, file);
+  SHOAL_ASSIGN(const auto saved, cluster::save_live_snapshot(*link, now, file));
+  return saved.summary;
 }
 
 // Without --recovery-key, the key is in FILE.key. It is written first, so that no backup exists

@@ -10,9 +10,8 @@ constexpr Duration part_timeout = std::chrono::seconds(30);
 
 }  // namespace
 
-Result<archive::Summary> save_live_snapshot(ClientLink& link, WallTime now,
-                                            const BackupTarget& target,
-                                            const std::function<Status(uint64_t)>& has_room) {
+Result<LiveSnapshot> save_live_snapshot(ClientLink& link, WallTime now, const BackupTarget& target,
+                                        const std::function<Status(uint64_t)>& has_room) {
   SHOAL_ASSIGN(auto part, ask_node(link, ReadSnapshot{}, part_timeout));
   archive::Head head{link.cluster(), {part.applied, part.term}, now};
   SHOAL_ASSIGN(auto writer, archive::Writer::create(target.file, head));
@@ -22,7 +21,8 @@ Result<archive::Summary> save_live_snapshot(ClientLink& link, WallTime now,
     SHOAL_ASSIGN(part, ask_node(link, ReadSnapshot{part.export_id, number}, part_timeout));
   }
   SHOAL_ASSIGN(const auto secrets, decode_secrets(part.secrets));
-  return writer->finish(seal_keys(secrets, target.recovery_key));
+  SHOAL_ASSIGN(auto summary, writer->finish(seal_keys(secrets, target.recovery_key)));
+  return LiveSnapshot{std::move(summary), secrets};
 }
 
 }  // namespace shoal::cluster

@@ -19,6 +19,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/cluster/identity/identity.hpp"
 #include "actors/cluster/recovery/new_epoch.hpp"
 #include "actors/cluster/rules/member.hpp"
 #include "actors/net/link/client_link.hpp"
@@ -77,9 +78,14 @@ struct BackupTarget {
 [[nodiscard]] Result<archive::Summary> save_snapshot(const std::string& data_dir, WallTime now,
                                                      const BackupTarget& target);
 
+struct LiveSnapshot {
+  archive::Summary summary;
+  Secrets secrets;  // the keys in the file; those in the node's identity/ can be older
+};
+
 // Saves the state of a running node, with all acknowledged writes if the node has a leader.
 // `has_room` is asked before each write. Its error ends the call, and no file remains.
-[[nodiscard]] Result<archive::Summary> save_live_snapshot(
+[[nodiscard]] Result<LiveSnapshot> save_live_snapshot(
     ClientLink& link, WallTime now, const BackupTarget& target,
     const std::function<Status(uint64_t bytes)>& has_room = nullptr);
 

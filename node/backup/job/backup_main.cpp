@@ -23,6 +23,7 @@
 #include "node/backup/job/recovery_key.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/random.hpp"
+#include "schema/base/unix_seconds.hpp"
 #include "storage/log/directory/version_file.hpp"
 
 namespace shoal::backup {
@@ -70,7 +71,7 @@ Status move_file(const std::string& from, const std::string& to) {
   return log::sync_directory(fs::path(to).parent_path());
 }
 
-Result<archive::Summary> save_state(const Task& task, const std::string& file) {
+Result<cluster::LiveSnapshot> save_state(const Task& task, const std::string& file) {
   const std::string folder = backup_folder(task.data_dir);
   SHOAL_ASSIGN(const auto key, public_half(task.entries));
   SHOAL_ASSIGN(const auto node, client_of(task.data_dir));
@@ -98,14 +99,13 @@ Status check_room_for_trial(const Task& task, uint64_t bytes) {
 
 // Does what `shoal backup restore` does after the loss of all machines, and reads the result like a
 // node that starts. If the recovery key is the user's own, the node's keys take its place.
-Status restore_on_trial(const Task& task, const std::string& file) {
+Status restore_on_trial(const Task& task, const std::string& file,
+                        const cluster::Secrets& secrets) {
   cluster::RestoreRequest request{file, trial_folder(task.data_dir), std::nullopt,
                                   MemberId{entropy()}, system_clock().wall()};
-  SHOAL_ASSIGN(const auto secrets, cluster::read_cluster_secrets(task.data_dir + "/identity"));
   if (task.entries.contains(sealed_key_entry)) {
     const auto rotated = keys::decode_key_set(secrets.rotated_keys);
-    DataKeys data_keys = rotated.ok() ? rotated->data_keys : DataKeys();
-    data_keys.push_back(secrets.data_key);
+    const DataKeys data_keys = rotated.ok() ? rotated->data_keys : DataKeys{secrets.data_key};
     SHOAL_ASSIGN(request.recovery_key, private_half(task.entries, data_keys));
   } else {
     mkdir(request.data_dir.c_str(), 0700);
@@ -123,10 +123,10 @@ Status save(const Task& task) {
   untried.tried = false;
   const std::string unfinished = folder + std::string(unfinished_name);
   const std::string file = folder + untried.name();
-  SHOAL_ASSIGN(const auto summary, save_state(task, unfinished));
+  SHOAL_ASSIGN(const auto saved, save_state(task, unfinished));
   SHOAL_TRY(move_file(unfinished, file));
-  SHOAL_TRY(check_room_for_trial(task, summary.bytes));
-  const Status trial = restore_on_trial(task, file);
+  SHOAL_TRY(check_room_for_trial(task, saved.summary.bytes));
+  const Status trial = restore_on_trial(task, file, saved.secrets);
   if (trial.ok()) return move_file(file, folder + task.backup.name());
   if (trial.code() == Code::bad_request) unlink(file.c_str());  // it is damaged
   return {trial.code(), "the trial restore has failed: " + trial.message()};
@@ -140,10 +140,18 @@ Result<Backup> upload_encrypted(const Task& task, const Bucket& bucket) {
 }
 
 Status prune_bucket(const Settings& settings, const Backups& stored) {
-  const int64_t now_s = to_unix_ns(system_clock().wall()) / 1'000'000'000;
+  const int64_t now_s = unix_seconds(system_clock().wall());
   for (const auto& backup : expired_backups(stored, settings.retention, now_s))
     SHOAL_TRY(delete_backup(*settings.bucket, backup));
   return {};
+}
+
+// Under its good name, the rest would be chosen for a restore and would displace a good backup.
+Outcome discard_upload(const Bucket& bucket, const Backup& backup) {
+  std::string error = bucket.location() + " has accepted the upload, but has not stored all of it";
+  if (const Status deleted = delete_backup(bucket, backup); !deleted.ok())
+    error += "; delete " + backup.name() + " there, because this has failed: " + deleted.message();
+  return {false, error};
 }
 
 // Any web server or proxy can answer an upload with success, so only the listing proves it.
@@ -157,7 +165,7 @@ Outcome upload(const Task& task) {
   const auto stored = list_bucket(bucket, uploaded->series());
   if (stored.status().code() == Code::invalid) return {false, stored.status().message()};
   if (stored.ok() && !std::ranges::count(*stored, *uploaded))
-    return {false, bucket.location() + " has accepted the upload, but has not stored all of it"};
+    return discard_upload(bucket, *uploaded);
   const Status pruned = stored.ok() ? prune_bucket(*settings, *stored) : stored.status();
   return {true, pruned.ok() ? "" : "old backups cannot be deleted: " + pruned.message()};
 }
