@@ -15,8 +15,8 @@ class Images {
  public:
   Images(Client& client, const CriOptions& options) : client_(client), options_(options) {}
 
-  // Returns not_found if the node does not have the image, if it is a pushed one, or if the pod must
-  // show its login to the registry. Counts as a use of the image.
+  // Returns not_found if the node does not have the image, if it is a pushed one, or if the pod
+  // must show its login to the registry. Counts as a use of the image.
   Task<Result<Image>> find_for(ImageRequest request);
   // Returns the errors of EnsureImage.
   Task<Result<Image>> pull(ImageRequest request);
