@@ -94,6 +94,13 @@ class SupervisedChild final : public Child {
     return process && has_wanted_sockets_ ? process->version : "";
   }
 
+  std::set<uint64_t> draining() const override {
+    std::set<uint64_t> serials;
+    for (const auto& each : processes_)
+      if (each.drain_end_ms != 0) serials.insert(each.serial);
+    return serials;
+  }
+
   Status start(const std::vector<std::string>& command, const std::string& version) override {
     forget_ended();
     const Status status = replace(command, version);

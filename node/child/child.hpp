@@ -24,6 +24,7 @@
 
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -80,6 +81,8 @@ class Child {
   // Returns the version that was passed to start(). It is empty if no process serves, or if the
   // process has other sockets than the spec. Also kills processes that have drained for too long.
   virtual std::string serving_version() = 0;
+  // Returns a number for each replaced process that ran at the last serving_version() or start().
+  virtual std::set<uint64_t> draining() const = 0;
   // Starts a process, waits up to 30 s until it is ready, and then drains the previous one. After
   // an error, the previous one keeps serving. The code is `invalid` if the program has exited, and
   // the message then has its last output. Fails with `unavailable` if a port is taken, or if

@@ -32,6 +32,13 @@ haproxy::Settings settings_of(const HaproxySetup& setup) {
           std::min<uint64_t>(files.rlim_max, setup.open_files_max)};
 }
 
+// The reloads of the only namespace with routes can harm no other one.
+bool has_several_namespaces(const haproxy::Outlines& outlines) {
+  if (outlines.empty()) return false;
+  const std::string& first = outlines.begin()->first;
+  return !outlines.rbegin()->first.starts_with(first.substr(0, first.find('/') + 1));
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Haproxy>> Haproxy::open(const HaproxySetup& setup) {
@@ -59,7 +66,8 @@ Haproxy::Haproxy(const HaproxySetup& setup, std::unique_ptr<node::Child> child)
       settings_(settings_of(setup)),
       seed_(uint32_t(entropy())),
       child_(std::move(child)),
-      measures_(*setup.metrics) {}
+      measures_(*setup.metrics),
+      pacer_(setup.draining_of_namespace_max) {}
 
 void Haproxy::service_changed(const std::string& id, bool only_endpoints) {
   if (!used_services_.contains(id)) return;
@@ -72,6 +80,8 @@ Status Haproxy::update(const objects::View& view, const Wanted& wanted) {
   if (!installed_ || !change_at_runtime(wanted)) must_reload_ = true;
   changed_services_.clear();
   const auto began = system_clock().mono();
+  pacer_.set_draining(child_->draining());
+  if (delayed_ && pacer_.payer(*delayed_, began)) may_differ_ = true;
   if (!waits() || (installed_ && began < next_reload_)) return {};
   const Status status = reload_if_needed(view, wanted);
   if (status.ok()) may_differ_ = must_reload_ = false;
@@ -86,15 +96,24 @@ Status Haproxy::update(const objects::View& view, const Wanted& wanted) {
 // Makes as many changes as it can. Returns false if others need a reload.
 bool Haproxy::change_at_runtime(const Wanted& wanted) {
   std::vector<std::string> commands;
-  bool complete = installed_->servers.update(wanted.services, changed_services_, commands);
-  complete &= send_all(commands);
+  std::map<std::string, std::set<std::string>> by_namespace;
+  for (const auto& id : changed_services_) by_namespace[id.substr(0, id.find('/'))].insert(id);
+  for (const auto& [name, services] : by_namespace)
+    if (!installed_->servers.update(wanted.services, services, commands))
+      may_differ_ |= short_of_servers_.insert(name).second;
+  bool complete = send_all(commands);
   if (!std::exchange(certificates_changed_, false)) return complete;
   complete &= send_all(haproxy::challenge_commands(installed_->challenges, wanted.challenges));
   installed_->challenges = wanted.challenges;
   auto certificates = wanted.certificates.without(refused_);
-  if (certificates.has_default() != installed_->certificates.has_default()) return false;
+  // Only a reload adds or removes the default certificate. The version of the config shows that.
+  if (const auto& before = installed_->certificates; !before.has_default())
+    certificates.erase(before.default_file);
+  else
+    certificates.try_emplace(before.default_file, before.at(before.default_file));
   const auto changes = haproxy::certificate_commands(installed_->certificates, certificates);
-  if (changes.size() > certificate_commands_max) return false;
+  // No namespace pays for such a reload, so it must not add to many draining processes.
+  if (changes.size() > certificate_commands_max && child_->draining().empty()) return false;
   for (const auto& [request, success] : changes) {
     const auto answer = child_->ask(request + "\n", command_timeout);
     if (!answer.ok() || answer->find(success) == answer->npos) return false;
@@ -140,9 +159,17 @@ haproxy::Config Haproxy::render(const objects::View& view, const Wanted& wanted,
 Status Haproxy::reload_if_needed(const objects::View& view, const Wanted& wanted) {
   auto config = render(view, wanted, {});
   used_services_.insert(config.services.begin(), config.services.end());
-  if (!must_reload_ && installed_->version == version_of(config, wanted)) {
-    if (refused_.empty()) note_closed(config);
-    return {};
+  std::optional<std::string> payer;
+  if (!must_reload_) {
+    if (short_of_servers_.empty() && installed_->version == version_of(config, wanted)) {
+      if (refused_.empty()) note_closed(config);
+      installed_->outlines = config.outlines;
+      if (delay(std::nullopt)) return {};
+    } else if (has_several_namespaces(installed_->outlines)) {
+      auto changes = changes_in(config);
+      payer = pacer_.payer(changes, system_clock().mono());
+      if (!payer && delay(std::move(changes))) return {};
+    }
   }
   auto refused_before = std::exchange(refused_, {});
   Status status = start(config, wanted, version_of(config, wanted));
@@ -159,10 +186,33 @@ Status Haproxy::reload_if_needed(const objects::View& view, const Wanted& wanted
     refused_ = std::move(refused_before);
     return status;
   }
+  if (payer) pacer_.charge(*payer, child_->draining(), system_clock().mono());
+  installed_->outlines = std::move(config.outlines);
+  short_of_servers_.clear();
+  delay(std::nullopt);
   used_services_ = config.services;
   if (!refused_.empty()) config = render(view, wanted, refused_);
   note_closed(config);
   return {};
+}
+
+haproxy::RouteChanges Haproxy::changes_in(const haproxy::Config& config) const {
+  auto changes = haproxy::compare_routes(installed_->outlines, config.outlines);
+  changes.namespaces.insert(short_of_servers_.begin(), short_of_servers_.end());
+  return changes;
+}
+
+// Replaces the changes that wait, and closes their routes. Returns false if that needs a reload.
+bool Haproxy::delay(std::optional<haproxy::RouteChanges> changes) {
+  if (changes && (!delayed_ || delayed_->namespaces != changes->namespaces))
+    for (const auto& name : changes->namespaces)
+      log_warning("ingress_reload_delayed", {{"namespace", name}});
+  delayed_ = std::move(changes);
+  measures_.delayed_namespaces.set(delayed_ ? std::ssize(delayed_->namespaces) : 0);
+  const auto before =
+      std::exchange(installed_->held, delayed_ ? delayed_->closing : std::set<std::string>());
+  must_reload_ = !send_all(haproxy::hold_commands(before, installed_->held));
+  return !must_reload_;
 }
 
 void Haproxy::note_closed(const haproxy::Config& config) {

@@ -5,6 +5,7 @@
 
 #include "node/child/child.hpp"
 #include "node/ingress/config/certificate_list.hpp"
+#include "node/ingress/config/pacing.hpp"
 #include "node/ingress/config/servers.hpp"
 #include "node/ingress/ingress_measures.hpp"
 
@@ -20,6 +21,7 @@ struct HaproxySetup {
   std::function<void()> on_exit = {};    // called on another thread when a process has ended
   std::string program = haproxy_path;
   uint64_t open_files_max = 1 << 20;  // HAProxy uses no more, even if its limit is higher
+  size_t draining_of_namespace_max = haproxy::ReloadPacer::of_namespace_max;
 };
 
 class Haproxy {
@@ -43,6 +45,7 @@ class Haproxy {
   // After an error, the previous configuration stays in use.
   Status update(const objects::View& view, const Wanted& wanted);
   // Whether a reload has to wait for the pause after the previous one. Call update() again soon.
+  // A change that the ReloadPacer delays does not count; a later update() makes it.
   bool waits() const { return may_differ_ || must_reload_; }
   // Kills a process that has not answered three calls in a row. Call this every few seconds.
   void check_health();
@@ -56,12 +59,16 @@ class Haproxy {
     haproxy::Servers servers;
     haproxy::CertificateList certificates;
     std::string challenges;
+    haproxy::Outlines outlines = {};
+    std::set<std::string> held = {};  // the keys of held_file
   };
   using Namespaces = std::set<std::string>;
 
   bool change_at_runtime(const Wanted& wanted);
   bool send_all(const std::vector<std::string>& commands);
   Status reload_if_needed(const objects::View& view, const Wanted& wanted);
+  haproxy::RouteChanges changes_in(const haproxy::Config& config) const;
+  bool delay(std::optional<haproxy::RouteChanges> changes);
   void note_closed(const haproxy::Config& config);
   std::string version_of(const haproxy::Config& config, const Wanted& wanted) const;
   haproxy::Config render(const objects::View& view, const Wanted& wanted,
@@ -80,6 +87,9 @@ class Haproxy {
   std::optional<Installed> installed_;
   std::set<std::string> used_services_, changed_services_;
   Namespaces refused_, over_limit_;
+  Namespaces short_of_servers_;  // with more endpoints than their backends can take
+  haproxy::ReloadPacer pacer_;
+  std::optional<haproxy::RouteChanges> delayed_;
   std::set<haproxy::ClosedObject> closed_;
   bool may_differ_ = true, must_reload_ = true, certificates_changed_ = false;
   MonoTime next_reload_{};

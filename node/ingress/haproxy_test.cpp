@@ -252,6 +252,51 @@ TEST_F(RealHaproxy, leaves_room_for_others_beside_a_backend_that_hangs) {
   EXPECT_EQ(outcome_of(ask("a.ingress.test", "/a")), "default/one GET /a");
 }
 
+TEST_F(RealHaproxy, closes_the_routes_of_a_namespace_that_has_used_up_its_reloads) {
+  const auto set_path = [&](const std::string& id, const std::string& path) {
+    ASSERT_EQ(stage_.run(fmt::format(R"(given
+kind: Ingress
+metadata: {{name: {0}, namespace: {0}}}
+spec:
+  rules:
+  - host: {0}.test
+    http:
+      paths:
+      - path: {1}
+        pathType: Prefix
+        backend: {{service: {{name: s, port: {{number: 80}}}}}}
+)",
+                                     id, path)),
+              "");
+    update();
+  };
+  const Fd hanging(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  wanted_.services["other/four"][0].endpoints = {listen_on(hanging)};
+  setup_.draining_of_namespace_max = 2;
+  wanted_.services["busy/s"] = wanted_.services["default/one"];
+  ASSERT_NO_FATAL_FAILURE(set_path("busy", "/0"));
+  // The previous process accepts connections until it has handled its signal.
+  const auto answers = [&](const std::string& path, std::string_view text = "default/one GET") {
+    for (int i = 0; i < 3000; ++i, std::this_thread::sleep_for(10ms))
+      if (ask("busy.test", path).find(text) != text.npos) return true;
+    return false;
+  };
+  std::vector<Fd> held;
+  std::string path = "/0";
+  const auto& delayed = IngressMeasures(registry_).delayed_namespaces;
+  for (int i = 1; i < 100 && delayed.value() == 0; ++i) {
+    ASSERT_TRUE(answers(path));
+    held.push_back(send_request("other.test", "/", "", "PUT"));
+    held.emplace_back(accept4(hanging.get(), nullptr, nullptr, SOCK_CLOEXEC));
+    ASSERT_NO_FATAL_FAILURE(set_path("busy", path = fmt::format("/{}", i)));
+  }
+  ASSERT_EQ(delayed.value(), 1);
+  EXPECT_TRUE(answers(fmt::format("/{}", reloads() - 1), "must wait for a reload"));
+  ASSERT_NO_FATAL_FAILURE(set_path("default", "/"));
+  EXPECT_TRUE(answers(path)) << "the reload of another namespace includes all changes";
+  EXPECT_EQ(delayed.value(), 0);
+}
+
 TEST_F(RealHaproxy, limits_the_password_hashes_of_a_namespace_but_not_its_known_users) {
   ASSERT_EQ(stage_.run("given\n" + read_file("testdata/passwords.yaml")), "");
   ASSERT_NO_FATAL_FAILURE(update());

@@ -35,6 +35,13 @@ std::string share_lines(const std::string& namespace_, uint64_t requests_max) {
       requests_max * 3 / 4, requests_max / 16);
 }
 
+std::string held_line() {
+  return fmt::format(
+      "  http-request return status 503 content-type text/plain string {} "
+      "if {{ var(txn.route),map_str({}) -m found }}\n",
+      word("This route has changed, and its namespace must wait for a reload\n"), held_file);
+}
+
 // Also matches X_User for X-User, because CGI and its successors do not tell them apart.
 std::string pattern_of_header(std::string_view name) {
   std::string pattern = "^";
@@ -119,8 +126,8 @@ std::vector<WeightedAction> Actions::render(const routing::Rule& rule,
   if (usage_[rule.namespace_].bytes > bytes_per_namespace_max) return {{over_limit(rule)}};
   const auto of_rule = [&](Action action) {
     action.namespace_ = rule.namespace_;
-    action.lines = set_text("route", rule.object) + share_lines(rule.namespace_, requests_max_) +
-                   access_lines(rule) + action.lines +
+    action.lines = set_text("route", rule.object) + held_line() +
+                   share_lines(rule.namespace_, requests_max_) + access_lines(rule) + action.lines +
                    header_lines("http-after-response", rule.response);
     return add(std::move(action), &rule);
   };

@@ -27,6 +27,7 @@ class Actions {
   std::string over_limit(const routing::Rule& rule);
   std::string refused(const routing::Rule& rule);
 
+  const std::string& access_lines(const routing::Rule& rule);
   const std::set<std::string>& sections() const { return sections_; }
 
  private:
@@ -35,7 +36,6 @@ class Actions {
   };
 
   std::vector<WeightedAction> render(const routing::Rule& rule, const routing::Match& match);
-  const std::string& access_lines(const routing::Rule& rule);
   Action forwarding(const routing::Rule& rule, const routing::Match& match,
                     const routing::Backend& backend);
   std::string add(Action action, const routing::Rule* rule = nullptr);

@@ -206,7 +206,8 @@ Config render_config(const routing::Table& table, const objects::View& view,
                      const std::set<std::string>& closed, bool has_default_certificate) {
   Config config;
   config.files = {{"requests.lua", std::string(requests_lua)},
-                  {"access.lua", std::string(access_lua())}};
+                  {"access.lua", std::string(access_lua())},
+                  {held_file, ""}};
   Actions actions(view, services, std::min(connections_max, settings.open_files_max / 2), config);
   auto& out = config.head;
   out = fmt::format(

@@ -14,6 +14,8 @@ namespace shoal::haproxy {
 inline constexpr const char *config_file = "haproxy.cfg",
                             *certificate_list_file = "certificates.list",
                             *challenges_file = "challenges.map";
+// Lists the objects (namespace/name) that answer 503 until the next reload; see pacing.hpp.
+inline constexpr const char* held_file = "held.map";
 
 // A TCP port of a Service.
 struct ServicePort {
@@ -62,6 +64,16 @@ struct ClosedObject {
   auto operator<=>(const ClosedObject&) const = default;
 };
 
+// Hashes of the rules of an Ingress or a route, which tell whose changes need a reload.
+struct Outline {
+  std::set<size_t> entries;               // each for a port, a host, a match and its access rules
+  std::map<size_t, std::string> guarded;  // the entries that restrict access, with their hosts
+  std::set<std::string> hosts;
+  size_t actions = 0;  // of all entries
+  bool operator==(const Outline&) const = default;
+};
+using Outlines = std::map<std::string, Outline>;  // by namespace/name
+
 struct Config {
   std::string head;                          // all sections except those of `actions`
   std::map<std::string, Action> actions;     // by name
@@ -69,6 +81,7 @@ struct Config {
   std::set<std::string> services;            // the Services of all rules, also missing ones
   std::set<std::string> namespaces;          // the namespaces that have rules
   std::set<ClosedObject> closed;
+  Outlines outlines;
 
   std::string digest() const;
 };
