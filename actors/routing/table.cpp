@@ -69,23 +69,37 @@ const Hosts::Entry* Table::serving_entry(ListenerPort port, const std::string& n
   return nullptr;
 }
 
-std::vector<Table::Found> Table::candidates(ListenerPort port, const std::string& name,
-                                            size_t count_max) const {
+std::vector<Table::Found> Table::candidates(ListenerPort port, const std::string& name) const {
+  std::vector<Found> all;
+  for (const Layer& layer : layers(port, name)) append_matches(layer.routes(), all);
+  return all;
+}
+
+std::vector<const Route*> Table::Layer::routes() const {
+  std::vector<const Route*> all;
+  for (const Routes* source : {attached, ingresses}) {
+    if (!source) continue;
+    // A host must not lead to another namespace, which would get its cookies.
+    for (const auto& [namespace_, route] : *source)
+      if (owner.empty() || namespace_ == owner) all.push_back(route.get());
+  }
+  return all;
+}
+
+void Table::append_matches(const std::vector<const Route*>& of_layer, std::vector<Found>& all) {
+  const auto start = std::ssize(all);
+  for (const Route* route : of_layer)
+    for (const auto& rule : *route)
+      for (const auto& match : rule.matches) all.push_back({&rule, &match});
+  std::stable_sort(all.begin() + start, all.end(),
+                   [](const Found& a, const Found& b) { return a.match->precedes(*b.match); });
+}
+
+std::vector<Table::Layer> Table::layers(ListenerPort port, const std::string& name) const {
   const auto* entry = serving_entry(port, name);
   if (!entry) return {};
   const std::string owner = hosts_->owner_of(name);
-  std::vector<Found> all;
-  const auto add = [&](const Routes& routes) {
-    for (const auto& [namespace_, route] : routes) {
-      // A host must not lead to another namespace, which would get its cookies.
-      if (!owner.empty() && namespace_ != owner) continue;
-      for (const auto& rule : *route)
-        for (const auto& match : rule.matches) {
-          if (all.size() > count_max) return;
-          all.push_back({&rule, &match});
-        }
-    }
-  };
+  std::vector<Layer> all;
   auto patterns = patterns_of(name);
   patterns.erase(std::ranges::unique(patterns).begin(), patterns.end());
   const auto& key = entry->first;
@@ -94,13 +108,12 @@ std::vector<Table::Found> Table::candidates(ListenerPort port, const std::string
   const bool has_ingress = port.is_standard() && ingresses != ingresses_.by_host.end();
   // Routes with a more specific host name come first, whatever their paths are.
   for (const auto& pattern : patterns) {
-    const auto start = std::ssize(all);
+    Layer layer{.owner = owner, .names_host = name == pattern || name == "*." + pattern};
     if (const auto found = routes_.find({port, key, pattern}); listens && found != routes_.end())
-      add(found->second);
+      layer.attached = &found->second;
     if (has_ingress && pattern == key && (!key.starts_with('*') || key == wildcard_of(name)))
-      add(ingresses->second);
-    std::stable_sort(all.begin() + start, all.end(),
-                     [](const Found& a, const Found& b) { return a.match->precedes(*b.match); });
+      layer.ingresses = &ingresses->second;
+    if (layer.attached || layer.ingresses) all.push_back(std::move(layer));
   }
   return all;
 }

@@ -19,12 +19,22 @@ class Table {
     const Match* match = nullptr;
   };
   Found find(const Request& request) const;
-  // Returns the matches that apply to a host. The first one that accepts a request wins. If there
-  // are more than `count_max`, it returns an arbitrary selection of count_max + 1.
-  std::vector<Found> candidates(ListenerPort port, const std::string& host,
-                                size_t count_max = SIZE_MAX) const;
-  // Returns the entry whose listeners and Ingresses provide these matches, or null.
-  const Hosts::Entry* serving_entry(ListenerPort port, const std::string& host) const;
+  // Returns the matches that apply to a host. The first one that accepts a request wins.
+  std::vector<Found> candidates(ListenerPort port, const std::string& host) const;
+
+  // The routes that apply to a host through one host name or wildcard. Many hosts can share it.
+  struct Layer {
+    const Routes* attached = nullptr;
+    const Routes* ingresses = nullptr;
+    std::string owner;        // of the host
+    bool names_host = false;  // otherwise, the host inherits the routes from a wider name
+    std::vector<const Route*> routes() const;
+  };
+  // The steps of candidates(), for a caller that leaves out some routes. The most specific layer
+  // comes first.
+  std::vector<Layer> layers(ListenerPort port, const std::string& host) const;
+  static void append_matches(const std::vector<const Route*>& of_layer, std::vector<Found>& all);
+
   // Returns one host for each set of hosts that the table treats alike: every name, "*.a.b" for
   // other names with one label before ".a.b", "*.*.a.b" for those with more, and "" for the rest.
   std::set<std::string> distinct_hosts() const;
@@ -41,6 +51,8 @@ class Table {
 
  private:
   void add(const objects::View& view, const RouteKind& kind, const Resource& route);
+  // Returns the entry whose listeners and Ingresses apply to a host, or null.
+  const Hosts::Entry* serving_entry(ListenerPort port, const std::string& host) const;
 
   std::shared_ptr<const Hosts> hosts_;
   // By the listener's port, the listener's host, and the route's host.

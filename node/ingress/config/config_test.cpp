@@ -5,6 +5,7 @@
 
 #include "actors/controllers/testing/story.hpp"
 #include "node/ingress/config/certificate_list.hpp"
+#include "node/ingress/config/pacing.hpp"
 #include "node/ingress/config/servers.hpp"
 #include "node/ingress/config/text.hpp"
 #include "schema/base/files.hpp"
@@ -60,6 +61,36 @@ TEST_F(Rendering, gives_the_files_of_one_ingress) {
     if (name.ends_with(".map")) text += "\n# " + name + "\n" + content;
   text += "\n# certificates.list\n" + certificates().render();
   EXPECT_EQ(golden::check_text("testdata/one_ingress.cfg", text), "");
+}
+
+TEST_F(Rendering, tells_whose_routes_have_changed_and_which_must_close) {
+  Outlines installed;
+  const auto change = [&](const std::string& metadata, const std::string& host,
+                          const std::string& path, const std::string& service = "web") {
+    given("kind: Ingress\nmetadata: {" + metadata + "}\nspec: {rules: [{host: '" + host +
+          "', http: {paths: [{path: " + path + ", pathType: Prefix, backend: {service: {name: " +
+          service + ", port: {number: 80}}}}]}}]}\n");
+    const Outlines before = std::exchange(installed, render().outlines);
+    const auto changes = compare_routes(before, installed);
+    std::string text;
+    for (const auto& name : changes.namespaces) text += name + ":";
+    for (const auto& object : changes.closing) text += " " + object;
+    return text;
+  };
+  EXPECT_EQ(change("name: web", "a.test", "/"), "default:");
+  EXPECT_EQ(change("name: web", "a.test", "/"), "");
+  EXPECT_EQ(change("name: web", "a.test", "/", "missing"), "default:");
+  EXPECT_EQ(change("name: web", "a.test", "/app"), "default: default/web");
+  EXPECT_EQ(change("name: wild", "*.c.test", "/"), "default:");
+  EXPECT_EQ(change("name: any", "", "/any"), "default:");
+  EXPECT_EQ(change("name: web, namespace: other", "b.test", "/"), "other:");
+  EXPECT_EQ(change("name: web, namespace: other", "*.b.test", "/"), "other: other/web");
+  const std::string guarded =
+      "name: admin, annotations: {nginx.ingress.kubernetes.io/whitelist-source-range: 10.0.0.";
+  const std::string public_ones = "default/any default/web default/wild";
+  EXPECT_EQ(change(guarded + "1}", "a.test", "/app/admin"), "default: " + public_ones);
+  EXPECT_EQ(change(guarded + "2}", "a.test", "/app/admin"),
+            "default: default/admin " + public_ones);
 }
 
 TEST_F(Rendering, enables_a_new_endpoint_before_it_disables_the_old_one) {
@@ -139,17 +170,6 @@ std::string route_yaml(const std::string& namespace_, const std::string& name,
       namespace_, name, listener, hosts, matches);
 }
 
-TEST_F(Rendering, keeps_a_listener_open_when_another_one_has_too_many_matches) {
-  given(read_file("../testdata/definitions.yaml"));
-  given(shared_gateway +
-        route_yaml("evil", "big", "a", repeated("h{}.a.test", 1000),
-                   repeated("{{path: {{value: /{}}}}}", 1000)) +
-        route_yaml("good", "small", "z", "z.test", "{path: {value: /good}}"));
-  const auto config = render();
-  EXPECT_EQ(closed_in(config), "HTTPRoute evil/big ");
-  EXPECT_NE(config.files.at("prefixes.map").find("/good/"), std::string::npos);
-}
-
 TEST_F(Rendering, does_not_charge_a_namespace_for_the_hosts_of_another_one) {
   given(read_file("../testdata/definitions.yaml"));
   const std::string methods = repeated("{{path: {{value: /{}}}, method: PUT}}", 500);
@@ -159,6 +179,31 @@ TEST_F(Rendering, does_not_charge_a_namespace_for_the_hosts_of_another_one) {
     yaml += route_yaml("evil", fmt::format("r{}", i), "a", fmt::format("h{}.a.test", i), "{}");
   given(yaml);
   EXPECT_EQ(closed_in(render()), "HTTPRoute good/general ") << "only for the hosts of evil";
+}
+
+TEST_F(Rendering, closes_only_the_tenant_that_has_too_many_matches) {
+  given(read_file("../testdata/definitions.yaml"));
+  const std::string paths = repeated("{{path: {{value: /{}}}}}", 1000);
+  given(shared_gateway + route_yaml("evil", "big", "a", repeated("h{}.a.test", 1000), paths) +
+        route_yaml("good", "small", "z", "z.test", "{path: {value: /good}}") +
+        route_yaml("good", "later", "a", "z.a.test", "{path: {value: /later}}") +
+        route_yaml("good", "same", "a", "h999.a.test", "{path: {value: /same}}"));
+  const auto config = render();
+  EXPECT_EQ(closed_in(config), "HTTPRoute evil/big ");
+  for (const char* path : {"/good/", "/later/", "/same/"})
+    EXPECT_NE(config.files.at("prefixes.map").find(path), std::string::npos) << path;
+}
+
+TEST_F(Rendering, counts_the_copied_tests_of_each_namespace_apart) {
+  given(read_file("../testdata/definitions.yaml"));
+  const std::string methods = repeated("{{path: {{value: /{}}}, method: PUT}}", 1000);
+  std::string yaml = shared_gateway + route_yaml("evil", "general", "a", "", methods) +
+                     route_yaml("third", "general", "a", "", "{path: {value: /t}, method: PUT}");
+  for (int i = 0; i < 5; ++i)
+    yaml += route_yaml("good", fmt::format("r{}", i), "a", fmt::format("h{}.a.test", i),
+                       "{path: {value: /good}}");
+  given(yaml);
+  EXPECT_EQ(closed_in(render()), "HTTPRoute evil/general ");
 }
 
 TEST_F(Rendering, keeps_a_long_path_out_of_the_maps) {

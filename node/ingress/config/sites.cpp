@@ -13,8 +13,7 @@ namespace {
 using routing::Match;
 using Candidates = std::vector<routing::Table::Found>;
 
-constexpr size_t matches_per_owner_max = 500'000;  // a match counts for each of its hosts and ports
-constexpr size_t tests_per_namespace_max = 4000, test_bytes_per_namespace_max = 4 << 20;
+constexpr size_t test_bytes_per_namespace_max = 4 << 20;
 constexpr size_t tests_per_match_max = 44;  // a line has at most 64 words
 // PCRE2 backtracks. The expressions of a site share a number of steps for each request.
 constexpr size_t steps_per_site = 100'000, steps_min = 200, steps_max = 10'000;
@@ -60,6 +59,19 @@ std::string equals(const std::string& fetch, const std::string& value) {
   return word(fetch) + " -m bin " + to_hex(value);
 }
 
+// Describes the requests that a match accepts, and the other namespaces that it sends them to.
+std::string reach_of(const routing::Rule& rule, const Match& match) {
+  std::string text = fmt::format("{} {} {} {}", int(match.type), word(match.path), match.method,
+                                 match.pattern.pcre);
+  for (const auto* fields : {&match.headers, &match.query})
+    for (const auto& field : *fields)
+      text += fmt::format(" {} {} {} {}", fields == &match.query, word(field.name),
+                          field.value ? word(*field.value) : "", field.pattern.pcre);
+  for (const auto& backend : rule.backends)
+    if (!backend.service.starts_with(rule.namespace_ + "/")) text += " " + backend.service;
+  return text;
+}
+
 // The tests of one match, as the names of ACLs.
 struct Conditions {
   std::string certain;
@@ -67,26 +79,108 @@ struct Conditions {
   std::string matched, not_refuted;
 };
 
-// Limits the matches for the hosts of one owner. The listeners of a Gateway may serve different
-// tenants, so each has a share that the others cannot use. Beyond it, they use a common reserve.
-class MatchBudget {
+// Limits the matches or the tests of one namespace. A route with a wildcard or without a host name
+// is copied for each host that it covers. Any tenant of a listener can add such hosts, so the
+// copies for the hosts of each other namespace are counted apart.
+class Allowance {
  public:
-  void add_listener() { ++shares_; }
-  size_t left(const std::string& listener) { return share_left(listener) + reserve_; }
-  void spend(const std::string& listener, size_t count) {
-    const size_t of_share = std::min(count, share_left(listener));
-    spent_[listener] += of_share;
-    reserve_ -= std::min(reserve_, count - of_share);
+  struct Limits {
+    size_t own, copies_per_author, copies;
+  };
+
+  // `author` has added the host; null: the namespace itself. Spends nothing if it returns false.
+  bool spend(const Limits& limits, const std::string* author, size_t count) {
+    size_t& spent = author ? copies_by_author_[*author] : own_;
+    if (spent + count > (author ? limits.copies_per_author : limits.own)) return false;
+    if (author && copies_ + count > limits.copies) return false;
+    spent += count;
+    if (author) copies_ += count;
+    return true;
   }
 
  private:
-  size_t share_left(const std::string& listener) {
-    return matches_per_owner_max / shares_ - spent_[listener];
+  size_t own_ = 0, copies_ = 0;
+  std::map<std::string, size_t> copies_by_author_;
+};
+
+// A match counts for each of its hosts and ports.
+constexpr Allowance::Limits match_limits{500'000, 250'000, 1'000'000};
+constexpr Allowance::Limits test_limits{4000, 4000, 64'000};
+
+// Finds the matches of hosts within the limits of their namespaces. The time for a host does not
+// depend on the number of routes that are left out.
+class MatchBudget {
+ public:
+  struct Selection {
+    Candidates candidates;
+    std::vector<const routing::Rule*> closed;  // one of each namespace that is left out
+  };
+
+  // A host gets all matches of a namespace, or none. The requests for a route that is left out must
+  // not reach routes with a wider host name, so these are left out too.
+  Selection select(const std::vector<routing::Table::Layer>& layers) {
+    Selection out;
+    const std::set<std::string> refused = charge(layers);
+    for (const auto& layer : layers) {
+      std::map<size_t, const routing::Route*> ordered;
+      for (const auto& [namespace_, part] : parts_of(layer)) {
+        if (refused.contains(namespace_))
+          out.closed.push_back(&part.routes.front().second->front());
+        else
+          ordered.insert(part.routes.begin(), part.routes.end());
+      }
+      std::vector<const routing::Route*> routes;
+      for (const auto& [position, route] : ordered) routes.push_back(route);
+      routing::Table::append_matches(routes, out.candidates);
+      if (!out.closed.empty()) break;
+    }
+    return out;
   }
 
-  size_t shares_ = 2;  // for the Ingresses, and for the listeners without a host name
-  size_t reserve_ = matches_per_owner_max;
-  std::map<std::string, size_t> spent_;
+ private:
+  // The routes of one namespace in a layer.
+  struct Part {
+    size_t matches = 0;
+    std::vector<std::pair<size_t, const routing::Route*>> routes;  // with their positions
+  };
+  using Parts = std::map<std::string, Part>;
+
+  // Returns the namespaces that cannot afford this host.
+  std::set<std::string> charge(const std::vector<routing::Table::Layer>& layers) {
+    std::map<std::string, size_t> matches;
+    std::set<std::string> authors, refused;
+    for (const auto& layer : layers)
+      for (const auto& [namespace_, part] : parts_of(layer)) {
+        matches[namespace_] += part.matches;
+        if (layer.names_host) authors.insert(namespace_);
+      }
+    if (authors.empty() && !layers.empty()) authors.insert(layers.front().owner);
+    for (const auto& [namespace_, count] : matches) {
+      const std::string* author = authors.contains(namespace_) ? nullptr : &*authors.begin();
+      if (!allowances_[namespace_].spend(match_limits, author, count)) refused.insert(namespace_);
+    }
+    return refused;
+  }
+
+  const Parts& parts_of(const routing::Table::Layer& layer) {
+    const auto [entry, is_new] = parts_.try_emplace({layer.attached, layer.ingresses, layer.owner});
+    if (!is_new) return entry->second;
+    size_t position = 0;
+    for (const routing::Route* route : layer.routes()) {
+      const auto [size, is_unknown] = sizes_.try_emplace(route, 0);
+      if (is_unknown)
+        for (const auto& rule : *route) size->second += rule.matches.size();
+      if (size->second == 0) continue;
+      Part& part = entry->second[route->front().namespace_];
+      part.matches += size->second;
+      part.routes.emplace_back(position++, route);
+    }
+    return entry->second;
+  }
+
+  std::map<std::tuple<const routing::Routes*, const routing::Routes*, std::string>, Parts> parts_;
+  std::map<const routing::Route*, size_t> sizes_;
+  std::map<std::string, Allowance> allowances_;  // by namespace
 };
 
 class SiteRenderer {
@@ -96,8 +190,6 @@ class SiteRenderer {
       : table_(table), closed_(closed), actions_(actions), config_(config) {
     if (const auto https = settings.ports.find({.secure = true}); https != settings.ports.end())
       https_port_ = https->second.port;
-    for (const auto& [name, host] : table.hosts().all)
-      if (!name.empty() && host.has_listener()) budgets_[host.namespace_].add_listener();
   }
 
   void add_host(routing::ListenerPort port, const std::string& host) {
@@ -132,38 +224,70 @@ class SiteRenderer {
     std::string lines;
   };
   struct Usage {
-    size_t tests = 0, bytes = 0;
-    size_t inherited_tests = 0;  // see tests_account()
+    Allowance tests;
+    size_t bytes = 0;
+  };
+  // The hashes of a match for the Outline of its object.
+  struct Outlined {
+    size_t reach = 0, actions = 0;
+    std::set<std::pair<routing::ListenerPort, std::string>> wildcards;  // the ends of their names
   };
   enum class Redirect : uint8_t { impossible, by_rule, by_default };
 
   size_t site_of(routing::ListenerPort port, const std::string& host) {
-    const auto* served_by = table_.serving_entry(port, host);
-    const bool listens = served_by && served_by->second.listeners.contains(port);
-    const std::string listener = listens ? served_by->first : "/ingresses";
-    MatchBudget& budget = budgets_[table_.hosts().owner_of(host)];
-    const size_t left = budget.left(listener);
-    const Candidates candidates = table_.candidates(port, host, left);
-    budget.spend(listener, candidates.size());
-    if (candidates.size() > left) {
-      const std::string refusal = actions_.over_limit(*candidates.front().rule);
-      if (!site_over_limit_) site_over_limit_ = add_site({}, Redirect::impossible, refusal);
-      return *site_over_limit_;
-    }
+    const auto [candidates, over_limit] = budget_.select(table_.layers(port, host));
+    std::string refusal;
+    for (const auto* rule : over_limit) refusal = actions_.over_limit(*rule);
     const Redirect redirect = port != routing::ListenerPort{.secure = false} || https_port_ == 0
                                   ? Redirect::impossible
                               : table_.redirects_to_https(host) ? Redirect::by_default
                                                                 : Redirect::by_rule;
-    std::pair<Redirect, std::vector<const Match*>> key{redirect, {}};
-    for (const auto& each : candidates) key.second.push_back(each.match);
-    const auto [entry, is_new] = site_ids_.try_emplace(std::move(key));
+    std::vector<const Match*> matches;
+    for (const auto& each : candidates) matches.push_back(each.match);
+    const auto [entry, is_new] =
+        site_ids_.try_emplace({redirect, refusal.empty(), std::move(matches)});
     if (is_new)
       entry->second =
           add_site(candidates, redirect,
-                   redirect == Redirect::by_default
+                   !refusal.empty() ? refusal
+                   : redirect == Redirect::by_default
                        ? actions_.redirect_to_https(https_port_)
                        : actions_.refusal(404, "No Ingress or route matches this request"));
+    for (const auto& [rule, match] : candidates) outline(port, host, redirect, *rule, *match);
     return entry->second;
+  }
+
+  // Leaves out a host that a wildcard of the match covers, because any namespace can add that.
+  void outline(routing::ListenerPort port, const std::string& host, Redirect redirect,
+               const routing::Rule& rule, const Match& match) {
+    if (closed_.contains(rule.namespace_)) return;
+    const std::hash<std::string> hash;
+    const auto [entry, is_new] = outlined_.try_emplace(&match);
+    Outlined& known = entry->second;
+    for (size_t at = 0; at <= host.size(); ++at)
+      if ((at == host.size() || host[at] == '.') &&
+          known.wildcards.contains({port, host.substr(at)}))
+        return;
+    if (host.empty() || host.starts_with("*.*."))
+      known.wildcards.insert({port, host.substr(host.empty() ? 0 : 3)});
+    else if (host.starts_with('*'))
+      known.wildcards.insert({port, host.substr(1)});
+    if (is_new) known.reach = hash(reach_of(rule, match) + actions_.access_lines(rule));
+    const bool redirects = redirects_to_https(rule, redirect);
+    if (!redirects && known.actions == 0)
+      for (const auto& [name, weight] : actions_.of(rule, match))
+        known.actions = hash(fmt::format("{} {} {}", known.actions, name, weight));
+    const size_t id = hash(fmt::format("{} {} {} {}", name_of(port), host, redirects, known.reach));
+    Outline& out = config_.outlines[rule.object];
+    out.entries.insert(id);
+    if (rule.access) out.guarded[id] = host;
+    out.hosts.insert(host);
+    out.actions = hash(fmt::format("{} {} {}", out.actions, id, redirects ? 0 : known.actions));
+  }
+
+  static bool redirects_to_https(const routing::Rule& rule, Redirect redirect) {
+    return redirect != Redirect::impossible &&
+           rule.redirects_to_https.value_or(redirect == Redirect::by_default);
   }
 
   size_t add_site(const Candidates& candidates, Redirect redirect, const std::string& otherwise) {
@@ -173,8 +297,7 @@ class SiteRenderer {
       config_.namespaces.insert(rule->namespace_);
       if (closed_.contains(rule->namespace_))
         close(site, *match, actions_.refused(*rule));
-      else if (redirect != Redirect::impossible &&
-               rule->redirects_to_https.value_or(redirect == Redirect::by_default))
+      else if (redirects_to_https(*rule, redirect))
         add_match(site, *rule, *match, {{actions_.redirect_to_https(https_port_)}});
       else
         add_match(site, *rule, *match, actions_.of(*rule, *match));
@@ -208,9 +331,10 @@ class SiteRenderer {
     if (!can_render(match))
       return close(site, match, actions_.refusal(500, "The route has an invalid match"));
     auto& usage = usage_[rule.namespace_];
-    size_t& tests = tests_account(site, rule, match);
-    if ((tests += actions.size() * tests_of(match)) > tests_per_namespace_max ||
-        usage.bytes > test_bytes_per_namespace_max)
+    const bool is_copy = !with_lines_.insert(&match).second && site.author != rule.namespace_;
+    if (usage.bytes > test_bytes_per_namespace_max ||
+        !usage.tests.spend(test_limits, is_copy ? &site.author : nullptr,
+                           actions.size() * tests_of(match)))
       return close(site, match, actions_.over_limit(rule));
     const size_t bytes_before = acl_lines_.size();
     const Conditions conditions = conditions_of(match, site.steps);
@@ -230,14 +354,6 @@ class SiteRenderer {
     if (!conditions.matched.empty())
       add_line(actions_.refusal(500, "The request is too complex for a regular expression"),
                conditions.not_refuted);
-  }
-
-  // A route without a host name is repeated in the site of each host of its listener. A tenant who
-  // adds such hosts pays for these copies, or else could use up the limit of another namespace.
-  size_t& tests_account(const Site& site, const routing::Rule& rule, const Match& match) {
-    const bool is_copy = !with_lines_.insert(&match).second;
-    return is_copy && site.author != rule.namespace_ ? usage_[site.author].inherited_tests
-                                                     : usage_[rule.namespace_].tests;
   }
 
   Conditions conditions_of(const Match& match, size_t steps) {
@@ -290,12 +406,12 @@ class SiteRenderer {
   Config& config_;
   uint16_t https_port_ = 0;
   size_t sites_ = 0;
-  std::optional<size_t> site_over_limit_;
-  std::map<std::pair<Redirect, std::vector<const Match*>>, size_t> site_ids_;
+  std::map<std::tuple<Redirect, bool, std::vector<const Match*>>, size_t> site_ids_;
   std::map<std::string, size_t> acl_ids_;
-  std::map<std::string, Usage> usage_;          // by namespace
-  std::map<std::string, MatchBudget> budgets_;  // by the owner of the hosts
+  std::map<std::string, Usage> usage_;  // by namespace
+  MatchBudget budget_;
   std::set<const Match*> with_lines_;
+  std::map<const Match*, Outlined> outlined_;
   std::vector<std::string> suffixes_, lines_by_site_;
   std::string acl_lines_;
 };
@@ -309,7 +425,13 @@ std::string name_of(routing::ListenerPort port) {
 std::string render_sites(const routing::Table& table, const Settings& settings,
                          const std::set<std::string>& closed, Actions& actions, Config& config) {
   SiteRenderer renderer(table, settings, closed, actions, config);
-  for (const auto& host : table.distinct_hosts())
+  const auto distinct = table.distinct_hosts();
+  std::vector<std::string> hosts(distinct.begin(), distinct.end());
+  // A wildcard comes before the hosts that it covers.
+  std::ranges::stable_sort(hosts, {}, [](const std::string& host) {
+    return host.empty() || host[0] == '*' ? host.size() : SIZE_MAX;
+  });
+  for (const auto& host : hosts)
     for (const auto& [port, address] : settings.ports) renderer.add_host(port, host);
   return renderer.finish();
 }
