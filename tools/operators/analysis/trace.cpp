@@ -62,6 +62,17 @@ bool is_bookkeeping(std::string_view path) {
   return false;
 }
 
+// Returns the names of the elements, or nothing unless each has a name of its own. Programs often
+// fill such a list from a hash map, whose order can be the same in a few runs by chance.
+std::vector<std::string> distinct_names(const json::Array& elements) {
+  std::vector<std::string> names;
+  for (const auto& element : elements)
+    names.push_back(with_placeholders(json::text_at(element, "name")));
+  const std::set<std::string> distinct(names.begin(), names.end());
+  if (distinct.size() < names.size() || distinct.contains("")) names.clear();
+  return names;
+}
+
 struct Flattener {
   void add(const std::string& path, const json::Value& value) {
     if (value.is_null() || is_bookkeeping(path) || ignores(kind, path)) return;
@@ -69,9 +80,11 @@ struct Flattener {
       for (const auto& [key, member] : value.members())
         add(path.empty() ? key : path + "." + key, member);
     } else if (value.is_array()) {
+      const auto names = distinct_names(value.elements());
       size_t position = 0;
       for (const auto& element : value.elements()) {
-        std::string index = std::to_string(position++);
+        std::string index = names.empty() ? std::to_string(position) : names[position];
+        ++position;
         if (path.ends_with("conditions")) index = json::text_at(element, "type", index);
         if (path == "metadata.finalizers") index = element.text_or_empty();
         add(path + "[" + index + "]", element);

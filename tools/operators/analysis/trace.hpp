@@ -26,8 +26,8 @@ struct Key {
   auto operator<=>(const Key&) const = default;
 };
 
-// The values of an object as JSON, by paths such as spec.ports[0].port. Conditions are indexed by
-// their type: status.conditions[Ready].status.
+// The values of an object as JSON, by paths such as spec.args[0]. Elements with names are indexed
+// by them, and conditions by their type: spec.ports[http].port, status.conditions[Ready].status.
 using Fields = std::map<std::string, std::string>;
 using IgnoresField = std::function<bool(std::string_view kind, std::string_view path)>;
 
