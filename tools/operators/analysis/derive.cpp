@@ -1,5 +1,6 @@
 // Derives plans from a run without faults. Most known bugs of operators involve a deletion or a
-// change of an existing object, so plans around those come first.
+// change of an existing object, so plans around those come first. Within a rank, the faults take
+// turns, so that a short search tries each of them.
 
 #include <algorithm>
 
@@ -12,6 +13,13 @@ enum Rank : uint8_t { first, early, middle, late, last };
 
 constexpr size_t repeated_writes_max = 8;  // of one verb and kind in one step
 constexpr size_t stale_moments_max = 4;    // of one kind in one step
+
+void append_in_turns(const std::vector<Plan>& plans, std::vector<Plan>& all) {
+  std::map<Fault, size_t> turns;
+  std::multimap<size_t, Plan> by_turn;
+  for (const auto& plan : plans) by_turn.emplace(turns[plan.fault]++, plan);
+  for (const auto& entry : by_turn) all.push_back(entry.second);
+}
 
 class Deriver {
  public:
@@ -32,7 +40,7 @@ class Deriver {
         add(late, {.fault = Fault::stale, .step = step_of(stage), .from = step_of(stage)});
     }
     std::vector<Plan> all;
-    for (const auto& plans : ranked_) all.insert(all.end(), plans.begin(), plans.end());
+    for (const auto& plans : ranked_) append_in_turns(plans, all);
     return all;
   }
 
