@@ -177,7 +177,7 @@ Command test_operator_command() {
            {"faults", "LIST", "try only these faults, such as kill-after,stale"},
            {"list", "", "print the plans, and try none"},
            {"fail-fast", "", "start no plan after the first difference"},
-           {"jobs,j", "N", "runs at a time (default: 3 for each CPU, at most 12)"},
+           {"jobs,j", "N", "the most plans at a time (default: 3 for each CPU, up to 12)"},
            {"quiet-period", "TIME", "a cluster without changes for this long is at rest", "5s"},
            {"patience", "TIME", "how long the operator may take to repair a difference", "20s"},
            {"host-network", "", "let the operator reach other servers; then --jobs defaults to 1"},

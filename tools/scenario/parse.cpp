@@ -19,7 +19,7 @@ using Verb = Step::Verb;
 constexpr size_t steps_max = 200;
 constexpr Duration wait_max = 7 * 24h;
 
-// What an object must have besides its kind.
+// The fields that an object must have besides its kind.
 enum class Needs : uint8_t { nothing, name, name_and_version };
 
 struct Form {

@@ -8,6 +8,7 @@
 #include "schema/codec/protobuf/wire.hpp"
 #include "schema/codec/yaml/yaml.hpp"
 #include "tools/operators/analysis/baseline.hpp"
+#include "tools/operators/analysis/confirmation.hpp"
 #include "tools/operators/analysis/events.hpp"
 #include "tools/operators/analysis/plan.hpp"
 
@@ -79,6 +80,26 @@ TEST(OperatorAnalysis, refuses_malformed_plans) {
                           "kill-after,step=1,verb=get,kind=pods,nth=1",
                           "kill-after,step=1,verb=create,kind=pods,nth=0"})
     EXPECT_FALSE(parse_plan(text).ok()) << text;
+}
+
+TEST(OperatorAnalysis, confirms_only_differences_that_the_fault_causes) {
+  const Difference size{"sets s", "size"}, color{"sets s", "color"};
+  const RunEnd both{2, true, {size, color}}, only_size{2, true, {size}}, clean{2, false, {}};
+  const auto result = [&](const RunEnd& repetition, const RunEnd& without_fault) {
+    const Confirmation found = confirm(both, {both, repetition}, without_fault);
+    std::string text(found.doubt);
+    for (const auto& one : found.differences) text += one.aspect + ";";
+    return text;
+  };
+  EXPECT_EQ(result(both, clean), "size;color;");
+  EXPECT_EQ(result(only_size, clean), "size;");
+  EXPECT_EQ(result(both, {2, false, {size}}), "color;");
+  EXPECT_EQ(result({2, true, {}}, clean), "did not repeat");
+  EXPECT_EQ(result(only_size, {2, false, {size}}), "also appears without the fault");
+  // On a slow machine, a run can end before its fault, or before the step in question.
+  EXPECT_EQ(result({1, false, {size}}, clean), "did not repeat");
+  EXPECT_EQ(result(both, {1, false, {{"jobs j", "exists"}}}),
+            "a run without the fault differs earlier");
 }
 
 std::string event_of(bool is_protobuf, const std::string& type, const std::string& uid,

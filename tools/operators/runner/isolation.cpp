@@ -68,11 +68,17 @@ std::vector<pid_t> family_of(pid_t pid) {
 
 bool any_is_busy(const std::vector<pid_t>& processes) {
   namespace fs = std::filesystem;
+  const auto network_of = [](const fs::path& thread) {
+    std::error_code gone;
+    return fs::read_symlink(thread / "ns/net", gone);
+  };
+  const fs::path own_network = network_of("/proc/thread-self");
   for (const pid_t pid : processes) {
     std::error_code error;
     for (fs::directory_iterator thread(fmt::format("/proc/{}/task", pid), error), end;
          !error && thread != end; thread.increment(error)) {
       if (thread->path().filename() == std::to_string(gettid())) continue;
+      if (pid == getpid() && network_of(thread->path()) != own_network) continue;
       const std::string stat = read_file(thread->path().string() + "/stat");
       const size_t state = stat.rfind(") ") + 2;
       if (state < stat.size() && (stat[state] == 'R' || stat[state] == 'D')) return true;

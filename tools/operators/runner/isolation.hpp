@@ -20,7 +20,8 @@ Status isolate_thread();
 
 // Returns the process and its descendants.
 std::vector<pid_t> family_of(pid_t pid);
-// Whether another thread of these processes runs, or waits for a CPU or the disk.
+// Whether another thread of these processes runs, or waits for a CPU or the disk. In the calling
+// process, the threads of other network namespaces do not count, because they serve other runs.
 bool any_is_busy(const std::vector<pid_t>& processes);
 
 }  // namespace shoal::operators

@@ -3,10 +3,13 @@
 #include <fmt/format.h>
 
 #include <filesystem>
+#include <list>
 #include <mutex>
+#include <numeric>
 #include <thread>
 
 #include "actors/net/tls/authority.hpp"
+#include "tools/operators/analysis/confirmation.hpp"
 
 namespace shoal::operators {
 namespace {
@@ -15,6 +18,7 @@ constexpr size_t reference_runs = 3;
 // References start in different seconds, so that times in any format differ between them.
 constexpr Duration reference_gap = 1100ms;
 constexpr Duration pause_margin = 2s, real_wait_max = 10min;
+constexpr Duration admission_gap = 100ms;
 constexpr size_t failed_runs_max = 5;
 
 Status check_usable(const scenario::Scenario& scenario, const std::vector<Plan>& plans) {
@@ -34,22 +38,33 @@ Status check_usable(const scenario::Scenario& scenario, const std::vector<Plan>&
   return {};
 }
 
-std::set<std::string> ids_of(const std::vector<Difference>& differences) {
+// Findings with the same signature are reported as one.
+using Signature = std::tuple<Fault, size_t, std::set<std::string>>;
+
+Signature signature_of(const Finding& finding) {
   // While an operator repairs the damage, only the differences that last are the same in each run.
-  const bool any_lasts = std::ranges::any_of(differences, &Difference::lasts);
+  const bool any_lasts = std::ranges::any_of(finding.differences, &Difference::lasts);
   std::set<std::string> ids;
-  for (const auto& one : differences)
+  for (const auto& one : finding.differences)
     if (one.lasts || !any_lasts) ids.insert(one.id());
-  return ids;
+  return {finding.plan.fault, finding.step, std::move(ids)};
 }
 
-// Calls `work` with 0 to count - 1, in this order, on at most `jobs` threads.
-void in_parallel(size_t count, size_t jobs, const std::function<void(size_t)>& work) {
-  std::atomic<size_t> next = 0;
+// Calls `work` with 0 to count - 1, in this order, on at most `jobs` threads. Before each call,
+// `admit` may block, and refuse it.
+void in_parallel(
+    size_t count, size_t jobs, const std::function<void(size_t)>& work,
+    const std::function<bool()>& admit = [] { return true; }) {
+  std::mutex mutex;
+  size_t next = 0;
+  const auto take = [&] {
+    std::lock_guard lock(mutex);
+    return next < count && admit() ? next++ : count;
+  };
   std::vector<std::jthread> threads;
   for (size_t i = 0; i < std::min(count, jobs); ++i)
     threads.emplace_back([&] {
-      for (size_t index = 0; (index = next++) < count;) work(index);
+      for (size_t index = 0; (index = take()) < count;) work(index);
     });
 }
 
@@ -67,7 +82,9 @@ class Search {
                       references.front().trace.writes.size(), report_.plans.size(), options_.jobs));
       if (report_.plans.empty()) report_.errors.push_back("there is no plan for these faults");
       if (!options_.only_list)
-        in_parallel(report_.plans.size(), options_.jobs, [&](size_t i) { try_plan(i); });
+        in_parallel(
+            report_.plans.size(), options_.jobs, [&](size_t i) { try_plan(i); },
+            [&] { return await_free_cpu(); });
     }
     report_.interrupted = *options_.interrupt;
     if (report_.interrupted) report_.ended_early = "the command was interrupted";
@@ -87,10 +104,17 @@ class Search {
     std::filesystem::remove_all(folder_of(name), ignored);
   }
 
-  Result<TrialResult> trial(const std::string& name, std::optional<Plan> plan, Duration patience) {
-    return run_trial(
+  Result<TrialResult> trial(const std::string& name, std::optional<Plan> plan, Duration patience,
+                            std::optional<size_t> last_step = {}) {
+    std::unique_lock lock(mutex_);
+    const auto demand = cpu_demands_.emplace(cpu_demands_.end(), 1.0);
+    lock.unlock();
+    auto result = run_trial(
         subject_, {folder_of(name), reference_ ? &*reference_ : nullptr, std::move(plan), patience,
-                   [this] { return *options_.interrupt || failed_; }});
+                   [this] { return *options_.interrupt || failed_; }, last_step, &*demand});
+    lock.lock();
+    cpu_demands_.erase(demand);
+    return result;
   }
 
   std::vector<TrialResult> run_references() {
@@ -117,12 +141,14 @@ class Search {
   void learn_from(const std::vector<TrialResult>& references) {
     std::vector<Trace> traces;
     for (const auto& result : references) traces.push_back(result.trace);
-    reference_.emplace(Reference{Baseline(traces), {}, SIZE_MAX});
+    reference_.emplace(Reference{
+        Baseline(traces),
+    });
     first_patience_ = subject_.quiet;
     for (const auto& result : references) {
       auto& resources = reference_->resources;
       resources.insert(resources.end(), result.resources.begin(), result.resources.end());
-      reference_->first_watches = std::min(reference_->first_watches, result.first_watches);
+      reference_->first_watches = std::max(reference_->first_watches, result.first_watches);
       if (result.longest_pause > pause_margin)
         first_patience_ = std::max(first_patience_, result.longest_pause + pause_margin);
     }
@@ -145,8 +171,19 @@ class Search {
     return reason.empty() && !*options_.interrupt;
   }
 
+  // More runs on a saturated machine would only delay the most promising ones, and make operators
+  // lose their leases. Returns false if the search is over.
+  bool await_free_cpu() {
+    const double cpus = std::max(std::thread::hardware_concurrency(), 1u);
+    while (may_go_on()) {
+      std::this_thread::sleep_for(admission_gap);
+      std::lock_guard lock(mutex_);
+      if (std::accumulate(cpu_demands_.begin(), cpu_demands_.end(), 0.0) < cpus) return true;
+    }
+    return false;
+  }
+
   void try_plan(size_t index) {
-    if (!may_go_on()) return;
     const Plan& plan = report_.plans[index];
     const std::string name = fmt::format("plan-{}", index + 1);
     const auto outcome = outcome_of(plan, name);
@@ -161,10 +198,11 @@ class Search {
                     outcome.ok() ? *outcome : "the run failed"));
   }
 
-  // Runs the plan with little patience, and again with more if it has ended before its fault.
+  // Runs the plan with little patience, and again with more if it has ended before its fault, or if
+  // the operator has missed the fault because it has exited.
   Result<TrialResult> quick_trial(const std::string& name, const Plan& plan) {
     SHOAL_ASSIGN(auto result, trial(name, plan, first_patience_));
-    if (result.injected || result.differences.empty()) return result;
+    if (result.injected || (result.differences.empty() && result.own_exits == 0)) return result;
     discard(name);
     return trial(name, plan, full_patience());
   }
@@ -185,10 +223,14 @@ class Search {
                     std::move(result.writes_after_fault),
                     {},
                     folder_of(name)};
+    // Neighbouring plans often have the same result, which needs only one confirmation.
+    const std::lock_guard turn(mutex_of(finding));
     if (std::lock_guard lock(mutex_); add_to_similar(finding))
       return std::string("a known difference");
-    SHOAL_ASSIGN(const std::string_view doubt, confirm(finding, name + "-again"));
-    if (!doubt.empty()) return note(report_.unconfirmed, plan, fmt::format("{}: {}", doubt, first));
+    SHOAL_ASSIGN(auto confirmed, run_again(finding, name));
+    if (confirmed.differences.empty())
+      return note(report_.unconfirmed, plan, fmt::format("{}: {}", confirmed.doubt, first));
+    finding.differences = std::move(confirmed.differences);
     std::lock_guard lock(mutex_);
     if (add_to_similar(finding)) return std::string("a known difference");
     finding.found_after = elapsed();
@@ -196,24 +238,38 @@ class Search {
     return fmt::format("DIFFERENCE: {}: {}", shown.object, shown.text);
   }
 
-  // Keeps the differences that appear in two more runs of the plan, but not in one without it.
-  // If none remains, returns the reason.
-  Result<std::string_view> confirm(Finding& finding, const std::string& name) {
-    enum Check { patient, quick, without_fault };
-    for (const Check check : {patient, quick, without_fault}) {
-      const bool wanted = check != without_fault;
-      const auto plan = wanted ? std::optional(finding.plan) : std::nullopt;
-      const auto again =
-          check == quick ? quick_trial(name, *plan) : trial(name, plan, full_patience());
+  // Runs the scenario up to `step`, and waits there for late writes. A restart can make an operator
+  // do at once what it would otherwise do after the references have gone on.
+  Result<TrialResult> control_trial(const std::string& name, size_t step) {
+    SHOAL_ASSIGN(auto result, trial(name, std::nullopt, full_patience(), step));
+    if (result.trace.stages.back().step == step) return result;
+    discard(name);
+    return trial(name, std::nullopt, full_patience(), step);
+  }
+
+  // Runs the plan twice more, and the scenario without it. These runs mostly wait, so they do not
+  // count as jobs.
+  Result<Confirmation> run_again(const Finding& finding, const std::string& plan_name) {
+    enum Check : size_t { patient, quick, control, checks };
+    RunEnd ends[checks];
+    Status statuses[checks];
+    in_parallel(checks, options_.jobs, [&](size_t check) {
+      const std::string name = fmt::format("{}-again-{}", plan_name, check + 1);
+      const auto run = check == patient ? trial(name, finding.plan, full_patience())
+                       : check == quick ? quick_trial(name, finding.plan)
+                                        : control_trial(name, finding.step);
       discard(name);
-      SHOAL_TRY(again);
-      std::erase_if(finding.differences, [&](const Difference& one) {
-        return (std::ranges::count(again->differences, one.id(), &Difference::id) > 0) != wanted;
-      });
-      if (finding.differences.empty())
-        return std::string_view(wanted ? "did not repeat" : "also appears without the fault");
-    }
-    return std::string_view();
+      statuses[check] = run.status();
+      if (run.ok()) ends[check] = {run->trace.stages.back().step, run->injected, run->differences};
+    });
+    for (const Status& status : statuses) SHOAL_TRY(status);
+    return confirm({finding.step, true, finding.differences}, {ends[patient], ends[quick]},
+                   ends[control]);
+  }
+
+  std::mutex& mutex_of(const Finding& finding) {
+    std::lock_guard lock(mutex_);
+    return confirmations_[signature_of(finding)];
   }
 
   std::string note(std::vector<Plan>& list, const Plan& plan, std::string outcome) {
@@ -225,8 +281,7 @@ class Search {
   // The caller holds the mutex.
   bool add_to_similar(const Finding& finding) {
     for (auto& known : report_.findings)
-      if (known.plan.fault == finding.plan.fault && known.step == finding.step &&
-          ids_of(known.differences) == ids_of(finding.differences)) {
+      if (signature_of(known) == signature_of(finding)) {
         known.similar.push_back(finding.plan);
         return true;
       }
@@ -239,8 +294,10 @@ class Search {
   std::atomic<bool> failed_ = false;  // a run without faults
   std::optional<Reference> reference_;
   Duration first_patience_{};  // for the first run of a plan
-  std::mutex mutex_;           // guards report_, except its plans
+  std::mutex mutex_;           // guards the members below, except the plans
   Report report_;
+  std::list<std::atomic<double>> cpu_demands_;     // of the trials that are running
+  std::map<Signature, std::mutex> confirmations_;  // each is locked while its runs go on
 };
 
 }  // namespace

@@ -105,6 +105,7 @@ Status TestCluster::connect() {
                  read_whole_file(folder_ + "/cluster/data/admin.kubeconfig"));
     SHOAL_ASSIGN(const auto admin, local::access_of(kubeconfig, ""));
     access_ = local::client_options(admin);
+    access_.connect_timeout = cluster_start_max;  // an overloaded machine must not add faults
     client_ = std::make_unique<http::Client>(access_);
   }
   SHOAL_TRY(call("GET", "/readyz"));

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <cmath>
 #include <filesystem>
 #include <span>
 #include <thread>
@@ -23,6 +24,8 @@ constexpr Duration hold_max = 5s;  // for an operator that does not rest while i
 constexpr Duration expect_default = 30s, rest_wait_max = 2min;
 // Time in which processes are busy, or wait for a CPU, counts this many times less.
 constexpr int busy_discount = 8;
+constexpr double demand_weight = 0.05;  // of one tick in the moving average
+constexpr int late_quiet_periods = 4;
 constexpr int own_exits_max = 5;
 
 class Trial {
@@ -49,7 +52,7 @@ class Trial {
         return Status(status.code(), step->number == 0 ? status.message()
                                                        : fmt::format("step {}: {}", step->number,
                                                                      status.message()));
-      step = end == steps.end() ? nullptr : &*end;
+      step = end == steps.end() || step->number == setup_.last_step ? nullptr : &*end;
       next = step ? end + 1 : end;
     }
     update_trace();
@@ -89,6 +92,7 @@ class Trial {
     }
     SHOAL_TRY(await(expectations, true));
     if (step.number == 0) result_.first_watches = proxy_.activity().watched_kinds;
+    if (step.number == setup_.last_step) return await_late_changes(expectations);
     return planned && plans(Fault::stale) ? travel_back(expectations) : Status();
   }
 
@@ -104,6 +108,13 @@ class Trial {
       for (const auto& resource : setup_.reference->resources) history_.follow(resource);
     unchanged_ = silent_ = {};
     return {};
+  }
+
+  Status await_late_changes(const Expectations& expectations) {
+    const Duration limit = late_quiet_periods * subject_.quiet;
+    for (Duration waited{}; waited < limit && result_.differences.empty(); waited += operator_tick_)
+      SHOAL_TRY(tick());
+    return await(expectations, true);
   }
 
   Status travel_back(const Expectations& expectations) {
@@ -122,7 +133,7 @@ class Trial {
     return operator_.start();
   }
 
-  // Lets a little time pass, and does what the cluster and a kubelet would do.
+  // Lets a little time pass, and restarts the operator as a kubelet would.
   Status tick() {
     std::this_thread::sleep_for(trial_tick);
     if (setup_.stops()) return {Code::unavailable, "the run was stopped"};
@@ -130,7 +141,7 @@ class Trial {
     history_.resume();
     if (const auto end = operator_.ended()) {
       if (!setup_.reference) return {Code::gone, "the operator " + *end};
-      if (++own_exits_ > own_exits_max)
+      if (++result_.own_exits > own_exits_max)
         result_.differences = {{"the operator", "exits", "exits again and again", true}};
       SHOAL_TRY(restart());
     }
@@ -140,9 +151,14 @@ class Trial {
   }
 
   void measure_rest() {
-    // On a busy machine, the first moments without a change may only mean that nobody had a CPU.
-    const Duration passed = is_busy() ? trial_tick / busy_discount : trial_tick;
+    // On a busy machine, time without a change may only mean a lack of CPU time. After a short
+    // rest, only the operator's timers can cause a change, so the other processes do not matter.
+    const bool operator_works = operator_.pid() && any_is_busy(family_of(*operator_.pid()));
+    const bool busy = operator_works || (silent_ < short_rest && cluster_or_proxy_is_busy());
     const auto before = std::exchange(activity_, proxy_.activity());
+    const Duration passed = discounted(busy);
+    operator_tick_ = discounted(operator_works || activity_.in_flight > 0);
+    *setup_.cpu_demand = std::lerp(setup_.cpu_demand->load(), busy ? 1.0 : 0.0, demand_weight);
     const uint64_t progress = history_.progress();
     const bool changed = std::exchange(progress_, progress) != progress;
     now_ = system_clock().mono();
@@ -153,17 +169,14 @@ class Trial {
     const bool starting = operator_.pid() && (activity_.requests == 0 ||
                                               activity_.watched_kinds != before.watched_kinds);
     const bool asks = activity_.requests != before.requests || activity_.in_flight > 0;
-    unchanged_ = changed || starting ? Duration()
-                                     : unchanged_ + (unchanged_ < short_rest ? passed : trial_tick);
+    unchanged_ = changed || starting
+                     ? Duration()
+                     : unchanged_ + (unchanged_ < short_rest ? passed : operator_tick_);
     silent_ = changed || starting || asks ? Duration() : silent_ + passed;
   }
 
-  bool is_busy() const {
-    if (silent_ >= short_rest) return false;
-    auto processes = operator_.pid() ? family_of(*operator_.pid()) : std::vector<pid_t>();
-    processes.insert(processes.end(), {cluster_.pid(), getpid()});  // this process has the proxy
-    return any_is_busy(processes);
-  }
+  static Duration discounted(bool busy) { return busy ? trial_tick / busy_discount : trial_tick; }
+  bool cluster_or_proxy_is_busy() const { return any_is_busy({cluster_.pid(), getpid()}); }
   bool has_started() const {
     return !operator_.pid() || !setup_.reference ||
            activity_.watched_kinds >= setup_.reference->first_watches;
@@ -178,7 +191,7 @@ class Trial {
     for (const MonoTime end = now_ + rest_wait_max; now_ < end && waited < hold_max;) {
       SHOAL_TRY(tick());
       if (rests_briefly()) break;
-      if (has_started() && activity_.requests > 0) waited += trial_tick;
+      if (has_started() && activity_.requests > 0) waited += operator_tick_;
     }
     return {};
   }
@@ -197,15 +210,19 @@ class Trial {
   Status await(const Expectations& expectations, bool ends_stage) {
     Duration within = setup_.reference ? Duration() : expect_default;
     for (const Step* step : expectations) within = std::max(within, step->duration);
-    const MonoTime began = now_ = system_clock().mono();
+    MonoTime began = now_ = system_clock().mono();
     const Duration limit = rest_wait_max + within + setup_.patience + subject_.quiet;
     std::optional<uint64_t> checked;
     MonoTime next_check = began;
     std::vector<Difference> found;
     while (result_.differences.empty()) {
       SHOAL_TRY(tick());
-      if (activity_.holds) SHOAL_TRY(end_hold());
-      if (now_ - began > limit) return report({restless()});
+      if (activity_.holds) {
+        SHOAL_TRY(end_hold());
+        began = now_;
+      }
+      // A slow machine also passes the limit, but then nothing changes.
+      if (now_ - began > limit && unchanged_ == Duration()) return report({restless()});
       if (!rests_briefly()) continue;
       // An expectation can concern a kind or a field that the history leaves out.
       if (std::exchange(checked, progress_) != progress_ || now_ >= next_check) {
@@ -271,11 +288,11 @@ class Trial {
   FaultProxy proxy_;
   OperatorProcess operator_;
   TrialResult result_;
-  int own_exits_ = 0;
   // As of the last tick:
   MonoTime now_ = system_clock().mono();
   FaultProxy::Activity activity_;
   uint64_t progress_ = 0;
+  Duration operator_tick_{};  // its length; less if the operator worked or waited for an answer
   Duration unchanged_{}, silent_{};  // the time without changes, and also without requests
 };
 

@@ -2,13 +2,15 @@
 // A trial is one run of the scenario in a cluster of its own, with or without a fault. It compares
 // the cluster with the baseline whenever a step has come to rest, and ends at the first difference.
 
+#include <atomic>
+
 #include "tools/operators/analysis/baseline.hpp"
 #include "tools/operators/analysis/plan.hpp"
 #include "tools/operators/runner/test_cluster.hpp"
 
 namespace shoal::operators {
 
-// What all trials share.
+// The settings that all trials share.
 struct Subject {
   scenario::Scenario scenario;
   std::vector<std::string> command;  // starts the operator
@@ -20,7 +22,7 @@ struct Subject {
   std::string ca_pem;
 };
 
-// What the runs without faults have shown.
+// The results of the runs without faults.
 struct Reference {
   Baseline baseline;
   std::vector<Resource> resources;
@@ -31,8 +33,12 @@ struct TrialSetup {
   std::string folder;                    // is created, for logs
   const Reference* reference = nullptr;  // null for the runs that make it
   std::optional<Plan> plan;
-  Duration patience{};          // how long a cluster that differs must be at rest
+  Duration patience{};          // a cluster that differs must be at rest for this long
   std::function<bool()> stops;  // is asked regularly; true ends the trial with an error
+  // The trial ends with this step, which is compared once more after several quiet periods.
+  std::optional<size_t> last_step;
+  // Is set to the share of the last second in which the trial has used or awaited a CPU.
+  std::atomic<double>* cpu_demand = nullptr;
 };
 
 struct TrialResult {
@@ -41,6 +47,7 @@ struct TrialResult {
   size_t first_watches = 0;
   Duration longest_pause{};  // between two changes of one step
   bool injected = false;
+  int own_exits = 0;                    // of the operator
   std::vector<Difference> differences;  // at the end of the trace's last stage
   std::vector<Write> writes_after_fault;
 };
