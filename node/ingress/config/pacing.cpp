@@ -7,6 +7,9 @@
 namespace shoal::haproxy {
 namespace {
 
+// A longer delay would let clients that keep connections open block the changes of a namespace.
+constexpr std::chrono::seconds delay_max = 60s;
+
 std::string namespace_of_object(const std::string& object) {
   return object.substr(0, object.find('/'));
 }
@@ -72,15 +75,21 @@ std::optional<std::string> ReloadPacer::payer(const RouteChanges& changes, MonoT
     const auto account = accounts_.find(name);
     return account == accounts_.end() ? 0 : account->second.processes.size();
   };
+  const auto has_waited = [&](const std::string& name, std::chrono::seconds pause) {
+    return now >= accounts_.at(name).last_reload + std::min(pause, delay_max);
+  };
   std::optional<std::string> found;
-  if (changes.namespaces.empty() && count_of("") < of_no_namespace_max) found = "";
+  if (changes.namespaces.empty() &&
+      (count_of("") < of_no_namespace_max || has_waited("", delay_max)))
+    found = "";
   for (const auto& name : changes.namespaces) {
     const size_t count = count_of(name);
-    if (count >= (draining_.size() >= crowded ? unpaced_max : share_)) continue;
+    const bool is_full = count >= (draining_.size() >= crowded ? unpaced_max : share_);
+    if (is_full && !has_waited(name, delay_max)) continue;
     const auto closing = changes.closing.lower_bound(name + "/");
     const bool closes = closing != changes.closing.end() && closing->starts_with(name + "/");
-    if (!closes && count >= unpaced_max &&
-        now < accounts_.at(name).last_reload + 1s * (1 << (count - unpaced_max)))
+    if (!is_full && !closes && count >= unpaced_max &&
+        !has_waited(name, 1s * (1 << (count - unpaced_max))))
       continue;
     // A namespace that changes all the time must not use up the shares of others.
     if (!found || count > count_of(*found)) found = name;

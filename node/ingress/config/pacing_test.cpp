@@ -35,13 +35,19 @@ TEST_F(Pacing, doubles_the_pause_of_a_namespace_but_not_of_its_closed_routes_or_
   EXPECT_EQ(pacer_.payer({{"a"}}, now_), "a");
 }
 
-TEST_F(Pacing, lets_no_namespace_reach_the_limit_of_32_processes) {
-  for (int i = 0; i < 1000; ++i, now_ += 100s) {
+TEST_F(Pacing, lets_a_namespace_without_a_share_reload_once_a_minute) {
+  for (int i = 0; i < 1000; ++i) {
     reload({});
     reload({{"a"}, {"a/web"}});
   }
   EXPECT_EQ(draining_.size(), ReloadPacer::crowded);
   EXPECT_EQ(reload({{"b"}}), "b");
+  now_ += 59s;
+  EXPECT_FALSE(reload({{"a"}, {"a/web"}}) || reload({}));
+  now_ += 1s;
+  EXPECT_EQ(reload({{"a"}}), "a");
+  EXPECT_EQ(reload({}), "");
+  EXPECT_FALSE(reload({{"a"}, {"a/web"}}) || reload({}));
 }
 
 }  // namespace
