@@ -31,7 +31,7 @@ class ClusterControl {
   virtual void pause() = 0;                          // between two polls
   virtual void report(const std::string& line) = 0;  // progress, for the user
 
-  // Calls `attempt` until it succeeds, returns `gone`, or the time is over. Returns its last result.
+  // Calls `attempt` until it succeeds, returns `gone`, or time runs out. Returns its last result.
   Status poll(Duration timeout, const std::function<Status()>& attempt);
 };
 

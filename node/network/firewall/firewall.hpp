@@ -22,7 +22,7 @@ class FilterReader {
 // Applies admit_script() in one transaction.
 Status change_filter(const Filter& filter, bool admit);
 
-// Makes these the only entries of shoal's sets and policies, until firewalld reloads. Returns whether
+// Replaces the entries of shoal's sets and policies, until firewalld reloads. Returns whether
 // anything has changed.
 Result<bool> fill_firewalld(const FirewalldEntries& entries);
 
