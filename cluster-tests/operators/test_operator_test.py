@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-OPERATOR = [sys.executable, HERE / "queue/queue_operator.py", "--port", "0"]
+OPERATOR = [sys.executable, "-S", HERE / "queue/queue_operator.py", "--port", "0"]
 RESIZE = HERE / "queue/resize.yaml"
 CRASH = "kill-after,step=3,verb=delete,kind=statefulsets.apps,nth=1"
 STALE = "stale,step=3,from=3,kind=queues.test.shoal.dev,nth=0"

@@ -14,7 +14,7 @@ import ssl
 import threading
 import time
 
-BUGS = {"stale-delete": "the finalizer deletes the StatefulSet by its name, whoever owns it",
+BUGS = {"stale-delete": "the finalizer deletes the StatefulSet by its name, regardless of its owner",
         "stale-shrink": "any other size counts as growth, also that of an old Queue",
         "crash-resize": "the StatefulSet, which tells that the volumes must grow, is deleted before they do",
         "missed-scale": "a smaller number of replicas is refused, which depends on having seen the larger one",
@@ -108,10 +108,11 @@ def stateful_set(queue):
 
 
 class Operator:
-    def __init__(self, bug):
-        self.bug, self.api, self.changed = bug, Api(), threading.Event()
+    def __init__(self, bug, pause):
+        self.bug, self.pause, self.api, self.changed = bug, pause, Api(), threading.Event()
         self.api.call("POST", LEASES, {"metadata": {"name": "queue-operator"}})  # fails if there is another leader
         self.queues, self.sets, self.secrets = (cache_of(path, self.changed) for path in (QUEUES, SETS, SECRETS))
+        self.found_at_start = set(self.queues)
 
     def run(self):
         while True:
@@ -167,6 +168,8 @@ class Operator:
             return self.patch(SETS, current, {"spec": {"replicas": wanted["replicas"]}})
         status = {"ready": current["status"].get("readyReplicas", 0)}
         if queue.get("status") != status:
+            if queue["metadata"]["name"] not in self.found_at_start:
+                time.sleep(self.pause)
             self.patch(QUEUES, queue, {"status": status}, "/status")
 
     def grow_claims(self, queue):
@@ -179,6 +182,7 @@ if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bug", choices=BUGS, help="; ".join(f"{name}: {text}" for name, text in BUGS.items()))
     parser.add_argument("--port", type=int, default=8080, help="stands for the port of its metrics; 0: any")
+    parser.add_argument("--pause", type=float, default=0, help="seconds before each status of a Queue that is newer than the process")
     arguments = parser.parse_args()
     with socket.create_server(("127.0.0.1", arguments.port)):
-        Operator(arguments.bug).run()
+        Operator(arguments.bug, arguments.pause).run()
