@@ -169,7 +169,7 @@ class Snapshot(group.Group):
             spoiled[f"cut-{part}"] = whole[:part]
             spoiled[f"altered-{part}"] = whole[:part] + bytes([whole[part] ^ 4]) + whole[part + 1:]
         newer = bytearray(whole)
-        newer[8] = 3  # the format level
+        newer[8] = 4  # the format level; 3 is an encrypted backup
         spoiled["newer"] = bytes(newer)
         for name, content in spoiled.items():
             with self.subTest(file=name):
