@@ -123,11 +123,11 @@ Status Transport::stage(const NodeName& from, const Chunk& chunk) {
 }
 
 // The leader may replace another sender, but not the other way round. Otherwise, a delegate that
-// the leader has given up could overwrite the snapshot of the leader. An edge node chooses its
+// the leader has given up could overwrite the snapshot of the leader. A worker chooses its
 // sender itself.
 Status Transport::may_begin(MemberId source, MonoTime now) {
   const auto leader = cluster_->setup.leadership->leader();
-  if (!cluster_->edge() && leader && source != leader &&
+  if (!cluster_->worker() && leader && source != leader &&
       cluster_->setup.disk->receiving_from() == leader)
     return {Code::conflict, "the leader sends its state itself"};
   return snapshot_backoff_.may_begin(now);

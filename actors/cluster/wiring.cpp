@@ -1,7 +1,7 @@
 #include "actors/cluster/context/cluster.hpp"
 
-#include "actors/cluster/edge/edge_service.hpp"
-#include "actors/cluster/edge/upstream_actor.hpp"
+#include "actors/cluster/worker/worker_service.hpp"
+#include "actors/cluster/worker/upstream_actor.hpp"
 #include "actors/cluster/failure_detection/disk_actor.hpp"
 #include "actors/cluster/failure_detection/failure_detector_actor.hpp"
 #include "actors/cluster/inspection/clients.hpp"
@@ -32,7 +32,7 @@ class RealCluster final : public Cluster {
   explicit RealCluster(ClusterSetup setup)
       : cluster_(std::make_shared<ClusterContext>(std::move(setup))),
         transport_(std::make_shared<Transport>(cluster_)),
-        edges_(std::make_shared<EdgeService>(cluster_)),
+        workers_(std::make_shared<WorkerService>(cluster_)),
         members_(make_ref<MembersActor>(notifications_waiting_max)),
         watch_(make_ref<FailureDetectorActor>(notifications_waiting_max)),
         placement_(make_ref<PlacementActor>(notifications_waiting_max)),
@@ -64,14 +64,14 @@ class RealCluster final : public Cluster {
   }
   void leader_changed(const replica::LeaderChanged& change) override {
     log_leader(change);
-    edges_->wake();
+    workers_->wake();
     cluster_->notify_actors();
   }
   void applied(const store::Applied& applied) override;
   void replaced() override {
     cluster_->notified = cluster_->setup.disk->store().applied().value;
     if (const auto meta = cluster_->setup.disk->log().snapshot())
-      edges_->advance({meta->index, meta->term});
+      workers_->advance({meta->index, meta->term});
     cluster_->refresh();
   }
 
@@ -139,7 +139,7 @@ class RealCluster final : public Cluster {
   void log_leader(const replica::LeaderChanged& change);
   ClusterContextPtr cluster_;
   std::shared_ptr<Transport> transport_;
-  std::shared_ptr<EdgeService> edges_;
+  std::shared_ptr<WorkerService> workers_;
   Ref<MembersActor::Mail> members_;
   Ref<FailureDetectorActor::Mail> watch_;
   Ref<PlacementActor::Mail> placement_;
@@ -155,7 +155,7 @@ class RealCluster final : public Cluster {
 struct Inbox {
   ClusterContextPtr cluster;
   std::shared_ptr<Transport> transport;
-  std::shared_ptr<EdgeService> edges;
+  std::shared_ptr<WorkerService> workers;
 
   // Where the answer to a request goes. The frame keeps its credit until then.
   struct ReturnPath {
@@ -202,9 +202,9 @@ struct Inbox {
   void on(const Member& from, ReportedHashes& m) const {
     cluster->hashes.hear(*cluster, from.id, m);
   }
-  void on(const Member& from, ChangesRequest& m) const { edges->take(from.name, std::move(m)); }
-  void on(const Member&, ForwardedRead& m) const { edges->take(m); }
-  void on(const Member&, Relay& m) const { edges->take(std::move(m)); }
+  void on(const Member& from, ChangesRequest& m) const { workers->take(from.name, std::move(m)); }
+  void on(const Member&, ForwardedRead& m) const { workers->take(m); }
+  void on(const Member&, Relay& m) const { workers->take(std::move(m)); }
   void on(const Member& from, Inspection& m) const {
     if (auto* request = std::get_if<FaultRequest>(&m)) request->sender = from.name;
     answer_inspection(cluster, m);
@@ -227,7 +227,7 @@ struct Inbox {
     cluster->send_disk_report(peer);
     // The peer may have missed hashes that this node sent earlier.
     if (member && !member->witness) cluster->hashes.send_own(*cluster, peer);
-    if (member && member->edge) return;
+    if (member && member->worker) return;
     for (const auto& [of, observers] : cluster->peer_observations.seen()) {
       auto mine = observers.find(cluster->name());
       if (mine != observers.end()) (void)cluster->send(peer, Observation{of, mine->second.health});
@@ -236,7 +236,7 @@ struct Inbox {
     if (member) cluster->setup.raft.send_unbounded(replica::SnapshotReport{member->id, false});
   }
   void down(const NodeName& peer, LinkClass lane, LinkDown why, const std::string& text) const {
-    if (lane != LinkClass::control) return edges->forget(peer);
+    if (lane != LinkClass::control) return workers->forget(peer);
     // The link of a program of this node always ends this way.
     if (why == LinkDown::forgotten) return cluster->exports.close_all_of(peer);
     log_info("link_down", {{"peer", peer}, {"reason", text}});
@@ -251,7 +251,7 @@ struct Inbox {
 };
 
 LinkCallbacks RealCluster::callbacks() {
-  auto inbox = std::make_shared<const Inbox>(Inbox{cluster_, transport_, edges_});
+  auto inbox = std::make_shared<const Inbox>(Inbox{cluster_, transport_, workers_});
   auto cluster = cluster_;
   LinkCallbacks callbacks;
   callbacks.on_frame = [inbox](const NodeName& from, Frame frame) {
@@ -273,7 +273,7 @@ LinkCallbacks RealCluster::callbacks() {
   callbacks.on_join = [cluster](const JoinHello& hello, JoinDone done) {
     if (cluster->setup.disk->held_at())
       return done(Status(Code::unavailable, "this replica takes no writes; ask another node"));
-    if (cluster->edge() && !cluster->snapshot().applied()) return done(no_replica_here());
+    if (cluster->worker() && !cluster->snapshot().applied()) return done(no_replica_here());
     let_join(cluster, hello, std::move(done));
   };
   return callbacks;
@@ -322,9 +322,9 @@ void RealCluster::log_leader(const replica::LeaderChanged& change) {
 
 void RealCluster::applied(const store::Applied& applied) {
   cluster_->notified = applied.index.value;
-  // Several entries may become visible together. Edge nodes get them with the last one.
+  // Several entries may become visible together. Workers get them with the last one.
   if (applied.index == cluster_->setup.disk->store().applied())
-    edges_->advance({applied.index, applied.term});
+    workers_->advance({applied.index, applied.term});
   cluster_->hashes.applied(*cluster_, {applied.index, applied.state_hash});
   if (cluster_->exports.open() > 0) cluster_->exports.written(cluster_->setup.clock->mono());
   for (const auto& change : applied.changes) {

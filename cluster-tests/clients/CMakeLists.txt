@@ -51,14 +51,14 @@ foreach(name javascript python)
 endforeach()
 set_tests_properties(${tests} PROPERTIES TIMEOUT 600 FIXTURES_REQUIRED clients)
 
-# The same through an edge node: a few stories always, and everything with `tools/test --clients`.
-add_test(NAME edge_stories COMMAND ${story} edge ${stories}/apply.txt ${stories}/watch.txt)
-add_test(NAME client_edge_stories CONFIGURATIONS Clients COMMAND ${story} edge ${kubectl_stories} ${stories}/helm.txt)
-add_test(NAME client_edge_recorded_behaviour CONFIGURATIONS Clients
-         COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/replay --edge
+# The same through a worker: a few stories always, and everything with `tools/test --clients`.
+add_test(NAME worker_stories COMMAND ${story} worker ${stories}/apply.txt ${stories}/watch.txt)
+add_test(NAME client_worker_stories CONFIGURATIONS Clients COMMAND ${story} worker ${kubectl_stories} ${stories}/helm.txt)
+add_test(NAME client_worker_recorded_behaviour CONFIGURATIONS Clients
+         COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/replay --worker
                  --programs $<TARGET_FILE_DIR:shoald>)
-set_tests_properties(edge_stories client_edge_stories client_edge_recorded_behaviour PROPERTIES TIMEOUT 1800)
-list(APPEND tests edge_stories client_edge_stories)
+set_tests_properties(worker_stories client_worker_stories client_worker_recorded_behaviour PROPERTIES TIMEOUT 1800)
+list(APPEND tests worker_stories client_worker_stories)
 
 # The same while the leader is killed again and again, with the oldest kubectl that supports Kubernetes 1.37.
 # npm fetches it. Without npm, the newest one is used.

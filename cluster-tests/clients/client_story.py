@@ -5,7 +5,7 @@
     client_story.py own RUNTIME STORY...  in a cluster of its own, for stories that change nodes
     client_story.py run STORY             REWRITE=1 writes what was printed into the story instead
     client_story.py kill-leaders STORY... in a cluster of its own, whose leader is killed again and again
-    client_story.py edge STORY...         in a cluster of its own, through an edge node
+    client_story.py worker STORY...         in a cluster of its own, through a worker
 
 A story is text: blocks of "$ command" (continued by lines that begin with "> "), then "----", then what it
 prints on both streams, then an empty line. "$~ command" is asked again until it fits, for a while. A last
@@ -150,11 +150,11 @@ def random_name(prefix):
 
 
 def node_for_clients(cluster):
-    """Waits for a leader and for another node that is ready, and returns that node. It is an edge node if one exists."""
+    """Waits for a leader and for another node that is ready, and returns that node. It is a worker if one exists."""
     def find():
         nodes = list(cluster.status().values())
-        edge_nodes = [node for node in nodes if node["role"] == "Edge"]
-        ready = [node for node in edge_nodes or nodes if not node["leader"] and cluster.serves(node["name"])]
+        workers = [node for node in nodes if node["role"] == "Worker"]
+        ready = [node for node in workers or nodes if not node["leader"] and cluster.serves(node["name"])]
         return any(node["leader"] for node in nodes) and ready
 
     return until(f"{cluster.name} has a leader and another ready node", find, every_s=0.1)[0]
@@ -267,11 +267,11 @@ def tell_while_leaders_die(stories):
     return 1 if failed or kills.count == 0 else 0
 
 
-def tell_through_edge(stories):
-    with cluster_named(random_name("edge"), options=["--edge-nodes", 1]) as cluster:
-        until("n3 is an edge node", lambda: cluster.status()["n3"]["role"] == "Edge", every_s=0.1)
+def tell_through_worker(stories):
+    with cluster_named(random_name("worker"), options=["--workers", 1]) as cluster:
+        until("n3 is a worker", lambda: cluster.status()["n3"]["role"] == "Worker", every_s=0.1)
         failed = sum(tell(story, cluster) for story in stories)
-    print(f"{len(stories)} stories through an edge node, {failed} failed")
+    print(f"{len(stories)} stories through a worker, {failed} failed")
     return 1 if failed else 0
 
 
@@ -307,8 +307,8 @@ def main(words):
         return tell(pathlib.Path(words[1]), shared_cluster().attach())
     if words[:1] == ["kill-leaders"] and len(words) > 1:
         return tell_while_leaders_die([pathlib.Path(word) for word in words[1:]])
-    if words[:1] == ["edge"] and len(words) > 1:
-        return tell_through_edge([pathlib.Path(word) for word in words[1:]])
+    if words[:1] == ["worker"] and len(words) > 1:
+        return tell_through_worker([pathlib.Path(word) for word in words[1:]])
     print(__doc__)
     return 2
 

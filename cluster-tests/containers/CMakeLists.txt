@@ -1,6 +1,6 @@
 # Real containers on a local cluster with containerd. Needs root.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
-foreach(topic certificates device_plugins drivers edge fields full_disk images kills monitoring node_contract nodes pressure)
+foreach(topic certificates device_plugins drivers worker fields full_disk images kills monitoring node_contract nodes pressure)
   add_test(NAME container_${topic} COMMAND ${Python3_EXECUTABLE} -B ${topic}_test.py $<TARGET_FILE:shoal>
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(container_${topic} PROPERTIES TIMEOUT 1200)

@@ -70,8 +70,8 @@ class ContainerTest(unittest.TestCase):
         return self.cluster.wait_container(name, lambda c: c["state"]["terminated"])["state"]["terminated"]
 
 
-def main(prefix, flags=(), nodes=1, edge_nodes=0):
-    with ContainerCluster(sys.argv.pop(1), prefix, nodes, flags, edge_nodes=edge_nodes) as cluster:
+def main(prefix, flags=(), nodes=1, workers=0):
+    with ContainerCluster(sys.argv.pop(1), prefix, nodes, flags, workers=workers) as cluster:
         ContainerTest.cluster = cluster
         passed = unittest.main(exit=False).result.wasSuccessful()
         for log in () if passed else ("shoald.log", "containerd.log"):

@@ -78,7 +78,7 @@ class Group(unittest.TestCase):
             self.start(f"n{number}", *first.join_flags(), *flags)
         names = sorted(f"n{number}" for number in range(1, count + 1))
         voters = names[:1] if count == 2 else names  # a cluster of two nodes has one voter
-        self.until(f"{voters} vote", lambda: shoald_node.THROUGH_EDGE or self.voters() == voters)
+        self.until(f"{voters} vote", lambda: shoald_node.THROUGH_WORKER or self.voters() == voters)
         for name in names:
             self.until(f"{name} serves", lambda: self.link(name).get(MAPS))
         self.await_links(names)

@@ -20,8 +20,8 @@ RAFT = "/apis/shoal.dev/v1alpha1/raftstatuses"
 DISK_FAILED = 74  # exit code after a disk error, which a restart by the guard may fix
 USAGE = 78  # exit code after an error that a restart cannot fix
 SHOALD = ""
-# Runs every node of a test as an edge node. Its upstream is an additional node that the test does not see.
-THROUGH_EDGE = os.environ.get("SHOAL_TEST_EDGE") == "1"
+# Runs every node of a test as a worker. Its upstream is an additional node that the test does not see.
+THROUGH_WORKER = os.environ.get("SHOAL_TEST_WORKER") == "1"
 
 
 def free_port():
@@ -58,11 +58,11 @@ class Node:
                 "--listen-peer", f"{self.host}:{self.peer_port}", *more]
 
     def start(self, *more):
-        if THROUGH_EDGE and "--init" in more:
+        if THROUGH_WORKER and "--init" in more:
             self.replica = Node(self.data.parent, "replica", program=self.program)
             self.replica.launch("--init", *{"--api-only"}.intersection(more)).ready()
             more = [*(flag for flag in more if flag != "--init"), *self.replica.join_flags()]
-        return self.launch(*more, *["--edge"] * THROUGH_EDGE)
+        return self.launch(*more, *["--worker"] * THROUGH_WORKER)
 
     def launch(self, *more, **options):
         """Starts shoald with exactly these further flags. `options` are passed to Popen."""

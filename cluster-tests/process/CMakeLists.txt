@@ -7,7 +7,7 @@ add_test(NAME kill_every_actor
          COMMAND ${Python3_EXECUTABLE} -B kill_every_actor.py $<TARGET_FILE:shoal>
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(kill_every_actor PROPERTIES TIMEOUT 1200 RUN_SERIAL TRUE)
-foreach(story api_address chaos_run edge_nodes fencing host_faults push short_cut)
+foreach(story api_address chaos_run workers fencing host_faults push short_cut)
   add_test(NAME ${story} COMMAND ${Python3_EXECUTABLE} -B ${story}_test.py $<TARGET_FILE:shoal>
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(${story} PROPERTIES TIMEOUT 900)
@@ -79,23 +79,23 @@ add_test(NAME access COMMAND ${Python3_EXECUTABLE} -B access_test.py $<TARGET_FI
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(access PROPERTIES TIMEOUT 600)
 set_tests_properties(harsh_places clocks first_year PROPERTIES ENVIRONMENT FALSE_CLOCK=$<TARGET_FILE:false_clock>)
-# With `tools/test --clients`: 10,000 Jobs, and the API tests of this folder through edge nodes.
+# With `tools/test --clients`: 10,000 Jobs, and the API tests of this folder through workers.
 add_test(NAME many_jobs CONFIGURATIONS Clients
          COMMAND ${Python3_EXECUTABLE} -B many_jobs_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal>
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(many_jobs PROPERTIES TIMEOUT 1800)
-function(test_through_edge story)
-  add_test(NAME edge_${story} CONFIGURATIONS Clients
+function(test_through_worker story)
+  add_test(NAME worker_${story} CONFIGURATIONS Clients
            COMMAND /usr/bin/python3 -B ${story}_test.py $<TARGET_FILE:shoald> ${ARGN}
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-  set_tests_properties(edge_${story} PROPERTIES TIMEOUT 600 ENVIRONMENT SHOAL_TEST_EDGE=1)
+  set_tests_properties(worker_${story} PROPERTIES TIMEOUT 600 ENVIRONMENT SHOAL_TEST_WORKER=1)
 endfunction()
 foreach(story fairness front_proxy hostile_clients identities webhooks)
-  test_through_edge(${story})
+  test_through_worker(${story})
 endforeach()
-test_through_edge(metrics_api $<TARGET_FILE:shoal>)
-test_through_edge(websocket $<TARGET_FILE:shoal>)
-test_through_edge(proxy $<TARGET_FILE:shoal> Connections)  # its other test kills the only replica
+test_through_worker(metrics_api $<TARGET_FILE:shoal>)
+test_through_worker(websocket $<TARGET_FILE:shoal>)
+test_through_worker(proxy $<TARGET_FILE:shoal> Connections)  # its other test kills the only replica
 add_test(NAME backup COMMAND ${Python3_EXECUTABLE} -B backup_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal> Nodes Space
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 add_test(NAME backup_s3 CONFIGURATIONS Clients

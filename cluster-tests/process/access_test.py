@@ -95,19 +95,19 @@ class Tokens(Access):
             self.assertEqual(2, shoal("token", *words, "--data-dir", self.nodes["n1"].data).returncode, words)
 
     def test_a_token_admits_only_its_own_role(self):
-        (_, for_witness), (_, for_edge) = self.token("n1", "--role", "witness"), self.token("n1", "--role", "edge")
+        (_, for_witness), (_, for_worker) = self.token("n1", "--role", "witness"), self.token("n1", "--role", "worker")
         self.check_refused(self.through("n1", for_witness), "admits only a witness")
         members = self.nodes["n1"].data / "identity/members"
         until("n1 has saved the members", members.exists)
         only_n1 = members.read_bytes()
         witness = self.start("w", "--witness", *self.through("n1", for_witness))
         self.until("the witness answers", lambda: "w" in self.statuses())
-        self.start("e", *self.through("w", for_edge)).ready()  # without --edge, and through a witness
-        self.assertRegex(self.on("e", "status"), r"\ne .* Edge")
+        self.start("e", *self.through("w", for_worker)).ready()  # without --worker, and through a witness
+        self.assertRegex(self.on("e", "status"), r"\ne .* Worker")
         self.assertNotIn("event=message_refused", self.nodes["n1"].log.read_text())
         witness.end()
         (witness.data / "identity/members").write_bytes(only_n1)  # an attacker makes the witness forget its role
-        code, output = witness.refused("--edge")
+        code, output = witness.refused("--worker")
         self.assertEqual(USAGE, code, output)
         self.assertIn("no member lets it come back: w is a witness", output)
         self.assertFalse((witness.data / "identity/data.key").exists())

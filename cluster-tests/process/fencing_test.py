@@ -22,7 +22,7 @@ SETS = "/apis/apps/v1/namespaces/default/statefulsets"
 ANNOTATION = "shoal.dev/lease-bound"
 IMAGE = "local.test/busybox:1"
 MERGE = "application/merge-patch+json"
-# n1 to n3 have replicas; the others are edge nodes. The pods of n1 and n2 must survive.
+# n1 to n3 have replicas; the others are workers. The pods of n1 and n2 must survive.
 FENCED = {"cut": "n3", "stopped": "n4", "stopped-with-guard": "n5", "killed-with-guard": "n6",
           "frozen": "n7"}
 SURVIVORS = {"restarted": "n1", "new-guard": "n2"}
@@ -59,7 +59,7 @@ class Fencing(local_nodes.LocalNodes):
     def start_pods(self):
         self.out = pathlib.Path(tempfile.mkdtemp(prefix="shoal-test-"))
         self.addCleanup(shutil.rmtree, self.out)
-        self.up(7, ["--lease-bound-statefulsets"], ["--edge-nodes", 4])
+        self.up(7, ["--lease-bound-statefulsets"], ["--workers", 4])
         self.until("three nodes vote", lambda: [node["role"] for node in self.cluster.status().values()].count("Voter") == 2)
         for node in self.links:
             self.until(f"{node} is ready", lambda: self.is_ready(node, at="n1"))

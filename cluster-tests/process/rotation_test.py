@@ -175,11 +175,11 @@ class RotationTest(group.Group):
             self.assertTrue(self.accepts(link, self.new_token(link)))
             self.until("the Secret has a new token", lambda: self.accepts(link, legacy_token(link)))
 
-    def test_edge_nodes_start_rotations_and_follow_them(self):
+    def test_workers_start_rotations_and_follow_them(self):
         first = self.nodes["n1"]
         first.until((first.data / "join-token").exists)
         for name in ("n2", "n3"):
-            self.start(name, "--edge", "--join", f"{first.host}:{first.peer_port}", "--token-file", first.data / "join-token").ready()
+            self.start(name, "--worker", "--join", f"{first.host}:{first.peer_port}", "--token-file", first.data / "join-token").ready()
         expected = self.create_secrets(3)
         self.nodes["n3"].end(signal.SIGKILL)
         self.assertEqual(self.rotate("n2", "data-key")["secretsCurrent"], 4)

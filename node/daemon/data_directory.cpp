@@ -3,7 +3,7 @@
 #include <sys/stat.h>
 #include <filesystem>
 
-#include "actors/cluster/rules/edge_roles.hpp"
+#include "actors/cluster/rules/worker_roles.hpp"
 #include "actors/net/tls/pem_file.hpp"
 #include "actors/runtime/services/thread_executor.hpp"
 #include "node/disk_reserve/disk_reserve.hpp"
@@ -101,7 +101,7 @@ cluster::Member member_of(const Options& options, MemberId id) {
   self.host = options.advertise;
   self.port = options.listen_peer.port;
   self.witness = options.witness;
-  self.edge_only = options.edge;
+  self.worker_only = options.worker;
   self.zone = options.zone;
   self.set_levels(options.levels);
   if (options.witness) return self;
@@ -142,14 +142,14 @@ Status enter_as(const Options& options, MemberId id, StateParts& parts) {
     log_warning("init_flag_left", {{"remedy",
                                     "remove --init: if this machine is installed anew with it, it "
                                     "would create a second cluster"}});
-  if (options.edge && !parts.self.edge)
+  if (options.worker && !parts.self.worker)
     return {Code::conflict, options.name +
-                                " has a replica: start it without --edge, or remove it from the "
+                                " has a replica: start it without --worker, or remove it from the "
                                 "cluster and join with an empty data directory"};
   return {};
 }
 
-// An edge node keeps its state only in memory, and leaves both databases as they are. It has no
+// A worker keeps its state only in memory, and leaves both databases as they are. It has no
 // ApplyPage: after a crash, the next snapshot already contains the entry that caused it.
 Status use_no_databases(StateParts& parts) {
   auto log_engine = engine::make_discarding_engine();
@@ -173,7 +173,7 @@ Status open_databases(const Options& options, metrics::Registry& metrics,
   const raft::Membership& first = parts.disk.first_membership;
   if (parts.self.id == fresh_id || (is_empty(*log) && first.voters.empty()))
     SHOAL_TRY(drop_orphaned_state(options.data_dir, first));
-  if (parts.self.edge) return use_no_databases(parts);
+  if (parts.self.worker) return use_no_databases(parts);
   SHOAL_ASSIGN(auto state_engine,
                engine::open_rocks(options.data_dir + "/state", engine::Durability::state));
   state_engine = measured_state(std::move(state_engine), metrics);

@@ -106,8 +106,8 @@ void RealEnvironment::rebuild(const std::string& why) {
   exit_to_rebuild(options_.data_dir, why);
 }
 
-void RealEnvironment::change_role(bool edge) {
-  exit_to_change_role(edge);
+void RealEnvironment::change_role(bool worker) {
+  exit_to_change_role(worker);
 }
 
 }  // namespace shoal::node

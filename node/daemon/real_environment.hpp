@@ -32,7 +32,7 @@ class RealEnvironment final : public Environment {
 
   void report_damage(const Status& damage) override;
   void rebuild(const std::string& why) override;
-  void change_role(bool edge) override;
+  void change_role(bool worker) override;
 
  private:
   const Options options_;

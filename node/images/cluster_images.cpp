@@ -51,7 +51,7 @@ images::ImageNodes ClusterImages::nodes(const objects::View& view) const {
     nodes.members.insert(name);
     // A member that only serves the API has no Node.
     if (member.dead || member.witness || !view.get<core::Node>("", name)) continue;
-    (member.edge ? nodes.edges : nodes.replicas).push_back(name);
+    (member.worker ? nodes.workers : nodes.replicas).push_back(name);
   }
   return nodes;
 }

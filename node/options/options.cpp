@@ -193,7 +193,7 @@ po::options_description described() {
                                             "file with the join token of that cluster")(
       "witness", po::bool_switch(),
       "run as the third voter of a cluster of two nodes, without state, API and pods")(
-      "edge", po::bool_switch(), "never keep a replica (default: the first nine nodes keep one)")(
+      "worker", po::bool_switch(), "never keep a replica (default: the first nine nodes keep one)")(
       "runtime", text(),
       "cri (containerd; default), process (programs of this host; default with --dev) or "
       "simulated")("pod-cidr", text(),
@@ -311,8 +311,8 @@ Status check(const Options& o) {
   if (o.init && o.join.port) return wrong("join", "cannot be given together with --init");
   if (o.witness && (o.init || o.simulated_nodes > 0))
     return wrong("witness", "cannot be given together with --init, --dev or --simulated-nodes");
-  if (o.edge && (o.init || o.witness))
-    return wrong("edge", "cannot be given together with --init, --dev or --witness");
+  if (o.worker && (o.init || o.witness))
+    return wrong("worker", "cannot be given together with --init, --dev or --witness");
   if (o.simulated_nodes > 10000) return wrong("simulated-nodes", "at most 10000");
   if (o.simulated_cpus > 0 && (o.simulated_nodes == 0 || o.simulated_cpus > 4096))
     return wrong("simulated-cpus", "at most 4096, and only together with --simulated-nodes");
@@ -472,7 +472,7 @@ Result<Options> from_flags(const po::variables_map& given) {
   o.init = given["init"].as<bool>();
   o.dev = given["dev"].as<bool>();
   o.witness = given["witness"].as<bool>();
-  o.edge = given["edge"].as<bool>();
+  o.worker = given["worker"].as<bool>();
   o.lease_bound_statefulsets = given["lease-bound-statefulsets"].as<bool>();
   o.allow_faults = given["allow-faults"].as<bool>();
   o.no_guard = given["no-guard"].as<bool>();

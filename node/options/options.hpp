@@ -87,7 +87,7 @@ struct Options {
   uint32_t simulated_nodes = 0;            // additional nodes that this process simulates
   uint32_t simulated_cpus = 0;             // of each of them; 0: they are as large as this machine
   bool witness = false;                    // only votes in Raft: no state, no API, no pods
-  bool edge = false;                       // never gets a replica
+  bool worker = false;                       // never gets a replica
   bool lease_bound_statefulsets = false;   // new pods of StatefulSets are lease-bound
   bool no_guard = false;                   // run without shoal-guard, which restarts this program
   std::string scheduler_config;            // a file; empty: the default profile

@@ -79,7 +79,7 @@ class Environment {
   // These end the process, perhaps after they have returned. The next one gets its state from the
   // other members, or starts in its new role.
   virtual void rebuild(const std::string& why) = 0;
-  virtual void change_role(bool edge) = 0;
+  virtual void change_role(bool worker) = 0;
 };
 
 }  // namespace shoal::node

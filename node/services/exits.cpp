@@ -31,8 +31,8 @@ void exit_to_rebuild(const std::string& data_dir, const std::string& why) {
   exit_with(code_disk_failed);
 }
 
-void exit_to_change_role(bool edge) {
-  log_info("role_changed", {{"role", edge ? "edge" : "replica"}});
+void exit_to_change_role(bool worker) {
+  log_info("role_changed", {{"role", worker ? "worker" : "replica"}});
   exit_with(code_role_changed);
 }
 

@@ -14,8 +14,8 @@ inline constexpr const char* rebuild_file = "/rebuild";
 [[noreturn]] void exit_failed_disk(const Status& status);
 // The next process gets its log and state from the other members, even if a crash interrupts this.
 [[noreturn]] void exit_to_rebuild(const std::string& data_dir, const std::string& why);
-// The next process starts as an edge node or as a replica.
-[[noreturn]] void exit_to_change_role(bool edge);
+// The next process starts as a worker or as a replica.
+[[noreturn]] void exit_to_change_role(bool worker);
 
 // The guard does not restart the process after these.
 // The node was removed, or the cluster was recovered without it.

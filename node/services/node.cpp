@@ -13,10 +13,10 @@ namespace {
 constexpr Duration stop_grace = std::chrono::seconds(5);
 constexpr Duration hand_over_timeout = std::chrono::seconds(1);
 
-// The cluster decides which nodes are edge nodes, so that is known only when the state is open.
+// The cluster decides which nodes are workers, so that is known only when the state is open.
 Role role_of(const Parts& node) {
   if (node.options.witness) return role_witness;
-  return node.state && node.state->self().edge ? role_edge : role_replica;
+  return node.state && node.state->self().worker ? role_worker : role_replica;
 }
 
 }  // namespace

@@ -28,7 +28,7 @@ replica::Proposer Parts::propose() {
 // Checks this node's disk now. For other members, uses their last reports.
 std::string Parts::shortage() const {
   const auto space = environment.disk_space();
-  if (state->self().edge ||
+  if (state->self().worker ||
       disk_pressure::state_of(space, options.disk_limits) == disk_pressure::DiskState::ok)
     return cluster->full_disks();
   return "This node " + disk_pressure::shortage(space);

@@ -16,7 +16,7 @@ constexpr Duration first_state_timeout = std::chrono::minutes(10);
 constexpr Duration first_state_check_every = std::chrono::milliseconds(5);
 constexpr Duration first_state_warn_every = std::chrono::seconds(10);
 constexpr std::string_view no_first_state =
-    "no replica has sent its state to this edge node. Start the replicas, or name one with --join. "
+    "no replica has sent its state to this worker. Start the replicas, or name one with --join. "
     "If this node was removed from the cluster, it needs an empty data directory and a join token";
 
 bool is_asked_to_stop() {
@@ -61,7 +61,7 @@ Status add_guard(Parts& node) {
   return {};
 }
 
-// Blocks until a replica has sent its state to this edge node. With an empty state, its actors
+// Blocks until a replica has sent its state to this worker. With an empty state, its actors
 // would remove the rules of all Services and answer that objects do not exist.
 Status await_first_state(Parts& node) {
   SystemOptions options = system_options(node);

@@ -56,7 +56,7 @@ void measure_members(metrics::Registry& registry, State& state) {
       "shoal_member_declared_dead", "Whether the leader has declared a replica or witness dead",
       {"member"}, [&state](const metrics::Registry::Emit& emit) {
         for (const auto& [name, member] : cluster::members_of(state.store().snapshot()))
-          if (!member.edge) emit({name}, member.dead ? 1 : 0);
+          if (!member.worker) emit({name}, member.dead ? 1 : 0);
       });
 }
 

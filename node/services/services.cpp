@@ -8,9 +8,9 @@
 namespace shoal::node {
 namespace {
 
-constexpr unsigned serving_roles = role_replica | role_edge;  // they have a state and an API
+constexpr unsigned serving_roles = role_replica | role_worker;  // they have a state and an API
 constexpr unsigned raft_roles = role_replica | role_witness;  // they have a Raft log
-constexpr unsigned all_roles = role_replica | role_edge | role_witness;
+constexpr unsigned all_roles = role_replica | role_worker | role_witness;
 constexpr Needs needs_network = needs_cryptography | needs_sockets;
 
 // clang-format off
@@ -35,7 +35,7 @@ constexpr Service service_table[] = {
     {add_disk,                 all_roles,     needs_host},
     {add_links,                all_roles,     needs_sockets},
     {add_raft,                 raft_roles},
-    {add_upstream,             role_edge},
+    {add_upstream,             role_worker},
     {add_proposer,             serving_roles},
     {add_cluster,              all_roles},
     {add_webhooks,             serving_roles, needs_sockets},
@@ -61,7 +61,7 @@ constexpr Service service_table[] = {
     {add_fault_api,            serving_roles, needs_host},
 
     // The node begins to work.
-    {await_first_state,        role_edge,     needs_host},
+    {await_first_state,        role_worker,     needs_host},
     {run_actors,               all_roles},
     {start_faults,             all_roles,     needs_host},
     {open_api_ports,           serving_roles, needs_cryptography | needs_sockets},

@@ -22,10 +22,10 @@ struct Member $Mail.cpp("cluster::Member") $Mail.check("cluster::check_identity"
   witness @10 :Bool;  # The node votes and stores the log, but has no state and never leads.
   lowestLevel @11 :UInt32;  # The lowest feature level that its program knows.
   highestLevel @12 :UInt32;  # The highest one. 0: the program is older than feature levels.
-  edge @13 :Bool;  # The node has no replica and is not part of the Raft group.
-  edgeOnly @14 :Bool;
-  # The node has run with --edge or has joined with an edge token, so it never gets a replica.
-  roleChanges @15 :UInt64;  # How often the leader has changed `edge`.
+  worker @13 :Bool;  # The node has no replica and is not part of the Raft group.
+  workerOnly @14 :Bool;
+  # The node has run with --worker or has joined with a worker token, so it never gets a replica.
+  roleChanges @15 :UInt64;  # How often the leader has changed `worker`.
   stalled @16 :Bool;
   # The leader has found that the node does not apply the log, so it gets no duties.
 }
@@ -45,7 +45,7 @@ struct StoredToken $Mail.cpp("cluster::StoredToken") {
 
 enum JoinRole $Mail.cpp("cluster::JoinRole") {
   node @0;
-  edge @1;
+  worker @1;
   witness @2;
 }
 

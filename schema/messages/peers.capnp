@@ -28,10 +28,10 @@ struct PeerMail $Mail.mailbox {
     program @7 :Program;  # The feature levels of the sender's program, for the leader.
     disk @8 :DiskReport;  # The free space on the sender's disk.
     stateHashes @9 :ReportedHashes;  # Hashes of the sender's state, to compare.
-    changes @10 :ChangesRequest;  # An edge node asks for the next applied entries.
-    readIndex @11 :ForwardedRead;  # An edge node asks the leader for a read index.
+    changes @10 :ChangesRequest;  # A worker asks for the next applied entries.
+    readIndex @11 :ForwardedRead;  # A worker asks the leader for a read index.
     inspection @12 :Inspection;  # A question about the receiver itself.
-    relay @13 :Relay;  # An edge node asks another one through the receiver.
+    relay @13 :Relay;  # A worker asks another one through the receiver.
   }
 }
 
@@ -120,7 +120,7 @@ struct StateHash $Mail.cpp("cluster::StateHash") {
 }
 
 struct ChangesRequest {
-  applied @0 :Mail.LogIndex;  # The last entry that the edge node has applied. 0: it has no state.
+  applied @0 :Mail.LogIndex;  # The last entry that the worker has applied. 0: it has no state.
   leader @1 :Mail.MemberId;  # The leader that it knows.
   term @2 :Mail.Term;  # The term that it knows.
   reply @3 :Mail.Reply(ChangesAnswer);  # Answered when the replica knows more.
@@ -129,14 +129,14 @@ struct ChangesRequest {
 struct ChangesAnswer {
   leader @0 :Mail.MemberId;  # 0: the replica knows no leader.
   term @1 :Mail.Term;  # The replica's term.
-  needsSnapshot @2 :Bool;  # The log of the replica does not continue the state of the edge node.
+  needsSnapshot @2 :Bool;  # The log of the replica does not continue the state of the worker.
   entries @3 :List(Raft.Entry);  # The next applied entries.
   group @4 :Raft.SnapshotMeta;  # A recent membership, not necessarily that of the last entry.
 }
 
 struct ForwardedRead {
   reply @0 :Mail.Reply(Mail.LogIndex);
-  # The index that the edge node must have applied before it answers.
+  # The index that the worker must have applied before it answers.
 }
 
 struct Relay {
@@ -164,7 +164,7 @@ struct GetNodeStatus {
 
 struct NodeStatus {
   member @0 :Mail.MemberId;  # The node's member id.
-  role @1 :Text;  # Leader, Voter, Learner, Witness or Edge.
+  role @1 :Text;  # Leader, Voter, Learner, Witness or Worker.
   term @2 :Mail.Term;  # Its current term.
   applied @3 :Mail.LogIndex;  # The last entry that it has applied.
   heldAt @4 :Mail.LogIndex;
@@ -210,7 +210,7 @@ struct ReportedMember {
   lowestLevel @3 :UInt32;  # The lowest feature level that its program supports.
   highestLevel @4 :UInt32;  # The highest one.
   dead @5 :Bool;  # It was declared dead and has not returned.
-  edge @6 :Bool;  # It has no replica.
+  worker @6 :Bool;  # It has no replica.
 }
 
 struct ListActors {

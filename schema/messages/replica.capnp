@@ -9,7 +9,7 @@ $Mail.namespace("replica");
 $Mail.includes(["storage/store/outcome.hpp"]);
 
 struct RaftMail $Mail.mailbox {
-  # For the actor that takes part in the Raft group. On an edge node, the upstream actor takes its
+  # For the actor that takes part in the Raft group. On a worker, the upstream actor takes its
   # place.
   union {
     peerMessage @0 :PeerMessage;  # A message from another member.

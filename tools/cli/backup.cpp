@@ -42,7 +42,7 @@ Result<std::vector<std::string>> nodes_that_back_up(ApiSession& session) {
   for (const auto& peer : json::list_at(peers, "items")) {
     const json::Value& status = json::at(peer, "status");
     const bool is_witness = json::text_at(status, "address").empty();
-    if (json::text_at(status, "health") == "Healthy" && json::text_at(status, "role") != "Edge" &&
+    if (json::text_at(status, "health") == "Healthy" && json::text_at(status, "role") != "Worker" &&
         !is_witness)
       names.push_back(json::text_at(json::at(peer, "metadata"), "name"));
   }

@@ -78,7 +78,7 @@ Command status_command() {
   return {"status",
           "[-o json]",
           "Shows the nodes of a cluster, their health and their controllers",
-          "The Leader, Voters and Learners have a replica of the state. An Edge node has none.\n"
+          "The Leader, Voters and Learners have a replica of the state. A Worker has none.\n"
           "HEALTH is what the cluster believes. A Dead node was declared dead. A Stalled node is\n"
           "alive but does not apply the log; it hosts no controllers and gets no new pods.\n"
           "The last lines show the age of the newest backup that was restored on trial, and the\n"

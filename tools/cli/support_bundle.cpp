@@ -199,7 +199,7 @@ void collect_bundle(const Arguments& arguments, Result<ClusterAccess>& cluster,
   } else {
     bundle.note("the API", reached);
   }
-  std::ranges::stable_sort(peers, {}, [](const local::Peer& peer) { return peer.role == "Edge"; });
+  std::ranges::stable_sort(peers, {}, [](const local::Peer& peer) { return peer.role == "Worker"; });
   if (peers.size() > bundle_nodes_max) {
     peers.resize(bundle_nodes_max);
     bundle.note("nodes", {Code::too_large, "only 20 are included; name others as USER@HOST"});

@@ -31,7 +31,7 @@ std::string token_members(const cluster::ListedToken& token) {
 Status run_token_create(const Arguments& arguments) {
   const std::string role = arguments.get("role");
   const auto parsed = cluster::parse_join_role(role);
-  if (!parsed) return {Code::bad_request, "--role is node, edge or witness, not '" + role + "'"};
+  if (!parsed) return {Code::bad_request, "--role is node, worker or witness, not '" + role + "'"};
   SHOAL_ASSIGN(const int64_t seconds, arguments.seconds("ttl"));
   SHOAL_ASSIGN(const auto made, ask_tokens(arguments, cluster::CreateToken{*parsed, seconds}));
   if (arguments.json()) {
@@ -91,12 +91,12 @@ Command token_command() {
           "create prints the token only once, because the cluster stores only its hash.\n\n"
           "The role limits what a machine may become:\n"
           "  node      anything\n"
-          "  edge      an edge node: it gets the cluster's keys, but never a replica or a vote\n"
+          "  worker      a worker: it gets the cluster's keys, but never a replica or a vote\n"
           "  witness   a witness: it may vote, but never gets the keys\n\n"
           "  shoal token create > join-token\n"
           "  shoal token create --role witness --ttl 10m\n"
           "  shoal token revoke k3x9a1bc\n",
-          with_cluster_options({{"role", "R", "for create: node, edge or witness", "node"},
+          with_cluster_options({{"role", "R", "for create: node, worker or witness", "node"},
                                 {"ttl", "DURATION", "for create: the lifetime, up to 365d", "24h"},
                                 node_option()}),
           run_token};

@@ -21,9 +21,9 @@ Result<local::UpOptions> read_options(const Arguments& arguments) {
   local::UpOptions options;
   options.name = arguments.get("name");
   SHOAL_ASSIGN(options.nodes, arguments.number("nodes"));
-  SHOAL_ASSIGN(options.edge_nodes, arguments.number("edge-nodes"));
-  if (options.edge_nodes < 0 || options.edge_nodes >= std::max(options.nodes, 1))
-    return Status(Code::bad_request, "--edge-nodes must be at least 0 and less than --nodes");
+  SHOAL_ASSIGN(options.workers, arguments.number("workers"));
+  if (options.workers < 0 || options.workers >= std::max(options.nodes, 1))
+    return Status(Code::bad_request, "--workers must be at least 0 and less than --nodes");
   SHOAL_ASSIGN(options.simulated_nodes, arguments.number("simulated-nodes"));
   SHOAL_ASSIGN(options.ready_timeout_s, arguments.number("timeout"));
   options.runtime = arguments.get("runtime");
@@ -96,7 +96,7 @@ Command up_command() {
            {"nodes", "N", "how many nodes", "3"},
            {"runtime", "R", "cri (default, if root has containerd), process or simulated"},
            {"simulated-nodes", "M", "total number of additional simulated nodes", "0"},
-           {"edge-nodes", "K", "how many of the nodes never get a replica", "0"},
+           {"workers", "K", "how many of the nodes never get a replica", "0"},
            {"timeout", "SECONDS", "how long a node may take to be ready", "60"},
            {"programs", "FOLDER", "directory of shoald and shoal-guard (default: that of shoal)"},
            {"json", "", "print the cluster as one JSON object at the end"}},

@@ -31,7 +31,7 @@ std::string failure_of(const ApiAnswer& answer);
 // One of the `peers` in shoal.dev/v1alpha1: a node as the cluster sees it.
 struct Peer {
   std::string name;
-  std::string role;  // Leader, Voter, Learner, Edge
+  std::string role;  // Leader, Voter, Learner, Worker
   std::string address;
   bool leader = false;
   bool connected = true;

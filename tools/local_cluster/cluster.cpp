@@ -229,7 +229,7 @@ Result<ClusterRecord> new_record(const UpOptions& options, IndexReservation& res
   record.runtime = options.runtime;
   record.simulated_nodes = options.simulated_nodes;
   record.flags = options.flags;
-  record.edge_nodes = options.edge_nodes;
+  record.workers = options.workers;
   for (const auto& node : record.plan.nodes) {
     record.nodes.push_back({node, {}, false});
     std::error_code error;
@@ -301,7 +301,7 @@ Status start_killed(ClusterRecord& record, const std::string& node, const std::s
   options.runtime = record.runtime;
   options.simulated_nodes = record.simulated_nodes;
   options.flags = record.flags;
-  options.edge_nodes = record.edge_nodes;
+  options.workers = record.workers;
   options.programs = programs;
   SHOAL_TRY(check_programs(options));
   found->killed = false;

@@ -31,7 +31,7 @@ int simulated_share(const ClusterPlan& plan, const NodePlan& node, int all) {
 
 NodeOptions node_options(const UpOptions& options, const ClusterPlan&) {
   return {folder_of_programs(options), options.runtime, options.simulated_nodes, options.flags,
-          options.edge_nodes};
+          options.workers};
 }
 
 Status check_programs(const UpOptions& options) {
@@ -75,7 +75,7 @@ std::vector<std::string> shoald_flags(const ClusterPlan& plan, const NodePlan& n
     flags.insert(flags.end(), {"--join", fmt::format("{}:{}", first.address, first.peer_port),
                                "--token-file", data_folder(first) + "/join-token"});
   }
-  if (node.number > plan.nodes.back().number - options.edge_nodes) flags.push_back("--edge");
+  if (node.number > plan.nodes.back().number - options.workers) flags.push_back("--worker");
   flags.insert(flags.end(), options.flags.begin(), options.flags.end());
   return flags;
 }

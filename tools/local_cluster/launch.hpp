@@ -10,7 +10,7 @@ struct NodeOptions {
   std::string runtime;
   int simulated_nodes = 0;
   std::vector<std::string> flags;
-  int edge_nodes = 0;
+  int workers = 0;
 };
 NodeOptions node_options(const UpOptions& options, const ClusterPlan& plan);
 Status check_programs(const UpOptions& options);

@@ -38,10 +38,10 @@ std::string record_json(const ClusterRecord& record) {
   for (const auto& node : record.nodes) nodes += (nodes.empty() ? "" : ",\n  ") + node_json(node);
   return fmt::format(
       "{{\"name\":{},\"index\":{},\"as_root\":{},\"runtime\":{},\"simulated_nodes\":{},\n"
-      " \"edge_nodes\":{},"
+      " \"workers\":{},"
       " \"flags\":[{}],\n \"forwarder\":{},\n \"nodes\":[\n  {}]}}\n",
       json_quoted(record.plan.name), record.plan.index, record.plan.as_root,
-      json_quoted(record.runtime), record.simulated_nodes, record.edge_nodes, flags,
+      json_quoted(record.runtime), record.simulated_nodes, record.workers, flags,
       process_json(record.forwarder), nodes);
 }
 
@@ -88,8 +88,8 @@ Result<ClusterRecord> read_record(simdjson::dom::element json, const std::string
   SHOAL_ASSIGN(record.plan, plan_cluster(options));
   record.runtime = std::string(std::string_view(json["runtime"]));
   record.simulated_nodes = static_cast<int>(int64_t(json["simulated_nodes"]));
-  if (json["edge_nodes"].is_int64())
-    record.edge_nodes = static_cast<int>(int64_t(json["edge_nodes"]));
+  if (json["workers"].is_int64())
+    record.workers = static_cast<int>(int64_t(json["workers"]));
   for (auto flag : simdjson::dom::array(json["flags"])) {
     record.flags.emplace_back(std::string_view(flag));
   }

@@ -18,7 +18,7 @@ struct ClusterRecord {
   ClusterPlan plan;
   std::string runtime = "process";
   int simulated_nodes = 0;
-  int edge_nodes = 0;
+  int workers = 0;
   std::vector<std::string> flags;  // for each shoald
   ProcessId forwarder;
   std::vector<NodeRecord> nodes;

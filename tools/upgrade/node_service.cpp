@@ -125,7 +125,7 @@ Result<size_t> drain(ClusterControl& cluster, const DrainRequest& request) {
 // --force cannot override this, because the cluster would need `shoal recover` afterwards.
 Status check_removal(const ClusterState& state, const std::string& name) {
   if (!state.has_one_voter() || name != state.leader) return state.check_majority_without(name);
-  // The only voter passes its vote on. Witnesses and edge nodes cannot take it.
+  // The only voter passes its vote on. Witnesses and workers cannot take it.
   Status status(
       Code::conflict,
       name +

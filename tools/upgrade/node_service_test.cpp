@@ -26,7 +26,7 @@ void merge_into(json::Value& object, const json::Value& patch) {
 }
 
 // The API of a cluster without pods, whose members are named by one letter. a leads. Further
-// letters of a word: w witness, l learner, e edge node, x down, p stalled, h heard only by the
+// letters of a word: w witness, l learner, e worker, x down, p stalled, h heard only by the
 // leader, r removed but still a voter.
 struct FakeApi final : ClusterControl {
   explicit FakeApi(std::string_view words) {

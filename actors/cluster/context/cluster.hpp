@@ -96,7 +96,7 @@ struct ClusterSetup {
   std::function<void(const Status& why)> end_membership;
   // Called when this node has got or lost its replica, after the members were saved with its new
   // role. The process must restart. May be called repeatedly, from any thread.
-  std::function<void(bool edge)> change_role = [](bool) {};
+  std::function<void(bool worker)> change_role = [](bool) {};
   Ref<keys::KeysMail> keys_actor;  // carries out `shoal rotate`; null on a witness
   // Returns the current value of Secrets::rotated_keys, for a node that joins.
   std::function<std::string()> rotated_keys = [] { return std::string(); };
@@ -138,13 +138,13 @@ class Cluster : public replica::LeaderRoute {
 
   // Returns actors for the node's tree: "members" (manages members and voters), "watch" (declares
   // nodes dead or stalled), "placement" (starts controller shards) and "disk" (reports free space).
-  // A witness and an edge node have only the first and the last.
+  // A witness and a worker have only the first and the last.
   virtual std::vector<ActorSpec> actors() = 0;
   // Returns the actors of real links (RealLinks::actors()). Call it once, before close().
   virtual std::vector<ActorSpec> link_actors() = 0;
   // Faults that are set here affect only real links.
   virtual std::shared_ptr<link::LinkFaults> link_faults() const = 0;
-  // Returns the actor that an edge node runs instead of RaftActor.
+  // Returns the actor that a worker runs instead of RaftActor.
   virtual ActorSpec upstream(Ref<replica::RaftActor::Mail> mailbox) = 0;
 
   // All members, sorted by name. The node's own record contains its range of pod addresses.

@@ -1,6 +1,6 @@
 #include "actors/cluster/context/cluster_context.hpp"
 
-#include "actors/cluster/rules/edge_roles.hpp"
+#include "actors/cluster/rules/worker_roles.hpp"
 #include "actors/cluster/rules/peer_messages.hpp"
 #include "actors/cluster/rules/senders.hpp"
 #include "schema/actor/remote.hpp"
@@ -142,7 +142,7 @@ void ClusterContext::follow(Members now) {
   // A replica that is catching up passes through roles that it had earlier.
   if (auto own = now.find(name());
       own != now.end() && own->second.role_changes < setup.self.role_changes) {
-    own->second.edge = edge();
+    own->second.worker = worker();
     own->second.role_changes = setup.self.role_changes;
   }
   auto news = directory.set(std::move(now), name());
@@ -159,19 +159,19 @@ void ClusterContext::follow(Members now) {
 }
 
 void ClusterContext::see(const NodeName& peer, PeerHealth health, MonoTime since) {
-  if (edge() || !peer_observations.note(name(), peer, health, since)) return;
+  if (worker() || !peer_observations.note(name(), peer, health, since)) return;
   const PeerMail observation = Observation{peer, health};
   const auto members = directory.members();
   // The peer gets the report too: as a leader, it must know since when this node hears a majority.
   for (const auto& [other, member] : *members)
-    if (other != name() && !member.edge) (void)send(other, observation);
+    if (other != name() && !member.worker) (void)send(other, observation);
   notify_actors();
 }
 
 void ClusterContext::receive_unheard(const NodeName& from,
                                      const std::vector<Observation>& unheard) {
   const auto members = directory.members();
-  if (const auto sender = members->find(from); sender == members->end() || sender->second.edge)
+  if (const auto sender = members->find(from); sender == members->end() || sender->second.worker)
     return;
   std::map<NodeName, PeerHealth> health;  // a missing peer gets the first value, `alive`
   for (const auto& observation : unheard) health[observation.peer] = observation.health;

@@ -42,7 +42,7 @@ struct ClusterContext {
   store::Snapshot snapshot() const { return setup.disk->store().snapshot(); }
   bool leads() const { return setup.leadership->leader() == setup.self.id; }
   bool witness() const { return setup.self.witness; }
-  bool edge() const { return setup.self.edge; }
+  bool worker() const { return setup.self.worker; }
   bool founder() const { return !setup.identity.first_membership.voters.empty(); }
 
   // The links of this node. There are none before open() and after close(). The caller of close()
@@ -51,8 +51,8 @@ struct ClusterContext {
   void open(std::unique_ptr<Links> links);
   std::unique_ptr<Links> close();
   bool is_up(const NodeName& node, LinkClass lane = LinkClass::control) const;
-  // Edge nodes have no links to each other. inspect() reaches them through a replica.
-  bool has_link_to(const Member& member) const { return !edge() || !member.edge; }
+  // Workers have no links to each other. inspect() reaches them through a replica.
+  bool has_link_to(const Member& member) const { return !worker() || !member.worker; }
   std::set<NodeName> linked_replicas() const;  // those whose connections are both up
   void respond(const NodeName& to, const Frame& request, Result<Bytes> answer,
                LinkClass lane) const;
@@ -125,7 +125,7 @@ inline constexpr Duration status_deadline =
 Frame frame_for(const PeerMail& message);  // for a message without a reply
 
 inline Status no_replica_here() {
-  return {Code::unavailable, "this is an edge node; ask a node with a replica"};
+  return {Code::unavailable, "this is a worker; ask a node with a replica"};
 }
 
 // Adds a write of the member's record to the transaction, with a precondition for the stored object

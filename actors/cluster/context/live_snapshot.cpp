@@ -109,7 +109,7 @@ void read_snapshot(const ClusterContextPtr& cluster, const NodeName& client,
   const auto& reply = request.reply;
   if (cluster->witness())
     return reply.answer(Status(Code::conflict, "a witness has no state; ask another node"));
-  if (cluster->edge()) return reply.answer(no_replica_here());
+  if (cluster->worker()) return reply.answer(no_replica_here());
   if (!request.export_id) return begin_when_current(cluster, client, reply);
   cluster->read_later([cluster, client, request] {
     request.reply.answer(read_part(*cluster, client, request.export_id, request.number));

@@ -102,7 +102,7 @@ void FailureDetectorActor::judge() {
   // Observations are sent when they change, and that message may have been lost.
   if (deaths.disputed || !deaths.suspected.empty())
     for (const auto& [name, member] : members)
-      if (!member.dead && !member.edge) ask(name);
+      if (!member.dead && !member.worker) ask(name);
   if (!deaths.ask_again) return;
   probe_disks();
   rounds_.check(*deaths.ask_again);

@@ -138,7 +138,7 @@ Result<ActorSpec> check_cluster_epoch(const Identity& identity, std::string_view
                                       std::function<void(const Status&)> ended_later) {
   Inquiry inquiry{{self, epoch, identity.secrets.cluster}, identity.key};
   inquiry.question.self.pin = identity.key.pin;
-  const bool has_just_joined = !epoch && !self.edge;
+  const bool has_just_joined = !epoch && !self.worker;
   for (const auto& [name, member] : identity.known)
     if (!has_just_joined && name != self.name && member.has_replica())
       inquiry.unanswered.emplace(name, member);

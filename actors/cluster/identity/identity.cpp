@@ -91,12 +91,12 @@ Result<Members> known_members(const Files& files) {
   return decode_members(Bytes::copy(text));
 }
 
-// Edge nodes do not count, because they can neither vote nor send a state.
+// Workers do not count, because they can neither vote nor send a state.
 size_t others_in_group(const std::string& data_dir, const NodeName& self) {
   const auto known = known_members(Files{data_dir + "/identity"});
   if (!known.ok()) return 0;
   size_t count = 0;
-  for (const auto& [name, member] : *known) count += name != self && !member.edge;
+  for (const auto& [name, member] : *known) count += name != self && !member.worker;
   return count;
 }
 
@@ -186,7 +186,7 @@ Status check_role(const EntryOptions& options, const Members& known, bool& moved
   if (was != options.self.witness)
     return {Code::conflict, options.self.name +
                                 (was                 ? " is a witness"
-                                 : self->second.edge ? " is an edge node"
+                                 : self->second.worker ? " is a worker"
                                                      : " has a replica") +
                                 ": remove it from the cluster and start it with an empty data "
                                 "directory to change that"};

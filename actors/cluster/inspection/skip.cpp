@@ -29,7 +29,7 @@ void ask_positions(const ClusterContextPtr& cluster,
                                           cluster->witness()}};
         for (const auto& [name, status] : answers) {
           const auto member = cluster->directory.find(name);
-          if (member && !member->edge)
+          if (member && !member->worker)
             all.push_back({name, status.member, status.applied, status.held_at, member->witness});
         }
         done(std::move(all));
@@ -40,7 +40,7 @@ void serve_skip(const ClusterContextPtr& cluster, const SkipEntry& request) {
   const auto& reply = request.reply;
   if (cluster->witness())
     return reply.answer(Status(Code::unavailable, "this is a witness; ask a node"));
-  if (cluster->edge()) return reply.answer(no_replica_here());
+  if (cluster->worker()) return reply.answer(no_replica_here());
   if (cluster->snapshot().skipped(request.index)) return reply.answer(true);
   ask_positions(cluster, [cluster, request](const std::vector<ReplicaPosition>& reachable) {
     request.reply.answer(propose_skip(*cluster, request.index, reachable));

@@ -16,7 +16,7 @@ namespace {
 std::string role_of(const ClusterContext& cluster) {
   if (cluster.leads()) return "Leader";
   if (cluster.witness()) return "Witness";
-  if (cluster.edge()) return "Edge";
+  if (cluster.worker()) return "Worker";
   auto meta = cluster.setup.disk->log().snapshot();
   bool voter = meta && meta->membership.is_voter(cluster.setup.self.id);
   return voter ? "Voter" : "Learner";
@@ -155,7 +155,7 @@ void report_raft(const ClusterContextPtr& cluster, Reply<RaftReport> reply) {
     report.log_first = log.first_index();
     report.log_last = log.last_index();
     report.applied = cluster->setup.disk->store().applied();
-    if (cluster->edge()) {
+    if (cluster->worker()) {
       report.log_first = report.applied.next();
       report.log_last = report.applied;
     } else if (const auto offered = log.snapshot()) {
@@ -168,7 +168,7 @@ void report_raft(const ClusterContextPtr& cluster, Reply<RaftReport> reply) {
     const auto members = cluster->directory.members();
     for (const auto& [name, one] : *members)
       report.members.push_back(
-          {name, one.id, one.zone, one.levels().lowest, one.levels().highest, one.dead, one.edge});
+          {name, one.id, one.zone, one.levels().lowest, one.levels().highest, one.dead, one.worker});
     reply.answer(std::move(report));
   };
   cluster->setup.raft.send_unbounded(replica::GetStatus{Reply<raft::RaftStatus>(respond)});

@@ -1,14 +1,14 @@
 #pragma once
 // MembersActor keeps this node's own member record up to date. On the leader, it also changes the
 // Raft configuration as decided by decide_membership(), assigns replicas as decided by
-// decide_edge_roles(), and raises the cluster's feature level as decided by plan_raise(). It keeps
+// decide_worker_roles(), and raises the cluster's feature level as decided by plan_raise(). It keeps
 // no state of its own: every check starts with the replicated state.
 
 #include "actors/cluster/context/check_rounds.hpp"
 #include "actors/cluster/context/cluster_context.hpp"
 #include "actors/cluster/membership/membership_check.hpp"
 #include "actors/cluster/rules/cluster_actors.capnp.hpp"
-#include "actors/cluster/rules/edge_roles.hpp"
+#include "actors/cluster/rules/worker_roles.hpp"
 #include "actors/cluster/rules/roles.hpp"
 #include "schema/actor/actor.hpp"
 

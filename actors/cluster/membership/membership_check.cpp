@@ -17,7 +17,7 @@ constexpr Duration membership_alarm_gap = std::chrono::minutes(1);
 MembershipCheck::MembershipCheck(Context& context, ClusterContextPtr cluster)
     : context_(context), cluster_(std::move(cluster)), asked_at_(context.now()) {}
 
-// Witnesses and edge nodes do not campaign, so they do not forget a lost leader.
+// Witnesses and workers do not campaign, so they do not forget a lost leader.
 bool MembershipCheck::is_served() const {
   if (!cluster_->setup.self.has_replica()) return !cluster_->linked_replicas().empty();
   return cluster_->setup.leadership->leader() != MemberId{};
@@ -45,7 +45,7 @@ void MembershipCheck::reconcile() {
   const bool served = is_served();
   if (served) cut_off_since_.reset();
   if (!served && !cut_off_since_) cut_off_since_ = now;
-  if (served && !setup.self.has_replica()) return;  // there may be a thousand edge nodes
+  if (served && !setup.self.has_replica()) return;  // there may be a thousand workers
   if (now - asked_at_ < (served ? membership_ask_gap_served : membership_ask_gap)) return;
   asked_at_ = now;
   const auto members = members_to_ask();

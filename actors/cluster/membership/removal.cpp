@@ -49,7 +49,7 @@ void remove_member(ClusterContext& cluster, const NodeName& node, Removal remova
   if (!object) return reply.answer(Status(Code::not_found, "there is no member " + node));
   auto member = decode_member(store::body_of(*object));
   if (!member.ok()) {  // no verdict could be recorded for it
-    member = cluster.directory.find(node).value_or(Member{.edge = true});
+    member = cluster.directory.find(node).value_or(Member{.worker = true});
     member->dead = !cluster.is_up(node);
   }
   if (removal == Removal::gone && !member->dead)

@@ -130,7 +130,7 @@ Result<Recovered> begin_cluster_epoch(std::unique_ptr<engine::Engine> state_engi
     ++self->generation;
     self->dead = false;
     self->stalled = false;
-    self->edge = false;
+    self->worker = false;
   }
   SHOAL_TRY(start.commit(end_membership(start.snapshot(), self)));
   while (start.snapshot().count(tokens_prefix) > 0)

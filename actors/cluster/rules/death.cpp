@@ -57,7 +57,7 @@ Observers observers_of(const Members& members, const Observations& seen,
   };
   add(leader.name, leader.running_since);
   for (const auto& [name, member] : members) {
-    if (name == leader.name || member.dead || member.edge) continue;
+    if (name == leader.name || member.dead || member.worker) continue;
     // A pause of another node shows as an interruption of its link to the leader.
     if (const auto* link = sighted(seen, name, leader.name); heard(link)) add(name, link->since);
   }

@@ -2,7 +2,7 @@
 // Decides when a node is declared dead. The evidence comes from the state of control links. It must
 // be confirmed by the leader and at least one other node, or by the leader alone if no other node
 // hears it or could confirm it. A restart of shoald takes less time than grace_refused and does not
-// count. Edge nodes are observed, but do not observe.
+// count. Workers are observed, but do not observe.
 //
 // An observer that was paused or cut off has heard nobody, so what it reports counts only after it
 // has been running and has heard a majority of the voters for `reconnect`. This holds for the

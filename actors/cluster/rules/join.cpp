@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/cluster/rules/cluster.capnp.hpp"
-#include "actors/cluster/rules/edge_roles.hpp"
+#include "actors/cluster/rules/worker_roles.hpp"
 #include "schema/codec/mail/mail.hpp"
 
 namespace shoal::cluster {
@@ -44,7 +44,7 @@ bool is_member_name(std::string_view name) {
 }
 
 JoinRole join_role_of(const Member& member) {
-  return member.witness ? JoinRole::witness : member.edge_only ? JoinRole::edge : JoinRole::node;
+  return member.witness ? JoinRole::witness : member.worker_only ? JoinRole::worker : JoinRole::node;
 }
 
 // Returns the greatest role that the sender may have. For a member, its record decides, so no token
@@ -71,11 +71,11 @@ Result<Member> within_role(Member member, JoinRole allowed, const Member* own) {
   if (allowed == JoinRole::witness && !member.witness)
     return Status(Code::forbidden,
                   "the join token admits only a witness; use --witness, or another token");
-  if (allowed == JoinRole::edge && member.witness)
+  if (allowed == JoinRole::worker && member.witness)
     return Status(Code::forbidden,
-                  "the join token admits only an edge node; create one with "
+                  "the join token admits only a worker; create one with "
                   "`shoal token create --role witness`");
-  member.edge_only = !member.witness && (member.edge_only || allowed == JoinRole::edge);
+  member.worker_only = !member.witness && (member.worker_only || allowed == JoinRole::worker);
   if (member.witness) member.api.clear();  // nodes would forward requests to this address
   return member;
 }

@@ -16,7 +16,7 @@ Member machine_as(const NodeName& name, JoinRole role) {
   member.id = {static_cast<uint64_t>(name[0])};
   member.pin = std::string(pin_bytes, name[0]);
   member.witness = role == JoinRole::witness;
-  member.edge = member.edge_only = role == JoinRole::edge;
+  member.worker = member.worker_only = role == JoinRole::worker;
   return member;
 }
 
@@ -24,7 +24,7 @@ Member machine_as(const NodeName& name, JoinRole role) {
 struct JoinedCluster {
   JoinedCluster() {
     apply({});
-    for (const auto role : {JoinRole::node, JoinRole::edge, JoinRole::witness}) {
+    for (const auto role : {JoinRole::node, JoinRole::worker, JoinRole::witness}) {
       const std::string name(join_role_name(role));
       write(member_key(name), encode(machine_as(name, role)));
       EXPECT_TRUE(apply(plan_token(name, {"hash", token_end, "issuer", role})));
@@ -47,11 +47,11 @@ struct JoinedCluster {
   std::string join(const Member& machine, const std::string& token, const char* hash = "hash") {
     const auto member = admit(store.snapshot(), {token, "", machine}, machine.pin, hash, validity);
     if (!member.ok()) return std::string(code_facts(member.status().code()).reason);
-    return member->witness ? "witness" : member->edge && member->edge_only ? "edge" : "node";
+    return member->witness ? "witness" : member->worker && member->worker_only ? "worker" : "node";
   }
   std::string join_as_each(const NodeName& name, const std::string& token) {
     std::string roles;
-    for (const auto role : {JoinRole::node, JoinRole::edge, JoinRole::witness})
+    for (const auto role : {JoinRole::node, JoinRole::worker, JoinRole::witness})
       roles += (roles.empty() ? "" : " ") + join(machine_as(name, role), token);
     return roles;
   }
@@ -63,8 +63,8 @@ struct JoinedCluster {
 
 TEST(Join, the_role_of_the_token_bounds_a_new_machine) {
   JoinedCluster cluster;
-  EXPECT_EQ(cluster.join_as_each("a", "node"), "node edge witness");
-  EXPECT_EQ(cluster.join_as_each("a", "edge"), "edge edge Forbidden");
+  EXPECT_EQ(cluster.join_as_each("a", "node"), "node worker witness");
+  EXPECT_EQ(cluster.join_as_each("a", "worker"), "worker worker Forbidden");
   EXPECT_EQ(cluster.join_as_each("a", "witness"), "Forbidden Forbidden witness");
   EXPECT_EQ(cluster.join_as_each("a", ""), "Unauthorized Unauthorized Unauthorized");
 }
@@ -88,9 +88,9 @@ TEST(Join, only_a_key_that_no_member_has_counts_as_removed) {
 
 TEST(Join, a_member_never_gets_a_greater_role) {
   JoinedCluster cluster;
-  for (const std::string token : {"", "node", "edge", "witness"}) {
+  for (const std::string token : {"", "node", "worker", "witness"}) {
     EXPECT_EQ(cluster.join_as_each("witness", token), "Forbidden Forbidden witness") << token;
-    EXPECT_EQ(cluster.join_as_each("edge", token), "edge edge Forbidden") << token;
+    EXPECT_EQ(cluster.join_as_each("worker", token), "worker worker Forbidden") << token;
     EXPECT_EQ(cluster.join(machine_as("node", JoinRole::witness), token), "Forbidden") << token;
   }
 }
@@ -123,14 +123,14 @@ TEST(Join, a_token_ends_when_it_expires_is_revoked_or_keys_are_rotated) {
 
 TEST(Join, a_join_that_was_planned_before_its_token_ended_is_refused) {
   JoinedCluster cluster;
-  log::Transaction by_node, by_edge;
+  log::Transaction by_node, by_worker;
   require_token(by_node, cluster.store.snapshot(), "node");
-  require_token(by_edge, cluster.store.snapshot(), "edge");
+  require_token(by_worker, cluster.store.snapshot(), "worker");
   EXPECT_TRUE(cluster.apply(*plan_revocation(cluster.store.snapshot(), "node")));
   EXPECT_FALSE(cluster.apply(by_node));
-  EXPECT_TRUE(cluster.apply(by_edge));
+  EXPECT_TRUE(cluster.apply(by_worker));
   cluster.write(std::string(keys_record_key), Bytes::copy("rotated"));
-  EXPECT_FALSE(cluster.apply(by_edge));
+  EXPECT_FALSE(cluster.apply(by_worker));
 }
 
 }  // namespace

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::string_view token_head = "shoal-join-1";
 constexpr size_t issuer_digits = 64;
-constexpr std::string_view join_role_names[] = {"node", "edge", "witness"};
+constexpr std::string_view join_role_names[] = {"node", "worker", "witness"};
 
 bool is_word(std::string_view text) {
   auto plain = [](char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z'); };

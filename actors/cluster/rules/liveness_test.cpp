@@ -18,7 +18,7 @@
 namespace shoal::cluster {
 namespace {
 
-// Parses "1 2! 3? 4e": members named n1 and so on. "!" is dead, "?" stalled, "e" an edge node.
+// Parses "1 2! 3? 4e": members named n1 and so on. "!" is dead, "?" stalled, "e" a worker.
 Members roster(const std::string& text) {
   Members out;
   std::istringstream in(text);
@@ -28,7 +28,7 @@ Members roster(const std::string& text) {
     member.name = "n" + std::to_string(member.id.value);
     member.dead = word.back() == '!';
     member.stalled = word.back() == '?';
-    member.edge = word.back() == 'e';
+    member.worker = word.back() == 'e';
     out.emplace(member.name, member);
   }
   return out;
@@ -226,7 +226,7 @@ TEST(Stall, a_replica_without_progress_is_stalled_and_waits_longer_after_a_relap
   EXPECT_EQ(rounds.run(9000, false), "n2 recovers at 6400;");
 }
 
-TEST(Stall, an_edge_node_gets_time_to_change_its_upstream_and_a_slow_replica_to_catch_up) {
+TEST(Stall, a_worker_gets_time_to_change_its_upstream_and_a_slow_replica_to_catch_up) {
   Rounds rounds("1 2 3 4e");
   rounds.run(2000, false);
   rounds.slow = {"n2"};

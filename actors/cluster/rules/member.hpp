@@ -39,11 +39,11 @@ struct Member {
   bool witness = false;       // votes, but has no state and never leads
   uint32_t lowest_level = 0;  // feature levels supported by the program at its last start
   uint32_t highest_level = 0;
-  bool edge = false;          // has no replica and is not in the Raft group (edge_roles.hpp)
-  bool edge_only = false;     // never gets a replica
-  uint64_t role_changes = 0;  // how often the leader has changed `edge`
+  bool worker = false;          // has no replica and is not in the Raft group (worker_roles.hpp)
+  bool worker_only = false;     // never gets a replica
+  uint64_t role_changes = 0;  // how often the leader has changed `worker`
   bool stalled = false;       // does not apply the log, so it gets no duties (stall.hpp)
-  bool has_replica() const { return !witness && !edge; }
+  bool has_replica() const { return !witness && !worker; }
   PeerAddress address() const { return {name, host, port}; }
   // Records that were written before feature levels existed do not contain any.
   log::Levels levels() const {

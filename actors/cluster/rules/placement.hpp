@@ -18,7 +18,7 @@ Assignment hosts(const std::vector<std::string>& shards, const std::vector<NodeN
 // "" if no member is alive.
 NodeName host_of(std::string_view shard, const std::vector<NodeName>& live);
 
-// Returns the members that serve clients and are not declared dead, with the edge nodes.
+// Returns the members that serve clients and are not declared dead, with the workers.
 std::vector<NodeName> live_nodes(const Members& members);
 
 // Returns the members with a replica that are not declared dead.

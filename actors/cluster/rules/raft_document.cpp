@@ -143,7 +143,7 @@ std::string raft_item(const RaftReport& report) {
   member(out, "answered", report.raft.has_value());
   const auto* self = find_reported(members, report.id);
   member(out, "role",
-         self && self->edge ? "Edge"
+         self && self->worker ? "Worker"
          : report.raft      ? role_name(*report.raft)
                             : "Unknown");
   if (const auto& raft = report.raft) {

@@ -17,7 +17,7 @@ struct Scene {
   // Whether this id does not belong in the Raft group.
   bool stranger(MemberId id) const {
     auto* member = find_member(members, id);
-    return !member || member->edge;
+    return !member || member->worker;
   }
   bool dead(MemberId id) const { return stranger(id) || find_member(members, id)->dead; }
   // Alive, not stalled, and close to the end of the log.
@@ -79,7 +79,7 @@ Change one(ChangeKind kind, MemberId id) {
   return raft::ConfChange{raft::Transition::automatic, {{kind, id}}, {}};
 }
 
-// First removes nodes from the Raft group that have left, lost their log or become edge nodes.
+// First removes nodes from the Raft group that have left, lost their log or become workers.
 Change drop_strangers(const Scene& scene) {
   for (MemberId id : scene.status.membership.members())
     if (scene.stranger(id) && id != scene.status.id) return one(ChangeKind::remove, id);

@@ -4,7 +4,7 @@
 //
 // - A witness runs on a machine that is trusted less. It may vote, acknowledge entries, and report
 //   what it observes. It may not write, read the state, or control other nodes.
-// - An edge node may do what its API server and its agent need. It takes no part in Raft.
+// - A worker may do what its API server and its agent need. It takes no part in Raft.
 
 #include "actors/cluster/rules/member.hpp"
 #include "actors/cluster/rules/peer_messages.hpp"

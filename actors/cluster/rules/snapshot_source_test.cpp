@@ -77,7 +77,7 @@ TEST(SnapshotSource, unsuitable_members_are_not_chosen) {
   }
   SourceGroup group;
   group.peer(4).match = {9000 - source_lag_max};
-  EXPECT_EQ(group.source(), "n4") << "at the edge of being near";
+  EXPECT_EQ(group.source(), "n4") << "at the worker of being near";
 }
 
 TEST(SnapshotSource, the_leader_sends_if_no_other_member_can_or_all_have_failed) {

@@ -56,10 +56,10 @@ void StallDetector::judge(const Member& member, bool suspected, MonoTime now,
     return;
   }
   const Duration lag = lag_of(position, now);
-  if (lag >= (member.edge && !member.stalled ? rules_.ask_edge_lag : rules_.ask_lag))
+  if (lag >= (member.worker && !member.stalled ? rules_.ask_worker_lag : rules_.ask_lag))
     verdict.ask.push_back(member.name);
   const bool stands_still = std::min(lag, now - position.advanced_at) >= rules_.held_state;
-  if (lag >= rules_.lag_max || (stands_still && (!member.edge || lag >= rules_.edge_lag)))
+  if (lag >= rules_.lag_max || (stands_still && (!member.worker || lag >= rules_.worker_lag)))
     verdict.stalled.insert(member.name);
   if (!keeps_up(position, now)) return position.keeps_up_since.reset();
   if (!position.keeps_up_since) position.keeps_up_since = now;

@@ -21,13 +21,13 @@ namespace shoal::cluster {
 struct StallRules {
   // A member is stalled if it has applied nothing for this time although entries were waiting.
   Duration held_state = std::chrono::milliseconds(1200);
-  // An edge node must also have this lag, because it stands still while it changes its upstream.
-  Duration edge_lag = std::chrono::milliseconds(2400);
+  // A worker must also have this lag, because it stands still while it changes its upstream.
+  Duration worker_lag = std::chrono::milliseconds(2400);
   Duration lag_max = std::chrono::seconds(5);        // any member is stalled with this lag
   Duration keeps_up_lag = std::chrono::seconds(1);  // a member with less lag keeps up
   // The lag from which the leader asks a member for its position.
   Duration ask_lag = std::chrono::milliseconds(300);
-  Duration ask_edge_lag = std::chrono::seconds(1);
+  Duration ask_worker_lag = std::chrono::seconds(1);
   // A stalled member must keep up for this time before it gets duties again. The time doubles if
   // the member stalls again within `relapse`.
   Duration recovery_first = std::chrono::seconds(3);

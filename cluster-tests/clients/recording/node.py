@@ -17,10 +17,10 @@ def write_credentials(folder):
     return tokens, key
 
 
-def start_node(programs, folder, cleanup, edge=False):
+def start_node(programs, folder, cleanup, worker=False):
     """Returns a Node that is ready, and a Client. The ExitStack `cleanup` ends both.
 
-    With `edge`, the node is an edge node that follows a second node."""
+    With `worker`, the node is a worker that follows a second node."""
     tokens, key = write_credentials(folder)
 
     def start(name, *role):
@@ -34,8 +34,8 @@ def start_node(programs, folder, cleanup, edge=False):
         return node
 
     node = start("n1", "--init")
-    if edge:
-        node = start("n2", "--edge", *node.join_flags())
+    if worker:
+        node = start("n2", "--worker", *node.join_flags())
     client = Client(f"https://{node.host}:{node.api_port}", REQUEST_TIMEOUT_S)
     cleanup.callback(client.close)
     return node, client

@@ -84,7 +84,7 @@ void Administrator::soon(std::function<bool()> attempt, int tries_left) {
 size_t Administrator::members() const {
   size_t count = 0;
   for (size_t i = 0; i < cluster_.size(); ++i)
-    count += cluster_.node(i).wanted() && !cluster_.node(i).edge();
+    count += cluster_.node(i).wanted() && !cluster_.node(i).worker();
   return count;
 }
 

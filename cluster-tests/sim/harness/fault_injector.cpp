@@ -109,7 +109,7 @@ void FaultInjector::cut_power(const Fault& fault) {
 
 void FaultInjector::take_backup(const Fault& fault) {
   auto& node = chosen(fault);
-  if (backup_ || !node.up() || node.edge()) return;
+  if (backup_ || !node.up() || node.worker()) return;
   const bool recovers = fault.kind == FaultKind::recover;
   const LogIndex applied = node.store().applied();
   node.restart(boot_time, recovers);
@@ -141,7 +141,7 @@ void FaultInjector::of_actors(const Fault& fault) {
   auto& node = chosen(fault);
   if (!node.up()) return;
   if (fault.kind == FaultKind::kill_raft)
-    return (void)node.system().kill(node.name() + (node.edge() ? "/upstream" : "/raft"));
+    return (void)node.system().kill(node.name() + (node.worker() ? "/upstream" : "/raft"));
   if (fault.kind == FaultKind::kill_proposer)
     return (void)node.system().kill(node.name() + "/proposer");
   const auto tree = node.system().tree();

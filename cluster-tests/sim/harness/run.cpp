@@ -25,7 +25,7 @@ constexpr Duration restored_alone_for = 5s;
 // A cluster whose users run pods. The destructor of Rollouts ends the nodes.
 struct Operated {
   Operated(uint64_t seed, const RunOptions& options)
-      : cluster(seed, nodes_of(options), 1, options.edges) {
+      : cluster(seed, nodes_of(options), 1, options.workers) {
     if (options.stop_at_first) cluster.stop_at_first();
     printed_log = show(cluster, options.show);
   }

@@ -20,7 +20,7 @@ inline constexpr size_t api_answers_min = 300;
 struct RunOptions {
   uint64_t seed = 1;
   size_t nodes = 0;  // 0: 3, 5 or 7, by the seed
-  size_t edges = 0;  // additional nodes without a replica
+  size_t workers = 0;  // additional nodes without a replica
   size_t faults = 20;
   bool stop_at_first = false;               // stop at the first violation
   std::optional<std::vector<size_t>> only;  // the numbers of the faults to keep

@@ -17,18 +17,18 @@ constexpr size_t scan_bytes_max = 4 << 20;
 
 }  // namespace
 
-SimCluster::SimCluster(uint64_t seed, size_t nodes, size_t spares, size_t edges)
+SimCluster::SimCluster(uint64_t seed, size_t nodes, size_t spares, size_t workers)
     : random_(seed), founders_(nodes) {
   std::vector<cluster::Member> members;
   std::vector<NodeName> names;
   cluster::Members first;
   raft::Membership voters;
-  for (size_t i = 0; i < nodes + spares + edges; ++i) {
+  for (size_t i = 0; i < nodes + spares + workers; ++i) {
     cluster::Member member;
     member.name = names.emplace_back("n" + std::to_string(i + 1));
     member.id = {random_.next() | 1};
     member.pin = std::string(cluster::pin_bytes, static_cast<char>('1' + i));
-    member.edge = member.edge_only = i >= nodes + spares;
+    member.worker = member.worker_only = i >= nodes + spares;
     member.host = "10.0.0." + std::to_string(i + 1);
     member.port = 7443;
     member.zone = std::string(1, static_cast<char>('a' + std::min(i / 2, size_t{2})));
@@ -173,7 +173,7 @@ SimNode* SimCluster::leader() {
 
 std::optional<objects::View> SimCluster::newest_view() {
   for (auto& node : nodes_)
-    if (node->up() && !node->edge() && node->store().applied() >= committed_)
+    if (node->up() && !node->worker() && node->store().applied() >= committed_)
       return objects::View(node->store().snapshot(), cache_);
   return std::nullopt;
 }
@@ -203,7 +203,7 @@ bool SimCluster::membership_settled() {
   const auto membership = leads->status().membership;
   size_t members = 0;
   for (const auto& node : nodes_) {
-    if (!node->wanted() || node->edge()) continue;
+    if (!node->wanted() || node->worker()) continue;
     if (!membership.contains(node->id())) return false;
     ++members;
   }
@@ -252,7 +252,7 @@ bool SimCluster::can_lose_a_disk() {
   if (status.membership.voters.size() < 3 || status.committed < status.membership_index)
     return false;
   return std::all_of(nodes_.begin(), nodes_.end(), [&](const auto& node) {
-    return !node->wanted() || node->edge() ||
+    return !node->wanted() || node->worker() ||
            node->status().membership_index == status.membership_index;
   });
 }

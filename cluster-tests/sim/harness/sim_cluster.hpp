@@ -17,9 +17,9 @@ namespace shoal::sim {
 
 class SimCluster {
  public:
-  // The first `nodes` machines found the cluster; spare ones may join it. `edges` further machines
+  // The first `nodes` machines found the cluster; spare ones may join it. `workers` further machines
   // join at once and never get a replica.
-  SimCluster(uint64_t seed, size_t nodes, size_t spares = 0, size_t edges = 0);
+  SimCluster(uint64_t seed, size_t nodes, size_t spares = 0, size_t workers = 0);
   ~SimCluster();
 
   EventLoop& loop() { return loop_; }

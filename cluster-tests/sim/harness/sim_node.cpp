@@ -1,6 +1,6 @@
 #include "cluster-tests/sim/harness/sim_node.hpp"
 
-#include "actors/cluster/rules/edge_roles.hpp"
+#include "actors/cluster/rules/worker_roles.hpp"
 #include "cluster-tests/sim/harness/sim_process.hpp"
 #include "schema/base/log/logging.hpp"
 #include "storage/planted/planted.hpp"
@@ -209,7 +209,7 @@ void SimNode::applied(const store::Applied& applied) {
   if (!entries.empty()) entry = entries.front();
   // The store may be ahead, because several entries are applied before the first is reported.
   parts_.loop->trace(applied.state_hash);
-  if (edge())
+  if (worker())
     parts_.events.followed(name(), applied);
   else
     parts_.events.applied(name(), entry, applied, applied.state_hash);

@@ -32,7 +32,7 @@ struct NodeEvents {
                      uint64_t state_hash)>
       applied;
   std::function<void(const std::string& node)> started;
-  // An edge node has applied an entry.
+  // A worker has applied an entry.
   std::function<void(const std::string& node, const store::Applied&)> followed;
   // A snapshot has replaced the state.
   std::function<void(const std::string& node, const store::Store&)> installed;
@@ -67,7 +67,7 @@ class SimNode {
   const NodeName& name() const { return parts_.self.name; }
   MemberId id() const { return parts_.self.id; }
   const cluster::Member& self() const { return parts_.self; }
-  bool edge() const { return parts_.self.edge; }
+  bool worker() const { return parts_.self.worker; }
   bool up() const { return process_ != nullptr; }
   // Whether the node should be a member. Other nodes stay down.
   bool wanted() const { return wanted_; }

@@ -104,7 +104,7 @@ std::unique_ptr<SimExecutor> SimProcess::make_executor() const {
 
 Result<std::unique_ptr<node::State>> SimProcess::open_state(metrics::Registry&) {
   const auto engine_of = [this](engine::MemoryDisk& device) -> std::unique_ptr<engine::Engine> {
-    return machine_.edge() ? engine::make_discarding_engine() : device.open();
+    return machine_.worker() ? engine::make_discarding_engine() : device.open();
   };
   node::StateParts parts{.identity = identity(), .self = machine_.self()};
   replica::DiskParts& disk = parts.disk;

@@ -83,7 +83,7 @@ std::string replay_command(const RunOptions& options, const std::string& planted
   std::ostringstream out;
   out << "cluster-tests/sim/sim --seeds 1 --from " << options.seed << " --nodes "
       << nodes_of(options) << " --faults " << options.faults;
-  if (options.edges) out << " --edges " << options.edges;
+  if (options.workers) out << " --workers " << options.workers;
   if (options.only)
     out << " --only "
         << (options.only->empty()

@@ -143,7 +143,7 @@ void FaultInjector::close() {
 
 void FaultInjector::describe(cluster::NodeStatus& status) const {
   const std::lock_guard lock(mutex_);
-  // Links answer before the actors run: on an edge node, while it waits for its first state.
+  // Links answer before the actors run: on a worker, while it waits for its first state.
   status.faults_allowed = setup_.allowed && running_;
   status.faults_stopped_at = last_stop_.at;
   status.faults_stopped_by = last_stop_.user;

@@ -35,7 +35,7 @@ class DiskFaults final : public chaos::Family {
 
   Status prepare(chaos::ActiveFault& fault) override {
     if (!setup_.has_log)
-      return chaos::refuse_field("spec.node", "an edge node keeps no log on its disk");
+      return chaos::refuse_field("spec.node", "a worker keeps no log on its disk");
     if (fails_writes(fault.spec) && !setup_.is_restarted)
       return chaos::refuse_field("spec.type",
                                  "a failed write ends shoald, and no guard would restart it; start "

@@ -17,7 +17,7 @@ namespace shoal::node {
 
 struct DiskFaultSetup {
   engine::FaultyDisk* disk = nullptr;  // of the log; must outlive the family
-  bool has_log = true;                 // false on an edge node
+  bool has_log = true;                 // false on a worker
   bool is_restarted = true;            // a guard restarts the process when a write has failed
   std::string folder;                  // an existing folder that survives the process
 };

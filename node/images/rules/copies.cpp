@@ -37,7 +37,7 @@ std::vector<NodeName> holders_of(const PushedImage& image, const ImageNodes& nod
     }
   };
   take_from(nodes.replicas);
-  if (able < copies_wanted) take_from(nodes.edges);
+  if (able < copies_wanted) take_from(nodes.workers);
   return holders;
 }
 
@@ -59,7 +59,7 @@ PushedImageStatus with_report(PushedImageStatus status, const NodeName& node, bo
   if (nodes.members.contains(node) && has_copy) status.nodes.push_back(node);
   if (nodes.members.contains(node) && !problem.empty()) status.problems.push_back({node, problem});
   status.wantedCopies =
-      int32_t(std::min(copies_wanted, nodes.replicas.size() + nodes.edges.size()));
+      int32_t(std::min(copies_wanted, nodes.replicas.size() + nodes.workers.size()));
   std::ranges::sort(status.nodes);
   std::ranges::sort(status.problems, {}, &ImageProblem::node);
   return status;
@@ -70,7 +70,7 @@ std::vector<NodeName> sources_of(const PushedImage& image, const NodeName& askin
   // Other nodes may have some of the blobs, from other versions or from an upload.
   std::vector<NodeName> groups[3], sources;
   for (const NodeName& node : nodes.replicas) groups[!has_copy_of(image, node)].push_back(node);
-  for (const NodeName& node : nodes.edges) groups[has_copy_of(image, node) ? 0 : 2].push_back(node);
+  for (const NodeName& node : nodes.workers) groups[has_copy_of(image, node) ? 0 : 2].push_back(node);
   for (auto& group : groups) {
     std::erase(group, asking);
     while (!group.empty() && sources.size() < sources_max)

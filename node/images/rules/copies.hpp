@@ -11,7 +11,7 @@ namespace shoal::images {
 struct ImageNodes {
   std::set<NodeName> members;      // also dead ones
   std::vector<NodeName> replicas;  // the live nodes with a replica that can store images
-  std::vector<NodeName> edges;     // the live edge nodes, which store them only if others cannot
+  std::vector<NodeName> workers;     // the live workers, which store them only if others cannot
 };
 
 // Returns the nodes that should have a copy, best first. The versions of a repository have the same

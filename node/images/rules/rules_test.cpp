@@ -52,7 +52,7 @@ class Copies : public testing::Test {
     image_.status = with_report(image_.status, node, has_copy, problem, nodes_);
   }
 
-  ImageNodes nodes_{{"a", "b", "c", "d", "edge"}, {"a", "b", "c", "d"}, {"edge"}};
+  ImageNodes nodes_{{"a", "b", "c", "d", "worker"}, {"a", "b", "c", "d"}, {"worker"}};
   PushedImage image_;
   std::vector<NodeName> holders_;
   NodeName other_;
@@ -75,12 +75,12 @@ TEST_F(Copies, stay_on_another_node_until_all_holders_have_one) {
   EXPECT_EQ(duty_of(holders_[0], image_, nodes_), Duty::hold);
 }
 
-TEST_F(Copies, replace_that_of_a_dead_node_and_use_edge_nodes_last) {
+TEST_F(Copies, replace_that_of_a_dead_node_and_use_workers_last) {
   std::erase(nodes_.replicas, holders_[0]);
   EXPECT_EQ(duty_of(other_, image_, nodes_), Duty::hold);
-  EXPECT_EQ(duty_of("edge", image_, nodes_), Duty::keep);
+  EXPECT_EQ(duty_of("worker", image_, nodes_), Duty::keep);
   std::erase(nodes_.replicas, holders_[1]);
-  EXPECT_EQ(duty_of("edge", image_, nodes_), Duty::hold);
+  EXPECT_EQ(duty_of("worker", image_, nodes_), Duty::hold);
 }
 
 TEST_F(Copies, go_to_a_further_node_while_a_holder_has_a_problem) {
@@ -99,10 +99,10 @@ TEST_F(Copies, of_a_removed_node_are_forgotten) {
 }
 
 TEST_F(Copies, are_fetched_first_from_nodes_that_have_one) {
-  report("edge", true), report("a", true);
+  report("worker", true), report("a", true);
   const auto sources = sources_of(image_, "a", nodes_);
   EXPECT_EQ(sources.size(), 4u);
-  EXPECT_EQ(sources.front(), "edge");
+  EXPECT_EQ(sources.front(), "worker");
 }
 
 }  // namespace

@@ -1,2 +1,2 @@
-# An engine that stores nothing, for edge nodes.
+# An engine that stores nothing, for workers.
 shoal_module(engine_discarding PURE LINKS engine)

@@ -1,5 +1,5 @@
 #pragma once
-// An Engine that accepts every write and stays empty. Edge nodes use it for the log and the state,
+// An Engine that accepts every write and stays empty. Workers use it for the log and the state,
 // because they keep the state only in memory. Thread safe. Pure.
 
 #include "storage/engine/engine.hpp"

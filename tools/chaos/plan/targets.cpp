@@ -17,7 +17,7 @@ bool has_role(const ShapeNode& node, const std::string& wanted, const ClusterSha
   if (wanted == "leader") return node.role == "Leader";
   if (wanted != "follower") return wanted.empty() || wanted == node.name;
   if (std::ranges::count(cluster.nodes, "Voter", &ShapeNode::role)) return node.role == "Voter";
-  return node.role == "Learner" || node.role == "Edge";
+  return node.role == "Learner" || node.role == "Worker";
 }
 
 // Only the host of an external controller has its actors.

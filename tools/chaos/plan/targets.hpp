@@ -11,7 +11,7 @@ namespace shoal::chaos {
 
 struct ShapeNode {
   std::string name;
-  std::string role;     // Leader, Voter, Learner, Edge or Witness, if it has answered
+  std::string role;     // Leader, Voter, Learner, Worker or Witness, if it has answered
   std::string problem;  // empty if it is healthy; otherwise such as "is stalled"
   bool allows_faults = true;
   std::vector<std::string> shards;

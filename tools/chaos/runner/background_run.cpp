@@ -109,7 +109,7 @@ void Runner::describe_run(const ClusterShape& cluster) {
   run.planned = planned_length(plan_);
   run.plan = plan_json(plan_);
   for (const auto& node : cluster.nodes) {
-    run.nodes.push_back({node.name, node.role != "Learner" && node.role != "Edge"});
+    run.nodes.push_back({node.name, node.role != "Learner" && node.role != "Worker"});
     if (!node.allows_faults && node.role != "Witness" && node.problem.empty())
       control_.say("faults are off on " + node.name + ", which runs without --allow-faults");
   }

@@ -1,4 +1,4 @@
-#include "actors/cluster/rules/edge_roles.hpp"
+#include "actors/cluster/rules/worker_roles.hpp"
 
 #include "actors/cluster/rules/placement.hpp"
 #include "actors/cluster/rules/roles.hpp"
@@ -6,13 +6,13 @@
 namespace shoal::cluster {
 namespace {
 
-// Returns an edge node from the zone with the fewest live replicas, or "".
+// Returns a worker from the zone with the fewest live replicas, or "".
 NodeName next_replica(const Members& members) {
   std::map<std::string, size_t> replicas;
   for (const auto& name : live_members(members)) ++replicas[members.at(name).zone];
   const Member* best = nullptr;
   for (const auto& [name, member] : members) {
-    if (!member.edge || member.edge_only || member.dead) continue;
+    if (!member.worker || member.worker_only || member.dead) continue;
     if (!best || replicas[member.zone] < replicas[best->zone]) best = &member;
   }
   return best ? best->name : "";
@@ -23,26 +23,26 @@ NodeName next_replica(const Members& members) {
 Member with_joining_role(Member joining, const Members& known) {
   const auto before = known.find(joining.name);
   if (before == known.end()) {
-    joining.edge = joining.edge_only || count_replicas(known) >= replicas_max;
+    joining.worker = joining.worker_only || count_replicas(known) >= replicas_max;
     joining.role_changes = 0;
   } else {
-    joining.edge = before->second.edge || (joining.edge_only && joining.id != before->second.id);
+    joining.worker = before->second.worker || (joining.worker_only && joining.id != before->second.id);
     joining.role_changes = before->second.role_changes;
   }
-  if (joining.witness) joining.edge = false;
+  if (joining.witness) joining.worker = false;
   return joining;
 }
 
 Member with_known_role(Member self, const Members& known) {
   if (const Member* own = find_member(known, self.id)) {
-    self.edge = own->edge;
-    self.edge_only |= own->edge_only;
+    self.worker = own->worker;
+    self.worker_only |= own->worker_only;
     self.role_changes = own->role_changes;
   }
   return self;
 }
 
-RoleChange decide_edge_roles(const Members& members, const raft::Membership& group) {
+RoleChange decide_worker_roles(const Members& members, const raft::Membership& group) {
   if (group.joint()) return {};
   const size_t replicas = count_replicas(members);
   const NodeName next = next_replica(members);

@@ -1,7 +1,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/cluster/rules/death.hpp"
-#include "actors/cluster/rules/edge_roles.hpp"
+#include "actors/cluster/rules/worker_roles.hpp"
 #include "actors/cluster/rules/peer_messages.hpp"
 #include "schema/base/random.hpp"
 
@@ -9,7 +9,7 @@ namespace shoal::cluster {
 namespace {
 
 // One letter for each of the nodes a, b, c, ...: V voter, L learner, R replica outside the Raft
-// group, E edge node, O edge node with --edge. Nodes with a small letter are dead.
+// group, E worker, O worker with --worker. Nodes with a small letter are dead.
 struct Lineup {
   explicit Lineup(std::string_view letters) {
     for (const char letter : letters) {
@@ -18,51 +18,51 @@ struct Lineup {
       member.name = std::string(1, static_cast<char>('a' + members.size()));
       member.id = {members.size() + 1};
       member.dead = role != letter;
-      member.edge_only = role == 'O';
-      member.edge = role == 'E' || role == 'O';
+      member.worker_only = role == 'O';
+      member.worker = role == 'E' || role == 'O';
       if (role == 'V') group.voters.push_back(member.id);
       if (role == 'L') group.learners.push_back(member.id);
       members[member.name] = member;
     }
   }
   std::string change() const {
-    const auto [to_replica, to_edge] = decide_edge_roles(members, group);
-    return (to_replica.empty() ? "" : "+" + to_replica) + (to_edge.empty() ? "" : "-" + to_edge);
+    const auto [to_replica, to_worker] = decide_worker_roles(members, group);
+    return (to_replica.empty() ? "" : "+" + to_replica) + (to_worker.empty() ? "" : "-" + to_worker);
   }
   Members members;
   raft::Membership group;
 };
 
-TEST(EdgeRoles, the_leader_keeps_nine_replicas) {
+TEST(WorkerRoles, the_leader_keeps_nine_replicas) {
   EXPECT_EQ(Lineup("VVVVVVVLLEE").change(), "");
   EXPECT_EQ(Lineup("VVVVVVVLLRE").change(), "-j");
   EXPECT_EQ(Lineup("VVVVVVVLOeE").change(), "+k");
   EXPECT_EQ(Lineup("VOO").change(), "");
 }
 
-TEST(EdgeRoles, a_dead_replica_is_replaced_only_if_voters_are_missing) {
+TEST(WorkerRoles, a_dead_replica_is_replaced_only_if_voters_are_missing) {
   EXPECT_EQ(Lineup("VVVVVVVllE").change(), "");
   EXPECT_EQ(Lineup("vVVVVVVllE").change(), "+j-h");
   EXPECT_EQ(Lineup("vvvVVVVLLE").change(), "") << "voters become learners first";
   EXPECT_EQ(Lineup("VVVVVVlllO").change(), "");
 }
 
-TEST(EdgeRoles, a_new_replica_comes_from_the_zone_with_the_fewest) {
+TEST(WorkerRoles, a_new_replica_comes_from_the_zone_with_the_fewest) {
   Lineup lineup("VVVEE");
   lineup.members["e"].zone = "west";
   EXPECT_EQ(lineup.change(), "+e");
 }
 
-TEST(EdgeRoles, the_tenth_node_joins_as_an_edge_node) {
+TEST(WorkerRoles, the_tenth_node_joins_as_an_worker) {
   Member joining;
   joining.name = "new";
-  EXPECT_FALSE(with_joining_role(joining, Lineup("VVVVVLLLOO").members).edge);
-  EXPECT_TRUE(with_joining_role(joining, Lineup("VVVVVVVLl").members).edge);
+  EXPECT_FALSE(with_joining_role(joining, Lineup("VVVVVLLLOO").members).worker);
+  EXPECT_TRUE(with_joining_role(joining, Lineup("VVVVVVVLl").members).worker);
   joining.name = "a";
-  EXPECT_FALSE(with_joining_role(joining, Lineup("VVVVVVVLL").members).edge) << "it returns";
+  EXPECT_FALSE(with_joining_role(joining, Lineup("VVVVVVVLL").members).worker) << "it returns";
 }
 
-TEST(EdgeRoles, the_upstream_is_a_live_replica_of_the_same_zone_if_possible) {
+TEST(WorkerRoles, the_upstream_is_a_live_replica_of_the_same_zone_if_possible) {
   auto members = Lineup("VVvEE").members;
   for (const char* name : {"b", "c", "d", "e"}) members[name].zone = "west";
   EXPECT_EQ(choose_upstream(members, members["e"], {"a", "b", "c", "d"}), "b");
@@ -71,7 +71,7 @@ TEST(EdgeRoles, the_upstream_is_a_live_replica_of_the_same_zone_if_possible) {
   EXPECT_EQ(choose_upstream(members, members["e"], {"d"}), "");
 }
 
-TEST(EdgeRoles, a_death_needs_no_confirmation_by_edge_nodes) {
+TEST(WorkerRoles, a_death_needs_no_confirmation_by_workers) {
   Observations seen;
   seen["b"]["a"] = {PeerHealth::alive, {}};
   seen["c"]["a"] = {PeerHealth::refused, {}};
@@ -80,7 +80,7 @@ TEST(EdgeRoles, a_death_needs_no_confirmation_by_edge_nodes) {
             std::vector<NodeName>{"c"});
 }
 
-TEST(EdgeMessages, entries_must_continue_the_state) {
+TEST(WorkerMessages, entries_must_continue_the_state) {
   ChangesAnswer answer;
   for (uint64_t index : {8, 9}) answer.entries.push_back({{1}, {index}, {}, Bytes::copy("entry")});
   EXPECT_TRUE(check_continues(answer, {7}).ok());
@@ -89,7 +89,7 @@ TEST(EdgeMessages, entries_must_continue_the_state) {
   EXPECT_FALSE(check_continues(answer, {7}).ok());
 }
 
-TEST(EdgeMessages, a_relayed_request_takes_the_connection_of_the_request_itself) {
+TEST(WorkerMessages, a_relayed_request_takes_the_connection_of_the_request_itself) {
   EXPECT_EQ(lane_of(Relay{"a", ListActors{}}), LinkClass::bulk);
   EXPECT_EQ(lane_of(Relay{"a", GetNodeStatus{}}), LinkClass::control);
 }

@@ -1,4 +1,4 @@
-// Tests edge nodes under faults, and how nodes gain and lose their replica.
+// Tests workers under faults, and how nodes gain and lose their replica.
 
 #include <gtest/gtest.h>
 
@@ -9,41 +9,41 @@
 namespace shoal::sim {
 namespace {
 
-TEST(EdgeNodes, give_the_guarantees_of_replicas_under_faults) {
+TEST(Workers, give_the_guarantees_of_replicas_under_faults) {
   RunOptions options;
   options.nodes = 3;
-  options.edges = 2;
+  options.workers = 2;
   for (options.seed = 1; options.seed <= 3; ++options.seed)
     for (const auto& violation : run_seed(options).violations)
       ADD_FAILURE() << violation.checker << ": " << violation.what
                     << "\nagain: " << replay_command(options, "");
 }
 
-struct EdgeStory {
-  EdgeStory(size_t spares, size_t edges) : sim(7, 3, spares, edges) {
+struct WorkerStory {
+  WorkerStory(size_t spares, size_t workers) : sim(7, 3, spares, workers) {
     for (size_t i = 0; i < sim.size(); ++i) sim.node(i).want(true);
     sim.start();
     administrator.register_members();
   }
-  ~EdgeStory() {
+  ~WorkerStory() {
     for (const auto& violation : sim.violations().all()) ADD_FAILURE() << violation.what;
     for (size_t i = 0; i < sim.size(); ++i) sim.node(i).end();
   }
   bool settles() {
     return sim.run_until(60s, [&] { return sim.converged() && sim.membership_settled(); });
   }
-  std::vector<SimNode*> running(bool edge) {
+  std::vector<SimNode*> running(bool worker) {
     std::vector<SimNode*> found;
     for (size_t i = 0; i < sim.size(); ++i)
-      if (sim.node(i).up() && sim.node(i).edge() == edge) found.push_back(&sim.node(i));
+      if (sim.node(i).up() && sim.node(i).worker() == worker) found.push_back(&sim.node(i));
     return found;
   }
   SimCluster sim;
   Administrator administrator{sim};
 };
 
-TEST(EdgeNodes, replace_replicas_that_stay_dead) {
-  EdgeStory story(9, 0);
+TEST(Workers, replace_replicas_that_stay_dead) {
+  WorkerStory story(9, 0);
   ASSERT_TRUE(story.settles()) << story.sim.describe();
   const auto replicas = story.running(false);
   ASSERT_EQ(replicas.size(), 9u);
@@ -62,19 +62,19 @@ TEST(EdgeNodes, replace_replicas_that_stay_dead) {
     story.running(false).back()->end();
     story.sim.run_for(8s);
   }
-  for (SimNode* node : demoted) EXPECT_FALSE(node->edge()) << node->name();
+  for (SimNode* node : demoted) EXPECT_FALSE(node->worker()) << node->name();
   story.sim.start();
   EXPECT_TRUE(story.settles()) << story.sim.describe();
 }
 
-TEST(EdgeNodes, leave_a_replica_whose_disk_hangs) {
-  EdgeStory story(0, 1);
-  SimNode& edge = story.sim.node(3);
+TEST(Workers, leave_a_replica_whose_disk_hangs) {
+  WorkerStory story(0, 1);
+  SimNode& worker = story.sim.node(3);
   for (size_t hung = 0; hung < 3; ++hung) {
     ASSERT_TRUE(story.settles()) << story.sim.describe();
     story.sim.node(hung).speed().hung_until = story.sim.loop().now() + 6s;
     auto written = std::make_shared<bool>(false);
-    edge.cluster().make_join_token(
+    worker.cluster().make_join_token(
         1h, Reply<std::string>([written](const auto& token) { *written = token.ok(); }));
     story.sim.run_for(5s);
     EXPECT_TRUE(*written) << story.sim.describe();
@@ -82,9 +82,9 @@ TEST(EdgeNodes, leave_a_replica_whose_disk_hangs) {
   }
 }
 
-TEST(EdgeNodes, do_not_blame_their_upstream_for_their_own_pause) {
+TEST(Workers, do_not_blame_their_upstream_for_their_own_pause) {
   std::string blamed;
-  EdgeStory story(0, 1);
+  WorkerStory story(0, 1);
   ASSERT_TRUE(story.settles()) << story.sim.describe();
   story.sim.run_for(2s);
   const LogListener listener([&](std::string_view line) {

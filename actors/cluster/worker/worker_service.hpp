@@ -1,6 +1,6 @@
 #pragma once
-// EdgeService answers the requests that edge nodes send to this replica. It passes on only entries
-// that this replica has applied, so an edge node never shows a write before a replica does. It
+// WorkerService answers the requests that workers send to this replica. It passes on only entries
+// that this replica has applied, so a worker never shows a write before a replica does. It
 // keeps at most one waiting request for each member. Thread safe. For this folder only.
 
 #include "actors/cluster/context/cluster_context.hpp"
@@ -11,9 +11,9 @@ namespace shoal::cluster {
 // Size of the entries in one answer; it always contains at least one.
 inline constexpr size_t changes_bytes_max = 1u << 20;
 
-class EdgeService {
+class WorkerService {
  public:
-  explicit EdgeService(ClusterContextPtr cluster);
+  explicit WorkerService(ClusterContextPtr cluster);
 
   void take(const NodeName& from, ChangesRequest request);
   void take(const ForwardedRead& read);

@@ -1,5 +1,5 @@
 #pragma once
-// UpstreamActor takes the place of RaftActor on an edge node, and has the same mailbox type. It
+// UpstreamActor takes the place of RaftActor on a worker, and has the same mailbox type. It
 // keeps the state in memory current by following one replica, its upstream: first it gets a
 // snapshot, then the entries that the upstream has applied. It forwards requests for a read index
 // to the leader. Writes need no help, because the proposer sends them to the leader itself.

@@ -1,8 +1,8 @@
-#include "actors/cluster/edge/upstream_actor.hpp"
+#include "actors/cluster/worker/upstream_actor.hpp"
 
 #include <algorithm>
 
-#include "actors/cluster/rules/edge_roles.hpp"
+#include "actors/cluster/rules/worker_roles.hpp"
 #include "schema/actor/remote.hpp"
 #include "schema/base/log/logging.hpp"
 
@@ -145,7 +145,7 @@ void UpstreamActor::check() {
     timeout_ = std::min(2 * timeout_, upstream_timeout_max);
     return leave("it is behind the leader, or no leader answers");
   }
-  // Without this, all edge nodes would stay with the replica that they have reached first.
+  // Without this, all workers would stay with the replica that they have reached first.
   if (std::exchange(links_changed_, false) && best_upstream() != upstream_) choose();
   if (!reading_) on(replica::ReadIndex{});
 }
@@ -155,7 +155,7 @@ void UpstreamActor::link_changed() {
   publish_leader();
 }
 
-// Like a follower, an edge node has no leader while it cannot reach it.
+// Like a follower, a worker has no leader while it cannot reach it.
 void UpstreamActor::publish_leader() {
   const auto member = cluster_->directory.find(leader_);
   const bool reached = member && member->name != cluster_->name() && cluster_->is_up(member->name);

@@ -1,4 +1,4 @@
-#include "actors/cluster/edge/edge_service.hpp"
+#include "actors/cluster/worker/worker_service.hpp"
 
 #include <algorithm>
 
@@ -24,7 +24,7 @@ ChangesAnswer changes_after(const ClusterContext& cluster, LogIndex applied,
   // that were never committed.
   if (applied && log.term(position.applied) == position.term)
     answer.entries = log.entries(applied.next(), position.applied.next(), changes_bytes_max);
-  // The edge node would crash on an entry that the cluster has skipped.
+  // The worker would crash on an entry that the cluster has skipped.
   if (std::any_of(answer.entries.begin(), answer.entries.end(),
                   [&](const raft::Entry& entry) { return state.skipped(entry.index); }))
     answer.entries.clear();
@@ -38,12 +38,12 @@ Status no_replica() {
 
 }  // namespace
 
-EdgeService::EdgeService(ClusterContextPtr cluster) : cluster_(std::move(cluster)) {
+WorkerService::WorkerService(ClusterContextPtr cluster) : cluster_(std::move(cluster)) {
   position_.applied = cluster_->snapshot().applied();
   position_.term = cluster_->setup.disk->log().term(position_.applied).value_or(Term{});
 }
 
-void EdgeService::take(const NodeName& from, ChangesRequest request) {
+void WorkerService::take(const NodeName& from, ChangesRequest request) {
   if (!cluster_->setup.self.has_replica()) return request.reply.answer(no_replica());
   std::unique_lock lock(mutex_);
   // The swap keeps an earlier request until the lock is released, because its reply then sends.
@@ -52,13 +52,13 @@ void EdgeService::take(const NodeName& from, ChangesRequest request) {
   answer(request);
 }
 
-bool EdgeService::has_news(const ChangesRequest& request) const {
+bool WorkerService::has_news(const ChangesRequest& request) const {
   const auto& leadership = *cluster_->setup.leadership;
   return position_.applied > request.applied || leadership.leader() != request.leader ||
          leadership.term() != request.term;
 }
 
-void EdgeService::advance(store::SnapshotHead position) {
+void WorkerService::advance(store::SnapshotHead position) {
   {
     std::lock_guard lock(mutex_);
     position_ = position;
@@ -67,7 +67,7 @@ void EdgeService::advance(store::SnapshotHead position) {
   wake();
 }
 
-void EdgeService::wake() {
+void WorkerService::wake() {
   std::vector<std::pair<NodeName, ChangesRequest>> due;
   {
     std::lock_guard lock(mutex_);
@@ -78,13 +78,13 @@ void EdgeService::wake() {
   for (const auto& [to, request] : due) answer(request);
 }
 
-void EdgeService::forget(const NodeName& member) {
+void WorkerService::forget(const NodeName& member) {
   std::unique_lock lock(mutex_);
   const auto dropped = waiting_.extract(member);
   lock.unlock();  // before the reply is destroyed
 }
 
-void EdgeService::answer(const ChangesRequest& request) {
+void WorkerService::answer(const ChangesRequest& request) {
   std::unique_lock lock(mutex_);
   const auto position = position_;
   lock.unlock();
@@ -95,13 +95,13 @@ void EdgeService::answer(const ChangesRequest& request) {
   cluster_->read_later(send);
 }
 
-void EdgeService::take(const ForwardedRead& read) {
+void WorkerService::take(const ForwardedRead& read) {
   if (!cluster_->setup.self.has_replica()) return read.reply.answer(no_replica());
   // If this fails, the reply is destroyed and reports the error.
   (void)cluster_->setup.raft.send(replica::ReadIndex{read.reply});
 }
 
-void EdgeService::take(Relay relay) {
+void WorkerService::take(Relay relay) {
   // Injecting or undoing a fault may take longer than reading a status.
   const Duration deadline =
       std::holds_alternative<FaultRequest>(relay.inspection) ? 3 * view_deadline : view_deadline;

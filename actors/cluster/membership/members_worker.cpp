@@ -1,4 +1,4 @@
-// The part of MembersActor that turns edge nodes into replicas, and replicas into edge nodes.
+// The part of MembersActor that turns workers into replicas, and replicas into workers.
 #include "actors/cluster/membership/members_actor.hpp"
 #include "storage/log/leader_shard.hpp"
 
@@ -7,7 +7,7 @@ namespace shoal::cluster {
 void MembersActor::assign_roles(const raft::RaftStatus& status) {
   const auto state = cluster_->snapshot();
   const auto members = members_of(state);
-  const auto change = decide_edge_roles(members, status.membership);
+  const auto change = decide_worker_roles(members, status.membership);
   if (std::exchange(role_change_, change) != change) role_change_since_ = context().now();
   if (assigning_ || change.empty()) return;
   // The dead replica may only be restarting. A pause of this node does not count as its absence.
@@ -16,10 +16,10 @@ void MembersActor::assign_roles(const raft::RaftStatus& status) {
   if (change.is_swap() && context().now() - since < cluster_->setup.spread_after) return;
   log::Transaction transaction;
   transaction.preconditions.push_back(log::in_term(status.term));
-  for (const auto& name : {change.to_replica, change.to_edge}) {
+  for (const auto& name : {change.to_replica, change.to_worker}) {
     if (name.empty()) continue;
     Member member = members.at(name);
-    member.edge = name == change.to_edge;
+    member.worker = name == change.to_worker;
     ++member.role_changes;
     put_member(transaction, member, state.get(member_key(name)));
   }
@@ -36,8 +36,8 @@ void MembersActor::assign_roles(const raft::RaftStatus& status) {
 void MembersActor::follow_own_role() {
   const auto members = cluster_->setup.identity_dir.empty() ? cluster_->directory.members() : kept_;
   if (!members) return;
-  const bool edge = with_known_role(cluster_->setup.self, *members).edge;
-  if (edge != cluster_->edge()) cluster_->setup.change_role(edge);
+  const bool worker = with_known_role(cluster_->setup.self, *members).worker;
+  if (worker != cluster_->worker()) cluster_->setup.change_role(worker);
 }
 
 }  // namespace shoal::cluster

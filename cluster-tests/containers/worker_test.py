@@ -1,13 +1,13 @@
-"""Logs, exec, DNS and Services between two edge nodes, also while the only replica is down."""
+"""Logs, exec, DNS and Services between two workers, also while the only replica is down."""
 import suite
 from harness.containers import DEFAULT, pod
 from harness.waiting import until
 
 
-class Edge(suite.ContainerTest):
-    def test_pods_of_edge_nodes(self):
+class Worker(suite.ContainerTest):
+    def test_pods_of_workers(self):
         cluster = self.cluster
-        self.assertEqual(cluster.shoal("status").count("Edge"), 2)
+        self.assertEqual(cluster.shoal("status").count("Worker"), 2)
         cluster.create(pod("web", "echo hello | tee /tmp/index.html; exec httpd -f -p 80 -h /tmp", nodeName="n3"))
         cluster.create(pod("client", nodeName="n2"))
         cluster.api.call("POST", f"{DEFAULT}/services", {
@@ -26,4 +26,4 @@ class Edge(suite.ContainerTest):
 
 
 if __name__ == "__main__":
-    suite.main("edge", nodes=3, edge_nodes=2)
+    suite.main("worker", nodes=3, workers=2)
