@@ -35,6 +35,7 @@
 #include "actors/runtime/tap/tap.capnp.hpp"
 #include "actors/usage/usage.hpp"
 #include "schema/actor/actor_spec.hpp"
+#include "schema/actor/remote.hpp"
 #include "schema/base/executor.hpp"
 #include "schema/base/link.hpp"
 #include "storage/disk_pressure/disk_pressure.hpp"
@@ -125,6 +126,11 @@ struct Held {
   bool readable = false;
 };
 
+// Serves the requests of workers. The link has authenticated `from`, which is a worker; everything
+// in the request is untrusted. It runs on the links' thread, so it must only pass the request on,
+// and it must bound the requests that wait for each worker.
+using WorkerService = std::function<void(const Member& from, RemoteMessage request)>;
+
 class Cluster : public replica::LeaderRoute {
  public:
   [[nodiscard]] static Result<std::unique_ptr<Cluster>> create(ClusterSetup setup);
@@ -146,6 +152,12 @@ class Cluster : public replica::LeaderRoute {
   virtual std::shared_ptr<link::LinkFaults> link_faults() const = 0;
   // Returns the actor that a worker runs instead of RaftActor.
   virtual ActorSpec upstream(Ref<replica::RaftActor::Mail> mailbox) = 0;
+
+  // On a replica: serves the requests for this target, which get `unavailable` until then.
+  virtual void serve_workers(std::string_view target, WorkerService service) = 0;
+  // On a worker: sends a request to that target of the upstream, once. Its reply gets `unavailable`
+  // if there is no upstream or the worker leaves it, and `timeout` after the deadline.
+  virtual void ask_upstream(std::string_view target, RemoteMessage request, Duration deadline) = 0;
 
   // All members, sorted by name. The node's own record contains its range of pod addresses.
   virtual Members members() const = 0;

@@ -43,6 +43,7 @@ struct Member {
   bool worker_only = false;     // never gets a replica
   uint64_t role_changes = 0;  // how often the leader has changed `worker`
   bool stalled = false;       // does not apply the log, so it gets no duties (stall.hpp)
+  uint32_t simulated_nodes = 0;  // how many simulated nodes a worker may host
   bool has_replica() const { return !witness && !worker; }
   PeerAddress address() const { return {name, host, port}; }
   // Records that were written before feature levels existed do not contain any.
@@ -72,6 +73,10 @@ Members members_of(const store::Snapshot& snapshot);
 // Returns the names of the others. They are still members: nothing may be concluded from their
 // absence in members_of().
 std::vector<NodeName> unreadable_members(const store::Snapshot& snapshot);
+
+// Whether the worker may act as this Node: its own, or a simulated one that it hosts.
+bool represents(const Member& worker, std::string_view node);
+std::vector<NodeName> represented_nodes(const Member& worker);  // its own comes first
 
 size_t count_replicas(const Members& members);
 
