@@ -1,10 +1,19 @@
 #include "actors/net/tls/openssl_types.hpp"
 
 #include <openssl/bio.h>
+#include <openssl/crypto.h>
 #include <openssl/evp.h>
 #include <openssl/x509.h>
 
 namespace shoal::tls {
+namespace {
+
+// By default, OpenSSL frees its data when the process exits, also that of threads which are still
+// using it or are freeing it themselves.
+[[maybe_unused]] const int no_cleanup_at_exit =
+    OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, nullptr);
+
+}  // namespace
 
 void Release::operator()(BIO* bio) const {
   BIO_free_all(bio);

@@ -2,6 +2,7 @@
 
 #include <condition_variable>
 #include <deque>
+#include <list>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -102,22 +103,27 @@ class ThreadPool final : public BlockingPool {
  private:
   void dispatch();
   bool add_thread();
-  void work();
+  void work(std::list<std::thread>::iterator self);
 
   std::mutex mutex_;
   std::condition_variable has_work_, thread_ended_;
   JobQueues queues_;
   std::deque<JobQueues::Job> started_;  // until a thread takes them
-  size_t threads_ = 0;
+  std::list<std::thread> threads_;
+  std::thread ended_last_;  // joined by the next thread that ends, or by the destructor
   size_t busy_ = 0;
   bool ending_ = false;
 };
 
+// A thread still runs its thread-local destructors after its function has returned. Those of
+// libraries must not overlap with the exit handlers of the process, so every thread is joined.
 ThreadPool::~ThreadPool() {
   std::unique_lock lock(mutex_);
   ending_ = true;
   has_work_.notify_all();
-  thread_ended_.wait(lock, [this] { return threads_ == 0; });
+  thread_ended_.wait(lock, [this] { return threads_.empty(); });
+  lock.unlock();
+  ended_last_.join();
 }
 
 Status ThreadPool::post(BlockingCall call, std::function<void()> job) {
@@ -133,27 +139,28 @@ Status ThreadPool::post(BlockingCall call, std::function<void()> job) {
 void ThreadPool::dispatch() {
   while (auto job = queues_.start_next()) {
     started_.push_back(std::move(*job));
-    if (busy_ + started_.size() <= threads_ || !add_thread()) has_work_.notify_one();
+    if (busy_ + started_.size() <= threads_.size() || !add_thread()) has_work_.notify_one();
   }
 }
 
 bool ThreadPool::add_thread() {
+  const auto added = threads_.emplace(threads_.end());
   try {
-    std::thread([this] { work(); }).detach();
+    *added = std::thread([this, added] { work(added); });
   } catch (const std::system_error&) {
+    threads_.erase(added);
     return false;
   }
-  ++threads_;
   return true;
 }
 
-void ThreadPool::work() {
+void ThreadPool::work(std::list<std::thread>::iterator self) {
   name_this_thread("blocking");
   use_normal_priority();
   std::unique_lock lock(mutex_);
   for (;;) {
     has_work_.wait_for(lock, thread_idle_max, [this] { return ending_ || !started_.empty(); });
-    if (started_.empty() && (ending_ || threads_ > 1)) break;
+    if (started_.empty() && (ending_ || threads_.size() > 1)) break;
     if (started_.empty()) continue;
     auto job = std::move(started_.front());
     started_.pop_front();
@@ -166,8 +173,11 @@ void ThreadPool::work() {
     queues_.finished(job.call);
     dispatch();
   }
-  --threads_;
+  std::thread earlier = std::exchange(ended_last_, std::move(*self));
+  threads_.erase(self);
   thread_ended_.notify_all();
+  lock.unlock();
+  if (earlier.joinable()) earlier.join();
 }
 
 class SerialExecutor final : public Executor {

@@ -51,6 +51,23 @@ TEST(BlockingPool, hanging_kinds_leave_threads_for_others) {
   EXPECT_EQ(started, 300u);
 }
 
+TEST(BlockingPool, its_threads_have_ended_completely_when_it_is_destroyed) {
+  static std::atomic<int> ended;
+  struct SlowToEnd {
+    ~SlowToEnd() { std::this_thread::sleep_for(20ms), ++ended; }
+  };
+  ended = 0;
+  std::latch all_run(3);
+  auto pool = make_blocking_pool(16);
+  const auto job = [&] {
+    thread_local const SlowToEnd marker;
+    all_run.arrive_and_wait();
+  };
+  for (const char* kind : {"a", "b", "c"}) EXPECT_TRUE(pool->post({kind}, job).ok());
+  pool.reset();
+  EXPECT_EQ(ended, 3);
+}
+
 TEST(BlockingPool, a_full_queue_refuses_only_its_own_kind) {
   std::latch release(1);
   auto pool = make_blocking_pool(4);
