@@ -90,7 +90,7 @@ void handle_append(RaftState& core, const Message& message) {
   }
   const LogIndex last{message.index.value + message.entries.size()};
   core.log.commit_to(std::min(message.commit, last));
-  acknowledge(core, message.from, last);
+  if (message.context != no_acknowledgement) acknowledge(core, message.from, last);
 }
 
 void handle_heartbeat(RaftState& core, const Message& message) {

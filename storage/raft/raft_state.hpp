@@ -150,7 +150,10 @@ bool may_lead(const RaftState& core, MemberId id);
 void watch_saves(RaftState& core);  // called on each tick
 
 // replication.cpp
-enum class Empty : uint8_t { no, yes, even_when_full };
+enum class Empty : uint8_t { no, commit_only, yes, even_when_full };
+// The context of an append that only announces the commit index. A follower that accepts it does
+// not answer, because it acknowledges the same position in its answer to the entries.
+inline constexpr uint64_t no_acknowledgement = 1;
 bool send_append(RaftState& core, MemberId to, Empty empty);
 void broadcast_append(RaftState& core);
 void send_heartbeat(RaftState& core, MemberId to, const Progress& peer);

@@ -105,6 +105,8 @@ bool send_append(RaftState& core, MemberId to, Empty empty) {
   const size_t count = entries->size();
   const LogIndex last{after.value + count};
   core.send_now.push_back(append_message(core, to, after, *after_term, *std::move(entries)));
+  if (empty == Empty::commit_only && count == 0 && peer.state == ReplicaState::replicate)
+    core.send_now.back().context = no_acknowledgement;
   peer.sent(last, count, bytes);
   peer.sent_commit = std::max(peer.sent_commit, core.log.committed());
   return true;
@@ -114,7 +116,7 @@ void broadcast_append(RaftState& core) {
   core.append_wanted = false;
   for (auto& [id, peer] : core.peers) {
     const bool news = peer.can_learn_commit(core.log.committed());
-    if (send_append(core, id, news ? Empty::yes : Empty::no)) {
+    if (send_append(core, id, news ? Empty::commit_only : Empty::no)) {
       while (peer.state == ReplicaState::replicate && send_append(core, id, Empty::no)) {
       }
     }
@@ -180,7 +182,7 @@ void handle_append_reply(RaftState& core, const Message& message) {
   }
   const bool behind = peer.state == ReplicaState::probe && peer.match < core.log.last_index();
   if (behind || peer.can_learn_commit(core.log.committed()))
-    send_append(core, message.from, Empty::yes);
+    send_append(core, message.from, Empty::commit_only);
   while (peer.state == ReplicaState::replicate && send_append(core, message.from, Empty::no)) {
   }
 }
