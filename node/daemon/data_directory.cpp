@@ -10,6 +10,7 @@
 #include "node/services/exits.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/random.hpp"
+#include "storage/disk_pressure/database_sizes.hpp"
 #include "storage/engine/discarding/discarding_engine.hpp"
 #include "storage/engine/measured/measured_engine.hpp"
 #include "storage/engine/rocks/rocks_engine.hpp"
@@ -101,7 +102,8 @@ cluster::Member member_of(const Options& options, MemberId id) {
   self.host = options.advertise;
   self.port = options.listen_peer.port;
   self.witness = options.witness;
-  self.worker_only = options.worker;
+  self.worker = options.worker;
+  self.simulated_nodes = options.simulated_nodes;
   self.zone = options.zone;
   self.set_levels(options.levels);
   if (options.witness) return self;
@@ -132,6 +134,8 @@ Status enter_as(const Options& options, MemberId id, StateParts& parts) {
     log_warning("loopback_advertised",
                 {{"remedy", "set --advertise: other machines cannot reach this node at " +
                                 options.advertise}});
+  if (options.edge_flag)
+    log_warning("flag_deprecated", {{"remedy", "replace --edge with --worker"}});
   parts.self = member_of(options, id);
   SHOAL_ASSIGN(parts.identity,
                cluster::enter_cluster(entry_of(options, parts.self), system_clock()));
@@ -142,15 +146,25 @@ Status enter_as(const Options& options, MemberId id, StateParts& parts) {
     log_warning("init_flag_left", {{"remedy",
                                     "remove --init: if this machine is installed anew with it, it "
                                     "would create a second cluster"}});
-  if (options.worker && !parts.self.worker)
+  // A promoted worker keeps its flags.
+  if (options.worker && !parts.self.worker && parts.self.role_changes == 0)
     return {Code::conflict, options.name +
                                 " has a replica: start it without --worker, or remove it from the "
                                 "cluster and join with an empty data directory"};
   return {};
 }
 
-// A worker keeps its state only in memory, and leaves both databases as they are. It has no
-// ApplyPage: after a crash, the next snapshot already contains the entry that caused it.
+// An older leader could turn a replica into a worker. Its databases contain the whole cluster. The
+// log is deleted last, because the node then rejoins with a new member id.
+Status delete_former_replica(const std::string& data_dir) {
+  std::error_code error;
+  for (const char* part : {"/damaged", "/state", "/log"})
+    if (!error) fs::remove_all(data_dir + part, error);
+  if (error) return {Code::internal, "cannot delete the former replica: " + error.message()};
+  return {};
+}
+
+// A worker keeps its state only in memory. Its log on disk only provides its member id.
 Status use_no_databases(StateParts& parts) {
   auto log_engine = engine::make_discarding_engine();
   auto state_engine = engine::make_discarding_engine();
@@ -173,13 +187,21 @@ Status open_databases(const Options& options, metrics::Registry& metrics,
   const raft::Membership& first = parts.disk.first_membership;
   if (parts.self.id == fresh_id || (is_empty(*log) && first.voters.empty()))
     SHOAL_TRY(drop_orphaned_state(options.data_dir, first));
+  if (parts.self.worker && !is_empty(*log)) {
+    log.reset();
+    SHOAL_TRY(delete_former_replica(options.data_dir));
+    return open_databases(options, metrics, faults, parts);
+  }
   if (parts.self.worker) return use_no_databases(parts);
   SHOAL_ASSIGN(auto state_engine,
                engine::open_rocks(options.data_dir + "/state", engine::Durability::state));
   state_engine = measured_state(std::move(state_engine), metrics);
   parts.state_engine = state_engine.get();
   parts.disk.log = std::move(log);
-  parts.disk.state = std::make_unique<store::StateStore>(std::move(state_engine));
+  // Each flush writes one file, and small disks need small files.
+  const size_t file = disk_pressure::database_sizes(disk_space_of(options.data_dir).size).file;
+  parts.disk.flush_due_bytes = file;
+  parts.disk.state = std::make_unique<store::StateStore>(std::move(state_engine), file + file / 2);
   return watch_apply(parts.disk, options);
 }
 

@@ -49,6 +49,9 @@ Status set_ingress_options(const po::variables_map& given, Options& options);
 // tls_names.cpp: --tls-san. Options::witness and tls_cert_file must be set before.
 Status set_tls_names(const po::variables_map& given, Options& options);
 
+// replica_flags.cpp. Options::worker must be set before.
+Status note_replica_flags(const po::variables_map& given, Options& options);
+
 // range_flags.cpp: the ranges of pods and Services, and --open-firewall.
 void add_range_flags(po::options_description& flags);
 Status set_range_options(const po::variables_map& given, Options& options);

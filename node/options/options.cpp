@@ -166,6 +166,8 @@ void add_simulation_flags(po::options_description& flags) {
   add("simulated-nodes", po::value<uint32_t>(), "number of additional nodes to simulate");
   add("simulated-cpus", po::value<uint32_t>(),
       "CPUs of each of them, with 8 GiB of memory for each CPU (default: as this machine)");
+  add("worker-simulated-nodes-max", po::value<uint32_t>(),
+      "how many nodes each worker may simulate. Give every replica the same value (default: 0)");
 }
 
 po::options_description described() {
@@ -181,7 +183,7 @@ po::options_description described() {
       "listen-peer", text(), "address:port for other nodes (default: 0.0.0.0:7443)")(
       "listen-kubelet", text(),
       "address:port of the kubelet API, or none (default: port 10250 at the address of "
-      "--listen-api if that has port 6443, otherwise none)")(
+      "--listen-api if that has port 6443, otherwise none, or any free port on a worker)")(
       "advertise", text(),
       "address at which other nodes reach this node (default: that of --listen-peer)")(
       "init", po::bool_switch(),
@@ -193,7 +195,9 @@ po::options_description described() {
                                             "file with the join token of that cluster")(
       "witness", po::bool_switch(),
       "run as the third voter of a cluster of two nodes, without state, API and pods")(
-      "worker", po::bool_switch(), "never keep a replica (default: the first nine nodes keep one)")(
+      "worker", po::bool_switch(),
+      "join as a worker, without a replica and keys (default: after the first nine nodes)")(
+      "edge", po::bool_switch(), "deprecated name of --worker")(
       "runtime", text(),
       "cri (containerd; default), process (programs of this host; default with --dev) or "
       "simulated")("pod-cidr", text(),
@@ -314,6 +318,8 @@ Status check(const Options& o) {
   if (o.worker && (o.init || o.witness))
     return wrong("worker", "cannot be given together with --init, --dev or --witness");
   if (o.simulated_nodes > 10000) return wrong("simulated-nodes", "at most 10000");
+  if (o.worker_simulated_nodes_max > 10000)
+    return wrong("worker-simulated-nodes-max", "at most 10000");
   if (o.simulated_cpus > 0 && (o.simulated_nodes == 0 || o.simulated_cpus > 4096))
     return wrong("simulated-cpus", "at most 4096, and only together with --simulated-nodes");
   if (auto limits = disk_pressure::check_limits(o.disk_limits); !limits.ok())
@@ -366,7 +372,8 @@ Status set_kubelet_endpoint(const po::variables_map& given, Options& o) {
     if (has_pods && o.listen_api.port == 6443) o.listen_kubelet = {o.listen_api.host, 10250};
     return {};
   }
-  if (given["listen-kubelet"].as<std::string>() == "none") return {};
+  o.no_kubelet_port = given["listen-kubelet"].as<std::string>() == "none";
+  if (o.no_kubelet_port) return {};
   if (!has_pods) return wrong("listen-kubelet", "cannot be given with --api-only or --witness");
   SHOAL_TRY(set_endpoint(given, "listen-kubelet", o.listen_kubelet));
   return o.listen_kubelet.port == 0 ? wrong("listen-kubelet", "needs a port, or none") : Status();
@@ -422,6 +429,12 @@ Status set_seats(const po::variables_map& given, Options& o) {
                    std::to_string(seats_max));
 }
 
+void set_simulation(const po::variables_map& given, Options& o) {
+  set_number(given, "simulated-nodes", o.simulated_nodes);
+  set_number(given, "simulated-cpus", o.simulated_cpus);
+  set_number(given, "worker-simulated-nodes-max", o.worker_simulated_nodes_max);
+}
+
 Result<Options> from_flags(const po::variables_map& given) {
   Options o;
   set_text(given, "name", o.name);
@@ -472,14 +485,14 @@ Result<Options> from_flags(const po::variables_map& given) {
   o.init = given["init"].as<bool>();
   o.dev = given["dev"].as<bool>();
   o.witness = given["witness"].as<bool>();
-  o.worker = given["worker"].as<bool>();
+  o.edge_flag = given["edge"].as<bool>();
+  o.worker = given["worker"].as<bool>() || o.edge_flag;
   o.lease_bound_statefulsets = given["lease-bound-statefulsets"].as<bool>();
   o.allow_faults = given["allow-faults"].as<bool>();
   o.no_guard = given["no-guard"].as<bool>();
   o.api_only = given["api-only"].as<bool>();
   o.unsafe_no_fsync = given["unsafe-no-fsync"].as<bool>();
-  if (given.count("simulated-nodes")) o.simulated_nodes = given["simulated-nodes"].as<uint32_t>();
-  if (given.count("simulated-cpus")) o.simulated_cpus = given["simulated-cpus"].as<uint32_t>();
+  set_simulation(given, o);
   SHOAL_TRY(set_tls_names(given, o));
   SHOAL_TRY(set_network_and_volumes(given, o));
   SHOAL_TRY(set_pod_options(given, o));
@@ -487,6 +500,7 @@ Result<Options> from_flags(const po::variables_map& given) {
   if (has_volumes_in_data_dir(o)) return wrong("volumes-dir", "must be outside the data directory");
   SHOAL_TRY(set_kubelet_endpoint(given, o));
   SHOAL_TRY(check(o));
+  SHOAL_TRY(note_replica_flags(given, o));
   return o;
 }
 

@@ -66,11 +66,12 @@ struct Options {
   std::string data_dir;  // the directory for everything this node stores
   Endpoint listen_api{"0.0.0.0", 6443};
   Endpoint listen_peer{"0.0.0.0", 7443};
-  Endpoint listen_kubelet;  // port 0: none
-  std::string advertise;    // the address at which other nodes reach this node
-  bool init = false;        // create a new cluster, unless the data directory already contains one
-  Endpoint join;            // port 0: do not join
-  std::string token_file;   // the join token, for `join`
+  Endpoint listen_kubelet;       // port 0: none, but a worker chooses a free one
+  bool no_kubelet_port = false;  // by --listen-kubelet none
+  std::string advertise;         // the address at which other nodes reach this node
+  bool init = false;       // create a new cluster, unless the data directory already contains one
+  Endpoint join;           // port 0: do not join
+  std::string token_file;  // the join token, for `join`
   std::string zone;  // nodes that can fail together, such as a rack or a site; empty: not known
   // Directory of this node's private key, separate from its data; empty: DATA/identity.
   std::string identity_dir;
@@ -87,10 +88,12 @@ struct Options {
   uint32_t simulated_nodes = 0;            // additional nodes that this process simulates
   uint32_t simulated_cpus = 0;             // of each of them; 0: they are as large as this machine
   bool witness = false;                    // only votes in Raft: no state, no API, no pods
-  bool worker = false;                       // never gets a replica
-  bool lease_bound_statefulsets = false;   // new pods of StatefulSets are lease-bound
-  bool no_guard = false;                   // run without shoal-guard, which restarts this program
-  std::string scheduler_config;            // a file; empty: the default profile
+  bool worker = false;                     // joins without a replica and without keys
+  bool edge_flag = false;                  // `worker` was set by its deprecated name
+  uint32_t worker_simulated_nodes_max = 0;  // that this replica grants to each worker
+  bool lease_bound_statefulsets = false;    // new pods of StatefulSets are lease-bound
+  bool no_guard = false;                    // run without shoal-guard, which restarts this program
+  std::string scheduler_config;             // a file; empty: the default profile
   bool api_only = false;  // only run the API: no scheduler, agent or other controllers
   bool dev = false;       // one node in the foreground, with defaults for trying shoal out
   Duration not_ready_toleration = std::chrono::minutes(5);
@@ -123,7 +126,7 @@ struct Options {
   uint64_t list_cache_bytes = uint64_t{128} << 20;  // for encoded objects, see api::Encodings
   // Whether this node changes the routes and nftables of its network namespace, and serves DNS.
   bool manage_network = false;
-  bool vxlan = false;  // whether traffic to the pods of other nodes is encapsulated
+  bool vxlan = false;         // whether traffic to the pods of other nodes is encapsulated
   bool open_firewall = true;  // whether other programs' firewalls get a rule for the cluster
   // The name server of pods. With manage_network, this node serves DNS at this address. Empty: the
   // cluster has no DNS, and pods use the name servers of resolv_conf.
@@ -150,6 +153,8 @@ struct Options {
   uint32_t audit_log_max_size_mb = 100;
   bool unsafe_no_fsync = false;  // do not wait for the disk; a crash of the machine loses data
   LogLevel log_level = LogLevel::info;
+  // The given flags that a worker ignores, each with the reason.
+  std::map<std::string, std::string_view> replica_flags;
 };
 
 // The task of main(): it either runs shoald, or prints a text and exits.

@@ -21,6 +21,27 @@ TEST(Options, further_names_of_the_certificate_are_checked) {
     EXPECT_TRUE(refused({"--name=a", "--tls-san=a", flag}).starts_with("--tls-san: ")) << flag;
 }
 
+TEST(Options, edge_is_the_deprecated_name_of_worker) {
+  const auto run = parse({"--name=a", "--edge", "--worker-simulated-nodes-max=7"});
+  ASSERT_TRUE(run.ok());
+  EXPECT_TRUE(run->options.worker && run->options.edge_flag);
+  EXPECT_EQ(run->options.worker_simulated_nodes_max, 7u);
+}
+
+TEST(Options, a_worker_refuses_the_protections_that_it_cannot_apply) {
+  EXPECT_TRUE(refused({"--name=a", "--worker", "--audit-policy-file=p", "--audit-log-path=l"})
+                  .starts_with("--audit-policy-file: cannot be given together with --worker"));
+  EXPECT_TRUE(refused({"--name=a", "--worker", "--enable-admission-plugins=X"})
+                  .starts_with("--enable-admission-plugins: "));
+  const auto run = parse({"--name=a", "--worker", "--manage-network", "--token-auth-file=t",
+                          "--listen-http=0.0.0.0:81", "--listen-https=none"});
+  ASSERT_TRUE(run.ok()) << run.status().message();
+  EXPECT_EQ(run->options.replica_flags.size(), 2u);
+  EXPECT_TRUE(run->options.replica_flags.contains("token-auth-file"));
+  EXPECT_TRUE(run->options.replica_flags.contains("listen-http"));
+  EXPECT_TRUE(parse({"--name=a", "--manage-network"})->options.replica_flags.empty());
+}
+
 TEST(Options, dev_starts_one_private_node) {
   auto run = parse({"--dev"});
   ASSERT_TRUE(run.ok());

@@ -25,6 +25,8 @@ struct AdminMail $Mail.mailbox {
     revokeToken @8 :RevokeToken;  # End a join token.
     kubeconfig @9 :IssueKubeconfig;  # Issue the credentials of an administrator.
     killProcess @10 :KillProcess;  # Make shoald kill itself.
+    promoteMember @11 :PromoteMember;  # Give a worker a replica and the keys of the cluster.
+    readiness @12 :GetReadiness;  # Report whether this node's own Node is Ready.
   }
 }
 
@@ -55,6 +57,20 @@ struct RemoveMember {
   name @0 :Text;  # A node that was declared dead, unless `running` is set.
   reply @1 :Mail.Reply(Mail.Done);  # Answered when its record is deleted.
   running @2 :Bool;  # The node runs and has been drained. It stops when it learns of its removal.
+}
+
+struct PromoteMember {
+  name @0 :Text;  # A worker that is alive.
+  reply @1 :Mail.Reply(Mail.Done);  # Answered when its record has changed. It restarts afterwards.
+}
+
+struct GetReadiness {
+  reply @0 :Mail.Reply(Readiness);  # Answered at once. It needs no credentials for the API.
+}
+
+struct Readiness {
+  worker @0 :Bool;  # The node is a worker.
+  problem @1 :Text;  # Why its Node is not Ready. Empty: it is.
 }
 
 struct CreateToken {
@@ -95,6 +111,6 @@ struct Kubeconfig {
 }
 
 struct KillProcess {
-  node @0 :Text;  # The name of the receiver. Another node refuses the request.
+  node @0 :Text;  # The name of the receiver, or of a worker to which it passes the request on.
   reply @1 :Mail.Reply(Mail.Done);  # Answered shortly before the process ends.
 }

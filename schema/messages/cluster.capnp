@@ -7,11 +7,11 @@ $Mail.folder("actors/cluster/rules");
 $Mail.namespace("cluster");
 $Mail.includes(["actors/cluster/rules/join.hpp"]);
 
-struct Member $Mail.cpp("cluster::Member") $Mail.check("cluster::check_identity") {
+struct Member $Mail.converts("cluster::Member") {
   # The body of the object shoal.dev/members/NAME.
   name @0 :Text;  # The name of the node.
   id @1 :UInt64;  # Raft's member id: 64 random bits, created together with the node's log.
-  pin @2 :Data;  # SHA-256 of the node's public key, 32 bytes.
+  pin @2 :Data $Mail.type("std::string");  # SHA-256 of the node's public key, 32 bytes.
   host @3 :Text;  # The address on which it listens for other nodes.
   port @4 :UInt16;  # The port on which it listens for other nodes.
   api @5 :Text;  # The address of its API server, host:port.
@@ -22,12 +22,13 @@ struct Member $Mail.cpp("cluster::Member") $Mail.check("cluster::check_identity"
   witness @10 :Bool;  # The node votes and stores the log, but has no state and never leads.
   lowestLevel @11 :UInt32;  # The lowest feature level that its program knows.
   highestLevel @12 :UInt32;  # The highest one. 0: the program is older than feature levels.
-  worker @13 :Bool;  # The node has no replica and is not part of the Raft group.
-  workerOnly @14 :Bool;
-  # The node has run with --worker or has joined with a worker token, so it never gets a replica.
-  roleChanges @15 :UInt64;  # How often the leader has changed `worker`.
+  worker @13 :Bool;  # The node has no replica and no keys, and is not part of the Raft group.
+  workerOnly @14 :Bool;  # Repeats `worker`. Without it, an older leader would promote the node.
+  roleChanges @15 :UInt64;  # How often `worker` has changed.
   stalled @16 :Bool;
   # The leader has found that the node does not apply the log, so it gets no duties.
+  simulatedNodes @17 :UInt32;  # How many simulated nodes a worker may host.
+  knowsWorkers @18 :Bool;  # Its program withholds keys and data from workers. Older ones do not.
 }
 
 struct Members $Mail.converts("cluster::Members") {
@@ -67,7 +68,7 @@ struct Introduction $Mail.cpp("cluster::Introduction") {
   pin @1 :Data;  # The pin of the member's own key.
   signature @2 :Data;  # Of the cluster's id and `pin`, made with the join key.
   others @3 :List(Address) $Mail.max(9);
-  # A witness has no join key. Instead of the fields above, it sends the members that have the key.
+  # A witness or a worker has no join key. Instead of the fields above, it names replicas.
 }
 
 struct Address $Mail.converts("PeerAddress") {
@@ -82,6 +83,7 @@ struct JoinAnswer $Mail.cpp("cluster::JoinAnswer") {
   caKeyPem @2 :Text $Mail.secret;  # Its private key.
   serviceAccountKeyPem @3 :Text $Mail.secret;  # The first key for the tokens of service accounts.
   dataKey @4 :Data $Mail.secret;  # The first key that encrypts Secrets.
-  members @5 :Members;  # All members, with the new one.
+  members @5 :Members;  # The replicas, the witnesses and the new member.
   rotatedKeys @6 :Data $Mail.secret;  # A KeySet (keys.capnp). Empty until the first rotation.
+  issuer @7 :Text;  # For a worker, which gets none of the keys: the hash of the public join key.
 }

@@ -1,43 +1,71 @@
 #include "actors/cluster/context/directory.hpp"
 
+#include <utility>
+
 namespace shoal::cluster {
 
+Directory::Index::Index(Members members) : all(std::move(members)), group(without_workers(all)) {
+  for (const auto& [name, member] : all) owners.emplace(member.pin, name);
+}
+
 Directory::News Directory::set(Members members, const NodeName& self) {
-  auto next = std::make_shared<const Members>(std::move(members));
-  std::shared_ptr<const Members> before;
+  const auto next = std::make_shared<const Index>(std::move(members));
+  std::shared_ptr<const Index> before;
   {
     std::lock_guard lock(mutex_);
-    before = std::exchange(members_, next);
+    before = std::exchange(index_, next);
   }
   News news;
-  for (const auto& [name, member] : *next)
-    if (name != self) news.remember.push_back(member);
-  for (const auto& [name, member] : *before)
-    if (name != self && !next->contains(name)) news.forget.push_back(name);
+  for (const auto& [name, member] : next->all) {
+    const auto old = before->all.find(name);
+    if (name != self && (old == before->all.end() || old->second != member))
+      news.remember.push_back(member);
+  }
+  for (const auto& [name, member] : before->all) {
+    const auto now = next->all.find(name);
+    if (name != self && (now == next->all.end() || now->second.pin != member.pin))
+      news.forget.push_back(name);
+  }
   return news;
 }
 
-std::shared_ptr<const Members> Directory::members() const {
+std::shared_ptr<const Directory::Index> Directory::index() const {
   std::lock_guard lock(mutex_);
-  return members_;
+  return index_;
+}
+
+std::shared_ptr<const Members> Directory::members() const {
+  const auto now = index();
+  return {now, &now->all};
+}
+
+std::shared_ptr<const Members> Directory::group() const {
+  const auto now = index();
+  return {now, &now->group};
+}
+
+bool Directory::is_worker(const NodeName& name) const {
+  const auto now = index();
+  const auto found = now->all.find(name);
+  return found != now->all.end() && found->second.worker;
 }
 
 std::optional<Member> Directory::find(const NodeName& name) const {
-  auto all = members();
-  auto found = all->find(name);
-  return found == all->end() ? std::nullopt : std::optional(found->second);
+  const auto now = index();
+  const auto found = now->all.find(name);
+  return found == now->all.end() ? std::nullopt : std::optional(found->second);
 }
 
 std::optional<Member> Directory::find(MemberId id) const {
-  auto all = members();
-  auto* found = find_member(*all, id);
+  const auto now = index();
+  const auto* found = find_member(now->group, id);
   return found ? std::optional(*found) : std::nullopt;
 }
 
 NodeName Directory::owner_of(const KeyPin& pin) const {
-  auto all = members();
-  auto* found = find_pin(*all, pin);
-  return found ? found->name : "";
+  const auto now = index();
+  const auto found = now->owners.find(pin);
+  return found == now->owners.end() ? "" : found->second;
 }
 
 }  // namespace shoal::cluster

@@ -11,9 +11,10 @@ namespace shoal::cluster {
 
 class Directory {
  public:
-  explicit Directory(Members known) : members_(std::make_shared<const Members>(std::move(known))) {}
+  explicit Directory(Members known) : index_(std::make_shared<const Index>(std::move(known))) {}
 
-  // The members whose links have to be changed after an update.
+  // The members whose links have to be changed after an update. A name that has got another key
+  // is in both lists.
   struct News {
     std::vector<Member> remember;
     std::vector<NodeName> forget;
@@ -21,13 +22,23 @@ class Directory {
   News set(Members members, const NodeName& self);
 
   std::shared_ptr<const Members> members() const;
+  std::shared_ptr<const Members> group() const;  // all except the workers
+  bool is_worker(const NodeName& name) const;
   std::optional<Member> find(const NodeName& name) const;
+  // Never finds a worker, which could have chosen the id of a former replica.
   std::optional<Member> find(MemberId id) const;
   NodeName owner_of(const KeyPin& pin) const;  // "": the key belongs to no member
 
  private:
+  struct Index {
+    explicit Index(Members members);
+    Members all, group;
+    std::map<KeyPin, NodeName> owners;
+  };
+  std::shared_ptr<const Index> index() const;
+
   mutable std::mutex mutex_;
-  std::shared_ptr<const Members> members_;
+  std::shared_ptr<const Index> index_;
 };
 
 }  // namespace shoal::cluster

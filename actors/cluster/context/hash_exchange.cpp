@@ -23,7 +23,7 @@ std::deque<StateHash> HashExchange::own(const ClusterContext& cluster) const {
 }
 
 void HashExchange::applied(const ClusterContext& cluster, StateHash hash) {
-  if (cluster.witness() || hash.index.value % cluster.setup.hash_every != 0) return;
+  if (!cluster.setup.self.has_replica() || hash.index.value % cluster.setup.hash_every != 0) return;
   {
     std::lock_guard lock(mutex_);
     remember(reported_, cluster.setup.self.id, hash);
@@ -31,7 +31,7 @@ void HashExchange::applied(const ClusterContext& cluster, StateHash hash) {
       if (member != cluster.setup.self.id) count(hashes, hash);
   }
   const PeerMail reported = ReportedHashes{store::state_hash_form, {hash}};
-  const auto members = cluster.directory.members();
+  const auto members = cluster.directory.group();
   for (const auto& [name, member] : *members)
     if (name != cluster.name() && !member.witness) (void)cluster.send(name, reported);
   judge(cluster);

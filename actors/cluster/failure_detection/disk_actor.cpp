@@ -29,6 +29,7 @@ void DiskActor::on(const CheckDisks&) {
 
 void DiskActor::reconcile() {
   check_own();
+  if (cluster_->worker()) return;  // its disk does not concern the state
   if (!cluster_->disks.any_low()) return conclude({});
   rounds_.soon();
   if (std::exchange(asking_, true)) return;
@@ -58,14 +59,14 @@ void DiskActor::check_own() {
   }
   // If a disk is almost full, changes of its free space are reported, too.
   if (!news && (now.state == DiskState::ok || now == before)) return;
-  const auto members = cluster_->directory.members();
+  const auto members = cluster_->directory.group();
   for (const auto& [name, member] : *members) cluster_->send_disk_report(name);
 }
 
 void DiskActor::judge(const raft::RaftStatus& status) {
   DiskReports reports{
       cluster_->name(), status.leader, status.membership, cluster_->disks.reported(), {}};
-  const auto members = cluster_->directory.members();
+  const auto members = cluster_->directory.group();
   for (const auto& [name, member] : *members)
     if (cluster_->is_up(name)) reports.reached.insert(name);
   conclude(decide_disk(*members, reports));

@@ -23,12 +23,6 @@ constexpr size_t node_cache_bytes_max = 4u << 20;
 
 static_assert(2 * watch_round < pause_min);
 
-struct StoredMembers {
-  static constexpr std::string_view sources[] = {members_prefix};
-  static StoredMembers derive(const objects::View& view) { return {members_of(view.snapshot())}; }
-  Members all;
-};
-
 }  // namespace
 
 FailureDetectorActor::FailureDetectorActor(Context& context, ClusterContextPtr cluster)
@@ -82,7 +76,7 @@ void FailureDetectorActor::judge() {
   const MonoTime now = context().now();
   tenure_->stalls.note_applied(cluster_->name(), LogIndex{cluster_->notified.load()}, now);
   const objects::View view(cluster_->snapshot(), cache_);
-  const auto stored = view.derived<StoredMembers>();
+  const auto stored = cluster_->records.of(view.snapshot());
   const Members& members = stored->all;
   const auto seen = cluster_->peer_observations.seen();
   const auto restarts = tenure_->restarts.decide(nodes_.announced_restarts(view), now);

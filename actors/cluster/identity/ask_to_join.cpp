@@ -25,8 +25,8 @@ Result<Bytes> one_try(Links& links, const PeerAddress& peer, const KeyPin& pin,
   return future.get();
 }
 
-// Returns the member at this address, or one that a witness there names. Whoever answers is not
-// trusted yet, so the question does not contain the secret.
+// Returns the member at this address, or one that a witness or a worker there names. The node there
+// is not trusted yet, so the question does not contain the secret.
 Result<MemberAddress> find_certified(Links& links, const PeerAddress& at, const JoinToken& token,
                                      const Bytes& question, bool follow_witness) {
   SHOAL_ASSIGN(const auto answer, one_try(links, at, "", question));

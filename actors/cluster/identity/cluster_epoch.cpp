@@ -91,13 +91,13 @@ Bytes membership_request(const MembershipQuestion& question, bool wants_introduc
 // Nothing in the first answer is trusted, except a valid signature.
 void ask_unknown_key(const MembershipQuestion& question, const PeerAddress& at,
                      std::function<void(Status)> done) {
-  if (question.issuer.empty()) return done({Code::unavailable, "a witness cannot check a key"});
+  if (question.issuer.empty()) return done({Code::unavailable, "this node cannot check a key"});
   question.send(at, "", membership_request(question, true), [=](const Result<Bytes>& answer) {
     if (answer.status().code() == Code::unavailable) return done(answer.status());
     const auto introduction =
         answer.ok() ? decode_introduction(*answer) : Result<Introduction>(answer.status());
     if (introduction.ok() && !introduction->others.empty())
-      return done({Code::unavailable, "the node there is a witness"});
+      return done({Code::unavailable, "the node there has no replica"});
     if (!introduction.ok() ||
         !is_certified(*introduction, {.cluster = question.cluster, .issuer = question.issuer}))
       return done({Code::unauthorized, "the node there does not have the keys of this cluster"});
@@ -142,7 +142,8 @@ Result<ActorSpec> check_cluster_epoch(const Identity& identity, std::string_view
   for (const auto& [name, member] : identity.known)
     if (!has_just_joined && name != self.name && member.has_replica())
       inquiry.unanswered.emplace(name, member);
-  if (!inquiry.is_over()) {
+  inquiry.question.issuer = identity.join_issuer;
+  if (!inquiry.is_over() && !self.worker) {
     SHOAL_ASSIGN(const auto key, JoinKey::of(newest_data_key));
     inquiry.question.issuer = key.issuer();
   }

@@ -41,7 +41,8 @@ void ask_membership(const MembershipQuestion& question, const PeerAddress& at, c
 // Asks all replicas that this node knows, simultaneously. Blocks until all have answered, at most
 // for cluster_epoch_timeout. Returns gone if one reports that this membership has ended.
 // Otherwise returns the actor "epoch-check", which asks the members that have not answered again.
-// It calls `ended_later` if one reports the end within cluster_epoch_late_timeout.
+// It calls `ended_later` if one reports the end within cluster_epoch_late_timeout. A worker passes
+// no data key.
 [[nodiscard]] Result<ActorSpec> check_cluster_epoch(const Identity& identity,
                                                     std::string_view newest_data_key,
                                                     const Member& self, ClusterEpoch epoch,

@@ -7,6 +7,7 @@
 #include "actors/net/tls/authority.hpp"
 #include "actors/net/tls/pem_file.hpp"
 #include "actors/net/tls/token.hpp"
+#include "schema/base/log/logging.hpp"
 #include "schema/base/sha256.hpp"
 #include "storage/log/directory/version_file.hpp"
 
@@ -36,7 +37,7 @@ Status make_private_directory(const std::string& path) {
 
 Status write_secrets(const Files& files, const Secrets& secrets) {
   SHOAL_TRY(tls::write_private_file(files.at("ca.crt"), secrets.ca_certificate_pem));
-  if (secrets.data_key.empty()) return {};  // a witness does not get it
+  if (secrets.data_key.empty()) return {};  // a witness or a worker does not get it
   SHOAL_TRY(tls::write_private_file(files.at("ca.key"), secrets.ca_key_pem));
   SHOAL_TRY(
       tls::write_private_file(files.at("service-account.key"), secrets.service_account_key_pem));
@@ -45,10 +46,10 @@ Status write_secrets(const Files& files, const Secrets& secrets) {
   return tls::write_private_file(files.at("data.key"), secrets.data_key);
 }
 
-Result<Secrets> read_secrets(const Files& files, const std::string& cluster, bool witness) {
+Result<Secrets> read_secrets(const Files& files, const std::string& cluster, bool keyless) {
   Secrets secrets{cluster};
   SHOAL_ASSIGN(secrets.ca_certificate_pem, tls::read_private_file(files.at("ca.crt")));
-  if (witness) return secrets;
+  if (keyless) return secrets;
   SHOAL_ASSIGN(secrets.ca_key_pem, tls::read_private_file(files.at("ca.key")));
   SHOAL_ASSIGN(secrets.service_account_key_pem,
                tls::read_private_file(files.at("service-account.key")));
@@ -124,17 +125,44 @@ Status found(const EntryOptions& options, const Files& files, WallTime now) {
   return log::claim_directory(options.data_dir, secrets.cluster);
 }
 
+void warn_of_known_keys() {
+  log_warning("worker_knew_keys",
+              {{"remedy",
+                "this worker has had the keys of the cluster, and has deleted them; when all nodes "
+                "run this version, run `shoal rotate all` on a replica"}});
+}
+
+Status delete_keys(const EntryOptions& options, const Files& files) {
+  bool found = false;
+  for (const std::string& path :
+       {options.data_dir + "/admin.kubeconfig", options.data_dir + "/join-token", files.at("keys"),
+        files.at("ca.key"), files.at("service-account.key"), files.at("data.key")}) {
+    std::error_code error;
+    found |= fs::remove(path, error) && path.starts_with(files.directory);
+    if (error) return {Code::internal, "cannot delete " + path + ": " + error.message()};
+  }
+  if (found) warn_of_known_keys();
+  return {};
+}
+
 Status enter_by_answer(const EntryOptions& options, const Files& files, const JoinToken& token,
                        const JoinAnswer& answer) {
-  Secrets secrets{answer.cluster,    answer.ca_certificate_pem,
-                  answer.ca_key_pem, answer.service_account_key_pem,
-                  answer.data_key,   answer.rotated_keys};
-  const size_t key_bytes = options.self.witness ? 0 : data_key_bytes;
-  if (secrets.cluster != token.cluster || secrets.data_key.size() != key_bytes)
+  const auto own = answer.members.find(options.self.name);
+  const bool needs_keys = own != answer.members.end() && own->second.has_replica();
+  if (answer.cluster != token.cluster || own == answer.members.end() ||
+      (needs_keys && answer.data_key.size() != data_key_bytes))
     return {Code::bad_request,
             "the answer to the join request came from a different cluster than the token"};
-  if (!options.self.witness)
+  Secrets secrets{answer.cluster, answer.ca_certificate_pem};
+  if (needs_keys) {
+    secrets = {answer.cluster,    answer.ca_certificate_pem,
+               answer.ca_key_pem, answer.service_account_key_pem,
+               answer.data_key,   answer.rotated_keys};
     SHOAL_TRY(tls::Authority::from_pem(secrets.ca_certificate_pem, secrets.ca_key_pem));
+  } else if (!answer.data_key.empty()) {
+    warn_of_known_keys();  // an older replica has answered
+  }
+  if (!answer.issuer.empty()) SHOAL_TRY(keep_join_issuer(files.directory, answer.issuer));
   SHOAL_TRY(write_secrets(files, secrets));
   SHOAL_TRY(keep_members(files.directory, answer.members));
   SHOAL_TRY(tls::write_private_file(files.at("cluster"), secrets.cluster));
@@ -149,8 +177,14 @@ Status enter_by_token(const EntryOptions& options, const Files& files, const Nod
   return enter_by_answer(options, files, token, answer);
 }
 
-// Rejoins a cluster. The node is identified by its key. It asks all members it knows, and also the
-// address in --join, in case all members have moved.
+bool awaits_keys(const EntryOptions& options, const Files& files, const Members& known) {
+  const auto own = known.find(options.self.name);
+  return own != known.end() && own->second.has_replica() && own->second.role_changes > 0 &&
+         !files.has("data.key");
+}
+
+// Rejoins a cluster. The node is identified by its key. It asks all replicas it knows, and also the
+// address in --join, in case all have moved. A witness or a worker could answer with forged keys.
 Status rejoin(const EntryOptions& options, const Files& files, const NodeKey& key,
               const std::string& cluster, const Members& known, const Clock& clock) {
   JoinToken no_token;
@@ -158,16 +192,17 @@ Status rejoin(const EntryOptions& options, const Files& files, const NodeKey& ke
   std::vector<MemberAddress> addresses;
   std::vector<KeyPin> pins;
   for (const auto& [name, member] : known) {
-    if (name == options.self.name) continue;
+    if (name == options.self.name || !member.has_replica()) continue;
     addresses.push_back({member.address(), {member.pin}});
     pins.push_back(member.pin);
   }
   if (options.join.port) addresses.push_back({options.join, pins});
   auto answer = ask_to_join({options.self, no_token, addresses, options.timeout}, key, clock);
   if (answer.ok()) return enter_by_answer(options, files, no_token, *answer);
-  return {answer.status().code(),
-          "the log of this node was lost, and no member lets it come back: " +
-              answer.status().message()};
+  const std::string why = awaits_keys(options, files, known)
+                              ? "this node was promoted, and no replica gives it the keys: "
+                              : "the log of this node was lost, and no member lets it come back: ";
+  return {answer.status().code(), why + answer.status().message()};
 }
 
 // Whether the node is registered with the member id of this log.
@@ -177,17 +212,17 @@ bool registered(const EntryOptions& options, const Files& files, const Members& 
   return self != known.end() && self->second.id == options.self.id;
 }
 
-// A node with a replica updates its address by writing its own record. A witness cannot do this, so
-// it rejoins instead.
+// A replica updates its address by writing its own record, and a worker asks a replica to do so. A
+// witness rejoins instead.
 Status check_role(const EntryOptions& options, const Members& known, bool& moved) {
   auto self = known.find(options.self.name);
   if (self == known.end()) return {};
   const bool was = self->second.witness;
   if (was != options.self.witness)
     return {Code::conflict, options.self.name +
-                                (was                 ? " is a witness"
+                                (was                   ? " is a witness"
                                  : self->second.worker ? " is a worker"
-                                                     : " has a replica") +
+                                                       : " has a replica") +
                                 ": remove it from the cluster and start it with an empty data "
                                 "directory to change that"};
   moved = was && self->second.address() != options.self.address();
@@ -234,7 +269,8 @@ Status enter(const EntryOptions& options, const Files& files, const NodeKey& key
   SHOAL_TRY(check_name(options, known, key));
   bool moved = false;
   SHOAL_TRY(check_role(options, known, moved));
-  if (cluster && registered(options, files, known) && !moved) return {};
+  if (cluster && registered(options, files, known) && !moved && !awaits_keys(options, files, known))
+    return {};
   const bool others = others_in_group(options.data_dir, options.self.name) > 0;
   if (cluster && others) {
     auto back = rejoin(options, files, key, *cluster, known, clock);
@@ -306,6 +342,10 @@ Status keep_address(const std::string& identity, const PeerAddress& listening) {
   return before.ok() && *before == text ? Status() : tls::write_private_file(path, text);
 }
 
+Status keep_join_issuer(const std::string& identity, std::string_view issuer) {
+  return tls::write_private_file(identity + "/issuer", issuer);
+}
+
 Status keep_rotated_keys(const std::string& identity, std::string_view keys) {
   return tls::write_private_file(identity + "/keys", keys);
 }
@@ -359,8 +399,15 @@ Result<Identity> enter_cluster(const EntryOptions& options, const Clock& clock) 
   SHOAL_ASSIGN(auto version, log::read_version(options.data_dir));
   if (!version) return Status(Code::internal, "the file VERSION is missing");
   Identity identity;
-  SHOAL_ASSIGN(identity.secrets, read_secrets(files, version->cluster, options.self.witness));
   SHOAL_ASSIGN(identity.known, known_members(files));
+  const Member* own = find_member(identity.known, options.self.id);
+  const bool worker = own && own->worker;
+  if (worker) SHOAL_TRY(delete_keys(options, files));
+  if (worker && files.has("issuer")) {
+    SHOAL_ASSIGN(identity.join_issuer, tls::read_private_file(files.at("issuer")));
+  }
+  SHOAL_ASSIGN(identity.secrets,
+               read_secrets(files, version->cluster, worker || options.self.witness));
   identity.first_membership = founded(files, options.self.id);
   identity.key = std::move(key);
   return identity;

@@ -14,6 +14,9 @@
 // identity/members, which is kept up to date. If identity_dir is on another disk than the data, the
 // key survives the loss of the data disk.
 //
+// A worker that was promoted rejoins in the same way, and gets the keys. A worker that finds keys in
+// its files, from the time when all nodes had them, deletes them.
+//
 // Secrets are never logged.
 
 #include <string>
@@ -25,7 +28,7 @@
 
 namespace shoal::cluster {
 
-// Data that all nodes of a cluster share.
+// Data that all replicas of a cluster share. A witness or a worker has only the first two fields.
 struct Secrets {
   std::string cluster;  // the id: 32 hexadecimal digits
   std::string ca_certificate_pem;
@@ -45,6 +48,7 @@ struct Identity {
   // nobody.
   raft::Membership first_membership;
   Members known;  // at the last start or join, until the replicated state is available
+  std::string join_issuer = {};  // on a worker: the last one that it has heard, see join_key.hpp
 };
 
 // Saves the addresses of the members, in case this node loses its log. `identity` is DATA/identity.
@@ -59,6 +63,7 @@ struct Identity {
 // Saves the node's name and the address of its peer port, where client_of() finds them.
 [[nodiscard]] Status keep_address(const std::string& identity, const PeerAddress& listening);
 
+[[nodiscard]] Status keep_join_issuer(const std::string& identity, std::string_view issuer);
 [[nodiscard]] Status keep_rotated_keys(const std::string& identity, std::string_view keys);
 
 // For backups. `identity` is DATA/identity. The bytes contain the keys in the clear.

@@ -5,10 +5,37 @@
 #include "actors/cluster/inspection/views.hpp"
 #include "actors/cluster/membership/removal.hpp"
 #include "actors/cluster/membership/tokens.hpp"
-#include "schema/base/log/logging.hpp"
+#include "actors/cluster/membership/worker_records.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::cluster {
 namespace {
+
+std::string why_not_ready(const ClusterContext& cluster) {
+  if (cluster.witness()) return "a witness has no Node";
+  const objects::View view(cluster.snapshot(), std::make_shared<objects::Cache>());
+  if (const auto node = view.get<core::Node>("", cluster.name()))
+    for (const auto& condition : node->status.conditions)
+      if (condition.type == "Ready")
+        return condition.status == "True" ? "" : "it is not Ready: " + condition.message;
+  return "it has not reported its state";
+}
+
+// Root on a worker has no rights in the cluster.
+bool is_for_any_node(const AdminMail& request) {
+  return std::holds_alternative<GetRaftReport>(request) ||
+         std::holds_alternative<GetReadiness>(request) ||
+         std::holds_alternative<KillProcess>(request);
+}
+
+Status refusal_of_worker(const ClusterContext& cluster) {
+  const auto linked = cluster.linked_replicas();
+  return {Code::forbidden, cluster.name() +
+                               " is a worker and has no keys; run the command on a replica" +
+                               (linked.empty() ? "" : ", such as " + *linked.begin()) +
+                               ", or give it the kubeconfig of an administrator with --kubeconfig"};
+}
 
 struct AdminAnswers {
   const ClusterContextPtr& cluster;
@@ -32,6 +59,11 @@ struct AdminAnswers {
     remove_member(*cluster, m.name, m.running ? Removal::leaves : Removal::gone, m.reply);
   }
 
+  void operator()(const PromoteMember& m) const { promote_worker(cluster, m.name, m.reply); }
+  void operator()(const GetReadiness& m) const {
+    m.reply.answer(Readiness{cluster->worker(), why_not_ready(*cluster)});
+  }
+
   void operator()(const keys::Rotate& m) const {
     if (!cluster->setup.keys_actor)
       return m.reply.answer(Status(Code::conflict, "a witness has no keys; ask another node"));
@@ -47,13 +79,13 @@ struct AdminAnswers {
   }
 
   void operator()(const KillProcess& m) const {
-    if (m.node != cluster->name() || !cluster->setup.kill_process)
-      return m.reply.answer(
-          Status(Code::conflict, "the request has reached " + cluster->name() +
-                                     ", which cannot kill the process of that node"));
-    log_warning("process_killed_on_request");
-    cluster->setup.kill_process();
-    m.reply.answer(Done{});
+    const KillOwnProcess kill{m.reply};
+    if (m.node == cluster->name()) return answer_inspection(cluster, kill);
+    // The API port of a worker leads to a replica.
+    if (cluster->setup.self.has_replica() && cluster->directory.is_worker(m.node))
+      return cluster->inspect(m.node, kill, view_deadline);
+    m.reply.answer(Status(Code::conflict, "the request has reached " + cluster->name() +
+                                              ", which cannot kill the process of that node"));
   }
 };
 
@@ -80,6 +112,8 @@ void serve_request(const ClusterContextPtr& cluster, const std::string& client,
     return reply.answer(
         Status(Code::bad_request,
                "send this request to " + std::string(admin_path) + request_name(*request)));
+  if (cluster->worker() && !is_for_any_node(*request))
+    return reply.answer(refusal_of_worker(*cluster));
   std::visit(AdminAnswers{cluster, client}, std::move(*request));
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// Sends one request to all other members and collects the answers until a deadline. Thread safe.
+// Sends one request to other members and collects the answers until a deadline. Thread safe.
 // For this folder only.
 
 #include "actors/cluster/inspection/views.hpp"
@@ -9,15 +9,14 @@ namespace shoal::cluster {
 
 // `done` is called once, on any thread, with the answers by the names of their nodes.
 template <class Request, class Answers = std::map<NodeName, AnswerTo<Request>>>
-void gather(const ClusterContextPtr& cluster, Request request,
-            std::type_identity_t<std::function<void(Answers)>> done) {
+void gather(const ClusterContextPtr& cluster, const std::shared_ptr<const Members>& members,
+            Request request, std::type_identity_t<std::function<void(Answers)>> done) {
   using Value = AnswerTo<Request>;
   struct Gathering {
     std::mutex mutex;
     Answers answers;
     size_t missing = 0;
   };
-  const auto members = cluster->directory.members();
   const auto gathering = std::make_shared<Gathering>();
   gathering->missing = members->size() - members->count(cluster->name());
   if (gathering->missing == 0) return done({});

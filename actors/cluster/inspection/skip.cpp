@@ -21,7 +21,7 @@ Result<bool> propose_skip(const ClusterContext& cluster, LogIndex index,
 void ask_positions(const ClusterContextPtr& cluster,
                    std::function<void(std::vector<ReplicaPosition>)> done) {
   gather(
-      cluster, GetNodeStatus{},
+      cluster, cluster->directory.group(), GetNodeStatus{},
       [cluster, done = std::move(done)](const std::map<NodeName, NodeStatus>& answers) {
         const auto& disk = *cluster->setup.disk;
         std::vector<ReplicaPosition> all{{cluster->name(), cluster->setup.self.id,
@@ -29,7 +29,7 @@ void ask_positions(const ClusterContextPtr& cluster,
                                           cluster->witness()}};
         for (const auto& [name, status] : answers) {
           const auto member = cluster->directory.find(name);
-          if (member && !member->worker)
+          if (member)
             all.push_back({name, status.member, status.applied, status.held_at, member->witness});
         }
         done(std::move(all));
@@ -40,7 +40,6 @@ void serve_skip(const ClusterContextPtr& cluster, const SkipEntry& request) {
   const auto& reply = request.reply;
   if (cluster->witness())
     return reply.answer(Status(Code::unavailable, "this is a witness; ask a node"));
-  if (cluster->worker()) return reply.answer(no_replica_here());
   if (cluster->snapshot().skipped(request.index)) return reply.answer(true);
   ask_positions(cluster, [cluster, request](const std::vector<ReplicaPosition>& reachable) {
     request.reply.answer(propose_skip(*cluster, request.index, reachable));

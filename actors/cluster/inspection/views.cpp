@@ -9,6 +9,7 @@
 #include "actors/runtime/supervision/message_tap.hpp"
 #include "actors/runtime/supervision/system.hpp"
 #include "schema/base/actor_path.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal::cluster {
 namespace {
@@ -60,6 +61,7 @@ NodeStatus status_of(const ClusterContext& cluster) {
                     cluster.setup.disk->held_at(),
                     LogIndex{cluster.notified.load()},
                     cluster.peer_observations.unheard_by(cluster.name())};
+  if (cluster.worker()) status.notified = status.applied;
   cluster.setup.describe_faults(status);
   return status;
 }
@@ -85,6 +87,13 @@ struct InspectionAnswers {
     if (m.reply) ask_sampler(*cluster, m);
   }
   void operator()(const FaultRequest& m) const { cluster->setup.serve_faults(m); }
+  void operator()(const KillOwnProcess& m) const {
+    if (!cluster->setup.kill_process)
+      return m.reply.answer(Status(Code::conflict, "this node cannot kill its process"));
+    log_warning("process_killed_on_request");
+    cluster->setup.kill_process();
+    m.reply.answer(Done{});
+  }
   void operator()(const KillActor& m) const {
     const Status status = cluster->setup.system->kill(m.path);
     m.reply.answer(status.ok() ? Result<Done>(Done{}) : status);
@@ -114,27 +123,28 @@ void answer_inspection(const ClusterContextPtr& cluster, const Inspection& inspe
 }
 
 void list_peers(const ClusterContextPtr& cluster, Reply<std::string> reply) {
-  gather(cluster, GetNodeStatus{}, [cluster, reply](const std::map<NodeName, NodeStatus>& answers) {
-    std::vector<PeerRow> rows;
-    const auto members = cluster->directory.members();
-    const auto placed = hosts(cluster->setup.shards->all(), shard_hosts(*members));
-    for (const auto& [name, member] : *members) {
-      PeerRow row{member, {}, name == cluster->name()};
-      for (const auto& [shard, host] : placed)
-        if (host == name) row.shards.push_back(shard);
-      if (row.connected) row.status = status_of(*cluster);
-      if (auto answer = answers.find(name); answer != answers.end())
-        row.status = answer->second, row.connected = true;
-      rows.push_back(std::move(row));
-    }
-    reply.answer(peers_document(rows));
-  });
+  gather(cluster, cluster->directory.members(), GetNodeStatus{},
+         [cluster, reply](const std::map<NodeName, NodeStatus>& answers) {
+           std::vector<PeerRow> rows;
+           const auto members = cluster->directory.members();
+           const auto placed = hosts(cluster->setup.shards->all(), shard_hosts(*members));
+           for (const auto& [name, member] : *members) {
+             PeerRow row{member, {}, name == cluster->name()};
+             for (const auto& [shard, host] : placed)
+               if (host == name) row.shards.push_back(shard);
+             if (row.connected) row.status = status_of(*cluster);
+             if (auto answer = answers.find(name); answer != answers.end())
+               row.status = answer->second, row.connected = true;
+             rows.push_back(std::move(row));
+           }
+           reply.answer(peers_document(rows));
+         });
 }
 
 void list_actors(const ClusterContextPtr& cluster, const std::string& under,
                  Reply<std::string> reply) {
   if (!under.empty()) return list_subtree(cluster, under, reply);
-  gather(cluster, ListActors{},
+  gather(cluster, cluster->directory.members(), ListActors{},
          [cluster, reply](const std::map<NodeName, std::vector<ActorRow>>& answers) {
            auto rows = local_rows(*cluster, "");
            for (const auto& [name, theirs] : answers)
@@ -161,14 +171,18 @@ void report_raft(const ClusterContextPtr& cluster, Reply<RaftReport> reply) {
     } else if (const auto offered = log.snapshot()) {
       report.offered = offered->index;
     }
-    if (!cluster->witness())
+    if (cluster->setup.self.has_replica()) {
+      const auto state = cluster->snapshot();
       report.level =
-          level_status(cluster->snapshot(),
+          level_status(state, cluster->records.of(state)->all,
                        report.raft ? report.raft->membership.members() : std::vector<MemberId>());
-    const auto members = cluster->directory.members();
+    }
+    auto members = cluster->directory.members();
+    if (cluster->worker())
+      members = std::make_shared<const Members>(without_workers(*members, cluster->name()));
     for (const auto& [name, one] : *members)
-      report.members.push_back(
-          {name, one.id, one.zone, one.levels().lowest, one.levels().highest, one.dead, one.worker});
+      report.members.push_back({name, one.id, one.zone, one.levels().lowest, one.levels().highest,
+                                one.dead, one.worker});
     reply.answer(std::move(report));
   };
   cluster->setup.raft.send_unbounded(replica::GetStatus{Reply<raft::RaftStatus>(respond)});
@@ -183,10 +197,11 @@ void raft_status(const ClusterContextPtr& cluster, Reply<std::string> reply) {
 
 void list_raft(const ClusterContextPtr& cluster, Reply<std::string> reply) {
   auto with_own = [cluster, reply](Result<RaftReport> own) {
-    gather(cluster, GetRaftReport{}, [cluster, reply, own](std::map<NodeName, RaftReport> reports) {
-      if (own.ok()) reports[cluster->name()] = *own;
-      reply.answer(raft_list(reports));
-    });
+    gather(cluster, cluster->directory.members(), GetRaftReport{},
+           [cluster, reply, own](std::map<NodeName, RaftReport> reports) {
+             if (own.ok()) reports[cluster->name()] = *own;
+             reply.answer(raft_list(reports));
+           });
   };
   report_raft(cluster, Reply<RaftReport>(with_own));
 }
@@ -194,7 +209,7 @@ void list_raft(const ClusterContextPtr& cluster, Reply<std::string> reply) {
 void ask_usage(const ClusterContextPtr& cluster, const usage::Namespaces& namespaces,
                Reply<usage::Samples> reply) {
   const auto with_own = [cluster, namespaces, reply](Result<usage::Samples> own) {
-    gather(cluster, SampleUsage{namespaces},
+    gather(cluster, cluster->directory.members(), SampleUsage{namespaces},
            [reply, own = std::move(own)](std::map<NodeName, usage::Samples> answers) {
              usage::Samples all = own.ok() ? *own : usage::Samples();
              for (auto& [name, samples] : answers) all.merge(samples);
@@ -206,7 +221,7 @@ void ask_usage(const ClusterContextPtr& cluster, const usage::Namespaces& namesp
 
 void read_journals(const ClusterContextPtr& cluster, const std::string& namespace_,
                    std::function<void(std::map<NodeName, journal::Page>)> done) {
-  gather(cluster, journal::Read{namespace_}, std::move(done));
+  gather(cluster, cluster->directory.members(), journal::Read{namespace_}, std::move(done));
 }
 
 void poll_trace(const ClusterContextPtr& cluster, tap::Poll poll, Reply<tap::Page> reply) {

@@ -1,5 +1,5 @@
 #pragma once
-// KeysActor carries out rotations of keys. On every node, it publishes the node's public key and
+// KeysActor carries out rotations of keys. On every replica, it publishes the node's public key and
 // puts new keys into use. On the leader, it also distributes them and encrypts Secrets again. All
 // progress is in the replicated state, so another incarnation or another leader continues the work.
 

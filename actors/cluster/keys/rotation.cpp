@@ -43,7 +43,7 @@ std::vector<cluster::Member> without_envelope(const store::Snapshot& state,
                                               const KeyRecord& record) {
   std::vector<cluster::Member> lacking;
   for (const auto& [name, member] : cluster::members_of(state))
-    if (!member.witness && !record.envelopes.contains(member.pin)) lacking.push_back(member);
+    if (member.has_replica() && !record.envelopes.contains(member.pin)) lacking.push_back(member);
   return lacking;
 }
 
@@ -157,7 +157,7 @@ Status advance_authority(KeySet& keys, std::string_view step, WallTime now) {
 // After a restore without the identity of a node, no member can read the record.
 bool is_abandoned(const store::Snapshot& state, const KeyRecord& record) {
   return std::ranges::none_of(cluster::members_of(state), [&](const auto& member) {
-    return record.envelopes.contains(member.second.pin);
+    return !member.second.worker && record.envelopes.contains(member.second.pin);
   });
 }
 

@@ -12,19 +12,22 @@ namespace {
 
 constexpr int claim_tries_max = 8;
 
-// A witness does not get secrets that it does not need.
-JoinAnswer answer_of(const ClusterContext& cluster, bool witness) {
+// Only a replica gets the keys. Nodes learn of other workers from the state.
+Result<Bytes> answer_of(const ClusterContext& cluster, const Member& member) {
   const Secrets& secrets = cluster.setup.identity.secrets;
-  if (witness)
-    return {
-        secrets.cluster, secrets.ca_certificate_pem, {}, {}, {}, members_of(cluster.snapshot())};
-  return {secrets.cluster,
-          secrets.ca_certificate_pem,
-          secrets.ca_key_pem,
-          secrets.service_account_key_pem,
-          secrets.data_key,
-          members_of(cluster.snapshot()),
-          cluster.setup.rotated_keys()};
+  JoinAnswer answer{secrets.cluster, secrets.ca_certificate_pem};
+  answer.members = without_workers(cluster.records.of(cluster.snapshot())->all);
+  answer.members[member.name] = member;
+  if (member.worker) {
+    SHOAL_ASSIGN(const auto key, join_key_of(cluster));
+    answer.issuer = key.issuer();
+  }
+  if (!member.has_replica()) return encode(answer);
+  answer.ca_key_pem = secrets.ca_key_pem;
+  answer.service_account_key_pem = secrets.service_account_key_pem;
+  answer.data_key = secrets.data_key;
+  answer.rotated_keys = cluster.setup.rotated_keys();
+  return encode(answer);
 }
 
 // The feature level may be raised before the transaction is applied, above what the new member's
@@ -63,6 +66,10 @@ Result<log::Transaction> registration(const store::Snapshot& snapshot, Member& m
   if (new_pool && !stored_pool)
     transaction.preconditions.push_back(
         log::precondition::Claim{std::string(cluster_cidr_pool), pool.to_string(), "cluster"});
+  // is_former_member() needs the origin, and a worker has no proposer that would open it.
+  if (const auto origin = log::node_origin(member.name);
+      member.worker && snapshot.origin_instance(origin) == 0)
+    transaction.records.push_back(log::record::OriginOpen{origin, 1});
   put_member(transaction, member, snapshot.get(member_key(member.name)));
   return transaction;
 }
@@ -88,28 +95,32 @@ void write_record(const ClusterContextPtr& cluster, JoinRequest request, KeyPin 
   const auto snapshot = cluster->snapshot();
   const auto validity = token_validity(*cluster);
   if (!validity.ok()) return done(validity.status());
-  auto member = admit(snapshot, request, pin, hash, *validity);
+  auto member =
+      admit(snapshot, request, pin, hash, *validity, cluster->setup.worker_simulated_nodes_max);
   if (member.status().code() == Code::already_exists)
     return done(name_is_taken(*cluster, request.member.name, member.status()));
   if (!member.ok()) return done(member.status());
-  const bool witness = member->witness;
-  if (stands(snapshot, *member)) return done(encode(answer_of(*cluster, witness)));
+  if (stands(snapshot, *member)) return done(answer_of(*cluster, *member));
+  const bool is_new = !snapshot.get(member_key(member->name));
+  if (member->worker && !is_new && tries_left == claim_tries_max)
+    if (auto turn = cluster->records.take_turn(member->name, cluster->setup.clock->mono());
+        !turn.ok())
+      return done(turn);
   auto transaction = registration(snapshot, *member);
   if (!transaction.ok()) return done(transaction.status());
+  if (is_new) serialize_admission(*transaction, snapshot);
   if (!request.token_id.empty()) require_token(*transaction, snapshot, request.token_id);
-  cluster->propose(std::move(*transaction), write_timeout,
-                   [cluster, request = std::move(request), pin, hash = std::move(hash), tries_left,
-                    witness, done = std::move(done)](Result<store::Outcome> outcome) mutable {
-                     if (!outcome.ok())
-                       return done(Status(Code::unavailable,
-                                          "no leader confirms the "
-                                          "join; try again"));
-                     if (outcome->committed()) return done(encode(answer_of(*cluster, witness)));
-                     // Another node has taken the range, or the token has ended in the meantime.
-                     if (tries_left == 0) return done(store::to_status(*outcome));
-                     write_record(cluster, std::move(request), std::move(pin), std::move(hash),
-                                  tries_left - 1, std::move(done));
-                   });
+  auto then = [cluster, request = std::move(request), pin, hash = std::move(hash), tries_left,
+               member = *member, done = std::move(done)](Result<store::Outcome> outcome) {
+    if (!outcome.ok())
+      return done(Status(Code::unavailable, "no leader confirms the join; try again"));
+    if (outcome->committed()) return done(answer_of(*cluster, member));
+    // Another node has joined, or the token has ended in the meantime.
+    if (tries_left == 0)
+      return done(Status(Code::unavailable, "many nodes are joining at once; try again"));
+    write_record(cluster, request, pin, hash, tries_left - 1, done);
+  };
+  cluster->propose(std::move(*transaction), write_timeout, std::move(then));
 }
 
 // A restored node may start under another name. Deleting its old record lets it register like the
@@ -155,15 +166,17 @@ void answer_membership(const ClusterContextPtr& cluster, const JoinRequest& requ
   }));
 }
 
-Result<Bytes> answer_as_witness(const ClusterContext& cluster, const JoinRequest& request) {
+Result<Bytes> point_to_replicas(const ClusterContext& cluster, const JoinRequest& request) {
   Introduction introduction;
-  const auto members = cluster.directory.members();
+  const auto members = cluster.directory.group();
   for (const auto& [name, member] : *members)
     if (member.has_replica() && cluster.is_up(name) &&
         introduction.others.size() < introduced_others_max)
       introduction.others.push_back(member.address());
   if (request.wants_introduction && !introduction.others.empty()) return encode(introduction);
-  return Status(Code::unavailable, "this is a witness; ask a node with a replica");
+  return cluster.worker()
+             ? no_replica_here()
+             : Status(Code::unavailable, "this is a witness; ask a node with a replica");
 }
 
 }  // namespace
@@ -171,7 +184,7 @@ Result<Bytes> answer_as_witness(const ClusterContext& cluster, const JoinRequest
 void let_join(const ClusterContextPtr& cluster, const JoinHello& hello, JoinDone done) {
   auto request = decode_join_request(hello.token);
   if (!request.ok()) return done(request.status());
-  if (cluster->witness()) return done(answer_as_witness(*cluster, *request));
+  if (!cluster->setup.self.has_replica()) return done(point_to_replicas(*cluster, *request));
   if (request->asks_membership) return answer_membership(cluster, *request, std::move(done));
   // The token may just have been created or revoked through another node.
   cluster->setup.catch_up(Reply<Done>([cluster, request = std::move(*request), pin = hello.pin,
@@ -185,8 +198,10 @@ void let_join(const ClusterContextPtr& cluster, const JoinHello& hello, JoinDone
 
 bool register_self(const ClusterContextPtr& cluster) {
   const auto snapshot = cluster->snapshot();
-  const auto known = members_of(snapshot);
+  const auto stored = cluster->records.of(snapshot);
+  const Members& known = stored->all;
   Member self = with_known_role(cluster->setup.self, known);
+  if (self.worker) return true;  // this state is older than the node's promotion
   self.pin = cluster->setup.identity.key.pin;
   auto mine = known.find(self.name);
   if (mine == known.end() && snapshot.get(member_key(self.name))) {
@@ -223,7 +238,9 @@ void note_program(const ClusterContextPtr& cluster, const NodeName& from, const 
   auto stored =
       object ? decode_member(store::body_of(*object)) : Result<Member>(Code::not_found, "");
   if (!stored.ok() || reported.id != stored->id) return;
-  if (reported.levels() == stored->levels()) return;
+  if (reported.levels() == stored->levels() && reported.knows_workers == stored->knows_workers)
+    return;
+  stored->knows_workers = reported.knows_workers;
   stored->set_levels(reported.levels());
   log::Transaction transaction;
   put_member(transaction, *stored, object);

@@ -1,5 +1,5 @@
 #pragma once
-// Handles requests of new nodes to join. Every member can do this. Thread safe.
+// Handles requests of new nodes to join. Every replica can do this. Thread safe.
 // For this folder only.
 
 #include "actors/cluster/context/cluster_context.hpp"
@@ -9,8 +9,8 @@ namespace shoal::cluster {
 using JoinDone = std::function<void(Result<Bytes>)>;
 
 // Handles a join: checks the token, assigns a range of pod addresses, and writes the new member's
-// record. When that is committed, the new member gets the cluster's secrets. A witness only names
-// members that can do this.
+// record. When that is committed, a new replica gets the cluster's secrets. A witness or a worker
+// only names members that can do this.
 void let_join(const ClusterContextPtr& cluster, const JoinHello& hello, JoinDone done);
 
 // Writes this node's own record if it is missing or if its address or program has changed. Returns

@@ -19,9 +19,11 @@ constexpr Duration tokens_check_every = std::chrono::minutes(1);
 
 }  // namespace
 
-MembersActor::MembersActor(Context& context, ClusterContextPtr cluster)
+MembersActor::MembersActor(Context& context, ClusterContextPtr cluster,
+                           std::shared_ptr<UpstreamRequests> upstream)
     : Actor(context),
       cluster_(std::move(cluster)),
+      upstream_(std::move(upstream)),
       rounds_(context, members_check_soon, members_check_seldom, [this] { reconcile(); }),
       spread_(cluster_->setup.spread_after),
       membership_(context, cluster_) {}
@@ -45,8 +47,9 @@ void MembersActor::reconcile() {
   follow_own_role();
   if (cluster_->witness())
     return report_levels();  // never leads, and was registered when it joined
+  if (cluster_->worker()) return report_record();
   if (!register_self(cluster_)) rounds_.soon();
-  if (!cluster_->leads()) return void(role_change_ = {});
+  if (!cluster_->leads()) return;
   write_token_file();
   drop_expired_tokens();
   asking_ = true;
@@ -70,10 +73,11 @@ bool MembersActor::knows_members(const raft::RaftStatus& status) const {
 
 void MembersActor::judge(const raft::RaftStatus& status) {
   if (!knows_members(status)) return rounds_.soon();
-  if (!unreadable_members(cluster_->snapshot()).empty()) return;
-  raise_level(status);
   // Uses the state and not the directory, which is updated later.
-  const auto members = std::make_shared<const Members>(members_of(cluster_->snapshot()));
+  const auto stored = cluster_->records.of(cluster_->snapshot());
+  if (!stored->unreadable.empty()) return;
+  raise_level(status);
+  const auto members = std::make_shared<const Members>(without_workers(stored->all));
   if (!settled(*members, status)) rounds_.soon();
   // This leader is being removed from the cluster, so another member must complete the change.
   if (!members->empty() && !find_member(*members, status.id)) {
@@ -86,7 +90,7 @@ void MembersActor::judge(const raft::RaftStatus& status) {
   }
   auto change = decide_membership(*members, status);
   if (!change) change = spread_.due(decide_spread(*members, status), context().now());
-  if (!change) return assign_roles(status);
+  if (!change) return;
   asking_ = true;
   cluster_->setup.raft.send_unbounded(replica::ChangeMembers{
       std::move(*change), reply_here<Done>(change_deadline, [this](Result<Done> done) {
@@ -96,25 +100,28 @@ void MembersActor::judge(const raft::RaftStatus& status) {
       })});
 }
 
-// Saves the addresses of members, in case this node loses its log (identity.hpp).
+// Saves the addresses of the replicas, in case this node loses its log (identity.hpp).
 void MembersActor::keep_members_file() {
   const auto& directory = cluster_->setup.identity_dir;
   if (directory.empty()) return;
-  auto now = std::make_shared<Members>(*cluster_->directory.members());
+  const auto all = cluster_->directory.members();
+  auto now = std::make_shared<Members>(without_workers(*all, cluster_->name()));
   if (!now->contains(cluster_->name())) return;
   // Verdicts are not saved. This node learns that it is stalled when its disk hangs.
   for (auto& [name, member] : *now) member.dead = member.stalled = false;
-  if (kept_ && *kept_ == *now) return;
+  const bool saved = kept_ && *kept_ == *now;
+  if (std::exchange(noted_count_, all->size()) == all->size() && saved) return;
   // An existing note is kept up to date after --init was removed.
   std::error_code error;
   if (cluster_->setup.init ||
       std::filesystem::is_regular_file(cluster_note_of(cluster_->setup.data_dir), error))
-    if (auto noted = keep_cluster_note(cluster_->setup.data_dir, cluster_->name(), *now);
+    if (auto noted = keep_cluster_note(cluster_->setup.data_dir, cluster_->name(), *all);
         !noted.ok())
       log_error("cluster_note_not_saved", {{"reason", noted.message()},
                                            {"remedy",
                                             "remove --init, because this machine would not notice "
                                             "the loss of its data directory"}});
+  if (saved) return;
   auto status = keep_members(directory, *now);
   if (status.ok())
     kept_ = std::move(now);

@@ -1,22 +1,24 @@
 #pragma once
 // MembersActor keeps this node's own member record up to date. On the leader, it also changes the
-// Raft configuration as decided by decide_membership(), assigns replicas as decided by
-// decide_worker_roles(), and raises the cluster's feature level as decided by plan_raise(). It keeps
-// no state of its own: every check starts with the replicated state.
+// Raft configuration as decided by decide_membership(), and raises the cluster's feature level as
+// decided by plan_raise(). On a worker, it asks a replica to write the record. It keeps no state of
+// its own: every check starts with the replicated state.
 
 #include "actors/cluster/context/check_rounds.hpp"
 #include "actors/cluster/context/cluster_context.hpp"
 #include "actors/cluster/membership/membership_check.hpp"
 #include "actors/cluster/rules/cluster_actors.capnp.hpp"
-#include "actors/cluster/rules/worker_roles.hpp"
+#include "actors/cluster/rules/member.capnp.hpp"
 #include "actors/cluster/rules/roles.hpp"
+#include "actors/cluster/worker/requests.hpp"
 #include "schema/actor/actor.hpp"
 
 namespace shoal::cluster {
 
 class MembersActor final : public Actor<MembersActor, MembersMail> {
  public:
-  MembersActor(Context& context, ClusterContextPtr cluster);
+  MembersActor(Context& context, ClusterContextPtr cluster,
+               std::shared_ptr<UpstreamRequests> upstream);
   Status start() override;
   void on(const CheckMembers& m);
 
@@ -26,24 +28,27 @@ class MembersActor final : public Actor<MembersActor, MembersMail> {
   void judge(const raft::RaftStatus& status);
   void raise_level(const raft::RaftStatus& status);
   void report_levels();
-  void assign_roles(const raft::RaftStatus& status);
+  void report_record();
+  void take_answer(const RecordAnswer& answer);
   void follow_own_role();
   void keep_members_file();
   void write_token_file();
   void drop_expired_tokens();
 
   ClusterContextPtr cluster_;
+  std::shared_ptr<UpstreamRequests> upstream_;
   CheckTimer rounds_;
   SpreadDelay spread_;
   MembershipCheck membership_;
   bool asking_ = false;  // waits for a status or for a change of the configuration
   bool requeue_after_ = false;
   bool raising_ = false;
-  bool assigning_ = false;
-  RoleChange role_change_;  // the last decision, which has been the same since role_change_since_
-  MonoTime role_change_since_{};
+  bool reporting_ = false;
+  MonoTime report_due_{};
+  std::string refusal_;  // of the last report
   bool token_asked_ = false;
   std::shared_ptr<const Members> kept_;  // the members saved in identity/members
+  size_t noted_count_ = 0;               // the number of all members at that time
   MonoTime tokens_checked_at_{};
 };
 

@@ -6,7 +6,8 @@
 namespace shoal::cluster {
 
 void MembersActor::raise_level(const raft::RaftStatus& status) {
-  if (raising_) return;
+  if (raising_ || !cluster_->setup.self.levels().know(cluster_->snapshot().feature_level() + 1))
+    return;
   auto transaction = plan_raise(cluster_->snapshot(), status.membership.members());
   if (!transaction) return;
   raising_ = true;
@@ -26,8 +27,10 @@ void MembersActor::raise_level(const raft::RaftStatus& status) {
 void MembersActor::report_levels() {
   const auto own = cluster_->directory.find(cluster_->name());
   const auto leader = cluster_->directory.find(cluster_->setup.leadership->leader());
-  if (!own || !leader || own->levels() == cluster_->setup.self.levels()) return;
+  if (!own || !leader || (own->levels() == cluster_->setup.self.levels() && own->knows_workers))
+    return;
   Member self = *own;
+  self.knows_workers = true;
   self.set_levels(cluster_->setup.self.levels());
   (void)cluster_->send(leader->name, Program{std::move(self)});
 }

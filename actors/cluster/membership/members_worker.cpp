@@ -1,35 +1,40 @@
-// The part of MembersActor that turns workers into replicas, and replicas into workers.
+// The part of MembersActor that runs on a worker.
 #include "actors/cluster/membership/members_actor.hpp"
-#include "storage/log/leader_shard.hpp"
+#include "actors/cluster/membership/worker_records.hpp"
+#include "actors/cluster/rules/worker_roles.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal::cluster {
+namespace {
 
-void MembersActor::assign_roles(const raft::RaftStatus& status) {
-  const auto state = cluster_->snapshot();
-  const auto members = members_of(state);
-  const auto change = decide_worker_roles(members, status.membership);
-  if (std::exchange(role_change_, change) != change) role_change_since_ = context().now();
-  if (assigning_ || change.empty()) return;
-  // The dead replica may only be restarting. A pause of this node does not count as its absence.
-  const auto since =
-      std::max(role_change_since_, cluster_->peer_observations.running_since(context().now()));
-  if (change.is_swap() && context().now() - since < cluster_->setup.spread_after) return;
-  log::Transaction transaction;
-  transaction.preconditions.push_back(log::in_term(status.term));
-  for (const auto& name : {change.to_replica, change.to_worker}) {
-    if (name.empty()) continue;
-    Member member = members.at(name);
-    member.worker = name == change.to_worker;
-    ++member.role_changes;
-    put_member(transaction, member, state.get(member_key(name)));
-  }
-  assigning_ = true;
-  auto reply = reply_here<store::Outcome>(2 * write_timeout, [this](const Result<store::Outcome>&) {
-    assigning_ = false;
-    rounds_.soon();
+// An unchanged record is reported too, because the answer names the current join key.
+constexpr Duration record_report_gap = std::chrono::seconds(20);
+constexpr Duration record_retry_gap = std::chrono::milliseconds(500);
+
+}  // namespace
+
+void MembersActor::report_record() {
+  if (reporting_ || context().now() < report_due_) return;
+  reporting_ = true;
+  UpdateRecord request{cluster_->setup.self};
+  request.wanted.pin = cluster_->setup.identity.key.pin;
+  request.reply = reply_here<RecordAnswer>(3 * write_timeout, [this](Result<RecordAnswer> answer) {
+    reporting_ = false;
+    report_due_ = context().now() + (answer.ok() ? record_report_gap : record_retry_gap);
+    rounds_.check(report_due_);
+    if (answer.ok()) take_answer(*answer);
   });
-  cluster_->propose(std::move(transaction), write_timeout,
-                    [reply](Result<store::Outcome> outcome) { reply.answer(std::move(outcome)); });
+  upstream_->ask(record_target, to_remote(WorkerRecordMail(std::move(request))), 2 * write_timeout);
+}
+
+void MembersActor::take_answer(const RecordAnswer& answer) {
+  if (std::exchange(refusal_, answer.refusal) != answer.refusal && !refusal_.empty())
+    log_error("node_not_registered", {{"reason", refusal_}});
+  if (answer.issuer == membership_.worker_issuer) return;
+  const auto& directory = cluster_->setup.identity_dir;
+  const Status kept = directory.empty() ? Status() : keep_join_issuer(directory, answer.issuer);
+  if (!kept.ok()) return log_warning("members_not_saved", {{"reason", kept.message()}});
+  membership_.worker_issuer = answer.issuer;
 }
 
 // The next process reads its role from the saved members, so only those count.

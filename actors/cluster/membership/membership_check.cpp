@@ -1,5 +1,5 @@
-#include "actors/cluster/identity/cluster_epoch.hpp"
 #include "actors/cluster/membership/membership_check.hpp"
+#include "actors/cluster/identity/cluster_epoch.hpp"
 #include "actors/cluster/membership/tokens.hpp"
 #include "schema/base/log/logging.hpp"
 
@@ -15,7 +15,10 @@ constexpr Duration membership_alarm_gap = std::chrono::minutes(1);
 }  // namespace
 
 MembershipCheck::MembershipCheck(Context& context, ClusterContextPtr cluster)
-    : context_(context), cluster_(std::move(cluster)), asked_at_(context.now()) {}
+    : worker_issuer(cluster->setup.identity.join_issuer),
+      context_(context),
+      cluster_(std::move(cluster)),
+      asked_at_(context.now()) {}
 
 // Witnesses and workers do not campaign, so they do not forget a lost leader.
 bool MembershipCheck::is_served() const {
@@ -28,7 +31,7 @@ std::vector<Member> MembershipCheck::members_to_ask() const {
   const PeerAddress& seed = cluster_->setup.seed;
   bool seed_is_member = false;
   std::vector<Member> unlinked;
-  const auto members = cluster_->directory.members();
+  const auto members = cluster_->directory.group();
   for (const auto& [name, member] : *members) {
     seed_is_member |= member.host == seed.host && member.port == seed.port;
     if (member.has_replica() && !cluster_->is_up(name)) unlinked.push_back(member);
@@ -55,8 +58,10 @@ void MembershipCheck::reconcile() {
   if (!cluster_->witness()) {
     if (const auto state = cluster_->snapshot(); state.applied())
       question.epoch = std::max(ClusterEpoch{1}, state.cluster_epoch());
-    if (const auto key = join_key_of(*cluster_); key.ok()) question.issuer = key->issuer();
   }
+  question.issuer = worker_issuer;
+  if (setup.self.has_replica())
+    if (const auto key = join_key_of(*cluster_); key.ok()) question.issuer = key->issuer();
   question.send = [cluster = cluster_](const auto& at, const auto& pin, Bytes request, auto done) {
     cluster->ask_stranger(at, pin, std::move(request), membership_ask_deadline, std::move(done));
   };

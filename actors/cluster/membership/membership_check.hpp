@@ -16,6 +16,8 @@ class MembershipCheck {
   // Call this every few seconds, and when the leader changes.
   void reconcile();
 
+  std::string worker_issuer;  // the newest that a worker has heard of, see Identity::join_issuer
+
  private:
   bool is_served() const;
   std::vector<Member> members_to_ask() const;

@@ -1,5 +1,6 @@
 #include "actors/cluster/membership/tokens.hpp"
 
+#include "actors/cluster/rules/worker_roles.hpp"
 #include "actors/net/tls/token.hpp"
 #include "actors/runtime/services/skewed_clock.hpp"
 #include "schema/base/log/logging.hpp"
@@ -19,6 +20,9 @@ struct NewToken {
 Result<NewToken> new_token(const ClusterContext& cluster, Duration lifetime, JoinRole role) {
   const auto state = cluster.snapshot();
   SHOAL_ASSIGN(const auto validity, token_validity(cluster));
+  // An older replica would answer this token with the keys.
+  if (role == JoinRole::worker)
+    SHOAL_TRY(check_programs_know_workers(cluster.records.of(state)->all));
   if (valid_tokens(state, validity).size() >= join_tokens_max)
     return Status(Code::conflict, "there are too many join tokens; use `shoal token revoke`");
   const JoinToken token{cluster.setup.identity.secrets.cluster, tls::random_token(token_id_length),

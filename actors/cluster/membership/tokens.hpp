@@ -1,5 +1,5 @@
 #pragma once
-// Creates, lists and revokes join tokens. Every member except a witness can do this. Thread safe.
+// Creates, lists and revokes join tokens. Every replica can do this. Thread safe.
 // For this folder only.
 
 #include "actors/cluster/admin/admin.capnp.hpp"

@@ -134,14 +134,14 @@ bool founded(const std::string& data_dir, MemberId member) {
 
 Result<std::string> cluster_of(const std::string& data_dir) {
   SHOAL_ASSIGN(const auto version, log::read_version(data_dir));
-  const bool has_log = fs::exists(data_dir + "/log") && fs::exists(data_dir + "/state");
-  if (!version || !has_log)
-    return Status(Code::not_found, data_dir + " is not the data directory of a shoal node");
-  // A witness has the CA's certificate but not its key (see cluster::enter_cluster).
+  // These have the CA's certificate but not its key (see cluster::enter_cluster).
   const auto identity = data_dir + "/identity";
-  if (fs::exists(identity + "/ca.crt") && !fs::exists(identity + "/ca.key"))
-    return Status(Code::invalid,
-                  data_dir + " belongs to a witness, which has no state to recover from");
+  if (version && fs::exists(identity + "/ca.crt") && !fs::exists(identity + "/ca.key"))
+    return Status(Code::invalid, data_dir +
+                                     " belongs to a witness or a worker, which has no "
+                                     "state to recover from");
+  if (!version || !fs::exists(data_dir + "/log") || !fs::exists(data_dir + "/state"))
+    return Status(Code::not_found, data_dir + " is not the data directory of a shoal node");
   SHOAL_TRY(log::claim_directory(data_dir, version->cluster));
   SHOAL_TRY(log::check_directory(data_dir, {}));
   return version->cluster;

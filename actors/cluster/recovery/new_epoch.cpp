@@ -131,6 +131,7 @@ Result<Recovered> begin_cluster_epoch(std::unique_ptr<engine::Engine> state_engi
     self->dead = false;
     self->stalled = false;
     self->worker = false;
+    self->simulated_nodes = 0;
   }
   SHOAL_TRY(start.commit(end_membership(start.snapshot(), self)));
   while (start.snapshot().count(tokens_prefix) > 0)

@@ -92,6 +92,9 @@ Result<Checked> choose_keys(const RestoreRequest& request, const archive::Summar
   } else if (is_there(identity)) {
     why = own.status().message();
     // Such files may be the only copy of another cluster's keys.
+    const bool keyless = is_there(identity + "/ca.crt") && !is_there(identity + "/ca.key") &&
+                         !is_there(identity + "/data.key");
+    if (keyless) why = identity + " belongs to a witness or a worker, which has no keys";
     if (sealed && is_there(identity + "/cluster"))
       return Status(Code::conflict, why + "; move " + identity + " away, then restore again");
   }

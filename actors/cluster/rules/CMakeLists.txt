@@ -4,4 +4,4 @@ shoal_module(cluster_rules PURE
              LINKS base raft raft_codec disk_pressure store log feature_level kinds objects json mail usage
                values journal planted tap
              EXTERNAL fmt
-             MESSAGES cluster.capnp cluster_actors.capnp peers.capnp)
+             MESSAGES cluster.capnp cluster_actors.capnp member.capnp peers.capnp)

@@ -5,6 +5,7 @@
 #include "actors/cluster/rules/cluster.capnp.hpp"
 #include "actors/cluster/rules/worker_roles.hpp"
 #include "schema/codec/mail/mail.hpp"
+#include "storage/store/held_body.hpp"
 
 namespace shoal::cluster {
 
@@ -44,7 +45,7 @@ bool is_member_name(std::string_view name) {
 }
 
 JoinRole join_role_of(const Member& member) {
-  return member.witness ? JoinRole::witness : member.worker_only ? JoinRole::worker : JoinRole::node;
+  return member.witness ? JoinRole::witness : member.worker ? JoinRole::worker : JoinRole::node;
 }
 
 // Returns the greatest role that the sender may have. For a member, its record decides, so no token
@@ -75,15 +76,65 @@ Result<Member> within_role(Member member, JoinRole allowed, const Member* own) {
     return Status(Code::forbidden,
                   "the join token admits only a worker; create one with "
                   "`shoal token create --role witness`");
-  member.worker_only = !member.witness && (member.worker_only || allowed == JoinRole::worker);
+  member.worker |= allowed == JoinRole::worker;
   if (member.witness) member.api.clear();  // nodes would forward requests to this address
   return member;
+}
+
+// All nodes route this range to the worker, so it must not cover anything but its own pods.
+Status check_worker_range(const store::Snapshot& snapshot, const Member& worker,
+                          const Members& known) {
+  if (worker.pod_cidr.empty()) return {};
+  const Ipv4Range pool = cluster_cidr_of(snapshot).value_or(default_cluster_cidr);
+  const auto range = parse_ipv4_range(worker.pod_cidr);
+  const auto covers = [&](const auto& each) {
+    const auto host = parse_ipv4(each.second.host);
+    return host && range->overlaps({*host, 32});
+  };
+  if (range && range->overlaps(pool) && range->size() <= pool.size() &&
+      std::ranges::none_of(known, covers))
+    return {};
+  return {Code::forbidden, "the pod range of a worker must be in " + pool.to_string() +
+                               " and contain no node; change or omit --pod-cidr"};
+}
+
+Status check_new_member(const store::Snapshot& snapshot, const Member& member, JoinRole allowed,
+                        const Members& known) {
+  if (!simulating_host(member.name).empty())
+    return {Code::forbidden,
+            "names such as " + member.name + " belong to simulated nodes; use another --name"};
+  if (snapshot.get(member_key(member.name)))
+    return {Code::already_exists,
+            "the name " + member.name + " belongs to a member whose record is unreadable"};
+  if (known.size() >= members_max)
+    return {Code::too_many_requests, "the cluster has the maximum number of members"};
+  const auto is_keyless = [](const auto& each) {
+    return each.second.worker && each.second.knows_workers;
+  };
+  if (!member.knows_workers && (member.worker || std::ranges::any_of(known, is_keyless)))
+    return {Code::forbidden, "the shoald of " + member.name +
+                                 " is too old for a cluster with workers; upgrade it first"};
+  if (!member.worker) return {};
+  if (allowed == JoinRole::worker) SHOAL_TRY(check_worker_range(snapshot, member, known));
+  return check_programs_know_workers(known);
+}
+
+// `before` is null for a new worker. One that returns keeps its pod range and its verdicts.
+Result<Member> worker_record(const Member& asking, const Member* before, const Members& known,
+                             uint32_t simulated_nodes_max) {
+  Member record{
+      .name = asking.name, .pin = asking.pin, .pod_cidr = asking.pod_cidr, .worker = true};
+  if (before) record = *before;
+  record.id = asking.id;
+  record.generation = asking.generation;
+  return updated_worker(std::move(record), asking, known, simulated_nodes_max);
 }
 
 }  // namespace
 
 Result<Member> admit(const store::Snapshot& snapshot, const JoinRequest& request, const KeyPin& pin,
-                     const std::string& secret_hash, const TokenValidity& validity) {
+                     const std::string& secret_hash, const TokenValidity& validity,
+                     uint32_t simulated_nodes_max) {
   if (request.member.pin != pin)
     return Status(Code::forbidden, "the request names another node's key");
   if (!is_member_name(request.member.name))
@@ -96,30 +147,22 @@ Result<Member> admit(const store::Snapshot& snapshot, const JoinRequest& request
     return Status(Code::conflict, "this key belongs to the member " + own->name);
   SHOAL_ASSIGN(Member member, within_role(request.member, allowed, own));
   member = with_joining_role(std::move(member), known);
-  member.dead = false;
-  member.generation = 0;
+  member.dead = member.stalled = false;
   if (auto* same = find_member(known, member.id); same && same->name != member.name)
     return Status(Code::conflict, "this member id belongs to " + same->name);
-  auto before = known.find(member.name);
-  if (before == known.end()) {
-    if (snapshot.get(member_key(member.name)))
-      return Status(Code::already_exists,
-                    "the name " + member.name + " belongs to a member whose record is unreadable");
-    if (known.size() >= members_max)
-      return Status(Code::too_many_requests, "the cluster has the maximum number of members");
-    return member;
-  }
-  if (before->second.pin != pin)
+  if (!own && known.contains(member.name))
     return Status(Code::already_exists, "the name " + member.name + " belongs to another node");
-  member.generation = before->second.generation + (before->second.id != member.id);
-  if (member.pod_cidr.empty()) member.pod_cidr = before->second.pod_cidr;
+  if (!own) SHOAL_TRY(check_new_member(snapshot, member, allowed, known));
+  member.generation = own ? own->generation + (own->id != member.id) : 0;
+  if (member.worker) return worker_record(member, own, known, simulated_nodes_max);
+  if (own && member.pod_cidr.empty()) member.pod_cidr = own->pod_cidr;
   return member;
 }
 
 Status judge_cluster_epoch(const store::Snapshot& snapshot, const JoinRequest& request) {
   const auto now = snapshot.cluster_epoch();
-  if (request.epoch > now && find_member(members_of(snapshot), request.member.id) &&
-      now > ClusterEpoch{1})
+  if (request.epoch > now && now > ClusterEpoch{1} &&
+      find_member(members_of(snapshot), request.member.id))
     return {Code::gone, "the log of " + request.member.name +
                             " belongs to another restore of this cluster; to join, it needs an "
                             "empty data directory and a join token"};
@@ -135,9 +178,11 @@ Status judge_removal(const store::Snapshot& snapshot, const JoinRequest& request
   // A node of an old cluster epoch knows nothing about the members of a newer one.
   if (request.epoch > std::max(ClusterEpoch{1}, snapshot.cluster_epoch())) return {};
   const Member& asking = request.member;
-  if (find_pin(members_of(snapshot), asking.pin) ||
-      std::ranges::count(unreadable_members(snapshot), asking.name) > 0)
-    return {};
+  if (const auto object = snapshot.get(member_key(asking.name))) {
+    const auto record = decode_member(store::body_of(*object));
+    if (!record.ok() || record->name != asking.name || record->pin == asking.pin) return {};
+  }
+  if (find_pin(members_of(snapshot), asking.pin)) return {};
   return {Code::gone, asking.name +
                           " is no longer a member: it was removed, or the cluster was restored "
                           "without it; to return, it needs an empty data directory and a join "

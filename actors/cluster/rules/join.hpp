@@ -38,12 +38,13 @@ Bytes encode(const Introduction& introduction);
 //
 //   unauthorized    the token is wrong or has expired
 //   already_exists  the name belongs to another key
-//   conflict        the key or the id belongs to another name
+//   unavailable     a new worker must wait until all replicas know workers
+//   conflict        the key, the id or a worker's address belongs to another name
 //   forbidden       the request names another key or a role that its sender may not have, or
 //                   its program does not support the cluster's feature level
 [[nodiscard]] Result<Member> admit(const store::Snapshot& snapshot, const JoinRequest& request,
                                    const KeyPin& pin, const std::string& secret_hash,
-                                   const TokenValidity& validity);
+                                   const TokenValidity& validity, uint32_t simulated_nodes_max = 0);
 
 // Answers a node that asks whether its cluster epoch is still valid. Returns gone if a newer one
 // was started without it. Nodes that belong to the new epoch know it from the state they received.
@@ -61,6 +62,7 @@ struct JoinAnswer {
   std::string data_key;
   Members members;
   std::string rotated_keys = {};
+  std::string issuer = {};
 };
 Bytes encode(const JoinAnswer& answer);
 [[nodiscard]] Result<JoinAnswer> decode_join_answer(const Bytes& bytes);

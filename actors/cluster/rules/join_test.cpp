@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/cluster/rules/worker_roles.hpp"
 #include "storage/store/store.hpp"
 
 namespace shoal::cluster {
@@ -9,14 +10,18 @@ namespace {
 
 constexpr WallTime token_end = WallTime{} + join_token_life;
 
-// The first letter of the name is the key and the id. `role` is that of the flags of shoald.
+// The first letter of the name is the key and the id, with W for "witness". `role` is that of the flags of shoald.
 Member machine_as(const NodeName& name, JoinRole role) {
   Member member;
   member.name = name;
-  member.id = {static_cast<uint64_t>(name[0])};
-  member.pin = std::string(pin_bytes, name[0]);
+  const char key = name == "witness" ? 'W' : name[0];
+  member.id = {static_cast<uint64_t>(key)};
+  member.pin = std::string(pin_bytes, key);
+  member.set_levels({});
   member.witness = role == JoinRole::witness;
-  member.worker = member.worker_only = role == JoinRole::worker;
+  member.host = "10.0.0." + std::to_string(key);
+  member.port = static_cast<uint16_t>(name.size());
+  member.worker = role == JoinRole::worker;
   return member;
 }
 
@@ -47,7 +52,7 @@ struct JoinedCluster {
   std::string join(const Member& machine, const std::string& token, const char* hash = "hash") {
     const auto member = admit(store.snapshot(), {token, "", machine}, machine.pin, hash, validity);
     if (!member.ok()) return std::string(code_facts(member.status().code()).reason);
-    return member->witness ? "witness" : member->worker && member->worker_only ? "worker" : "node";
+    return member->witness ? "witness" : member->worker ? "worker" : "node";
   }
   std::string join_as_each(const NodeName& name, const std::string& token) {
     std::string roles;
@@ -103,6 +108,62 @@ TEST(Join, a_member_cannot_take_another_name_or_id) {
   Member witness = machine_as("witness", JoinRole::witness);
   witness.id = machine_as("node", JoinRole::node).id;
   EXPECT_EQ(cluster.join(witness, ""), "Conflict");
+}
+
+TEST(Join, no_member_takes_the_name_of_a_simulated_node) {
+  JoinedCluster cluster;
+  EXPECT_EQ(cluster.join_as_each("a-sim-0", "node"), "Forbidden Forbidden Forbidden");
+  EXPECT_EQ(cluster.join_as_each("a-sim-x", "node"), "node worker witness");
+}
+
+TEST(Join, a_worker_takes_no_address_or_range_of_others) {
+  JoinedCluster cluster;
+  Member worker = machine_as("a", JoinRole::worker);
+  for (const char* range : {"10.96.0.0/16", "10.0.0.0/8", "192.168.0.0/24"}) {
+    worker.pod_cidr = range;
+    EXPECT_EQ(cluster.join(worker, "worker"), "Forbidden") << range;
+  }
+  worker.pod_cidr = "10.244.7.0/24";
+  EXPECT_EQ(cluster.join(worker, "worker"), "worker");
+  worker.host = machine_as("node", JoinRole::node).host;
+  EXPECT_EQ(cluster.join(worker, "worker"), "Conflict");
+}
+
+TEST(Join, a_returning_worker_changes_only_its_own_facts) {
+  JoinedCluster cluster;
+  Member record = machine_as("worker", JoinRole::worker);
+  record.pod_cidr = "10.244.7.0/24";
+  record.stalled = true;
+  cluster.write(member_key("worker"), encode(record));
+  Member asking = machine_as("worker", JoinRole::node);
+  asking.pod_cidr = "10.244.8.0/24";
+  asking.role_changes = asking.simulated_nodes = 5;
+  asking.zone = record.zone = "west";
+  record.simulated_nodes = 2;
+  EXPECT_EQ(*admit(cluster.store.snapshot(), {"", "", asking}, asking.pin, "", cluster.validity, 2),
+            record);
+}
+
+TEST(Join, workers_and_older_programs_exclude_each_other) {
+  JoinedCluster cluster;
+  Member older = machine_as("a", JoinRole::node);
+  older.knows_workers = false;
+  EXPECT_EQ(cluster.join(older, "node"), "Forbidden");
+  EXPECT_EQ(cluster.join(older, "worker"), "Forbidden");
+  cluster.write(member_key("a"), encode(older));
+  EXPECT_EQ(cluster.join_as_each("b", "node"), "node ServiceUnavailable witness");
+  EXPECT_EQ(cluster.join(machine_as("worker", JoinRole::worker), ""), "worker");
+}
+
+TEST(Join, of_two_simultaneous_admissions_one_is_planned_again) {
+  JoinedCluster cluster;
+  for (int round = 0; round < 2; ++round) {
+    log::Transaction first, second;
+    serialize_admission(first, cluster.store.snapshot());
+    serialize_admission(second, cluster.store.snapshot());
+    EXPECT_TRUE(cluster.apply(first));
+    EXPECT_FALSE(cluster.apply(second));
+  }
 }
 
 TEST(Join, a_token_ends_when_it_expires_is_revoked_or_keys_are_rotated) {

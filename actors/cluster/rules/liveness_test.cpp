@@ -232,7 +232,21 @@ TEST(Stall, a_worker_gets_time_to_change_its_upstream_and_a_slow_replica_to_catc
   rounds.slow = {"n2"};
   rounds.hanging = {"n4"};
   rounds.committed += 1000;
-  EXPECT_EQ(rounds.run(9000), "n4 stalls at 2600;n2 stalls at 5200;");
+  EXPECT_EQ(rounds.run(9000), "n2 stalls at 5200;n4 stalls at 8200;");
+  rounds.hanging = {};
+  EXPECT_NE(rounds.run(5000).find("n4 recovers"), std::string::npos);
+}
+
+TEST(Stall, a_worker_is_asked_seldom_and_may_restart) {
+  Rounds busy("1"), rounds("1 2e");
+  busy.run(40'000);
+  EXPECT_EQ(rounds.run(40'000), "");
+  EXPECT_LE(rounds.asked - busy.asked, 10);
+  rounds.hanging = {"n2"};
+  rounds.applied["n2"] = 0;
+  EXPECT_EQ(rounds.run(5000), "") << "it has no state yet";
+  rounds.hanging = {};
+  EXPECT_EQ(rounds.run(20'000), "");
 }
 
 TEST(Stall, no_member_is_stalled_unless_another_replica_keeps_up) {
@@ -332,6 +346,13 @@ TEST(NodeLiveness, the_node_of_a_dead_member_does_not_stay_ready) {
   nodes.put_ready("n2");
   EXPECT_EQ(nodes.reconcile("1 2"), 1);
   EXPECT_EQ(nodes.show("n2"), "Ready=True epoch 2");
+}
+
+TEST(NodeLiveness, a_simulated_node_cannot_name_another_host) {
+  NodeStore nodes;
+  nodes.put_ready("n2-sim-0", "n1");
+  EXPECT_EQ(nodes.reconcile("1 2!"), 1);
+  EXPECT_EQ(nodes.show("n2-sim-0"), "Ready=Unknown unreachable epoch 1");
 }
 
 TEST(NodeLiveness, nodes_of_a_former_member_are_lost_and_those_of_clients_are_left_alone) {

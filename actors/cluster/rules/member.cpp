@@ -1,6 +1,7 @@
 #include "actors/cluster/rules/member.hpp"
 
 #include <algorithm>
+#include <charconv>
 
 #include "actors/cluster/rules/cluster.capnp.hpp"
 #include "schema/base/ipv4.hpp"
@@ -9,9 +10,40 @@
 
 namespace shoal::cluster {
 
-Status check_identity(const Member& m) {
-  if (m.name.empty() || m.name.size() > 253 || !m.id || m.pin.size() != pin_bytes)
+namespace {
+
+constexpr std::string_view simulated_infix = "-sim-";
+
+}  // namespace
+
+MemberFields to_fields(const Member& m) {
+  return {m.name,          m.id.value, m.pin,        m.host,         m.port,    m.api,
+          m.zone,          m.pod_cidr, m.generation, m.dead,         m.witness, m.lowest_level,
+          m.highest_level, m.worker,   m.worker,     m.role_changes, m.stalled, m.simulated_nodes,
+          m.knows_workers};
+}
+
+Status from_fields(MemberFields f, Member& member) {
+  if (f.name.empty() || f.name.size() > 253 || !f.id || f.pin.size() != pin_bytes)
     return {Code::bad_request, "no member: a name, an id or a key is missing"};
+  member = {std::move(f.name),
+            MemberId{f.id},
+            std::move(f.pin),
+            std::move(f.host),
+            f.port,
+            std::move(f.api),
+            std::move(f.zone),
+            std::move(f.pod_cidr),
+            f.generation,
+            f.dead,
+            f.witness,
+            f.lowest_level,
+            f.highest_level,
+            f.worker || f.worker_only,
+            f.role_changes,
+            f.stalled,
+            f.simulated_nodes,
+            f.knows_workers};
   return {};
 }
 
@@ -67,6 +99,39 @@ std::vector<NodeName> unreadable_members(const store::Snapshot& snapshot) {
     return true;
   });
   return names;
+}
+
+std::string_view simulating_host(std::string_view node) {
+  const size_t infix = node.rfind(simulated_infix);
+  if (infix == node.npos) return {};
+  const auto number = node.substr(infix + simulated_infix.size());
+  const bool plain = !number.empty() && number.find_first_not_of("0123456789") == number.npos &&
+                     (number.size() == 1 || number.front() != '0');
+  return plain ? node.substr(0, infix) : std::string_view();
+}
+
+bool represents(const Member& worker, std::string_view node) {
+  if (node.empty()) return false;
+  if (node == worker.name) return true;
+  if (worker.name.empty() || simulating_host(node) != worker.name) return false;
+  const auto digits = node.substr(worker.name.size() + simulated_infix.size());
+  uint32_t number = 0;
+  return std::from_chars(digits.data(), digits.data() + digits.size(), number).ec == std::errc() &&
+         number < worker.simulated_nodes;
+}
+
+std::vector<NodeName> represented_nodes(const Member& worker) {
+  std::vector<NodeName> nodes{worker.name};
+  for (uint32_t number = 0; number < worker.simulated_nodes; ++number)
+    nodes.push_back(worker.name + std::string(simulated_infix) + std::to_string(number));
+  return nodes;
+}
+
+Members without_workers(const Members& members, std::string_view kept) {
+  Members group;
+  for (const auto& each : members)
+    if (!each.second.worker || each.first == kept) group.insert(group.end(), each);
+  return group;
 }
 
 size_t count_replicas(const Members& members) {

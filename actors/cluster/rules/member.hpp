@@ -39,11 +39,11 @@ struct Member {
   bool witness = false;       // votes, but has no state and never leads
   uint32_t lowest_level = 0;  // feature levels supported by the program at its last start
   uint32_t highest_level = 0;
-  bool worker = false;          // has no replica and is not in the Raft group (worker_roles.hpp)
-  bool worker_only = false;     // never gets a replica
-  uint64_t role_changes = 0;  // how often the leader has changed `worker`
-  bool stalled = false;       // does not apply the log, so it gets no duties (stall.hpp)
+  bool worker = false;           // has no replica and no keys (worker_roles.hpp)
+  uint64_t role_changes = 0;     // how often `worker` has changed
+  bool stalled = false;          // does not apply the log, so it gets no duties (stall.hpp)
   uint32_t simulated_nodes = 0;  // how many simulated nodes a worker may host
+  bool knows_workers = true;     // false for an older program, which would give its keys to workers
   bool has_replica() const { return !witness && !worker; }
   PeerAddress address() const { return {name, host, port}; }
   // Records that were written before feature levels existed do not contain any.
@@ -65,8 +65,6 @@ Bytes encode(const Member& member);
 [[nodiscard]] Result<Member> decode_member(const Bytes& bytes);
 Bytes encode(const Members& members);
 [[nodiscard]] Result<Members> decode_members(const Bytes& bytes);
-// The decoder refuses a member without a name, an id or a key.
-Status check_identity(const Member& member);
 
 // Returns the members in the replicated state whose records can be decoded.
 Members members_of(const store::Snapshot& snapshot);
@@ -77,7 +75,11 @@ std::vector<NodeName> unreadable_members(const store::Snapshot& snapshot);
 // Whether the worker may act as this Node: its own, or a simulated one that it hosts.
 bool represents(const Member& worker, std::string_view node);
 std::vector<NodeName> represented_nodes(const Member& worker);  // its own comes first
+// Returns NAME for NAME-sim-I, and "" for a name that no simulated node can have.
+std::string_view simulating_host(std::string_view node);
 
+// Returns the replicas and the witnesses, and also the member `kept` if it is a worker.
+Members without_workers(const Members& members, std::string_view kept = {});
 size_t count_replicas(const Members& members);
 
 // Return null if there is no such member.

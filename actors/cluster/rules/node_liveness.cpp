@@ -168,8 +168,14 @@ std::map<NodeName, OutdatedNodes> NodeLiveness::outdated(
   std::map<NodeName, OutdatedNodes> by_host;
   if (members.empty()) return by_host;  // the first member has not written its record yet
   for (const auto& [name, summary] : nodes_) {
-    const bool simulated = !summary.hosted_by.empty() && !members.contains(name);
-    const NodeName& host = simulated ? summary.hosted_by : name;
+    // A worker can write any annotation on its Nodes, so the name counts first.
+    const NodeName named(simulating_host(name));
+    const NodeName& hosted_by =
+        !named.empty() && (members.contains(named) || !summary.hosted_by.empty())
+            ? named
+            : summary.hosted_by;
+    const bool simulated = !hosted_by.empty() && !members.contains(name);
+    const NodeName& host = simulated ? hosted_by : name;
     const auto member = members.find(host);
     const HostState state = member == members.end() ? HostState::lost : state_of(member->second);
     const auto range = member == members.end() ? std::string_view() : member->second.pod_cidr;

@@ -11,20 +11,19 @@ bool holds_one_of(const Union& message) {
 }  // namespace
 
 LinkClass lane_of(const PeerMail& message) {
-  const auto* relay = std::get_if<Relay>(&message);
-  const Inspection* inspection = relay ? &relay->inspection : std::get_if<Inspection>(&message);
+  const Inspection* inspection = std::get_if<Inspection>(&message);
   // Other requests about faults must not wait behind a snapshot.
   if (const auto* request = std::get_if<FaultRequest>(inspection))
     return request->verb == FaultVerb::list && request->name.empty() ? LinkClass::bulk
                                                                      : LinkClass::control;
   const bool large =
       inspection ? holds_one_of<ListActors, SampleUsage, PollTrace, journal::Read>(*inspection)
-                 : holds_one_of<Chunk, MemberList, ChangesRequest>(message);
+                 : holds_one_of<Chunk, MemberList>(message);
   return large ? LinkClass::bulk : LinkClass::control;
 }
 
 bool waits_long(const PeerMail& message) {
-  return holds_one_of<ChangesRequest, FeedRequest, ForwardedRead, Relay>(message);
+  return holds_one_of<FeedRequest>(message);
 }
 
 std::vector<Transactions> split_transactions(std::vector<Bytes> transactions) {
@@ -39,14 +38,6 @@ std::vector<Transactions> split_transactions(std::vector<Bytes> transactions) {
     messages.back().all.push_back(std::move(transaction));
   }
   return messages;
-}
-
-Status check_continues(const ChangesAnswer& answer, LogIndex applied) {
-  for (const auto& entry : answer.entries) {
-    applied = applied.next();
-    if (entry.index != applied) return {Code::bad_request, "the entries have a gap"};
-  }
-  return {};
 }
 
 }  // namespace shoal::cluster

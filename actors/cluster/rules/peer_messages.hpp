@@ -18,7 +18,4 @@ bool waits_long(const PeerMail& message);
 inline constexpr size_t submit_bytes_max = 1u << 20;
 std::vector<Transactions> split_transactions(std::vector<Bytes> transactions);
 
-// Fails if the entries do not follow `applied` without a gap.
-Status check_continues(const ChangesAnswer& answer, LogIndex applied);
-
 }  // namespace shoal::cluster

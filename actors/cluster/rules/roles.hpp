@@ -8,7 +8,7 @@
 //   2 and a witness    3 (both and the witness; changed from 1 to 3 in one joint change)
 //   3, 4               3 (changed from 1 to 3 in one joint change)
 //   5 to 8             5
-//   9                  7 (further nodes have no replica, see worker_roles.hpp)
+//   9                  7 (further nodes are workers, see worker_roles.hpp)
 //
 // A voter that is declared dead is replaced by a hot learner in one joint change. If there is none,
 // it becomes a learner, as long as 3 voters remain. The cluster can therefore still write after

@@ -170,7 +170,7 @@ TEST(NodeMessages, readers_survive_any_bytes) {
       encode(members("1 2")),
       mail::encode(PeerMail(Chunk{{}, 1, true, Bytes::copy("abc")})).bytes,
       mail::encode(PeerMail(MemberList{members("1 2")})).bytes,
-      mail::encode(PeerMail(Relay{"n1", SampleUsage{{"default"}}})).bytes,
+      mail::encode(PeerMail(Inspection(SampleUsage{{"default"}}))).bytes,
       mail::encode(PeerMail(Transactions{{Bytes::copy("transaction")}})).bytes,
       mail::encode(NodeStatus{.unheard = {{"n1", PeerHealth::silent}}}).bytes,
       encode(JoinRequest{"id", "secret", member}),

@@ -9,7 +9,7 @@ bool may_send_raft(const Member& sender, raft::MessageType type) {
     case raft::MessageType::heartbeat_reply:
     case raft::MessageType::pre_vote_reply:
     case raft::MessageType::vote_reply:
-      return !sender.worker;
+      return true;
     // A witness never campaigns, leads or reads.
     case raft::MessageType::append:
     case raft::MessageType::heartbeat:
@@ -27,22 +27,19 @@ bool may_send_raft(const Member& sender, raft::MessageType type) {
 // A new message does not compile until it has a rule here.
 struct SenderRules {
   const Member& sender;
-  bool may_get_replica() const { return !(sender.worker && sender.worker_only); }
 
   bool operator()(const Addresses&) const { return true; }
   bool operator()(const DiskReport&) const { return true; }
   bool operator()(const Program&) const { return true; }
   bool operator()(const raft::Message& m) const { return may_send_raft(sender, m.type); }
   bool operator()(const Chunk&) const { return sender.has_replica(); }
-  // The receiver may have missed that a worker has got a replica, and learns it from the list
-  // of members. Observations are not repeated, so it must accept them before.
-  bool operator()(const MemberList&) const { return !sender.witness && may_get_replica(); }
-  bool operator()(const Observation&) const { return may_get_replica(); }
-  bool operator()(const ChangesRequest&) const { return !sender.witness; }
+  bool operator()(const MemberList&) const { return !sender.witness; }
+  bool operator()(const Observation&) const { return true; }
+  bool operator()(const RetiredChanges&) const { return false; }
   bool operator()(const FeedRequest&) const { return !sender.witness; }
-  bool operator()(const ForwardedRead&) const { return !sender.witness; }
+  bool operator()(const RetiredRead&) const { return false; }
   bool operator()(const Inspection&) const { return !sender.witness; }
-  bool operator()(const Relay&) const { return !sender.witness; }
+  bool operator()(const RetiredRelay&) const { return false; }
   bool operator()(const ReportedHashes&) const { return !sender.witness; }
   bool operator()(const Transactions&) const { return !sender.witness; }
 };
@@ -50,7 +47,7 @@ struct SenderRules {
 }  // namespace
 
 bool role_allows(const Member& sender, const PeerMail& message) {
-  return std::visit(SenderRules{sender}, message);
+  return !sender.worker && std::visit(SenderRules{sender}, message);
 }
 
 }  // namespace shoal::cluster

@@ -4,7 +4,8 @@
 //
 // - A witness runs on a machine that is trusted less. It may vote, acknowledge entries, and report
 //   what it observes. It may not write, read the state, or control other nodes.
-// - A worker may do what its API server and its agent need. It takes no part in Raft.
+// - A worker sends none of these messages. It only answers inspections (worker_answers.hpp), and
+//   sends requests to the services for workers (Cluster::serve_workers).
 
 #include "actors/cluster/rules/member.hpp"
 #include "actors/cluster/rules/peer_messages.hpp"

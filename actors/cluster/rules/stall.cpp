@@ -8,12 +8,15 @@ namespace shoal::cluster {
 
 void StallDetector::note_committed(LogIndex index, MonoTime now) {
   commits_.try_emplace(index, now);
-  while (commits_.size() > 1 && now - std::next(commits_.begin())->second >= rules_.lag_max)
+  const Duration kept = std::max(rules_.lag_max, rules_.worker_lag_max);
+  while (commits_.size() > 1 && now - std::next(commits_.begin())->second >= kept)
     commits_.erase(commits_.begin());
 }
 
 void StallDetector::note_applied(const NodeName& member, LogIndex index, MonoTime now) {
   Position& position = position_of(member, now);
+  // A worker that has restarted has no state yet.
+  if (!index && position.asked_at) return;
   if (position.applied && index > *position.applied) position.advanced_at = now;
   position.applied = index;
 }
@@ -29,11 +32,21 @@ Duration StallDetector::lag_of(const Position& position, MonoTime now) const {
   return now - std::max(missing->second, position.tracked_since);
 }
 
-bool StallDetector::keeps_up(const Position& position, MonoTime now) const {
+bool StallDetector::keeps_up(const Position& position, Duration lag_max, MonoTime now) const {
   if (!position.applied || commits_.empty()) return false;
   const auto missing = commits_.upper_bound(*position.applied);
   if (missing == commits_.end()) return true;
-  return missing != commits_.begin() && now - missing->second < rules_.keeps_up_lag;
+  return missing != commits_.begin() && now - missing->second < lag_max;
+}
+
+// A stalled worker is asked earlier, so that it can show that it keeps up without interruption.
+bool StallDetector::should_ask(const Member& member, Position& position, Duration lag,
+                               MonoTime now) const {
+  if (!member.worker) return lag >= rules_.ask_lag;
+  if (lag < (member.stalled ? rules_.ask_lag : rules_.worker_keeps_up_lag)) return false;
+  if (position.asked_at && now - *position.asked_at < rules_.worker_ask_gap) return false;
+  position.asked_at = now;
+  return true;
 }
 
 void StallDetector::follow_record(const Member& member, Position& position, MonoTime now) const {
@@ -52,16 +65,17 @@ void StallDetector::judge(const Member& member, bool suspected, MonoTime now,
   follow_record(member, position, now);
   if (suspected) {
     position.advanced_at = now;  // it needs some time to catch up if it is heard again
+    if (member.worker) position.tracked_since = now;
     position.keeps_up_since.reset();
     return;
   }
   const Duration lag = lag_of(position, now);
-  if (lag >= (member.worker && !member.stalled ? rules_.ask_worker_lag : rules_.ask_lag))
-    verdict.ask.push_back(member.name);
+  if (should_ask(member, position, lag, now)) verdict.ask.push_back(member.name);
   const bool stands_still = std::min(lag, now - position.advanced_at) >= rules_.held_state;
-  if (lag >= rules_.lag_max || (stands_still && (!member.worker || lag >= rules_.worker_lag)))
+  if (member.worker ? lag >= rules_.worker_lag_max : lag >= rules_.lag_max || stands_still)
     verdict.stalled.insert(member.name);
-  if (!keeps_up(position, now)) return position.keeps_up_since.reset();
+  if (!keeps_up(position, member.worker ? rules_.worker_keeps_up_lag : rules_.keeps_up_lag, now))
+    return position.keeps_up_since.reset();
   if (!position.keeps_up_since) position.keeps_up_since = now;
   if (member.has_replica()) verdict.keeping_up.push_back(member.name);
   if (member.stalled && now - *position.keeps_up_since >= position.recovery)

@@ -21,13 +21,15 @@ namespace shoal::cluster {
 struct StallRules {
   // A member is stalled if it has applied nothing for this time although entries were waiting.
   Duration held_state = std::chrono::milliseconds(1200);
-  // A worker must also have this lag, because it stands still while it changes its upstream.
-  Duration worker_lag = std::chrono::milliseconds(2400);
-  Duration lag_max = std::chrono::seconds(5);        // any member is stalled with this lag
+  Duration lag_max = std::chrono::seconds(5);       // a replica is stalled with this lag
   Duration keeps_up_lag = std::chrono::seconds(1);  // a member with less lag keeps up
   // The lag from which the leader asks a member for its position.
   Duration ask_lag = std::chrono::milliseconds(300);
-  Duration ask_worker_lag = std::chrono::seconds(1);
+  // Workers have their own limits. A healthy one advances only about once a second, and stands
+  // still while it restarts or changes its upstream. There may be a thousand to ask.
+  Duration worker_lag_max = std::chrono::seconds(10);
+  Duration worker_keeps_up_lag = std::chrono::seconds(4);  // also the lag from which it is asked
+  Duration worker_ask_gap = std::chrono::milliseconds(500);
   // A stalled member must keep up for this time before it gets duties again. The time doubles if
   // the member stalls again within `relapse`.
   Duration recovery_first = std::chrono::seconds(3);
@@ -60,15 +62,17 @@ class StallDetector {
     bool recorded_stalled = false;
     std::optional<MonoTime> recovered_at = {};
     Duration recovery{};
+    std::optional<MonoTime> asked_at = {};  // only for workers
   };
   Position& position_of(const NodeName& member, MonoTime now);
   Duration lag_of(const Position& position, MonoTime now) const;
-  bool keeps_up(const Position& position, MonoTime now) const;
+  bool keeps_up(const Position& position, Duration lag_max, MonoTime now) const;
+  bool should_ask(const Member& member, Position& position, Duration lag, MonoTime now) const;
   void follow_record(const Member& member, Position& position, MonoTime now) const;
   void judge(const Member& member, bool suspected, MonoTime now, StallVerdict& verdict);
 
   StallRules rules_;
-  // When each commit index was first seen. Only one sample is older than lag_max.
+  // When each commit index was first seen. Only one sample is older than worker_lag_max.
   std::map<LogIndex, MonoTime> commits_;
   std::map<NodeName, Position> positions_;
 };

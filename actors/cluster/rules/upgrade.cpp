@@ -5,13 +5,17 @@
 namespace shoal::cluster {
 
 LevelStatus level_status(const store::Snapshot& snapshot, const std::vector<MemberId>& group) {
+  return level_status(snapshot, members_of(snapshot), group);
+}
+
+LevelStatus level_status(const store::Snapshot& snapshot, const Members& members,
+                         const std::vector<MemberId>& group) {
   LevelStatus status;
   status.level = snapshot.feature_level();
   status.held = snapshot.get(level_hold_key) != nullptr;
-  const Members members = members_of(snapshot);
   for (const auto& [name, member] : members) {
     if (member.levels().know(status.next()))
-      status.known_to_any = true;
+      status.known_to_any |= !member.worker;
     else
       status.waits_for.push_back(name);
   }

@@ -32,6 +32,9 @@ struct LevelStatus {
 
 // `group` contains all members of the Raft group.
 LevelStatus level_status(const store::Snapshot& snapshot, const std::vector<MemberId>& group);
+// The same for a caller that has decoded the members of `snapshot`.
+LevelStatus level_status(const store::Snapshot& snapshot, const Members& members,
+                         const std::vector<MemberId>& group);
 // Describes the state in one sentence for an operator, including what to do.
 std::string to_sentence(const LevelStatus& status);
 

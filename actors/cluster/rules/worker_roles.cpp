@@ -1,60 +1,132 @@
 #include "actors/cluster/rules/worker_roles.hpp"
 
+#include <algorithm>
+#include <cctype>
+
 #include "actors/cluster/rules/placement.hpp"
 #include "actors/cluster/rules/roles.hpp"
 
 namespace shoal::cluster {
 namespace {
 
-// Returns a worker from the zone with the fewest live replicas, or "".
-NodeName next_replica(const Members& members) {
-  std::map<std::string, size_t> replicas;
-  for (const auto& name : live_members(members)) ++replicas[members.at(name).zone];
-  const Member* best = nullptr;
-  for (const auto& [name, member] : members) {
-    if (!member.worker || member.worker_only || member.dead) continue;
-    if (!best || replicas[member.zone] < replicas[best->zone]) best = &member;
-  }
-  return best ? best->name : "";
+constexpr size_t zone_bytes_max = 63;
+
+bool has_plain_addresses(const Member& worker) {
+  if (!parse_ipv4(worker.host) || worker.port == 0) return false;
+  if (worker.api.empty()) return true;
+  if (!worker.api.starts_with(worker.host + ":")) return false;
+  const std::string port = worker.api.substr(worker.host.size() + 1);
+  return !port.empty() && port.size() <= 5 && port.find_first_not_of("0123456789") == port.npos;
+}
+
+bool is_plain_zone(std::string_view zone) {
+  return zone.size() <= zone_bytes_max && std::ranges::all_of(zone, [](unsigned char c) {
+           return std::isalnum(c) || c == '-' || c == '_' || c == '.';
+         });
+}
+
+// A worker gets a certificate for its host, so it shares none with a replica, except on loopback.
+// The machine of a dead worker may have been replaced.
+bool takes_address_of(const Member& worker, const Member& other) {
+  const auto pods = parse_ipv4_range(other.pod_cidr);
+  if (pods && pods->overlaps({*parse_ipv4(worker.host), 32})) return true;
+  if (worker.host != other.host || (other.worker && other.dead)) return false;
+  if (other.has_replica() && !worker.host.starts_with("127.")) return true;
+  return worker.port == other.port ||
+         (!worker.api.empty() && !worker.api.ends_with(":0") && worker.api == other.api);
+}
+
+// Older programs have admitted members with the names of simulated nodes.
+bool may_simulate(const NodeName& worker, const Members& members) {
+  return std::ranges::none_of(
+      members, [&](const auto& each) { return simulating_host(each.first) == worker; });
 }
 
 }  // namespace
 
 Member with_joining_role(Member joining, const Members& known) {
   const auto before = known.find(joining.name);
-  if (before == known.end()) {
-    joining.worker = joining.worker_only || count_replicas(known) >= replicas_max;
-    joining.role_changes = 0;
-  } else {
-    joining.worker = before->second.worker || (joining.worker_only && joining.id != before->second.id);
-    joining.role_changes = before->second.role_changes;
-  }
-  if (joining.witness) joining.worker = false;
+  const bool is_new = before == known.end();
+  joining.worker =
+      !joining.witness &&
+      (is_new ? joining.worker || count_replicas(known) >= replicas_max : before->second.worker);
+  joining.role_changes = is_new ? 0 : before->second.role_changes;
+  if (!joining.worker) joining.simulated_nodes = 0;
   return joining;
 }
 
 Member with_known_role(Member self, const Members& known) {
   if (const Member* own = find_member(known, self.id)) {
     self.worker = own->worker;
-    self.worker_only |= own->worker_only;
     self.role_changes = own->role_changes;
   }
+  if (!self.worker) self.simulated_nodes = 0;
   return self;
 }
 
-RoleChange decide_worker_roles(const Members& members, const raft::Membership& group) {
-  if (group.joint()) return {};
-  const size_t replicas = count_replicas(members);
-  const NodeName next = next_replica(members);
-  if (replicas < replicas_max) return {next, ""};
-  const bool swaps = replicas == replicas_max && !next.empty() &&
-                     live_members(members).size() < voters_wanted(replicas);
-  for (const auto& [name, member] : members) {
-    if (!member.has_replica()) continue;
-    if (replicas > replicas_max && !group.contains(member.id)) return {"", name};
-    if (swaps && member.dead && !group.is_voter(member.id)) return {next, name};
-  }
-  return {};
+void serialize_admission(log::Transaction& transaction, const store::Snapshot& state) {
+  const std::string key(admissions_key);
+  if (const auto object = state.get(key))
+    transaction.preconditions.push_back(log::precondition::AtRevision{key, object->revision});
+  else
+    transaction.preconditions.push_back(log::precondition::Absent{key});
+  transaction.writes.push_back({.key = key,
+                                .uid = "admissions",
+                                .body = Bytes::copy(std::to_string(state.revision().value))});
+}
+
+Status check_programs_know_workers(const Members& members) {
+  std::string older;
+  for (const auto& [name, member] : members)
+    if (!member.worker && !member.knows_workers) older += (older.empty() ? "" : ", ") + name;
+  if (older.empty()) return {};
+  return {Code::unavailable, "the shoald of " + older +
+                                 " is too old for workers and would give them the keys of the "
+                                 "cluster; upgrade it first"};
+}
+
+Result<Member> updated_worker(Member record, const Member& wanted, const Members& members,
+                              uint32_t simulated_nodes_max) {
+  const bool moves =
+      wanted.host != record.host || wanted.port != record.port || wanted.api != record.api;
+  if ((moves && !has_plain_addresses(wanted)) || !is_plain_zone(wanted.zone))
+    return Status(Code::forbidden, "the addresses or the zone of " + record.name +
+                                       " are malformed; check --advertise and --zone");
+  if (moves)
+    for (const auto& [name, other] : members)
+      if (name != record.name && takes_address_of(wanted, other))
+        return Status(Code::conflict, "the address " + wanted.host + " belongs to " + name +
+                                          " or to its pods; use another one, or remove " + name);
+  record.host = wanted.host;
+  record.port = wanted.port;
+  record.api = wanted.api;
+  record.zone = wanted.zone;
+  record.set_levels(wanted.levels());
+  record.knows_workers = wanted.knows_workers;
+  // A replica with a lower limit does not take away what another one has granted.
+  const uint32_t granted =
+      std::min(wanted.simulated_nodes, std::max(simulated_nodes_max, record.simulated_nodes));
+  if (granted <= record.simulated_nodes || may_simulate(record.name, members))
+    record.simulated_nodes = granted;
+  return record;
+}
+
+Result<Member> promoted(const Members& members, const NodeName& name) {
+  const auto found = members.find(name);
+  if (found == members.end())
+    return Status(Code::not_found, "there is no member " + name + "; `shoal status` lists them");
+  Member member = found->second;
+  if (member.has_replica()) return member;
+  if (member.witness)
+    return Status(Code::conflict, name + " is a witness; remove it, and let it join as a node");
+  if (member.dead) return Status(Code::conflict, name + " is declared dead; start it first");
+  if (count_replicas(members) >= replicas_max)
+    return Status(Code::conflict, "the cluster has " + std::to_string(replicas_max) +
+                                      " replicas already; remove one with `shoal node remove`");
+  member.worker = false;
+  member.simulated_nodes = 0;
+  ++member.role_changes;
+  return member;
 }
 
 NodeName choose_upstream(const Members& members, const Member& self,

@@ -1,32 +1,41 @@
 #pragma once
-// Decides which nodes have a replica, and which are workers. Pure.
+// Decides which nodes have a replica and which are workers, and what the record of a worker may
+// contain. Nothing that a worker says about itself is trusted. Pure.
 //
-// - A node that joins gets a replica, unless it asks for none or there are replicas_max already.
-// - A worker gets a replica if there are fewer than replicas_max.
-// - If too few replicas are alive to provide all voters, a dead one swaps roles with a worker.
-// - Nodes that join at the same time can exceed replicas_max. The surplus becomes workers.
+// - A node that joins gets a replica, unless it or its token asks for none, or there are
+//   replicas_max already.
+// - Afterwards, its record decides. Only an administrator turns a worker into a replica, and no
+//   replica becomes a worker, because it knows the keys.
 
 #include <set>
 
 #include "actors/cluster/rules/member.hpp"
-#include "storage/raft/types.hpp"
+#include "storage/log/transaction.hpp"
 
 namespace shoal::cluster {
 
+inline constexpr std::string_view admissions_key = "shoal.dev/admissions/cluster";
+
 // Sets the role of a node that joins, or that returns with a new log.
 Member with_joining_role(Member joining, const Members& known);
-// Sets the role that `known` contains for this member, if any. An worker-only node stays one.
+// Sets the role that `known` contains for this member, if any.
 Member with_known_role(Member self, const Members& known);
 
-struct RoleChange {
-  NodeName to_replica;  // may be empty
-  NodeName to_worker;     // may be empty; never a voter
-  bool empty() const { return to_replica.empty() && to_worker.empty(); }
-  bool is_swap() const { return !to_replica.empty() && !to_worker.empty(); }
-  bool operator==(const RoleChange&) const = default;
-};
-// The leader calls this when decide_membership() has nothing to change.
-RoleChange decide_worker_roles(const Members& members, const raft::Membership& group);
+// Of several transactions that were planned on the same members and that add or promote one, at
+// most one commits. So the limits of replicas and of members hold for simultaneous requests.
+void serialize_admission(log::Transaction& transaction, const store::Snapshot& state);
+
+// Returns unavailable while a replica or a witness runs a program that would trust a worker.
+[[nodiscard]] Status check_programs_know_workers(const Members& members);
+
+// Returns `record` with the addresses, the zone and the program of `wanted`. The number of
+// simulated nodes grows only up to `simulated_nodes_max`. Returns forbidden for malformed values,
+// and conflict for an address of another member.
+[[nodiscard]] Result<Member> updated_worker(Member record, const Member& wanted,
+                                            const Members& members, uint32_t simulated_nodes_max);
+
+// Returns the record of this node with a replica. It is unchanged if the node has one already.
+[[nodiscard]] Result<Member> promoted(const Members& members, const NodeName& name);
 
 // Returns the replica among `candidates` that a worker follows, or "" if there is none. Prefers
 // live replicas, and then those in the node's zone. Workers spread evenly over equal replicas.

@@ -1,15 +1,16 @@
 #include <gtest/gtest.h>
 
 #include "actors/cluster/rules/death.hpp"
-#include "actors/cluster/rules/worker_roles.hpp"
 #include "actors/cluster/rules/peer_messages.hpp"
-#include "schema/base/random.hpp"
+#include "actors/cluster/rules/worker_answers.hpp"
+#include "actors/cluster/rules/worker_roles.hpp"
+#include "storage/store/testing.hpp"
 
 namespace shoal::cluster {
 namespace {
 
 // One letter for each of the nodes a, b, c, ...: V voter, L learner, R replica outside the Raft
-// group, E worker, O worker with --worker. Nodes with a small letter are dead.
+// group, E worker. Nodes with a small letter are dead.
 struct Lineup {
   explicit Lineup(std::string_view letters) {
     for (const char letter : letters) {
@@ -18,45 +19,101 @@ struct Lineup {
       member.name = std::string(1, static_cast<char>('a' + members.size()));
       member.id = {members.size() + 1};
       member.dead = role != letter;
-      member.worker_only = role == 'O';
-      member.worker = role == 'E' || role == 'O';
+      member.worker = role == 'E';
+      member.host = "10.0.0." + std::to_string(member.id.value);
+      member.port = 7443;
+      member.pod_cidr = "10.244." + std::to_string(member.id.value) + ".0/24";
       if (role == 'V') group.voters.push_back(member.id);
       if (role == 'L') group.learners.push_back(member.id);
       members[member.name] = member;
     }
   }
-  std::string change() const {
-    const auto [to_replica, to_worker] = decide_worker_roles(members, group);
-    return (to_replica.empty() ? "" : "+" + to_replica) + (to_worker.empty() ? "" : "-" + to_worker);
-  }
   Members members;
   raft::Membership group;
 };
 
-TEST(WorkerRoles, the_leader_keeps_nine_replicas) {
-  EXPECT_EQ(Lineup("VVVVVVVLLEE").change(), "");
-  EXPECT_EQ(Lineup("VVVVVVVLLRE").change(), "-j");
-  EXPECT_EQ(Lineup("VVVVVVVLOeE").change(), "+k");
-  EXPECT_EQ(Lineup("VOO").change(), "");
+TEST(WorkerRoles, a_live_worker_is_promoted_while_there_is_room) {
+  const auto code = [](std::string_view letters, const NodeName& name) {
+    return promoted(Lineup(letters).members, name).status().code();
+  };
+  EXPECT_EQ(code("VVVVVVVLlE", "j"), Code::conflict);
+  EXPECT_EQ(code("Ve", "b"), Code::conflict);
+  EXPECT_EQ(code("VE", "c"), Code::not_found);
+  const auto members = Lineup("VE").members;
+  EXPECT_EQ(*promoted(members, "a"), members.at("a"));
+  EXPECT_TRUE(promoted(members, "b")->has_replica());
+  EXPECT_EQ(promoted(members, "b")->role_changes, 1u);
 }
 
-TEST(WorkerRoles, a_dead_replica_is_replaced_only_if_voters_are_missing) {
-  EXPECT_EQ(Lineup("VVVVVVVllE").change(), "");
-  EXPECT_EQ(Lineup("vVVVVVVllE").change(), "+j-h");
-  EXPECT_EQ(Lineup("vvvVVVVLLE").change(), "") << "voters become learners first";
-  EXPECT_EQ(Lineup("VVVVVVlllO").change(), "");
+TEST(WorkerRoles, a_worker_moves_only_to_a_free_address) {
+  const auto members = Lineup("VEeE").members;
+  const auto move = [&](const char* host, uint16_t port, const char* api = "") {
+    const Member wanted{.host = host, .port = port, .api = api};
+    return updated_worker(members.at("d"), wanted, members, 0).status().code();
+  };
+  EXPECT_EQ(move("10.0.0.9", 7443, "10.0.0.9:6443"), Code::ok);
+  EXPECT_EQ(move("10.0.0.1", 1), Code::conflict) << "the host of a replica";
+  EXPECT_EQ(move("10.0.0.2", 7443), Code::conflict);
+  EXPECT_EQ(move("10.0.0.2", 7444), Code::ok);
+  EXPECT_EQ(move("10.0.0.3", 7443), Code::ok) << "its worker is dead";
+  EXPECT_EQ(move("10.244.2.5", 7443), Code::conflict) << "a pod of another node";
+  EXPECT_EQ(move("10.0.0.9", 7443, "10.0.0.1:6443"), Code::forbidden);
+  EXPECT_EQ(move("example.com", 7443), Code::forbidden);
 }
 
-TEST(WorkerRoles, a_new_replica_comes_from_the_zone_with_the_fewest) {
-  Lineup lineup("VVVEE");
-  lineup.members["e"].zone = "west";
-  EXPECT_EQ(lineup.change(), "+e");
+TEST(WorkerRoles, a_worker_represents_the_simulated_nodes_that_it_was_granted) {
+  auto members = Lineup("VE").members;
+  Member wanted = members.at("b");
+  wanted.simulated_nodes = 100;
+  const Member worker = *updated_worker(members.at("b"), wanted, members, 2);
+  EXPECT_EQ(represented_nodes(worker), (std::vector<NodeName>{"b", "b-sim-0", "b-sim-1"}));
+  for (const auto& name : represented_nodes(worker)) EXPECT_TRUE(represents(worker, name));
+  for (const char* name : {"", "a", "b-sim-2", "b-sim-01", "b-sim-", "b-sim--1", "a-sim-0",
+                           "b-sim-0-sim-0", "b-sim-4294967296"})
+    EXPECT_FALSE(represents(worker, name)) << name;
+  EXPECT_EQ(updated_worker(worker, wanted, members, 0)->simulated_nodes, 2u);
+  members["b-sim-1"] = {};
+  EXPECT_EQ(updated_worker(members.at("b"), wanted, members, 2)->simulated_nodes, 0u);
 }
 
-TEST(WorkerRoles, the_tenth_node_joins_as_an_worker) {
+TEST(WorkerAnswers, say_nothing_about_other_nodes) {
+  const Member worker = Lineup("VE").members.at("b");
+  const store::Snapshot state;
+  NodeStatus status{MemberId{1}, "Leader"};
+  status.unheard = {{"a", PeerHealth::refused}};
+  confine(status, worker, state);
+  EXPECT_TRUE(status.role == "Worker" && status.member == worker.id && status.unheard.empty());
+  RaftReport report{"a", MemberId{1}, raft::RaftStatus()};
+  report.level.emplace();
+  confine(report, worker, state);
+  EXPECT_TRUE(report.node == "b" && !report.raft && !report.level);
+  std::vector<ActorRow> actors{{"a/raft"}, {"b/agent"}, {"bb/agent"}};
+  confine(actors, worker, state);
+  ASSERT_EQ(actors.size(), 1u);
+  EXPECT_EQ(actors[0].path, "b/agent");
+}
+
+TEST(WorkerAnswers, have_samples_only_of_its_own_pods) {
+  log::Transaction pods;
+  pods.origin = {"node/a", 1};
+  pods.sequence = {1};
+  pods.records = {log::record::OriginOpen{"node/a", 1}};
+  for (const std::string node : {"a", "b"})
+    pods.writes.push_back({.key = "/pods/default/" + node,
+                           .uid = "on-" + node,
+                           .indexes = {{"node", node}},
+                           .body = Bytes::copy("pod")});
+  store::Store store;
+  (void)store.apply({1}, {1}, store::testing::entry_of({pods}, 1));
+  usage::Samples samples{{"on-a", {}}, {"on-b", {}}, {"unknown", {}}};
+  confine(samples, Lineup("VE").members.at("b"), store.snapshot());
+  EXPECT_EQ(samples, (usage::Samples{{"on-b", {}}}));
+}
+
+TEST(WorkerRoles, the_tenth_node_joins_as_a_worker) {
   Member joining;
   joining.name = "new";
-  EXPECT_FALSE(with_joining_role(joining, Lineup("VVVVVLLLOO").members).worker);
+  EXPECT_FALSE(with_joining_role(joining, Lineup("VVVVVLLLEE").members).worker);
   EXPECT_TRUE(with_joining_role(joining, Lineup("VVVVVVVLl").members).worker);
   joining.name = "a";
   EXPECT_FALSE(with_joining_role(joining, Lineup("VVVVVVVLL").members).worker) << "it returns";
@@ -75,23 +132,9 @@ TEST(WorkerRoles, a_death_needs_no_confirmation_by_workers) {
   Observations seen;
   seen["b"]["a"] = {PeerHealth::alive, {}};
   seen["c"]["a"] = {PeerHealth::refused, {}};
-  const Lineup lineup("VOO");
+  const Lineup lineup("VEE");
   EXPECT_EQ(decide_deaths(lineup.members, seen, {"a", lineup.group}, MonoTime(10s)).dead,
             std::vector<NodeName>{"c"});
-}
-
-TEST(WorkerMessages, entries_must_continue_the_state) {
-  ChangesAnswer answer;
-  for (uint64_t index : {8, 9}) answer.entries.push_back({{1}, {index}, {}, Bytes::copy("entry")});
-  EXPECT_TRUE(check_continues(answer, {7}).ok());
-  EXPECT_FALSE(check_continues(answer, {6}).ok());
-  answer.entries[1].index = {10};
-  EXPECT_FALSE(check_continues(answer, {7}).ok());
-}
-
-TEST(WorkerMessages, a_relayed_request_takes_the_connection_of_the_request_itself) {
-  EXPECT_EQ(lane_of(Relay{"a", ListActors{}}), LinkClass::bulk);
-  EXPECT_EQ(lane_of(Relay{"a", GetNodeStatus{}}), LinkClass::control);
 }
 
 }  // namespace

@@ -32,6 +32,10 @@ struct LinkOptions {
   uint16_t listen_port = 0;  // 0: any free port, see RealLinks::port()
 
   link::SuspicionOptions suspicion;
+  // Links for which `is_quiet` returns true send fewer heartbeats. A dead peer is still suspected
+  // within a second.
+  link::SuspicionOptions quiet_suspicion{.interval = 250ms, .floor = 700ms};
+  std::function<bool(const NodeName& peer)> is_quiet = [](const NodeName&) { return false; };
   Duration silence_max = 3s;    // without a message for this long, the control connection is closed
   Duration handshake_max = 5s;  // for TLS and Hello together
   Duration reconnect_first = 2ms;  // first delay before a reconnect; it then doubles
@@ -46,13 +50,13 @@ struct LinkOptions {
   // (handshake_slots.hpp). Connections from the addresses of members have a separate pool of this
   // size.
   size_t strangers_max = 64;
-  size_t joins_per_second_max = 10;  // returning members have a separate limit of this size
+  size_t joins_per_second_max = 10;  // each member has a separate limit of this size
   size_t clients_max = 64;           // connections of programs on this node (client_link.hpp)
   // Set for the links of such a program. It uses the `name` and `key` of its node and does not
   // listen.
   bool client = false;
   std::function<void(const std::string&)> log = [](const std::string&) {};
-  metrics::Registry* metrics = nullptr;  // may be null
+  metrics::Registry* metrics = nullptr;      // may be null
   std::shared_ptr<link::LinkFaults> faults;  // may be null
 };
 

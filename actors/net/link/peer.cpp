@@ -254,7 +254,7 @@ void Peer::adopt(LinkClass lane, std::shared_ptr<Connection> connection) {
   connection->set_events(std::move(events));
   l.lane.attach(connection);
   if (lane == LinkClass::control) {
-    suspicion_ = std::make_unique<Suspicion>(context_.options.suspicion, context_.clock.mono());
+    suspicion_ = std::make_unique<Suspicion>(suspicion_options(), context_.clock.mono());
     suspected_ = false;
     if (measures_) measures_->active.set(1);
     tick();
@@ -400,6 +400,11 @@ void Peer::deliver(Frame frame) {
   context_.callbacks.on_frame(name_, std::move(frame));
 }
 
+const SuspicionOptions& Peer::suspicion_options() const {
+  const LinkOptions& options = context_.options;
+  return options.is_quiet(name_) ? options.quiet_suspicion : options.suspicion;
+}
+
 void Peer::tick() {
   auto connection = control_.lane.connection();
   if (!connection || forgotten_) return;
@@ -420,7 +425,7 @@ void Peer::tick() {
   if (suspicion_->silence(now) > context_.options.silence_max) {
     return connection->close(Connection::CloseReason::silent, "nothing heard");
   }
-  tick_after(beating ? beat_every : context_.options.suspicion.interval);
+  tick_after(beating ? beat_every : suspicion_options().interval);
 }
 
 bool Peer::beat() {

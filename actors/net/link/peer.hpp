@@ -100,6 +100,7 @@ class Peer : public std::enable_shared_from_this<Peer> {
   void deliver(Frame frame);
   void finish(uint64_t correlation, Result<Frame> result);
   void fail_pending(LinkClass lane, const std::string& why);
+  const SuspicionOptions& suspicion_options() const;
   void tick();
   void tick_after(Duration period);
   bool beat();

@@ -57,8 +57,7 @@ class Impl final : public RealLinks {
         client_tls_(asio::ssl::context::tls_client),
         acceptor_(io_),
         accept_again_(io_),
-        joins_(options_.joins_per_second_max),
-        returns_(options_.joins_per_second_max) {}
+        joins_(options_.joins_per_second_max) {}
   ~Impl() override;
   void open();
 
@@ -125,7 +124,8 @@ class Impl final : public RealLinks {
   uint16_t port_ = 0;
   std::map<Guest, Slot> strangers_;
   std::map<NodeName, std::string> member_hosts_;
-  PerSecond joins_, returns_;
+  PerSecond joins_;
+  std::map<NodeName, PerSecond> returns_;  // one member must not use up the limit of the others
   PerSecond log_lines_{log_lines_per_second_max};
   std::shared_ptr<PeerDiscovery> discovery_;  // for the latest address whose node is unknown
   mutable std::mutex mutex_;
@@ -259,6 +259,7 @@ void Impl::found(const PeerAddress& at) {
 void Impl::forget(const NodeName& name) {
   asio::post(io_, [this, name] {
     member_hosts_.erase(name);
+    returns_.erase(name);
     auto peer = find(name);
     if (!peer) return;
     {
@@ -415,7 +416,10 @@ void Impl::refuse(const Guest& guest, Refusal refusal) {
 }
 
 void Impl::let_join(const Guest& guest, const Hello& hello) {
-  PerSecond& limit = callbacks_.is_pinned(guest->pin()).empty() ? joins_ : returns_;
+  const NodeName member = callbacks_.is_pinned(guest->pin());
+  PerSecond& limit =
+      member.empty() ? joins_
+                     : returns_.try_emplace(member, options_.joins_per_second_max).first->second;
   if (!callbacks_.on_join || !limit.take(system_clock().mono())) {
     return refuse(guest, {RefusalReason::busy, "too many joins at once; try again"});
   }

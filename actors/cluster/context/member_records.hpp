@@ -1,0 +1,34 @@
+#pragma once
+// MemberRecords decodes the member records of the replicated state once after each change, and
+// limits how often a worker's record is written on its request. Thread safe.
+
+#include <map>
+#include <memory>
+#include <mutex>
+
+#include "actors/cluster/rules/member.hpp"
+
+namespace shoal::cluster {
+
+// Every change of a record costs work on all nodes.
+inline constexpr Duration worker_record_gap = std::chrono::seconds(2);
+
+class MemberRecords {
+ public:
+  struct Decoded {
+    Members all;
+    std::vector<NodeName> unreadable;  // see unreadable_members()
+  };
+  std::shared_ptr<const Decoded> of(const store::Snapshot& state) const;
+
+  // Returns unavailable if the last call that succeeded for this worker is too recent.
+  [[nodiscard]] Status take_turn(const NodeName& worker, MonoTime now);
+
+ private:
+  mutable std::mutex mutex_;
+  mutable Revision last_change_;
+  mutable std::shared_ptr<const Decoded> decoded_;
+  std::map<NodeName, MonoTime> turns_;
+};
+
+}  // namespace shoal::cluster
