@@ -75,27 +75,19 @@ foreach(story adapter_metrics faults logs looking_inside proxy quarantine metric
 endforeach()
 # Compactions that get no processor fall behind the writes, and fill the small disks of this test.
 set_tests_properties(disk_space PROPERTIES RUN_SERIAL TRUE)
+add_test(NAME root_on_worker
+         COMMAND ${Python3_EXECUTABLE} -B root_on_worker_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal>
+         WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+set_tests_properties(root_on_worker PROPERTIES TIMEOUT 600)
 add_test(NAME access COMMAND ${Python3_EXECUTABLE} -B access_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal>
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(access PROPERTIES TIMEOUT 600)
 set_tests_properties(harsh_places clocks first_year PROPERTIES ENVIRONMENT FALSE_CLOCK=$<TARGET_FILE:false_clock>)
-# With `tools/test --clients`: 10,000 Jobs, and the API tests of this folder through workers.
+# With `tools/test --clients`: 10,000 Jobs.
 add_test(NAME many_jobs CONFIGURATIONS Clients
          COMMAND ${Python3_EXECUTABLE} -B many_jobs_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal>
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(many_jobs PROPERTIES TIMEOUT 1800)
-function(test_through_worker story)
-  add_test(NAME worker_${story} CONFIGURATIONS Clients
-           COMMAND /usr/bin/python3 -B ${story}_test.py $<TARGET_FILE:shoald> ${ARGN}
-           WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-  set_tests_properties(worker_${story} PROPERTIES TIMEOUT 600 ENVIRONMENT SHOAL_TEST_WORKER=1)
-endfunction()
-foreach(story fairness front_proxy hostile_clients identities webhooks)
-  test_through_worker(${story})
-endforeach()
-test_through_worker(metrics_api $<TARGET_FILE:shoal>)
-test_through_worker(websocket $<TARGET_FILE:shoal>)
-test_through_worker(proxy $<TARGET_FILE:shoal> Connections)  # its other test kills the only replica
 add_test(NAME backup COMMAND ${Python3_EXECUTABLE} -B backup_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal> Nodes Space
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 add_test(NAME backup_s3 CONFIGURATIONS Clients
@@ -111,4 +103,5 @@ add_test(NAME soak COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/
                            --programs $<TARGET_FILE_DIR:shoald>)
 # COST: the longest tests start first, so that nothing has to wait for them at the end.
 set_tests_properties(soak PROPERTIES TIMEOUT 1200 COST 180)
+add_subdirectory(modified_peer)
 add_subdirectory(outage_parts)
