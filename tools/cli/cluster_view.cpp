@@ -103,6 +103,20 @@ std::string members_table(Peers peers) {
   return text + controllers_table(peers);
 }
 
+std::string promotion_advice(Peers peers) {
+  size_t replicas = 0, wanted = 3;
+  std::string worker;
+  for (const auto& peer : peers) {
+    if (peer.role == "Witness") wanted = 2;
+    replicas += peer.role == "Leader" || peer.role == "Voter" || peer.role == "Learner";
+    if (peer.role == "Worker" && peer.health == "Healthy" && worker.empty()) worker = peer.name;
+  }
+  if (replicas >= wanted || worker.empty()) return "";
+  return fmt::format(
+      "Warning: {} of {} wanted replicas work; add one with `shoal node promote {}`\n", replicas,
+      wanted, worker);
+}
+
 std::string controllers_table(Peers peers) {
   const size_t width = name_width(peers);
   std::string text;

@@ -20,6 +20,10 @@ std::string cluster_table(const local::ClusterRecord& record, Peers peers);
 std::string members_json(Peers peers);
 std::string members_table(Peers peers);
 
+// Returns a line that names a worker to promote, if the cluster has too few working replicas to
+// survive the loss of one. Otherwise returns "".
+std::string promotion_advice(Peers peers);
+
 // Lists the controllers of each node, after an empty line. Empty if there are none.
 std::string controllers_table(Peers peers);
 

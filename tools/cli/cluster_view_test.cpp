@@ -18,5 +18,20 @@ TEST(ClusterView, lists_the_controllers_of_each_node_in_lines_of_limited_length)
                                           long_name + "\nworker-3 deployment-0 scheduler\n");
 }
 
+TEST(ClusterView, advises_a_promotion_while_too_few_replicas_work) {
+  const auto advice = [](const std::vector<std::string>& roles) {
+    std::vector<local::Peer> peers;
+    for (const auto& role : roles)
+      peers.push_back(
+          {.name = "n" + std::to_string(peers.size() + 1), .role = role, .health = "Healthy"});
+    return promotion_advice(peers);
+  };
+  EXPECT_EQ(advice({"Leader", "Voter", "Dead", "Worker"}),
+            "Warning: 2 of 3 wanted replicas work; add one with `shoal node promote n4`\n");
+  EXPECT_EQ(advice({"Leader", "Voter", "Voter", "Worker"}), "");
+  EXPECT_EQ(advice({"Leader", "Voter", "Witness", "Worker"}), "");
+  EXPECT_EQ(advice({"Leader", "Voter", "Dead"}), "");
+}
+
 }  // namespace
 }  // namespace shoal::cli

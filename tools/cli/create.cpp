@@ -51,6 +51,10 @@ Result<install::CreateRequest> request_of(const Arguments& arguments) {
   request.network = parse_ipv4_range(arguments.get("network"));
   if (arguments.has("network") && !request.network)
     return Status(Code::bad_request, "--network needs a range such as 10.0.0.0/24");
+  SHOAL_ASSIGN(const int workers, arguments.number("workers"));
+  if (workers < 0 || static_cast<size_t>(workers) >= request.destinations.size())
+    return Status(Code::bad_request, "--workers must be at least 0 and less than all machines");
+  request.workers = static_cast<size_t>(workers);
   request.add = arguments.has("add");
   request.skip_checks = arguments.has("skip-checks");
   return request;
@@ -77,8 +81,9 @@ std::string text_of(const install::CreatedCluster& cluster, const install::Creat
         "Keep {} in a safe place: without it, no backup can be restored after all machines are "
         "lost.\n",
         cluster.recovery_key_file);
-  if (cluster.nodes.size() < 3 && !request.add)
-    text += "A cluster needs three nodes to survive the loss of one.\n";
+  if (cluster.nodes.size() - request.workers < 3 && !request.add)
+    text += std::string("A cluster needs three ") + (request.workers ? "replicas" : "nodes") +
+            " to survive the loss of one.\n";
   text += "\n";
   // A local cluster would come before ~/.kube/config.
   if (request.kubeconfig != install::default_kubeconfig_path() || !local::cluster_names().empty())
@@ -116,6 +121,7 @@ Command create_command() {
             "installed one)"},
            {"kubeconfig", "FILE", "write to this file (default: $KUBECONFIG or ~/.kube/config)"},
            {"network", "RANGE", "the network between the nodes (default: one that they share)"},
+           {"workers", "K", "the last K machines join as workers, which get no keys", "0"},
            {"add", "", "join the first machine's cluster although it has other nodes, too"}})),
       run_create};
 }

@@ -29,7 +29,13 @@ Result<std::string> own_name() {
   return cluster.own_node();
 }
 
-Status check_ready() {
+// A worker has no credentials for the API, so it answers from its own state.
+Status check_ready(bool& worker) {
+  SHOAL_ASSIGN(auto link, link_to_node(of_own_node()));
+  // An older shoald does not know the request, and is no worker.
+  const auto own = cluster::ask_node(*link, cluster::GetReadiness{}, request_timeout);
+  worker = own.ok() && own->worker;
+  if (worker) return own->problem.empty() ? Status() : Status(Code::unavailable, own->problem);
   SHOAL_ASSIGN(const auto name, own_name());
   SHOAL_ASSIGN(auto session, ApiSession::open(of_own_node()));
   session.set_timeout(request_timeout);
@@ -59,14 +65,18 @@ Status write_objects(const Arguments& arguments, const ClusterWishes& wishes) {
   return {};
 }
 
-Status enter(install::OwnMachine& machine, install::Entry entry, const Arguments& arguments,
-             const ClusterWishes& wishes) {
+// Returns whether the node is a worker.
+Result<bool> enter(install::OwnMachine& machine, install::Entry entry, const Arguments& arguments,
+                   const ClusterWishes& wishes) {
   entry.skip_checks = arguments.has("skip-checks");
-  SHOAL_TRY(machine.enter(entry, [] {
-    const Status ready = check_ready();
+  bool worker = false;
+  SHOAL_TRY(machine.enter(entry, [&] {
+    const Status ready = check_ready(worker);
     return ready.ok() ? ready : Status(Code::unavailable, ready.message());
   }));
-  return install::retry(write_patience, [&] { return write_objects(arguments, wishes); });
+  if (!worker)
+    SHOAL_TRY(install::retry(write_patience, [&] { return write_objects(arguments, wishes); }));
+  return worker;
 }
 
 Result<install::Settings> settings_of(const Arguments& arguments) {
@@ -170,11 +180,13 @@ Status run_join(const Arguments& arguments) {
   explain_interruption();
   SHOAL_ASSIGN(auto machine, install::OwnMachine::lock(say));
   SHOAL_ASSIGN(entry.join_address, reachable_member(arguments.words().front()));
-  SHOAL_TRY(enter(*machine, entry, arguments, {}));
+  SHOAL_ASSIGN(const bool worker, enter(*machine, entry, arguments, {}));
   SHOAL_ASSIGN(const auto name, own_name());
-  print(arguments.json()
-            ? json::print(json::Members{{"cluster", entry.cluster}, {"node", name}}) + "\n"
-            : fmt::format("the node {} is ready in the cluster {:.8}\n", name, entry.cluster));
+  print(arguments.json() ? json::print(json::Members{
+                               {"cluster", entry.cluster}, {"node", name}, {"worker", worker}}) +
+                               "\n"
+                         : fmt::format("the {} {} is ready in the cluster {:.8}\n",
+                                       worker ? "worker" : "node", name, entry.cluster));
   return {};
 }
 
@@ -183,7 +195,7 @@ std::vector<Option> with_own_options(std::vector<Option> own) {
       own.end(),
       {{"advertise", "IP", "the address at which other nodes reach this one (default: chosen)"},
        {"node-name", "NAME", "the name of the node (default: the host name)"},
-       {"reached-as", "USER@HOST", "how `shoal upgrade apply` logs in to this machine"}});
+       {"reached-as", "USER@HOST", "how `shoal upgrade apply` logs in here (not for workers)"}});
   return own;
 }
 
@@ -211,7 +223,8 @@ Command join_command() {
       "Makes this machine a node of an existing cluster",
       "Run it as root on a machine with the package. `shoal init` on any node prints the whole\n"
       "line, with the settings that all nodes must share. The command checks the machine, starts\n"
-      "the service, and waits until the node is ready. After any failure, repeat it.\n\n"
+      "the service, and waits until the node is ready. After any failure, repeat it.\n"
+      "With a token of `shoal token create --role worker`, the machine becomes a worker.\n\n"
       "  shoal join 10.0.0.1:7443 --token shoal-join-1.0d089c44...\n",
       with_node_options(with_own_options(
           {{"token", "TOKEN", "a join token; other users of this machine can see it"},

@@ -1,7 +1,9 @@
-// `shoal node` takes a node out of service, for a while or for good.
+// `shoal node` takes a node out of service, for a while or for good, or promotes a worker.
 
 #include <fmt/format.h>
 
+#include "actors/cluster/admin/requests.hpp"
+#include "tools/cli/api_link.hpp"
 #include "tools/cli/cluster_control.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/cli/ssh_options.hpp"
@@ -10,6 +12,8 @@
 
 namespace shoal::cli {
 namespace {
+
+constexpr Duration promotion_timeout = std::chrono::seconds(20);
 
 Result<upgrade::DrainRequest> drain_request(const Arguments& arguments) {
   const auto& words = arguments.words();
@@ -66,7 +70,7 @@ Result<std::unique_ptr<upgrade::NodeMachine>> machine_to_reset(upgrade::ClusterC
   return machine;
 }
 
-// The API of a node ends with its membership.
+// The API of a node ends with its membership, and pauses when it restarts.
 Status avoid_node(ApiSession& session, const upgrade::ClusterState& state,
                   const upgrade::NodeState& node) {
   if (node.api != fmt::format("{}:{}", session.access().host, session.access().port)) return {};
@@ -99,6 +103,32 @@ Status run_node_remove(const Arguments& arguments) {
                          ? ""
                          : "; `shoal reset` on its machine deletes its keys, data and last pods";
   return print_node_result(arguments, "Removed", evicted, request.node + " is removed" + rest);
+}
+
+// Returns an error until the node is a healthy member of the Raft group.
+Status check_promoted(upgrade::ClusterControl& cluster, const std::string& name) {
+  SHOAL_ASSIGN(const auto state, cluster.state());
+  const upgrade::NodeState* node = state.find(name);
+  if (!node) return {Code::gone, name + " is no longer a member"};
+  const auto votes = [&](const auto& group) { return group.contains(name); };
+  const bool in_group = node->learner || std::ranges::any_of(state.voter_groups, votes);
+  if (in_group && !node->worker && node->trouble.empty()) return {};
+  return {Code::timeout, fmt::format("{} is promoted, but {}; see its log", name,
+                                     node->trouble.empty() ? "has no replica yet" : node->trouble)};
+}
+
+Status run_node_promote(const Arguments& arguments) {
+  SHOAL_ASSIGN(const auto request, drain_request(arguments));
+  SHOAL_ASSIGN(auto session, ApiSession::open(arguments));
+  const auto cluster = control_of(session, arguments);
+  SHOAL_ASSIGN(const auto state, cluster->state());
+  if (const auto* node = state.find(request.node)) SHOAL_TRY(avoid_node(session, state, *node));
+  SHOAL_ASSIGN(const auto link, open_api_link(session.access()));
+  SHOAL_TRY(cluster::ask_node(*link, cluster::PromoteMember{request.node}, promotion_timeout));
+  say("waiting until " + request.node + " has a replica");
+  SHOAL_TRY(cluster->poll(request.timeout, [&] { return check_promoted(*cluster, request.node); }));
+  return print_node_result(arguments, "Replica", 0,
+                           request.node + " has a replica and the keys of the cluster");
 }
 
 template <Status (*run)(const Arguments&)>
@@ -145,6 +175,13 @@ std::vector<Command> node_verbs() {
              "go on if volumes or bare pods would be lost, or pods remain after the timeout"},
             timeout})),
        nullptr, false, with_exit_code<run_node_remove>},
+      {"node promote", "NODE [--timeout DURATION] [-o json]", "Turns a worker into a replica",
+       "The node restarts its shoald, gets all keys and Secrets of the cluster, and may get a "
+       "vote.\n"
+       "Its pods keep running. Promote only a machine that you trust, because this cannot be\n"
+       "undone. A cluster has at most nine replicas; dead ones count until you remove them.\n\n"
+       "  shoal node promote d\n",
+       with_cluster_options({timeout}), nullptr, false, with_exit_code<run_node_promote>},
   };
 }
 
@@ -153,8 +190,8 @@ std::vector<Command> node_verbs() {
 Command node_command() {
   return {
       .name = "node",
-      .usage = "(maintenance | remove) NODE",
-      .summary = "Takes a node out of service, for a while or for good",
+      .usage = "(maintenance | remove | promote) NODE",
+      .summary = "Takes a node out of service, removes it, or promotes a worker",
       .help = "`shoal node VERB --help` explains one of them. To add a node, use `shoal create`.\n",
       .verbs = node_verbs};
 }

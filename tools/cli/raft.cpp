@@ -43,6 +43,8 @@ Result<std::vector<RaftAnswer>> ask_local_cluster(const local::ClusterRecord& re
   return answers;
 }
 
+Result<std::vector<RaftAnswer>> ask_all_nodes(const ClusterAccess& cluster);
+
 // On the node's own machine, this works without the API.
 std::vector<RaftAnswer> ask_one_node(const ClusterAccess& cluster, const std::string& node) {
   auto link = cluster.link(node);
@@ -50,7 +52,12 @@ std::vector<RaftAnswer> ask_one_node(const ClusterAccess& cluster, const std::st
                                               std::chrono::milliseconds(answer_timeout_ms))
                           : Result<cluster::RaftReport>(link.status());
   if (!report.ok()) return {{node, "", report.status().message()}};
-  return {{node, cluster::raft_item(*report), ""}};
+  if (report->node == node) return {{node, cluster::raft_item(*report), ""}};
+  // The API port of a worker leads to a replica.
+  const auto all = ask_all_nodes(cluster);
+  if (!all.ok()) return {{node, "", all.status().message()}};
+  const auto own = std::ranges::find(*all, node, &RaftAnswer::node);
+  return {own == all->end() ? RaftAnswer{node, "", "it is not a member"} : *own};
 }
 
 const json::Value& child_of(const json::Value& parent, std::string_view key) {

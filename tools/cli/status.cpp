@@ -45,7 +45,7 @@ void print_with_backups(const Arguments& arguments, const std::string& nodes, Pe
     all.set("lost_images", json::Array(lost.begin(), lost.end()));
     return print(json::print(all) + "\n");
   }
-  print(nodes + "\n" +
+  print(nodes + "\n" + promotion_advice(peers) +
         (backups.ok() ? backup::summary_text(*backups)
                       : "Last good backup: unknown: " + backups.status().message() + "\n"));
   if (!lost.empty())
@@ -79,6 +79,7 @@ Command status_command() {
           "[-o json]",
           "Shows the nodes of a cluster, their health and their controllers",
           "The Leader, Voters and Learners have a replica of the state. A Worker has none.\n"
+          "A warning appears if fewer than three replicas work and a worker could become one.\n"
           "HEALTH is what the cluster believes. A Dead node was declared dead. A Stalled node is\n"
           "alive but does not apply the log; it hosts no controllers and gets no new pods.\n"
           "The last lines show the age of the newest backup that was restored on trial, and the\n"

@@ -126,13 +126,18 @@ void collect_objects(ApiSession& session, SupportBundle& bundle) {
 
 void collect_node_pages(local::Access access, const local::Peer& peer, SupportBundle& bundle) {
   const std::string folder = "nodes/" + peer.name + "/";
-  if (!split_address(peer.address, access.host, access.port).ok()) return;  // a witness
+  // The API port of a worker leads to a replica, so its pages come from its kubelet port.
+  const bool worker = peer.role == "Worker";
+  const std::string prefix = worker ? "/api/v1/nodes/" + peer.name + "/proxy/" : "/";
+  if (!worker && !split_address(peer.address, access.host, access.port).ok()) return;  // a witness
   if (const Status reached = local::reach(access.host); !reached.ok())
     return bundle.note(folder, reached);
   http::Client client(local::client_options(access));
   for (const std::string page : {"version", "readyz", "metrics"}) {
-    const auto response = client.send({.target = "/" + page + (page == "readyz" ? "?verbose" : ""),
-                                       .timeout = bundle_step_timeout});
+    if (worker && page == "version") continue;
+    const auto response =
+        client.send({.target = prefix + page + (page == "readyz" ? "?verbose" : ""),
+                     .timeout = bundle_step_timeout});
     if (!response.ok()) return bundle.note(folder + page + ".txt", response.status());
     bundle.add(folder + page + ".txt", Result<std::string>(std::string(response->body.view())));
   }
@@ -199,12 +204,14 @@ void collect_bundle(const Arguments& arguments, Result<ClusterAccess>& cluster,
   } else {
     bundle.note("the API", reached);
   }
-  std::ranges::stable_sort(peers, {}, [](const local::Peer& peer) { return peer.role == "Worker"; });
+  std::ranges::stable_sort(peers, {},
+                           [](const local::Peer& peer) { return peer.role == "Worker"; });
   if (peers.size() > bundle_nodes_max) {
     peers.resize(bundle_nodes_max);
     bundle.note("nodes", {Code::too_large, "only 20 are included; name others as USER@HOST"});
   }
   collect_machines(arguments, cluster, peers, bundle);
+  std::ranges::reverse(peers);  // workers are reached through the address of the kubeconfig
   for (const auto& peer : peers) collect_node_pages(session->access(), peer, bundle);
 }
 

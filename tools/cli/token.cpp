@@ -32,6 +32,7 @@ Status run_token_create(const Arguments& arguments) {
   const std::string role = arguments.get("role");
   const auto parsed = cluster::parse_join_role(role);
   if (!parsed) return {Code::bad_request, "--role is node, worker or witness, not '" + role + "'"};
+  if (role == "edge") say("warning: the role edge is deprecated; use --role worker");
   SHOAL_ASSIGN(const int64_t seconds, arguments.seconds("ttl"));
   SHOAL_ASSIGN(const auto made, ask_tokens(arguments, cluster::CreateToken{*parsed, seconds}));
   if (arguments.json()) {
@@ -91,7 +92,7 @@ Command token_command() {
           "create prints the token only once, because the cluster stores only its hash.\n\n"
           "The role limits what a machine may become:\n"
           "  node      anything\n"
-          "  worker      a worker: it gets the cluster's keys, but never a replica or a vote\n"
+          "  worker    a worker: it runs pods, but gets no keys, no replica and no vote\n"
           "  witness   a witness: it may vote, but never gets the keys\n\n"
           "  shoal token create > join-token\n"
           "  shoal token create --role witness --ttl 10m\n"

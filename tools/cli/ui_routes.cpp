@@ -104,6 +104,10 @@ json::Value UiCluster::view_of(const std::string& node) {
     return view;
   }
   const auto state = states.ok() ? json::parse_or_null(states.body) : json::Value();
+  if (json::text_at(json::at(state, "status"), "role") == "Worker") {
+    view.set("problem", "a replica has answered for this worker");
+    return view;
+  }
   view.set("peers", json::list_at(json::parse_or_null(peers.body), "items"));
   view.set("raft", direct && states.ok() ? json::Array(1, state) : json::list_at(state, "items"));
   return view;

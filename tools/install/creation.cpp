@@ -223,22 +223,36 @@ class Creation {
     for (const auto& text : json::list_at(founded, "settings")) {
       SHOAL_ASSIGN(shared.emplace_back(), parse_setting(text.text_or_empty()));
     }
-    const std::vector<std::string> join = {"shoal", "join", json::text_at(founded, "join"),
+    const size_t replicas = machines_.size() - request_.workers;
+    SHOAL_TRY(join_nodes(1, replicas, founded, json::text_at(founded, "tokenId"), shared));
+    if (request_.workers == 0) return {};
+    SHOAL_ASSIGN(const auto made,
+                 machines_.front()->run("shoal token create --role worker --ttl 1h -o json"));
+    SHOAL_ASSIGN(const auto token, json::parse(made));
+    return join_nodes(replicas, machines_.size(), token, json::text_at(token, "id"), shared);
+  }
+
+  // `invitation` has a token and the address of a member. The token is revoked afterwards.
+  Status join_nodes(size_t first, size_t end, const json::Value& invitation,
+                    const std::string& token_id, const Settings& shared) {
+    const std::vector<std::string> join = {"shoal", "join", json::text_at(invitation, "join"),
                                            "--token-file=-"};
-    Status joined;
-    for (size_t i = 1; i < machines_.size() && joined.ok(); ++i) {
+    Status status;
+    for (size_t i = first; i < end && status.ok(); ++i) {
       if (is_new(i)) say_(about(i, "joining"));
-      joined = start_node(i, join, is_new(i) ? shared : Settings(), json::text_at(founded, "token"))
-                   .status();
+      const auto joined =
+          start_node(i, join, is_new(i) ? shared : Settings(), json::text_at(invitation, "token"));
+      status = joined.status();
+      if (joined.ok() && json::at(*joined, "worker") == json::Value(true))
+        cluster_.nodes.back().worker = true;
     }
-    (void)machines_.front()->run(
-        shell_line({"shoal", "token", "revoke", json::text_at(founded, "tokenId")}));
-    return joined;
+    (void)machines_.front()->run(shell_line({"shoal", "token", "revoke", token_id}));
+    return status;
   }
 
   // Until then, the loss of the first machine would stop the cluster.
   Status wait_for_votes() {
-    if (machines_.size() < 3) return {};
+    if (std::ranges::count(cluster_.nodes, false, &CreatedNode::worker) < 3) return {};
     return retry(votes_patience, [&]() -> Status {
       SHOAL_ASSIGN(const auto status, machines_.front()->attempt("shoal status -o json"));
       const json::Value tree = json::parse_or_null(status.out);

@@ -20,12 +20,14 @@ struct CreateRequest {
   Settings node_settings;               // for every new node
   std::vector<std::string> init_words;  // further arguments of `shoal init`
   std::string init_input;
+  size_t workers = 0;  // the last destinations, which get a token for workers
   bool add = false;
   bool skip_checks = false;
 };
 
 struct CreatedNode {
   std::string name, address, destination;
+  bool worker = false;
 };
 
 struct CreatedCluster {

@@ -43,6 +43,22 @@ Result<std::string> working_kubeconfig(remote::Machine& first, const CreateReque
   return usual;
 }
 
+// `shoal join` does this for other nodes, but has no credentials on a worker.
+void note_destination(const std::string& kubeconfig, const CreatedNode& worker, const Say& say) {
+  const auto answer = local::call_api(
+      {.kubeconfig = kubeconfig,
+       .context = "",
+       .method = "PATCH",
+       .target = "/api/v1/nodes/" + worker.name,
+       .merge_patch = fmt::format(R"({{"metadata":{{"annotations":{{"shoal.dev/ssh":{}}}}}}})",
+                                  local::json_quoted(worker.destination))});
+  if (answer.ok() && answer->status == 200) return;
+  say(
+      fmt::format("warning: the cluster has not recorded how to log in to {}; name {} for `shoal "
+                  "upgrade apply`",
+                  worker.name, worker.destination));
+}
+
 Status save_recovery_key(remote::Machine& first, const std::string& kubeconfig,
                          CreatedCluster& cluster) {
   SHOAL_ASSIGN(const auto key, first.attempt("shoal backup key"));
@@ -69,6 +85,8 @@ Status hand_over(remote::Machine& first, const CreateRequest& request, const Say
   cluster.server = fmt::format("https://{}:{}", access.host, access.port);
   SHOAL_TRY(add_to_kubeconfig(request.kubeconfig, issued, cluster.context));
   SHOAL_TRY(save_recovery_key(first, request.kubeconfig, cluster));
+  for (const auto& node : cluster.nodes)
+    if (node.worker) note_destination(issued, node, say);
   say("making a backup");
   if (const auto made = first.run("shoal backup now"); !made.ok())
     say("warning: " + made.status().message());

@@ -78,6 +78,10 @@ Result<ApiAnswer> call_api(const ApiCall& call) {
   request.method = call.method;
   request.target = call.target;
   request.timeout = std::chrono::milliseconds(call.timeout_ms);
+  if (!call.merge_patch.empty()) {
+    request.headers.add("content-type", "application/merge-patch+json");
+    request.body = Bytes::copy(call.merge_patch);
+  }
   http::Client client(options);
   SHOAL_ASSIGN(auto response, client.send(std::move(request)));
   return ApiAnswer{response.status, std::string(response.body.view())};

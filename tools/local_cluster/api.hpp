@@ -20,6 +20,7 @@ struct ApiCall {
   std::string method = "GET";
   std::string target;
   int timeout_ms = 5000;
+  std::string merge_patch = {};  // the body of a PATCH
 };
 
 // Returns an error only if there was no response. Check the status of the response.

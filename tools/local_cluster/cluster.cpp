@@ -13,6 +13,7 @@
 #include "node/child/child.hpp"
 #include "node/guard/memory_folder.hpp"
 #include "schema/base/files.hpp"
+#include "schema/base/json/lookup.hpp"
 #include "tools/local_cluster/api.hpp"
 #include "tools/local_cluster/cgroups.hpp"
 #include "tools/local_cluster/containerd.hpp"
@@ -86,11 +87,22 @@ Status start_node(ClusterRecord& record, NodeRecord& node, const NodeOptions& op
   return save_record(record);
 }
 
-// Every node renews the certificate in this file while it runs.
-std::string admin_kubeconfig(const ClusterRecord& record) {
-  const auto runs = std::ranges::find(record.nodes, false, &NodeRecord::killed);
-  const NodeRecord& node = runs == record.nodes.end() ? record.nodes.front() : *runs;
+// Every replica renews the certificate in this file while it runs. A worker has no such file.
+std::string kubeconfig_of(const NodeRecord& node) {
   return data_folder(node.plan) + "/admin.kubeconfig";
+}
+
+std::string admin_kubeconfig(const ClusterRecord& record) {
+  for (const NodeRecord& node : record.nodes)
+    if (!node.killed && fs::exists(kubeconfig_of(node))) return kubeconfig_of(node);
+  return kubeconfig_of(record.nodes.front());
+}
+
+bool is_ready_node(const std::string& body) {
+  const json::Value node = json::parse_or_null(body);
+  return std::ranges::any_of(json::list_at(json::at(node, "status"), "conditions"), [](auto& each) {
+    return json::text_at(each, "type") == "Ready" && json::text_at(each, "status") == "True";
+  });
 }
 
 Status start_first(ClusterRecord& record, const UpOptions& options, const Progress& progress) {
@@ -113,7 +125,15 @@ Status wait_ready(const ClusterRecord& record, const NodeRecord& node, const UpO
   auto ready = [&] {
     auto answer = call_api(call);
     last = answer.ok() ? failure_of(*answer) : answer.status().message();
-    return answer.ok() && answer->status == 200;
+    if (!answer.ok() || answer->status != 200) return false;
+    if (fs::exists(kubeconfig_of(node)) || std::ranges::count(options.flags, "--api-only"))
+      return true;
+    // A replica has answered for this worker.
+    ApiCall get = call;
+    get.target = "/api/v1/nodes/" + node.plan.name;
+    answer = call_api(get);
+    last = "its Node is not Ready";
+    return answer.ok() && is_ready_node(answer->body);
   };
   Status status = wait_until(node.plan.name + " ready", options.ready_timeout_s, ready,
                              [&] { return still_runs(node); });

@@ -14,6 +14,7 @@ namespace shoal::local {
 namespace {
 
 constexpr size_t shown_log_bytes_max = 2000;
+constexpr size_t replicas_max = 9;  // further nodes join as workers
 
 std::string folder_of_programs(const UpOptions& options) {
   return options.programs.empty() ? executable_folder() : options.programs;
@@ -25,6 +26,18 @@ int simulated_share(const ClusterPlan& plan, const NodePlan& node, int all) {
   int hosts = static_cast<int>(plan.nodes.size());
   int before = node.number - plan.nodes.front().number;
   return all / hosts + (before < all % hosts ? 1 : 0);
+}
+
+// A worker refuses the flags that only replicas can enforce.
+std::vector<std::string> flags_for_worker(const std::vector<std::string>& of_all) {
+  std::vector<std::string> kept{"--worker"};
+  bool skips = false;
+  for (const std::string& word : of_all) {
+    if (word.starts_with("--"))
+      skips = word.starts_with("--audit-") || word.starts_with("--enable-admission-plugins");
+    if (!skips) kept.push_back(word);
+  }
+  return kept;
 }
 
 }  // namespace
@@ -61,6 +74,13 @@ std::vector<std::string> shoald_flags(const ClusterPlan& plan, const NodePlan& n
   if (int share = simulated_share(plan, node, options.simulated_nodes); share > 0) {
     flags.insert(flags.end(), {"--simulated-nodes", std::to_string(share)});
   }
+  // The first node has the largest share. Every node may become a replica.
+  const int most = simulated_share(plan, plan.nodes.front(), options.simulated_nodes);
+  const bool has_workers = options.workers > 0 || plan.nodes.size() > replicas_max;
+  const std::string limit = "--worker-simulated-nodes-max";
+  const auto sets_limit = [&](const std::string& flag) { return flag.starts_with(limit); };
+  if (most > 0 && has_workers && std::ranges::none_of(options.flags, sets_limit))
+    flags.insert(flags.end(), {limit, std::to_string(most)});
   if (options.runtime == "cri") flags.push_back("--cni-config-dir=" + cni_config_folder(node));
   // The nodes share the disk of a workstation, which may be nearly full for other reasons.
   if (options.runtime != "simulated")
@@ -75,8 +95,9 @@ std::vector<std::string> shoald_flags(const ClusterPlan& plan, const NodePlan& n
     flags.insert(flags.end(), {"--join", fmt::format("{}:{}", first.address, first.peer_port),
                                "--token-file", data_folder(first) + "/join-token"});
   }
-  if (node.number > plan.nodes.back().number - options.workers) flags.push_back("--worker");
-  flags.insert(flags.end(), options.flags.begin(), options.flags.end());
+  const bool is_worker = node.number > plan.nodes.back().number - options.workers;
+  const auto given = is_worker ? flags_for_worker(options.flags) : options.flags;
+  flags.insert(flags.end(), given.begin(), given.end());
   return flags;
 }
 

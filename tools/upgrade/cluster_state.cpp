@@ -57,6 +57,8 @@ NodeState state_of(const json::Value& peer, const json::Value& raft, const json:
   state.connected = is_true_at(peer, {"status", "connected"});
   state.stalled =
       is_true_at(peer, {"status", "stalled"}) || is_true_at(peer, {"status", "declaredDead"});
+  const std::string role = text_at(peer, {"status", "role"});
+  state.worker = role == "Worker" || role == "Edge";  // the name in older versions
   state.learner =
       !element_with(array_at(raft, {"configuration", "learners"}), {}, state.name).is_null();
   const auto& progress = element_with(array_at(raft, {"peers"}), {"name"}, state.name);

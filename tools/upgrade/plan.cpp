@@ -80,6 +80,20 @@ bool has_package(const Survey& machine, const remote::Package& package) {
           machine.progress.stage >= Progress::installed);
 }
 
+std::set<std::string> outdated_workers(const ClusterState& state,
+                                       const std::vector<Target>& targets,
+                                       const remote::Package& package) {
+  std::set<std::string> outdated;
+  bool begun = false;
+  for (const auto& target : targets) {
+    const NodeState* node = state.find(target.name());
+    begun |=
+        target.found.progress.stage == Progress::installing || has_package(target.found, package);
+    if (node && node->worker && !has_package(target.found, package)) outdated.insert(node->name);
+  }
+  return begun ? outdated : std::set<std::string>();
+}
+
 Status check_restart(const ClusterState& state, const std::string& node,
                      const std::set<std::string>& excused) {
   for (const auto& each : state.nodes)
@@ -105,8 +119,10 @@ Result<std::vector<Target>> plan_upgrade(ClusterControl& cluster, const Request&
     SHOAL_TRY(check_machine(target.found, request.package));
     if (target.found.progress.stage == Progress::installing) excused.insert(target.name());
   }
+  // Workers come last, because they need replicas that know their requests.
   std::ranges::stable_sort(targets, {}, [&](const Target& target) {
-    return std::pair(!excused.contains(target.name()), target.name() == state.leader);
+    return std::tuple(!excused.contains(target.name()), state.find(target.name())->worker,
+                      target.name() == state.leader);
   });
   std::vector<const Target*> pending;
   for (const auto& target : targets)
@@ -116,6 +132,7 @@ Result<std::vector<Target>> plan_upgrade(ClusterControl& cluster, const Request&
   if (excused.contains(pending.front()->name())) pending.resize(1);
   SHOAL_TRY(cluster.poll(first_health_wait, [&]() -> Status {
     SHOAL_ASSIGN(state, cluster.state());
+    excused.merge(outdated_workers(state, targets, request.package));
     SHOAL_TRY(check_restart(state, pending.front()->name(), excused));
     for (const Target* target : pending)
       SHOAL_TRY(check_majority_for_restart(state, target->name()));

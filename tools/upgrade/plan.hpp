@@ -26,11 +26,18 @@ struct Target {
 };
 
 // Returns the nodes in the order of their upgrade. A node whose installation was interrupted comes
-// first, because it may be down. The leader comes last, so that the cluster elects only once.
+// first, because it may be down. The leader comes last of the replicas, so that the cluster elects
+// only once. The workers follow.
 Result<std::vector<Target>> plan_upgrade(ClusterControl& cluster, const Request& request);
 
 // Whether the node runs this very package and was seen healthy with it.
 bool has_package(const Survey& machine, const remote::Package& package);
+
+// Returns the workers that still have the old package, once the upgrade has begun. Newer replicas
+// may not serve them, so their trouble must not stop the upgrade that repairs it.
+std::set<std::string> outdated_workers(const ClusterState& state,
+                                       const std::vector<Target>& targets,
+                                       const remote::Package& package);
 
 // Returns an error unless `node` may be restarted now: all nodes that are not `excused` are
 // healthy, and a majority remains.

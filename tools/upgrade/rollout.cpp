@@ -180,6 +180,7 @@ class Rollout {
     for (const auto& each : targets_)
       if (is_installing(each)) excused.insert(each.name());
     const auto check = [&](const ClusterState& state) {
+      excused.merge(outdated_workers(state, targets_, request_.package));
       return going_back_ ? check_majority_for_restart(state, target.name())
                          : check_restart(state, target.name(), excused);
     };

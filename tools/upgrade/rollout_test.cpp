@@ -16,11 +16,12 @@ struct World final : ClusterControl {
     Progress progress = {};
     std::string fails_with = "";  // its node does not work with this version
     std::string owner = "";
-    bool off = false, planned = false, in_maintenance = false;
+    bool off = false, planned = false, in_maintenance = false, worker = false;
     MonoTime planned_until{}, starts_until{};
     uint64_t free_bytes = 1 << 30;
   };
   bool works(const Host& host) const {
+    if (host.worker && host.version != hosts.at("a").version) return false;
     return !host.off && host.version != host.fails_with && time >= host.starts_until;
   }
 
@@ -53,7 +54,7 @@ struct World final : ClusterControl {
       world.time += world.install_time;
       EXPECT_TRUE(world.held && host.planned && world.time < host.planned_until) << name;
       for (const auto& [other, each] : world.hosts)
-        EXPECT_TRUE(other == name || world.works(each)) << other;
+        EXPECT_TRUE(other == name || each.worker || world.works(each)) << other;
       if (version == "1" && world.failing_installs_of_old-- > 0) return {Code::internal, "dpkg"};
       host.version = version;
       if (version == "1") host.starts_until = world.time + world.old_start_time;
@@ -92,6 +93,7 @@ struct World final : ClusterControl {
       state.nodes.push_back({.name = name,
                              .ssh = name,
                              .connected = works(host),
+                             .worker = host.worker,
                              .follows = works(host),
                              .highest_level = host.version == "1" ? 1u : 2u,
                              .trouble = works(host) ? "" : "does not answer",
@@ -156,6 +158,13 @@ TEST(Rollout, the_leader_comes_last_and_a_repetition_does_nothing) {
   EXPECT_EQ(world.apply("2"), "ok");
   EXPECT_EQ(world.installs, "b2 c2 a2 ");
   EXPECT_EQ(world.summary(), "222");
+}
+
+TEST(Rollout, workers_come_last_also_if_the_new_replicas_do_not_serve_them) {
+  World world;
+  world.hosts["0"].worker = world.hosts["1"].worker = true;
+  EXPECT_EQ(world.apply("2"), "ok");
+  EXPECT_EQ(world.installs, "b2 c2 a2 02 12 ");
 }
 
 TEST(Rollout, all_nodes_go_back_if_one_fails) {

@@ -78,7 +78,7 @@ std::string counted(size_t count, std::string_view noun) {
 
 std::string node_phrase(const std::string& node, size_t count) {
   if (node == "leader") return "the leader";
-  if (node == "follower") return counted(count, "follower");
+  if (node == "follower" || node == "worker") return counted(count, node);
   return node.empty() ? counted(count, "node") : node;
 }
 

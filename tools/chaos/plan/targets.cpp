@@ -15,6 +15,7 @@ using ShapeNodes = std::vector<const ShapeNode*>;
 // In a cluster with one voter, the other nodes count as its followers.
 bool has_role(const ShapeNode& node, const std::string& wanted, const ClusterShape& cluster) {
   if (wanted == "leader") return node.role == "Leader";
+  if (wanted == "worker" && node.role == "Worker") return true;
   if (wanted != "follower") return wanted.empty() || wanted == node.name;
   if (std::ranges::count(cluster.nodes, "Voter", &ShapeNode::role)) return node.role == "Voter";
   return node.role == "Learner" || node.role == "Worker";
@@ -107,11 +108,14 @@ Status too_few(const TargetSelector& select, const ClusterShape& cluster, size_t
 Status choose_peers(const TargetSelector& select, const ClusterShape& cluster, Random& random,
                     live::FaultSpec& spec) {
   if (cluster.nodes.size() < 2) return {Code::not_found, "a cluster of one node has no links"};
+  // Workers have no links to each other.
+  const bool of_worker =
+      std::ranges::find(cluster.nodes, spec.node, &ShapeNode::name)->role == "Worker";
   for (const auto& wanted : select.peers) {
     std::vector<std::string> names;
     for (const auto& node : cluster.nodes)
-      if (node.name != spec.node && has_role(node, wanted, cluster) &&
-          !std::ranges::count(spec.peers, node.name))
+      if (node.name != spec.node && !(of_worker && node.role == "Worker") &&
+          has_role(node, wanted, cluster) && !std::ranges::count(spec.peers, node.name))
         names.push_back(node.name);
     if (names.empty())
       return {Code::not_found, fmt::format("{} has no other peer \"{}\"", spec.node, wanted)};
@@ -129,6 +133,10 @@ Result<std::vector<FaultTarget>> candidates_of(const FaultTemplate& fault,
   std::vector<FaultTarget> all, usable;
   bool has_voter = false;
   for (const auto* node : nodes) {
+    // These faults act on the log, which a worker does not write.
+    if (type && type->family == live::FaultFamily::disk && node->role == "Worker" &&
+        fault.spec.type != "FillDisk")
+      continue;
     add_candidates(fault, *node, cluster, all);
     has_voter |= node->role == "Leader" || node->role == "Voter";
   }

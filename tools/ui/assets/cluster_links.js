@@ -68,7 +68,10 @@ function caption(links, nodes) {
 export function linkFigure({ nodes, link }, healthOf) {
   const points = placed(nodes.slice(0, drawnNodesMax));
   const links = points.flatMap((a, i) =>
-    points.slice(i + 1).map((b) => ({ a, b, state: link(a.node.name, b.node.name) })),
+    points
+      .slice(i + 1)
+      .filter((b) => a.node.role !== "Worker" || b.node.role !== "Worker")
+      .map((b) => ({ a, b, state: link(a.node.name, b.node.name) })),
   );
   return h(
     "figure.card.links",
