@@ -51,14 +51,10 @@ foreach(name javascript python)
 endforeach()
 set_tests_properties(${tests} PROPERTIES TIMEOUT 600 FIXTURES_REQUIRED clients)
 
-# The same through a worker: a few stories always, and everything with `tools/test --clients`.
-add_test(NAME worker_stories COMMAND ${story} worker ${stories}/apply.txt ${stories}/watch.txt)
-add_test(NAME client_worker_stories CONFIGURATIONS Clients COMMAND ${story} worker ${kubectl_stories} ${stories}/helm.txt)
-add_test(NAME client_worker_recorded_behaviour CONFIGURATIONS Clients
-         COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/replay --worker
-                 --programs $<TARGET_FILE_DIR:shoald>)
-set_tests_properties(worker_stories client_worker_stories client_worker_recorded_behaviour PROPERTIES TIMEOUT 1800)
-list(APPEND tests worker_stories client_worker_stories)
+# One story through the API port of a worker, which passes connections on to replicas.
+add_test(NAME worker_stories COMMAND ${story} worker ${stories}/watch.txt)
+set_tests_properties(worker_stories PROPERTIES TIMEOUT 600)
+list(APPEND tests worker_stories)
 
 # The same while the leader is killed again and again, with the oldest kubectl that supports Kubernetes 1.37.
 # npm fetches it. Without npm, the newest one is used.

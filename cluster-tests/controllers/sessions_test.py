@@ -125,17 +125,16 @@ class Sessions(group.Group):
 
     def test_the_lead_leaves_a_node_that_is_paused_restarted_or_without_a_leader(self):
         self.grow(3)
-        self.start("worker", *self.nodes["n1"].join_flags(), "--worker")
         first = self.replica("n2")
         epoch = self.wait_until_active(first)
-        second = self.replica("worker")
+        second = self.replica("n3")
         self.send("n2", signal.SIGSTOP)
         epoch = self.wait_until_active(second, epoch)
         self.send("n2", signal.SIGCONT)
 
-        self.nodes["worker"].end(signal.SIGKILL)
+        self.nodes["n3"].end(signal.SIGKILL)
         second.end()
-        self.start("worker")
+        self.start("n3")
         self.wait_until_active(first, epoch)
 
         first.goodbyes.clear()

@@ -73,15 +73,19 @@ class Group(unittest.TestCase):
         return ()
 
     def grow(self, count, *flags):
-        first = self.nodes["n1"].replica or self.nodes["n1"]
+        first = self.nodes["n1"]
         for number in range(2, count + 1):
             self.start(f"n{number}", *first.join_flags(), *flags)
         names = sorted(f"n{number}" for number in range(1, count + 1))
         voters = names[:1] if count == 2 else names  # a cluster of two nodes has one voter
-        self.until(f"{voters} vote", lambda: shoald_node.THROUGH_WORKER or self.voters() == voters)
+        self.until(f"{voters} vote", lambda: self.voters() == voters)
         for name in names:
             self.until(f"{name} serves", lambda: self.link(name).get(MAPS))
         self.await_links(names)
+
+    def await_worker(self, name):
+        """A worker has no kubeconfig. Its API port answers when it has registered its Node."""
+        self.until(f"{name} passes connections on", lambda: self.link(name).get(f"/api/v1/nodes/{name}"))
 
     def await_links(self, names):
         """Waits until each of these nodes reaches the others. Followers connect to each other later than to the leader."""

@@ -20,8 +20,6 @@ RAFT = "/apis/shoal.dev/v1alpha1/raftstatuses"
 DISK_FAILED = 74  # exit code after a disk error, which a restart by the guard may fix
 USAGE = 78  # exit code after an error that a restart cannot fix
 SHOALD = ""
-# Runs every node of a test as a worker. Its upstream is an additional node that the test does not see.
-THROUGH_WORKER = os.environ.get("SHOAL_TEST_WORKER") == "1"
 
 
 def free_port():
@@ -49,7 +47,7 @@ class Node:
         self.log = pathlib.Path(folder, name + ".log")
         self.api_port = free_port()
         self.peer_port = free_port()
-        self.process = self.link = self.replica = None
+        self.process = self.link = None
         self.environment = dict(os.environ)
 
     def command(self, *more):
@@ -57,15 +55,8 @@ class Node:
                 "--runtime", "simulated", "--listen-api", f"{self.host}:{self.api_port}",
                 "--listen-peer", f"{self.host}:{self.peer_port}", *more]
 
-    def start(self, *more):
-        if THROUGH_WORKER and "--init" in more:
-            self.replica = Node(self.data.parent, "replica", program=self.program)
-            self.replica.launch("--init", *{"--api-only"}.intersection(more)).ready()
-            more = [*(flag for flag in more if flag != "--init"), *self.replica.join_flags()]
-        return self.launch(*more, *["--worker"] * THROUGH_WORKER)
-
-    def launch(self, *more, **options):
-        """Starts shoald with exactly these further flags. `options` are passed to Popen."""
+    def start(self, *more, **options):
+        """Starts shoald with these further flags. `options` are passed to Popen."""
         if self.process is not None and self.process.poll() is None:
             raise AssertionError(f"{self.name} runs already, and nobody would end it")
         with open(self.log, "ab") as log:
@@ -119,8 +110,6 @@ class Node:
         if self.process is not None and self.process.poll() is None:
             self.process.send_signal(number)
             self.process.wait(PATIENCE_S)
-        if self.replica is not None:
-            self.replica.end(number)
         return self.process.returncode if self.process else None
 
 

@@ -102,8 +102,10 @@ class Tokens(Access):
         only_n1 = members.read_bytes()
         witness = self.start("w", "--witness", *self.through("n1", for_witness))
         self.until("the witness answers", lambda: "w" in self.statuses())
-        self.start("e", *self.through("w", for_worker)).ready()  # without --worker, and through a witness
-        self.assertRegex(self.on("e", "status"), r"\ne .* Worker")
+        self.start("e", *self.through("w", for_worker))  # without --worker, and through a witness
+        self.await_worker("e")
+        self.assertRegex(self.on("n1", "status"), r"\ne .* Worker")
+        self.assertFalse((self.nodes["e"].data / "identity/data.key").exists())
         self.assertNotIn("event=message_refused", self.nodes["n1"].log.read_text())
         witness.end()
         (witness.data / "identity/members").write_bytes(only_n1)  # an attacker makes the witness forget its role

@@ -51,20 +51,18 @@ class Faults(group.Group):
         self.until("writes work again", lambda: self.link("n1").call(
             "POST", MAPS, {"metadata": {"generateName": "after-"}}))
 
-    def test_workers_pass_requests_on_and_only_the_target_needs_the_flag(self):
+    def test_workers_get_faults_and_only_the_target_needs_the_flag(self):
         for name in ("closed", "worker"):
             self.start(name, *self.nodes["n1"].join_flags(), "--worker")
-        self.until("the workers know each other", lambda: {"closed": False, "worker": True, "n1": True} == {
+        self.until("n1 reaches the workers", lambda: {"closed": False, "worker": True, "n1": True} == {
             peer["metadata"]["name"]: peer["status"]["faultsAllowed"]
-            for peer in self.link("closed").get(PEERS)["items"] if peer["status"]["connected"]})
-        self.until("n1 reaches them", lambda: all(
-            peer["status"]["connected"] for peer in self.link("n1").get(PEERS)["items"]))
+            for peer in self.link("n1").get(PEERS)["items"] if peer["status"]["connected"]})
         self.refused(403, "--allow-faults", "n1", "a", type="JumpClock", node="closed", offset="1s")
-        self.refused(422, "no log", "closed", "a", type="HangDisk", node="worker")
-        self.create_fault("closed", "a", type="DriftClock", node="worker", driftPercent=10)
+        self.refused(422, "no log", "n1", "a", type="HangDisk", node="worker")
+        self.create_fault("n1", "a", type="DriftClock", node="worker", driftPercent=10)
         self.until("the target logs the user", lambda: "event=fault_created fault=a type=DriftClock user="
                    in self.nodes["worker"].log.read_text())
-        self.assertEqual("Deleted", self.link("closed").call("DELETE", f"{FAULTS}/a")["status"]["endReason"])
+        self.assertEqual("Deleted", self.link("n1").call("DELETE", f"{FAULTS}/a")["status"]["endReason"])
 
     def test_a_failing_disk_loses_nothing_and_its_fault_survives_the_restarts(self):
         self.write("n1", "before")

@@ -23,8 +23,8 @@ ANNOTATION = "shoal.dev/lease-bound"
 IMAGE = "local.test/busybox:1"
 MERGE = "application/merge-patch+json"
 # n1 to n3 have replicas; the others are workers. The pods of n1 and n2 must survive.
-FENCED = {"cut": "n3", "stopped": "n4", "stopped-with-guard": "n5", "killed-with-guard": "n6",
-          "frozen": "n7"}
+FENCED = {"cut": "n7", "stopped": "n4", "stopped-with-guard": "n5", "killed-with-guard": "n6",
+          "frozen": "n3"}
 SURVIVORS = {"restarted": "n1", "new-guard": "n2"}
 
 
@@ -65,9 +65,9 @@ class Fencing(local_nodes.LocalNodes):
             self.until(f"{node} is ready", lambda: self.is_ready(node, at="n1"))
         for name, node in {**FENCED, **SURVIVORS}.items():
             self.create_set(name, node)
-        self.create_set("unfenced", "n3", {ANNOTATION: "false"})
-        self.create_set("staying", "n3", {ANNOTATION: "true"}, tolerations=[{"operator": "Exists"}])
-        for name, node in {**FENCED, **SURVIVORS, "unfenced": "n3", "staying": "n3"}.items():
+        self.create_set("unfenced", "n7", {ANNOTATION: "false"})
+        self.create_set("staying", "n7", {ANNOTATION: "true"}, tolerations=[{"operator": "Exists"}])
+        for name, node in {**FENCED, **SURVIVORS, "unfenced": "n7", "staying": "n7"}.items():
             self.until(f"{name} runs", lambda: self.runs(name))
             self.assertEqual(self.pod(name)["spec"]["nodeName"], node)
 
@@ -94,10 +94,10 @@ class Fencing(local_nodes.LocalNodes):
         self.assertEqual((replaced["state"], replaced["guard_pid"]), ("running", nodes["n2"]["pid"]))
         killed = [nodes["n6"]["guard_pid"], nodes["n6"]["pid"]]
         stopped = [nodes["n5"]["guard_pid"], nodes["n5"]["pid"], nodes["n4"]["pid"]]
-        self.set_port("n3", "down")
+        self.set_port("n7", "down")
         self.set_port("n4", "down")  # the guard may take the stopped shoald for a busy loop and restart it
-        inject(self.links["n7"], "freeze", type="FreezePod", node="n7", pod={"name": "frozen-0"}, duration="1h")
-        inject(self.links["n7"], "cut", type="CutLink", node="n7", duration="1h")
+        inject(self.links["n3"], "freeze", type="FreezePod", node="n3", pod={"name": "frozen-0"}, duration="1h")
+        inject(self.links["n3"], "cut", type="CutLink", node="n3", duration="1h")
         for pid in stopped + killed:
             os.kill(pid, signal.SIGSTOP)
         for pid in killed:
@@ -111,8 +111,8 @@ class Fencing(local_nodes.LocalNodes):
 
         written = self.runs("staying")
         for fault in ("freeze", "cut"):  # the old pod must not write when it is thawed
-            self.links["n7"].call("DELETE", f"{FAULTS}/{fault}")
-        self.set_port("n3", "up")
+            self.links["n3"].call("DELETE", f"{FAULTS}/{fault}")
+        self.set_port("n7", "up")
         self.set_port("n4", "up")
         for pid in filter(process_runs, stopped):
             os.kill(pid, signal.SIGCONT)

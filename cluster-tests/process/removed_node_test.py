@@ -58,7 +58,8 @@ class RemovedNode(group.Group):
 
     def test_members_of_every_role_exit_when_they_return_after_their_removal(self):
         self.grow(2)
-        self.start("e", "--worker", *self.flags["n2"]).ready()
+        self.start("e", "--worker", *self.flags["n2"])
+        self.await_worker("e")
         self.start("w", "--witness", *self.flags["n2"])
         until("the witness votes", lambda: self.voters() == ["n1", "n2", "w"])
         for name in ("e", "w"):

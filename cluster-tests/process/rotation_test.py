@@ -175,20 +175,20 @@ class RotationTest(group.Group):
             self.assertTrue(self.accepts(link, self.new_token(link)))
             self.until("the Secret has a new token", lambda: self.accepts(link, legacy_token(link)))
 
-    def test_workers_start_rotations_and_follow_them(self):
-        first = self.nodes["n1"]
-        first.until((first.data / "join-token").exists)
+    def test_workers_follow_rotations_without_keys(self):
         for name in ("n2", "n3"):
-            self.start(name, "--worker", "--join", f"{first.host}:{first.peer_port}", "--token-file", first.data / "join-token").ready()
-        expected = self.create_secrets(3)
+            self.start(name, "--worker", *self.nodes["n1"].join_flags())
+            self.await_worker(name)
+        self.create_secrets(3)
         self.nodes["n3"].end(signal.SIGKILL)
-        self.assertEqual(self.rotate("n2", "data-key")["secretsCurrent"], 4)
+        self.assertEqual(self.rotate("n1", "data-key")["secretsCurrent"], 4)
         for step, authorities in (("start", 2), ("switch", 2), ("finish", 1)):
             tls = self.ca_step(step, authorities)
         self.start("n3")
         for name in ("n2", "n3"):
-            self.links[name] = self.connect(name, tls)
-            self.assertEqual(self.secrets(name), expected, name)
+            link = self.connect(name, tls)
+            self.until(f"{name} has a new certificate", lambda: link.get(f"/api/v1/nodes/{name}/proxy/metrics"))
+            self.assertFalse((self.nodes[name].data / "identity/keys").exists())
 
 
 if __name__ == "__main__":

@@ -27,7 +27,7 @@ class SecretsAtRest(unittest.TestCase):
         self.start()
 
     def start(self):
-        self.api = self.node.launch("--init").ready()
+        self.api = self.node.start("--init").ready()
 
     def test_the_value_is_in_no_file(self):
         hidden, removed, shown = (secrets.token_hex(24) for _ in range(3))

@@ -1,128 +1,95 @@
-"""A cluster of twelve shoald processes, three of which are workers.
+"""A cluster of three replicas and one worker, whose pod outlasts everything that happens to the worker.
 
     workers_test.py SHOAL-BINARY
 """
-import http.client
-import json
+import itertools
 import os
 import re
 import signal
 import subprocess
 
-from harness import group, local_nodes
-from harness.live_files import files_with
+from harness import local_nodes
 from harness.local_nodes import PODS
 from harness.processes import pids_of, process_runs
-from harness.shoald_node import MAPS, PEERS
-from harness.waiting import PATIENCE_S
 
-ROLES = ["Worker"] * 3 + ["Leader"] + ["Learner"] * 2 + ["Voter"] * 6
+WORKER = "n4"
+OWN_ACTORS = ("n4/upstream", "n4/writes", "n4/certificates", "n4/api/relay")
 
 
 class Workers(local_nodes.LocalNodes):
-    def with_role(self, *roles):
-        return [name for name, node in self.cluster.status().items() if node["role"] in roles]
+    numbers = itertools.count()
 
-    def upstream_of(self, worker):
-        return re.findall(r"event=upstream node=(\w+)", self.log(worker))[-1]
+    def role(self):
+        return self.cluster.status()[WORKER]["role"]
 
-    def check_commands_find_the_cluster(self, name):
-        """The files of a node name an address that exists only in the cluster's namespaces."""
-        data = self.folder / name / "data"
-        for flags in (["--data-dir", data], ["--kubeconfig", data / "admin.kubeconfig"],
-                      ["--kubeconfig", self.folder.parent / "kubeconfig"]):
-            for words in (["status"], ["token", "list"]):
-                done = subprocess.run([local_nodes.SHOAL, *words, *flags], env=self.cluster.environment,
-                                      capture_output=True, text=True, check=False)
-                self.assertEqual(done.returncode, 0, done.stderr)
+    def upstream(self):
+        return re.findall(r"event=upstream node=(\w+)", self.log(WORKER))[-1]
 
-    def test_twelve_nodes(self):
-        self.up(12)
-        self.until("the roles are assigned", lambda: sorted(node["role"] for node in self.cluster.status().values()) == ROLES)
-        worker, other, _ = workers = self.with_role("Worker")
-        for name in workers:
-            self.until(f"{name} is ready", lambda: self.is_ready(name, at=name))
-        self.until("a worker reaches the others", lambda: all(
-            peer["status"]["connected"] for peer in self.links[worker].get(PEERS)["items"]))
-        self.check_reads_see_earlier_writes(worker, other)
-        self.check_pod_survives_restart(worker, other)
-        self.check_death_and_return(worker, other)
-        dead = self.check_loss_of_upstream(worker)
-        self.check_promotion(dead, workers)
-
-    def check_reads_see_earlier_writes(self, worker, other):
-        for number, (writer, reader) in enumerate([(worker, other), (worker, "n1"), ("n1", worker)] * 10):
-            body = {"metadata": {"name": f"map-{number}"}}
-            made = self.links[writer].call("POST", MAPS, body)
-            self.assertEqual(self.links[reader].get(f"{MAPS}/map-{number}"), made)
-        for name, expected in (("n1", True), (worker, False)):
-            found = [files_with(self.folder / name / "data" / database, "default/map-0") for database in ("log", "state")]
-            self.assertEqual(any(found), expected)
-        self.check_commands_find_the_cluster(worker)
-        refused = self.cluster.attempt("snapshot", "save", self.folder / "backup", "--node", worker)
-        self.assertIn("this is a worker", refused.stderr)
-
-    def check_pod_survives_restart(self, worker, other):
-        script = f"echo $WORD; sleep 1000; : {self.name}"
-        link = self.links[other]
-        link.call("POST", "/api/v1/namespaces/default/secrets",
-                  {"metadata": {"name": "word"}, "stringData": {"WORD": "hello"}})
-        self.until("the pod is accepted", lambda: link.call("POST", PODS, {"metadata": {"name": "app"}, "spec": {
-            "nodeName": worker, "tolerations": [{"operator": "Exists"}],
+    def run_pod(self):
+        """Runs a pod that prints a Secret, through the worker's own API port. Returns its name and its processes."""
+        name, link = f"app-{next(self.numbers)}", self.links[WORKER]
+        script = f"echo $WORD; sleep 1000; : {self.name} {name}"
+        manifest = {"metadata": {"name": name}, "spec": {
+            "nodeName": WORKER, "tolerations": [{"operator": "Exists"}],
             "containers": [{"name": "app", "image": "host", "command": ["sh", "-c", script],
-                            "envFrom": [{"secretRef": {"name": "word"}}]}]}}))
-        self.until("the pod writes its log", lambda: link.get(f"{PODS}/app/log") == "hello\n")
-        pids = pids_of(script)
-        self.cluster.shoal("kill", "--process", worker)
-        first = self.until("it answers again", lambda: self.links[worker].get(f"{PODS}?resourceVersion=0"))
-        self.assertEqual(len(first["items"]), 1, "it must not answer before it has the state")
-        self.until("it has adopted the pod", lambda: link.get(f"{PODS}/app/log") == "hello\n")
+                            "envFrom": [{"secretRef": {"name": "word"}}]}]}}
+        self.until(f"{name} is accepted", lambda: link.get(f"{PODS}?fieldSelector=metadata.name%3D{name}")["items"]
+                   or link.call("POST", PODS, manifest))
+        self.until(f"{name} runs", lambda: link.get(f"{PODS}/{name}")["status"]["phase"] == "Running")
+        self.until(f"{name} writes its log", lambda: link.get(f"{PODS}/{name}/log") == "hello\n")
+        return script, pids_of(script)
+
+    def check_survived(self, script, pids):
+        self.run_pod()  # so the node has its state again, and writes
         self.assertTrue(pids & pids_of(script))
 
-    def check_death_and_return(self, worker, other):
-        self.cluster.shoal("kill", "--node", worker)
-        self.until("it is declared dead", lambda: worker in self.with_role("Dead"))
-        self.assertFalse(self.is_ready(worker, at=other))
-        self.cluster.shoal("start", "--node", worker)
-        self.until("it is back", lambda: self.is_ready(worker, at=worker))
+    def check_commands_find_the_cluster(self):
+        """The files of a node name an address that exists only in the cluster's namespaces."""
+        data = self.folder / "n1" / "data"
+        for flags in (["--data-dir", data], ["--kubeconfig", data / "admin.kubeconfig"]):
+            self.until(f"{flags} works", lambda: subprocess.run(
+                [local_nodes.SHOAL, "token", "list", *flags], env=self.cluster.environment, capture_output=True,
+                check=False).returncode == 0)
 
-    def check_loss_of_upstream(self, worker):
-        """No write fails, and one watch sees each write once, in order. Returns the killed node."""
-        link = self.links[worker]
-        watch = http.client.HTTPSConnection(link.host, context=link.tls, timeout=PATIENCE_S)
-        self.addCleanup(watch.close)
-        watch.request("GET", f"{MAPS}?watch=1&resourceVersion={link.get(MAPS)['metadata']['resourceVersion']}")
-        events = watch.getresponse()
-        writer = group.Writer(link, "written")
+    def test_the_life_of_a_worker(self):
+        self.up(4, options=["--workers", 1])
+        self.until("three nodes vote", lambda: sorted(node["role"] for node in self.cluster.status().values())
+                   == ["Leader", "Voter", "Voter", "Worker"])
+        self.check_commands_find_the_cluster()
+        secrets = "/api/v1/namespaces/default/secrets"
+        self.until("the Secret is accepted", lambda: self.links["n1"].get(secrets)["items"] or self.links["n1"].call(
+            "POST", secrets, {"metadata": {"name": "word"}, "stringData": {"WORD": "hello"}}))
 
-        def writes_continue():
-            goal = writer.acknowledged + 10
-            self.until("writes continue", lambda: writer.acknowledged >= goal or not writer.is_alive())
-            self.assertTrue(writer.is_alive(), "a write has failed")
+        self.cluster.shoal("kill", "--node", WORKER)
+        self.until("it is declared dead", lambda: self.role() == "Dead" and not self.is_ready(WORKER, at="n1"))
+        self.cluster.shoal("start", "--node", WORKER)
+        self.until("it is back", lambda: self.is_ready(WORKER, at=WORKER))
 
-        pid = self.until("the upstream runs", lambda: self.cluster.status()[self.upstream_of(worker)]["pid"])
+        pod = self.run_pod()
+        self.cluster.shoal("kill", "--process", WORKER)
+        self.check_survived(*pod)
+
+        for path in OWN_ACTORS:
+            self.until(f"{path} is killed", lambda: self.cluster.attempt("kill", path).returncode == 0)
+        self.check_survived(*pod)
+
+        paused = self.upstream()
+        pid = self.until("the upstream runs", lambda: self.cluster.status()[paused]["pid"])
+        changes = self.log(WORKER).count("event=upstream ")
         os.kill(pid, signal.SIGSTOP)
-        writes_continue()
+        self.until("it leaves its upstream", lambda: self.log(WORKER).count("event=upstream ") > changes)
+        self.links[WORKER].close()  # its connection may lead to the paused replica
+        self.check_survived(*pod)
         if process_runs(pid):  # the guard may have restarted shoald already
             os.kill(pid, signal.SIGCONT)
-        self.cluster.shoal("kill", "--process", self.until("a node leads", lambda: self.with_role("Leader"))[0])
-        writes_continue()
-        self.until("the actor is killed", lambda: self.cluster.attempt("kill", f"{worker}/upstream").returncode == 0)
-        writes_continue()
-        dead = self.upstream_of(worker)
-        self.cluster.shoal("kill", "--node", dead)
-        writes_continue()
-        for number in range(writer.end()):
-            self.assertEqual(json.loads(events.readline())["object"]["metadata"]["name"], f"written-{number}")
-        return dead
 
-    def check_promotion(self, dead, workers):
-        self.until("the dead replica is removed",
-                   lambda: self.cluster.attempt("raft", "remove", dead, "--node", workers[-1]).returncode == 0)
-        promoted, = self.until("a worker gets a replica",
-                               lambda: set(workers) & set(self.with_role("Learner", "Voter")))
-        self.until("it has the state", lambda: self.links[promoted].get(f"{MAPS}/written-0"))
-        self.cluster.shoal("snapshot", "save", self.folder / "backup", "--node", promoted)
+        self.cluster.shoal("kill", "--node", self.upstream())
+        self.check_survived(*pod)
+
+        self.until("it is promoted", lambda: self.cluster.attempt("node", "promote", WORKER).returncode == 0)
+        self.until("it has a replica", lambda: self.cluster.attempt(
+            "snapshot", "save", self.folder / "backup", "--node", WORKER).returncode == 0)
+        self.check_survived(*pod)
 
 
 if __name__ == "__main__":

@@ -17,25 +17,16 @@ def write_credentials(folder):
     return tokens, key
 
 
-def start_node(programs, folder, cleanup, worker=False):
-    """Returns a Node that is ready, and a Client. The ExitStack `cleanup` ends both.
-
-    With `worker`, the node is a worker that follows a second node."""
+def start_node(programs, folder, cleanup):
+    """Returns a Node that is ready, and a Client. The ExitStack `cleanup` ends both."""
     tokens, key = write_credentials(folder)
-
-    def start(name, *role):
-        node = Node(folder, name, program=f"{programs}/shoald")
-        cleanup.callback(node.end)
-        admin = node.launch(*role, "--api-only", "--token-auth-file", tokens,
-                            "--service-account-issuer", "https://kubernetes.default.svc",
-                            "--service-account-signing-key-file", key).client()
-        node.until(lambda: admin.get("/api/v1/namespaces/default/services/kubernetes"))
-        admin.close()
-        return node
-
-    node = start("n1", "--init")
-    if worker:
-        node = start("n2", "--worker", *node.join_flags())
+    node = Node(folder, "n1", program=f"{programs}/shoald")
+    cleanup.callback(node.end)
+    admin = node.start("--init", "--api-only", "--token-auth-file", tokens,
+                       "--service-account-issuer", "https://kubernetes.default.svc",
+                       "--service-account-signing-key-file", key).client()
+    node.until(lambda: admin.get("/api/v1/namespaces/default/services/kubernetes"))
+    admin.close()
     client = Client(f"https://{node.host}:{node.api_port}", REQUEST_TIMEOUT_S)
     cleanup.callback(client.close)
     return node, client
