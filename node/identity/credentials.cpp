@@ -50,6 +50,22 @@ Result<std::string> read_user_file(const std::string& path) {
   return text;
 }
 
+// An empty host stands for this node.
+std::string kubeconfig_for(const std::string& trusted_pem, const tls::KeyPair& admin,
+                           const Options& options, std::string host, uint16_t port) {
+  if (host.empty())
+    host = options.listen_api.host == "0.0.0.0" ? options.advertise : options.listen_api.host;
+  const auto names = server_names(options);
+  const bool certified =
+      options.tls_cert_file.empty() &&
+      std::ranges::count(names.dns, host) + std::ranges::count(names.ips, host) > 0;
+  // For the internal name, every node presents a certificate of the cluster's authority.
+  return print_kubeconfig("shoal", host + ":" + std::to_string(port), trusted_pem, admin,
+                          certified ? "" : internal_server_name);
+}
+
+}  // namespace
+
 tls::ServerNames server_names(const Options& options) {
   tls::ServerNames names;
   names.dns = {options.name,
@@ -69,22 +85,6 @@ tls::ServerNames server_names(const Options& options) {
   names.ips.insert(names.ips.end(), options.tls_addresses.begin(), options.tls_addresses.end());
   return names;
 }
-
-// An empty host stands for this node.
-std::string kubeconfig_for(const std::string& trusted_pem, const tls::KeyPair& admin,
-                           const Options& options, std::string host, uint16_t port) {
-  if (host.empty())
-    host = options.listen_api.host == "0.0.0.0" ? options.advertise : options.listen_api.host;
-  const auto names = server_names(options);
-  const bool certified =
-      options.tls_cert_file.empty() &&
-      std::ranges::count(names.dns, host) + std::ranges::count(names.ips, host) > 0;
-  // For the internal name, every node presents a certificate of the cluster's authority.
-  return print_kubeconfig("shoal", host + ":" + std::to_string(port), trusted_pem, admin,
-                          certified ? "" : internal_server_name);
-}
-
-}  // namespace
 
 Result<tls::KeyPair> read_certificate(const std::string& certificate_file,
                                       const std::string& key_file) {

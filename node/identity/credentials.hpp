@@ -18,8 +18,10 @@ namespace shoal::node {
 // A client that asks the API server for this name always gets a certificate of the cluster's CA.
 inline constexpr const char* internal_server_name = "kubernetes.default.svc.cluster.local";
 
-// Creates the node's server certificate. It contains the node's name and addresses, loopback
-// addresses, and the names that Kubernetes clients use inside a cluster.
+// Returns the node's name and addresses, loopback addresses, and the names that Kubernetes clients
+// use inside a cluster.
+tls::ServerNames server_names(const Options& options);
+// Creates the node's server certificate, with those names.
 Result<tls::KeyPair> server_certificate(const tls::Authority& authority, const Options& options,
                                         WallTime now);
 

@@ -3,6 +3,7 @@
 #include "actors/dns_settings/dns_settings.hpp"
 #include "actors/writes/registry/service_ranges.hpp"
 #include "node/identity/credentials.hpp"
+#include "node/identity/worker_names.hpp"
 
 namespace shoal::node {
 namespace {
@@ -18,12 +19,29 @@ api::ApiSettings settings_to_certify(const objects::View& view) {
   return settings;
 }
 
+struct WorkerAddresses {
+  static constexpr std::string_view sources[] = {cluster::members_prefix};
+  static WorkerAddresses derive(const objects::View& view) {
+    return {worker_addresses(cluster::members_of(view.snapshot()))};
+  }
+  std::vector<std::string> all;
+};
+
+constexpr size_t issued_api_certificate = 1;  // its place in NodeCertificates::certificates_
+
 }  // namespace
 
 Options with_api_names(Options options, const api::ApiSettings& settings) {
   for (const auto& host : settings.hosts())
     (parse_ipv4(host) ? options.tls_addresses : options.tls_dns_names).push_back(host);
   return options;
+}
+
+// A node that has just joined learns the range from its replica, not from its flags.
+Options with_api_names(Options options, const objects::View& view) {
+  options.service_range =
+      api::cluster_service_range(view, options.service_range.value_or(api::default_service_range));
+  return with_api_names(std::move(options), settings_to_certify(view));
 }
 
 Status NodeCertificates::open(TlsServers& servers) {
@@ -69,9 +87,8 @@ Renewed NodeCertificates::api_certificate(TlsServers& servers, Renewed::Source s
     if (source == Renewed::Source::file)
       return read_certificate(options_.tls_cert_file, options_.tls_private_key_file);
     SHOAL_ASSIGN(const auto signer, keys_.authority());
-    certified_settings_ = settings_to_certify(state_.view());
-    Options named = with_api_names(options_, certified_settings_);
-    named.service_range = certified_range_ = service_range();
+    const Options named = named_options();
+    certified_ = server_names(named);
     return server_certificate(signer, named, now);
   };
   const auto install = [this, &servers, source](const tls::KeyPair& pair) -> Status {
@@ -82,16 +99,20 @@ Renewed NodeCertificates::api_certificate(TlsServers& servers, Renewed::Source s
   return {"the API server", make, install, source};
 }
 
-// A node that has just joined learns the range from its replica, not from its flags.
-Ipv4Range NodeCertificates::service_range() const {
-  return api::cluster_service_range(state_.view(),
-                                    options_.service_range.value_or(api::default_service_range));
+Options NodeCertificates::named_options() const {
+  const objects::View view = state_.view();
+  Options named = with_api_names(options_, view);
+  const auto workers = view.derived<WorkerAddresses>();
+  std::ranges::copy(workers->all, std::back_inserter(named.tls_addresses));
+  return named;
 }
 
 Status NodeCertificates::renew() {
   std::lock_guard lock(mutex_);
-  return renew_locked(certified_range_ != service_range() ||
-                      certified_settings_ != settings_to_certify(state_.view()));
+  const tls::ServerNames wanted = server_names(named_options());
+  if (servers_ && (wanted.dns != certified_.dns || wanted.ips != certified_.ips))
+    certificates_[issued_api_certificate].expire();
+  return renew_locked(false);
 }
 
 Status NodeCertificates::renew_locked(bool all) {

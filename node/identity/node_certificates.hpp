@@ -29,6 +29,9 @@ class TlsServers {
 // Returns the options with the cluster's API address and names among those of the certificate.
 Options with_api_names(Options options, const api::ApiSettings& settings);
 
+// The same for the settings in the view, and with the cluster's range of Services.
+Options with_api_names(Options options, const objects::View& view);
+
 class NodeCertificates {
  public:
   // The arguments must outlive this object.
@@ -54,7 +57,7 @@ class NodeCertificates {
 
  private:
   Renewed api_certificate(TlsServers& servers, Renewed::Source source);
-  Ipv4Range service_range() const;
+  Options named_options() const;
   Status renew_locked(bool all);
 
   const Options& options_;
@@ -66,8 +69,7 @@ class NodeCertificates {
   std::mutex mutex_;  // protects all members below
   TlsServers* servers_ = nullptr;
   std::vector<Renewed> certificates_;
-  Ipv4Range certified_range_;  // its first address is in the certificate of the API server
-  api::ApiSettings certified_settings_;
+  tls::ServerNames certified_;  // in the issued certificate of the API server
   std::string oldest_authority_ = keys_.first_authority_pem();  // as of the last install_keys()
 };
 

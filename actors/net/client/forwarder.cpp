@@ -10,7 +10,6 @@
 #include <map>
 #include <set>
 
-
 namespace shoal::http {
 namespace asio = boost::asio;
 using asio::ip::tcp;
@@ -31,16 +30,19 @@ class Splice : public std::enable_shared_from_this<Splice> {
         on_closed_(std::move(on_closed)) {}
 
   // Tries the backends in order. `on_refused` is called for each one that does not accept.
-  void start(std::vector<Backend> backends, Duration timeout,
+  void start(std::vector<Backend> backends, const ForwarderOptions& options,
              std::function<void(const Backend&)> on_refused) {
     backends_ = std::move(backends);
-    timeout_ = timeout;
+    timeout_ = options.connect_timeout;
+    linger_max_ = options.linger_max;
     on_refused_ = std::move(on_refused);
     try_next();
   }
   void close();
+  void keep_only(const std::vector<Backend>& backends);
 
  private:
+  void linger();
   void try_next();
   void connected();
   void pump(tcp::socket& from, tcp::socket& to, std::string& buffer);
@@ -51,6 +53,8 @@ class Splice : public std::enable_shared_from_this<Splice> {
   std::function<void(Splice*)> on_closed_;
   std::vector<Backend> backends_;
   Duration timeout_{};
+  std::optional<Duration> linger_max_;
+  bool connected_ = false;
   std::function<void(const Backend&)> on_refused_;
   size_t tried_ = 0;
   int ended_ = 0;  // number of directions that have ended
@@ -65,9 +69,10 @@ void Splice::try_next() {
   if (error) return try_next();
   backend_ = tcp::socket(client_.get_executor());
   timer_.expires_after(timeout_);
-  timer_.async_wait([self = shared_from_this()](error_code e) {
+  timer_.async_wait([self = shared_from_this(), attempt = tried_](error_code e) {
     error_code ignored;
-    if (!e) self->backend_.close(ignored);  // makes the connect below fail
+    if (e || self->connected_ || self->tried_ != attempt) return;
+    self->backend_.close(ignored);  // makes the connect below fail
   });
   backend_.async_connect(endpoint, [self = shared_from_this(), backend](error_code e) {
     self->timer_.cancel();
@@ -78,7 +83,25 @@ void Splice::try_next() {
   });
 }
 
+void Splice::keep_only(const std::vector<Backend>& backends) {
+  const auto is_gone = [&](const Backend& each) { return std::ranges::count(backends, each) == 0; };
+  const auto untried = backends_.begin() + ptrdiff_t(tried_);
+  backends_.erase(std::remove_if(untried, backends_.end(), is_gone), backends_.end());
+  if (!is_gone(backends_[tried_ - 1])) return;
+  if (connected_) return close();
+  error_code ignored;
+  backend_.close(ignored);  // the next one is tried
+}
+
+void Splice::linger() {
+  timer_.expires_after(*linger_max_);
+  timer_.async_wait([self = shared_from_this()](error_code e) {
+    if (!e) self->close();
+  });
+}
+
 void Splice::connected() {
+  connected_ = true;
   error_code ignored;
   client_.set_option(tcp::no_delay(true), ignored);
   backend_.set_option(tcp::no_delay(true), ignored);
@@ -94,6 +117,7 @@ void Splice::pump(tcp::socket& from, tcp::socket& to, std::string& buffer) {
       error_code failed;
       to.shutdown(tcp::socket::shutdown_send, failed);
       bool half = error == asio::error::eof && !failed && ++self->ended_ < 2;
+      if (half && self->linger_max_ && &from == &self->backend_) self->linger();
       return half ? void() : self->close();
     }
     asio::async_write(to, asio::buffer(buffer.data(), size),
@@ -131,6 +155,7 @@ class Forwarder::Impl : public std::enable_shared_from_this<Impl> {
   tcp::acceptor acceptor_{loop_->context()};
   uint16_t port_ = 0;
   std::atomic<size_t> connections_{0};
+  std::atomic<bool> stopping_{false};
   // Used on the I/O thread only:
   std::vector<Backend> backends_;
   std::map<std::pair<std::string, uint16_t>, MonoTime> dead_until_;
@@ -193,13 +218,12 @@ void Forwarder::Impl::adopt(tcp::socket socket) {
                                          });
   splices_.emplace(splice.get(), splice);
   connections_ = splices_.size();
-  splice->start(in_order(), options_.connect_timeout,
-                [weak = weak_from_this()](const Backend& refused) {
-                  auto self = weak.lock();
-                  if (!self) return;
-                  self->dead_until_[{refused.address, refused.port}] =
-                      self->loop_->now() + self->options_.dead_for;
-                });
+  splice->start(in_order(), options_, [weak = weak_from_this()](const Backend& refused) {
+    auto self = weak.lock();
+    if (!self) return;
+    self->dead_until_[{refused.address, refused.port}] =
+        self->loop_->now() + self->options_.dead_for;
+  });
 }
 
 void Forwarder::Impl::close_splices() {
@@ -208,6 +232,7 @@ void Forwarder::Impl::close_splices() {
 }
 
 void Forwarder::Impl::stop() {
+  if (stopping_.exchange(true)) return;
   loop_->call([this] {
     stopped_ = true;
     error_code ignored;
@@ -229,6 +254,9 @@ Forwarder::Forwarder(std::shared_ptr<Impl> impl) : impl_(std::move(impl)) {}
 Forwarder::~Forwarder() {
   impl_->stop();
 }
+void Forwarder::stop() {
+  impl_->stop();
+}
 uint16_t Forwarder::port() const {
   return impl_->port_;
 }
@@ -236,11 +264,15 @@ size_t Forwarder::connections() const {
   return impl_->connections_;
 }
 void Forwarder::close_connections() {
+  if (impl_->stopping_) return;
   impl_->loop_->post([impl = impl_] { impl->close_splices(), impl->accept(); });
 }
 void Forwarder::set_backends(std::vector<Backend> backends) {
+  if (impl_->stopping_) return;
   impl_->loop_->post([impl = impl_, backends = std::move(backends)] {
     impl->backends_ = backends;
+    const auto splices = impl->splices_;
+    for (const auto& [key, splice] : splices) splice->keep_only(backends);
     std::erase_if(impl->dead_until_, [&](const auto& dead) {
       Backend backend{dead.first.first, dead.first.second};
       return std::ranges::find(backends, backend) == backends.end();

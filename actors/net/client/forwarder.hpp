@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -32,6 +33,8 @@ struct ForwarderOptions {
   size_t connections_max = 1024;
   size_t buffer_bytes = 64 * 1024;  // for each direction of a connection
   std::shared_ptr<IoLoop> loop;     // null: the forwarder starts its own
+  // How long a client may go on sending after its backend has ended its output; not set: for ever.
+  std::optional<Duration> linger_max = {};
 };
 
 class Forwarder {
@@ -39,9 +42,12 @@ class Forwarder {
   static Result<std::unique_ptr<Forwarder>> start(ForwarderOptions options);
   ~Forwarder();
   uint16_t port() const;
+  // Closes the connections to backends that are no longer in the list.
   void set_backends(std::vector<Backend> backends);
   size_t connections() const;
   void close_connections();  // it keeps accepting new ones
+  // Closes the port and all connections. The first call needs a shared loop to be still running.
+  void stop();
 
  private:
   class Impl;

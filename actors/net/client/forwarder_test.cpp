@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <future>
+
 #include "actors/net/probe/probe.hpp"
 #include "actors/net/testing/test_server.hpp"
 #include "actors/runtime/tasks/task_group.hpp"
@@ -38,6 +40,26 @@ TEST(Forwarder, uses_the_first_live_backend_and_returns_to_it_on_request) {
   TestServer third(says("third"), {}, true);
   (*forwarder)->set_backends({{"127.0.0.1", third.server->port()}});
   EXPECT_EQ(ask(port), "third");
+}
+
+TEST(Forwarder, ends_only_the_connections_to_a_backend_that_was_removed) {
+  std::promise<std::shared_ptr<Exchange>> arrived[2];
+  std::atomic<int> count = 0;
+  TestServer server([&](Request&&, auto exchange) { arrived[count++].set_value(exchange); }, {},
+                    true);
+  const Backend kept{"127.0.0.1", server.server->port()}, other{"127.0.0.1", 1};
+  auto forwarder = Forwarder::start({.backends = {kept}});
+  ASSERT_TRUE(forwarder.ok());
+  auto answer = std::async(std::launch::async, ask, (*forwarder)->port());
+  const auto first = arrived[0].get_future().get();
+  (*forwarder)->set_backends({kept, other});
+  first->respond({200, {}, Bytes::copy("kept")});
+  EXPECT_EQ(answer.get(), "kept");
+
+  answer = std::async(std::launch::async, ask, (*forwarder)->port());
+  const auto never_answered = arrived[1].get_future().get();
+  (*forwarder)->set_backends({other});
+  EXPECT_NE(answer.get().find("ServiceUnavailable"), std::string::npos);
 }
 
 TEST(Forwarder, closes_a_connection_that_no_backend_accepts) {

@@ -288,6 +288,10 @@ ActorSpec Proxy::actor(std::string id) {
   return impl_->actor(std::move(id));
 }
 
+const std::shared_ptr<IoLoop>& Proxy::loop() const {
+  return impl_->loop;
+}
+
 void Proxy::close() {
   impl_->close();
 }

@@ -31,6 +31,8 @@ class Proxy {
   ~Proxy();  // closes
   // Returns the actor that supervises the thread (client_service()). Call it before any request.
   ActorSpec actor(std::string id);
+  // For other sockets. Its thread runs from the call of actor() until close().
+  const std::shared_ptr<IoLoop>& loop() const;
 
   // If the server gives no answer, `on_unreachable` is called and must answer the exchange. If the
   // client disconnects, the request is cancelled.

@@ -1,0 +1,10 @@
+@0xc4a1e97b53d20f86;
+# The actor that passes the API port of a worker on to the replicas.
+
+using Mail = import "mail.capnp";
+$Mail.folder("node/api_relay");
+$Mail.namespace("node");
+
+struct RelayMail $Mail.mailbox {
+  chooseReplicas @0 :Void;  # The members may have changed.
+}
