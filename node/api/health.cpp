@@ -85,6 +85,14 @@ Result<Done> replica_serves(const Result<Done>& caught_up) {
   return reported(false, "not caught up with the leader: " + caught_up.status().message());
 }
 
+api::HealthCheck shutdown_check(const HealthSetup& setup) {
+  return {"shutdown",
+          [ask = setup.stopping](Reply<Done> reply) {
+            reply.answer(reported(!ask(), "this node is shutting down"));
+          },
+          true};
+}
+
 }  // namespace
 
 std::string why_held(LogIndex held) {
@@ -133,12 +141,21 @@ std::vector<api::HealthCheck> node_health(const HealthSetup& setup) {
                       await_bootstrap(ask, later, 0, reply);
                     },
                     true});
-  checks.push_back({"shutdown",
-                    [ask = setup.stopping](Reply<Done> reply) {
-                      reply.answer(reported(!ask(), "this node is shutting down"));
-                    },
-                    true});
+  checks.push_back(shutdown_check(setup));
   return checks;
+}
+
+std::vector<api::HealthCheck> worker_health(const HealthSetup& setup,
+                                            std::function<Status()> check_node) {
+  const auto upstream = std::make_shared<Shared<Done>>(setup.catch_up, setup);
+  const auto ask_upstream = [upstream](Reply<Done> reply) {
+    upstream->ask([reply](auto done) { reply.answer(replica_serves(done)); });
+  };
+  const auto ask_node = [check_node](Reply<Done> reply) {
+    const Status status = check_node();
+    reply.answer(reported(status.ok(), status.message()));
+  };
+  return {{"upstream", ask_upstream, true}, {"node", ask_node, true}, shutdown_check(setup)};
 }
 
 }  // namespace shoal::node

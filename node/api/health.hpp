@@ -9,6 +9,11 @@
 //   bootstrap a new cluster has its default objects                           readyz
 //   shutdown  the node is not about to stop                                   readyz
 //
+// A worker has `shutdown` and these:
+//
+//   upstream  a replica has confirmed that the worker's state is current      readyz
+//   node      its Node is Ready                                               readyz
+//
 // Thread safe. Simultaneous requests share one check, so many clients cost no more than one.
 
 #include <functional>
@@ -50,5 +55,8 @@ struct HealthSetup {
 std::string why_held(LogIndex held);
 
 std::vector<api::HealthCheck> node_health(const HealthSetup& setup);
+// Uses only catch_up, stopping and later of the setup.
+std::vector<api::HealthCheck> worker_health(const HealthSetup& setup,
+                                            std::function<Status()> check_node);
 
 }  // namespace shoal::node

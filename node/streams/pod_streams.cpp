@@ -8,6 +8,8 @@
 #include "actors/net/http/exchange.hpp"
 #include "node/agent/logs/log_query.hpp"
 #include "node/identity/credentials.hpp"
+#include "node/identity/worker_names.hpp"
+#include "node/streams/to_worker.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/kinds.hpp"
@@ -67,13 +69,34 @@ runtime::StreamRequest stream_request(const api::PodSession& session, const Uid&
           .ports = {session.ports.begin(), session.ports.end()}};
 }
 
-// Returns the member whose process runs the agent of a node. Simulated nodes have no process of
-// their own.
-NodeName host_of(const objects::View& view, const std::string& node) {
-  auto object = view.get<core::Node>("", node);
-  if (!object) return node;
-  const auto* host = object->metadata.annotations.get(std::string(cluster::hosted_by_annotation));
-  return host ? *host : node;
+// Returns the member whose process runs the agent of a node, or null. Simulated nodes have no
+// process of their own. Each node writes its own annotations, so they cannot redirect a member.
+const cluster::Member* host_of(const objects::View& view, const cluster::Members& members,
+                               const std::string& node) {
+  if (const auto own = members.find(node); own != members.end()) return &own->second;
+  const auto object = view.get<core::Node>("", node);
+  if (!object) return nullptr;
+  const auto* name = object->metadata.annotations.get(std::string(cluster::hosted_by_annotation));
+  const auto host = name ? members.find(*name) : members.end();
+  if (host == members.end()) return nullptr;
+  return !host->second.worker || cluster::represents(host->second, node) ? &host->second : nullptr;
+}
+
+// Returns the API port of a replica, or the kubelet port of a worker. A worker chooses its address
+// and its port, so only the name in the certificate tells whether the server is that worker.
+Result<http::ClientOptions> server_of(const objects::View& view, const cluster::Member& member) {
+  if (!member.worker) {
+    SHOAL_ASSIGN(const auto api, parse_endpoint(member.api));
+    return http::ClientOptions{
+        .host = api.host, .port = api.port, .server_name = internal_server_name};
+  }
+  const auto node = view.get<core::Node>("", member.name);
+  const int32_t port = node ? node->status.daemonEndpoints.kubeletEndpoint.Port : 0;
+  const auto kubelet = parse_endpoint(member.host + ":" + std::to_string(port));
+  if (port == 0 || !kubelet.ok())
+    return Status(Code::unavailable, "the worker publishes no kubelet port; see --listen-kubelet");
+  return http::ClientOptions{
+      .host = kubelet->host, .port = kubelet->port, .server_name = worker_server_name(member.pin)};
 }
 
 }  // namespace
@@ -101,21 +124,23 @@ void PodStreams::pass_on(const std::string& node, const std::string& namespace_,
                          http::ClientRequest request, const std::string& failure,
                          std::shared_ptr<http::Exchange> exchange) const {
   const auto refuse = streams::report_unreachable(failure + ": node " + node, exchange);
-  auto members = setup_.cluster.members();
-  auto found = members.find(host_of(setup_.state.view(), node));
-  if (found == members.end()) return refuse({Code::not_found, "it is not a member of the cluster"});
+  const auto members = setup_.cluster.members();
+  const objects::View view = setup_.state.view();
+  const cluster::Member* host = host_of(view, members, node);
+  if (!host) return refuse({Code::not_found, "it is not a member of the cluster"});
   // Otherwise, this node would send the request to itself again and again.
-  if (found->first == setup_.options.name)
+  if (host->name == setup_.options.name || !setup_.keys)
     return refuse({Code::not_found, "its agent does not run here"});
-  auto endpoint = parse_endpoint(found->second.api);
-  if (!endpoint.ok()) return refuse(endpoint.status());
-  http::ClientOptions options;
-  options.host = endpoint->host;
-  options.port = endpoint->port;
-  options.ca_pem = setup_.keys.trusted_pem();
-  options.server_name = internal_server_name;
-  options.certificate = setup_.certificates.client_certificate();
-  setup_.proxy->forward(namespace_, std::move(options), std::move(request), std::move(exchange),
+  auto server = server_of(view, *host);
+  if (!server.ok()) return refuse(server.status());
+  server->ca_pem = setup_.keys->trusted_pem();
+  server->certificate = setup_.certificates->client_certificate();
+  if (host->worker) {
+    request.headers = stream_headers(request.headers);
+    request.body = {};
+    exchange = answered_by_worker(std::move(exchange), refuse);
+  }
+  setup_.proxy->forward(namespace_, std::move(*server), std::move(request), std::move(exchange),
                         refuse);
 }
 

@@ -22,8 +22,8 @@ struct StreamsSetup {
   const State& state;
   const cluster::Cluster& cluster;
   const Agents& agents;
-  const ClusterKeys& keys;
-  const NodeCertificates& certificates;
+  const ClusterKeys* keys;  // both are null on a worker, which passes nothing on
+  const NodeCertificates* certificates;
   metrics::Registry& metrics;
   const Clock& clock;
   std::shared_ptr<http::Proxy> proxy;

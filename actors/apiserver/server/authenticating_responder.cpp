@@ -10,17 +10,6 @@
 namespace shoal::api {
 namespace {
 
-Credentials credentials_of(const http::Request& request) {
-  Credentials credentials;
-  if (request.peer) {
-    credentials.certificate_user = request.peer->common_name;
-    credentials.certificate_groups = request.peer->organizations;
-  }
-  credentials.authorization = request.headers.find("authorization");
-  credentials.wrong_certificate = !request.peer_error.empty();
-  return credentials;
-}
-
 // Returns the user whom a front proxy names. Removes the headers of front proxies, so that they are
 // never forwarded, and a certificate that does not identify a user.
 std::optional<Caller> apply_trust(const ClientTrust& trust, http::Request& request) {
@@ -39,6 +28,17 @@ std::optional<Caller> apply_trust(const ClientTrust& trust, http::Request& reque
 }
 
 }  // namespace
+
+Credentials credentials_of(const http::Request& request) {
+  Credentials credentials;
+  if (request.peer) {
+    credentials.certificate_user = request.peer->common_name;
+    credentials.certificate_groups = request.peer->organizations;
+  }
+  credentials.authorization = request.headers.find("authorization");
+  credentials.wrong_certificate = !request.peer_error.empty();
+  return credentials;
+}
 
 Authentication AuthenticatingResponder::identify(const http::Request& request) const {
   return authenticate(credentials_of(request), [this](std::string_view token) {

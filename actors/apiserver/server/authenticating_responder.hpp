@@ -21,6 +21,8 @@ struct ApiActors {
   SupervisorRef supervisor = make_supervisor_ref();  // of these; listeners are added to it
 };
 
+Credentials credentials_of(const http::Request& request);
+
 class AuthenticatingResponder : public http::Responder,
                                 public std::enable_shared_from_this<AuthenticatingResponder> {
  public:

@@ -34,27 +34,30 @@ std::string kubelet_verb(std::string_view method) {
 
 }  // namespace
 
-Result<KubeletRequest> KubeletResponder::check(const Authentication& who,
-                                               const http::Request& request) const {
+Result<KubeletRequest> authorize_kubelet_request(const objects::View& view,
+                                                 const Authentication& who, const std::string& node,
+                                                 const std::string& method,
+                                                 const std::string& path) {
   SHOAL_TRY(who.status);
   if (!who.caller.in_group(group_authenticated)) return unauthorized();
-  const Authorizer authorizer(setup_->view());
-  const auto permission = kubelet_permission(request.path);
-  Attributes wanted{.verb = kubelet_verb(request.method),
+  const Authorizer authorizer(view);
+  const auto permission = kubelet_permission(path);
+  Attributes wanted{.verb = kubelet_verb(method),
                     .version = "v1",
                     .resource = "nodes",
                     .subresource = "proxy",
-                    .name = node_};
+                    .name = node};
   if (!permission.or_proxy || !authorizer.allows(who.caller, wanted)) {
     wanted.subresource = permission.subresource;
     SHOAL_TRY(authorizer.check(who.caller, wanted));
   }
-  return kubelet_request(node_, request.method, request.path);
+  return kubelet_request(node, method, path);
 }
 
 void KubeletResponder::handle_from(Authentication who, const http::Request& request,
                                    std::shared_ptr<http::Exchange> exchange) {
-  const auto allowed = check(who, request);
+  const auto allowed =
+      authorize_kubelet_request(setup_->view(), who, node_, request.method, request.path);
   if (!allowed.ok()) return respond(*exchange, status_answer(allowed.status(), {}));
   setup_->streams->answer_kubelet(*allowed, std::move(exchange));
 }

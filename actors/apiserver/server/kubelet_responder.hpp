@@ -7,6 +7,12 @@
 
 namespace shoal::api {
 
+// Returns the request if the caller may send it to the kubelet API of the node. Pure.
+Result<KubeletRequest> authorize_kubelet_request(const objects::View& view,
+                                                 const Authentication& who, const std::string& node,
+                                                 const std::string& method,
+                                                 const std::string& path);
+
 class KubeletResponder final : public AuthenticatingResponder {
  public:
   // The requests that are allowed go to setup->streams.
@@ -16,7 +22,6 @@ class KubeletResponder final : public AuthenticatingResponder {
  private:
   void handle_from(Authentication who, const http::Request& request,
                    std::shared_ptr<http::Exchange> exchange) override;
-  Result<KubeletRequest> check(const Authentication& who, const http::Request& request) const;
 
   const std::string node_;
 };

@@ -22,22 +22,6 @@
 namespace shoal::api {
 namespace {
 
-Call call_of(const http::Request& request) {
-  Call call;
-  call.method = request.method;
-  call.url = request.target;
-  call.query = request.query.parameters();
-  call.target = parse_target(request.method, request.path, call.query);
-  call.content_type = request.headers.find("content-type");
-  call.user_agent = request.headers.find("user-agent");
-  call.body = request.body;
-  // For errors that occur before the kind is known.
-  if (const auto format = negotiate_accept(request.headers.find("accept"), false))
-    call.response_format = *format;
-  call.upgrades = !request.headers.find("upgrade").empty();
-  return call;
-}
-
 // Estimates the bytes that a waiting request keeps. The target exists in several parsed forms.
 size_t memory_of(const http::Request& request) {
   size_t bytes = sizeof request + sizeof(Call) + request.body.size() + 5 * request.target.size() +
@@ -72,6 +56,22 @@ class ProtobufErrors final : public http::ForwardingExchange {
 
 }  // namespace
 
+Call call_of(const http::Request& request) {
+  Call call;
+  call.method = request.method;
+  call.url = request.target;
+  call.query = request.query.parameters();
+  call.target = parse_target(request.method, request.path, call.query);
+  call.content_type = request.headers.find("content-type");
+  call.user_agent = request.headers.find("user-agent");
+  call.body = request.body;
+  // For errors that occur before the kind is known.
+  if (const auto format = negotiate_accept(request.headers.find("accept"), false))
+    call.response_format = *format;
+  call.upgrades = !request.headers.find("upgrade").empty();
+  return call;
+}
+
 void ApiResponder::handle_from(Authentication who, const http::Request& request,
                                std::shared_ptr<http::Exchange> exchange) {
   Call call = call_of(request);
@@ -100,25 +100,30 @@ void ApiResponder::handle_from(Authentication who, const http::Request& request,
 
 // Authorization comes first, because a request is classified by the user that it impersonates.
 // Requests without a permission need seats, too.
-void ApiResponder::take_seats(Call call, Status served, const http::Request& request,
+void ApiResponder::take_seats(Call&& call, Status served, const http::Request& request,
                               std::shared_ptr<http::Exchange> exchange) {
-  const auto permission = authorize(call, [this] { return setup_->view(); });
+  const objects::View view = setup_->view();
+  const auto permission = authorize(call, [&] { return view; });
+  const int64_t seats = fairness::seats_for(view, call);
+  const bool is_long = seats > 1;
   const auto& gate = setup_->flow_gate;
-  if (auto seated = gate ? gate->try_start(setup_->view(), call, exchange) : exchange)
-    return route(std::move(call), std::move(served), permission, request, std::move(seated));
-  auto resume = [weak = weak_from_this(), call, served, request](auto seated) mutable {
+  if (auto seated = gate ? gate->try_start(view, call, seats, exchange) : exchange)
+    return route(std::move(call), std::move(served), permission, request, std::move(seated),
+                 is_long);
+  auto resume = [weak = weak_from_this(), call, served, request, is_long](auto seated) mutable {
     const auto self = std::static_pointer_cast<ApiResponder>(weak.lock());
     if (!self) return;
     const TraceScope scope({call.trace, 0});
     // The permission may have been revoked while the request waited.
     const auto current = authorize(call, [&] { return self->setup_->view(); });
-    self->route(std::move(call), served, current, request, std::move(seated));
+    self->route(std::move(call), served, current, request, std::move(seated), is_long);
   };
-  gate->wait(setup_->view(), call, std::move(exchange), memory_of(request), std::move(resume));
+  gate->wait(view, call, seats, std::move(exchange), memory_of(request), std::move(resume));
 }
 
-void ApiResponder::route(Call call, Status served, const Status& permission,
-                         const http::Request& request, std::shared_ptr<http::Exchange> exchange) {
+void ApiResponder::route(Call&& call, Status served, const Status& permission,
+                         const http::Request& request, std::shared_ptr<http::Exchange> exchange,
+                         bool is_long) {
   const auto accept = request.headers.find("accept");
   const auto known = request.headers.find("if-none-match");
   const auto later = [&] {
@@ -136,16 +141,15 @@ void ApiResponder::route(Call call, Status served, const Status& permission,
   if (!call.kind && !setup_->leadership->sole_replica()) return later();
   if (served.ok()) served = negotiate(call, accept);
   if (!served.ok()) return respond(*exchange, not_served(call, served));
-  serve(std::move(call), std::move(exchange));
+  serve(std::move(call), std::move(exchange), is_long);
 }
 
-void ApiResponder::serve(Call call, std::shared_ptr<http::Exchange> exchange) {
+void ApiResponder::serve(Call&& call, std::shared_ptr<http::Exchange> exchange, bool is_long) {
   if (call.subresource && call.subresource->name == "log" && !setup_->streams)
     return respond(*exchange, status_answer(no_such_resource(), call.response_format));
   if (call.subresource && call.subresource->name == "log")
     return stream_log(std::move(call), exchange);
   if (is_connect(call)) return to_actor(DoRead{std::move(call), exchange}, {}, exchange);
-  const bool is_long = fairness::seats_for(setup_->view(), call) > 1;
   if (is_write(call.target.verb)) {
     auto response_format = call.response_format;
     auto step = std::make_shared<WriteStep>(std::move(call));
@@ -155,7 +159,7 @@ void ApiResponder::serve(Call call, std::shared_ptr<http::Exchange> exchange) {
 }
 
 // A pod that this replica does not know, or not on a node, may be newer than the replica.
-void ApiResponder::stream_log(Call call, const std::shared_ptr<http::Exchange>& exchange) {
+void ApiResponder::stream_log(Call&& call, const std::shared_ptr<http::Exchange>& exchange) {
   const bool current = setup_->leadership->sole_replica();
   const auto status = setup_->streams->stream_log(call, exchange);
   if (status.ok()) return;
@@ -164,7 +168,7 @@ void ApiResponder::stream_log(Call call, const std::shared_ptr<http::Exchange>& 
   to_actor(DoRead{std::move(call), exchange}, response_format, exchange);
 }
 
-void ApiResponder::read(Call call, std::shared_ptr<http::Exchange> exchange, bool is_long) {
+void ApiResponder::read(Call&& call, std::shared_ptr<http::Exchange> exchange, bool is_long) {
   // Answer directly if no other node has to be asked: sending the request to an actor costs several
   // times as much as the read.
   bool version_free = query_value(call.query, "resourceVersion").empty() ||

@@ -8,6 +8,9 @@
 
 namespace shoal::api {
 
+// Returns the call that the request describes, without its caller and its kind.
+Call call_of(const http::Request& request);
+
 class ApiResponder final : public AuthenticatingResponder {
  public:
   ApiResponder(std::shared_ptr<const ApiSetup> setup, ApiActors actors)
@@ -16,13 +19,13 @@ class ApiResponder final : public AuthenticatingResponder {
  private:
   void handle_from(Authentication who, const http::Request& request,
                    std::shared_ptr<http::Exchange> exchange) override;
-  void take_seats(Call call, Status served, const http::Request& request,
+  void take_seats(Call&& call, Status served, const http::Request& request,
                   std::shared_ptr<http::Exchange> exchange);
-  void route(Call call, Status served, const Status& permission, const http::Request& request,
-             std::shared_ptr<http::Exchange> exchange);
-  void serve(Call call, std::shared_ptr<http::Exchange> exchange);
-  void stream_log(Call call, const std::shared_ptr<http::Exchange>& exchange);
-  void read(Call call, std::shared_ptr<http::Exchange> exchange, bool is_long);
+  void route(Call&& call, Status served, const Status& permission, const http::Request& request,
+             std::shared_ptr<http::Exchange> exchange, bool is_long);
+  void serve(Call&& call, std::shared_ptr<http::Exchange> exchange, bool is_long);
+  void stream_log(Call&& call, const std::shared_ptr<http::Exchange>& exchange);
+  void read(Call&& call, std::shared_ptr<http::Exchange> exchange, bool is_long);
 
   RequestIds ids_;
 };

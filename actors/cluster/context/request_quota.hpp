@@ -1,0 +1,53 @@
+#pragma once
+// RequestQuota bounds the unanswered requests of each worker for one WorkerService. Copies share
+// the counts. Thread safe.
+
+#include <map>
+#include <memory>
+#include <mutex>
+
+#include "schema/actor/remote.hpp"
+#include "schema/base/ids.hpp"
+
+namespace shoal::cluster {
+
+class RequestQuota {
+ public:
+  explicit RequestQuota(size_t open_max) : open_max_(open_max) {}
+
+  // Counts the request until it is answered. Otherwise, it answers it and returns false.
+  bool admit(const NodeName& worker, RemoteMessage& request) const {
+    if (!counts_->add(worker, open_max_)) {
+      request.reply.answer(Status(Code::too_many_requests,
+                                  "the worker " + worker + " has too many requests under way"));
+      return false;
+    }
+    request.reply =
+        Reply<Bytes>([counts = counts_, worker, reply = request.reply](Result<Bytes> answer) {
+          counts->remove(worker);
+          reply.answer(std::move(answer));
+        });
+    return true;
+  }
+
+ private:
+  struct Counts {
+    bool add(const NodeName& worker, size_t open_max) {
+      const std::lock_guard lock(mutex);
+      if (open[worker] >= open_max) return false;
+      ++open[worker];
+      return true;
+    }
+    void remove(const NodeName& worker) {
+      const std::lock_guard lock(mutex);
+      if (--open[worker] == 0) open.erase(worker);
+    }
+    std::mutex mutex;
+    std::map<NodeName, size_t> open;
+  };
+
+  size_t open_max_;
+  std::shared_ptr<Counts> counts_ = std::make_shared<Counts>();
+};
+
+}  // namespace shoal::cluster

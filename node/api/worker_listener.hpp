@@ -1,0 +1,39 @@
+#pragma once
+// WorkerListener owns the kubelet port of a worker. The port is bound from the start, and is served
+// once a replica has signed a certificate. Thread safe.
+
+#include <mutex>
+
+#include "actors/net/http/listener.hpp"
+#include "actors/runtime/supervision/supervisor.hpp"
+#include "node/credentials/credentials.capnp.hpp"
+#include "node/options/options.hpp"
+
+namespace shoal::node {
+
+class WorkerListener {
+ public:
+  // Port 0 stands for any free port.
+  static Result<std::shared_ptr<WorkerListener>> open(const Endpoint& endpoint);
+  ~WorkerListener() { stop(); }
+
+  // Call this before install(). The actor of the port will start below `supervisor`.
+  void set_responder(std::shared_ptr<http::Responder> responder, SupervisorRef supervisor);
+  Status install(const WorkerCertificate& issued, const std::string& key_pem);
+  bool serves() const;
+  uint16_t port() const { return server_.port; }
+  void stop();
+
+ private:
+  WorkerListener() = default;
+
+  std::shared_ptr<http::Responder> responder_;
+  SupervisorRef supervisor_;
+  mutable std::mutex mutex_;    // protects the members below, except for the port
+  http::ServerOptions server_;  // has the socket until `listener_` takes it
+  std::shared_ptr<http::Listener> listener_;
+  std::vector<std::string> client_authorities_;  // fingerprints
+  bool stopped_ = false;
+};
+
+}  // namespace shoal::node
