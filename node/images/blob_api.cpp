@@ -6,7 +6,6 @@
 #include "actors/apiserver/server/answer.hpp"
 #include "actors/net/http/exchange.hpp"
 #include "node/images/rules/registries.hpp"
-#include "schema/base/log/logging.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/oci/digest.hpp"
 
@@ -32,18 +31,16 @@ Result<std::string> answer_blob(ClusterImages& images, const api::Call& call) {
   SHOAL_ASSIGN(const uint64_t offset, byte_count(call, "offset"));
   if (size == 0 || api::query_has(call.query, "dryRun"))
     return api::bad_request("a blob needs a size above 0, and has no dry run");
+  const bool check = api::is_true(api::query_value(call.query, "check"));
+  if (call.method == "GET")
+    return images.read_own({target.namespace_, target.name, size, offset, check},
+                           images::chunk_bytes_max);
   const objects::View view = images.setup().view();
   const auto owner = view.get<core::Namespace>("", target.namespace_);
   if (!owner) return api::not_found({"", "namespaces", "Namespace"}, target.namespace_);
   const StoredBlob stored{owner->metadata.uid, {target.name, size}};
-  BlobStore& store = images.store();
-  if (call.method == "GET") {
-    if (api::is_true(api::query_value(call.query, "check")) && store.drop_if_damaged(stored))
-      log_warning("image_blob_damaged", {{"path", store.path(stored)}});
-    return store.read(stored, offset, images::chunk_bytes_max);
-  }
   const auto present =
-      store.append(stored, offset, call.body.view(), images::namespace_limit(view));
+      images.store().append(stored, offset, call.body.view(), images::namespace_limit(view));
   if (present.ok()) return std::to_string(*present);
   return Status(present.status().code(),
                 "node " + images.setup().node + ": " + present.status().message());

@@ -4,6 +4,7 @@
 
 #include <future>
 
+#include "actors/access/request/errors.hpp"
 #include "actors/net/tls/token.hpp"
 #include "node/images/rules/registries.hpp"
 #include "node/images/rules/versions.hpp"
@@ -15,7 +16,6 @@
 namespace shoal::node {
 namespace {
 
-constexpr Duration chunk_timeout = 30s;
 constexpr Duration source_check_gap = 200ms;  // between checks whether a source is still alive
 
 }  // namespace
@@ -48,16 +48,17 @@ void ClusterImages::close() {
 images::ImageNodes ClusterImages::nodes(const objects::View& view) const {
   images::ImageNodes nodes;
   for (const auto& [name, member] : setup_.members()) {
+    if (member.worker) continue;
     nodes.members.insert(name);
     // A member that only serves the API has no Node.
     if (member.dead || member.witness || !view.get<core::Node>("", name)) continue;
-    (member.worker ? nodes.workers : nodes.replicas).push_back(name);
+    nodes.replicas.push_back(name);
   }
   return nodes;
 }
 
-Result<Bytes> ClusterImages::read_from(const NodeName& source, const std::string& url) const {
-  const auto answer = std::make_shared<std::promise<Result<http::Response>>>();
+Result<Bytes> ClusterImages::read_from(const NodeName& source, const BlobRange& range) const {
+  const auto answer = std::make_shared<std::promise<Result<BlobChunk>>>();
   auto future = answer->get_future();
   for (bool sent = false;
        !sent || future.wait_for(source_check_gap) != std::future_status::ready;) {
@@ -66,15 +67,24 @@ Result<Bytes> ClusterImages::read_from(const NodeName& source, const std::string
     if (member == members.end() || member->second.dead || closed_)
       return Status(Code::unavailable, "it is down");
     if (!std::exchange(sent, true))
-      setup_.send(member->second, {.target = url, .timeout = chunk_timeout},
-                  [answer](Result<http::Response> got) { answer->set_value(std::move(got)); });
+      setup_.read(member->second, range, Reply<BlobChunk>([answer](Result<BlobChunk> got) {
+                    answer->set_value(std::move(got));
+                  }));
   }
-  const auto response = future.get();
-  if (!response.ok()) return Status(Code::unavailable, "it does not answer");
-  if (response->status == 404) return Status(Code::not_found, "it does not have it");
-  if (response->status != 200 || response->body.size() == 0)
-    return Status(Code::unavailable, fmt::format("it answers with status {}", response->status));
-  return response->body;
+  const auto chunk = future.get();
+  if (chunk.status().code() == Code::not_found) return chunk.status();
+  if (!chunk.ok()) return Status(Code::unavailable, chunk.status().message());
+  if (chunk->bytes.size() == 0) return Status(Code::unavailable, "it answers without data");
+  return chunk->bytes;
+}
+
+Result<std::string> ClusterImages::read_own(const BlobRange& range, size_t bytes_max) {
+  const auto owner = setup_.view().get<core::Namespace>("", range.owner);
+  if (!owner) return api::not_found({"", "namespaces", "Namespace"}, range.owner);
+  const StoredBlob stored{owner->metadata.uid, {range.digest, range.size}};
+  if (range.check && store_.drop_if_damaged(stored))
+    log_warning("image_blob_damaged", {{"path", store_.path(stored)}});
+  return store_.read(stored, range.offset, bytes_max);
 }
 
 Status ClusterImages::copy_from(const NodeName& source, const Transfer& transfer,
@@ -83,8 +93,8 @@ Status ClusterImages::copy_from(const NodeName& source, const Transfer& transfer
   SHOAL_ASSIGN(uint64_t present, store_.append(stored, 0, "", transfer.limit_bytes));
   while (present < size) {
     if (transfer.enough()) return {Code::timeout, "the copy was interrupted"};
-    const std::string url = images::blob_url(transfer.namespace_, digest, size, present);
-    SHOAL_ASSIGN(const Bytes chunk, read_from(source, url));
+    const BlobRange range{transfer.namespace_, digest, size, present};
+    SHOAL_ASSIGN(const Bytes chunk, read_from(source, range));
     SHOAL_ASSIGN(present, store_.append(stored, present, chunk.view(), transfer.limit_bytes));
   }
   return {};
@@ -99,7 +109,7 @@ Status ClusterImages::fetch_blob(Transfer& transfer, const StoredBlob& stored) {
     if (status.code() == Code::invalid) {
       // A node checks its copy when somebody asks it to, and deletes it if it is damaged.
       const auto& [digest, size] = stored.blob;
-      (void)read_from(source, images::blob_url(transfer.namespace_, digest, size, 0) + "&check=1");
+      (void)read_from(source, {transfer.namespace_, digest, size, 0, true});
     } else if (status.code() != Code::not_found && status.code() != Code::unavailable) {
       return status;
     }

@@ -7,9 +7,9 @@
 #include <shared_mutex>
 
 #include "actors/cluster/rules/member.hpp"
-#include "actors/net/client/proxy.hpp"
 #include "node/images/blob_store.hpp"
 #include "node/images/rules/copies.hpp"
+#include "node/images/worker_images.capnp.hpp"
 #include "node/runtime/image_source.hpp"
 #include "storage/objects/view.hpp"
 
@@ -22,11 +22,11 @@ struct ImagesSetup {
   std::function<uint64_t(uint64_t disk_bytes)> reserve;  // see BlobStore
   std::function<objects::View()> view;
   std::function<cluster::Members()> members;
-  // Sends a request to the API of a member as this node. `done` is called once.
-  std::function<void(const cluster::Member&, http::ClientRequest,
-                     std::function<void(Result<http::Response>)> done)>
-      send;
+  // Reads from another node, which has a replica. The error is not_found if it lacks the blob.
+  std::function<void(const cluster::Member& source, const BlobRange&, Reply<BlobChunk>)> read;
 };
+
+inline constexpr Duration chunk_timeout = std::chrono::seconds(30);
 
 // Returns the blobs of an image; none if its namespace is gone.
 std::vector<StoredBlob> blobs_of(const objects::View& view, const images::PushedImage& image);
@@ -48,6 +48,9 @@ class ClusterImages final : public runtime::ImageSource,
   Status fetch(const images::PushedImage& image, const std::vector<StoredBlob>& blobs,
                const std::function<bool()>& enough);
 
+  // Reads from this node's disk. Blocks.
+  Result<std::string> read_own(const BlobRange& range, size_t bytes_max);
+
   // Blocking jobs can outlive the node. They use the setup only while they hold this lock, and only
   // if closed() is false once they have it.
   std::shared_lock<std::shared_mutex> in_use() { return std::shared_lock(users_); }
@@ -60,7 +63,7 @@ class ClusterImages final : public runtime::ImageSource,
 
  private:
   struct Transfer;
-  Result<Bytes> read_from(const NodeName& source, const std::string& url) const;
+  Result<Bytes> read_from(const NodeName& source, const BlobRange& range) const;
   Status copy_from(const NodeName& source, const Transfer& transfer, const StoredBlob& stored);
   Status fetch_blob(Transfer& transfer, const StoredBlob& stored);
   Result<oci::Variant> own_variant(const images::PushedImage& image,

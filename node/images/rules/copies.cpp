@@ -30,14 +30,11 @@ std::vector<NodeName> holders_of(const PushedImage& image, const ImageNodes& nod
       image.metadata.namespace_ + "/" + image.spec.image.substr(0, image.spec.image.rfind(':'));
   std::vector<NodeName> holders;
   size_t able = 0;
-  const auto take_from = [&](std::vector<NodeName> candidates) {
-    while (!candidates.empty() && able < copies_wanted && holders.size() < holders_max) {
-      holders.push_back(take_best(key, candidates));
-      able += !has_problem(image, holders.back());
-    }
-  };
-  take_from(nodes.replicas);
-  if (able < copies_wanted) take_from(nodes.workers);
+  std::vector<NodeName> candidates = nodes.replicas;
+  while (!candidates.empty() && able < copies_wanted && holders.size() < holders_max) {
+    holders.push_back(take_best(key, candidates));
+    able += !has_problem(image, holders.back());
+  }
   return holders;
 }
 
@@ -58,8 +55,7 @@ PushedImageStatus with_report(PushedImageStatus status, const NodeName& node, bo
   std::erase_if(status.problems, [&](const ImageProblem& each) { return is_outdated(each.node); });
   if (nodes.members.contains(node) && has_copy) status.nodes.push_back(node);
   if (nodes.members.contains(node) && !problem.empty()) status.problems.push_back({node, problem});
-  status.wantedCopies =
-      int32_t(std::min(copies_wanted, nodes.replicas.size() + nodes.workers.size()));
+  status.wantedCopies = int32_t(std::min(copies_wanted, nodes.replicas.size()));
   std::ranges::sort(status.nodes);
   std::ranges::sort(status.problems, {}, &ImageProblem::node);
   return status;
@@ -68,9 +64,8 @@ PushedImageStatus with_report(PushedImageStatus status, const NodeName& node, bo
 std::vector<NodeName> sources_of(const PushedImage& image, const NodeName& asking,
                                  const ImageNodes& nodes) {
   // Other nodes may have some of the blobs, from other versions or from an upload.
-  std::vector<NodeName> groups[3], sources;
+  std::vector<NodeName> groups[2], sources;
   for (const NodeName& node : nodes.replicas) groups[!has_copy_of(image, node)].push_back(node);
-  for (const NodeName& node : nodes.workers) groups[has_copy_of(image, node) ? 0 : 2].push_back(node);
   for (auto& group : groups) {
     std::erase(group, asking);
     while (!group.empty() && sources.size() < sources_max)

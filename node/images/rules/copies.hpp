@@ -9,9 +9,8 @@
 namespace shoal::images {
 
 struct ImageNodes {
-  std::set<NodeName> members;      // also dead ones
+  std::set<NodeName> members;      // also dead ones, but no workers: they hold no copies
   std::vector<NodeName> replicas;  // the live nodes with a replica that can store images
-  std::vector<NodeName> workers;     // the live workers, which store them only if others cannot
 };
 
 // Returns the nodes that should have a copy, best first. The versions of a repository have the same

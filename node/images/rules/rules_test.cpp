@@ -27,6 +27,12 @@ std::string ask_unused(const objects::View& view, const Words&) {
   return text.empty() ? "none\n" : text;
 }
 
+// uses NODE NAMESPACE DIGEST SIZE
+std::string ask_uses(const objects::View& view, const Words& words) {
+  const oci::Blob blob{words.at(2), std::stoull(words.at(3))};
+  return uses_blob(view, {words.at(0)}, words.at(1), blob) ? "yes\n" : "no\n";
+}
+
 // hosts REGISTRY
 std::string ask_hosts(const objects::View& view, const Words& words) {
   const auto config = view.get<ImageConfig>("", config_name);
@@ -36,7 +42,7 @@ std::string ask_hosts(const objects::View& view, const Words& words) {
 
 TEST(ImageRules, stories) {
   const controllers::testing::Questions questions = {
-      {"find", ask_find}, {"unused", ask_unused}, {"hosts", ask_hosts}};
+      {"find", ask_find}, {"unused", ask_unused}, {"hosts", ask_hosts}, {"uses", ask_uses}};
   EXPECT_EQ(controllers::testing::failed_stories("testdata", {}, questions), "");
 }
 
@@ -52,7 +58,7 @@ class Copies : public testing::Test {
     image_.status = with_report(image_.status, node, has_copy, problem, nodes_);
   }
 
-  ImageNodes nodes_{{"a", "b", "c", "d", "worker"}, {"a", "b", "c", "d"}, {"worker"}};
+  ImageNodes nodes_{{"a", "b", "c", "d"}, {"a", "b", "c", "d"}};
   PushedImage image_;
   std::vector<NodeName> holders_;
   NodeName other_;
@@ -75,12 +81,9 @@ TEST_F(Copies, stay_on_another_node_until_all_holders_have_one) {
   EXPECT_EQ(duty_of(holders_[0], image_, nodes_), Duty::hold);
 }
 
-TEST_F(Copies, replace_that_of_a_dead_node_and_use_workers_last) {
+TEST_F(Copies, replace_that_of_a_dead_node) {
   std::erase(nodes_.replicas, holders_[0]);
   EXPECT_EQ(duty_of(other_, image_, nodes_), Duty::hold);
-  EXPECT_EQ(duty_of("worker", image_, nodes_), Duty::keep);
-  std::erase(nodes_.replicas, holders_[1]);
-  EXPECT_EQ(duty_of("worker", image_, nodes_), Duty::hold);
 }
 
 TEST_F(Copies, go_to_a_further_node_while_a_holder_has_a_problem) {
@@ -92,17 +95,17 @@ TEST_F(Copies, go_to_a_further_node_while_a_holder_has_a_problem) {
 TEST_F(Copies, of_a_removed_node_are_forgotten) {
   report("b", true), report("a", true);
   EXPECT_EQ(image_.status.nodes, (Words{"a", "b"}));
-  nodes_ = {{"a", "c"}, {"a", "c"}, {}};
+  nodes_ = {{"a", "c"}, {"a", "c"}};
   report("c", true);
   EXPECT_EQ(image_.status.nodes, (Words{"a", "c"}));
   EXPECT_EQ(image_.status.wantedCopies, 2);
 }
 
 TEST_F(Copies, are_fetched_first_from_nodes_that_have_one) {
-  report("worker", true), report("a", true);
+  report("d", true), report("a", true);
   const auto sources = sources_of(image_, "a", nodes_);
-  EXPECT_EQ(sources.size(), 4u);
-  EXPECT_EQ(sources.front(), "worker");
+  EXPECT_EQ(sources.size(), 3u);
+  EXPECT_EQ(sources.front(), "d");
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 
 #include "schema/kinds/apps/daemon_set.hpp"
 #include "schema/kinds/common/cells.hpp"
+#include "schema/kinds/core/pod_checks.hpp"
 #include "schema/kinds/kinds.hpp"
 #include "schema/oci/digest.hpp"
 
@@ -68,12 +69,43 @@ std::set<std::string> named_digests(const objects::View& view, std::string_view 
   return digests;
 }
 
+std::set<std::string> image_names(const core::PodSpec& spec) {
+  std::set<std::string> names;
+  for (const auto* list : {&spec.initContainers, &spec.containers})
+    for (const auto& container : *list) names.insert(container.image);
+  for (const auto& container : spec.ephemeralContainers) names.insert(container.image);
+  for (const auto& volume : spec.volumes)
+    if (volume.image) names.insert(volume.image->reference);
+  return names;
+}
+
 }  // namespace
 
 Version find_pushed(const objects::View& view, const std::string& namespace_,
                     const oci::Name& asked) {
   const Version own = namespace_.empty() ? Version() : find_in(view, namespace_, asked);
   return own ? own : find_in(view, std::string(shared_namespace), asked);
+}
+
+bool uses_blob(const objects::View& view, const std::vector<std::string>& nodes,
+               const std::string& owner, const oci::Blob& blob) {
+  const auto is_wanted = [&](const ImageBlob& each) {
+    return each.digest == blob.digest && uint64_t(each.size) == blob.size;
+  };
+  std::set<std::pair<std::string, std::string>> used;
+  for (const std::string& node : nodes)
+    for (const auto& pod : view.by_index<core::Pod>("node", node))
+      // A node creates its mirror pods itself, with any image.
+      if (pod &&
+          (owner == shared_namespace || !pod->metadata.annotations.contains(mirror_annotation)))
+        for (const std::string& image : image_names(pod->spec))
+          used.emplace(pod->metadata.namespace_, image);
+  return std::ranges::any_of(used, [&](const auto& use) {
+    const auto name = oci::parse_name(use.second);
+    const Version version = name.ok() ? find_pushed(view, use.first, *name) : Version();
+    return version && version->metadata.namespace_ == owner &&
+           std::ranges::any_of(version->spec.blobs, is_wanted);
+  });
 }
 
 std::vector<Version> unused_versions(const objects::View& view, const std::vector<Version>& all) {

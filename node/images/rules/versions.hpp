@@ -2,6 +2,7 @@
 // Decides which pushed image a name refers to, and which versions are no longer needed. Pure.
 
 #include "schema/kinds/images/image_facts.hpp"
+#include "schema/oci/manifest.hpp"
 #include "schema/oci/name.hpp"
 #include "storage/objects/view.hpp"
 
@@ -14,6 +15,10 @@ using Version = objects::Typed<PushedImage>;
 // of it, so an interrupted push breaks nothing.
 Version find_pushed(const objects::View& view, const std::string& namespace_,
                     const oci::Name& asked);
+
+// Whether a pod on one of the nodes gets an image of the namespace `owner` that has this blob.
+bool uses_blob(const objects::View& view, const std::vector<std::string>& nodes,
+               const std::string& owner, const oci::Blob& blob);
 
 // Returns the versions among `all` whose tag has moved on, and whose digest no pod or workload
 // names. It reads the workloads only if there are such versions.
