@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/cluster/rules/member.hpp"
 #include "actors/routing/node_label.hpp"
 #include "schema/kinds/core/node.hpp"
 
@@ -29,10 +30,19 @@ std::set<std::string> ingress_labels(const objects::BoxPtr& box) {
 ServingNodes ServingNodes::derive(const objects::View& view) {
   constexpr size_t addresses_max = 32;
   ServingNodes nodes;
+  std::optional<cluster::Members> members;
+  const auto is_of_worker = [&](const std::string& node) {
+    if (!members) members = cluster::members_of(view.snapshot());
+    return std::ranges::any_of(*members, [&](const auto& each) {
+      return each.second.worker && cluster::represents(each.second, node);
+    });
+  };
   view.each(objects::View::kind_of<core::Node>(), "", [&](const objects::BoxPtr& box) {
     const auto address = serving_address(box);
-    nodes.exist |= address.has_value();
-    if (!address || address->empty()) return true;
+    if (!address || is_of_worker(box->as<core::Node>().metadata.name)) return true;
+    nodes.exist = true;
+    if (address->empty()) return true;
+    if (nodes.first.empty()) nodes.first = box->as<core::Node>().metadata.name;
     nodes.addresses.push_back(*address);
     nodes.labels.merge(ingress_labels(box));
     return nodes.addresses.size() < addresses_max;

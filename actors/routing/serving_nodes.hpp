@@ -1,5 +1,6 @@
 #pragma once
-// The nodes that serve Ingresses and Gateways. Pure.
+// The nodes that serve Ingresses and Gateways. A worker never does, whichever labels it gives its
+// Nodes. Pure.
 
 #include <optional>
 #include <set>
@@ -10,10 +11,11 @@ namespace shoal::routing {
 
 // Get it with View::derived().
 struct ServingNodes {
-  static constexpr std::string_view sources[] = {"/nodes/"};
+  static constexpr std::string_view sources[] = {"/nodes/", "shoal.dev/members/"};
   static ServingNodes derive(const objects::View& view);
   bool exist = false;
   std::vector<std::string> addresses;  // of up to 32 that are ready
+  std::string first;                   // the name of the first of those
   std::set<std::string> labels;        // the ingress labels of those nodes
 };
 

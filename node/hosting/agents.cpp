@@ -45,7 +45,7 @@ std::shared_ptr<agent::AgentSetup> common_setup(const Options& options, const Ag
   setup->node = options.name;
   setup->replica = common.replica;
   setup->catch_up = common.catch_up;
-  setup->propose = common.propose;
+  setup->writer = common.writer;
   setup->tokens = common.tokens;
   setup->image_source = common.image_source;
   setup->facts = common.facts;
@@ -199,7 +199,6 @@ Result<std::vector<ActorSpec>> open_containers(const Options& options, agent::Ag
   setup.runtime = runtime::runtime_of(driver);
   if (options.runtime == RuntimeChoice::cri)
     setup.drivers = std::make_shared<plugins::PodRequests>();
-  if (options.manage_network) setup.own_ports = options.own_ports();
   // Without networks of their own, the nodes of a local cluster share the machine's ports.
   bool own_network = setup.runtime.capabilities.pod_network;
   if (!setup.runtime.capabilities.images)
@@ -226,6 +225,8 @@ Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSet
   if (!setup->runtime.ref) {
     auto own = agent::make_simulated_node(*setup, options.name, common.pod_cidr, *common.clock);
     agents->own_ = {own.setup, own.agent};
+  } else if (options.manage_network) {
+    setup->own_ports = options.own_ports();
   }
   auto host = *setup;
   host.record_event = {};

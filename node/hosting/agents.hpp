@@ -19,13 +19,13 @@ namespace shoal::node {
 struct AgentsSetup {
   const objects::LocalReplica* replica = nullptr;
   replica::CatchUp catch_up;
-  replica::Proposer propose;
+  NodeWriter writer;
   agent::EventRecorder record_event;  // for the real node; simulated nodes report none
-  std::shared_ptr<const api::Tokens> tokens;
+  TokenSource tokens;
   std::shared_ptr<runtime::ImageSource> image_source;  // may be null
   metrics::Registry* metrics = nullptr;
   const Clock* clock = nullptr;
-  std::string pod_cidr;  // of the real node
+  std::string pod_cidr;    // of the real node
   agent::NodeFacts facts;  // of the machine
   uint64_t seed = 1;
   // See Environment::open_runtime.

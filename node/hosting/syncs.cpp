@@ -3,7 +3,6 @@
 #include <unistd.h>
 
 #include "node/agent/drivers/driver_sync.hpp"
-#include "node/agent/parts/node_writes.hpp"
 #include "node/agent/volumes/claims/volume_folders.hpp"
 #include "node/child/child.hpp"
 #include "node/dns/sync/dns_measures.hpp"
@@ -14,7 +13,6 @@
 #include "node/ingress/ingress_sync.hpp"
 #include "node/network/kernel/kernel.hpp"
 #include "node/network/network.hpp"
-#include "schema/base/random.hpp"
 
 namespace shoal::node {
 namespace {
@@ -69,27 +67,20 @@ std::vector<uint16_t> public_ports(const Options& options) {
   return ports;
 }
 
-auto planner_of(const agent::AgentSetup& agent, const Clock& clock) {
-  return [&agent, &clock](const objects::View& view, const objects::Operation& write) {
-    const NodeEpoch epoch = view.snapshot().node_epoch(agent.node);
-    return agent::plan_as_node(agent, epoch, view, write, clock.wall(), entropy());
-  };
-}
-
 SyncSpec drivers_of(const agent::AgentSetup& agent, const Options& options, const Clock& clock) {
   const std::string& folder = options.containers.kubelet_dir;
-  return plugins::driver_sync({agent.node, folder, agent.drivers, planner_of(agent, clock),
-                               agent.propose, agent.tokens, &clock, agent.runtime.ref, agent.pool});
+  return plugins::driver_sync({agent.node, folder, agent.drivers, agent.writer, agent.tokens,
+                               &clock, agent.runtime.ref, agent.pool});
 }
 
-std::vector<SyncSpec> network_and_doctor(const network::NetworkSetup& setup, const Options& options,
-                                         const agent::AgentSetup& agent) {
+std::vector<SyncSpec> network_and_doctor(const network::NetworkSetup& setup,
+                                         const Options& options) {
   const bool has_cni = options.runtime == RuntimeChoice::cri;
   auto specs = network::network_syncs(setup);
-  for (auto& spec : doctor::doctor_syncs({setup.node, options.open_firewall, options.cluster_cidr,
-                                          has_cni ? options.containers.cni_config_dir : "",
-                                          options.resolv_conf, setup.paths, setup.replica,
-                                          setup.writer, planner_of(agent, *setup.writer.clock)}))
+  for (auto& spec :
+       doctor::doctor_syncs({setup.node, options.open_firewall, options.cluster_cidr,
+                             has_cni ? options.containers.cni_config_dir : "", options.resolv_conf,
+                             setup.paths, setup.replica, setup.writer}))
     specs.push_back(std::move(spec));
   return specs;
 }
@@ -103,21 +94,23 @@ Result<std::unique_ptr<Syncs>> open_syncs(const Options& options, const SyncSetu
                                           std::vector<SyncSpec> others) {
   const agent::AgentSetup& own = agents.own_setup();
   std::vector<SyncSpec> specs;
-  const WriterSetup writer{options.name, own.propose, &clock};
+  const WriterSetup writer{options.name, own.writer, &clock};
   if (options.manage_network) {
     SHOAL_ASSIGN(const auto node, local_node(options, own.pod_cidr));
     specs = network_and_doctor({node, &state.store().window(), writer, own.runtime.ref,
                                 setup.replica, setup.catch_up, own.policy_gate},
-                               options, own);
-    specs.push_back(network::api_address_sync({node, options.listen_api.port, public_ports(options),
-                                               &state.leadership(), setup.catch_up, api_address}));
+                               options);
+    if (!state.self().worker)
+      specs.push_back(
+          network::api_address_sync({node, options.listen_api.port, public_ports(options),
+                                     &state.leadership(), setup.catch_up, api_address}));
     specs.push_back(dns::dns_sync({node.dns_ip, options.data_dir, options.resolv_conf, writer,
                                    &state.store().window(), setup.metrics}));
   } else {
     remove_child(options.data_dir, "dns");
     const dns::Measures unused(*setup.metrics);  // every node lists the same metrics
   }
-  specs.push_back(acme::issuer_sync(writer));
+  if (!state.self().worker) specs.push_back(acme::issuer_sync(writer));
   if (options.serves_ingress()) {
     specs.push_back(network::ingress_sync({ingress_addresses(options),
                                            {options.name, options.zone},
@@ -133,7 +126,8 @@ Result<std::unique_ptr<Syncs>> open_syncs(const Options& options, const SyncSetu
     const network::IngressMeasures unused(*setup.metrics);
   }
   const auto is_here = [&agents](const std::string& node) { return agents.find(node) != nullptr; };
-  specs.push_back(volume_folders({options.volumes_path(), is_here, own.propose, &clock}));
+  specs.push_back(
+      volume_folders({options.volumes_path(), is_here, options.name, own.writer, &clock}));
   if (own.drivers) specs.push_back(drivers_of(own, options, clock));
   std::ranges::move(others, std::back_inserter(specs));
   return std::make_unique<Syncs>(setup, std::move(specs));

@@ -36,12 +36,7 @@ Revision last_change_of(const objects::View& view, std::string_view prefix) {
 
 // All serving nodes close the same routes, so only the first one that is ready reports them.
 bool reports_closed_routes(const objects::View& view, const std::string& node) {
-  std::string first;
-  view.each(objects::View::kind_of<core::Node>(), "", [&](const objects::BoxPtr& box) {
-    if (!routing::serving_address(box).value_or("").empty())
-      first = box->as<core::Node>().metadata.name;
-    return first.empty();
-  });
+  const std::string first = view.derived<routing::ServingNodes>()->first;
   return first.empty() || first == node;
 }
 
@@ -58,6 +53,13 @@ objects::Report why_closed(const haproxy::ClosedObject& object) {
                 "event ingress_routes_closed"
               : "Some requests get status 503, because the namespace or the listener has too many "
                 "rules. Remove hosts, paths or backends, or move some to another namespace"};
+}
+
+objects::Report why_delayed() {
+  return {true, "ReloadDelayed",
+          "Changes to the routes of this namespace wait for up to 2 minutes, because earlier "
+          "changes have left many HAProxy processes with open connections. Routes that have lost "
+          "a host or a path answer 503 meanwhile. Change routes less often"};
 }
 
 class IngressSync final : public node::Sync {
@@ -79,6 +81,7 @@ class IngressSync final : public node::Sync {
     const Status updated = proxy_->update(view, wanted_);
     in_progress_ = updated.ok() && proxy_->waits();
     report_closed_routes(view);
+    report_delays(view);
     // The cluster knows only that shoald is silent there. The pods may still answer.
     if (const size_t count = end_connections_to_silent(suspects, proxy_->user_id()))
       log_info("ingress_connections_ended", {{"count", count}});
@@ -106,6 +109,13 @@ class IngressSync final : public node::Sync {
     for (const auto& object : reported_)
       if (!before.contains(object) && ++counts[object.namespace_] <= reports_per_namespace_max)
         writer_.report(view, about_closed(object), why_closed(object));
+  }
+
+  // Each node has its own processes, and so its own delays.
+  void report_delays(const objects::View& view) {
+    const auto before = std::exchange(reported_delays_, proxy_->delayed_objects());
+    for (const auto& object : reported_delays_)
+      if (!before.contains(object)) writer_.report(view, about_closed(object), why_delayed());
   }
 
   void read_routes(const objects::View& view) {
@@ -175,7 +185,7 @@ class IngressSync final : public node::Sync {
   HostCertificates certificates_;
   Haproxy::Wanted wanted_;
   std::unique_ptr<Haproxy> proxy_;
-  std::set<haproxy::ClosedObject> reported_;
+  std::set<haproxy::ClosedObject> reported_, reported_delays_;
   MonoTime next_report_{};
   bool in_progress_ = false;
 };

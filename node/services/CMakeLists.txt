@@ -1,5 +1,5 @@
 # Assembles a node. shoald, its witness and the simulator all run the table in services.cpp.
 shoal_module(node_services
-             LINKS node_state node_identity node_hosting node_images node_streams node_api node_inspection control_plane watchdog webhook
+             LINKS feed worker_writes node_state node_identity node_hosting node_images node_streams node_api node_credentials api_relay node_inspection control_plane watchdog webhook
                webhook_client aggregator metrics_api kubelet_api quarantine fault_api fault_injector actor_faults machine_faults
                host_faults external_sessions node_backup process_runtime supervision metrics logging)

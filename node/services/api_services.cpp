@@ -32,11 +32,7 @@ std::vector<api::HealthCheck> health_checks(Parts& node) {
   setup.disk_needed = node.options.disk_limits.critical;
   setup.bootstrapped = [&node] { return node.control_plane->bootstrapped(); };
   setup.stopping = [&node] { return node.stopping.load(); };
-  // Timers still fire while the system is being destroyed, when node.system is already null.
-  setup.later = [&node, timers = &node.system->timers()](Duration delay,
-                                                         std::function<void()> job) {
-    timers->schedule(node.clock.mono() + delay, std::move(job));
-  };
+  setup.later = node.later();
   return node_health(setup);
 }
 
@@ -147,9 +143,9 @@ Status add_streams(Parts& node) {
   node.proxy = std::make_shared<http::Proxy>();
   node.add(node.proxy->actor("proxy"));
   node.streams = std::make_unique<PodStreams>(
-      StreamsSetup{node.options, *node.state, *node.cluster, *node.agents, *node.keys,
-                   *node.certificates, node.metrics, node.clock, node.proxy, kubelet});
-  node.api->streams = node.streams.get();
+      StreamsSetup{node.options, *node.state, *node.cluster, *node.agents, node.keys.get(),
+                   node.certificates.get(), node.metrics, node.clock, node.proxy, kubelet});
+  if (node.api) node.api->streams = node.streams.get();
   if (!node.options.api_only) node.add(worker<kubelet::KubeletActor>("kubelet-api", kubelet));
   return {};
 }

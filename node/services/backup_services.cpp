@@ -13,7 +13,6 @@ Status add_backups(Parts& node) {
   backup::measure_backups(node.metrics, state, node.clock);
   const auto data_keys = [keys = node.keys->node_keys()] { return keys->current()->data_keys; };
   node.api->extensions = backup::with_recovery_key(node.api->extensions, state, data_keys);
-  if (state.self().worker) return {};
   backup::BackupSetup setup;
   setup.writer = {node.options.name, node.propose(), &node.clock};
   setup.program = runtime::beside_own_executable(backup::job_program);

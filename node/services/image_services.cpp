@@ -2,6 +2,7 @@
 
 #include "node/identity/credentials.hpp"
 #include "node/images/blob_api.hpp"
+#include "node/images/worker_blobs.hpp"
 #include "node/services/services.hpp"
 
 namespace shoal::node {
@@ -19,35 +20,54 @@ uint64_t reserve_for_others(const Options& options, uint64_t disk_bytes) {
   return reserve + for_state / disk_pressure::return_part;
 }
 
-void send_to_member(const Parts& node, const cluster::Member& member, http::ClientRequest request,
-                    std::function<void(Result<http::Response>)> done) {
-  const auto endpoint = parse_endpoint(member.api);
-  if (!endpoint.ok()) return done(endpoint.status());
+Result<BlobChunk> chunk_in(const Result<http::Response>& response) {
+  if (!response.ok()) return Status(Code::unavailable, "it does not answer");
+  if (response->status == 200) return BlobChunk{response->body};
+  if (response->status == 404) return Status(Code::not_found, "it does not have it");
+  return Status(Code::unavailable, "it answers with status " + std::to_string(response->status));
+}
+
+void read_from_replica(const Parts& node, const cluster::Member& source, const BlobRange& range,
+                       const Reply<BlobChunk>& reply) {
+  const auto endpoint = parse_endpoint(source.api);
+  if (!endpoint.ok()) return reply.answer(endpoint.status());
   http::ClientOptions server;
   server.host = endpoint->host;
   server.port = endpoint->port;
   server.ca_pem = node.keys->trusted_pem();
   server.server_name = internal_server_name;
   server.certificate = node.certificates->client_certificate();
-  node.proxy->send(std::move(server), std::move(request), std::move(done));
+  const std::string url = images::blob_url(range.owner, range.digest, range.size, range.offset) +
+                          (range.check ? "&check=1" : "");
+  node.proxy->send(std::move(server), {.target = url, .timeout = chunk_timeout},
+                   [reply](const Result<http::Response>& got) { reply.answer(chunk_in(got)); });
+}
+
+void read_through_upstream(const Parts& node, const cluster::Member& source, const BlobRange& range,
+                           const Reply<BlobChunk>& reply) {
+  node.cluster->ask_upstream(
+      images_target, to_remote(ImagesMail(ReadBlob{source.name, range, reply})), chunk_timeout);
 }
 
 }  // namespace
 
 Status open_images(Parts& node) {
+  const auto read = node.state->self().worker ? read_through_upstream : read_from_replica;
   node.images = std::make_shared<ClusterImages>(
       ImagesSetup{.node = node.options.name,
                   .folder = node.options.data_dir + "/images",
                   .reserve = std::bind_front(reserve_for_others, std::cref(node.options)),
                   .view = node.view(),
                   .members = [&node] { return node.cluster->members(); },
-                  .send = std::bind_front(send_to_member, std::cref(node))});
+                  .read = std::bind_front(read, std::cref(node))});
   return {};
 }
 
 Status add_image_api(Parts& node) {
   node.api->extensions =
       with_blob_api(node.api->extensions, node.images, node.system->blocking_pool());
+  node.cluster->serve_workers(images_target,
+                              blob_service(node.images, node.system->blocking_pool()));
   return {};
 }
 

@@ -1,6 +1,8 @@
 #include "node/services/node.hpp"
 
 #include "actors/access/auth/external_tokens.hpp"
+#include "actors/net/client/forwarder.hpp"
+#include "node/api/worker_listener.hpp"
 #include "node/chaos/injector/injector.hpp"
 #include "node/images/cluster_images.hpp"
 #include "node/network/api_address/api_address.hpp"
@@ -30,6 +32,10 @@ Result<std::unique_ptr<Node>> Node::start(const Options& options, Environment& e
   return node;
 }
 
+uint16_t Node::api_port() const {
+  return parts_.api_relay ? parts_.api_relay->port() : parts_.listeners->api_port();
+}
+
 void Node::stop_pods() {
   if (parts_.faults) parts_.faults->stop();  // a frozen pod cannot shut down
   if (parts_.runs_pods) parts_.agents->stop_pods(parts_.clock);
@@ -41,6 +47,8 @@ void Node::stop() {
   if (parts_.faults) parts_.faults->stop();
   hand_over(parts_.raft, parts_.state->leadership(), parts_.state->member(), hand_over_timeout);
   if (parts_.listeners) parts_.listeners->stop();
+  if (parts_.kubelet_port) parts_.kubelet_port->stop();
+  if (parts_.api_relay) parts_.api_relay->stop();
   parts_.cluster->close();
   parts_.system->stop(stop_grace);
   (void)parts_.state->disk().flush();
@@ -52,6 +60,8 @@ Node::~Node() {
   if (parts_.faults) parts_.faults->close();
   if (parts_.certificates) parts_.certificates->close();
   parts_.listeners.reset();
+  if (parts_.kubelet_port) parts_.kubelet_port->stop();
+  if (parts_.api_relay) parts_.api_relay->stop();  // it runs on the thread of the proxy
   if (parts_.images) parts_.images->close();
   if (parts_.proxy) parts_.proxy->close();
   if (parts_.api && parts_.api->external_tokens) parts_.api->external_tokens->close();

@@ -15,8 +15,8 @@ class Node {
   ~Node();
 
   Parts& parts() { return parts_; }
-  uint16_t api_port() const { return parts_.listeners->api_port(); }  // a witness has none
-  void stop_pods();  // call this before stop() if the machine shuts down
+  uint16_t api_port() const;  // a witness has none
+  void stop_pods();           // call this before stop() if the machine shuts down
   // Transfers the API address and the leadership, finishes open requests and flushes the state.
   // Blocks.
   void stop();

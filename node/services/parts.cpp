@@ -25,6 +25,13 @@ replica::Proposer Parts::propose() {
   return replica::Proposer(proposer, check, &writes);
 }
 
+// Timers still fire while the system is being destroyed, when `system` is already null.
+std::function<void(Duration, std::function<void()>)> Parts::later() const {
+  return [&clock = clock, timers = &system->timers()](Duration delay, std::function<void()> job) {
+    timers->schedule(clock.mono() + delay, std::move(job));
+  };
+}
+
 // Checks this node's disk now. For other members, uses their last reports.
 std::string Parts::shortage() const {
   const auto space = environment.disk_space();

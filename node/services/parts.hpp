@@ -19,6 +19,9 @@
 #include "node/sync/sync.hpp"
 #include "storage/replica/write_journal.hpp"
 
+namespace shoal::http {
+class Forwarder;
+}
 namespace shoal::network {
 struct ApiAddress;
 }
@@ -27,6 +30,7 @@ namespace shoal::node {
 
 class ClusterImages;
 class FaultInjector;
+class WorkerListener;
 
 struct Parts {
   Parts(Options node_options, Environment& node_environment)
@@ -37,12 +41,16 @@ struct Parts {
   void add(std::vector<ActorSpec> actors);
   std::function<objects::View()> view() const;
   replica::CatchUp catch_up() const { return {raft, state->gate(), clock}; }
+  // Returns a function that runs a job after a delay, on the thread of the timers.
+  std::function<void(Duration, std::function<void()>)> later() const;
   // Refuses to create objects while a disk is low on space.
   replica::Proposer propose();
+  // For the writes of the node itself, which a worker sends to a replica.
+  NodeWriter writer() { return state->self().worker ? NodeWriter(writes_actor) : propose(); }
   // Returns the node that is low on disk space, as disk_pressure::refusal takes it; empty: none.
   std::string shortage() const;
 
-  const Options options;
+  Options options;  // constant once the role of the node is known, before any part uses them
   Environment& environment;
   const Clock& clock = environment.clock();
   metrics::Registry metrics;
@@ -53,6 +61,8 @@ struct Parts {
   // These exist before their actors, so that any service can send messages to them.
   Ref<replica::RaftActor::Mail> raft = make_ref<replica::RaftActor>();
   replica::ProposerRef proposer = make_ref<replica::ProposerActor>(8192);
+  WritesRef writes_actor{std::make_shared<Mailbox>(16384)};
+  EventsRef pod_events = make_ref<EventsActor>();
   Ref<keys::KeysActor::Mail> keys_actor = make_ref<keys::KeysActor>();
   Ref<cluster::SamplerMail> sampler{std::make_shared<Mailbox>()};
   Ref<aggregator::AvailabilityMail> api_services{std::make_shared<Mailbox>()};
@@ -81,6 +91,9 @@ struct Parts {
   std::vector<ActorSpec> tree;  // until the actors run
   std::unique_ptr<System> system;
   std::unique_ptr<ApiListeners> listeners;
+  // A worker has these instead of `listeners`.
+  std::shared_ptr<WorkerListener> kubelet_port;  // may be null
+  std::shared_ptr<http::Forwarder> api_relay;
 };
 
 }  // namespace shoal::node

@@ -32,9 +32,9 @@ Status add_quarantine(Parts& node) {
   measure_quarantines(node.metrics, *node.state);
   if (!recorded_work()) return {};  // a test runs this node inside its own process
   const auto actor = make_ref<QuarantineActor>();
-  node.add(worker<QuarantineActor>(
-      "quarantine", actor,
-      QuarantineSetup{node.options.name, node.state.get(), recorded_work(), node.proposer}));
+  node.add(worker<QuarantineActor>("quarantine", actor,
+                                   QuarantineSetup{node.options.name, node.state.get(),
+                                                   recorded_work(), node.proposer, node.writer()}));
   report_strikes_to(Notifier(actor, ReviewQuarantines{}));
   node.state->on_changed([actor, records = store::Resources::of(objects::quarantines_prefix)](
                              const store::Resources& changed, Revision) {

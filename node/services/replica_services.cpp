@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "actors/cluster/feed_protocol/mirror.hpp"
 #include "actors/cluster/identity/cluster_epoch.hpp"
+#include "actors/feed/feed_actor.hpp"
 #include "actors/runtime/services/skewed_clock.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "node/api/health.hpp"
@@ -23,19 +25,22 @@ constexpr size_t witness_cache_bytes = 1u << 20;
 
 // A witness has none of these.
 void connect_to_state(Parts& node, cluster::ClusterSetup& setup) {
-  setup.shards = node.control_plane->shards();
   setup.catch_up = node.catch_up();
   if (!node.options.api_only) setup.sampler = node.sampler;
   setup.writes = &node.writes;
-  // If the mailbox is full, the message is destroyed, and its reply reports the error.
-  setup.read_journal = [actor = node.timeline](const journal::Read& read) {
-    (void)actor.send(read);
-  };
   setup.rebuild = std::bind_front(&Environment::rebuild, &node.environment);
   setup.change_role = std::bind_front(&Environment::change_role, &node.environment);
   setup.metrics = &node.metrics;
   setup.retention.history = node.options.history;
   setup.retention.events = node.options.event_ttl;
+}
+
+void connect_to_control_plane(Parts& node, cluster::ClusterSetup& setup) {
+  setup.shards = node.control_plane->shards();
+  // If the mailbox is full, the message is destroyed, and its reply reports the error.
+  setup.read_journal = [actor = node.timeline](const journal::Read& read) {
+    (void)actor.send(read);
+  };
 }
 
 void connect_to_keys(Parts& node, cluster::ClusterSetup& setup) {
@@ -63,9 +68,10 @@ Status open_state(Parts& node) {
 Status check_cluster_epoch(Parts& node) {
   State& state = *node.state;
   const ClusterEpoch epoch = cluster::cluster_epoch_of(state.disk().log(), state.store());
+  const std::string data_key = node.keys ? node.keys->data_key() : "";  // a worker has none
   SHOAL_ASSIGN(auto late_check,
-               cluster::check_cluster_epoch(state.identity(), node.keys->data_key(), state.self(),
-                                            epoch, exit_former_member));
+               cluster::check_cluster_epoch(state.identity(), data_key, state.self(), epoch,
+                                            exit_former_member));
   node.add(std::move(late_check));
   return {};
 }
@@ -76,6 +82,7 @@ Status open_links(Parts& node) {
   setup.identity = state.identity();
   setup.self = state.self();
   setup.cluster_cidr = node.options.cluster_cidr;
+  setup.worker_simulated_nodes_max = node.options.worker_simulated_nodes_max;
   setup.clock = &node.clock;
   setup.disk = &state.disk();
   setup.raft = node.raft;
@@ -86,7 +93,8 @@ Status open_links(Parts& node) {
   setup.disk_limits = node.options.disk_limits;
   setup.hash_every = node.environment.tuning().hash_every;
   setup.spread_after = node.environment.tuning().spread_after;
-  if (node.control_plane) connect_to_state(node, setup);
+  if (!node.options.witness) connect_to_state(node, setup);
+  if (node.control_plane) connect_to_control_plane(node, setup);
   if (node.keys) connect_to_keys(node, setup);
   if (node.faults) {
     setup.serve_faults = std::bind_front(&FaultInjector::serve, node.faults);
@@ -158,6 +166,18 @@ Status add_proposer(Parts& node) {
     proposer.send_unbounded(replica::Outcomes{
         std::make_shared<const std::vector<store::TransactionOutcome>>(std::move(own))});
   });
+  return {};
+}
+
+Status add_feed(Parts& node) {
+  State& state = *node.state;
+  const feed::FeedHandle handle;
+  node.add(worker<feed::FeedActor>("feed", handle.actor(),
+                                   feed::FeedSetup{handle, &state, &state.leadership(), node.raft,
+                                                   feed::FeedMeasures(node.metrics)}));
+  node.cluster->serve_workers(feed::feed_target, std::bind_front(&feed::FeedHandle::serve, handle));
+  state.on_applied([handle](const store::Applied&) { handle.state_advanced(); });
+  state.on_replaced([handle] { handle.state_advanced(); });
   return {};
 }
 

@@ -26,6 +26,7 @@ Status add_links(Parts& node);
 Status add_raft(Parts& node);
 Status add_upstream(Parts& node);
 Status add_proposer(Parts& node);
+Status add_feed(Parts& node);
 Status add_cluster(Parts& node);
 Status add_cache(Parts& node);
 Status add_scrub(Parts& node);
@@ -43,6 +44,14 @@ Status add_inspection(Parts& node);
 Status add_streams(Parts& node);
 Status add_extensions(Parts& node);
 Status open_api_ports(Parts& node);
+// worker_port_services.cpp
+Status adapt_options_to_worker(Parts& node);
+Status open_kubelet_port(Parts& node);
+Status add_credentials_issuer(Parts& node);
+Status add_worker_ports(Parts& node);
+// write_services.cpp
+Status add_writes(Parts& node);
+Status add_worker_writes(Parts& node);
 // workload_services.cpp
 Status open_control_plane(Parts& node);
 Status open_agents(Parts& node);

@@ -9,6 +9,7 @@
 #include "node/hosting/syncs.hpp"
 #include "node/identity/credentials.hpp"
 #include "node/images/copies_sync.hpp"
+#include "node/images/worker_blobs.hpp"
 #include "node/services/services.hpp"
 
 namespace shoal::node {
@@ -82,11 +83,12 @@ Status open_agents(Parts& node) {
   AgentsSetup setup;
   setup.replica = node.state.get();
   setup.catch_up = node.catch_up();
-  setup.propose = node.propose();
-  setup.tokens = node.tokens;
+  setup.writer = node.writer();
+  setup.tokens.keys = node.tokens;
+  if (node.state->self().worker) setup.tokens.upstream = node.writes_actor;
   setup.metrics = &node.metrics;
   setup.image_source = node.images;
-  setup.record_event = agent::EventRecorder(node.control_plane->pod_events());
+  setup.record_event = agent::EventRecorder(node.pod_events);
   setup.clock = &node.clock;
   setup.pod_cidr = own_pod_cidr(node);
   setup.facts = node.environment.measure_machine();
@@ -131,7 +133,9 @@ Status add_machine(Parts& node) {
   const SyncSetup setup{node.state.get(), node.catch_up(), &node.metrics};
   const auto address = node.api_address = std::make_shared<network::ApiAddress>();
   std::vector<SyncSpec> others;
-  if (node.images)
+  if (node.images && node.state->self().worker)
+    others.push_back(downloads_sync(node.images));
+  else if (node.images)
     others.push_back(copies_sync(node.images, {node.options.name, node.propose(), &node.clock}));
   SHOAL_ASSIGN(node.syncs, open_syncs(node.options, setup, *node.state, *node.agents, node.clock,
                                       address, std::move(others)));
@@ -148,6 +152,11 @@ Status add_machine(Parts& node) {
 Status add_agents(Parts& node) {
   State& state = *node.state;
   Agents& agents = *node.agents;
+  const NodeName& name = node.options.name;
+  node.add(worker<EventsActor>(
+      "pod-events", node.pod_events,
+      std::make_shared<const EventsSetup>(
+          EventsSetup{"kubelet", true, "system:node:" + name, name, &state, node.writer()})));
   node.add(agents.tree());
   const bool simulated = node.options.runtime == RuntimeChoice::simulated;
   node.add(worker<SamplerActor>(
