@@ -108,24 +108,36 @@ class Volumes(unittest.TestCase):
 
 class TokenVolumes(unittest.TestCase):
     def test_a_running_pod_gets_a_new_token_after_a_rotation(self):
-        cluster = PodCluster(SHOAL, "tok", 1)
+        """Each pod has the name of its node. n2 is a worker, which asks n1 for tokens and writes through it."""
+        cluster = PodCluster(SHOAL, "tok", 2, workers=1)
         self.addCleanup(cluster.down)
-        cluster.create(f"{CORE}/pods", "reader", {
-            "automountServiceAccountToken": False,
-            "volumes": [{"name": "token", "projected": {"sources": [{"serviceAccountToken": {"path": "token"}}]}}],
-            "containers": [{"name": "main", "image": "none", "volumeMounts": [{"name": "token", "mountPath": "/data"}],
-                            "command": ["sh", "-c", "while cat /data/token; do echo; sleep 0.2; done"]}]})
-        until("the pod runs", lambda: cluster.api.get(f"{CORE}/pods/reader")["status"]["phase"] == "Running")
+        pods = ("n1", "n2")
+        for pod in pods:
+            cluster.create(f"{CORE}/pods", pod, {
+                "automountServiceAccountToken": False, "nodeSelector": {"kubernetes.io/hostname": pod},
+                "terminationGracePeriodSeconds": 1,
+                "volumes": [{"name": "token", "projected": {"sources": [{"serviceAccountToken": {"path": "token"}}]}},
+                            {"name": "data", "ephemeral": {"volumeClaimTemplate": {"spec": CLAIM}}}],
+                "containers": [{"name": "main", "image": "none", "volumeMounts": [{"name": "token", "mountPath": "/data"}],
+                                "command": ["sh", "-c", "while cat /data/token; do echo; sleep 0.2; done"]}]})
 
-        def valid_token(link):
-            token = link.get(f"{CORE}/pods/reader/log?tailLines=1").strip()
+        def valid_token(link, pod):
+            token = link.get(f"{CORE}/pods/{pod}/log?tailLines=1").strip()
             review = token and link.call("POST", "/apis/authentication.k8s.io/v1/tokenreviews", {"spec": {"token": token}})
             return review and review["status"].get("authenticated") and token
-        before = until("the pod has a token", lambda: valid_token(cluster.api))
+        before = {}
+        for pod in pods:
+            until(f"{pod} runs", lambda: cluster.api.get(f"{CORE}/pods/{pod}")["status"]["phase"] == "Running")
+            before[pod] = until(f"{pod} has a token", lambda: valid_token(cluster.api, pod))
+        until("the worker has written an Event", lambda: cluster.api.get(
+            f"{CORE}/events?fieldSelector=involvedObject.name=n2,reason=Started")["items"])
         cluster.shoal("rotate", "all")
         link = api.Api(cluster.nodes["n1"]["api"], api.tls_of(f"{cluster.folder}/kubeconfig"), timeout_s=60)
         self.addCleanup(link.close)
-        self.assertNotEqual(until("the pod has a new token", lambda: valid_token(link)), before)
+        for pod in pods:
+            self.assertNotEqual(until(f"{pod} has a new token", lambda: valid_token(link, pod)), before[pod])
+            link.call("DELETE", f"{CORE}/pods/{pod}")
+        until("the nodes have deleted their folders", lambda: not link.get(VOLUMES)["items"])
 
 
 if __name__ == "__main__":

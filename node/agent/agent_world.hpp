@@ -23,7 +23,7 @@ struct World {
     AgentSetup host;
     host.write_permits = permits;
     host.replica = &replica;
-    host.propose =
+    host.writer =
         shoal::replica::fake_proposer([this](log::Transaction t, Reply<store::Outcome> r) {
           if (node_writes_fail && t.writes.at(0).key.starts_with("/nodes/"))
             return r.answer(Status(Code::unavailable, "no leader"));

@@ -37,7 +37,7 @@ class RealPods : public testing::Test {
     auto setup = std::make_shared<AgentSetup>();
     setup->node = "real";
     setup->replica = &replica_;
-    setup->propose = replica::fake_proposer(std::bind_front(&Replica::propose, &replica_));
+    setup->writer = replica::fake_proposer(std::bind_front(&Replica::propose, &replica_));
     setup->runtime = runtime::runtime_of(*runtime);
     setup->files = make_serial_executor(*pool_, "files");
     setup->changing_groups = make_serial_executor(*pool_, "fsgroup");

@@ -1,6 +1,5 @@
 #include "node/agent/registrar_actor.hpp"
 
-#include "node/agent/parts/node_writes.hpp"
 #include "node/agent/resources/node_object.hpp"
 #include "storage/objects/key.hpp"
 
@@ -138,32 +137,35 @@ void RegistrarActor::renew() {
       view.snapshot().get(objects::key_of(objects::View::kind_of<core::Node>(), "", setup().node));
   auto lease = node_lease(setup(), stored.value.get(), node ? node->uid : Uid(), context().wall());
   auto o = operation(stored ? Verb::update : Verb::create, namespace_, std::move(lease));
-  auto planned = plan_as_node(setup(), view.snapshot().node_epoch(setup().node), view, o,
-                              context().wall(), context().random().next());
+  auto planned = setup().writer.plan(setup().node, view.snapshot().node_epoch(setup().node), view,
+                                     o, context().wall(), context().random().next());
   if (!planned.ok()) return renew_in(lease_retry);
   if (!*planned) return renew_in(lease_renewal);
   auto answer = reply_here<store::Outcome>(write_timeout, [this](Result<store::Outcome> result) {
     renew_in(result.ok() && result->committed() ? next_renewal(setup(), context().now())
                                                 : lease_retry);
   });
-  setup().propose(std::move(**planned), answer);
+  setup().writer(std::move(**planned), answer);
 }
 
 void RegistrarActor::write(const objects::Operation& o, const objects::View& view,
                            std::function<void(bool)> then) {
   writing_ = true;
-  auto planned = plan_as_node(setup(), view.snapshot().node_epoch(setup().node), view, o,
-                              context().wall(), context().random().next());
+  auto planned = setup().writer.plan(setup().node, view.snapshot().node_epoch(setup().node), view,
+                                     o, context().wall(), context().random().next());
   if (!planned.ok()) return then(false);
-  if (!*planned) {
-    // The API server's rules make this update a no-op, so do not retry it immediately.
+  // The API server's rules may make this update a no-op, so do not retry it immediately.
+  const auto unchanged = [this] {
     writing_ = false;
-    return requeue_in(check_every(setup()));
-  }
-  auto answer = reply_here<store::Outcome>(write_timeout, [then](Result<store::Outcome> result) {
-    then(result.ok() && result->committed());
+    requeue_in(std::exchange(again_, false) ? write_retry_after : check_every(setup()));
+  };
+  if (!*planned) return unchanged();
+  auto answer = reply_here<store::Outcome>(write_timeout, [then, unchanged](auto result) {
+    const bool committed = result.ok() && result->committed();
+    if (committed && !node::has_changed(result)) return unchanged();
+    then(committed);
   });
-  setup().propose(std::move(**planned), answer);
+  setup().writer(std::move(**planned), answer);
 }
 
 }  // namespace shoal::agent

@@ -1,7 +1,6 @@
 #include "node/agent/status_writer.hpp"
 
 #include "node/agent/lifecycle/status_cause.hpp"
-#include "node/agent/parts/node_writes.hpp"
 
 namespace shoal::agent {
 
@@ -40,8 +39,8 @@ void StatusWriter::write_next() {
   gauge_.show(waiting_.size(), inflight_);
 }
 
-Result<std::optional<log::Transaction>> StatusWriter::plan(const PodStatusReport& report,
-                                                           journal::Cause& cause) {
+Result<std::optional<node::NodeWrite>> StatusWriter::plan(const PodStatusReport& report,
+                                                          journal::Cause& cause) {
   if (!epoch_) return Status(Code::unavailable, "the node has not taken its epoch yet");
   const objects::View view = setup().view();
   auto pod = view.get<core::Pod>(report.namespace_, report.name);
@@ -61,22 +60,24 @@ Result<std::optional<log::Transaction>> StatusWriter::plan(const PodStatusReport
       return Status(Code::conflict, "the pod has changed");
     operation.verb = objects::Operation::Verb::update_status;
     cause = status_cause(*pod, *report.status);
-    core::Pod next = *pod;
+    core::Pod next;  // a status update takes everything else from the stored pod
+    next.metadata.name = report.name;
     next.status = *report.status;
     operation.object = schema::Box::of(std::move(next));
   }
-  return plan_as_node(setup(), *epoch_, view, operation, context_.wall(), context_.random().next());
+  return setup().writer.plan(setup().node, *epoch_, view, operation, context_.wall(),
+                             context_.random().next());
 }
 
 void StatusWriter::write(const PodStatusReport& report) {
   journal::Cause cause;
-  auto transaction = plan(report, cause);
-  if (!transaction.ok()) {
+  auto planned = plan(report, cause);
+  if (!planned.ok()) {
     // The object was deleted; the next check finds this out.
-    if (transaction.status().code() == Code::not_found) return report.reply.answer(Done{});
-    return report.reply.answer(transaction.status());
+    if (planned.status().code() == Code::not_found) return report.reply.answer(Done{});
+    return report.reply.answer(planned.status());
   }
-  if (!*transaction) return report.reply.answer(Done{});
+  if (!*planned) return report.reply.answer(Done{});
   ++inflight_;
   auto answer = reply_here<store::Outcome>(
       context_, write_timeout, [this, reply = report.reply](const Result<store::Outcome>& outcome) {
@@ -91,7 +92,7 @@ void StatusWriter::write(const PodStatusReport& report) {
           (void)node_.agent.send(Changed{});
         write_next();
       });
-  setup().propose(std::move(**transaction), answer, cause);
+  setup().writer(std::move(**planned), answer, cause);
 }
 
 }  // namespace shoal::agent

@@ -23,8 +23,7 @@ class StatusWriter {
   void write_next();
   bool has_spare_permit();
   void write(const PodStatusReport& report);
-  Result<std::optional<log::Transaction>> plan(const PodStatusReport& report,
-                                               journal::Cause& cause);
+  Result<std::optional<node::NodeWrite>> plan(const PodStatusReport& report, journal::Cause& cause);
   const AgentSetup& setup() const { return *node_.setup; }
 
   Context& context_;

@@ -1,6 +1,6 @@
 # The parts that act on the objects of the API: controllers, the scheduler, Events. The node and the simulator build it
 # from the same parts.
 shoal_module(control_plane
-             LINKS aggregator base metrics actor objects replica store cluster bootstrap controllers usage controller_runner
+             LINKS node_writes aggregator base metrics actor objects replica store cluster bootstrap controllers usage controller_runner
                controller_table scheduler_runner supervision
              MESSAGES control_plane.capnp)

@@ -1,6 +1,6 @@
+#include "node/control_plane/control_plane.hpp"
 #include "actors/cluster/rules/placement.hpp"
 #include "actors/controllers/table/controllers.hpp"
-#include "node/control_plane/control_plane.hpp"
 
 namespace shoal::node {
 namespace {
@@ -57,10 +57,7 @@ std::vector<ActorSpec> ControlPlane::tree() const {
   return {controllers_.spec,
           worker<scheduler::SchedulerActor>("scheduler", scheduler_, scheduler_setup()),
           worker<UsageActor>("usage", make_ref<UsageActor>(), usage_setup()),
-          worker<EventsActor>("events", events_,
-                              events_setup("default-scheduler", "system:kube-scheduler")),
-          worker<EventsActor>("pod-events", pod_events_,
-                              events_setup("kubelet", "system:node:" + setup_.node))};
+          worker<EventsActor>("events", events_, events_setup())};
 }
 
 std::shared_ptr<cluster::HostedShards> ControlPlane::make_shards() const {
@@ -127,15 +124,13 @@ std::shared_ptr<const UsageSetup> ControlPlane::usage_setup() const {
   return setup;
 }
 
-std::shared_ptr<const EventsSetup> ControlPlane::events_setup(std::string component,
-                                                              std::string user) const {
+std::shared_ptr<const EventsSetup> ControlPlane::events_setup() const {
   auto setup = std::make_shared<EventsSetup>();
-  setup->of_machine = component == "kubelet";
-  setup->component = std::move(component);
-  setup->user = std::move(user);
+  setup->component = "default-scheduler";
+  setup->user = "system:kube-scheduler";
   setup->host = setup_.node;
   setup->replica = setup_.replica;
-  setup->propose = setup_.propose;
+  setup->writer = setup_.propose;
   return setup;
 }
 

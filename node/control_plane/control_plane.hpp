@@ -6,7 +6,6 @@
 //   scheduler
 //   usage        measures the pods of autoscalers
 //   events       writes the reports of the scheduler as core/v1 Events
-//   pod-events   the same for this node's pods
 // Shards of the controllers and the scheduler are idle unless this node hosts them. Thread safe
 // once its actors are running; it must outlive them.
 
@@ -52,8 +51,8 @@ struct ControlPlaneSetup {
   webhook::Webhooks webhooks;
   Ref<cluster::SamplerMail> sampler;
   Ref<aggregator::AvailabilityMail> api_services;  // see UsageSetup
-  std::shared_ptr<const api::Tokens> tokens;  // null: controllers cannot issue any
-  metrics::Registry* metrics = nullptr;       // null: no metrics
+  std::shared_ptr<const api::Tokens> tokens;       // null: controllers cannot issue any
+  metrics::Registry* metrics = nullptr;            // null: no metrics
   // Run only the controllers that are a part of the API server in Kubernetes, and no scheduler.
   bool api_only = false;
 };
@@ -71,8 +70,6 @@ class ControlPlane {
   void changed(const store::Resources& of) const;
   // Whether a new cluster has the objects that it needs.
   bool bootstrapped() const { return *bootstrapped_; }
-  // Receives the reports that become Events of this node's pods.
-  const EventsRef& pod_events() const { return pod_events_; }
 
  private:
   std::span<const controllers::ControllerRow> rows() const;
@@ -81,14 +78,13 @@ class ControlPlane {
   std::shared_ptr<const controllers::ControllersSetup> controllers_setup() const;
   std::shared_ptr<const scheduler::SchedulerSetup> scheduler_setup() const;
   std::shared_ptr<const UsageSetup> usage_setup() const;
-  std::shared_ptr<const EventsSetup> events_setup(std::string component, std::string user) const;
+  std::shared_ptr<const EventsSetup> events_setup() const;
 
   ControlPlaneSetup setup_;
   mutable LatestUsage usage_{std::make_shared<const usage::Table>()};
   std::shared_ptr<std::atomic<bool>> bootstrapped_ = std::make_shared<std::atomic<bool>>(false);
   scheduler::SchedulerRef scheduler_ = make_ref<scheduler::SchedulerActor>();
   EventsRef events_ = make_ref<EventsActor>();
-  EventsRef pod_events_ = make_ref<EventsActor>();
   controllers::ControllersTree controllers_;
   const std::shared_ptr<cluster::HostedShards> hosted_ = make_shards();
 };

@@ -28,18 +28,27 @@ void EventsActor::on(const objects::PodReports& m) {
 
 void EventsActor::write_some() {
   due_ = false;
-  auto view = setup_->replica->view();
+  const auto view = setup_->replica->view();
+  if (!setup_->writer.on_worker())
+    propose_some(view);
+  else
+    for (const auto& unit : book_.take_unread(events_at_once_max).units)
+      (void)setup_->writer.post(setup_->host, view, unit.operations.front(), context().wall(), 0);
+  if (book_.empty()) return;
+  due_ = true;
+  context().later(
+      write_every, [this] { write_some(); }, "write");
+}
+
+void EventsActor::propose_some(const objects::View& view) {
   api::WriteContext write;
   write.caller = {setup_->user, "", {}};
   write.manager.name = std::string(setup_->of_machine ? api::manager_node : api::manager_scheduler);
   write.now = context().wall();
   write.seed = context().random().next();
   auto admitted = controllers::admit(write, view, book_.take(view, events_at_once_max));
-  for (auto& proposal : admitted.proposals) setup_->propose(std::move(proposal.transaction), {});
-  if (book_.empty()) return;
-  due_ = true;
-  context().later(
-      write_every, [this] { write_some(); }, "write");
+  for (auto& proposal : admitted.proposals)
+    setup_->writer.proposer()(std::move(proposal.transaction), {});
 }
 
 }  // namespace shoal::node

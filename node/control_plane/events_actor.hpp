@@ -6,10 +6,10 @@
 #include <memory>
 
 #include "actors/controllers/framework/event_aggregator.hpp"
+#include "node/writes/node_writer.hpp"
 #include "schema/actor/actor.hpp"
 #include "storage/objects/local_replica.hpp"
 #include "storage/objects/report.capnp.hpp"
-#include "storage/replica/handles.hpp"
 
 namespace shoal::node {
 
@@ -19,7 +19,7 @@ struct EventsSetup {
   std::string user;         // the user that writes the Events
   std::string host;
   const objects::LocalReplica* replica = nullptr;
-  replica::Proposer propose;
+  NodeWriter writer;
 };
 
 class EventsActor final : public Actor<EventsActor, objects::EventsMail> {
@@ -29,6 +29,7 @@ class EventsActor final : public Actor<EventsActor, objects::EventsMail> {
 
  private:
   void write_some();
+  void propose_some(const objects::View& view);
   std::shared_ptr<const EventsSetup> setup_;
   controllers::EventAggregator book_;
   bool due_ = false;  // a write is scheduled

@@ -7,14 +7,14 @@
 #include "node/network/kernel/kernel.hpp"
 #include "node/network/kernel/machine.hpp"
 #include "schema/base/log/logging.hpp"
+#include "schema/base/random.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/operation.hpp"
 
 namespace shoal::doctor {
 namespace {
 
-// The annotation of a Node that has a probe. Its value is the address.
-constexpr const char* probe_annotation = "shoal.dev/probe-address";
+using cluster::probe_annotation;
 
 // So many runs follow each other quickly while the Node does not exist yet.
 constexpr int early_runs_max = 10;
@@ -184,13 +184,14 @@ class CheckupSync final : public node::Sync {
   }
 
   Status write(const objects::View& view, const objects::Operation& operation) {
-    SHOAL_ASSIGN(auto transaction, setup_.plan(view, operation));
-    run_again_ = transaction.has_value();
-    if (!transaction) return {};
+    const auto& [name, writer, clock] = setup_.writer;
+    SHOAL_ASSIGN(auto planned, writer.plan(name, view.snapshot().node_epoch(name), view, operation,
+                                           clock->wall(), entropy()));
+    run_again_ = planned.has_value();
+    if (!planned) return {};
     *writing_ = true;
-    setup_.writer.propose(
-        std::move(*transaction),
-        Reply<store::Outcome>([writing = writing_](const auto&) { *writing = false; }));
+    writer(std::move(*planned),
+           Reply<store::Outcome>([writing = writing_](const auto&) { *writing = false; }));
     return {};
   }
 

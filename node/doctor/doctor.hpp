@@ -17,10 +17,6 @@ struct DoctorSetup {
   std::shared_ptr<network::MeasuredPaths> paths;
   const objects::LocalReplica* replica = nullptr;
   node::WriterSetup writer;
-  // Plans a write as this node. Returns nothing if it would change nothing. Any thread.
-  std::function<Result<std::optional<log::Transaction>>(const objects::View&,
-                                                        const objects::Operation&)>
-      plan;
 };
 
 // Call this before pods start, because it puts the node's CNI file in the first place.

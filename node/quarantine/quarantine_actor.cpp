@@ -1,7 +1,9 @@
 #include "node/quarantine/quarantine_actor.hpp"
 
 #include "actors/controllers/framework/admit.hpp"
+#include "node/quarantine/rules/worker_strikes.hpp"
 #include "node/state/state.hpp"
+#include "node/writes/writes.capnp.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/key.hpp"
@@ -124,10 +126,31 @@ void QuarantineActor::record_strikes(const objects::View& view,
       entry.id = guard::StrikeEntry::unused;
       continue;
     }
+    if (setup_.writer.on_worker()) {
+      report_strike(charge);
+      continue;
+    }
     const auto recording = quarantine::record_strike(view, charge);
     propose(recording.transaction,
             [written = recording.records] { std::ranges::for_each(written, log_strike); });
   }
+}
+
+void QuarantineActor::report_strike(const objects::Charge& charge) {
+  if (refused_.contains(charge.strike.id)) return;
+  ++in_flight_;
+  const auto done = [this, charge](const Result<store::Outcome>& outcome) {
+    const bool refused = outcome.status().code() == Code::forbidden;
+    if (refused) refused_.insert(charge.strike.id);
+    if (refused || has_changed(outcome))
+      log_warning("object_charged", {{"object", charge.key},
+                                     {"component", charge.component},
+                                     {"failure", charge.strike.failure}});
+    if (--in_flight_ == 0) review_in(review_every);
+  };
+  setup_.writer.report_strike(
+      setup_.node, {charge.component, charge.key, charge.strike.id, charge.strike.failure},
+      reply_here<store::Outcome>(6 * write_timeout, done));
 }
 
 void QuarantineActor::maintain(const objects::View& view,
@@ -138,6 +161,10 @@ void QuarantineActor::maintain(const objects::View& view,
   size_t examined = 0;
   for (const auto& [name, stored] : records.all) {
     if (in_flight_ >= writes_at_once_max) return;
+    if (quarantine::has_left_worker(view, stored.record)) {
+      propose(stored.remove());
+      continue;
+    }
     Tracked& tracked = tracked_[name];
     if (std::exchange(tracked.revision, stored.revision) != stored.revision)
       tracked.since = context().now(), tracked.examined.reset(), tracked.reported.reset();

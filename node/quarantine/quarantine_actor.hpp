@@ -4,11 +4,13 @@
 // (docs/reference/quarantine.md). It may be killed at any time; delays then start again.
 
 #include <map>
+#include <set>
 
 #include "actors/controllers/framework/event_aggregator.hpp"
 #include "node/guard/work_table.hpp"
 #include "node/quarantine/quarantine.capnp.hpp"
 #include "node/quarantine/rules/rules.hpp"
+#include "node/writes/node_writer.hpp"
 #include "schema/actor/actor.hpp"
 #include "storage/replica/replica.capnp.hpp"
 
@@ -21,7 +23,8 @@ struct QuarantineSetup {
   NodeName node;
   const State* state = nullptr;
   guard::WorkTable* work = nullptr;
-  Ref<replica::ProposerMail> proposer;
+  Ref<replica::ProposerMail> proposer;  // on a replica
+  NodeWriter writer = {};               // on a worker
 };
 
 // Returns the strikes of the table that this node has to record.
@@ -44,6 +47,7 @@ class QuarantineActor final : public Actor<QuarantineActor, QuarantineMail> {
     std::optional<MonoTime> reported;
   };
   void record_strikes(const objects::View& view, const objects::QuarantineRecords& records);
+  void report_strike(const objects::Charge& charge);
   void maintain(const objects::View& view, const objects::QuarantineRecords& records);
   void examine(const objects::View& view, const objects::QuarantineRecords& records,
                const std::string& key, Tracked& tracked);
@@ -57,6 +61,7 @@ class QuarantineActor final : public Actor<QuarantineActor, QuarantineMail> {
   const QuarantineSetup setup_;
   controllers::EventAggregator events_;
   std::map<std::string, Tracked> tracked_;  // by the key of the record
+  std::set<uint64_t> refused_;              // strikes of this worker that stay in its table
   size_t in_flight_ = 0;
   bool failed_ = false;  // a write of the last review
   std::optional<TimerId> timer_;

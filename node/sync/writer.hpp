@@ -1,16 +1,17 @@
 #pragma once
 // Writer lets a Sync write objects and Events. It does not wait for outcomes: a later view shows
-// whether a write has succeeded. Writes pass admission, except for webhooks. Not thread safe.
+// whether a write has succeeded. Writes pass admission, except for webhooks. On a worker, they
+// are requests of the node, and Events about other objects than the Node are only logged. Not
+// thread safe.
 
 #include "actors/controllers/framework/event_aggregator.hpp"
-#include "schema/base/result.hpp"
-#include "storage/replica/handles.hpp"
+#include "node/writes/node_writer.hpp"
 
 namespace shoal::node {
 
 struct WriterSetup {
   std::string node;
-  replica::Proposer propose;
+  NodeWriter writer;
   const Clock* clock = nullptr;  // must outlive the Writer
 };
 

@@ -63,6 +63,28 @@ api::Attributes Place::request(std::string_view verb, std::string_view subresour
   return wanted;
 }
 
+std::shared_ptr<const AuditRecord> AuditRecord::begin(const Audit& audit, const api::Caller& caller,
+                                                      const api::Attributes& wanted,
+                                                      const std::string& user_agent, Random& random,
+                                                      const std::function<std::string()>& body) {
+  if (!audit.policy) return nullptr;
+  api::AuditedRequest request;
+  request.config = audit.policy->decide(caller, wanted);
+  if (request.config.level == api::AuditLevel::none) return nullptr;
+  request.id = random.uuid();
+  request.uri = uri_of(wanted);
+  request.user_agent = user_agent;
+  if (!audit.source_ip.empty()) request.source_ips = {audit.source_ip};
+  request.caller = caller;
+  request.wanted = wanted;
+  request.received = audit.now();
+  if (request.config.level >= api::AuditLevel::request) request.body = Bytes::copy(body());
+  request.content_type = "application/json";
+  return std::make_shared<const AuditRecord>(
+      AuditRecord{audit, std::make_shared<const api::AuditedRequest>(std::move(request)),
+                  std::make_shared<api::AuditTrail>()});
+}
+
 bool AuditRecord::wants_response() const {
   return request->config.level == api::AuditLevel::request_response;
 }
@@ -101,29 +123,17 @@ Status Access::check(const api::Attributes& wanted) const {
 
 std::shared_ptr<const AuditRecord> Access::record(const api::Attributes& wanted,
                                                   std::string_view body) {
-  const Audit& audit = scope_.audit;
   // Without its account, the controller is like a client without valid credentials.
-  if (!audit.policy || !authorizer_ || !caller_.ok()) return nullptr;
-  api::AuditedRequest request;
-  request.config = audit.policy->decide(*caller_, wanted);
-  if (request.config.level == api::AuditLevel::none) return nullptr;
-  request.id = random_.uuid();
-  request.uri = uri_of(wanted);
-  request.user_agent = scope_.manager();
-  if (!audit.source_ip.empty()) request.source_ips = {audit.source_ip};
-  request.caller = *caller_;
-  request.wanted = wanted;
-  request.received = audit.now();
-  request.body = Bytes::copy(body);
-  request.content_type = "application/json";
-  auto trail = std::make_shared<api::AuditTrail>();
+  if (!authorizer_ || !caller_.ok()) return nullptr;
+  auto record = AuditRecord::begin(scope_.audit, *caller_, wanted, scope_.manager(), random_,
+                                   [body] { return std::string(body); });
+  if (!record) return nullptr;
   const api::Decision decision = scope_.covers(wanted.namespace_)
                                      ? authorizer_->decide(*caller_, wanted)
                                      : api::Decision{false, "not in spec.namespaces"};
-  trail->decided(decision.allowed, decision.reason);
-  trail->annotate("shoal.dev/controller", scope_.name);
-  return std::make_shared<const AuditRecord>(AuditRecord{
-      audit, std::make_shared<const api::AuditedRequest>(std::move(request)), std::move(trail)});
+  record->trail->decided(decision.allowed, decision.reason);
+  record->trail->annotate("shoal.dev/controller", scope_.name);
+  return record;
 }
 
 Result<objects::BoxPtr> Access::get(const Place& place) const {

@@ -1,6 +1,7 @@
 #pragma once
 // Access checks and audits the requests of one controller at one view. A request has the same
-// attributes as the HTTP request that a client would send for it. Not for other modules.
+// attributes as the HTTP request that a client would send for it. Other modules may use only
+// Place and AuditRecord.
 
 #include <memory>
 #include <optional>
@@ -35,6 +36,11 @@ struct AuditRecord {
   std::shared_ptr<const api::AuditedRequest> request;
   std::shared_ptr<api::AuditTrail> trail;
 
+  // Returns null if the audit policy ignores the request. `body` returns JSON.
+  static std::shared_ptr<const AuditRecord> begin(const Audit& audit, const api::Caller& caller,
+                                                  const api::Attributes& wanted,
+                                                  const std::string& user_agent, Random& random,
+                                                  const std::function<std::string()>& body);
   bool wants_response() const;
   // Writes the events. `response` is JSON, and counts only if `outcome` is ok.
   void end(const Status& outcome, int http_if_ok, std::string_view response = {}) const;

@@ -117,13 +117,15 @@ void EventAggregator::note(const About& about, const objects::Report& reported, 
   forget_oldest();
 }
 
-objects::Unit EventAggregator::unit_of(const objects::View& view, const Line& line) const {
+objects::Unit EventAggregator::unit_of(const objects::View* view, const Line& line) const {
   objects::Operation operation;
   operation.kind = &objects::View::kind_of<core::Event>();
   operation.namespace_ = namespace_of(line.about);
   operation.name = line.name;
   core::Event event = event_of(line.about, line.report);
-  if (auto stored = view.get<core::Event>(operation.namespace_, line.name)) {
+  const auto stored = view ? view->get<core::Event>(operation.namespace_, line.name)
+                           : objects::Typed<core::Event>();
+  if (stored) {
     event = *stored;
     operation.verb = objects::Operation::Verb::update;
     operation.uid = event.metadata.uid;
@@ -152,6 +154,10 @@ objects::Unit EventAggregator::unit_of(const objects::View& view, const Line& li
 }
 
 objects::Plan EventAggregator::take(const objects::View& view, size_t units_max) {
+  return take(&view, units_max);
+}
+
+objects::Plan EventAggregator::take(const objects::View* view, size_t units_max) {
   objects::Plan plan;
   while (!pending_.empty() && plan.units.size() < units_max) {
     Line& line = lines_.at(pending_.front());

@@ -42,6 +42,8 @@ class EventAggregator {
 
   // Returns the next Events to write, based on `view`: at most units_max units with one Event each.
   objects::Plan take(const objects::View& view, size_t units_max);
+  // The same for a writer that cannot read Events. Each unit is a creation, also for a repeat.
+  objects::Plan take_unread(size_t units_max) { return take(nullptr, units_max); }
 
  private:
   struct Line {
@@ -64,7 +66,8 @@ class EventAggregator {
   std::string line_key(const About& about, objects::Report& report, MonoTime now);
   WallTime distinct(WallTime now);
   void forget_oldest();
-  objects::Unit unit_of(const objects::View& view, const Line& line) const;
+  objects::Plan take(const objects::View* view, size_t units_max);
+  objects::Unit unit_of(const objects::View* view, const Line& line) const;
 
   std::string component_, host_;
   EventBounds bounds_;

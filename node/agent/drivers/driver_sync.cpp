@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "actors/access/auth/tokens.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/controllers/persistent_volume/volume_claims.hpp"
 #include "actors/runtime/services/skewed_clock.hpp"
@@ -61,6 +60,7 @@ class DriverSync final : public node::Sync {
         folders_{setup_.kubelet_dir},
         registry_(folders_.registry(), [this](const DriverName& name) { driver_changed(name); }),
         devices_(loop_, folders_, wake),
+        tokens_(setup_.tokens, wake),
         remove_slices_at_(setup_.clock->mono() + driver_return_wait),
         jobs_(loop_, *setup_.pool, wake) {
     loop_->run_in_thread("shoal-drivers");
@@ -85,12 +85,18 @@ class DriverSync final : public node::Sync {
   Status tear_down(Round& round, const Ledger::Entry& entry);
   void plan_node_writes(Round& round, const core::Node& node);
   Status write_one(const Round& round);
+  Result<std::optional<node::NodeWrite>> plan_write(const objects::View& view,
+                                                    const objects::Operation& operation) const {
+    return setup_.writer.plan(setup_.node, view.snapshot().node_epoch(setup_.node), view, operation,
+                              setup_.clock->wall(), entropy());
+  }
 
   const DriverSetup setup_;
   const Folders folders_;
   const std::shared_ptr<IoLoop> loop_ = std::make_shared<IoLoop>();
   Registry registry_;
   DevicePlugins devices_;
+  node::TokenFetcher tokens_;
   Ledger ledger_;
   bool restored_ = false, announcing_ = false, waiting_ = false, writing_ = false;
   Status write_error_;
@@ -148,7 +154,7 @@ Status DriverSync::accept(const objects::View& view, const core::Node& node, con
     return devices_.add(plugin.driver.name, plugin.endpoint);
   SHOAL_TRY(check_topology(node, plugin));
   for (const auto& write : plan_announcement(view, node, {{plugin.driver, plugin}}))
-    SHOAL_TRY(setup_.plan(view, write));
+    SHOAL_TRY(plan_write(view, write));
   return {};
 }
 
@@ -261,10 +267,9 @@ Status DriverSync::start_set_up(Round& round, const core::Pod& pod, const Need& 
       return {Code::timeout, "the claim is still prepared for a pod that has ended"};
   }
   input.token = [&](const std::string& audience, int64_t seconds) -> Result<DriverToken> {
-    if (!setup_.tokens) return Status(Code::unavailable, "this node issues no tokens");
     SHOAL_ASSIGN(auto issued,
-                 api::issue_pod_token(*setup_.tokens, round.view, pod, audience, seconds,
-                                      true_clock_of(*setup_.clock).wall(), entropy()));
+                 tokens_.get(round.view, pod, audience, seconds,
+                             true_clock_of(*setup_.clock).wall(), round.now, entropy()));
     return DriverToken{std::move(issued.token), issued.expires};
   };
   SHOAL_ASSIGN(auto plan, plan_set_up(input));
@@ -334,14 +339,14 @@ Status DriverSync::write_one(const Round& round) {
   Status refused;
   for (const auto& write : round.writes) {
     if (writing_) break;
-    auto planned = setup_.plan(round.view, write);
+    auto planned = plan_write(round.view, write);
     if (!planned.ok()) refused = planned.status();
     if (!planned.ok() || !*planned) continue;
     writing_ = true;
     auto done = [this, hand_in = jobs_.hand_in()](const Result<store::Outcome>& outcome) {
       hand_in([this, status = outcome.status()] { writing_ = false, write_error_ = status; });
     };
-    setup_.propose(std::move(**planned), Reply<store::Outcome>(done));
+    setup_.writer(std::move(**planned), Reply<store::Outcome>(done));
   }
   return refused;
 }

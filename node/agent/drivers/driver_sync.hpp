@@ -5,14 +5,10 @@
 
 #include "node/runtime/mailbox/runtime_ref.hpp"
 #include "node/sync/sync.hpp"
-#include "storage/objects/plan.hpp"
-#include "storage/replica/handles.hpp"
+#include "node/writes/token_source.hpp"
 
 namespace shoal {
 class BlockingPool;
-}
-namespace shoal::api {
-struct Tokens;
 }
 
 namespace shoal::plugins {
@@ -23,12 +19,8 @@ struct DriverSetup {
   NodeName node;
   std::string kubelet_dir;
   std::shared_ptr<PodRequests> requests;
-  // Plans a write as this node. Returns nothing if it would change nothing. Any thread.
-  std::function<Result<std::optional<log::Transaction>>(const objects::View&,
-                                                        const objects::Operation&)>
-      plan;
-  replica::Proposer propose;
-  std::shared_ptr<const api::Tokens> tokens;
+  node::NodeWriter writer;
+  node::TokenSource tokens;
   const Clock* clock = nullptr;
   runtime::RuntimeRef runtime;
   BlockingPool* pool = nullptr;  // it and the clock must outlive the Sync

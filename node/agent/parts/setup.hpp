@@ -11,6 +11,7 @@
 #include "node/agent/parts/host_ports.hpp"
 #include "node/agent/parts/write_permits.hpp"
 #include "node/runtime/mailbox/runtime_ref.hpp"
+#include "node/writes/token_source.hpp"
 #include "schema/base/executor.hpp"
 #include "schema/model/values/quantity.hpp"
 #include "storage/objects/local_replica.hpp"
@@ -19,9 +20,6 @@
 
 namespace shoal {
 class BlockingPool;
-}
-namespace shoal::api {
-struct Tokens;
 }
 namespace shoal::runtime {
 class ImageSource;
@@ -34,6 +32,7 @@ struct Prepared;
 namespace shoal::agent {
 
 inline constexpr size_t status_writes_inflight_max = 64;  // for each node
+inline constexpr Duration write_timeout = 30s;
 // Minimum time between two writes for the same pod.
 inline constexpr Duration status_write_gap = 200ms;
 // Average time between two checks for pods of this node. After a quiet period, a real node may
@@ -80,9 +79,8 @@ struct AgentSetup {
   std::shared_ptr<WritePermits> write_permits;  // null: only the limit for each node applies
   const objects::LocalReplica* replica = nullptr;
   replica::CatchUp catch_up;
-  replica::Proposer propose;
-  // Issues the service account tokens in the volumes of pods. Null: such volumes cannot be created.
-  std::shared_ptr<const api::Tokens> tokens;
+  node::NodeWriter writer;
+  node::TokenSource tokens;  // for the volumes of pods. Empty: such volumes cannot be created.
   std::shared_ptr<plugins::PodRequests> drivers;  // null: this node runs no CSI or DRA drivers
   runtime::Runtime runtime;
   std::shared_ptr<runtime::ImageSource> image_source;  // for the runtime; may be null

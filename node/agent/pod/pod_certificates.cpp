@@ -1,7 +1,6 @@
 #include "node/agent/pod/pod_certificates.hpp"
 
 #include "actors/runtime/services/skewed_clock.hpp"
-#include "node/agent/parts/node_writes.hpp"
 #include "schema/kinds/certificates/certificates.hpp"
 
 namespace shoal::agent {
@@ -74,15 +73,15 @@ void PodCertificates::write_request(const objects::View& view,
                                     const Result<objects::Operation>& operation) {
   step_running_ = true;
   if (!operation.ok()) return end_step(operation.status());
-  auto transaction =
-      plan_as_node(pod_.setup(), pod_.node.table->adopted().value_or(NodeEpoch{}), view, *operation,
-                   pod_.context.wall(), pod_.context.random().next());
-  if (!transaction.ok() || !*transaction) return end_step(transaction.status());
+  auto write =
+      pod_.setup().writer.plan(pod_.setup().node, pod_.node.table->adopted().value_or(NodeEpoch{}),
+                               view, *operation, pod_.context.wall(), pod_.context.random().next());
+  if (!write.ok() || !*write) return end_step(write.status());
   auto written = [this](const Result<store::Outcome>& outcome) {
     end_step(outcome.ok() && !outcome->committed() ? store::to_status(*outcome) : outcome.status());
   };
-  pod_.setup().propose(std::move(**transaction),
-                       reply_here<store::Outcome>(pod_.context, write_timeout, written));
+  pod_.setup().writer(std::move(**write),
+                      reply_here<store::Outcome>(pod_.context, write_timeout, written));
 }
 
 void PodCertificates::end_step(const Status& status) {

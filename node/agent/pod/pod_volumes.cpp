@@ -1,6 +1,5 @@
 #include "node/agent/pod/pod_volumes.hpp"
 
-#include "actors/access/auth/tokens.hpp"
 #include "actors/runtime/services/skewed_clock.hpp"
 #include "node/agent/certificates/trust_bundles.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
@@ -27,6 +26,14 @@ Status change_groups(const std::vector<VolumePlan>& plans, const std::weak_ptr<v
 
 }  // namespace
 
+PodVolumes::PodVolumes(LocalPod& pod, const PodDrivers& drivers)
+    : pod_(pod),
+      drivers_(drivers),
+      certificates_(pod),
+      fetcher_(pod.setup().tokens, [this, back = pod.context.reentry()] {
+        back.post([this] { stale_ = true, pod_.reconcile(); }, "token");
+      }) {}
+
 void PodVolumes::write(const core::Pod& pod, const objects::View& view) {
   if (!pod_.setup().files || pod.spec.volumes.empty()) {
     if (state_ == State::ready) return;
@@ -40,7 +47,9 @@ void PodVolumes::write(const core::Pod& pod, const objects::View& view) {
   if (state_ == State::writing) return;
   if (certificates_.renew(pod, view)) stale_ = true;
   if (!is_due()) return;
+  awaits_token_ = false;
   auto plans = plan(pod, view);
+  if (awaits_token_) return;  // the files stay as they are
   if (!plans.ok()) {
     pod_.volumes_error = plans.status().message();
     return;
@@ -121,12 +130,13 @@ Result<std::string> PodVolumes::token(const core::Pod& pod, const objects::View&
                                       const core::ServiceAccountTokenProjection& wanted) {
   const WallTime now = true_clock_of(pod_.context.clock()).wall();
   const int64_t seconds = wanted.expirationSeconds.value_or(default_token_seconds);
-  if (pod_.setup().tokens) tokens_.see_signing_key(pod_.setup().tokens->signing_key_id());
+  tokens_.see_signing_key(pod_.setup().tokens.signing_key_id(view));
   return tokens_.get(wanted.audience, seconds, now, [&]() -> Result<VolumeToken> {
-    if (!pod_.setup().tokens) return Status(Code::unavailable, "this node issues no tokens");
-    SHOAL_ASSIGN(auto issued, api::issue_pod_token(*pod_.setup().tokens, view, pod, wanted.audience,
-                                                   seconds, now, pod_.context.random().next()));
-    return VolumeToken{std::move(issued.token), issued.expires};
+    auto issued = fetcher_.get(view, pod, wanted.audience, seconds, now, pod_.context.now(),
+                               pod_.context.random().next());
+    awaits_token_ |= issued.status().code() == Code::timeout;
+    SHOAL_TRY(issued);
+    return VolumeToken{std::move(issued->token), issued->expires};
   });
 }
 

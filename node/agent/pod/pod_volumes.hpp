@@ -10,8 +10,7 @@ namespace shoal::agent {
 
 class PodVolumes {
  public:
-  PodVolumes(LocalPod& pod, const PodDrivers& drivers)
-      : pod_(pod), drivers_(drivers), certificates_(pod) {}
+  PodVolumes(LocalPod& pod, const PodDrivers& drivers);
 
   void write(const core::Pod& pod, const objects::View& view);
   void mark_stale() { stale_ = true; }
@@ -35,6 +34,8 @@ class PodVolumes {
   const PodDrivers& drivers_;
   PodCertificates certificates_;
   PodTokens tokens_;
+  node::TokenFetcher fetcher_;
+  bool awaits_token_ = false;  // the last plan lacks a token that a replica was asked for
   std::vector<VolumePlan> plans_;
   enum class State : uint8_t { missing, writing, ready } state_ = State::missing;
   bool stale_ = false;

@@ -1,6 +1,5 @@
 #include "node/agent/static_pods/static_pods_actor.hpp"
 
-#include "node/agent/parts/node_writes.hpp"
 #include "node/agent/pod/pod_actor.hpp"
 #include "node/agent/static_pods/manifest.hpp"
 #include "schema/base/json/parse.hpp"
@@ -129,16 +128,22 @@ Status StaticPodsActor::write_mirror(const core::Pod* pod, const meta::ObjectMet
   if (pod && stored && mirrors(*stored, *pod)) pods().set_mirror(name.uid, stored->metadata.uid);
   SHOAL_ASSIGN(const auto operation, plan_mirror(pod, stored.value.get(), node));
   if (!operation) return {};
-  SHOAL_ASSIGN(auto transaction, plan_as_node(setup(), *parts_->table->adopted(), view, *operation,
-                                              context().wall(), context().random().next()));
-  if (!transaction) return {};
+  SHOAL_ASSIGN(auto write,
+               setup().writer.plan(setup().node, *parts_->table->adopted(), view, *operation,
+                                   context().wall(), context().random().next()));
+  if (!write) return {};
   ++writes_;
   // A failed write is repeated after the next scan or relist.
-  auto answer = reply_here<store::Outcome>(write_timeout, [this](Result<store::Outcome> outcome) {
-    --writes_;
-    if (outcome.ok() && outcome->committed()) keep_mirrors();
-  });
-  setup().propose(std::move(*transaction), answer);
+  auto answer = reply_here<store::Outcome>(
+      write_timeout,
+      [this, id = name.namespace_ + "/" + name.name](Result<store::Outcome> outcome) {
+        --writes_;
+        if (node::has_changed(outcome)) keep_mirrors();
+        const Code code = outcome.status().code();
+        if (code == Code::forbidden || code == Code::invalid || code == Code::not_found)
+          warn("FailedMirrorPod", id + ": " + outcome.status().message());
+      });
+  setup().writer(std::move(*write), answer);
   return {};
 }
 

@@ -71,13 +71,19 @@ class VolumeFolders final : public Sync {
   }
 
   Status propose(const objects::View& view, const objects::Plan& plan) {
+    if (setup_.writer.on_worker()) {
+      for (const auto& unit : plan.units)
+        SHOAL_TRY(setup_.writer.post(setup_.node, view, unit.operations.front(), {}, 0));
+      return {};
+    }
     const auto row = controllers::row<controllers::LocalPathProvisioner>();
     api::WriteContext write;
     write.caller = controllers::caller_of(row);
     write.manager.name = controllers::manager_of(row);
     write.now = setup_.clock->wall();
     auto admitted = controllers::admit(write, view, plan);
-    for (auto& proposal : admitted.proposals) setup_.propose(std::move(proposal.transaction), {});
+    for (auto& proposal : admitted.proposals)
+      setup_.writer.proposer()(std::move(proposal.transaction), {});
     return admitted.settled.reasons.empty() ? Status() : admitted.settled.reasons[0].status;
   }
 

@@ -3,14 +3,15 @@
 // PersistentVolume is never deleted: it may be retained, or newer than a restored snapshot.
 
 #include "node/sync/sync.hpp"
-#include "storage/replica/handles.hpp"
+#include "node/writes/node_writer.hpp"
 
 namespace shoal::node {
 
 struct VolumeFoldersSetup {
   std::string volumes_dir;
   std::function<bool(const std::string& node)> is_here;  // this node, or one that it simulates
-  replica::Proposer propose;
+  NodeName node;
+  NodeWriter writer;
   const Clock* clock = nullptr;
 };
 

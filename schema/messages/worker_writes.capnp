@@ -1,0 +1,10 @@
+@0xf27b90c5d83e41a6;
+# The actors of a replica that serve the writes of workers (docs/internals/workers.md).
+
+using Mail = import "mail.capnp";
+$Mail.folder("node/worker_writes");
+$Mail.namespace("node");
+
+struct WorkerWritesMail $Mail.mailbox {
+  requestsWait @0 :Void;  # The queue of the workers' requests may have one that can begin.
+}
