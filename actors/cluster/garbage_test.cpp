@@ -58,10 +58,9 @@ Bytes spoiled(Random& random, const Member& self, MemberId victim) {
                             FeedRequest{self.id},
                             Observation{self.name},
                             ReportedHashes{},
-                            ChangesRequest{},
-                            ForwardedRead{},
+                            RetiredChanges{},
                             Inspection(KillActor{"nobody", done}),
-                            Relay{self.name, ListActors{}}};
+                            Inspection(ListActors{})};
   std::string bytes = noise(random, 400);
   if (random.below(4)) bytes = to_remote(valid[random.below(std::size(valid))]).bytes.view();
   if (!bytes.empty() && random.below(2)) bytes[random.below(bytes.size())] ^= 0x55;

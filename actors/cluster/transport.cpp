@@ -123,12 +123,10 @@ Status Transport::stage(const NodeName& from, const Chunk& chunk) {
 }
 
 // The leader may replace another sender, but not the other way round. Otherwise, a delegate that
-// the leader has given up could overwrite the snapshot of the leader. A worker chooses its
-// sender itself.
+// the leader has given up could overwrite the snapshot of the leader.
 Status Transport::may_begin(MemberId source, MonoTime now) {
   const auto leader = cluster_->setup.leadership->leader();
-  if (!cluster_->worker() && leader && source != leader &&
-      cluster_->setup.disk->receiving_from() == leader)
+  if (leader && source != leader && cluster_->setup.disk->receiving_from() == leader)
     return {Code::conflict, "the leader sends its state itself"};
   return snapshot_backoff_.may_begin(now);
 }

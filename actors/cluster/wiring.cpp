@@ -1,7 +1,5 @@
 #include "actors/cluster/context/cluster.hpp"
 
-#include "actors/cluster/worker/worker_service.hpp"
-#include "actors/cluster/worker/upstream_actor.hpp"
 #include "actors/cluster/failure_detection/disk_actor.hpp"
 #include "actors/cluster/failure_detection/failure_detector_actor.hpp"
 #include "actors/cluster/inspection/clients.hpp"
@@ -11,11 +9,13 @@
 #include "actors/cluster/membership/members_actor.hpp"
 #include "actors/cluster/membership/removal.hpp"
 #include "actors/cluster/membership/tokens.hpp"
+#include "actors/cluster/membership/worker_records.hpp"
 #include "actors/cluster/placement/placement_actor.hpp"
 #include "actors/cluster/retention_actor.hpp"
 #include "actors/cluster/rules/senders.hpp"
 #include "actors/cluster/rules/upgrade.hpp"
 #include "actors/cluster/transport.hpp"
+#include "actors/cluster/worker/upstream_actor.hpp"
 #include "actors/net/link/link_faults.hpp"
 #include "schema/actor/remote.hpp"
 #include "schema/base/log/logging.hpp"
@@ -32,7 +32,7 @@ class RealCluster final : public Cluster {
   explicit RealCluster(ClusterSetup setup)
       : cluster_(std::make_shared<ClusterContext>(std::move(setup))),
         transport_(std::make_shared<Transport>(cluster_)),
-        workers_(std::make_shared<WorkerService>(cluster_)),
+        upstream_(std::make_shared<UpstreamRequests>(cluster_)),
         members_(make_ref<MembersActor>(notifications_waiting_max)),
         watch_(make_ref<FailureDetectorActor>(notifications_waiting_max)),
         placement_(make_ref<PlacementActor>(notifications_waiting_max)),
@@ -44,6 +44,7 @@ class RealCluster final : public Cluster {
     auto& followers = cluster_->followers;
     followers = {{members_, CheckMembers{}}, {disk_, CheckDisks{}}};
     if (!cluster_->setup.self.has_replica()) return;
+    workers_->serve(record_target, std::bind_front(serve_record_request, cluster_));
     followers.emplace_back(watch_, CheckLiveness{});
     followers.emplace_back(placement_, CheckPlacement{});
     followers.emplace_back(retention_, CheckRetention{});
@@ -64,19 +65,16 @@ class RealCluster final : public Cluster {
   }
   void leader_changed(const replica::LeaderChanged& change) override {
     log_leader(change);
-    workers_->wake();
     cluster_->notify_actors();
   }
   void applied(const store::Applied& applied) override;
   void replaced() override {
     cluster_->notified = cluster_->setup.disk->store().applied().value;
-    if (const auto meta = cluster_->setup.disk->log().snapshot())
-      workers_->advance({meta->index, meta->term});
     cluster_->refresh();
   }
 
   std::vector<ActorSpec> actors() override {
-    std::vector<ActorSpec> specs{worker<MembersActor>("members", members_, cluster_),
+    std::vector<ActorSpec> specs{worker<MembersActor>("members", members_, cluster_, upstream_),
                                  worker<DiskActor>("disk", disk_, cluster_)};
     if (const auto& reader = transport_->reader_actor()) specs.push_back(*reader);
     if (!cluster_->setup.self.has_replica()) return specs;
@@ -94,7 +92,14 @@ class RealCluster final : public Cluster {
   }
   std::shared_ptr<link::LinkFaults> link_faults() const override { return link_faults_; }
   ActorSpec upstream(Ref<replica::RaftActor::Mail> mailbox) override {
-    return worker<UpstreamActor>("upstream", std::move(mailbox), cluster_).on(Scheduler::consensus);
+    return worker<UpstreamActor>("upstream", std::move(mailbox), cluster_, upstream_)
+        .on(Scheduler::consensus);
+  }
+  void serve_workers(std::string_view target, WorkerService service) override {
+    workers_->serve(target, std::move(service));
+  }
+  void ask_upstream(std::string_view target, RemoteMessage request, Duration deadline) override {
+    upstream_->ask(target, std::move(request), deadline);
   }
 
   Members members() const override { return *cluster_->directory.members(); }
@@ -139,7 +144,8 @@ class RealCluster final : public Cluster {
   void log_leader(const replica::LeaderChanged& change);
   ClusterContextPtr cluster_;
   std::shared_ptr<Transport> transport_;
-  std::shared_ptr<WorkerService> workers_;
+  const std::shared_ptr<WorkerRequests> workers_ = std::make_shared<WorkerRequests>();
+  std::shared_ptr<UpstreamRequests> upstream_;
   Ref<MembersActor::Mail> members_;
   Ref<FailureDetectorActor::Mail> watch_;
   Ref<PlacementActor::Mail> placement_;
@@ -155,7 +161,7 @@ class RealCluster final : public Cluster {
 struct Inbox {
   ClusterContextPtr cluster;
   std::shared_ptr<Transport> transport;
-  std::shared_ptr<WorkerService> workers;
+  std::shared_ptr<WorkerRequests> workers;
 
   // Where the answer to a request goes. The frame keeps its credit until then.
   struct ReturnPath {
@@ -176,7 +182,13 @@ struct Inbox {
     }
     const Reply<Bytes> reply = remote.reply;
     const auto sender = cluster->directory.find(from);
-    if (!sender || !for_peers) return reply.answer(cluster->refuse(from, "for this receiver"));
+    if (sender && sender->worker && path && !for_peers) {
+      path->lane = worker_lane;
+      path->request.credit = {};  // WorkerRequests limits them
+      return workers->take(*sender, path->request.target, std::move(remote));
+    }
+    if (!sender || sender->worker || !for_peers)
+      return reply.answer(cluster->refuse(from, "for this receiver"));
     auto message = from_remote<PeerMail>(std::move(remote));
     if (!message.ok()) return reply.answer(message.status());
     if (!role_allows(*sender, *message))
@@ -202,9 +214,9 @@ struct Inbox {
   void on(const Member& from, ReportedHashes& m) const {
     cluster->hashes.hear(*cluster, from.id, m);
   }
-  void on(const Member& from, ChangesRequest& m) const { workers->take(from.name, std::move(m)); }
-  void on(const Member&, ForwardedRead& m) const { workers->take(m); }
-  void on(const Member&, Relay& m) const { workers->take(std::move(m)); }
+  void on(const Member&, RetiredChanges&) const {}
+  void on(const Member&, RetiredRead&) const {}
+  void on(const Member&, RetiredRelay&) const {}
   void on(const Member& from, Inspection& m) const {
     if (auto* request = std::get_if<FaultRequest>(&m)) request->sender = from.name;
     answer_inspection(cluster, m);
@@ -212,7 +224,7 @@ struct Inbox {
   void on(const Member& from, Observation& m) const {
     if (cluster->directory.find(m.peer) &&
         cluster->peer_observations.note(from.name, m.peer, m.health, cluster->setup.clock->mono()))
-      cluster->notify_actors();
+      cluster->observed(m.peer);
   }
 
   void up(const NodeName& peer, LinkClass lane) const {
@@ -226,7 +238,7 @@ struct Inbox {
     cluster->send_addresses(peer);
     cluster->send_disk_report(peer);
     // The peer may have missed hashes that this node sent earlier.
-    if (member && !member->witness) cluster->hashes.send_own(*cluster, peer);
+    if (member && member->has_replica()) cluster->hashes.send_own(*cluster, peer);
     if (member && member->worker) return;
     for (const auto& [of, observers] : cluster->peer_observations.seen()) {
       auto mine = observers.find(cluster->name());
@@ -236,7 +248,7 @@ struct Inbox {
     if (member) cluster->setup.raft.send_unbounded(replica::SnapshotReport{member->id, false});
   }
   void down(const NodeName& peer, LinkClass lane, LinkDown why, const std::string& text) const {
-    if (lane != LinkClass::control) return workers->forget(peer);
+    if (lane != LinkClass::control) return;
     // The link of a program of this node always ends this way.
     if (why == LinkDown::forgotten) return cluster->exports.close_all_of(peer);
     log_info("link_down", {{"peer", peer}, {"reason", text}});
@@ -273,7 +285,6 @@ LinkCallbacks RealCluster::callbacks() {
   callbacks.on_join = [cluster](const JoinHello& hello, JoinDone done) {
     if (cluster->setup.disk->held_at())
       return done(Status(Code::unavailable, "this replica takes no writes; ask another node"));
-    if (cluster->worker() && !cluster->snapshot().applied()) return done(no_replica_here());
     let_join(cluster, hello, std::move(done));
   };
   return callbacks;
@@ -298,6 +309,9 @@ Status RealCluster::open() {
   options.log = [](const std::string& line) { log_info("link", {{"message", line}}); };
   options.metrics = setup.metrics;
   options.faults = link_faults_;
+  options.is_quiet = [cluster = cluster_](const NodeName& peer) {
+    return cluster->worker() || cluster->directory.is_worker(peer);
+  };
   SHOAL_ASSIGN(auto links, make_links(std::move(options), callbacks()));
   port_ = links->port();
   real_links_ = links.get();
@@ -322,10 +336,7 @@ void RealCluster::log_leader(const replica::LeaderChanged& change) {
 
 void RealCluster::applied(const store::Applied& applied) {
   cluster_->notified = applied.index.value;
-  // Several entries may become visible together. Workers get them with the last one.
-  if (applied.index == cluster_->setup.disk->store().applied())
-    workers_->advance({applied.index, applied.term});
-  cluster_->hashes.applied(*cluster_, {applied.index, applied.state_hash});
+  if (!cluster_->worker()) cluster_->hashes.applied(*cluster_, {applied.index, applied.state_hash});
   if (cluster_->exports.open() > 0) cluster_->exports.written(cluster_->setup.clock->mono());
   for (const auto& change : applied.changes) {
     const auto& object = change.after ? change.after : change.before;

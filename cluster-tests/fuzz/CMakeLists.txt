@@ -16,7 +16,7 @@ set(sources schema/base/metrics/page.cpp actors/apiserver/oidc/authentication_co
 set(their_modules metrics oidc rest cluster_rules autoscaler_controller cronjob_controller routing webhook acme
                   dns_records cri_messages chaos_plan chaos_verdict)
 
-shoal_module(fuzzers LINKS ${parsers} ${their_modules} apiserver cluster_admin golden chaos_verdict_testing
+shoal_module(fuzzers LINKS ${parsers} ${their_modules} apiserver cluster_admin feed_protocol node_writes golden chaos_verdict_testing
              EXTERNAL asio xxhash)
 shoal_program(fuzz-seeds SOURCES seeds_main.cpp LINKS fuzzers)
 set_property(GLOBAL PROPERTY SHOAL_LAYER_fuzzers tools)  # the table includes parsers of the command-line tool

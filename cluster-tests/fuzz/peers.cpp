@@ -1,12 +1,14 @@
 // The messages that other nodes, joining machines and the shoal command send.
 
 #include "actors/cluster/admin/admin.capnp.hpp"
+#include "actors/cluster/feed_protocol/feed.capnp.hpp"
 #include "actors/cluster/rules/join.hpp"
 #include "actors/cluster/rules/peer_messages.hpp"
 #include "actors/net/link/frame_codec.hpp"
 #include "actors/net/link/hello.hpp"
 #include "actors/net/link/wire.hpp"
 #include "cluster-tests/fuzz/parser.hpp"
+#include "node/writes/writes.capnp.hpp"
 #include "schema/actor/remote.hpp"
 #include "schema/base/random.hpp"
 #include "schema/codec/mail/type.hpp"
@@ -193,7 +195,9 @@ Parsers peer_parsers() {
           {"peers/hello", read_hello, hello_seeds},
           {"peers/hello-answer", read_hello_answer, hello_answer_seeds},
           {"peers/message", read_mail<PeerMail>, mail_seeds<PeerMail, 100>},
-          {"peers/changes", read_mail<ChangesAnswer>, mail_seeds<ChangesAnswer>},
+          {"peers/feed-request", read_mail<feed::UpstreamMail>, mail_seeds<feed::UpstreamMail>},
+          {"peers/feed-part", read_mail<feed::Part>, mail_seeds<feed::Part>},
+          {"peers/writes", read_mail<node::WritesMail>, mail_seeds<node::WritesMail>},
           {"peers/admin", read_mail<AdminMail>, mail_seeds<AdminMail, 50>},
           {"peers/join-request", read_encoded<decode_join_request>, mail_seeds<JoinRequest>},
           {"peers/join-answer", read_encoded<decode_join_answer>, mail_seeds<JoinAnswer>},

@@ -4,6 +4,7 @@
 #include <future>
 #include <utility>
 
+#include "storage/store/batch.hpp"
 #include "storage/store/record_entry.hpp"
 
 namespace shoal::replica {
@@ -208,6 +209,18 @@ void Disk::apply(uint64_t generation, std::vector<raft::Entry> entries,
   });
 }
 
+void Disk::apply_batch(uint64_t generation, std::shared_ptr<const store::Batch> batch,
+                       std::function<void()> done) {
+  post(parts_.apply_executor, [this, generation, batch = std::move(batch), done = std::move(done)] {
+    if (!current(generation) || !state_fault_.ok()) return;
+    if (batch->feature_level != store_.snapshot().feature_level())
+      state_fault_ = check_feature_level(batch->feature_level);
+    if (!state_fault_.ok()) return report(state_fault_);
+    parts_.on_applied(store_.apply(*batch));
+    done();
+  });
+}
+
 // Flushes the state if enough of it is not durable or if the log has grown enough, and then
 // compacts the log. Some flushed entries are kept for followers that are slightly behind.
 void Disk::keep_small(const std::vector<raft::Entry>& entries,
@@ -225,11 +238,10 @@ void Disk::keep_small(const std::vector<raft::Entry>& entries,
 
 // Only one flush runs at a time. Entries that are applied in the meantime wait for the next one.
 void Disk::begin_flush(LogIndex cut, const raft::SnapshotMeta& membership) {
-  auto reached = parts_.state->begin_flush();
-  if (!reached.ok()) return report(state_fault_ = reached.status());
-  if (!parts_.flush_executor) return end_flush(*reached, cut, membership);
+  const LogIndex reached = parts_.state->begin_flush();
+  if (!parts_.flush_executor) return end_flush(reached, cut, membership);
   flushing_ = true;
-  post(parts_.flush_executor, [this, reached = *reached, cut, membership] {
+  post(parts_.flush_executor, [this, reached, cut, membership] {
     end_flush(reached, cut, membership);
     if (parts_.state->is_mostly_garbage()) (void)parts_.state->reclaim();
     flushing_ = false;

@@ -135,6 +135,11 @@ class Disk final : public LogDisk, public StateMachine {
   // True if all parts of this snapshot were received. Only then may Raft get its message.
   bool staged(const raft::SnapshotMeta& meta) const;
 
+  // On a worker: applies a batch, and writes nothing. `done` is called on the applier's executor,
+  // unless the generation has ended or the batch has a feature level that this program lacks.
+  void apply_batch(uint64_t generation, std::shared_ptr<const store::Batch> batch,
+                   std::function<void()> done);
+
   void open(uint64_t generation, std::function<void(Result<raft::Start>)> done) override;
   void write(uint64_t generation, raft::Save save, std::function<void(Status)> done) override;
   const raft::LogReader& reader() const override { return *parts_.log; }

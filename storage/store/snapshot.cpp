@@ -1,7 +1,11 @@
 #include "storage/store/snapshot.hpp"
 
+#include <algorithm>
+#include <stdexcept>
+
 #include "storage/engine/engine.hpp"
 #include "storage/store/binary.hpp"
+#include "storage/store/key.hpp"
 #include "storage/store/snapshot_state.hpp"
 
 namespace shoal::store {
@@ -15,6 +19,18 @@ uint64_t number(const RecordTree& records, std::string_view prefix, std::string_
 std::string text(const RecordTree& records, std::string_view prefix, std::string_view name) {
   const auto* found = find_record(records, prefix, name);
   return found ? found->text : std::string();
+}
+
+// On a worker, an empty result would claim that no such object exists. The empty prefix stands for
+// all objects that the node has.
+void check_readable(const SnapshotState& state, std::string_view key) {
+  if (!state.readable || key.empty()) return;
+  const auto after = std::ranges::upper_bound(*state.readable, key, std::less<>());
+  if (after != state.readable->begin() && key.starts_with(*std::prev(after))) return;
+  const KeyParts parts = split_key(key);
+  throw std::logic_error("a worker cannot read " + std::string(parts.plural) +
+                         (parts.group.empty() ? "" : ".") + std::string(parts.group) +
+                         ": only replicas have this kind");
 }
 
 }  // namespace
@@ -38,12 +54,14 @@ LogIndex Snapshot::applied() const {
 }
 
 ObjectPtr Snapshot::get(std::string_view key) const {
+  check_readable(*state_, key);
   const auto* found = state_->objects.find(key);
   return found ? *found : nullptr;
 }
 
 void Snapshot::scan(std::string_view prefix, std::string_view after,
                     const std::function<bool(const ObjectPtr&)>& visit) const {
+  check_readable(*state_, prefix);
   state_->objects.scan(std::max(prefix, after), [&](const ObjectPtr& object) {
     if (!object->key.starts_with(prefix)) return false;
     return object->key == after || visit(object);
@@ -51,6 +69,7 @@ void Snapshot::scan(std::string_view prefix, std::string_view after,
 }
 
 size_t Snapshot::count(std::string_view prefix) const {
+  check_readable(*state_, prefix);
   const auto range = engine::prefix_range(prefix);
   const auto end = range.end.empty() ? state_->objects.size() : state_->objects.rank(range.end);
   return end - state_->objects.rank(range.first);
@@ -62,6 +81,8 @@ Revision Snapshot::last_change(uint16_t place) const {
 
 void Snapshot::by_index(std::string_view index, std::string_view value,
                         const std::function<bool(const ObjectPtr&)>& visit) const {
+  if (state_->readable && index != "node")
+    throw std::logic_error("a worker cannot find objects by the index " + std::string(index));
   const auto prefix = index_entry({std::string(index), std::string(value)}, "");
   state_->indexes.scan(prefix, [&](const IndexEntry& entry) {
     return entry.key.starts_with(prefix) && visit(entry.object);

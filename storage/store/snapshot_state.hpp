@@ -42,6 +42,8 @@ struct SnapshotState {
   // Indexed by the place of a resource, see Snapshot::last_change. Not stored: after a load, each
   // value is the revision of the loaded state.
   std::array<Revision, Resources::places> last_changes = {};
+  // On a worker: the sorted prefixes of the only resources that may be read. Null on a replica.
+  std::shared_ptr<const std::vector<std::string>> readable;
 };
 
 std::string index_entry(const IndexKey& key, std::string_view object_key);

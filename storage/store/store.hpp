@@ -63,6 +63,8 @@ struct Content {
   std::vector<HistoryEntry> history;
 };
 
+struct Batch;  // batch.hpp
+
 class Store {
  public:
   Store();
@@ -76,6 +78,9 @@ class Store {
   enum class Visibility : uint8_t { now, later };
   Applied apply(LogIndex index, Term term, const Bytes& entry,
                 Visibility visibility = Visibility::now);
+
+  // The store of a worker gets batches instead of entries. Readers see each batch at once.
+  Applied apply(const Batch& batch);
 
   // Replaces the whole content, at a start or after a snapshot was installed.
   void load(Content content);

@@ -73,37 +73,15 @@ void each_text(const T& object, std::string_view path,
   });
 }
 
-template <class T>
-bool has_text(const T& object, std::string_view path, std::string_view wanted) {
-  bool found = false;
-  each_text(object, path, [&](const std::string& text) { found |= text == wanted; });
-  return found;
-}
-
 bool uses(const core::Pod& pod, std::string_view resource, std::string_view name) {
-  if (std::any_of(std::begin(pod_references), std::end(pod_references),
-                  [&](const Reference& reference) {
-                    return reference.resource == resource && has_text(pod, reference.path, name);
-                  }))
-    return true;
-  if (resource != "persistentvolumeclaims") return false;
-  return std::any_of(pod.spec.volumes.begin(), pod.spec.volumes.end(), [&](const auto& volume) {
-    return volume.ephemeral && pod.metadata.name + "-" + volume.name == name;
+  return std::ranges::any_of(objects_used_by(pod), [&](const UsedObject& used) {
+    return used.resource == resource && used.name == name;
   });
 }
 
 bool needs_secret(const core::PersistentVolume& volume, const Attributes& secret) {
-  return std::any_of(std::begin(volume_secrets), std::end(volume_secrets), [&](const auto source) {
-    const std::string path(source);
-    const bool file = path.ends_with("azureFile");
-    return has_text(volume, path + (file ? ".secretName" : ".name"), secret.name) &&
-           has_text(volume, path + (file ? ".secretNamespace" : ".namespace"), secret.namespace_);
-  });
-}
-
-// The node itself creates its mirror pods, so they must not give it access to anything.
-bool is_mirror(const core::Pod& pod) {
-  return pod.metadata.annotations.contains("kubernetes.io/config.mirror");
+  const UsedObject wanted{"secrets", secret.namespace_, secret.name};
+  return std::ranges::count(secrets_used_by(volume), wanted) > 0;
 }
 
 class NodePods {
@@ -113,8 +91,7 @@ class NodePods {
 
   bool use(const std::string& namespace_, std::string_view resource, std::string_view name) const {
     return std::any_of(pods_.begin(), pods_.end(), [&](const auto& pod) {
-      return pod->metadata.namespace_ == namespace_ && !is_mirror(*pod) &&
-             uses(*pod, resource, name);
+      return pod->metadata.namespace_ == namespace_ && uses(*pod, resource, name);
     });
   }
   bool contain(const std::string& namespace_, std::string_view name) const {
@@ -139,6 +116,38 @@ class NodePods {
 };
 
 }  // namespace
+
+bool is_mirror(const core::Pod& pod) {
+  return pod.metadata.annotations.contains("kubernetes.io/config.mirror");
+}
+
+std::vector<UsedObject> objects_used_by(const core::Pod& pod) {
+  std::vector<UsedObject> used;
+  if (is_mirror(pod)) return used;
+  const std::string& namespace_ = pod.metadata.namespace_;
+  for (const auto& reference : pod_references)
+    each_text(pod, reference.path, [&](const std::string& name) {
+      if (!name.empty()) used.push_back({reference.resource, namespace_, name});
+    });
+  for (const auto& volume : pod.spec.volumes)
+    if (volume.ephemeral)
+      used.push_back({"persistentvolumeclaims", namespace_, pod.metadata.name + "-" + volume.name});
+  return used;
+}
+
+std::vector<UsedObject> secrets_used_by(const core::PersistentVolume& volume) {
+  std::vector<UsedObject> used;
+  for (const std::string_view source : volume_secrets) {
+    const bool file = source.ends_with("azureFile");
+    UsedObject secret{"secrets"};
+    each_text(volume, std::string(source) + (file ? ".secretName" : ".name"),
+              [&](const std::string& text) { secret.name = text; });
+    each_text(volume, std::string(source) + (file ? ".secretNamespace" : ".namespace"),
+              [&](const std::string& text) { secret.namespace_ = text; });
+    if (!secret.name.empty() && !secret.namespace_.empty()) used.push_back(std::move(secret));
+  }
+  return used;
+}
 
 bool uses_any(const core::Pod& pod, std::string_view resource) {
   bool found = false;

@@ -3,20 +3,24 @@
 #include <algorithm>
 
 #include "actors/cluster/rules/worker_roles.hpp"
-#include "schema/actor/remote.hpp"
 #include "schema/base/log/logging.hpp"
 
 namespace shoal::cluster {
 namespace {
 
-constexpr Duration upstream_check_every = std::chrono::milliseconds(400);
-constexpr Duration upstream_deadline = std::chrono::seconds(10);  // for one request
-constexpr Duration forwarded_read_deadline = std::chrono::milliseconds(500);
+constexpr Duration upstream_check_every = std::chrono::milliseconds(500);
+constexpr Duration idle_read_every = std::chrono::milliseconds(900);  // every second check
+constexpr Duration upstream_poll_deadline = std::chrono::minutes(1);
+constexpr Duration upstream_read_deadline = std::chrono::seconds(2);
 constexpr Duration upstream_retry_first = std::chrono::milliseconds(2);
 constexpr Duration upstream_retry_max = std::chrono::milliseconds(200);
+// Short enough that lease-bound pods survive an upstream that hangs.
+constexpr Duration upstream_timeout_after_trouble = std::chrono::seconds(3);
+constexpr Duration upstream_calm_after = std::chrono::seconds(30);  // resets the timeout
 
 }  // namespace
 
+// Disk::open() waits for the batch that an earlier incarnation may have passed on.
 Status UpstreamActor::start() {
   auto opened = [this](const Status& status) {
     if (!status.ok()) context().die("the state cannot be opened: " + status.message());
@@ -32,101 +36,96 @@ Status UpstreamActor::start() {
 
 // `then` runs in this incarnation of the actor.
 template <class Request, class Then>
-void UpstreamActor::ask(const NodeName& to, Request request, Duration deadline, Then then) {
+void UpstreamActor::ask(Request request, Duration deadline, Then then) {
   using Value = AnswerTo<Request>;
   request.reply = Reply<Value>([back = context().reentry(), then](Result<Value> answer) {
     back.post([then, answer = std::move(answer)]() mutable { then(std::move(answer)); }, "answer");
   });
-  cluster_->request(to, std::move(request), deadline);
+  requests_->ask(feed::feed_target, to_remote(feed::UpstreamMail(std::move(request))), deadline);
 }
 
-NodeName UpstreamActor::best_upstream() const {
+NodeName UpstreamActor::best_upstream(const std::set<NodeName>& except) const {
   auto candidates = cluster_->linked_replicas();
-  for (const auto& name : failed_) candidates.erase(name);
+  for (const auto& name : except) candidates.erase(name);
   return choose_upstream(*cluster_->directory.members(), cluster_->setup.self, candidates);
 }
 
 void UpstreamActor::choose() {
-  if (best_upstream().empty()) failed_.clear();
-  const NodeName before = std::exchange(upstream_, best_upstream());
+  if (best_upstream(failed_).empty()) failed_.clear();
+  upstream_ = best_upstream(failed_);
   if (upstream_.empty()) return leave("");
-  if (upstream_ != before) log_info("upstream", {{"node", upstream_}});
-  healthy_at_ = context().now();
-  poll();
+  log_info("upstream", {{"node", upstream_}});
+  requests_->set_upstream(upstream_);
+  waiting_since_ = context().now();
+  open_session();
+  if (!reading_) on(replica::ReadIndex{});
 }
 
 void UpstreamActor::leave(const std::string& why) {
   if (!upstream_.empty()) {
     log_info("upstream_left", {{"node", upstream_}, {"reason", why}});
-    failed_.insert(upstream_);
+    failed_.insert(std::exchange(upstream_, {}));
   }
   ++poll_;
-  polling_ = false;
+  requests_->set_upstream("");
+  set_leader({}, cluster_->setup.leadership->term());
   retry_after_ = std::clamp(2 * retry_after_, upstream_retry_first, upstream_retry_max);
   context().later(
       retry_after_, [this] { choose(); }, "choose");
 }
 
-void UpstreamActor::poll() {
-  polling_ = true;
-  const ChangesRequest request{applied(), leader_, term_};
-  ask(upstream_, request, upstream_deadline,
-      [this, request, number = ++poll_](Result<ChangesAnswer> answer) {
-        if (number != poll_) return;
-        polling_ = false;
-        // The cluster is idle. check() detects an upstream that hangs.
-        if (answer.status().code() == Code::timeout) return poll();
-        const Status valid =
-            answer.ok() ? check_continues(*answer, request.applied) : answer.status();
-        valid.ok() ? take(std::move(*answer)) : leave(valid.message());
-      });
-}
-
-void UpstreamActor::take(ChangesAnswer answer) {
-  leader_ = answer.leader;
-  term_ = answer.term;
-  publish_leader();
-  if (answer.needs_snapshot) return fetch_snapshot(0);
-  if (answer.entries.empty()) return poll();
-  cluster_->setup.disk->apply(context().generation(), std::move(answer.entries),
-                              std::move(answer.group),
-                              [back = context().reentry(), this](LogIndex) {
-                                back.post([this] { advanced(); }, "applied");
-                              });
-}
-
-// The upstream sends the parts as it does to a new replica, and Transport receives them.
-void UpstreamActor::fetch_snapshot(uint64_t parts_seen) {
-  const FeedRequest request{cluster_->setup.self.id, applied().next(), parts_seen};
-  ask(upstream_, request, upstream_deadline, [this](const Result<FeedProgress>& progress) {
-    if (!progress.ok()) return leave(progress.status().message());
-    progress->done ? install(progress->meta) : fetch_snapshot(progress->taken);
-  });
-}
-
-void UpstreamActor::install(const raft::SnapshotMeta& meta) {
-  auto& disk = *cluster_->setup.disk;
-  if (meta.index <= applied() || !disk.staged(meta))
-    return leave("its snapshot is incomplete or too old");
-  raft::Save save;
-  save.token = 1;
-  save.snapshot = meta;
-  // After an error, the disk ends the process.
-  disk.write(context().generation(), std::move(save),
-             [back = context().reentry(), this](const Status& status) {
-               if (status.ok()) back.post([this] { advanced(); }, "installed");
-             });
-}
-
-void UpstreamActor::advanced() {
-  note_healthy();
-  publish_leader();  // the leader may be a member that was unknown before
+void UpstreamActor::open_session() {
+  mirror_.emplace(context().random().next(), cluster_->snapshot());
   poll();
 }
 
-void UpstreamActor::note_healthy() {
-  healthy_at_ = context().now();
-  timeout_ = upstream_timeout;
+void UpstreamActor::poll() {
+  ask(mirror_->next_poll(wanted_), upstream_poll_deadline,
+      [this, number = ++poll_](Result<feed::Part> part) {
+        if (number != poll_) return;
+        if (part.ok()) return take(std::move(*part));
+        // Nothing has changed. Reads detect an upstream that hangs.
+        if (part.status().code() == Code::timeout) return poll();
+        if (part.status().code() == Code::expired) return open_session();
+        leave(part.status().message());
+      });
+}
+
+void UpstreamActor::take(feed::Part part) {
+  if (part.end) set_leader(part.end->leader, part.end->term);
+  auto batch = mirror_->take(std::move(part));
+  if (!batch.ok()) return leave(batch.status().message());
+  if (!*batch) {
+    // A large batch may take long. A stream of small ones proves nothing about the upstream.
+    if (waiting_since_) waiting_since_ = context().now();
+    return poll();
+  }
+  // Indexes of an earlier cluster epoch mean nothing in this one.
+  if ((*batch)->cluster_epoch != cluster_->snapshot().cluster_epoch() && applied())
+    wanted_ = awaited_ = {};
+  applying_ = true;
+  cluster_->setup.disk->apply_batch(
+      context().generation(), std::make_shared<const store::Batch>(std::move(**batch)),
+      [back = context().reentry(), this] { back.post([this] { advanced(); }, "applied"); });
+}
+
+void UpstreamActor::advanced() {
+  applying_ = false;
+  if (awaited_ && awaited_ <= applied()) note_current();
+  poll();
+}
+
+void UpstreamActor::note_read_index(LogIndex index) {
+  wanted_ = std::max(wanted_, index);
+  if (!awaited_) awaited_ = index;
+  if (awaited_ <= applied()) note_current();
+}
+
+void UpstreamActor::note_current() {
+  awaited_ = {};
+  waiting_since_.reset();
+  const bool calm = context().now() - timed_out_at_ > upstream_calm_after;
+  timeout_ = std::min(timeout_, calm ? upstream_timeout : upstream_timeout_after_trouble);
   retry_after_ = {};
   failed_.clear();
 }
@@ -136,72 +135,63 @@ void UpstreamActor::note_healthy() {
 void UpstreamActor::check() {
   context().later(
       upstream_check_every, [this] { check(); }, "check");
-  publish_leader();
-  // The upstream is not blamed for a pause of this node.
   const MonoTime now = context().now();
-  if (now - std::exchange(checked_at_, now) > upstream_check_every + pause_min) healthy_at_ = now;
-  if (!polling_) return;
-  if (now - healthy_at_ > timeout_) {
+  // The upstream is not blamed for a pause of this node.
+  const bool paused = now - std::exchange(checked_at_, now) > upstream_check_every + pause_min;
+  if (paused && waiting_since_) waiting_since_ = now;
+  if (upstream_.empty() || applying_) return;
+  if (waiting_since_ && now - *waiting_since_ >= timeout_) {
     timeout_ = std::min(2 * timeout_, upstream_timeout_max);
+    timed_out_at_ = now;
     return leave("it is behind the leader, or no leader answers");
   }
   // Without this, all workers would stay with the replica that they have reached first.
-  if (std::exchange(links_changed_, false) && best_upstream() != upstream_) choose();
-  if (!reading_) on(replica::ReadIndex{});
+  if (!waiting_since_) {
+    const NodeName best = best_upstream({});
+    if (std::exchange(preferred_, best) != best && best != upstream_) return choose();
+  }
+  if (!reading_ && (waiting_since_ || now - read_at_ >= idle_read_every)) on(replica::ReadIndex{});
 }
 
-void UpstreamActor::link_changed() {
-  links_changed_ = true;
-  publish_leader();
-}
-
-// Like a follower, a worker has no leader while it cannot reach it.
-void UpstreamActor::publish_leader() {
-  const auto member = cluster_->directory.find(leader_);
-  const bool reached = member && member->name != cluster_->name() && cluster_->is_up(member->name);
-  const MemberId leader = reached ? leader_ : MemberId{};
+void UpstreamActor::set_leader(MemberId leader, Term term) {
   auto& leadership = *cluster_->setup.leadership;
-  if (leadership.leader() == leader && leadership.term() == term_) return;
-  leadership.set(leader, term_);
-  cluster_->setup.proposer.send_unbounded(replica::LeaderChanged{leader, term_, false});
+  if (leadership.leader() == leader && leadership.term() == term) return;
+  leadership.set(leader, term);
+  cluster_->notify_actors();
 }
 
 void UpstreamActor::on(const replica::ReadIndex& m) {
-  if (reads_.size() >= forwarded_reads_max)
-    return m.reply.answer(Status(Code::too_many_requests, "too many reads wait for the leader"));
+  if (reads_.size() >= upstream_reads_max)
+    return m.reply.answer(Status(Code::too_many_requests, "too many reads wait for the upstream"));
   reads_.push_back(m.reply);
-  forward_reads();
+  send_reads();
 }
 
 // The leader must take its commit index after a read has begun, so a read never joins a request
 // that was already sent.
-void UpstreamActor::forward_reads() {
+void UpstreamActor::send_reads() {
   if (reading_ || reads_.empty()) return;
-  auto finish = [this, reads = std::exchange(reads_, {})](Result<LogIndex> index) {
-    reading_ = false;
-    if (index.ok() && !*index) index = Status(Code::bad_request, "the read index is missing");
-    if (!index.ok()) index = Status(Code::unavailable, index.status().message());
-    if (index.ok() && *index <= applied()) note_healthy();
-    for (const auto& read : reads) read.answer(index);
-    forward_reads();
-  };
-  const auto leader = cluster_->directory.find(cluster_->setup.leadership->leader());
-  if (!leader) return finish(Status(Code::unavailable, "no leader is known"));
   reading_ = true;
-  ask(leader->name, ForwardedRead{}, forwarded_read_deadline, std::move(finish));
+  read_at_ = context().now();
+  if (!waiting_since_) waiting_since_ = read_at_;
+  ask(feed::Read{}, upstream_read_deadline,
+      [this, reads = std::exchange(reads_, {})](Result<LogIndex> index) {
+        reading_ = false;
+        if (index.ok() && !*index) index = Status(Code::bad_request, "the read index is missing");
+        if (!index.ok()) index = Status(Code::unavailable, index.status().message());
+        if (index.ok()) note_read_index(*index);
+        for (const auto& read : reads) read.answer(index);
+        send_reads();
+      });
 }
 
 void UpstreamActor::on(const replica::GetStatus& m) {
   raft::RaftStatus status;
   status.id = cluster_->setup.self.id;
   status.leader = cluster_->setup.leadership->leader();
-  status.term = term_;
+  status.term = cluster_->setup.leadership->term();
   status.last = status.committed = status.applied = applied();
   status.first = status.last.next();
-  if (const auto group = cluster_->setup.disk->log().snapshot()) {
-    status.membership = group->membership;
-    status.membership_index = group->membership_index;
-  }
   m.reply.answer(status);
 }
 

@@ -1,37 +1,37 @@
 #pragma once
-// UpstreamActor takes the place of RaftActor on a worker, and has the same mailbox type. It
-// keeps the state in memory current by following one replica, its upstream: first it gets a
-// snapshot, then the entries that the upstream has applied. It forwards requests for a read index
-// to the leader. Writes need no help, because the proposer sends them to the leader itself.
+// UpstreamActor takes the place of RaftActor on a worker, and has the same mailbox type. It chooses
+// one replica, the upstream, applies the batches of its feed, and asks it for read indexes
+// (docs/internals/workers.md).
 //
-// It chooses another upstream if the link fails, or if the state neither advances nor is confirmed
-// as current for upstream_timeout. All replicas have the same entries, so clients notice only a
-// delay.
+// It chooses another upstream if the link fails, or if a read has waited for upstream_timeout
+// without progress. An idle worker reads once a second for that purpose.
 
 #include <set>
 
-#include "actors/cluster/context/cluster_context.hpp"
-#include "actors/cluster/rules/peer_messages.hpp"
+#include "actors/cluster/feed_protocol/mirror.hpp"
+#include "actors/cluster/worker/requests.hpp"
 
 namespace shoal::cluster {
 
-// Doubles with each upstream in a row that exceeds it, so that a slow network still makes progress.
+// Doubles whenever it is exceeded, so that workers do not keep moving between overloaded replicas.
 inline constexpr Duration upstream_timeout = std::chrono::seconds(1);
 inline constexpr Duration upstream_timeout_max = std::chrono::seconds(8);
-inline constexpr size_t forwarded_reads_max = 65536;
+inline constexpr size_t upstream_reads_max = 65536;
 
 class UpstreamActor final : public Actor<UpstreamActor, replica::RaftMail> {
  public:
-  UpstreamActor(Context& context, ClusterContextPtr cluster)
-      : Actor(context), cluster_(std::move(cluster)) {}
+  UpstreamActor(Context& context, ClusterContextPtr cluster,
+                std::shared_ptr<UpstreamRequests> requests)
+      : Actor(context), cluster_(std::move(cluster)), requests_(std::move(requests)) {}
   Status start() override;
   void on(const replica::ReadIndex& m);
   void on(const replica::GetStatus& m);
   void on(const replica::ChangeMembers& m) { m.reply.answer(no_replica_here()); }
   void on(const replica::TransferLeadership& m) { m.reply.answer(no_replica_here()); }
-  void on(const replica::PeerReached&) { link_changed(); }
-  void on(const replica::PeerRefused&) { link_changed(); }
-  void on(const replica::PeerUnreachable&) { link_changed(); }
+  // Requests fail when their link does, and check() looks at the other links.
+  void on(const replica::PeerReached&) {}
+  void on(const replica::PeerRefused&) {}
+  void on(const replica::PeerUnreachable&) {}
   // These concern only members of the Raft group.
   void on(const replica::PeerMessage&) {}
   void on(const replica::Submit&) {}
@@ -41,34 +41,36 @@ class UpstreamActor final : public Actor<UpstreamActor, replica::RaftMail> {
  private:
   LogIndex applied() const { return cluster_->snapshot().applied(); }
   template <class Request, class Then>
-  void ask(const NodeName& to, Request request, Duration deadline, Then then);
-  NodeName best_upstream() const;
+  void ask(Request request, Duration deadline, Then then);
+  NodeName best_upstream(const std::set<NodeName>& except) const;
   void choose();
   void leave(const std::string& why);
+  void open_session();
   void poll();
-  void take(ChangesAnswer answer);
-  void fetch_snapshot(uint64_t parts_seen);
-  void install(const raft::SnapshotMeta& meta);
+  void take(feed::Part part);
   void advanced();
-  void note_healthy();
   void check();
-  void link_changed();
-  void publish_leader();
-  void forward_reads();
+  void note_read_index(LogIndex index);
+  void note_current();
+  void set_leader(MemberId leader, Term term);
+  void send_reads();
 
   ClusterContextPtr cluster_;
+  std::shared_ptr<UpstreamRequests> requests_;
   NodeName upstream_;
-  std::set<NodeName> failed_;  // upstreams that were left since the state was last healthy
-  uint64_t poll_ = 0;     // number of the newest request for changes; older answers are ignored
-  bool polling_ = false;  // that request has no answer yet
-  bool links_changed_ = false;
-  MonoTime healthy_at_{};
-  MonoTime checked_at_{};
+  NodeName preferred_;         // the best of all linked replicas at the last check
+  std::set<NodeName> failed_;  // upstreams that were left since the state was last current
+  std::optional<feed::Mirror> mirror_;
+  uint64_t poll_ = 0;      // number of the newest poll; older answers are ignored
+  bool applying_ = false;  // no session may begin or end meanwhile
+  LogIndex wanted_;        // the highest read index
+  LogIndex awaited_;       // the first one that the state has not reached; 0: none
+  // Since when the state is not known to be current and has made no progress.
+  std::optional<MonoTime> waiting_since_;
+  MonoTime checked_at_{}, timed_out_at_{}, read_at_{};
   Duration timeout_ = upstream_timeout;
   Duration retry_after_{};
-  MemberId leader_;  // as reported by the upstream
-  Term term_;
-  std::vector<Reply<LogIndex>> reads_;  // not sent to the leader yet
+  std::vector<Reply<LogIndex>> reads_;  // not sent yet
   bool reading_ = false;
 };
 

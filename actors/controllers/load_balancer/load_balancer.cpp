@@ -98,6 +98,10 @@ void enqueue_all(const View& view, std::vector<ObjectName>& out) {
 
 }  // namespace
 
+bool is_load_balancer_address(const IPAddress& address) {
+  return holder_of(address) != nullptr;
+}
+
 LoadBalancerAddresses LoadBalancerAddresses::derive(const View& view) {
   LoadBalancerAddresses all;
   for (const auto& address : view.list<IPAddress>(""))

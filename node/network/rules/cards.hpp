@@ -3,12 +3,12 @@
 
 #include <span>
 
+#include "actors/cluster/rules/node_annotations.hpp"
 #include "node/network/rules/addresses.hpp"
 
 namespace shoal::network {
 
-// The annotation of a Node that lists the networks of its cards, separated by commas.
-inline constexpr const char* networks_annotation = "shoal.dev/networks";
+using cluster::networks_annotation;
 
 struct Card {
   struct Ip {

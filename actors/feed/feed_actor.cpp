@@ -1,0 +1,206 @@
+#include "actors/feed/feed_actor.hpp"
+
+#include "actors/cluster/feed_protocol/mirror.hpp"
+
+namespace shoal::feed {
+namespace {
+
+// The first change is routed at once. Those that follow within this time are routed together.
+constexpr Duration advance_gap = std::chrono::milliseconds(2);
+constexpr Duration feed_read_deadline = std::chrono::seconds(1);
+// Opening the sessions of one worker takes at most this part of the time.
+constexpr int open_time_part = 20;
+
+}  // namespace
+
+// The link limits the open requests of each worker.
+void FeedHandle::serve(const cluster::Member& worker, RemoteMessage request) const {
+  const Reply<Bytes> reply = request.reply;
+  auto message = from_remote<UpstreamMail>(std::move(request));
+  if (!message.ok()) return reply.answer(message.status());
+  if (auto* poll = std::get_if<Poll>(&*message); poll && poll->reply)
+    return actor_.send_unbounded(WorkerPoll{worker, std::move(*poll)});
+  if (auto* read = std::get_if<Read>(&*message); read && read->reply)
+    return actor_.send_unbounded(WorkerRead{worker.name, std::move(*read)});
+  reply.answer(Status(Code::bad_request, "a request for the feed needs a reply"));
+}
+
+void FeedHandle::state_advanced() const {
+  if (*listens_ && listens_->exchange(false)) actor_.send_unbounded(StateAdvanced{});
+}
+
+FeedMeasures::FeedMeasures(metrics::Registry& registry)
+    : sessions(
+          registry.gauge("shoal_feed_sessions", "Workers that get their state from this node")),
+      opened(registry.counter("shoal_feed_sessions_opened_total",
+                              "Sessions that workers have opened with this node")),
+      objects(registry.counter("shoal_feed_sent_objects_total",
+                               "Objects that this node has sent to workers")),
+      bytes(registry.counter("shoal_feed_sent_bytes_total",
+                             "Size of the keys and objects that this node has sent to workers")) {}
+
+Status FeedActor::start() {
+  setup_.measures.sessions.set(0);
+  return {};
+}
+
+void FeedActor::on(const StateAdvanced&) {
+  const Duration wait = advanced_at_ + advance_gap - context().now();
+  if (wait <= Duration::zero()) return advance();
+  if (std::exchange(advance_due_, true)) return;
+  context().later(
+      wait, [this] { advance_due_ = false, advance(); }, "advance");
+}
+
+void FeedActor::advance() {
+  if (!router_) return;
+  advanced_at_ = context().now();
+  setup_.handle.listen();
+  auto due = std::exchange(ahead_, {});
+  if (auto concerned = router_->advance(*setup_.replica); concerned.ok()) {
+    due.merge(*concerned);
+  } else {
+    router_.reset();
+    for (const auto& [worker, follower] : followers_) due.insert(worker);
+  }
+  for (const NodeName& worker : due) serve(worker);
+  setup_.measures.sessions.set(router_ ? int64_t(router_->sessions()) : 0);
+}
+
+FeedActor::Follower& FeedActor::hear(const NodeName& worker) {
+  if (followers_.empty())
+    context().later(
+        session_idle_max / 2, [this] { drop_idle(); }, "drop idle");
+  Follower& follower = followers_[worker];
+  follower.heard_at = context().now();
+  return follower;
+}
+
+void FeedActor::drop_idle() {
+  const MonoTime now = context().now();
+  std::erase_if(followers_, [&](auto& each) {
+    if (now - each.second.heard_at < session_idle_max || now < each.second.may_open_at)
+      return false;
+    if (each.second.poll)
+      each.second.poll->reply.answer(Status(Code::expired, "the session is idle"));
+    if (router_) router_->close(each.first);
+    return true;
+  });
+  setup_.measures.sessions.set(router_ ? int64_t(router_->sessions()) : 0);
+  if (followers_.empty()) return router_.reset();
+  context().later(
+      session_idle_max / 2, [this] { drop_idle(); }, "drop idle");
+}
+
+// A worker has one open poll. An earlier one gets an error, which the worker ignores.
+void FeedActor::on(const WorkerPoll& m) {
+  Follower& follower = hear(m.worker.name);
+  if (m.poll.received != 0 &&
+      (m.poll.session != follower.session || m.poll.received != follower.sent ||
+       m.worker.pin != follower.member.pin))
+    return m.poll.reply.answer(Status(Code::expired, "this replica does not have the session"));
+  follower.member = m.worker;
+  follower.poll = m.poll;
+  follower.wanted = std::max(follower.wanted, m.poll.wanted);
+  serve(m.worker.name);
+}
+
+// Answers the poll of a worker if there is a reason to.
+void FeedActor::serve(const NodeName& worker) {
+  const auto found = followers_.find(worker);
+  if (found == followers_.end() || !found->second.poll) return;
+  Follower& follower = found->second;
+  if (follower.poll->received == 0) return open(worker, follower);
+  if (!router_ || !router_->is_open(worker)) {
+    follower.transfer.reset();
+    return std::exchange(follower.poll, {})
+        ->reply.answer(Status(Code::expired, "the session ended"));
+  }
+  const bool waits = follower.poll->applied < follower.wanted;
+  const LogIndex applied = router_->view().snapshot().applied();
+  if (!follower.transfer &&
+      (router_->has_changes(worker) || (waits && follower.poll->applied < applied)))
+    follower.transfer = router_->take(worker);
+  if (follower.transfer) return send_part(follower);
+  if (waits) ahead_.insert(worker);
+}
+
+void FeedActor::open(const NodeName& worker, Follower& follower) {
+  const MonoTime began = context().now();
+  if (began < follower.may_open_at) {
+    if (!std::exchange(follower.opens_later, true))
+      context().later(
+          follower.may_open_at - began,
+          [this, worker] {
+            if (followers_.contains(worker)) followers_[worker].opens_later = false, serve(worker);
+          },
+          "open");
+    return;
+  }
+  if (!router_) {
+    setup_.handle.listen();
+    router_.emplace(setup_.replica->view());
+  }
+  Poll& poll = *follower.poll;
+  const store::Snapshot& state = router_->view().snapshot();
+  // The worker must not go back in time.
+  if (std::pair(state.cluster_epoch().value, state.applied()) <
+      std::pair(poll.cluster_epoch, poll.applied))
+    return void(ahead_.insert(worker));
+  if (poll.cluster_epoch != state.cluster_epoch().value) poll.held.clear(), follower.wanted = {};
+  const MonoTime computed_from = context().now();
+  auto transfer = router_->open(follower.member, std::move(poll.held));
+  follower.may_open_at = std::max(follower.may_open_at, began - (open_burst - 1) * open_gap) +
+                         std::max(open_gap, open_time_part * (context().now() - computed_from));
+  setup_.measures.sessions.set(int64_t(router_->sessions()));
+  if (!transfer.ok()) return std::exchange(follower.poll, {})->reply.answer(transfer.status());
+  setup_.measures.opened.add();
+  follower.session = poll.session;
+  follower.sent = 0;
+  follower.transfer = std::move(*transfer);
+  send_part(follower);
+}
+
+void FeedActor::send_part(Follower& follower) {
+  Part part = follower.transfer->take_part(router_->view().keys());
+  if (part.end) {
+    follower.transfer.reset();
+    part.end->leader = setup_.leadership->leader();
+    part.end->term = setup_.leadership->term();
+  }
+  size_t bytes = 0;
+  for (const SentObject& object : part.objects) bytes += object.key.size() + object.body.size();
+  for (const std::string& key : part.removed) bytes += key.size();
+  setup_.measures.objects.add(part.objects.size());
+  setup_.measures.bytes.add(bytes);
+  ++follower.sent;
+  std::exchange(follower.poll, {})->reply.answer(std::move(part));
+}
+
+void FeedActor::on(const WorkerRead& m) {
+  hear(m.worker);
+  reads_.push_back(m);
+  send_reads();
+}
+
+// All workers share one request. A read never joins one that was already sent, because the leader
+// must take its commit index after the read has begun.
+void FeedActor::send_reads() {
+  if (reading_ || reads_.empty()) return;
+  reading_ = true;
+  const auto answer = [this, reads = std::exchange(reads_, {})](const Result<LogIndex>& index) {
+    reading_ = false;
+    for (const auto& [worker, read] : reads) {
+      read.reply.answer(index);
+      const auto found = followers_.find(worker);
+      if (!index.ok() || found == followers_.end()) continue;
+      found->second.wanted = std::max(found->second.wanted, *index);
+      serve(worker);
+    }
+    send_reads();
+  };
+  // If the mailbox is full, the message is destroyed, and its reply reports the error.
+  (void)setup_.raft.send(replica::ReadIndex{reply_here<LogIndex>(feed_read_deadline, answer)});
+}
+
+}  // namespace shoal::feed

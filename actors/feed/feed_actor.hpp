@@ -1,0 +1,90 @@
+#pragma once
+// FeedActor serves the feeds of the workers that have chosen this replica as their upstream
+// (docs/internals/workers.md). Without workers it has no state and gets no messages. When it dies,
+// the workers open their sessions again.
+
+#include <atomic>
+
+#include "actors/feed/feed_actor.capnp.hpp"
+#include "actors/feed/rules/router.hpp"
+#include "schema/actor/actor.hpp"
+#include "schema/actor/remote.hpp"
+#include "schema/base/metrics/metrics.hpp"
+#include "storage/replica/leadership.hpp"
+#include "storage/replica/replica.capnp.hpp"
+
+namespace shoal::feed {
+
+// A worker may open this many sessions at once, and then one in each gap.
+inline constexpr int open_burst = 4;
+inline constexpr Duration open_gap = std::chrono::seconds(1);
+// The session of a worker that sends no request for this time is closed.
+inline constexpr Duration session_idle_max = std::chrono::seconds(10);
+
+// The handle with which other threads reach the actor. Copies refer to the same one.
+class FeedHandle {
+ public:
+  // A cluster::WorkerService for feed_target.
+  void serve(const cluster::Member& worker, RemoteMessage request) const;
+  // Call this after the replica has applied an entry or a snapshot.
+  void state_advanced() const;
+
+  // For the actor. After listen(), the next state_advanced() sends a message.
+  const Ref<FeedMail>& actor() const { return actor_; }
+  void listen() const { *listens_ = true; }
+
+ private:
+  Ref<FeedMail> actor_{std::make_shared<Mailbox>()};
+  std::shared_ptr<std::atomic<bool>> listens_ = std::make_shared<std::atomic<bool>>(false);
+};
+
+struct FeedMeasures {
+  explicit FeedMeasures(metrics::Registry& registry);
+  metrics::Gauge& sessions;
+  metrics::Counter &opened, &objects, &bytes;
+};
+
+struct FeedSetup {
+  FeedHandle handle;
+  const objects::LocalReplica* replica = nullptr;
+  const replica::Leadership* leadership = nullptr;
+  Ref<replica::RaftMail> raft;
+  FeedMeasures measures;
+};
+
+class FeedActor final : public Actor<FeedActor, FeedMail> {
+ public:
+  FeedActor(Context& context, FeedSetup setup) : Actor(context), setup_(std::move(setup)) {}
+  Status start() override;
+  void on(const StateAdvanced&);
+  void on(const WorkerPoll& m);
+  void on(const WorkerRead& m);
+
+ private:
+  struct Follower {
+    cluster::Member member;
+    std::optional<Poll> poll;  // has no answer yet
+    uint64_t session = 0, sent = 0;
+    std::optional<Transfer> transfer;
+    LogIndex wanted;
+    MonoTime heard_at{}, may_open_at{};
+    bool opens_later = false;
+  };
+  Follower& hear(const NodeName& worker);
+  void advance();
+  void serve(const NodeName& worker);
+  void open(const NodeName& worker, Follower& follower);
+  void send_part(Follower& follower);
+  void send_reads();
+  void drop_idle();
+
+  const FeedSetup setup_;
+  std::optional<Router> router_;
+  std::map<NodeName, Follower> followers_;
+  std::set<NodeName> ahead_;  // they wait until this replica has applied more
+  std::vector<WorkerRead> reads_;
+  bool reading_ = false, advance_due_ = false;
+  MonoTime advanced_at_{};
+};
+
+}  // namespace shoal::feed

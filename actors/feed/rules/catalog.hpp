@@ -1,0 +1,70 @@
+#pragma once
+// Catalog contains what a replica computes only once for all its workers: the shared objects, the
+// objects of each node, and the peers of policies. Pure.
+
+#include "actors/feed/rules/peers.hpp"
+#include "actors/feed/rules/visible.hpp"
+
+namespace shoal::feed {
+
+// An object in the form in which a worker gets it.
+struct Form {
+  explicit Form(store::ObjectPtr form);
+  store::ObjectPtr object;
+  uint64_t fingerprint;
+};
+using Forms = std::map<std::string, Form, std::less<>>;  // by key
+
+// Relates keys to values. A pair that is added several times must be removed as often.
+class Relation {
+ public:
+  using Values = std::map<std::string, size_t, std::less<>>;  // with their counts
+
+  bool add(const std::string& key, const std::string& value);     // true: the pair is new
+  bool remove(const std::string& key, const std::string& value);  // true: the pair is gone
+  const Values& of(std::string_view key) const;
+
+ private:
+  std::map<std::string, Values, std::less<>> all_;
+};
+
+// The functions that update something must be called for each key that has changed.
+class Catalog {
+ public:
+  explicit Catalog(const objects::View& view);
+
+  const Forms& shared() const { return shared_; }
+  // Returns true if the shared form has changed, appeared or disappeared.
+  bool update_shared(const objects::View& view, const std::string& key);
+
+  // Returns the keys of the objects of a node, with its pods.
+  std::vector<std::string> objects_of(const objects::View& view, const NodeName& node) const;
+  // Returns the owner of the object, or an empty name.
+  NodeName update_owner(const objects::View& view, const std::string& key);
+
+  // The catalog knows the peers of a policy between follow() and drop().
+  void follow(const objects::View& view, const std::string& policy);
+  void drop(const std::string& policy) { policies_.erase(policy); }
+  const Forms& peers_of(const std::string& policy) const { return policies_.at(policy).peers; }
+  using PeerChanged = std::function<void(const std::string& policy, const std::string& pod)>;
+  // The key may be that of any object. Pods, policies and namespaces matter.
+  void update_peers(const objects::View& view, const objects::Quarantine& quarantine,
+                    const std::string& key, const PeerChanged& changed);
+
+ private:
+  struct Policy {
+    PeerRules rules;
+    Forms peers;
+  };
+  void update_policy(const objects::View& view, const objects::Quarantine& quarantine,
+                     const std::string& key, const PeerChanged& changed);
+  void update_pod(const objects::View& view, const objects::Quarantine& quarantine,
+                  const std::string& key, const PeerChanged& changed);
+
+  Forms shared_;
+  Relation owned_;                         // from nodes to keys, without pods
+  std::map<std::string, NodeName> owner_;  // the reverse
+  std::map<std::string, Policy> policies_;
+};
+
+}  // namespace shoal::feed

@@ -1,0 +1,223 @@
+#include "actors/feed/rules/stage.hpp"
+#include "schema/codec/mail/mail.hpp"
+#include "storage/objects/quarantine_records.hpp"
+
+namespace shoal::feed::testing {
+namespace {
+
+using Keys = std::vector<std::string>;
+
+// In keys and fields, $N stands for a namespace, $H for a host, $X for a name and $R for any number.
+struct Template {
+  std::string key, fields;
+};
+const Template pod_template{
+    "/pods/$N/$X$X",
+    "metadata: {labels: {app: $X}}, status: {podIP: 10.0.0.$R}, spec: {nodeName: $H, "
+    "imagePullSecrets: [{name: $X}], resourceClaims: [{name: r, resourceClaimName: $X}], "
+    "volumes: [{name: v, persistentVolumeClaim: {claimName: $X}}], "
+    "containers: [{name: c, ports: [{name: $X, containerPort: 80}]}]}"};
+const std::string policy_key = "networking.k8s.io/networkpolicies/$N/$X";
+const Template templates[] = {
+    pod_template,
+    pod_template,
+    pod_template,
+    {"/pods/$N/$X$X",
+     "metadata: {annotations: {kubernetes.io/config.mirror: x}}, spec: {nodeName: $H}"},
+    {"/secrets/$N/$X", "metadata: {labels: {n: n$R}}"},
+    {"/persistentvolumeclaims/$N/$X", "spec: {volumeName: $X}"},
+    {"/persistentvolumes/$X",
+     "spec: {claimRef: {namespace: $N, name: $X}, "
+     "csi: {nodeStageSecretRef: {namespace: $N, name: $X}}}"},
+    {"resource.k8s.io/resourceclaims/$N/$X", "status: {reservedFor: [{uid: /pods/$N/$X$X}]}"},
+    {"resource.k8s.io/resourceslices/$X", "spec: {nodeName: $H}"},
+    {"/namespaces/$N", "metadata: {labels: {team: $X}}"},
+    {"/nodes/$H", "metadata: {labels: {n: n$R}, annotations: {shoal.dev/networks: $X}}"},
+    {"/services/$N/$X", "metadata: {labels: {n: n$R}}"},
+    {"shoal.dev/pushedimages/$N/$X", ""},
+    {policy_key,
+     "spec: {podSelector: {matchLabels: {app: $X}}, policyTypes: [Ingress], "
+     "ingress: [{from: [{podSelector: {matchLabels: {app: $X}}}]}]}"},
+    {policy_key,
+     "spec: {policyTypes: [Ingress], "
+     "ingress: [{from: [{namespaceSelector: {matchLabels: {team: $X}}}]}]}"},
+    {policy_key, "spec: {policyTypes: [Egress], egress: [{ports: [{port: $X}]}]}"}};
+
+std::string filled(std::string text, Random& random) {
+  const char* hosts[] = {"w1", "w2", "w1-sim-0", "n1", "n2"};
+  for (size_t at = text.find('$'); at != text.npos; at = text.find('$', at)) {
+    const char kind = text[at + 1];
+    text.replace(at, 2,
+                 kind == 'H'   ? std::string(hosts[random.below(std::size(hosts))])
+                 : kind == 'R' ? std::to_string(random.below(200))
+                               : std::string(1, char((kind == 'N' ? 'a' : 'p') + random.below(2))));
+  }
+  return text;
+}
+
+void change_something(Stage& stage, Random& random) {
+  const Template& chosen = templates[random.below(std::size(templates))];
+  const std::string key = filled(chosen.key, random);
+  const uint64_t dice = random.below(100);
+  const std::string record = "shoal.dev/quarantines/feed/" + key;
+  if (dice < 70) return stage.put(key, filled(chosen.fields, random));
+  if (dice < 88) return stage.remove(stage.view().snapshot().get(record) ? record : key);
+  if (dice < 91)
+    return stage.put_bytes(record,
+                           mail::encode(objects::QuarantineRecord{"feed", key, {{}, {}}}).bytes);
+  if (dice < 93) return stage.put(worker_named("w1", uint32_t(random.below(2))));
+  if (dice < 95) return stage.put(worker_named("n1"));
+  if (dice < 97) return stage.remove(cluster::member_key("n1"));
+  if (dice < 98) return stage.record(log::record::Compaction{stage.view().revision()});
+  stage.record(log::record::NodeEpochRaise{"w1", stage.view().snapshot().node_epoch("w1").next()});
+}
+
+void expect_equal(const TestWorker& worker, const objects::View& view) {
+  const auto record = cluster::members_of(view.snapshot()).at(worker.member.name);
+  std::map<std::string, uint64_t> expected, held;
+  for (const auto& [key, object] : visible_set(view, record))
+    expected[key] = fingerprint_of(*object);
+  const store::Snapshot state = worker.store.snapshot();
+  state.scan("", "", [&](const store::ObjectPtr& object) {
+    held[object->key] = fingerprint_of(*object);
+    return true;
+  });
+  EXPECT_EQ(held, expected) << record.name;
+  EXPECT_EQ(state.node_epoch(record.name), view.snapshot().node_epoch(record.name));
+  EXPECT_EQ(state.revision(), view.revision());
+}
+
+// Two replicas advance at different times. Workers fetch batches late, and move between them.
+void run_workers(uint64_t seed) {
+  Random random(seed);
+  Stage stage;
+  TestWorker workers[] = {{worker_named("w1", 1)}, {worker_named("w2")}};
+  for (const TestWorker& worker : workers) stage.put(worker.member);
+  std::optional<Router> routers[] = {Router(stage.view()), Router(stage.view())};
+  size_t upstreams[] = {0, 0};
+  for (int step = 0; step < 150 && !::testing::Test::HasFailure(); ++step) {
+    for (auto left = random.below(5); left > 0; --left) change_something(stage, random);
+    auto& advancing = routers[random.below(2)];
+    if (!advancing->advance(stage).ok()) advancing.emplace(stage.view());
+    const size_t number = random.below(2);
+    TestWorker& worker = workers[number];
+    const bool moves = random.below(8) == 0;
+    Router& router = *routers[upstreams[number] ^ moves];
+    if (router.view().snapshot().applied() < worker.store.applied()) continue;
+    upstreams[number] ^= moves;
+    if (moves || !router.is_open(worker.member.name))
+      worker.open(router);
+    else
+      worker.receive(router, router.take(worker.member.name));
+    expect_equal(worker, router.view());
+  }
+}
+
+TEST(Router, a_worker_always_has_the_visible_set) {
+  for (uint64_t seed = 1; seed <= 10 && !HasFailure(); ++seed) {
+    SCOPED_TRACE("seed " + std::to_string(seed));
+    run_workers(seed);
+  }
+}
+
+class Routing : public ::testing::Test {
+ protected:
+  void SetUp() override {
+    stage_.put(worker_.member);
+    stage_.put(other_.member);
+    stage_.put("/secrets/a/old");
+    stage_.put("/services/a/s");
+    stage_.put("/nodes/w2");
+    router_.emplace(stage_.view());
+    worker_.open(*router_);
+    other_.open(*router_);
+  }
+  std::set<NodeName> concerned() { return *router_->advance(stage_); }
+  Keys next_batch() {
+    concerned();
+    return worker_.receive(*router_, router_->take("w1"));
+  }
+
+  Stage stage_;
+  std::optional<Router> router_;
+  TestWorker worker_{worker_named("w1")}, other_{worker_named("w2")};
+};
+
+const std::string pod_with_secrets =
+    "spec: {nodeName: w1, imagePullSecrets: [{name: old}, {name: late}]}";
+
+TEST_F(Routing, a_pod_arrives_with_its_secrets_which_follow_it) {
+  stage_.put("/pods/a/p", pod_with_secrets);
+  EXPECT_EQ(concerned(), std::set<NodeName>{"w1"});
+  EXPECT_EQ(next_batch(), (Keys{"/pods/a/p", "/secrets/a/old"}));
+  stage_.put("/secrets/a/late");
+  stage_.put("/pods/a/p", pod_with_secrets + ", status: {phase: Running}");
+  EXPECT_EQ(next_batch(), (Keys{"/pods/a/p", "/secrets/a/late"}));
+  stage_.remove("/pods/a/p");
+  EXPECT_EQ(next_batch(), Keys{});
+  EXPECT_EQ(worker_.store.snapshot().count("/secrets/"), 0u);
+}
+
+TEST_F(Routing, other_pods_and_unchanged_reduced_forms_concern_no_worker) {
+  stage_.put("/pods/a/p", "spec: {nodeName: n1}");
+  stage_.put("/secrets/a/old", "metadata: {labels: {a: b}}");
+  EXPECT_EQ(concerned(), std::set<NodeName>{});
+  stage_.put("/nodes/w2", "metadata: {labels: {a: b}}");
+  EXPECT_EQ(concerned(), std::set<NodeName>{"w2"});
+}
+
+TEST_F(Routing, a_worker_that_changes_its_upstream_gets_only_the_difference) {
+  stage_.put("/pods/a/p", pod_with_secrets);
+  next_batch();
+  stage_.put("/nodes/w2", "metadata: {labels: {a: b}}");
+  stage_.put("/services/a/t");
+  stage_.remove("/services/a/s");
+  Router next(stage_.view());
+  EXPECT_EQ(worker_.open(next), Keys{"/services/a/t"});
+  expect_equal(worker_, stage_.view());
+}
+
+TEST_F(Routing, a_worker_refuses_an_older_state) {
+  Router behind(stage_.view());
+  stage_.put("/services/a/t");
+  next_batch();
+  Mirror mirror(2, worker_.store.snapshot());
+  EXPECT_FALSE(mirror.take(behind.open(worker_.member, {})->take_part(nullptr)).ok());
+}
+
+TEST_F(Routing, only_the_record_of_a_worker_gives_it_rights) {
+  stage_.put("/pods/a/p", "spec: {nodeName: w1-sim-0}");
+  worker_.member.simulated_nodes = 1;
+  concerned();
+  EXPECT_EQ(worker_.open(*router_), Keys{});
+  stage_.remove(cluster::member_key("w1"));
+  EXPECT_TRUE(concerned().contains("w1"));
+  EXPECT_FALSE(router_->is_open("w1"));
+  EXPECT_EQ(router_->open(worker_.member, {}).status().code(), Code::forbidden);
+  other_.member.pin = worker_.member.pin;
+  EXPECT_EQ(router_->open(other_.member, {}).status().code(), Code::forbidden);
+}
+
+TEST_F(Routing, a_large_batch_has_several_parts_and_enters_the_window_as_one_step) {
+  const Revision before = worker_.store.snapshot().revision();
+  const std::string large =
+      "metadata: {annotations: {a: " + std::string(part_bytes_max / 2, 'x') + "}}";
+  for (const char* name : {"t", "u", "v"}) stage_.put(std::string("/services/a/") + name, large);
+  stage_.put("/pods/a/p", pod_with_secrets);
+  next_batch();
+  EXPECT_EQ(worker_.extra_parts, 1u);
+  const auto read = worker_.store.window().changes_since(before, "", 1);
+  EXPECT_EQ(read->changes.size(), 5u);
+  EXPECT_EQ(read->through, stage_.view().revision());
+  const store::Snapshot state = worker_.store.snapshot();
+  EXPECT_LT(state.get("/secrets/a/old")->revision, before);
+  EXPECT_GT(state.last_change(store::Resources::place_of("/secrets/")), before);
+  for (const char* name : {"t", "u", "v", "w"}) {
+    stage_.put(std::string("/services/a/") + name, large);
+    next_batch();
+  }
+  EXPECT_LE(worker_.store.window().bytes(), store::batch_history_bytes_max);
+}
+
+}  // namespace
+}  // namespace shoal::feed::testing

@@ -1,0 +1,59 @@
+#pragma once
+// Decides which objects a worker sees (docs/internals/workers.md). visible_set() is the definition.
+// Router keeps the same result current for many workers, with the other functions here. Pure.
+
+#include <map>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "actors/cluster/rules/member.hpp"
+#include "storage/objects/quarantine.hpp"
+
+namespace shoal::feed {
+
+// A quarantined pod gives its worker no other objects, and a quarantined policy no peers.
+inline constexpr const char* feed_component = "feed";
+
+inline constexpr std::string_view pods_prefix = "/pods/", nodes_prefix = "/nodes/";
+inline constexpr std::string_view namespaces_prefix = "/namespaces/";
+inline constexpr std::string_view policies_prefix = "networking.k8s.io/networkpolicies/";
+
+// The resources of which a worker can get objects, sorted. It cannot read any other.
+std::span<const std::string_view> fed_resources();
+
+// By key. Whole objects are those of the store, so Secrets are still encrypted.
+std::map<std::string, store::ObjectPtr> visible_set(const objects::View& view,
+                                                    const cluster::Member& worker);
+
+// Whether all workers may get objects of the resource of this key.
+bool may_be_shared(std::string_view key);
+// Returns the object or its reduced form if all workers get it, and null otherwise.
+store::ObjectPtr shared_form(const objects::View& view, const store::ObjectPtr& object);
+
+// Whether objects of the resource of this key can belong to a node. Pods do not count.
+bool may_have_owner(std::string_view key);
+// Returns the node to which a pod or such an object belongs, or an empty name.
+NodeName owner_of(const objects::View& view, const store::Object& object);
+
+// The objects that a worker gets because of one of its nodes or of their objects.
+struct Grant {
+  // It gets these whole, if they exist. A key that ends with a slash stands for all below it.
+  std::vector<std::string> keys;
+  // It gets the peers of these NetworkPolicies (peers.hpp).
+  std::vector<std::string> policies;
+  // The grant must be computed again when one of these changes. Prefixes are allowed here too.
+  std::vector<std::string> inputs;
+  bool operator==(const Grant&) const = default;
+};
+Grant grant_of_node(const NodeName& node);
+// The key must be that of an object with an owner.
+Grant grant_of_object(const objects::View& view, const objects::Quarantine& quarantine,
+                      const std::string& key);
+
+// Stands for an object that the replica cannot read. The worker cannot read it either.
+store::ObjectPtr unreadable_form(const store::Object& object);
+// Returns a reduced form of the object with this packed body.
+store::ObjectPtr reduced_form(const store::Object& object, Bytes body);
+
+}  // namespace shoal::feed

@@ -1,0 +1,170 @@
+#include "actors/feed/rules/stage.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/core/node.hpp"
+#include "schema/kinds/networking/networking.hpp"
+
+namespace shoal::feed::testing {
+namespace {
+
+class Visible : public ::testing::Test {
+ protected:
+  // The keys under a prefix, without it. Reduced forms end with a tilde.
+  std::string under(const std::string& prefix) const {
+    std::string out;
+    for (const auto& [key, object] : visible_set(stage_.view(), worker_.member))
+      if (key.starts_with(prefix))
+        out += (out.empty() ? "" : " ") + key.substr(prefix.size()) +
+               (object->flags & flag_reduced ? "~" : "");
+    return out;
+  }
+  objects::View on_worker() {
+    stage_.put(worker_.member);
+    Router router(stage_.view());
+    worker_.open(router);
+    return worker_.view();
+  }
+  void put_pod(const std::string& name, const std::string& node, const std::string& spec,
+               const std::string& rest = "") {
+    stage_.put("/pods/" + name, "spec: {nodeName: " + node + ", " + spec + "}, " + rest);
+  }
+  void put_peer(const std::string& name, const std::string& app, const std::string& status = "") {
+    put_pod(name, "n1",
+            "containers: [{name: c, image: private, ports: [{name: " + app +
+                ", containerPort: 80}, {containerPort: 81}]}]",
+            "metadata: {labels: {app: " + app + "}}, status: {podIP: 10.0.0.1, " + status + "}");
+  }
+
+  Stage stage_;
+  TestWorker worker_{worker_named("w", 1)};
+};
+
+const std::string mirror_pod = "metadata: {annotations: {kubernetes.io/config.mirror: x}}";
+const std::string policies(policies_prefix);
+
+TEST_F(Visible, a_worker_gets_its_pods_and_only_the_secrets_that_they_name) {
+  for (const char* name : {"a/own", "a/other", "a/mirrored", "a/hosted", "b/own"})
+    stage_.put(std::string("/secrets/") + name, "data: {k: dg==}");
+  put_pod("a/p", "w", "volumes: [{name: v, secret: {secretName: own}}]");
+  put_pod("a/q", "w-sim-0", "imagePullSecrets: [{name: hosted}, {name: missing}]");
+  put_pod("a/r", "w-sim-1", "imagePullSecrets: [{name: other}]");
+  put_pod("a/m", "w", "imagePullSecrets: [{name: mirrored}]", mirror_pod);
+  EXPECT_EQ(under("/pods/"), "a/m a/p a/q");
+  EXPECT_EQ(under("/secrets/"), "a/hosted a/own");
+  EXPECT_EQ(*on_worker().get<core::Secret>("a", "own")->data.get("k"), "v");
+}
+
+TEST_F(Visible, a_name_cannot_stand_for_many_objects) {
+  stage_.put("/secrets/a/s");
+  stage_.put("/persistentvolumeclaims/a/c", "spec: {volumeName: v}");
+  stage_.put("/persistentvolumes/v",
+             "spec: {claimRef: {namespace: a, name: c}, csi: {nodeStageSecretRef: {name: a/}, "
+             "nodeExpandSecretRef: {name: a/s}}}");
+  put_pod("a/p", "w",
+          "imagePullSecrets: [{name: ''}, {name: /}], "
+          "volumes: [{name: v, persistentVolumeClaim: {claimName: c}}]");
+  EXPECT_EQ(under("/persistentvolumes/"), "v");
+  EXPECT_EQ(under("/secrets/"), "");
+}
+
+TEST_F(Visible, a_volume_and_its_secret_need_a_claim_that_is_bound_in_both_directions) {
+  stage_.put("/secrets/storage/login");
+  stage_.put("/persistentvolumeclaims/a/c", "spec: {volumeName: v}");
+  put_pod("a/p", "w", "volumes: [{name: v, persistentVolumeClaim: {claimName: c}}]");
+  const std::string source = "csi: {nodeStageSecretRef: {namespace: storage, name: login}}}";
+  stage_.put("/persistentvolumes/v", "spec: {claimRef: {namespace: b, name: c}, " + source);
+  EXPECT_EQ(under("/persistentvolumes/") + under("/secrets/"), "");
+  stage_.put("/persistentvolumes/v", "spec: {claimRef: {namespace: a, name: c}, " + source);
+  EXPECT_EQ(under("/persistentvolumes/") + " " + under("/secrets/"), "v storage/login");
+}
+
+TEST_F(Visible, the_status_of_a_pod_opens_only_claims_that_are_reserved_for_it) {
+  const std::string claims = "resource.k8s.io/resourceclaims/";
+  stage_.put(claims + "a/own", "status: {reservedFor: [{uid: /pods/a/p}]}");
+  stage_.put(claims + "a/other", "status: {reservedFor: [{uid: /pods/a/q}]}");
+  put_pod("a/p", "w", "",
+          "status: {resourceClaimStatuses: [{name: x, resourceClaimName: own}, "
+          "{name: z, resourceClaimName: other}]}");
+  EXPECT_EQ(under(claims), "a/own");
+}
+
+TEST_F(Visible, a_worker_gets_the_peers_of_the_policies_of_its_pods) {
+  stage_.put("/namespaces/a");
+  stage_.put("/namespaces/b", "metadata: {labels: {team: b}, annotations: {private: x}}");
+  put_peer("a/db", "db"), put_peer("a/web", "web"), put_peer("b/db", "db"),
+      put_peer("b/log", "log");
+  put_peer("a/done", "db", "phase: Succeeded");
+  stage_.put(policies + "a/in",
+             "spec: {podSelector: {matchLabels: {app: own}}, policyTypes: "
+             "[Ingress], ingress: [{from: [{podSelector: {matchLabels: {app: db}}}]}]}");
+  stage_.put(policies + "a/unrelated",
+             "spec: {podSelector: {matchLabels: {app: db}}, policyTypes: "
+             "[Ingress], ingress: [{from: [{namespaceSelector: {}}]}]}");
+  put_pod("a/own", "w", "", "metadata: {labels: {app: own}}");
+  EXPECT_EQ(under("/pods/"), "a/db~ a/own");
+  stage_.put(policies + "a/out", "spec: {policyTypes: [Egress], egress: [{ports: [{port: log}]}]}");
+  EXPECT_EQ(under("/pods/"), "a/db~ a/own b/log~");
+  stage_.put(policies + "a/out",
+             "spec: {policyTypes: [Egress], egress: [{to: "
+             "[{namespaceSelector: {matchLabels: {team: b}}}]}]}");
+  EXPECT_EQ(under("/pods/"), "a/db~ a/own b/db~ b/log~");
+
+  const auto view = on_worker();
+  const auto peer = view.get<core::Pod>("b", "db");
+  EXPECT_EQ(peer->status.podIP + *peer->metadata.labels.get("app"), "10.0.0.1db");
+  EXPECT_EQ(peer->spec.nodeName + peer->spec.containers.at(0).image, "");
+  EXPECT_EQ(peer->spec.containers.at(0).ports.size(), 1u);
+  EXPECT_FALSE(view.get<core::Namespace>("", "b")->metadata.annotations.contains("private"));
+}
+
+TEST_F(Visible, a_mirror_pod_stays_isolated_and_opens_nothing_of_its_namespace) {
+  put_peer("a/db", "db");
+  stage_.put("shoal.dev/pushedimages/a/private");
+  stage_.put("shoal.dev/pushedimages/kube-public/base");
+  stage_.put(policies + "a/in",
+             "spec: {policyTypes: [Ingress], ingress: [{from: [{podSelector: {}}]}]}");
+  put_pod("a/m", "w", "", mirror_pod);
+  EXPECT_EQ(under("/pods/") + " " + under(policies), "a/m a/in~");
+  EXPECT_EQ(under("shoal.dev/pushedimages/"), "kube-public/base");
+  const auto policy = on_worker().get<networking::NetworkPolicy>("a", "in");
+  EXPECT_TRUE(policy->spec.ingress.empty());
+  EXPECT_EQ(policy->spec.policyTypes.at(0), "Ingress");
+}
+
+TEST_F(Visible, other_nodes_are_reduced_and_credentials_stay_on_the_replicas) {
+  stage_.put(worker_named("x"));
+  for (const std::string name : {"w", "x", "x-sim-0"}) {
+    stage_.put("/nodes/" + name, "metadata: {annotations: {shoal.dev/networks: 10.0.0.0/8, a: b}}");
+    stage_.put("coordination.k8s.io/leases/kube-node-lease/" + name);
+    stage_.put("storage.k8s.io/volumeattachments/" + name, "spec: {nodeName: " + name + "}");
+  }
+  for (const char* name : {"shoal-dns", "shoal-backup-status"})
+    stage_.put(std::string("/configmaps/kube-system/") + name);
+  stage_.put_bytes("shoal.dev/jointokens/t", Bytes::copy("token"));
+  stage_.put_bytes("shoal.dev/keys/cluster", Bytes::copy("sealed keys"));
+  EXPECT_EQ(under(""),
+            "/configmaps/kube-system/shoal-dns /nodes/w /nodes/x~ "
+            "coordination.k8s.io/leases/kube-node-lease/w shoal.dev/keys/cluster~ "
+            "shoal.dev/members/x storage.k8s.io/volumeattachments/w");
+  const auto view = on_worker();
+  EXPECT_EQ(view.get<core::Node>("", "x")->metadata.annotations.size(), 1u);
+  EXPECT_EQ(store::body_of(*view.snapshot().get("shoal.dev/keys/cluster")).view().find("sealed"),
+            std::string_view::npos);
+}
+
+TEST_F(Visible, reading_another_kind_on_a_worker_is_an_error_that_names_it) {
+  const store::Snapshot state = on_worker().snapshot();
+  EXPECT_EQ(state.get("/secrets/a/b"), nullptr);
+  EXPECT_THROW(state.get("shoal.dev/jointokens/t"), std::logic_error);
+  EXPECT_THROW(state.count("/events/"), std::logic_error);
+  EXPECT_THROW(state.by_index("owner", "uid", [](auto&) { return true; }), std::logic_error);
+  try {
+    state.scan("apps/deployments/", "", [](auto&) { return true; });
+    ADD_FAILURE() << "the list was empty";
+  } catch (const std::logic_error& error) {
+    EXPECT_STREQ(error.what(),
+                 "a worker cannot read deployments.apps: only replicas have this kind");
+  }
+}
+
+}  // namespace
+}  // namespace shoal::feed::testing
