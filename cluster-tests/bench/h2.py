@@ -9,11 +9,11 @@ STREAMS = 16  # concurrent requests on one connection
 TOKEN = "bench-token"
 
 
-def token_flags(folder):
+def token_flags(folder, group="system:masters"):
     """Writes a token file and returns the flags of shoald for it. h2load cannot present a client certificate."""
     path = os.path.join(folder, "tokens.csv")
     with open(os.open(path, os.O_CREAT | os.O_WRONLY | os.O_TRUNC, 0o600), "w", encoding="ascii") as file:
-        file.write(f'{TOKEN},bench,bench,"system:masters"\n')
+        file.write(f'{TOKEN},bench,bench,"{group}"\n')
     return ["--token-auth-file", path]
 
 
