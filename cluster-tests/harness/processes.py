@@ -42,8 +42,9 @@ class Process:
         fields = self._file("stat").rpartition(")")[2].split()
         return (int(fields[11]) + int(fields[12])) / TICK_S
 
-    def resident_mb(self):
-        kib = next(line.split()[1] for line in self._file("status").splitlines() if line.startswith("VmRSS:"))
+    def resident_mb(self, field="VmRSS"):
+        """With the field RssAnon, leaves out the pages of files, which processes share and the kernel can drop."""
+        kib = next(line.split()[1] for line in self._file("status").splitlines() if line.startswith(field + ":"))
         return int(kib) * 1024 / 1e6
 
     def written_bytes(self):
