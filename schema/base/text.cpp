@@ -29,8 +29,12 @@ std::vector<std::string_view> split_at(std::string_view text, char separator) {
 
 std::string to_hex(std::string_view bytes) {
   constexpr std::string_view digits = "0123456789abcdef";
-  std::string text;
-  for (const unsigned char byte : bytes) text += {digits[byte >> 4], digits[byte & 15]};
+  std::string text(2 * bytes.size(), '0');
+  char* out = text.data();
+  for (const unsigned char byte : bytes) {
+    *out++ = digits[byte >> 4];
+    *out++ = digits[byte & 15];
+  }
   return text;
 }
 

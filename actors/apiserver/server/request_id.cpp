@@ -1,12 +1,10 @@
 #include "actors/apiserver/server/request_id.hpp"
 
-#include <cinttypes>
-#include <cstdio>
-
 #include "actors/net/http/forwarding_exchange.hpp"
 #include "schema/actor/trace.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/random.hpp"
+#include "schema/base/text.hpp"
 
 namespace shoal::api {
 namespace {
@@ -48,9 +46,7 @@ class IdentifiedExchange final : public http::ForwardingExchange {
 }  // namespace
 
 std::string print(TraceId id) {
-  char text[17];
-  std::snprintf(text, sizeof text, "%016" PRIx64, id.value);
-  return text;
+  return to_hex(id.value);
 }
 
 TraceId RequestIds::next() {

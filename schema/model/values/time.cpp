@@ -137,16 +137,31 @@ Status malformed(std::string_view text, std::string_view layout) {
   return Status(Code::bad_request, words + "out of range");
 }
 
-std::string print_seconds(int64_t unix_s) {
-  int64_t days = floor_div(unix_s, day_s);
-  int second = static_cast<int>(unix_s - days * day_s);
-  std::chrono::year_month_day date{
+// Overwrites the zeros before `end`.
+void put_digits(int64_t number, char* end) {
+  for (; number > 0; number /= 10) *--end = static_cast<char>('0' + number % 10);
+}
+
+// Does not use printf, which took half of the time to print a small object.
+std::string print_time(int64_t unix_s, std::optional<int64_t> micros) {
+  const int64_t days = floor_div(unix_s, day_s), second = unix_s - days * day_s;
+  const std::chrono::year_month_day date{
       std::chrono::sys_days(std::chrono::days(static_cast<int>(days)))};
-  char text[64];
-  std::snprintf(text, sizeof text, "%04d-%02u-%02uT%02d:%02d:%02d", static_cast<int>(date.year()),
-                static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()),
-                second / 3600, second / 60 % 60, second % 60);
-  return text;
+  std::string text = micros ? "0000-00-00T00:00:00.000000Z" : "0000-00-00T00:00:00Z";
+  put_digits(static_cast<unsigned>(date.month()), &text[7]);
+  put_digits(static_cast<unsigned>(date.day()), &text[10]);
+  put_digits(second / 3600, &text[13]);
+  put_digits(second / 60 % 60, &text[16]);
+  put_digits(second % 60, &text[19]);
+  if (micros) put_digits(*micros, &text[26]);
+  const int year = static_cast<int>(date.year());
+  if (year >= 0 && year <= 9999) {
+    put_digits(year, &text[4]);
+    return text;
+  }
+  char unusual[16];
+  std::snprintf(unusual, sizeof unusual, "%04d", year);
+  return text.replace(0, 4, unusual);
 }
 
 }  // namespace
@@ -162,7 +177,7 @@ Result<Time> Time::parse(std::string_view text) {
 }
 
 std::string Time::to_string() const {
-  return is_zero() ? "" : print_seconds(unix_s()) + "Z";
+  return is_zero() ? "" : print_time(unix_s(), std::nullopt);
 }
 
 MicroTime MicroTime::from_unix_ns(int64_t ns) {
@@ -181,10 +196,7 @@ Result<MicroTime> MicroTime::parse(std::string_view text) {
 std::string MicroTime::to_string() const {
   if (is_zero()) return "";
   int64_t seconds = floor_div(unix_us(), 1'000'000);
-  char fraction[16];
-  std::snprintf(fraction, sizeof fraction, ".%06dZ",
-                static_cast<int>(unix_us() - seconds * 1'000'000));
-  return print_seconds(seconds) + fraction;
+  return print_time(seconds, unix_us() - seconds * 1'000'000);
 }
 
 }  // namespace shoal::api

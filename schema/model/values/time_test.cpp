@@ -17,6 +17,11 @@ TEST(Time, turns_offsets_into_utc_and_cuts_fractions) {
   EXPECT_EQ(Time::parse("2026-01-01T00:00:00.999Z").value().to_string(), "2026-01-01T00:00:00Z");
 }
 
+TEST(Time, prints_years_that_an_offset_has_moved_out_of_range) {
+  EXPECT_EQ(Time::parse("9999-12-31T23:30:00-01:00").value().to_string(), "10000-01-01T00:30:00Z");
+  EXPECT_EQ(Time::parse("0000-01-01T00:30:00+01:00").value().to_string(), "-001-12-31T23:30:00Z");
+}
+
 TEST(Time, refuses_what_is_no_time) {
   for (const char* text : {"", "2026", "2026-01-01", "2026-13-01T00:00:00Z", "2026-02-29T00:00:00Z",
                            "2026-01-01T24:00:00Z", "2026-01-01T00:60:00Z", "2026-01-01T00:00:60Z",
@@ -50,6 +55,7 @@ TEST(MicroTime, has_exactly_six_digits) {
   for (const char* text :
        {"2026-01-02T03:04:05Z", "2026-01-02T03:04:05.1Z", "2026-01-02T03:04:05.0000001Z"})
     EXPECT_FALSE(MicroTime::parse(text).ok()) << text;
+  EXPECT_EQ(MicroTime::from_unix_us(-1).to_string(), "1969-12-31T23:59:59.999999Z");
   EXPECT_EQ(MicroTime().to_string(), "");
 }
 
