@@ -1,12 +1,12 @@
 #include "actors/apiserver/rest/encodings.hpp"
 
-#include <functional>
 #include <mutex>
 #include <random>
 #include <unordered_map>
 #include <vector>
 
 #include "actors/apiserver/rest/print.hpp"
+#include "schema/base/random.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/versions.hpp"
@@ -22,11 +22,12 @@ constexpr unsigned replacement_interval = 16;
 constexpr int samples = 4;  // texts that are considered for removal
 
 // Identifies what is encoded, but not its version. Two objects may have the same number; then only
-// one of them is in the cache.
+// one of them is in the cache. The revision of the creation is as unique as the key, and reading it
+// causes no further cache miss.
 uint64_t place_of(const schema::Kind& kind, const store::Object& object, Encodings::Form form) {
   const uint64_t kind_and_form =
       reinterpret_cast<uintptr_t>(&kind) * 2 + static_cast<uint64_t>(form);
-  return std::hash<std::string_view>()(object.key) ^ kind_and_form * 0x9e3779b97f4a7c15u;
+  return Random(object.created.value).next() ^ kind_and_form * 0x9e3779b97f4a7c15u;
 }
 
 // The objects of such a kind depend on the answers of a webhook.

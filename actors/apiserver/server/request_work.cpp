@@ -21,13 +21,6 @@ constexpr shoal::Duration stream_time_max = std::chrono::minutes(5);
 // Metrics and the audit log show this status for a request whose client has left.
 constexpr int client_closed_request = 499;
 
-Bytes joined_body(const Answer& answer, size_t size) {
-  auto buffer = Bytes::allocate(size);
-  char* end = std::ranges::copy(answer.body, reinterpret_cast<char*>(buffer.data)).out;
-  for (const Bytes& piece : answer.rest) end = std::ranges::copy(piece.view(), end).out;
-  return std::move(buffer.bytes);
-}
-
 }  // namespace
 
 struct RequestWork::List {
@@ -117,7 +110,9 @@ size_t RequestWork::step(const ListPtr& list) {
                 {{"content-type", output.content_type}, {"cache-control", output.cache_control}});
   }
   if (!status.ok()) return exchange.abort(), 0;
-  if (size > 0) list->unsent = joined_body(output, size);
+  if (size > 0)
+    list->unsent = http::Response{.body = Bytes::copy(output.body), .rest = std::move(output.rest)}
+                       .whole_body();
   list->waits = !exchange.write(list->unsent);
   if (list->waits) return 0;
   writer.done() ? exchange.finish() : continue_list(list);

@@ -24,6 +24,8 @@ std::vector<std::string_view> all_in(const Pairs& pairs, std::string_view name) 
 }  // namespace
 
 void Headers::add(std::string name, std::string value) {
+  constexpr size_t usual_fields = 6;
+  if (fields_.empty()) fields_.reserve(usual_fields);
   fields_.emplace_back(std::move(name), std::move(value));
 }
 
@@ -75,8 +77,9 @@ size_t Response::body_size() const {
 Bytes Response::whole_body() const {
   if (rest.empty()) return body;
   auto whole = Bytes::allocate(body_size());
-  char* end = std::ranges::copy(body.view(), whole.data).out;
-  for (const Bytes& piece : rest) end = std::ranges::copy(piece.view(), end).out;
+  // With GCC 12, std::ranges::copy would copy one byte at a time.
+  char* end = std::copy_n(body.data(), body.size(), whole.data);
+  for (const Bytes& piece : rest) end = std::copy_n(piece.data(), piece.size(), end);
   return std::move(whole.bytes);
 }
 
