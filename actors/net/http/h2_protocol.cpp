@@ -305,9 +305,11 @@ void H2Protocol::on_ready(Stream& ready) {
 }
 
 nghttp2_nv field(std::string_view name, std::string_view value) {
+  // A value that never repeats would only push others out of the table of the header compression.
+  const uint8_t flags = name == "audit-id" ? NGHTTP2_NV_FLAG_NO_INDEX : NGHTTP2_NV_FLAG_NONE;
   return {reinterpret_cast<uint8_t*>(const_cast<char*>(name.data())),
           reinterpret_cast<uint8_t*>(const_cast<char*>(value.data())), name.size(), value.size(),
-          NGHTTP2_NV_FLAG_NONE};
+          flags};
 }
 
 // These headers of HTTP/1.1 are forbidden in HTTP/2.
@@ -319,10 +321,12 @@ bool is_connection_field(std::string_view name) {
 void H2Protocol::submit(int32_t id, H2Stream& stream, Stream::Head head) {
   std::string status = std::to_string(head.status == 101 ? 501 : head.status);
   std::string size = head.size ? std::to_string(*head.size) : "";
-  std::vector<nghttp2_nv> fields{field(":status", status)};
+  std::vector<nghttp2_nv> fields;
+  fields.reserve(head.headers.fields().size() + 2);
+  fields.push_back(field(":status", status));
   for (const auto& [name, value] : head.headers.fields()) {
     if (is_connection_field(name)) continue;
-    if (value.find_first_of("\r\n") != std::string::npos) continue;
+    if (value.find('\r') != std::string::npos || value.find('\n') != std::string::npos) continue;
     fields.push_back(field(name, value));
   }
   if (head.size && head.status != 204) fields.push_back(field("content-length", size));

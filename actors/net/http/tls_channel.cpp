@@ -196,6 +196,12 @@ tls::Certificate shared_certificate(X509* certificate) {
       std::make_shared<tls::Certificate::Impl>(tls::CertificatePtr(certificate)));
 }
 
+// SSL_get_error() needs an empty error queue. Clearing costs as much as encrypting a short response,
+// even if the queue is empty.
+void clear_earlier_errors() {
+  if (ERR_peek_error() != 0) ERR_clear_error();
+}
+
 bool is_ip(const std::string& name) {
   unsigned char bytes[16];
   return inet_pton(AF_INET, name.c_str(), bytes) == 1 ||
@@ -295,7 +301,7 @@ Status TlsChannel::Impl::handshake() {
 }
 
 Status TlsChannel::receive(std::string_view input, std::string& plain, std::string& cipher) {
-  ERR_clear_error();
+  clear_earlier_errors();
   impl_->pipe = Pipe{input, &cipher};
   if (!impl_->established) SHOAL_TRY(impl_->handshake());
   while (impl_->established) {
@@ -316,7 +322,7 @@ Status TlsChannel::receive(std::string_view input, std::string& plain, std::stri
 }
 
 Status TlsChannel::send(std::string_view plain, std::string& cipher) {
-  ERR_clear_error();
+  clear_earlier_errors();
   impl_->pipe = Pipe{{}, &cipher};
   while (!plain.empty()) {
     int size = static_cast<int>(std::min<size_t>(plain.size(), 1 << 20));

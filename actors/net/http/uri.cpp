@@ -34,6 +34,8 @@ std::string_view without_origin(std::string_view target) {
 }  // namespace
 
 Result<std::string> percent_decode(std::string_view text, bool plus_is_space) {
+  if (text.find('%') == text.npos && (!plus_is_space || text.find('+') == text.npos))
+    return std::string(text);
   std::string decoded;
   decoded.reserve(text.size());
   for (size_t i = 0; i < text.size(); ++i) {

@@ -1,6 +1,5 @@
 #include "actors/apiserver/fairness/gate/flow_gate.hpp"
 
-#include "actors/apiserver/fairness/cost.hpp"
 #include "actors/apiserver/fairness/gate/flow_series.hpp"
 #include "actors/net/http/forwarding_exchange.hpp"
 
@@ -118,10 +117,9 @@ Flow FlowGate::classify(std::shared_ptr<const FlowRules> rules, const api::Call&
 }
 
 FlowGate::ExchangePtr FlowGate::try_start(const objects::View& view, const api::Call& call,
-                                          const ExchangePtr& exchange) {
+                                          int64_t wanted, const ExchangePtr& exchange) {
   if (is_stream(call.target)) return exchange;
   auto rules = view.derived<FlowRules>();
-  const int64_t wanted = seats_for(view, call);
   std::lock_guard lock(mutex_);
   const Flow flow = classify(std::move(rules), call);
   const auto seats =
@@ -131,10 +129,9 @@ FlowGate::ExchangePtr FlowGate::try_start(const objects::View& view, const api::
                                           Duration::zero(), exchange);
 }
 
-void FlowGate::wait(const objects::View& view, const api::Call& call, ExchangePtr exchange,
-                    size_t bytes, Resume resume) {
+void FlowGate::wait(const objects::View& view, const api::Call& call, int64_t wanted,
+                    ExchangePtr exchange, size_t bytes, Resume resume) {
   auto rules = view.derived<FlowRules>();
-  const int64_t wanted = seats_for(view, call);
   std::unique_lock lock(mutex_);
   const Flow flow = classify(std::move(rules), call);
   const size_t level = rules_->schemas()[flow.schema].level;

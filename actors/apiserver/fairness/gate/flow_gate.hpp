@@ -34,13 +34,13 @@ class FlowGate : public std::enable_shared_from_this<FlowGate> {
 
   // Returns the exchange through which the request must be answered. The request has its seats
   // until its answer begins, or until this exchange is dropped. Returns null if there are no free
-  // seats; then call wait().
-  ExchangePtr try_start(const objects::View& view, const api::Call& call,
+  // seats; then call wait(). `wanted` is the result of seats_for().
+  ExchangePtr try_start(const objects::View& view, const api::Call& call, int64_t wanted,
                         const ExchangePtr& exchange);
   // Calls `resume` with such an exchange later, on another thread, or answers with status 429.
   // `bytes` is the memory that `resume` keeps.
-  void wait(const objects::View& view, const api::Call& call, ExchangePtr exchange, size_t bytes,
-            Resume resume);
+  void wait(const objects::View& view, const api::Call& call, int64_t wanted, ExchangePtr exchange,
+            size_t bytes, Resume resume);
 
   // For QueuesActor, which must run with this reference.
   const Ref<QueuesActor::Mail>& actor() const { return actor_; }
