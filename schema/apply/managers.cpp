@@ -94,9 +94,10 @@ Entries after_update(Entries entries, const FieldOwner& manager, api::Time now,
     return found && found->empty();
   };
   if (!own || (own->empty() && std::ranges::all_of(entries, is_unchanged))) return entries;
-  FieldSet taken = own->modified.empty() ? own->added : unite(own->added, own->modified);
-  const FieldSet all = entries.empty() ? FieldSet() : unite(taken, own->removed);
-  taken = without_identity(taken);
+  const FieldSet both = own->modified.empty() ? FieldSet() : unite(own->added, own->modified);
+  const FieldSet& written = own->modified.empty() ? own->added : both;
+  const FieldSet all = entries.empty() ? FieldSet() : unite(written, own->removed);
+  const FieldSet taken = without_identity(written);
   const auto previous = find_entry(entries, manager, operation_update);
   const bool renews = previous != entries.end() && !taken.empty();
   if (renews) {

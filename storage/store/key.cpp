@@ -13,16 +13,18 @@ std::string_view take(std::string_view& rest) {
 }  // namespace
 
 std::string key_prefix(std::string_view group, std::string_view resource, std::string_view ns) {
-  std::string out;
-  out.reserve(group.size() + resource.size() + ns.size() + 3);
-  out.append(group).append("/").append(resource).append("/");
-  if (!ns.empty()) out.append(ns).append("/");
-  return out;
+  return object_key(group, resource, ns, "");
 }
 
 std::string object_key(std::string_view group, std::string_view resource, std::string_view ns,
                        std::string_view name) {
-  return key_prefix(group, resource, ns).append(name);
+  std::string out;
+  out.reserve(group.size() + resource.size() + ns.size() + name.size() + 3);
+  out.append(group).push_back('/');
+  out.append(resource).push_back('/');
+  if (!ns.empty()) out.append(ns).push_back('/');
+  out.append(name);
+  return out;
 }
 
 std::string namespace_key(std::string_view name) {

@@ -288,7 +288,7 @@ WriteDecision WriteStep::decide(const objects::View& view, WriteContext context)
   ++tries_;
   planned_->transaction.user = context.caller.user;
   planned_->transaction.trace = call_.trace;
-  return std::vector<log::Transaction>{planned_->transaction};
+  return std::vector<log::Transaction>(1, planned_->transaction);
 }
 
 // The user was only allowed to patch the object, which does not exist.

@@ -53,7 +53,9 @@ void drop_unownable(const Written& written, apply::Changes& changes) {
       written.kind.verbs != "create")
     unownable.insert({"f:status"});
   for (FieldSet* fields : {&changes.added, &changes.modified, &changes.removed})
-    *fields = apply::without_branches(*fields, unownable);
+    if (std::ranges::any_of(unownable.nodes(),
+                            [&](auto& top) { return fields->find(top.element); }))
+      *fields = apply::without_branches(*fields, unownable);
 }
 
 // Whether the set has an item of a list that lacks all fields of its key.

@@ -111,8 +111,12 @@ class SizeWalk {
 
  private:
   bool within(size_t count, size_t limit, std::string_view what) {
-    if (count > limit) excess = "at most " + std::to_string(limit) + " " + std::string(what);
-    return count <= limit;
+    return count <= limit || exceeded(limit, what);
+  }
+
+  [[gnu::cold]] bool exceeded(size_t limit, std::string_view what) {
+    excess = "at most " + std::to_string(limit) + " " + std::string(what);
+    return false;
   }
 
   bool items(const schema::Field& field, size_t count, std::span<const FieldLimit> limits) {
