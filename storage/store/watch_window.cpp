@@ -34,6 +34,10 @@ struct WatchWindow::Chunk {
   size_t dropped = 0;  // compacted slots at the front; changed by the applier, under the lock
   const HistoryEntry& newest() const { return slots[filled - 1]; }
   Revision last() const { return newest().change.revision; }
+  size_t first_after(Revision after, size_t end) const {
+    const auto is_old = [&](const HistoryEntry& slot) { return slot.change.revision <= after; };
+    return std::partition_point(slots.begin(), slots.begin() + end, is_old) - slots.begin();
+  }
 };
 
 WatchWindow::WatchWindow() = default;
@@ -89,9 +93,8 @@ Result<Changes> WatchWindow::read(const Resources& wanted, std::string_view pref
   Changes out{{}, std::max(after, reading.last), reading.last_time};
   size_t examined = 0;
   for (const auto& chunk : reading.chunks) {
-    for (size_t i = 0, end = chunk->filled; i < end; ++i) {
+    for (size_t end = chunk->filled, i = chunk->first_after(after, end); i < end; ++i) {
       const auto& slot = chunk->slots[i];
-      if (slot.change.revision <= after) continue;
       if (slot.change.revision > reading.last) return out;
       const bool matches = wanted.has(chunk->resources[i]);
       if (matches && slot.change.key().starts_with(prefix)) out.changes.push_back(slot.change);
