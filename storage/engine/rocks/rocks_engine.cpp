@@ -425,6 +425,8 @@ rocksdb::ColumnFamilyOptions family_options(Durability durability,
   // Everything is read from memory structures of our own; these buffers only batch writes.
   options.write_buffer_size =
       std::min<uint64_t>(sizes.file, durability == Durability::log ? 8 << 20 : 16 << 20);
+  // Even a buffer with one entry takes a whole block, by default 1 MiB.
+  options.arena_block_size = 128 << 10;
   // A compaction writes its result before it removes what it has read.
   options.target_file_size_base = sizes.file;
   options.max_bytes_for_level_base = sizes.first_level;
