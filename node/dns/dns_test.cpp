@@ -2,7 +2,6 @@
 
 #include <gtest/gtest.h>
 
-#include "node/dns/answer_budget.hpp"
 #include "node/dns/fair_queue.hpp"
 #include "node/dns/forwarding.hpp"
 #include "node/dns/message.hpp"
@@ -15,7 +14,7 @@ using namespace std::string_literals;
 
 TEST(FairQueue, gives_one_client_all_the_room_that_others_leave) {
   FairQueue<size_t> queue;
-  for (size_t i = 0; i < queue.items_max; ++i) ASSERT_TRUE(queue.push(1, i));
+  for (size_t i = 0; i < queue.items_max; ++i) ASSERT_TRUE(queue.push({"a", 1}, i));
   EXPECT_TRUE(queue.paused().empty());
   for (size_t i = 0; i < queue.items_max; ++i) ASSERT_EQ(queue.pop(), i);
   EXPECT_TRUE(queue.empty());
@@ -23,10 +22,10 @@ TEST(FairQueue, gives_one_client_all_the_room_that_others_leave) {
 
 TEST(FairQueue, drops_only_queries_of_the_client_that_floods) {
   FairQueue<char> queue;
-  for (size_t i = 0; i < queue.items_max; ++i) queue.push(2, 'x');
-  for (const char each : {'a', 'b'}) EXPECT_FALSE(queue.push(1, each));
-  EXPECT_FALSE(queue.push(3, 'c'));
-  for (size_t i = 0; i < queue.items_max; ++i) queue.push(2, 'x');
+  for (size_t i = 0; i < queue.items_max; ++i) queue.push({"a", 2}, 'x');
+  for (const char each : {'a', 'b'}) EXPECT_FALSE(queue.push({"a", 1}, each));
+  EXPECT_FALSE(queue.push({"a", 3}, 'c'));
+  for (size_t i = 0; i < queue.items_max; ++i) queue.push({"a", 2}, 'x');
   EXPECT_EQ(queue.paused(), std::set<uint32_t>{2});
   std::string served;
   while (!queue.paused().empty()) served += queue.pop();
@@ -37,8 +36,31 @@ TEST(FairQueue, drops_only_queries_of_the_client_that_floods) {
 TEST(FairQueue, pauses_no_client_with_few_queries) {
   FairQueue<int> queue;
   for (uint32_t client = 0; client < 2 * queue.items_max; ++client)
-    ASSERT_EQ(queue.push(client, 0), client < queue.items_max);
+    ASSERT_EQ(queue.push({"a", client}, 0), client < queue.items_max);
   EXPECT_TRUE(queue.paused().empty());
+}
+
+TEST(FairQueue, gives_a_namespace_one_share_however_many_pods_it_has) {
+  FairQueue<char> queue;
+  for (int i = 0; i < 1000; ++i) queue.push({"small", 1}, 's');
+  for (uint32_t i = 0; i < 2 * queue.items_max; ++i) queue.push({"large", 2 + i % 200}, 'l');
+  EXPECT_EQ(queue.paused().size(), 200u);
+  EXPECT_FALSE(queue.paused().contains(1));
+  std::string served;
+  for (int i = 0; i < 2000; ++i) served += queue.pop();
+  EXPECT_EQ(std::ranges::count(served, 's'), 1000);
+}
+
+TEST(PendingWork, leaves_half_to_other_namespaces) {
+  PendingWork pending;
+  std::vector<Client> begun;
+  for (uint32_t i = 0; i < pending.total_max; ++i)
+    if (pending.begin({"large", i / 200}, "a")) begun.push_back({"large", i / 200});
+  EXPECT_EQ(begun.size(), pending.total_max / 2);
+  EXPECT_EQ(begun[pending.of_purpose_max].ip, 1u);
+  EXPECT_TRUE(pending.begin(begun.emplace_back(Client{"small", 99}), "a"));
+  for (const Client& client : begun) pending.end(client, "a");
+  EXPECT_TRUE(pending.empty());
 }
 
 TEST(ResolvConf, names_at_most_three_servers) {
@@ -66,13 +88,14 @@ TEST(Zone, copies_only_the_selected_records_of_a_large_name) {
   EXPECT_EQ(zone.resolve(name, Type::a)->answer.code, Rcode::no_such_name);
 }
 
-TEST(AnswerBudget, leaves_half_to_other_clients_and_is_renewed_each_second) {
+TEST(AnswerBudget, leaves_half_to_other_namespaces_and_is_renewed_each_second) {
   AnswerBudget budget;
   int64_t records = 0;
-  for (; budget.allows(1, 7); records += 1000) budget.spend(1, 1000);
+  for (; budget.allows({"a", 1}, 7); records += 1000) budget.spend({"a", 1}, 1000);
   EXPECT_EQ(records, AnswerBudget::records_per_second_max / 2);
-  EXPECT_TRUE(budget.allows(2, 7));
-  EXPECT_TRUE(budget.allows(1, 8));
+  EXPECT_FALSE(budget.allows({"a", 2}, 7));
+  EXPECT_TRUE(budget.allows({"b", 3}, 7));
+  EXPECT_TRUE(budget.allows({"a", 1}, 8));
 }
 
 TEST(Unbound, gets_only_valid_servers_and_never_asks_the_root_servers) {

@@ -134,19 +134,18 @@ void Server::stop_accepting() {
   acceptor_.cancel();
 }
 
-// Returns null if a limit is reached. A share grows only while it is smaller than what is free.
-Server::Slot Server::reserve(const asio::ip::address& client, const std::string& share) {
-  const auto entry = pending_.try_emplace({client, share}, 0).first;
-  if (entry->second >= std::min(pending_of_share_max, pending_max - pending_total_)) {
-    if (entry->second == 0) pending_.erase(entry);
-    ++counts_.rejected;
-    return {};
-  }
-  ++entry->second, ++pending_total_;
-  return {this, [this, entry](void*) {
-            --pending_total_;
-            if (--entry->second == 0) pending_.erase(entry);
-          }};
+Client Server::client_at(const asio::ip::address& address) const {
+  const uint32_t ip = address.to_v4().to_uint();
+  const auto found = namespaces_.find(ip);
+  return {found == namespaces_.end() ? "" : found->second, ip};
+}
+
+// Returns null if a limit is reached.
+Server::Slot Server::reserve(const Client& client, const std::string& purpose) {
+  if (pending_.begin(client, purpose))
+    return {this, [this, client, purpose](void*) { pending_.end(client, purpose); }};
+  ++counts_.rejected;
+  return {};
 }
 
 std::optional<Server::Request> Server::look_up(std::string_view message, bool over_tcp) {
@@ -159,7 +158,7 @@ std::optional<Server::Request> Server::look_up(std::string_view message, bool ov
 }
 
 // Adds the records that look_up() has left out, which only TCP can carry.
-void Server::complete_answer(Request& request, uint32_t client) {
+void Server::complete_answer(Request& request, const Client& client) {
   const auto size = [&] {
     return request.local->answer.records.size() + request.local->answer.additional.size();
   };
@@ -188,7 +187,7 @@ awaitable<std::string> Server::forward(Request& request, asio::ip::address clien
   const std::string name = request.local ? request.local->external_name : query.name;
   const std::string domain = closest_domain(stub_domains_, name);
   request.route = domain.empty() ? Route::UPSTREAM : Route::STUB;
-  Slot slot = reserve(client, domain + ".");
+  Slot slot = reserve(client_at(client), domain + ".");
   if (!slot) co_return request.response();
   const auto began = std::chrono::steady_clock::now();
   auto lookup = resolver_->look_up(escaped_name(request.local ? encode_name(name) : query.question),
@@ -214,7 +213,7 @@ awaitable<void> Server::forward_datagram(Request request, udp::endpoint client) 
 }
 
 void Server::enqueue(const udp::endpoint& client, std::string_view message) {
-  if (!waiting_.push(client.address().to_v4().to_uint(), {client, std::string(message)}))
+  if (!waiting_.push(client_at(client.address()), {client, std::string(message)}))
     ++counts_.rejected;
 }
 
@@ -267,7 +266,7 @@ awaitable<void> Server::serve_connection(tcp::socket socket, Slot slot) {
     std::string message = co_await read_message(socket);
     auto request = look_up(message, true);
     if (!request) co_return;
-    complete_answer(*request, client.to_v4().to_uint());
+    complete_answer(*request, client_at(client));
     if (request->needs_resolver())
       message = co_await forward(*request, client);
     else
@@ -286,7 +285,7 @@ awaitable<void> Server::accept_connections() {
     if (error) {  // usually too many open files
       asio::steady_timer pause(io_, accept_pause);
       co_await pause.async_wait(use_awaitable);
-    } else if (auto slot = reserve(client.address(), "connections")) {
+    } else if (auto slot = reserve(client_at(client.address()), "connections")) {
       asio::co_spawn(io_, serve_connection(std::move(socket), std::move(slot)), asio::detached);
     }
   }

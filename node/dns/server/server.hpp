@@ -6,7 +6,6 @@
 #include <boost/asio/ip/udp.hpp>
 #include <set>
 
-#include "node/dns/answer_budget.hpp"
 #include "node/dns/fair_queue.hpp"
 #include "node/dns/server/control.capnp.h"
 #include "node/dns/server/resolver.hpp"
@@ -14,11 +13,6 @@
 #include "schema/base/random.hpp"
 
 namespace shoal::dns {
-
-// Limits for TCP connections and forwarded queries. A client has a separate share for its
-// connections, for each stub domain, and for the upstream servers, so that a dead server does not
-// block the others.
-inline constexpr size_t pending_max = 4096, pending_of_share_max = 128;
 
 // The counts since the last report to shoald.
 struct Counts {
@@ -38,9 +32,10 @@ class Server {
   void serve(std::shared_ptr<const Zone> zone);
   void set_resolver(const std::vector<std::string>& configurations,
                     std::set<std::string> stub_domains);
+  void set_namespaces(std::map<uint32_t, std::string> by_ip) { namespaces_ = std::move(by_ip); }
   // Leaves new queries and connections to the next process.
   void stop_accepting();
-  bool is_idle() const { return pending_total_ == 0 && waiting_.empty(); }
+  bool is_idle() const { return pending_.empty() && waiting_.empty(); }
   // Returns the counts since the last call.
   Counts take_counts();
 
@@ -54,9 +49,10 @@ class Server {
     std::string message;
   };
 
-  Slot reserve(const boost::asio::ip::address& client, const std::string& share);
+  Client client_at(const boost::asio::ip::address& address) const;
+  Slot reserve(const Client& client, const std::string& purpose);
   std::optional<Request> look_up(std::string_view message, bool over_tcp);
-  void complete_answer(Request& request, uint32_t client);
+  void complete_answer(Request& request, const Client& client);
   std::string counted(const Request& request, std::string response);
   Task<std::string> forward(Request& request, boost::asio::ip::address client);
   Task<void> forward_datagram(Request request, boost::asio::ip::udp::endpoint client);
@@ -70,8 +66,8 @@ class Server {
   boost::asio::io_context& io_;
   boost::asio::ip::udp::socket datagrams_;
   boost::asio::ip::tcp::acceptor acceptor_;
-  std::map<std::pair<boost::asio::ip::address, std::string>, size_t> pending_;  // by share
-  size_t pending_total_ = 0;
+  std::map<uint32_t, std::string> namespaces_;  // by the address of a pod
+  PendingWork pending_;
   std::shared_ptr<const Zone> zone_;
   std::vector<std::string> configurations_;
   std::set<std::string> stub_domains_;
