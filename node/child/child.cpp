@@ -21,7 +21,6 @@ namespace fs = std::filesystem;
 constexpr Duration start_timeout = std::chrono::seconds(30);
 // The working directory is beside the private folder, because HAProxy enters it by its full path.
 constexpr const char* files_suffix = "-files";
-constexpr size_t draining_max = 32;
 // After this many deaths within the window, the next start waits.
 constexpr size_t deaths_max = 5;
 constexpr int64_t deaths_window_ms = 10'000;
@@ -168,16 +167,17 @@ class SupervisedChild final : public Child {
     });
   }
 
-  // The victim is the process with the fewest connections, and among those the newest. A tenant
-  // that keeps one connection to each new process thus loses its own.
+  // Among the processes that have drained for long enough, the victim is the one with the fewest
+  // connections, and among those the newest. Without any, it is the oldest process.
   void limit_draining() {
-    if (processes_.size() <= draining_max + 1) return;
-    std::vector<size_t> files;
-    for (const auto& each : processes_)
-      files.push_back(each.drain_end_ms == 0 ? SIZE_MAX : each.open_files());
-    files[files.size() - 2] = SIZE_MAX;  // it has only just begun to drain
-    const auto fewest = std::min_element(files.rbegin(), files.rend());
-    const auto victim = processes_.begin() + (files.rend() - fewest - 1);
+    if (processes_.size() <= spec_.draining_max + 1) return;
+    const int64_t end_max_ms = monotonic_ms() + (spec_.drain_max - spec_.drain_min) / 1ms;
+    auto victim = processes_.begin();
+    size_t fewest = SIZE_MAX;
+    // The last one serves, and the one before it has only just begun to drain.
+    for (auto each = victim; each < processes_.end() - 2 && each->drain_end_ms <= end_max_ms;
+         ++each)
+      if (const size_t files = each->open_files(); files <= fewest) fewest = files, victim = each;
     cut_off(*victim, "too many processes drain");
     processes_.erase(victim);
   }

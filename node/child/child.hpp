@@ -61,6 +61,10 @@ struct ChildSpec {
   // `drain_max`.
   int drain_signal = SIGTERM;
   Duration drain_max = std::chrono::seconds(10);
+  // If more than `draining_max` processes drain, one is killed. If possible, it is one that has
+  // drained for `drain_min`.
+  Duration drain_min = {};
+  size_t draining_max = 32;
   // The functions below are called on a thread of the Child. `on_exit` should wake the Sync.
   std::function<void()> on_exit;
   // Gets the complete lines that have arrived in the last 20 ms, and removes those that it has

@@ -33,10 +33,13 @@ haproxy::Settings settings_of(const HaproxySetup& setup) {
 }
 
 // The reloads of the only namespace with routes can harm no other one.
-bool has_several_namespaces(const haproxy::Outlines& outlines) {
-  if (outlines.empty()) return false;
-  const std::string& first = outlines.begin()->first;
-  return !outlines.rbegin()->first.starts_with(first.substr(0, first.find('/') + 1));
+bool has_several_namespaces(const haproxy::Outlines& installed, const haproxy::Outlines& wanted) {
+  std::set<std::string> names;
+  for (const auto* outlines : {&installed, &wanted})
+    if (!outlines->empty())
+      for (const std::string& object : {outlines->begin()->first, outlines->rbegin()->first})
+        names.insert(object.substr(0, object.find('/')));
+  return names.size() > 1;
 }
 
 }  // namespace
@@ -54,6 +57,8 @@ Result<std::unique_ptr<Haproxy>> Haproxy::open(const HaproxySetup& setup) {
                        .ready_request = "show version\n",
                        .drain_signal = SIGUSR1,
                        .drain_max = std::chrono::hours(24),
+                       .drain_min = haproxy::ReloadPacer::drain_min,
+                       .draining_max = haproxy::ReloadPacer::draining_max,
                        .on_exit = setup.on_exit,
                        .on_output = [log](auto& lines) { log->take(lines); }};
   for (const auto& [port, address] : setup.addresses) spec.sockets.push_back({address});
@@ -80,7 +85,7 @@ Status Haproxy::update(const objects::View& view, const Wanted& wanted) {
   if (!installed_ || !change_at_runtime(wanted)) must_reload_ = true;
   changed_services_.clear();
   const auto began = system_clock().mono();
-  pacer_.set_draining(child_->draining());
+  pacer_.set_draining(child_->draining(), began);
   if (delayed_ && pacer_.payer(*delayed_, began)) may_differ_ = true;
   if (!waits() || (installed_ && began < next_reload_)) return {};
   const Status status = reload_if_needed(view, wanted);
@@ -165,10 +170,13 @@ Status Haproxy::reload_if_needed(const objects::View& view, const Wanted& wanted
       if (refused_.empty()) note_closed(config);
       installed_->outlines = config.outlines;
       if (delay(std::nullopt)) return {};
-    } else if (has_several_namespaces(installed_->outlines)) {
+    } else if (has_several_namespaces(installed_->outlines, config.outlines)) {
       auto changes = changes_in(config);
       payer = pacer_.payer(changes, system_clock().mono());
-      if (!payer && delay(std::move(changes))) return {};
+      if (!payer && delay(std::move(changes))) {
+        note_delayed(config.outlines);
+        return {};
+      }
     }
   }
   auto refused_before = std::exchange(refused_, {});
@@ -208,11 +216,25 @@ bool Haproxy::delay(std::optional<haproxy::RouteChanges> changes) {
     for (const auto& name : changes->namespaces)
       log_warning("ingress_reload_delayed", {{"namespace", name}});
   delayed_ = std::move(changes);
+  delayed_objects_.clear();
   measures_.delayed_namespaces.set(delayed_ ? std::ssize(delayed_->namespaces) : 0);
   const auto before =
       std::exchange(installed_->held, delayed_ ? delayed_->closing : std::set<std::string>());
   must_reload_ = !send_all(haproxy::hold_commands(before, installed_->held));
   return !must_reload_;
+}
+
+void Haproxy::note_delayed(const haproxy::Outlines& wanted) {
+  for (const auto& name : delayed_->namespaces) {
+    // Without an example, only endpoints wait, and any object of the namespace will do.
+    const auto example = delayed_->examples.find(name);
+    const std::string key = example == delayed_->examples.end() ? name + "/" : example->second;
+    const auto& outlines = wanted.contains(key) ? wanted : installed_->outlines;
+    const auto found = outlines.lower_bound(key);
+    if (found != outlines.end() && found->first.starts_with(key))
+      delayed_objects_.insert(
+          {name, found->first.substr(name.size() + 1), found->second.kind, found->second.uid});
+  }
 }
 
 void Haproxy::note_closed(const haproxy::Config& config) {

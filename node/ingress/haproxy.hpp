@@ -21,7 +21,7 @@ struct HaproxySetup {
   std::function<void()> on_exit = {};    // called on another thread when a process has ended
   std::string program = haproxy_path;
   uint64_t open_files_max = 1 << 20;  // HAProxy uses no more, even if its limit is higher
-  size_t draining_of_namespace_max = haproxy::ReloadPacer::of_namespace_max;
+  size_t draining_of_namespace_max = haproxy::ReloadPacer::charged_max;
 };
 
 class Haproxy {
@@ -50,6 +50,8 @@ class Haproxy {
   // Kills a process that has not answered three calls in a row. Call this every few seconds.
   void check_health();
   const std::set<haproxy::ClosedObject>& closed_objects() const { return closed_; }
+  // One object of each namespace whose changes wait for the ReloadPacer.
+  const std::set<haproxy::ClosedObject>& delayed_objects() const { return delayed_objects_; }
   uid_t user_id() const { return child_->user_id(); }
 
  private:
@@ -69,6 +71,7 @@ class Haproxy {
   Status reload_if_needed(const objects::View& view, const Wanted& wanted);
   haproxy::RouteChanges changes_in(const haproxy::Config& config) const;
   bool delay(std::optional<haproxy::RouteChanges> changes);
+  void note_delayed(const haproxy::Outlines& wanted);
   void note_closed(const haproxy::Config& config);
   std::string version_of(const haproxy::Config& config, const Wanted& wanted) const;
   haproxy::Config render(const objects::View& view, const Wanted& wanted,
@@ -90,7 +93,7 @@ class Haproxy {
   Namespaces short_of_servers_;  // with more endpoints than their backends can take
   haproxy::ReloadPacer pacer_;
   std::optional<haproxy::RouteChanges> delayed_;
-  std::set<haproxy::ClosedObject> closed_;
+  std::set<haproxy::ClosedObject> closed_, delayed_objects_;
   bool may_differ_ = true, must_reload_ = true, certificates_changed_ = false;
   MonoTime next_reload_{};
   int unanswered_ = 0;

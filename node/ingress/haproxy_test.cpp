@@ -291,10 +291,14 @@ spec:
     ASSERT_NO_FATAL_FAILURE(set_path("busy", path = fmt::format("/{}", i)));
   }
   ASSERT_EQ(delayed.value(), 1);
+  ASSERT_EQ(proxy_->delayed_objects().size(), 1u);
+  const auto waiting = *proxy_->delayed_objects().begin();
+  EXPECT_EQ(waiting.kind + " " + waiting.namespace_ + "/" + waiting.name, "Ingress busy/busy");
   EXPECT_TRUE(answers(fmt::format("/{}", reloads() - 1), "must wait for a reload"));
   ASSERT_NO_FATAL_FAILURE(set_path("default", "/"));
   EXPECT_TRUE(answers(path)) << "the reload of another namespace includes all changes";
   EXPECT_EQ(delayed.value(), 0);
+  EXPECT_TRUE(proxy_->delayed_objects().empty());
 }
 
 TEST_F(RealHaproxy, limits_the_password_hashes_of_a_namespace_but_not_its_known_users) {

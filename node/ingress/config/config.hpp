@@ -70,6 +70,7 @@ struct Outline {
   std::map<size_t, std::string> guarded;  // the entries that restrict access, with their hosts
   std::set<std::string> hosts;
   size_t actions = 0;  // of all entries
+  std::string kind, uid;
   bool operator==(const Outline&) const = default;
 };
 using Outlines = std::map<std::string, Outline>;  // by namespace/name

@@ -206,6 +206,23 @@ TEST_F(Rendering, counts_the_copied_tests_of_each_namespace_apart) {
   EXPECT_EQ(closed_in(render()), "HTTPRoute evil/general ");
 }
 
+TEST_F(Rendering, reserves_copies_for_a_namespace_that_comes_after_many_greedy_ones) {
+  given(read_file("../testdata/definitions.yaml"));
+  const std::string methods = repeated("{{path: {{value: /{}}}, method: PUT}}", 500);
+  std::string yaml = shared_gateway + route_yaml("owner", "general", "a", "", methods) +
+                     route_yaml("good", "last", "a", "z.a.test", "{path: {value: /good}}");
+  for (int i = 0; i < 17 * 8; ++i)
+    yaml += route_yaml(fmt::format("evil{}", i / 8), fmt::format("r{}", i), "a",
+                       fmt::format("h{}.a.test", i), "{path: {value: /evil}}");
+  given(yaml);
+  const auto config = render();
+  EXPECT_EQ(closed_in(config), "HTTPRoute owner/general ");
+  // An entry begins with the site, and then has the path and the number of tests that rank higher.
+  const std::string& paths = config.files.at("prefixes.map");
+  const size_t end = paths.find("/good/"), begin = paths.rfind('\n', end) + 1;
+  EXPECT_NE(paths.find("\n" + paths.substr(begin, end - begin) + "/ 500/"), paths.npos);
+}
+
 TEST_F(Rendering, keeps_a_long_path_out_of_the_maps) {
   std::string yaml = one_ingress;
   given(yaml.insert(yaml.find("/app") + 1, 50'000, 'a'));

@@ -7,9 +7,6 @@
 namespace shoal::haproxy {
 namespace {
 
-// A longer delay would let clients that keep connections open block the changes of a namespace.
-constexpr std::chrono::seconds delay_max = 60s;
-
 std::string namespace_of_object(const std::string& object) {
   return object.substr(0, object.find('/'));
 }
@@ -36,6 +33,7 @@ RouteChanges compare_routes(const Outlines& installed, const Outlines& wanted) {
     const auto before = installed.find(object);
     if (before != installed.end() && before->second == outline) continue;
     changes.namespaces.insert(namespace_of_object(object));
+    changes.examples.try_emplace(namespace_of_object(object), object);
     for (const auto& [entry, host] : outline.guarded)
       if (before == installed.end() || !before->second.guarded.contains(entry))
         newly_guarded[namespace_of_object(object)].insert(host);
@@ -46,6 +44,7 @@ RouteChanges compare_routes(const Outlines& installed, const Outlines& wanted) {
         !may_overlap(outline.hosts, newly_guarded[namespace_of_object(object)]))
       continue;
     changes.namespaces.insert(namespace_of_object(object));
+    changes.examples.try_emplace(namespace_of_object(object), object);
     changes.closing.insert(object);
   }
   return changes;
@@ -63,33 +62,33 @@ std::vector<std::string> hold_commands(const std::set<std::string>& before,
   return commands;
 }
 
-void ReloadPacer::set_draining(std::set<uint64_t> processes) {
+void ReloadPacer::set_draining(std::set<uint64_t> processes, MonoTime now) {
   draining_ = std::move(processes);
   for (auto& [name, account] : accounts_)
-    std::erase_if(account.processes, [&](uint64_t each) { return !draining_.contains(each); });
+    std::erase_if(account.processes, [&](const auto& each) {
+      return !draining_.contains(each.first) || now >= each.second + drain_min;
+    });
   std::erase_if(accounts_, [](const auto& each) { return each.second.processes.empty(); });
 }
 
 std::optional<std::string> ReloadPacer::payer(const RouteChanges& changes, MonoTime now) const {
+  if (now >= next_free_) return "";
   const auto count_of = [&](const std::string& name) {
     const auto account = accounts_.find(name);
     return account == accounts_.end() ? 0 : account->second.processes.size();
   };
-  const auto has_waited = [&](const std::string& name, std::chrono::seconds pause) {
-    return now >= accounts_.at(name).last_reload + std::min(pause, delay_max);
-  };
+  // A share grows only while it is smaller than what is left.
+  size_t left = charged_max;
+  for (const auto& [name, account] : accounts_) left -= std::min(left, account.processes.size());
   std::optional<std::string> found;
-  if (changes.namespaces.empty() &&
-      (count_of("") < of_no_namespace_max || has_waited("", delay_max)))
-    found = "";
+  if (changes.namespaces.empty() && count_of("") < std::min(of_no_namespace_max, left)) found = "";
   for (const auto& name : changes.namespaces) {
     const size_t count = count_of(name);
-    const bool is_full = count >= (draining_.size() >= crowded ? unpaced_max : share_);
-    if (is_full && !has_waited(name, delay_max)) continue;
+    if (count >= std::min(share_max_, left)) continue;
     const auto closing = changes.closing.lower_bound(name + "/");
     const bool closes = closing != changes.closing.end() && closing->starts_with(name + "/");
-    if (!is_full && !closes && count >= unpaced_max &&
-        !has_waited(name, 1s * (1 << (count - unpaced_max))))
+    if (!closes && count >= unpaced_max &&
+        now < accounts_.at(name).last_reload + 1s * (1 << (count - unpaced_max)))
       continue;
     // A namespace that changes all the time must not use up the shares of others.
     if (!found || count > count_of(*found)) found = name;
@@ -98,11 +97,15 @@ std::optional<std::string> ReloadPacer::payer(const RouteChanges& changes, MonoT
 }
 
 void ReloadPacer::charge(const std::string& payer, std::set<uint64_t> processes, MonoTime now) {
-  Account& account = accounts_[payer];
-  account.last_reload = now;
-  for (const uint64_t each : processes)
-    if (!draining_.contains(each)) account.processes.insert(each);
-  set_draining(std::move(processes));
+  if (now >= next_free_) {
+    next_free_ = now + free_every;
+  } else {
+    Account& account = accounts_[payer];
+    account.last_reload = now;
+    for (const uint64_t each : processes)
+      if (!draining_.contains(each)) account.processes.emplace(each, now);
+  }
+  set_draining(std::move(processes), now);
 }
 
 }  // namespace shoal::haproxy

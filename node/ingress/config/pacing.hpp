@@ -11,6 +11,7 @@ struct RouteChanges {
   std::set<std::string> namespaces;  // whose routes differ
   // The objects (namespace/name) that may serve requests which they should no longer get.
   std::set<std::string> closing;
+  std::map<std::string, std::string> examples = {};  // an object that differs, by namespace
 };
 RouteChanges compare_routes(const Outlines& installed, const Outlines& wanted);
 
@@ -18,30 +19,35 @@ RouteChanges compare_routes(const Outlines& installed, const Outlines& wanted);
 std::vector<std::string> hold_commands(const std::set<std::string>& before,
                                        const std::set<std::string>& after);
 
+// In any period of `drain_min`, reloads leave at most `charged_max` draining processes that
+// namespaces pay for, and one for each `free_every`.
 class ReloadPacer {
  public:
+  static constexpr Duration drain_min = std::chrono::hours(1), free_every = std::chrono::minutes(2);
   // Numbers of draining processes. The pause of a namespace begins at 1 s, and doubles with each.
-  static constexpr size_t unpaced_max = 8, of_namespace_max = 24, of_no_namespace_max = 6;
-  static constexpr size_t crowded = 30;  // from here on, a namespace gets only unpaced_max
+  static constexpr size_t unpaced_max = 8, of_no_namespace_max = 6, charged_max = 32;
+  // With this many, one is old enough to be killed.
+  static constexpr size_t draining_max = charged_max + drain_min / free_every + 2;
 
-  explicit ReloadPacer(size_t share = of_namespace_max) : share_(share) {}
+  explicit ReloadPacer(size_t share_max = charged_max) : share_max_(share_max) {}
 
   // Takes the serial numbers of all processes that drain.
-  void set_draining(std::set<uint64_t> processes);
+  void set_draining(std::set<uint64_t> processes, MonoTime now);
   // Returns the namespace that pays for a reload now, or nothing if the reload must wait. The name
-  // is empty for a change that belongs to no namespace.
+  // is empty if the reload is free, or if the change belongs to no namespace.
   std::optional<std::string> payer(const RouteChanges& changes, MonoTime now) const;
   // Like set_draining(), after a reload. Charges the processes that are new.
   void charge(const std::string& payer, std::set<uint64_t> processes, MonoTime now);
 
  private:
   struct Account {
-    std::set<uint64_t> processes;
+    std::map<uint64_t, MonoTime> processes;  // with the time at which they were replaced
     MonoTime last_reload{};
   };
-  size_t share_;
+  size_t share_max_;
   std::set<uint64_t> draining_;
   std::map<std::string, Account> accounts_;
+  MonoTime next_free_{};
 };
 
 }  // namespace shoal::haproxy

@@ -9,6 +9,7 @@ namespace {
 class Pacing : public ::testing::Test {
  protected:
   std::optional<std::string> reload(const RouteChanges& changes) {
+    pacer_.set_draining(draining_, now_);
     const auto payer = pacer_.payer(changes, now_);
     if (!payer) return payer;
     draining_.insert(draining_.size());
@@ -22,6 +23,7 @@ class Pacing : public ::testing::Test {
 };
 
 TEST_F(Pacing, doubles_the_pause_of_a_namespace_but_not_of_its_closed_routes_or_of_others) {
+  ASSERT_EQ(reload({{"a"}}), "");
   for (size_t i = 0; i < ReloadPacer::unpaced_max; ++i) ASSERT_EQ(reload({{"a"}}), "a");
   for (const auto pause : {1s, 2s, 4s}) {
     now_ += pause - 1ms;
@@ -31,23 +33,27 @@ TEST_F(Pacing, doubles_the_pause_of_a_namespace_but_not_of_its_closed_routes_or_
   }
   EXPECT_EQ(reload({{"a", "b"}}), "b");
   EXPECT_EQ(reload({{"a", "b"}, {"a/web"}}), "a");
-  pacer_.set_draining({});
+  pacer_.set_draining({}, now_);
   EXPECT_EQ(pacer_.payer({{"a"}}, now_), "a");
 }
 
-TEST_F(Pacing, lets_a_namespace_without_a_share_reload_once_a_minute) {
-  for (int i = 0; i < 1000; ++i) {
-    reload({});
+TEST_F(Pacing, leaves_room_for_others_beside_a_namespace_that_always_changes) {
+  for (; now_ < MonoTime() + 3 * ReloadPacer::drain_min; now_ += 1s) {
     reload({{"a"}, {"a/web"}});
+    ASSERT_TRUE(pacer_.payer({{"b"}}, now_));
   }
-  EXPECT_EQ(draining_.size(), ReloadPacer::crowded);
-  EXPECT_EQ(reload({{"b"}}), "b");
-  now_ += 59s;
-  EXPECT_FALSE(reload({{"a"}, {"a/web"}}) || reload({}));
-  now_ += 1s;
-  EXPECT_EQ(reload({{"a"}}), "a");
-  EXPECT_EQ(reload({}), "");
-  EXPECT_FALSE(reload({{"a"}, {"a/web"}}) || reload({}));
+}
+
+TEST_F(Pacing, lets_no_group_of_namespaces_end_a_young_process_or_block_changes) {
+  std::vector<MonoTime> reloads;
+  for (int i = 0; now_ < MonoTime() + 3 * ReloadPacer::drain_min; now_ += 1s, ++i) {
+    const std::string name = std::to_string(i % 100);
+    if (reload({{name}, {name + "/web"}}) || reload({})) reloads.push_back(now_);
+    ASSERT_LT(now_ - reloads.back(), ReloadPacer::free_every);
+  }
+  ASSERT_GT(reloads.size(), 2 * ReloadPacer::draining_max);
+  for (size_t i = ReloadPacer::draining_max; i < reloads.size(); ++i)
+    ASSERT_GE(reloads[i] - reloads[i - ReloadPacer::draining_max], ReloadPacer::drain_min) << i;
 }
 
 }  // namespace

@@ -13,7 +13,6 @@ namespace {
 using routing::Match;
 using Candidates = std::vector<routing::Table::Found>;
 
-constexpr size_t test_bytes_per_namespace_max = 4 << 20;
 constexpr size_t tests_per_match_max = 44;  // a line has at most 64 words
 // PCRE2 backtracks. The expressions of a site share a number of steps for each request.
 constexpr size_t steps_per_site = 100'000, steps_min = 200, steps_max = 10'000;
@@ -81,31 +80,39 @@ struct Conditions {
 
 // Limits the matches or the tests of one namespace. A route with a wildcard or without a host name
 // is copied for each host that it covers. Any tenant of a listener can add such hosts, so the
-// copies for the hosts of each other namespace are counted apart.
+// copies for the hosts of each other namespace are counted apart. Half of all copies are reserved
+// in equal shares, and the other half goes to those who come first.
 class Allowance {
  public:
   struct Limits {
     size_t own, copies_per_author, copies;
   };
 
+  Allowance(const Limits& limits, size_t authors)
+      : limits_(limits), share_(limits.copies / 2 / std::max<size_t>(authors, 1)) {}
+
   // `author` has added the host; null: the namespace itself. Spends nothing if it returns false.
-  bool spend(const Limits& limits, const std::string* author, size_t count) {
+  bool spend(const std::string* author, size_t count) {
     size_t& spent = author ? copies_by_author_[*author] : own_;
-    if (spent + count > (author ? limits.copies_per_author : limits.own)) return false;
-    if (author && copies_ + count > limits.copies) return false;
+    if (spent + count > (author ? limits_.copies_per_author : limits_.own)) return false;
+    const size_t beyond = author ? std::max(spent + count, share_) - std::max(spent, share_) : 0;
+    if (beyond_shares_ + beyond > limits_.copies / 2) return false;
     spent += count;
-    if (author) copies_ += count;
+    beyond_shares_ += beyond;
     return true;
   }
 
  private:
-  size_t own_ = 0, copies_ = 0;
+  const Limits limits_;
+  const size_t share_;
+  size_t own_ = 0, beyond_shares_ = 0;
   std::map<std::string, size_t> copies_by_author_;
 };
 
 // A match counts for each of its hosts and ports.
 constexpr Allowance::Limits match_limits{500'000, 250'000, 1'000'000};
 constexpr Allowance::Limits test_limits{4000, 4000, 64'000};
+constexpr Allowance::Limits test_byte_limits{4 << 20, 2 << 20, 8 << 20};
 
 // Finds the matches of hosts within the limits of their namespaces. The time for a host does not
 // depend on the number of routes that are left out.
@@ -115,6 +122,16 @@ class MatchBudget {
     Candidates candidates;
     std::vector<const routing::Rule*> closed;  // one of each namespace that is left out
   };
+
+  // Call this for all hosts before the first select().
+  void note_authors(const std::vector<routing::Table::Layer>& layers) {
+    for (const auto& layer : layers) {
+      authors_.insert(layer.owner);
+      if (!layer.names_host) continue;
+      for (const auto& [namespace_, part] : parts_of(layer)) authors_.insert(namespace_);
+    }
+  }
+  size_t authors() const { return authors_.size(); }
 
   // A host gets all matches of a namespace, or none. The requests for a route that is left out must
   // not reach routes with a wider host name, so these are left out too.
@@ -157,7 +174,9 @@ class MatchBudget {
     if (authors.empty() && !layers.empty()) authors.insert(layers.front().owner);
     for (const auto& [namespace_, count] : matches) {
       const std::string* author = authors.contains(namespace_) ? nullptr : &*authors.begin();
-      if (!allowances_[namespace_].spend(match_limits, author, count)) refused.insert(namespace_);
+      auto& allowance =
+          allowances_.try_emplace(namespace_, match_limits, authors_.size()).first->second;
+      if (!allowance.spend(author, count)) refused.insert(namespace_);
     }
     return refused;
   }
@@ -181,6 +200,7 @@ class MatchBudget {
   std::map<std::tuple<const routing::Routes*, const routing::Routes*, std::string>, Parts> parts_;
   std::map<const routing::Route*, size_t> sizes_;
   std::map<std::string, Allowance> allowances_;  // by namespace
+  std::set<std::string> authors_;
 };
 
 class SiteRenderer {
@@ -190,6 +210,10 @@ class SiteRenderer {
       : table_(table), closed_(closed), actions_(actions), config_(config) {
     if (const auto https = settings.ports.find({.secure = true}); https != settings.ports.end())
       https_port_ = https->second.port;
+  }
+
+  void note_host(routing::ListenerPort port, const std::string& host) {
+    budget_.note_authors(table_.layers(port, host));
   }
 
   void add_host(routing::ListenerPort port, const std::string& host) {
@@ -224,8 +248,10 @@ class SiteRenderer {
     std::string lines;
   };
   struct Usage {
-    Allowance tests;
-    size_t bytes = 0;
+    explicit Usage(size_t authors)
+        : tests(test_limits, authors), bytes(test_byte_limits, authors) {}
+    Allowance tests, bytes;
+    std::set<std::string> out_of_bytes;  // the namespace itself, or authors of hosts
   };
   // The hashes of a match for the Outline of its object.
   struct Outlined {
@@ -279,6 +305,7 @@ class SiteRenderer {
         known.actions = hash(fmt::format("{} {} {}", known.actions, name, weight));
     const size_t id = hash(fmt::format("{} {} {} {}", name_of(port), host, redirects, known.reach));
     Outline& out = config_.outlines[rule.object];
+    if (out.entries.empty()) out.kind = rule.kind, out.uid = rule.uid;
     out.entries.insert(id);
     if (rule.access) out.guarded[id] = host;
     out.hosts.insert(host);
@@ -330,15 +357,18 @@ class SiteRenderer {
       return add_path(site, match.type == Match::Type::exact, match.path, actions[0].name);
     if (!can_render(match))
       return close(site, match, actions_.refusal(500, "The route has an invalid match"));
-    auto& usage = usage_[rule.namespace_];
+    auto& usage = usage_.try_emplace(rule.namespace_, budget_.authors()).first->second;
     const bool is_copy = !with_lines_.insert(&match).second && site.author != rule.namespace_;
-    if (usage.bytes > test_bytes_per_namespace_max ||
-        !usage.tests.spend(test_limits, is_copy ? &site.author : nullptr,
-                           actions.size() * tests_of(match)))
+    const std::string& payer = is_copy ? site.author : rule.namespace_;
+    const std::string* author = is_copy ? &payer : nullptr;
+    if (usage.out_of_bytes.contains(payer) ||
+        !usage.tests.spend(author, actions.size() * tests_of(match)))
       return close(site, match, actions_.over_limit(rule));
+    // A copy needs new lines if other routes of its site change the steps of its expressions.
     const size_t bytes_before = acl_lines_.size();
     const Conditions conditions = conditions_of(match, site.steps);
-    usage.bytes += acl_lines_.size() - bytes_before;
+    if (!usage.bytes.spend(author, acl_lines_.size() - bytes_before))
+      usage.out_of_bytes.insert(payer);
     const auto start = fmt::format("{} {{ var(txn.rank) -m int ge {} }}{}",
                                    acl(fmt::format("var(txn.site) -m int {}", site.id)),
                                    ++site.rank, conditions.certain);
@@ -431,6 +461,8 @@ std::string render_sites(const routing::Table& table, const Settings& settings,
   std::ranges::stable_sort(hosts, {}, [](const std::string& host) {
     return host.empty() || host[0] == '*' ? host.size() : SIZE_MAX;
   });
+  for (const auto& host : hosts)
+    for (const auto& [port, address] : settings.ports) renderer.note_host(port, host);
   for (const auto& host : hosts)
     for (const auto& [port, address] : settings.ports) renderer.add_host(port, host);
   return renderer.finish();
