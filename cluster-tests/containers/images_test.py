@@ -1,6 +1,7 @@
 """Pulls from a registry that needs a password, hangs or serves corrupt layers; mirrors; pushed images; garbage
 collection."""
 import base64
+import contextlib
 import functools
 import gzip
 import json
@@ -32,10 +33,21 @@ def as_zstd(content):
 class DifficultPull(images.Pull):
     timeout = None
     hanging, abandoned = threading.Event(), threading.Event()
-    stalled = []
+    stalled, requests, withheld = [], [], set()
+    spoiling = threading.Event()
 
     def do_GET(self):
-        if "/hangs/" in self.path:
+        self.requests.append(self.path)
+        digest = self.path.partition("?")[0].rpartition("/")[2]
+        if "/thief/" in self.path and digest in self.withheld:
+            self.send_error(404)
+        elif "/spoils/" in self.path and digest in self.withheld:
+            self.send_response(200)
+            self.end_headers()
+            self.wfile.write(bytes(3 << 19))  # containerd stores pieces of 1 MiB
+            self.spoiling.set()
+            self.rfile.read()
+        elif "/hangs/" in self.path:
             self.hanging.set()
             self.rfile.read()
             self.abandoned.set()
@@ -47,7 +59,8 @@ class DifficultPull(images.Pull):
             self.send_header("WWW-Authenticate", 'Basic realm="test"')
             self.end_headers()
         else:
-            super().do_GET()
+            with contextlib.suppress(ConnectionError):  # a pull that fails cancels its other downloads
+                super().do_GET()
 
 
 class Images(ContainerTest):
@@ -129,6 +142,62 @@ class Images(ContainerTest):
                 ["ErrImageNeverPull"] if "never" in c["name"] else ["ErrImagePull", "ImagePullBackOff"]) for c in statuses)
         until("all attempts refused", refused)
         self.assertEqual("owned\n", self.cluster.output(self.pod_of("rotated", "private/owned", "Never", imagePullSecrets=secrets)))
+
+    def serve_layers(self, name, image, layers, diff_ids=None):
+        """Serves the configuration of `image` with other layers, or with other diff IDs. Returns the manifest."""
+        config = {**image.config, "rootfs": {"type": "layers", "diff_ids": diff_ids}} if diff_ids else image.config
+        manifest = json.dumps({"schemaVersion": 2, "layers": layers,
+                               "config": self.layout.store("config.v1+json", json.dumps(config).encode())})
+        self.serve(name, manifest)
+        return manifest
+
+    def test_a_registry_must_deliver_the_private_layers_that_it_names(self):
+        victim, secret = self.tenant("keeper"), Image(busybox_layer(), {"text": "base\n"}, {"text": "secret\n"})
+        layers = [self.layout.store("layer.v1.tar+gzip", gzip.compress(each)) for each in secret.layers]
+        self.serve_layers("private/kept", secret, layers)
+        self.cluster.api.call("POST", victim + "/secrets", {
+            "metadata": {"name": "login"}, "type": "kubernetes.io/dockerconfigjson",
+            "stringData": {".dockerconfigjson": json.dumps({"auths": {REGISTRY: {"auth": LOGIN}}})}})
+        self.run_in(victim, f"{REGISTRY}/private/kept:1", imagePullSecrets=[{"name": "login"}])
+
+        DifficultPull.withheld.add(layers[2]["digest"])
+        diff_ids, junk = secret.config["rootfs"]["diff_ids"], self.layout.store("layer.v1.tar", tar_of({"junk": "x"}))
+        chain_id = functools.reduce(lambda parent, each: digest_of(f"{parent} {each}".encode()), diff_ids)
+        claims = {"same-id": (layers, None), "same-blob": (layers[::2], diff_ids[::2]), "same-chain": ([junk], [chain_id])}
+        for name, claim in claims.items():
+            self.serve_layers("thief/" + name, secret, *claim)
+            self.cluster.create(self.pod_of(name, "thief/" + name, script="cat /text", restartPolicy="Never"))
+        for name in claims:
+            with self.subTest(name):
+                state = self.cluster.wait_container(
+                    name, lambda c: "terminated" in c["state"] or "must deliver" in c["state"]["waiting"]["message"])["state"]
+                self.assertIn("waiting", state, "the pod has run")
+            self.cluster.api.call("DELETE", f"{PODS}/{name}")
+        self.cluster.create(self.pod_of("left-behind", "thief/same-chain", "Never"))
+        self.serve_layers("honest", secret, layers[:2], diff_ids[:2])
+        self.assertEqual("base\n", self.cluster.output(self.pod_of("honest", "honest", script="cat /text")))
+        self.waiting("left-behind", "ErrImageNeverPull")
+
+        def downloads_of_a_new_layer():
+            name = f"fresh-{len(DifficultPull.requests)}"
+            layer = self.publish(name, name)["layers"][-1]["digest"]
+            self.cluster.create(pod(name, None, {"image": f"localhost:5001/{name}:1"}, restartPolicy="Never"))
+            self.cluster.wait_event(name, "Pulled")
+            return sum(layer in path for path in DifficultPull.requests)
+        until("a pull that needs no proof", downloads_of_a_new_layer, lambda count: count == 1)
+
+    def test_a_registry_cannot_stall_or_spoil_the_layer_of_another_one(self):
+        image = Image(busybox_layer(), {"text": "common\n", "filler": "x" * (2 << 20)})
+        layers = [self.layout.store("layer.v1.tar", each) for each in image.layers]
+        DifficultPull.withheld.add(layers[1]["digest"])
+        manifest = self.layout.store("manifest.v1+json", self.serve_layers("spoils", image, layers).encode())
+        platforms = [{**manifest, "platform": {"os": "linux", "architecture": image.config["architecture"]}},
+                     {**manifest, "digest": digest_of(b"absent"), "platform": {"os": "linux", "architecture": "s390x"}}]
+        self.serve("common", json.dumps({"schemaVersion": 2, "mediaType": images.MEDIA + "index.v1+json", "manifests": platforms}))
+        theirs = self.tenant("spoiler")
+        self.cluster.api.call("POST", theirs + "/pods", self.pod_of("spoils", "spoils"))
+        until("their download", DifficultPull.spoiling.is_set)
+        self.assertEqual("common\n", self.cluster.output(self.pod_of("common", "common", script="cat /text")))
 
     def test_credentials_for_a_name_without_a_registry(self):
         config = self.cluster.folder / "nodes/n1/containerd.toml"
@@ -227,9 +296,9 @@ class Images(ContainerTest):
         self.assertEqual("http://localhost/\n", done.stdout, done.stderr)
         self.assertIn(f"{self.address()} answers with status 200", done.stderr)
 
-    def run_in(self, namespace, image):
+    def run_in(self, namespace, image, **spec):
         """Starts a pod, and returns its imageID."""
-        self.cluster.api.call("POST", namespace + "/pods", pod("app", app={"image": image}))
+        self.cluster.api.call("POST", namespace + "/pods", pod("app", app={"image": image}, **spec))
         return until("their container", lambda: self.cluster.api.get(namespace + "/pods/app")["status"],
                      lambda status: status["phase"] == "Running")["containerStatuses"][0]["imageID"]
 
@@ -304,4 +373,4 @@ class Images(ContainerTest):
 
 
 if __name__ == "__main__":
-    main("images", ["--image-gc-threshold=0", "--image-gc-seconds=3"])
+    main("images", ["--image-gc-threshold=0", "--image-gc-seconds=3", "--image-pull-seconds=80"])

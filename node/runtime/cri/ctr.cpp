@@ -12,6 +12,7 @@
 
 #include <cstring>
 #include <mutex>
+#include <thread>
 
 #include "node/runtime/cri/pod_files.hpp"
 #include "node/runtime/host/files.hpp"
@@ -24,11 +25,15 @@ namespace shoal::runtime::cri {
 namespace {
 
 constexpr int cancel_check_ms = 100;
-constexpr size_t ctr_message_bytes_max = 2048;
+constexpr size_t ctr_message_bytes_max = 2048, ctr_output_bytes_max = 64 << 20;
 constexpr size_t password_bytes_max = 4000;  // a terminal buffers 4,095
 
 Status ctr_error(const std::string& what) {
   return {Code::internal, shim::with_errno(what)};
+}
+
+std::string snapshotter_flag(const CtrCall& call) {
+  return "--snapshotter=" + call.snapshotter;
 }
 
 // CtrProcess runs one ctr command. The destructor kills the process if it is still running.
@@ -42,17 +47,15 @@ class CtrProcess {
     TEMP_FAILURE_RETRY(waitpid(pid_, nullptr, 0));
   }
 
-  // Runs `ctr images VERB WORDS`.
-  Status start(const std::string& verb, const std::vector<std::string>& words, int input) {
+  Status start(const std::vector<std::string>& words, CtrFiles files) {
     if (!errors_) return ctr_error("cannot run ctr");
     // ctr gets its own timeout, so that it also ends if shoald dies.
     const std::string limit = "--timeout=" + std::to_string(call_.timeout / 1s + 1) + "s";
-    std::vector<std::string> all = {
-        "ctr", "--address=" + call_.socket, "--namespace=k8s.io", limit, "images", verb};
-    if (!call_.snapshotter.empty()) all.push_back("--snapshotter=" + call_.snapshotter);
+    std::vector<std::string> all = {"ctr", "--address=" + call_.socket, "--namespace=k8s.io",
+                                    limit};
     all.insert(all.end(), words.begin(), words.end());
     const auto pid =
-        node::spawn_program({.command = all, .files = {input, node::null_device, errors_.get()}});
+        node::spawn_program({.command = all, .files = {files.input, files.output, errors_.get()}});
     if (!pid.ok())
       return {Code::internal, "cannot run ctr, a program of containerd: " + pid.status().message()};
     pid_ = *pid;
@@ -154,7 +157,7 @@ Status ctr_import(const CtrCall& call, const oci::Loadable& image) {
     return ctr_error("cannot run ctr");
   shim::Fd own(ends[0]), other(ends[1]);
   CtrProcess ctr(call);
-  SHOAL_TRY(ctr.start("import", {"-"}, other.get()));
+  SHOAL_TRY(ctr.start({"images", "import", snapshotter_flag(call), "-"}, {.input = other.get()}));
   other.reset();
   for (const oci::TarFile& file : image) {
     SHOAL_TRY(ctr.send(own.get(), oci::tar_header(file)));
@@ -166,28 +169,53 @@ Status ctr_import(const CtrCall& call, const oci::Loadable& image) {
   return ctr.finish();
 }
 
-Status ctr_pull(const CtrCall& call, const std::string& name, const RegistryFiles& files,
-                const std::string& folder, const RegistryLogin& login) {
-  // Each version of the settings has its own folder, so a change cannot disturb a pull in progress.
-  const std::string hosts = folder + "/" + sha256_hex(files.hosts + files.ca).substr(0, 16);
-  {
+Status ctr_pull(const CtrCall& call, const CtrPull& pull) {
+  const auto& [name, login, files, folder, hosts_dir] = pull;
+  std::string hosts = hosts_dir;
+  if (!files.hosts.empty()) {
+    // Each version of the settings has its own folder, so a change disturbs no pull in progress.
+    hosts = folder + "/" + sha256_hex(files.hosts + files.ca).substr(0, 16);
     static std::mutex writing;  // the temporary file has a fixed name
     const std::lock_guard lock(writing);
     if (!files.ca.empty())
       SHOAL_TRY(write_driver_file(hosts + "/_default", "ca.crt", files.ca, 0600));
     SHOAL_TRY(write_driver_file(hosts + "/_default", "hosts.toml", files.hosts, 0600));
   }
-  std::vector<std::string> words = {"--hosts-dir=" + hosts, name};
-  Terminal terminal;
-  if (login.username.empty()) {
-    terminal.input.reset(open("/dev/null", O_RDONLY | O_CLOEXEC));
-  } else {
-    SHOAL_ASSIGN(terminal, terminal_with(login.password));
-    words.insert(words.begin(), "--user=" + login.username);
+  std::vector<std::string> words = {"images", "pull", snapshotter_flag(call),
+                                    "--hosts-dir=" + hosts, name};
+  if (login.username.empty()) return run_ctr(call, words);
+  SHOAL_ASSIGN(const Terminal terminal, terminal_with(login.password));
+  words.insert(words.end() - 1, "--user=" + login.username);
+  return run_ctr(call, words, {.input = terminal.input.get()});
+}
+
+// CRI learns of an image from an event, and then labels it.
+Status await_cri(const CtrCall& call, const std::string& name) {
+  const std::string filter = "name==\"" + name + R"(",labels."io.cri-containerd.image"!=managed)";
+  for (int i = 0; i < 100; ++i, std::this_thread::sleep_for(100ms)) {
+    const auto unknown = ctr_output(call, {"images", "ls", "--quiet", filter});
+    if (!unknown.ok()) return {Code::unavailable, unknown.status().message()};
+    if (unknown->empty()) return {};
   }
+  return {Code::timeout, "containerd does not list the image that it has pulled"};
+}
+
+Status run_ctr(const CtrCall& call, const std::vector<std::string>& words, CtrFiles files) {
   CtrProcess ctr(call);
-  SHOAL_TRY(ctr.start("pull", words, terminal.input.get()));
+  SHOAL_TRY(ctr.start(words, files));
   return ctr.finish();
+}
+
+Result<std::string> ctr_output(const CtrCall& call, const std::vector<std::string>& words) {
+  const shim::Fd output(memfd_create("ctr", MFD_CLOEXEC));
+  if (!output) return ctr_error("cannot run ctr");
+  SHOAL_TRY(run_ctr(call, words, {.output = output.get()}));
+  const auto size = size_t(lseek(output.get(), 0, SEEK_END));
+  if (size > ctr_output_bytes_max) return Status(Code::too_large, "ctr has printed too much");
+  std::string text(size, '\0');
+  if (pread(output.get(), text.data(), size, 0) != ssize_t(size))
+    return ctr_error("cannot read the output of ctr");
+  return text;
 }
 
 }  // namespace shoal::runtime::cri

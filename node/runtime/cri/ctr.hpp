@@ -5,6 +5,7 @@
 
 #include "node/runtime/image_source.hpp"
 #include "node/runtime/spec.hpp"
+#include "node/spawn/spawn.hpp"
 
 namespace shoal::runtime::cri {
 
@@ -17,8 +18,22 @@ struct CtrCall {
 
 Status ctr_import(const CtrCall& call, const oci::Loadable& image);
 
-// `name` must contain the registry. The files are written below `folder`.
-Status ctr_pull(const CtrCall& call, const std::string& name, const RegistryFiles& files,
-                const std::string& folder, const RegistryLogin& login);
+struct CtrPull {
+  std::string name;  // with the registry
+  RegistryLogin login;
+  RegistryFiles files;
+  std::string folder;          // the files are written below it
+  std::string hosts_dir = {};  // applies if there are no files; may be empty
+};
+Status ctr_pull(const CtrCall& call, const CtrPull& pull);
+
+// Waits until CRI lists the image that has this name, if there is one.
+Status await_cri(const CtrCall& call, const std::string& name);
+
+struct CtrFiles {
+  int input = node::null_device, output = node::null_device;
+};
+Status run_ctr(const CtrCall& call, const std::vector<std::string>& words, CtrFiles files = {});
+Result<std::string> ctr_output(const CtrCall& call, const std::vector<std::string>& words);
 
 }  // namespace shoal::runtime::cri

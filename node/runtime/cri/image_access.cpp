@@ -57,19 +57,12 @@ Task<Status> ImageAccess::check(StoredImage image, ImageRequest request) {
   co_return Status();
 }
 
+// If a write after the pull fails, the file still names the pull, and so protects the image.
 Task<Result<Image>> ImageAccess::record(ImageRequest request, RegistryLogin login,
                                         Task<Result<Image>> pull) {
-  const Proofs proofs = proofs_of(login, namespace_uid(request));
-  if (!proofs.empty()) co_return co_await record_login(request.image, proofs, std::move(pull));
-  const auto image = co_await pull;
-  if (image.ok()) (void)co_await changes_.run("", grant_and_save(image->id, proofs));
-  co_return image;
-}
-
-// If a write after the pull fails, the file still names the pull, and so protects the image.
-Task<Result<Image>> ImageAccess::record_login(std::string name, Proofs proofs,
-                                              Task<Result<Image>> pull) {
-  SHOAL_CO_TRY(co_await settle());
+  const Proofs proofs = proofs_for(request, login);
+  const auto is_guarded = [&] { return !proofs.empty() || records_.is_guarded(); };
+  if (is_guarded()) SHOAL_CO_TRY(co_await settle());
   struct Running {
     // The runtime may finish a pull that was cancelled.
     ~Running() { abandon(self.options_.pull_timeout); }
@@ -78,19 +71,42 @@ Task<Result<Image>> ImageAccess::record_login(std::string name, Proofs proofs,
     }
     ImageAccess& self;
     uint64_t pull;
-  } running{*this, records_.begin_pull(name)};
-  if (const Status saved = co_await save(); !saved.ok()) {
+  } running{*this, records_.begin_pull(request.image, proofs)};
+  if (const Status saved = co_await save(); !saved.ok() && is_guarded()) {
     records_.end_pull(running.pull);
     co_return saved;
   }
   const auto image = co_await pull;
   const Code code = image.status().code();
   if (image.ok()) {
-    (void)co_await changes_.run("", grant_and_save(image->id, proofs, running.pull));
+    // The pull may have left another image under the same name, which must not count as preloaded.
+    Status settled;
+    if (is_guarded()) settled = co_await settle();
+    const uint64_t ended = settled.ok() ? running.pull : 0;
+    (void)co_await changes_.run("", grant_and_save(image->id, proofs, ended));
+  } else if (!is_guarded()) {
+    records_.end_pull(running.pull);
   } else if (code != Code::timeout && code != Code::unavailable) {
     running.abandon(Duration::zero());
     (void)co_await settle();
   }
+  co_return image;
+}
+
+Task<Status> ImageAccess::guard() {
+  if (!records_.is_guarded()) SHOAL_CO_TRY(co_await settle());
+  records_.guard();
+  co_return co_await save();
+}
+
+Task<Result<Image>> ImageAccess::without_labels(Task<Result<Image>> import) {
+  records_.open_label_gap();
+  if (const Status saved = co_await save(); !saved.ok()) {
+    records_.close_label_gap();
+    co_return saved;
+  }
+  const auto image = co_await import;
+  if (image.ok()) records_.close_label_gap();
   co_return image;
 }
 

@@ -13,18 +13,25 @@ class ImageAccess {
   ImageAccess(Client& client, const CriOptions& options);  // reads the file, and so blocks
 
   bool is_public(const StoredImage& image) const { return records_.is_public(image); }
+  const PullRecords& records() const { return records_; }
+  Proofs proofs_for(const ImageRequest& request, const RegistryLogin& login) const {
+    return proofs_of(login, namespace_uid(request));
+  }
   // Returns not_found if the pod must pull the image although the node has it.
   Task<Status> check(StoredImage image, ImageRequest request);
-  // Runs `pull`, which uses `login`, and records the result. With a login, it does not start the
-  // pull before the file says so.
+  // Runs `pull`, which uses `login`, and records the result. With a login, or if the records are
+  // guarded, it does not start the pull before the file says so.
   Task<Result<Image>> record(ImageRequest request, RegistryLogin login, Task<Result<Image>> pull);
+  // Call this before ctr pulls. It creates an image before it has checked the layers.
+  Task<Status> guard();
+  // Runs `import`, which gives containerd private blobs and only then labels them.
+  Task<Result<Image>> without_labels(Task<Result<Image>> import);
   // Removes the records of images that are gone.
   Task<Status> settle() { return changes_.run("", compare_and_save()); }
 
  private:
   struct File;
   std::string namespace_uid(const ImageRequest& request) const;
-  Task<Result<Image>> record_login(std::string name, Proofs proofs, Task<Result<Image>> pull);
   Task<Status> compare_and_save();
   Task<Status> grant_and_save(std::string id, Proofs proofs, uint64_t pull = 0);
   Task<Status> save();

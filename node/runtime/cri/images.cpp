@@ -21,12 +21,6 @@ Result<ImageDisk> measure_space(const std::string& folder) {
                    .used_bytes = (space.f_blocks - space.f_bavail) * space.f_frsize};
 }
 
-// Calls a function when its task ends or is cancelled.
-struct AtEnd {
-  ~AtEnd() { call(); }
-  std::function<void()> call;
-};
-
 // With this code, the agent reports ErrImagePull and backs off.
 Status as_failed_pull(const std::string& prefix, const Status& failure) {
   return {Code::invalid, prefix + failure.message()};
@@ -69,14 +63,18 @@ Task<Result<Image>> Images::find_for(ImageRequest request) {
   co_return stored.image;
 }
 
-Task<Result<StoredImage>> Images::with_ctr(std::string kind, std::string name, CtrJob job) {
+Task<Status> Images::run_job(std::string kind, CtrJob job) {
   SHOAL_CO_ASSIGN(const auto status, co_await client_.status(true));
   const auto ended = std::make_shared<std::atomic<bool>>(false);
   const AtEnd cancel{[ended] { *ended = true; }};
   const CtrCall call{options_.socket, read_snapshotter(status), options_.pull_timeout,
                      [ended] { return ended->load(); }};
   auto running = in_pool(client_.loop(), *options_.pool, {kind}, std::bind_front(job, call));
-  SHOAL_CO_TRY(co_await running);
+  co_return co_await running;
+}
+
+Task<Result<StoredImage>> Images::with_ctr(std::string kind, std::string name, CtrJob job) {
+  SHOAL_CO_TRY(co_await run_job(kind, job));
   // CRI learns of the image from an event.
   const MonoTime deadline = client_.loop()->now() + query_timeout;
   for (;;) {
@@ -152,6 +150,12 @@ Task<Result<std::string>> Images::default_registry() {
   co_return default_registry_;
 }
 
+Task<Result<oci::Name>> Images::full_name(std::string image) {
+  SHOAL_CO_ASSIGN(const oci::Name name, oci::parse_name(image));
+  SHOAL_CO_ASSIGN(const std::string standard, co_await default_registry());
+  co_return oci::full_name(name, standard);
+}
+
 Task<Result<Image>> Images::pull(ImageRequest request) {
   if (request.image.starts_with(pushed_registry))
     co_return Status(Code::bad_request, "this registry is reserved for pushed images");
@@ -170,25 +174,12 @@ Task<Result<Image>> Images::pull(ImageRequest request) {
   co_return co_await pull_with(request, *files);
 }
 
-Task<Result<Image>> Images::pull_by_ctr(std::string image, RegistryFiles files,
-                                        RegistryLogin login) {
-  const CtrJob job = [image, files, folder = options_.registries_dir, login](const CtrCall& call) {
-    return ctr_pull(call, image, files, folder, login);
-  };
-  SHOAL_CO_ASSIGN(StoredImage stored, co_await with_ctr("image-pulls", image, job));
-  // A registry can serve a manifest that names the configuration of a pushed image.
-  if (is_hidden(stored, stored.image.id))
-    co_return Status(Code::invalid, "the registry has named an image that was pushed");
-  stored.image.pulled = true;
-  co_return stored.image;
-}
-
 Task<Result<Image>> Images::pull_with(ImageRequest request, RegistryFiles files) {
   if (request.logins.empty()) request.logins.emplace_back();
   Status failure;
   for (const RegistryLogin& login : request.logins) {
-    const auto image =
-        co_await access_.record(request, login, pull_by_ctr(request.image, files, login));
+    const Pulls::Attempt attempt{request, login, files};
+    const auto image = co_await pulls_.run(attempt);
     if (image.ok()) co_return image;
     failure = image.status();
     if (failure.code() == Code::timeout) break;
@@ -196,22 +187,13 @@ Task<Result<Image>> Images::pull_with(ImageRequest request, RegistryFiles files)
   co_return as_failed_pull("with the settings of the ImageConfig: ", failure);
 }
 
-Task<Result<Image>> Images::pull_as(std::string image, RegistryLogin login) {
-  const auto request = pull_request(image, login);
-  SHOAL_CO_ASSIGN(const auto pulled,
-                  co_await client_.call(method::pull_image, request, options_.pull_timeout));
-  SHOAL_CO_ASSIGN(Image found, co_await find(pulled.id));
-  found.pulled = true;
-  co_return std::move(found);
-}
-
 Task<Result<Image>> Images::pull_by_cri(ImageRequest request) {
   std::vector<RegistryLogin> logins = request.logins;
   if (logins.empty()) logins.emplace_back();
   Status failure;
   for (size_t i = 0; i < logins.size(); ++i) {
-    const auto image =
-        co_await access_.record(request, logins.at(i), pull_as(request.image, logins.at(i)));
+    const Pulls::Attempt attempt{request, logins.at(i)};
+    const auto image = co_await pulls_.run(attempt);
     failure = image.status();
     if (failure.ok() || failure.code() == Code::unavailable) co_return image;
     if (failure.code() == Code::timeout) break;
@@ -219,7 +201,8 @@ Task<Result<Image>> Images::pull_by_cri(ImageRequest request) {
     const auto more = logins_for(request.keyring, read_pulled_name(failure.message()));
     logins.insert(logins.end(), more.begin(), more.end());
   }
-  const bool malformed = failure.message().starts_with("failed to parse image reference");
+  const bool malformed = failure.code() == Code::bad_request ||
+                         failure.message().starts_with("failed to parse image reference");
   co_return Status(malformed ? Code::bad_request : Code::invalid, failure.message());
 }
 
@@ -238,6 +221,7 @@ Task<Result<ImageDisk>> Images::measure() {
   SHOAL_CO_ASSIGN(const auto status, co_await client_.status(true));
   const auto pause = co_await find(read_sandbox_image(status));
   if (pause.ok()) disk.in_use.insert(pause->id);
+  disk.in_use.insert(pulls_.unverified().begin(), pulls_.unverified().end());
   co_return std::move(disk);
 }
 

@@ -6,10 +6,15 @@
 
 #include "node/runtime/cri/client.hpp"
 #include "node/runtime/cri/cri_runtime.hpp"
-#include "node/runtime/cri/ctr.hpp"
-#include "node/runtime/cri/image_access.hpp"
+#include "node/runtime/cri/pulls.hpp"
 
 namespace shoal::runtime::cri {
+
+// Calls a function when its task ends or is cancelled.
+struct AtEnd {
+  ~AtEnd() { call(); }
+  std::function<void()> call;
+};
 
 class Images {
  public:
@@ -35,16 +40,19 @@ class Images {
   Task<Status> collect_garbage(ImagePolicy policy);
   Task<Result<ImageList>> list();
 
- private:
+  // The following functions are for Pulls.
   using CtrJob = std::function<Status(const CtrCall&)>;
-  Task<Result<StoredImage>> inspect(std::string name);
   Task<Result<Image>> find(std::string name);  // checks no login
-  // Runs the job in the pool, and returns the image that it has created.
+  Task<Result<oci::Name>> full_name(std::string image);
+  // Runs the job in the pool.
+  Task<Status> run_job(std::string kind, CtrJob job);
+  // Like run_job(), and returns the image that the job has created.
   Task<Result<StoredImage>> with_ctr(std::string kind, std::string name, CtrJob job);
+
+ private:
+  Task<Result<StoredImage>> inspect(std::string name);
   Task<Result<StoredImage>> import_pause(std::string name);
   Task<Result<std::string>> default_registry();
-  Task<Result<Image>> pull_as(std::string image, RegistryLogin login);
-  Task<Result<Image>> pull_by_ctr(std::string image, RegistryFiles files, RegistryLogin login);
   Task<Result<Image>> pull_with(ImageRequest request, RegistryFiles files);
   Task<Result<Image>> pull_by_cri(ImageRequest request);
   Task<Result<ImageDisk>> measure();
@@ -52,6 +60,7 @@ class Images {
   Client& client_;
   const CriOptions& options_;
   ImageAccess access_{client_, options_};
+  Pulls pulls_{*this, access_, client_, options_};
   std::map<std::string, MonoTime> last_used_;
   std::set<std::string> loading_;  // ids of pushed images
   std::string default_registry_;

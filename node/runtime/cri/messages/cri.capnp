@@ -432,6 +432,7 @@ struct FileSystem {
 
 struct ImageQuery {
   image @0 :ImageSpec $Api.proto(1) $Api.always;
+  verbose @1 :Bool $Api.proto(2);  # Asks for `info` in the response of ImageStatus.
 }
 
 struct PullRequest {
@@ -458,6 +459,8 @@ struct ImageDetails {
 struct ImageStatusResponse {
   image @0 :ImageDetails $Api.proto(1) $Api.always;
   # Without an id if the node does not have the image.
+  info @1 :List(Api.Entry(Text)) $Api.proto(2);
+  # JSON documents in a format of the runtime's choice.
 }
 
 struct ImageListResponse {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "node/runtime/cri/messages/provenance.hpp"
 #include "node/runtime/logins.hpp"
 #include "schema/base/text.hpp"
 #include "schema/oci/digest.hpp"
@@ -10,7 +11,7 @@
 namespace shoal::runtime::cri {
 namespace {
 
-constexpr std::string_view records_end = "end\n";
+constexpr std::string_view records_end = "end\n", label_gap = "labels-unreliable";
 
 std::vector<std::string> names_of(const StoredImage& image) {
   std::vector<std::string> names = image.tags;
@@ -31,6 +32,10 @@ bool may_deliver(const std::string& pulled, const StoredImage& image) {
   });
 }
 
+bool share_one(const Proofs& a, const Proofs& b) {
+  return std::ranges::find_first_of(a, b) != a.end();
+}
+
 }  // namespace
 
 Proofs proofs_of(const RegistryLogin& login, const std::string& namespace_uid) {
@@ -43,24 +48,40 @@ Proofs proofs_of(const RegistryLogin& login, const std::string& namespace_uid) {
 
 PullRecords PullRecords::parse(std::string_view text, MonoTime deadline) {
   PullRecords records;
+  const Proofs unknown{"unknown"};
   bool damaged = !text.ends_with(records_end);
   for (const auto line : split_at(text, '\n')) {
     const auto words = split_at(line, ' ');
-    if (words.size() == 2 && words[0] == "pulling")
-      records.abandon_pull(records.begin_pull(std::string(words[1])), deadline);
+    if (words.size() == 2 && (words[0] == "pulling" || words[0] == "anonymous"))
+      records.abandon_pull(
+          records.begin_pull(std::string(words[1]), words[0] == "pulling" ? unknown : Proofs()),
+          deadline);
+    else if (words.size() == 2 && words[0] == "registry")
+      records.registries_.emplace(words[1]);
+    else if (line == "guarded")
+      records.guard();
+    else if (line == label_gap)
+      records.open_label_gap();
     else if (words.size() >= 2 && (words[0] == "public" || words[0] == "private"))
       records.images_[std::string(words[1])] = {words[0] == "public",
                                                 Proofs(words.begin() + 2, words.end())};
     else if (!line.empty() && line != trim(records_end))
       damaged = true;
   }
-  if (damaged) records.abandon_pull(records.begin_pull(""), deadline);
+  if (damaged) records.abandon_pull(records.begin_pull("", unknown), deadline);
+  const auto is_private = [](const auto& each) { return !each.second.is_public; };
+  if (damaged || (!records.is_guarded() && std::ranges::any_of(records.images_, is_private)))
+    records.open_label_gap();  // the registries are not known
   return records;
 }
 
 std::string PullRecords::print() const {
   std::string text;
-  for (const auto& [pull, each] : unfinished_) text += "pulling " + each.name + "\n";
+  if (guarded_) text += "guarded\n";
+  if (label_gaps_ > 0) text.append(label_gap).append("\n");
+  for (const auto& registry : registries_) text += "registry " + registry + "\n";
+  for (const auto& [pull, each] : unfinished_)
+    if (counts(each)) text += (each.proofs.empty() ? "anonymous " : "pulling ") + each.name + "\n";
   for (const auto& [id, record] : images_) {
     text += (record.is_public ? "public " : "private ") + id;
     for (const std::string& proof : record.proofs) text += " " + proof;
@@ -72,8 +93,9 @@ std::string PullRecords::print() const {
 bool PullRecords::is_public(const StoredImage& image) const {
   if (const auto record = images_.find(image.image.id); record != images_.end())
     return record->second.is_public;
-  return std::ranges::none_of(
-      unfinished_, [&](const auto& each) { return may_deliver(each.second.name, image); });
+  return std::ranges::none_of(unfinished_, [&](const auto& each) {
+    return counts(each.second) && may_deliver(each.second.name, image);
+  });
 }
 
 std::optional<Proofs> PullRecords::find_access(const StoredImage& image,
@@ -87,7 +109,7 @@ std::optional<Proofs> PullRecords::find_access(const StoredImage& image,
   const Proofs& known = record->second.proofs;
   for (const RegistryLogin& login : logins) {
     Proofs proofs = proofs_of(login, namespace_uid);
-    if (std::ranges::find_first_of(proofs, known) == proofs.end()) continue;
+    if (!share_one(proofs, known)) continue;
     // No registry has accepted a login that has only its namespace in common with the record.
     if (std::ranges::count(known, proofs.front()) == 0) proofs.erase(proofs.begin());
     return proofs;
@@ -95,9 +117,35 @@ std::optional<Proofs> PullRecords::find_access(const StoredImage& image,
   return std::nullopt;
 }
 
-uint64_t PullRecords::begin_pull(const std::string& name) {
+bool PullRecords::allows(const StoredImage& image, const Proofs& proofs) const {
+  const auto record = images_.find(image.image.id);
+  return is_public(image) || (record != images_.end() && share_one(record->second.proofs, proofs));
+}
+
+bool PullRecords::has_owner(const std::string& id) const {
+  const auto record = images_.find(id);
+  return record != images_.end() && !record->second.proofs.empty();
+}
+
+// If two pulls from one host add their paths to a label at once, one of them can get lost.
+bool PullRecords::labels_are_reliable(const oci::Name& name, const Proofs& proofs) const {
+  return label_gaps_ == 0 && std::ranges::none_of(unfinished_, [&](const auto& each) {
+           const Unfinished& pull = each.second;
+           const auto other = oci::parse_name(pull.name);
+           return !pull.proofs.empty() && !share_one(pull.proofs, proofs) && other.ok() &&
+                  host_of(other->registry) == host_of(name.registry) && other->path != name.path;
+         });
+}
+
+uint64_t PullRecords::begin_pull(const std::string& name, const Proofs& proofs) {
   const auto parsed = oci::parse_name(name);
-  unfinished_[++last_pull_] = {parsed.ok() ? parsed->text() : ""};
+  unfinished_[++last_pull_] = {parsed.ok() ? parsed->text() : "", proofs};
+  if (!proofs.empty() && parsed.ok() && !parsed->registry.empty()) {
+    if (registries_.size() < registries_max)
+      registries_.insert(parsed->registry);
+    else if (!registries_.contains(parsed->registry))
+      open_label_gap();
+  }
   return last_pull_;
 }
 

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "node/runtime/cri/messages/responses.hpp"
+#include "schema/oci/name.hpp"
 
 namespace shoal::runtime::cri {
 
@@ -16,7 +17,7 @@ Proofs proofs_of(const RegistryLogin& login, const std::string& namespace_uid);
 
 class PullRecords {
  public:
-  static constexpr size_t proofs_of_image_max = 128, unfinished_max = 1024;
+  static constexpr size_t proofs_of_image_max = 128, unfinished_max = 1024, registries_max = 1024;
 
   // Pulls that were in progress count as abandoned, and can deliver an image until `deadline`. If
   // the text is damaged, no image that is present by then counts as preloaded.
@@ -28,8 +29,23 @@ class PullRecords {
   std::optional<Proofs> find_access(const StoredImage& image, const ImageRequest& request,
                                     const std::string& namespace_uid) const;
 
-  // Notes a pull with a login. Call settle() before, so that it does not affect preloaded images.
-  uint64_t begin_pull(const std::string& name);
+  bool allows(const StoredImage& image, const Proofs& proofs) const;
+  bool has_owner(const std::string& id) const;  // whether any login gives access to the image
+
+  // Whether anonymous pulls are checked, too. They are after any pull with a login, or guard().
+  bool is_guarded() const { return guarded_ || !registries_.empty() || label_gaps_ > 0; }
+  void guard() { guarded_ = true; }
+  const std::set<std::string>& login_registries() const { return registries_; }
+  // Whether containerd's labels name all private sources of the blobs that this pull has used.
+  bool labels_are_reliable(const oci::Name& name, const Proofs& proofs) const;
+  // Between these calls, containerd gets private blobs without labels. The gap stays open for ever
+  // unless the second call follows.
+  void open_label_gap() { ++label_gaps_; }
+  void close_label_gap() { --label_gaps_; }
+
+  // Notes a pull. Call settle() before, so that it does not affect preloaded images. An anonymous
+  // pull has no proofs, and counts only if is_guarded(). Any other needs the image's full name.
+  uint64_t begin_pull(const std::string& name, const Proofs& proofs);
   // The pull can still deliver an image until `deadline`.
   void abandon_pull(uint64_t pull, MonoTime deadline);
   void end_pull(uint64_t pull) { unfinished_.erase(pull); }
@@ -47,12 +63,18 @@ class PullRecords {
   };
   struct Unfinished {
     std::string name;  // empty: it may deliver any image
+    Proofs proofs;
     MonoTime deadline = MonoTime::max();
   };
+
+  bool counts(const Unfinished& pull) const { return is_guarded() || !pull.proofs.empty(); }
 
   std::map<std::string, Record> images_;  // by id
   std::map<uint64_t, Unfinished> unfinished_;
   uint64_t last_pull_ = 0;
+  std::set<std::string> registries_;
+  size_t label_gaps_ = 0;
+  bool guarded_ = false;
 };
 
 }  // namespace shoal::runtime::cri

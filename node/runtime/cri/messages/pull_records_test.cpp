@@ -16,7 +16,7 @@ class PullRecordsTest : public ::testing::Test {
     return proofs || records_.is_public(app_);
   }
   void pull(const RegistryLogin& login, const std::string& namespace_uid) {
-    const uint64_t pull = records_.begin_pull("r.test/app:1");
+    const uint64_t pull = records_.begin_pull("r.test/app:1", {"login"});
     records_.grant(app_.image.id, proofs_of(login, namespace_uid));
     records_.end_pull(pull);
   }
@@ -57,7 +57,7 @@ TEST_F(PullRecordsTest, a_login_cannot_take_away_a_preloaded_or_an_anonymous_ima
   pull(ann_, "a");
   EXPECT_TRUE(use({}, "b"));
   records_.settle({}, start_);
-  EXPECT_EQ(records_.print(), "end\n") << "the record is removed with the image";
+  EXPECT_EQ(records_.print(), "registry r.test\nend\n") << "the record is removed with the image";
   pull(ann_, "a");
   EXPECT_FALSE(use({}, "b"));
   pull({}, "c");
@@ -68,12 +68,13 @@ TEST_F(PullRecordsTest, a_login_cannot_take_away_a_preloaded_or_an_anonymous_ima
 TEST_F(PullRecordsTest, an_image_of_an_interrupted_pull_must_be_pulled_again) {
   for (const char* name : {"r.test/app:1", "app", "index.r.test/library/app:2"}) {
     records_ = {};
-    records_.begin_pull(name);
+    records_.begin_pull(name, {"login"});
     restart();
     records_.settle({}, start_);
     EXPECT_FALSE(records_.is_public({.image = {.id = "sha256:aa"}})) << "it has no name yet";
     records_.settle({app_, other_}, start_ + 1s);
-    EXPECT_EQ(records_.print(), "private sha256:aa\npublic sha256:bb\nend\n") << name;
+    const std::string text = records_.print();
+    EXPECT_EQ(text.substr(text.find("p")), "private sha256:aa\npublic sha256:bb\nend\n") << name;
     EXPECT_FALSE(use(ann_, "a"));
   }
 }
@@ -90,12 +91,36 @@ TEST_F(PullRecordsTest, has_a_bounded_size) {
   for (size_t i = 0; i <= PullRecords::proofs_of_image_max; ++i) pull({"u", std::to_string(i)}, "");
   EXPECT_FALSE(use({"u", "0"}, ""));
   EXPECT_TRUE(use({"u", "1"}, ""));
-  records_.begin_pull("r.test/other:1");
+  records_.begin_pull("r.test/other:1", {"login"});
   for (size_t i = 0; i < 2 * PullRecords::unfinished_max; ++i)
-    records_.abandon_pull(records_.begin_pull("x"), start_ + 1s);
+    records_.abandon_pull(records_.begin_pull("x", {"login"}), start_ + 1s);
   records_.settle({}, start_);
-  EXPECT_EQ(size_t(std::ranges::count(records_.print(), '\n')), PullRecords::unfinished_max);
+  EXPECT_EQ(size_t(std::ranges::count(records_.print(), '\n')), PullRecords::unfinished_max + 1)
+      << "with the line for the registry";
   EXPECT_FALSE(records_.is_public(other_)) << "its pull is still running";
+}
+
+TEST_F(PullRecordsTest, an_anonymous_pull_hides_its_image_once_the_node_has_used_a_login) {
+  records_.begin_pull("r.test/other:1", {});
+  EXPECT_TRUE(records_.is_public(other_));
+  pull(ann_, "a");
+  restart();
+  EXPECT_FALSE(records_.is_public(other_));
+  EXPECT_EQ(records_.login_registries(), std::set<std::string>{"r.test"});
+}
+
+TEST_F(PullRecordsTest, labels_are_unreliable_beside_a_private_pull_from_the_host_or_after_a_gap) {
+  const auto reliable = [&](const char* name, const Proofs& proofs = {}) {
+    return records_.labels_are_reliable(*oci::parse_name(name), proofs);
+  };
+  const uint64_t pull = records_.begin_pull("r.test/app:1", {"ann"});
+  EXPECT_FALSE(reliable("r.test/thief:1"));
+  EXPECT_TRUE(reliable("r.test/sidecar:1", {"ann"}) && reliable("far.test/app:1"));
+  records_.end_pull(pull);
+  EXPECT_TRUE(reliable("r.test/thief:1"));
+  records_.open_label_gap();
+  restart();
+  EXPECT_FALSE(reliable("far.test/app:1"));
 }
 
 }  // namespace

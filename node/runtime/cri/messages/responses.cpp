@@ -5,6 +5,8 @@
 #include "node/runtime/cri/messages/image_names.hpp"
 #include "node/runtime/cri/messages/requests.hpp"
 #include "schema/base/json/parse.hpp"
+#include "schema/oci/digest.hpp"
+#include "schema/oci/manifest.hpp"
 
 namespace shoal::runtime::cri {
 namespace {
@@ -150,6 +152,15 @@ std::vector<StoredImage> read_images(const v1::ImageListResponse& list) {
   return all;
 }
 
+std::optional<std::vector<std::string>> read_diff_ids(const v1::ImageStatusResponse& response) {
+  const json::Value config = verbose_value(response.info, "info", "imageSpec");
+  if (!config.find("rootfs")) return std::nullopt;
+  std::vector<std::string> ids;
+  for (const json::Value& id : oci::list_of(oci::member_of(config, "rootfs"), "diff_ids"))
+    if (!oci::is_digest(ids.emplace_back(id.text_or_empty()))) return std::nullopt;
+  return ids;
+}
+
 // Only the beginning is containerd's own text. A registry can influence the rest.
 std::string read_pulled_name(std::string_view error) {
   constexpr std::string_view before = "failed to pull and unpack image \"";
@@ -170,6 +181,22 @@ std::string read_snapshotter(const v1::StatusResponse& verbose_status) {
   const json::Value config = verbose_value(verbose_status.info, "config", "containerd");
   const json::Value* name = config.find("snapshotter");
   return std::string(name ? name->text_or_empty() : "");
+}
+
+std::string read_hosts_folder(const v1::StatusResponse& verbose_status) {
+  const json::Value config = verbose_value(verbose_status.info, "config", "registry");
+  const std::string_view folders = oci::member_of(config, "configPath").text_or_empty();
+  return std::string(folders.substr(0, folders.find(':')));
+}
+
+std::string read_mirrors(const v1::StatusResponse& verbose_status, const std::string& registry) {
+  const json::Value config = verbose_value(verbose_status.info, "config", "registry");
+  const json::Value& mirrors = oci::member_of(config, "mirrors");
+  const json::Value& entry = oci::member_of(mirrors, mirrors.find(registry) ? registry : "*");
+  std::string text;
+  for (const json::Value& endpoint : oci::list_of(entry, "endpoint"))
+    text += "[host.\"" + std::string(endpoint.text_or_empty()) + "\"]\n";
+  return text;
 }
 
 std::optional<CgroupDriver> read_cgroup_driver(const v1::StatusResponse& verbose_status,

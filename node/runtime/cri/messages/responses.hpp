@@ -46,12 +46,18 @@ struct StoredImage {
 };
 std::optional<StoredImage> read_image(const v1::ImageStatusResponse& response);
 std::vector<StoredImage> read_images(const v1::ImageListResponse& list);
+// Returns nothing unless the response is verbose, and each layer has a SHA-256 digest.
+std::optional<std::vector<std::string>> read_diff_ids(const v1::ImageStatusResponse& response);
 // Returns the full name of the image from the error of a pull; empty if it is not there.
 std::string read_pulled_name(std::string_view error);
 std::string read_image_folder(const v1::ImageDisks& disks);
 // Returns an empty string if the runtime does not report the image.
 std::string read_sandbox_image(const v1::StatusResponse& verbose_status);
 std::string read_snapshotter(const v1::StatusResponse& verbose_status);  // likewise
+// These return the settings of registries in containerd's own configuration: its first folder for
+// hosts.toml files, and the mirrors of a registry as such a file. Empty if there are none.
+std::string read_hosts_folder(const v1::StatusResponse& verbose_status);
+std::string read_mirrors(const v1::StatusResponse& verbose_status, const std::string& registry);
 
 // Returns the driver that containerd uses for a handler (empty: the default one). Returns nothing
 // for other runtimes, and for handlers that do not use the shim of runc.

@@ -1,0 +1,36 @@
+#pragma once
+// Decides whether a pull may have taken a part of its image from a private image on the node,
+// instead of from its registry; see docs/internals/images.md. Pure; accepts any input.
+
+#include <set>
+#include <vector>
+
+#include "schema/oci/name.hpp"
+
+namespace shoal::runtime::cri {
+
+// The digests by which containerd reuses the content of an image.
+struct ImageParts {
+  std::string id;                   // of its configuration
+  std::vector<std::string> layers;  // their diff IDs
+
+  std::string chain_id() const;  // names the snapshot with all layers; empty without layers
+};
+
+// Returns the registry without its port.
+std::string host_of(const std::string& registry);
+
+struct Provenance {
+  // The parts of the images on the node that the pull's login may use, and of the others.
+  std::set<std::string> usable = {}, foreign = {};
+  // The registries, with their ports, from which the node has ever pulled with a login.
+  std::set<std::string> login_registries = {};
+  bool labels_are_reliable = true;
+
+  void add(const ImageParts& image, bool is_usable);
+  // `name` is the full name that was pulled. `content` is the output of `ctr content ls`, whose
+  // labels name each repository that has asked for a blob.
+  bool needs_proof(const ImageParts& image, const oci::Name& name, std::string_view content) const;
+};
+
+}  // namespace shoal::runtime::cri
