@@ -107,7 +107,9 @@ struct Seen {
 
 class Member {
  public:
-  explicit Member(const Agreed& agreed) : agreed_(agreed) { renew(); }
+  Member(const Agreed& agreed, size_t spill_bytes) : agreed_(agreed), spill_bytes_(spill_bytes) {
+    renew();
+  }
   ~Member() { end(); }
 
   MemoryDisk& log_disk() { return *log_disk_; }
@@ -143,6 +145,7 @@ class Member {
   }
 
   const Agreed& agreed_;
+  const size_t spill_bytes_;
   std::unique_ptr<MemoryDisk> log_disk_;
   std::unique_ptr<MemoryDisk> state_disk_;
   testing::QueueExecutor log_jobs_, apply_jobs_, flush_jobs_;
@@ -178,7 +181,7 @@ void Member::start(Seen& seen) {
   if (!log.ok()) return start_again(log.status(), seen);
   DiskParts parts;
   parts.log = std::move(*log);
-  parts.state = std::make_unique<store::StateStore>(state_disk_->open(), 0);
+  parts.state = std::make_unique<store::StateStore>(state_disk_->open(), spill_bytes_);
   parts.log_executor = &log_jobs_;
   parts.apply_executor = &apply_jobs_;
   parts.flush_executor = &flush_jobs_;
@@ -326,7 +329,8 @@ void Member::install(uint64_t index) {
 struct Run {
   bool of_log;
   Fault fault;
-  bool power;  // true: the power fails, too; false: only the process dies
+  bool power;              // true: the power fails, too; false: only the process dies
+  size_t spill_bytes = 0;  // 0: the state of each entry is written at once
 };
 
 // Runs the workload with a fault in the n-th write of one disk. Returns false if there are fewer
@@ -334,7 +338,7 @@ struct Run {
 bool endure(const Agreed& agreed, const std::vector<Op>& ops, const Run& run, uint64_t nth,
             Seen& seen) {
   constexpr size_t lie_lasts = 8;  // steps until the power fails
-  Member member(agreed);
+  Member member(agreed, run.spill_bytes);
   const auto met = [&] {
     return (run.of_log ? member.log_disk() : member.state_disk()).writes() >= nth;
   };
@@ -386,6 +390,22 @@ TEST(DiskFaults, the_nth_write_of_the_log_or_of_the_state_fails_for_every_n) {
   EXPECT_EQ(seen.damaged, 0u) << "honest disks lose nothing that was promised";
   EXPECT_EQ(seen.states_missing, 0u) << "nor is their log cut above what is flushed";
   EXPECT_GT(seen.installs_cut_short, 0u) << "but a death in an install may leave no state";
+}
+
+TEST(DiskFaults, the_nth_write_of_the_state_fails_when_only_flushes_write_it) {
+  const Agreed agreed;
+  const auto ops = recorded();
+  Seen seen;
+  for (const auto fault : {Fault::fail, Fault::full, Fault::tear, Fault::keep, Fault::hang}) {
+    for (const bool power : {true, false}) {
+      const replica::Run run{false, fault, power, store::spill_due_bytes};
+      for (uint64_t nth = 1; endure(agreed, ops, run, nth, seen); ++nth)
+        ASSERT_FALSE(HasFailure()) << int(fault) << " power " << power << " write " << nth;
+    }
+  }
+  EXPECT_GT(seen.deaths, 100u);
+  EXPECT_EQ(seen.damaged, 0u);
+  EXPECT_EQ(seen.states_missing, 0u);
 }
 
 TEST(DiskFaults, a_dropped_nth_write_is_detected_at_the_next_start_for_every_n) {

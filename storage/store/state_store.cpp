@@ -4,10 +4,10 @@
 
 #include "storage/store/content_reader.hpp"
 #include "storage/store/held_body.hpp"
-#include "storage/store/record_entry.hpp"
 #include "storage/store/snapshot_chunk.hpp"
 #include "storage/store/state_meta.hpp"
 #include "storage/store/stored_form.hpp"
+#include "storage/store/unwritten_changes.hpp"
 
 namespace shoal::store {
 namespace {
@@ -56,7 +56,9 @@ Status clear_all(const engine::Reader& engine, engine::WriteBatch& batch) {
 }  // namespace
 
 StateStore::StateStore(std::unique_ptr<engine::Engine> engine, size_t spill_bytes)
-    : engine_(std::move(engine)), spill_bytes_(spill_bytes) {}
+    : engine_(std::move(engine)),
+      spill_bytes_(spill_bytes),
+      unwritten_(std::make_unique<UnwrittenChanges>()) {}
 StateStore::~StateStore() = default;
 
 Result<Content> StateStore::load() {
@@ -82,141 +84,59 @@ Result<Content> StateStore::load() {
   SHOAL_ASSIGN(auto content, reader.finish());
   content.applied = head->applied;
   content.term = head->term;
-  written_ = head->applied.value;
+  written_ = head->applied;
   flushed_ = head->applied.value;
   return content;
 }
 
 Status StateStore::write(const Applied& applied) {
-  size_t bytes = 0;
-  for (const auto& recorded : applied.recorded) {
-    const auto& after = recorded.change.after;
-    bytes += bytes_of(after);
-    stored_ += bytes_of(after);
-    versions_.push_back(recorded);
-  }
-  gone_.insert(gone_.end(), applied.compacted.begin(), applied.compacted.end());
-  // Large deletions reach the engine at once, because only then can a reclaim free them.
-  for (const auto& gone : applied.compacted) gathered_ += bytes_gone_with(gone.change);
-  for (const auto& record : applied.records) {
+  int64_t added = 0, gone = 0;
+  for (const auto& recorded : applied.recorded) added += bytes_of(recorded.change.after);
+  for (const auto& compacted : applied.compacted) gone += bytes_gone_with(compacted.change);
+  size_t bytes = added;
+  for (const auto& record : applied.records)
     bytes += record.key.size() + (record.value ? record.value->size() : 0);
-    records_.push_back(record);
-    if (record.key.starts_with(record_key::origin))
-      forget_outcomes(std::string_view(record.key).substr(record_key::origin.size()));
-  }
-  for (const auto& one : applied.outcomes) {
-    if (!one.remembered) continue;
-    bytes += sizeof(RememberedOutcome);
-    auto& rows = outcomes_[outcome_row_key(one.origin.name, one.sequence)];
-    rows.push_back({one.origin.instance, one.sequence, one.outcome});
-  }
-  head_ = {applied.index, applied.term};
-  gathered_ += bytes;
-  unflushed_ += bytes;
-  return gathered_ >= spill_bytes_ ? spill() : Status();
+  for (const auto& one : applied.outcomes) bytes += one.remembered ? sizeof(RememberedOutcome) : 0;
+  std::unique_lock lock(unwritten_mutex_);
+  unwritten_->add(applied);
+  const bool due = (unwritten_bytes_ += bytes) >= spill_bytes_;
+  lock.unlock();
+  written_ = applied.index;
+  stored_ += added - gone;
+  unflushed_ += bytes + applied.compacted.size() * version_overhead;
+  return due ? spill() : Status();
 }
 
-// Writes one batch, with each family in key order, because this is cheapest for the engine.
+// Any thread may call this. Each batch ends with a whole entry, and the lock keeps the batches in
+// order. When this returns, the engine therefore has all entries that were written before the call.
 Status StateStore::spill() {
-  // The collected effects are lost, and the disk contains an older state.
-  if (!fault_.ok()) return fault_;
-  if (!head_.applied) return {};
-  written_ = head_.applied.value;
-  std::vector<std::pair<std::string, const HistoryEntry*>> puts;
-  puts.reserve(versions_.size());
-  for (const auto& recorded : versions_) {
-    const auto& change = recorded.change;
-    puts.emplace_back(
-        version_key(change.after ? change.after->key : change.before->key, change.revision),
-        &recorded);
+  const std::lock_guard in_order(spill_mutex_);
+  auto changes = std::make_unique<UnwrittenChanges>();
+  {
+    const std::lock_guard lock(unwritten_mutex_);
+    changes.swap(unwritten_);
+    unwritten_bytes_ = 0;
   }
-  std::sort(puts.begin(), puts.end(),
-            [](const auto& a, const auto& b) { return a.first < b.first; });
-  engine::WriteBatch batch;
-  for (auto& [key, recorded] : puts) {
-    auto value = print_version(key, *recorded);
-    batch.put(Family::objects, std::move(key), std::move(value));
-  }
-  // Deletions follow the puts, because a version may have been written and compacted since the last
-  // batch.
-  for (const auto& gone : gone_) {
-    const auto& [revision, before, after] = gone.change;
-    if (before) batch.remove(Family::objects, version_key(before->key, before->revision));
-    if (!after) batch.remove(Family::objects, version_key(before->key, revision));
-  }
-  std::stable_sort(records_.begin(), records_.end(),
-                   [](const auto& a, const auto& b) { return a.key < b.key; });
-  for (size_t i = 0; i < records_.size(); ++i) {
-    auto& [key, value] = records_[i];
-    if (i + 1 < records_.size() && records_[i + 1].key == key) continue;  // it changed again later
-    if (value)
-      batch.put(Family::records, std::move(key), Bytes::copy(*value));
-    else
-      batch.remove(Family::records, std::move(key));
-  }
-  // Forgotten rows first: the origin may have written new ones since.
-  fault_ = remove_forgotten(batch);
-  if (fault_.ok()) fault_ = gather_outcomes(batch);
-  if (!fault_.ok()) return fault_;
-  batch.put(Family::meta, std::string(meta_key::applied), print_head(head_));
-  int64_t gone_bytes = 0;
-  for (const auto& gone : gone_) gone_bytes += bytes_gone_with(gone.change);
-  forget_gathered();
-  fault_ = engine_->write(batch);
-  stored_ -= gone_bytes;
-  return fault_;
+  // After an error, some effects are lost, and the disk must keep its older state.
+  if (!fault_.ok() || !changes->head().applied) return fault_;
+  const auto batch = changes->to_batch(*engine_);
+  return fault_ = batch.ok() ? engine_->write(*batch) : batch.status();
 }
 
-void StateStore::forget_outcomes(std::string_view origin) {
-  const auto prefix = outcome_rows_prefix(origin);
-  std::erase_if(outcomes_, [&](const auto& row) { return row.first.starts_with(prefix); });
-  forgotten_.insert(prefix);
-}
-
-Status StateStore::remove_forgotten(engine::WriteBatch& batch) {
-  for (const auto& prefix : forgotten_)
-    SHOAL_TRY(engine_->scan(Family::records, engine::prefix_range(prefix), [&](auto key, auto) {
-      batch.remove(Family::records, std::string(key));
-      return true;
-    }));
-  return {};
-}
-
-Status StateStore::gather_outcomes(engine::WriteBatch& batch) {
-  for (const auto& [key, news] : outcomes_) {
-    SHOAL_ASSIGN(const auto row, engine_->get(Family::records, key));
-    const auto updated = update_outcomes(row ? row->view() : std::string_view(), news);
-    if (!updated) return damaged_state("a row of outcomes");
-    batch.put(Family::records, key, Bytes::copy(*updated));
-  }
-  return {};
-}
-
-void StateStore::forget_gathered() {
-  forgotten_.clear();
-  outcomes_.clear();
-  versions_.clear();
-  gone_.clear();
-  records_.clear();
-  head_ = {};
-  gathered_ = 0;
-}
-
-Result<LogIndex> StateStore::begin_flush() {
-  SHOAL_TRY(spill());
+LogIndex StateStore::begin_flush() {
   unflushed_ = 0;
-  return LogIndex{written_};
+  return written_;
 }
 
 Status StateStore::end_flush(LogIndex reached) {
+  SHOAL_TRY(spill());
   SHOAL_TRY(engine_->sync());
   flushed_ = std::max(flushed_.load(), reached.value);
   return {};
 }
 
 Status StateStore::flush() {
-  SHOAL_ASSIGN(const auto reached, begin_flush());
-  return end_flush(reached);
+  return end_flush(begin_flush());
 }
 
 Result<std::unique_ptr<SnapshotSink>> StateStore::begin_import(const SnapshotHead& head) {
@@ -226,7 +146,7 @@ Result<std::unique_ptr<SnapshotSink>> StateStore::begin_import(const SnapshotHea
 
 Result<Content> StateStore::finish_import(std::unique_ptr<SnapshotSink> sink) {
   if (!sink->complete()) return Status(Code::bad_request, "the snapshot is not complete");
-  forget_gathered();
+  SHOAL_TRY(spill());  // a flush of the old state may be waiting for these changes
   engine::WriteBatch replaced;
   SHOAL_TRY(clear_all(*engine_, replaced));
   replaced.put(Family::meta, std::string(meta_key::importing), print_head(sink->head()));
@@ -242,7 +162,7 @@ Result<Content> StateStore::finish_import(std::unique_ptr<SnapshotSink> sink) {
   done.remove(Family::meta, std::string(meta_key::importing));
   done.put(Family::meta, std::string(meta_key::applied), print_head(sink->head()));
   SHOAL_TRY(engine_->write(done));
-  written_ = sink->head().applied.value;
+  written_ = sink->head().applied;
   stored_ = static_cast<int64_t>(sink->bytes_);
   SHOAL_TRY(flush());
   if (!sink->content_) return load();
@@ -286,8 +206,11 @@ bool StateStore::is_mostly_garbage() const {
 // The size of the state is an estimate, so the files can exceed it without containing garbage. Only
 // a complete reclaim that frees nothing proves this, and only for the excess at its start.
 Status StateStore::reclaim() {
+  // Read first, so that the engine has all deletions that this size reflects.
+  const int64_t stored_before = std::max<int64_t>(stored_, 0);
+  SHOAL_TRY(spill());
   const uint64_t before = content_bytes(*engine_);
-  const uint64_t excess_before = surplus(before, std::max<int64_t>(stored_, 0));
+  const uint64_t excess_before = surplus(before, stored_before);
   SHOAL_TRY(engine_->reclaim());
   const uint64_t after = content_bytes(*engine_);
   const bool in_vain = surplus(before, after) < garbage_bytes_min;

@@ -1,22 +1,20 @@
 #pragma once
 // StateStore: stores the state of a Store in an engine of Durability::state. It collects the
-// effects of applied entries in memory and passes them to the engine in batches, together with the
-// applied index. Only the last value of a record that changed several times is written. flush()
-// makes everything durable. Changes that were not flushed before a crash are applied again from the
-// log, so the log may be compacted only up to last_flushed_applied().
+// effects of applied entries in memory, and each flush passes them to the engine as one batch,
+// together with the applied index. Changes that were not flushed before a crash are applied again
+// from the log, so the log may be compacted only up to last_flushed_applied().
 //
-// Threads: one thread, the applier's, calls all functions, with these exceptions: end_flush() may
-// run on another thread, and any thread may call begin_import(), walk(), check() and the functions
-// that read an atomic. An error is final: the owner must close the engine, open it again and load.
+// Threads: one thread, the applier's, calls all functions, with these exceptions: end_flush() and
+// reclaim() may run on another thread, and any thread may call begin_import(), walk(), check() and
+// the functions that read an atomic. An error is final: the owner must close the engine, open it
+// again and load.
 
 #include <atomic>
-#include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
-#include <set>
 
 #include "storage/engine/walk.hpp"
-#include "storage/store/outcome_rows.hpp"
 #include "storage/store/store.hpp"
 
 namespace shoal::store {
@@ -29,9 +27,8 @@ inline constexpr size_t flush_due_bytes = 16u << 20;
 // as the stored data.
 inline constexpr uint64_t garbage_bytes_min = 4u << 20;
 inline constexpr uint64_t garbage_bytes_always = 64u << 20;
-// Size of the effects that are collected for one batch. Larger batches would be slightly cheaper,
-// but delay the following entries.
-inline constexpr size_t spill_due_bytes = 256u << 10;
+// If so much is collected and no flush has taken it, write() passes it to the engine itself.
+inline constexpr size_t spill_due_bytes = flush_due_bytes + flush_due_bytes / 2;
 
 // The last entry that a snapshot contains. Sent before the chunks, so that the receiver can check
 // whether it wants the snapshot.
@@ -53,6 +50,7 @@ class SnapshotSource {
 };
 
 class ContentReader;
+class UnwrittenChanges;
 
 // Receives a snapshot. It checks each chunk, writes it to disk next to the current state, which
 // stays unchanged, and decodes it into Content, so that the snapshot need not be read again when it
@@ -97,9 +95,9 @@ class StateStore {
 
   [[nodiscard]] Status write(const Applied& applied);
   [[nodiscard]] Status flush();  // blocks until everything is on disk
-  // flush() in two steps. begin_flush() passes all collected effects to the engine and returns the
-  // last entry among them. end_flush() blocks; it may run on another thread while writes continue.
-  [[nodiscard]] Result<LogIndex> begin_flush();
+  // flush() in two steps. begin_flush() returns the last entry that was written. end_flush() does
+  // the work and blocks; it may run on another thread while writes continue.
+  [[nodiscard]] LogIndex begin_flush();
   [[nodiscard]] Status end_flush(LogIndex reached);
   LogIndex last_flushed_applied() const { return LogIndex{flushed_.load()}; }
   size_t unflushed_bytes() const { return unflushed_.load(); }  // call flush() at flush_due_bytes
@@ -130,24 +128,15 @@ class StateStore {
 
  private:
   [[nodiscard]] Status spill();
-  // An origin was opened again or closed: its stored outcomes are not needed any more.
-  void forget_outcomes(std::string_view origin);
-  [[nodiscard]] Status remove_forgotten(engine::WriteBatch& batch);
-  [[nodiscard]] Status gather_outcomes(engine::WriteBatch& batch);
-  void forget_gathered();
 
   std::unique_ptr<engine::Engine> engine_;
   size_t spill_bytes_;
-  // Collected, but not yet passed to the engine.
-  std::vector<HistoryEntry> versions_;
-  std::vector<HistoryEntry> gone_;
-  std::vector<RecordChange> records_;
-  std::set<std::string> forgotten_;  // key prefixes of rows of outcomes to delete
-  std::map<std::string, std::vector<RememberedOutcome>> outcomes_;  // by row key
-  SnapshotHead head_;
-  size_t gathered_ = 0;  // bytes
-  Status fault_;         // of a failed batch; final
-  uint64_t written_ = 0;
+  std::mutex spill_mutex_;  // held from taking unwritten_ until the engine has the batch
+  Status fault_;            // of a failed batch; final
+  std::mutex unwritten_mutex_;
+  std::unique_ptr<UnwrittenChanges> unwritten_;
+  size_t unwritten_bytes_ = 0;
+  LogIndex written_;  // used by the applier
   std::atomic<uint64_t> flushed_{0};
   std::atomic<size_t> unflushed_{0};
   std::atomic<int64_t> stored_{0};    // approximate bytes of all versions and records

@@ -9,6 +9,7 @@
 #include "storage/engine/measured/measured_engine.hpp"
 #include "storage/engine/memory_engine.hpp"
 #include "storage/engine/rocks/rocks_engine.hpp"
+#include "storage/store/outcome_rows.hpp"
 #include "storage/store/snapshot_chunk.hpp"
 #include "storage/store/testing.hpp"
 
