@@ -2,10 +2,11 @@
 
 #include <netinet/tcp.h>
 
+#include <algorithm>
 #include <boost/asio/post.hpp>
 #include <boost/asio/ssl.hpp>
 #include <boost/asio/write.hpp>
-#include <algorithm>
+#include <cstring>
 
 #include "actors/net/link/key_pin.hpp"
 #include "actors/runtime/services/thread.hpp"
@@ -99,15 +100,15 @@ void Connection::trust(size_t message_max) {
 
 void Connection::read() {
   // Removes parsed messages. The rest is the beginning of one message.
-  received_.erase(0, parsed_);
+  filled_ -= parsed_;
+  if (parsed_ > 0) std::memmove(received_.data(), received_.data() + parsed_, filled_);
   parsed_ = 0;
-  size_t kept = received_.size();
-  received_.resize(kept + read_buffer_bytes);
+  received_.resize(std::max(received_.size(), filled_ + read_buffer_bytes));
   stream_.async_read_some(
-      asio::buffer(received_.data() + kept, read_buffer_bytes),
-      [self = shared_from_this(), kept](boost::system::error_code error, size_t size) {
+      asio::buffer(received_.data() + filled_, read_buffer_bytes),
+      [self = shared_from_this()](boost::system::error_code error, size_t size) {
         if (self->closed_) return;
-        self->received_.resize(kept + size);
+        self->filled_ += size;
         if (error) return self->close(CloseReason::closed, text_of(error));
         self->heard_ = true;
         if (const Status parsed = run_contained([&] { self->parse(); }); !parsed.ok())
@@ -121,7 +122,7 @@ void Connection::parse() {
     // The end of the handshake, which raises the limit, may be among the held messages.
     const size_t limit =
         held(Direction::incoming).empty() ? message_max_ : std::max(message_max_, peer_message_max);
-    const auto next = first_wire_message(std::string_view(received_).substr(parsed_), limit);
+    const auto next = first_wire_message({received_.data() + parsed_, filled_ - parsed_}, limit);
     if (!next.ok()) return close(CloseReason::protocol, next.status().message());
     if (!*next) return;
     const WireMessage& message = **next;
@@ -137,20 +138,20 @@ void Connection::parse() {
 }
 
 void Connection::write(Wire type, std::string_view head, std::string_view body) {
+  add(type, head, body);
+  flush();
+}
+
+void Connection::add(Wire type, std::string_view head, std::string_view body) {
   if (!open_ || closed_) return;
   wrote_ = true;
   if (must_hold(Direction::outgoing))
     return hold(Direction::outgoing, type, Bytes::copy(std::string(head).append(body)));
-  append(type, head, body);
-}
-
-void Connection::append(Wire type, std::string_view head, std::string_view body) {
   append_wire_message(pending_, type, head, body);
-  flush();
 }
 
 void Connection::flush() {
-  if (!writing_.empty() || pending_.empty()) return;
+  if (closed_ || !writing_.empty() || pending_.empty()) return;
   writing_.swap(pending_);
   asio::async_write(stream_, asio::buffer(writing_),
                     [self = shared_from_this()](boost::system::error_code error, size_t) {
@@ -199,9 +200,10 @@ void Connection::release_held() {
         events->on_message(message.type, message.body);
       };
       if (direction == Direction::outgoing)
-        append(message.type, message.body.view(), {});
+        append_wire_message(pending_, message.type, message.body.view(), {});
       else if (const Status handled = run_contained(deliver); !handled.ok())
         close(CloseReason::protocol, handled.message());
+      flush();
     }
   }
   if (closed_ || held_bytes_ == 0) return;

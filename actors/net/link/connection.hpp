@@ -29,8 +29,8 @@ constexpr size_t stranger_message_max = 8192;     // before the Hello was accept
 constexpr size_t chunk_bytes = 256 * 1024;        // larger frames are split into parts
 constexpr size_t peer_message_max = chunk_bytes;  // after the Hello was accepted
 constexpr size_t write_buffer_max = 256 * 1024;   // small messages are collected up to this size
-constexpr size_t read_buffer_bytes = 64 * 1024;
-constexpr size_t held_bytes_max = 160 << 20;  // by a fault; more than a frame in each direction
+constexpr size_t read_buffer_bytes = 16 * 1024;   // one read returns at most one TLS record
+constexpr size_t held_bytes_max = 160 << 20;      // by a fault; more than a frame in each direction
 
 class Connection : public std::enable_shared_from_this<Connection> {
  public:
@@ -57,6 +57,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void subject_to(std::shared_ptr<LinkFaults> faults, NodeName peer);
 
   void write(Wire type, std::string_view head, std::string_view body = {});
+  // write() in two steps, so that several messages share one system call.
+  void add(Wire type, std::string_view head, std::string_view body);
+  void flush();
   bool writable() const { return open_ && pending_.size() < write_buffer_max; }
   // Whether anything was written since the last call of this function.
   bool wrote() { return std::exchange(wrote_, false); }
@@ -77,8 +80,6 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void handshake(asio::ssl::stream_base::handshake_type type);
   void read();
   void parse();
-  void append(Wire type, std::string_view head, std::string_view body);
-  void flush();
   bool must_hold(Direction direction) {
     return faults_ &&
            ((faults_->any() && faults_->holds(peer_, direction, system_clock().mono())) ||
@@ -99,7 +100,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::shared_ptr<Events> events_ = std::make_shared<Events>();
   KeyPin pin_;
   std::string remote_;
-  std::string received_;
+  std::string received_;  // never shrinks, because growing clears the new bytes
+  size_t filled_ = 0;
   size_t parsed_ = 0;
   std::string pending_;  // to be written next
   std::string writing_;

@@ -81,13 +81,15 @@ void Lane::flush() {
     Queued& item = queue_.front();
     // A frame that is larger than the window is sent when almost nothing else is in flight.
     bool fits = outstanding_ + item.size() <= window_ || outstanding_ <= window_ / 8;
-    if (item.sent == 0 && !fits) return;
+    if (item.sent == 0 && !fits) break;
     if (item.sent == 0) outstanding_ += item.size();
     send_part(item);
     if (item.sent < item.size()) continue;
     count_queued(queued_bytes_ - item.size());
     queue_.pop_front();
   }
+  lock.unlock();  // senders must not wait for the system call
+  if (connection_) connection_->flush();
 }
 
 void Lane::send_part(Queued& item) {
@@ -100,7 +102,7 @@ void Lane::send_part(Queued& item) {
   }
   auto body = item.payload.view().substr(item.sent - item.head.size(), space_left);
   item.sent += body.size();
-  connection_->write(item.sent == item.size() ? Wire::frame : Wire::part, head, body);
+  connection_->add(item.sent == item.size() ? Wire::frame : Wire::part, head, body);
 }
 
 void Lane::credit(const Bytes& message) {
