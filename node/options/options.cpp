@@ -166,6 +166,13 @@ void add_simulation_flags(po::options_description& flags) {
   add("simulated-nodes", po::value<uint32_t>(), "number of additional nodes to simulate");
   add("simulated-cpus", po::value<uint32_t>(),
       "CPUs of each of them, with 8 GiB of memory for each CPU (default: as this machine)");
+}
+
+void add_worker_flags(po::options_description& flags) {
+  auto add = flags.add_options();
+  add("worker", po::bool_switch(),
+      "join as a worker, without a replica and keys (default: after the first nine nodes)");
+  add("edge", po::bool_switch(), "deprecated name of --worker");
   add("worker-simulated-nodes-max", po::value<uint32_t>(),
       "how many nodes each worker may simulate. Give every replica the same value (default: 0)");
 }
@@ -195,9 +202,6 @@ po::options_description described() {
                                             "file with the join token of that cluster")(
       "witness", po::bool_switch(),
       "run as the third voter of a cluster of two nodes, without state, API and pods")(
-      "worker", po::bool_switch(),
-      "join as a worker, without a replica and keys (default: after the first nine nodes)")(
-      "edge", po::bool_switch(), "deprecated name of --worker")(
       "runtime", text(),
       "cri (containerd; default), process (programs of this host; default with --dev) or "
       "simulated")("pod-cidr", text(),
@@ -230,6 +234,7 @@ po::options_description described() {
       "tests: only run the API, without scheduler, pods and controllers. Deleted namespaces "
       "disappear with their contents after 2 s")("log-level", text(),
                                                  "error, warn, info or debug (default: info)");
+  add_worker_flags(flags);
   add_disk_flags(flags);
   add_pod_flags(flags);
   add_token_flags(flags);

@@ -133,8 +133,9 @@ void collect_node_pages(local::Access access, const local::Peer& peer, SupportBu
   if (const Status reached = local::reach(access.host); !reached.ok())
     return bundle.note(folder, reached);
   http::Client client(local::client_options(access));
-  for (const std::string page : {"version", "readyz", "metrics"}) {
-    if (worker && page == "version") continue;
+  using Pages = std::vector<std::string>;
+  for (const auto& page :
+       worker ? Pages{"healthz", "metrics"} : Pages{"version", "readyz", "metrics"}) {
     const auto response =
         client.send({.target = prefix + page + (page == "readyz" ? "?verbose" : ""),
                      .timeout = bundle_step_timeout});

@@ -1,7 +1,7 @@
 #pragma once
 // JoinKey lets a member prove to a new node that it belongs to the cluster. It is derived from the
 // newest data key, so every replica has it, whenever it joined, and it changes when keys are
-// rotated. A worker knows only its issuer(), with which it can check a proof. Immutable, thread safe.
+// rotated. A worker knows only issuer(), with which it checks a proof. Immutable, thread safe.
 
 #include "actors/cluster/rules/join.hpp"
 #include "actors/net/tls/key.hpp"

@@ -10,7 +10,8 @@ namespace {
 
 constexpr WallTime token_end = WallTime{} + join_token_life;
 
-// The first letter of the name is the key and the id, with W for "witness". `role` is that of the flags of shoald.
+// The first letter of the name is the key and the id, with W for "witness".
+// `role` is that of the flags of shoald.
 Member machine_as(const NodeName& name, JoinRole role) {
   Member member;
   member.name = name;
