@@ -17,7 +17,7 @@ class Router {
   explicit Router(objects::View view);
 
   const objects::View& view() const { return view_; }
-  // Moves to the newest view. Returns the workers that have got changes or whose session was closed.
+  // Moves to the newest view. Returns the workers that have changes or have lost their session.
   // After an error, which means that changes are missing, the Router must not be used any more.
   Result<std::set<NodeName>> advance(const objects::LocalReplica& replica);
 

@@ -7,7 +7,7 @@ namespace {
 
 using Keys = std::vector<std::string>;
 
-// In keys and fields, $N stands for a namespace, $H for a host, $X for a name and $R for any number.
+// In keys and fields, $N stands for a namespace, $H for a host, $X for a name and $R for a number.
 struct Template {
   std::string key, fields;
 };

@@ -76,8 +76,8 @@ ObjectPtr share_node(const View& view, const ObjectPtr& object) {
   return encode_reduced(*object, std::move(reduced));
 }
 
-// A policy without its rules isolates the same pods and allows nothing. With it, a worker knows that
-// its pods must not forge their addresses, and it does not leave its static pods open.
+// A policy without its rules isolates the same pods and allows nothing. With it, a worker knows
+// that its pods must not forge their addresses, and it does not leave its static pods open.
 ObjectPtr share_policy(const View& view, const ObjectPtr& object) {
   const auto whole = read_as<networking::NetworkPolicy>(view, object->key);
   if (!whole) return unreadable_form(*object);
