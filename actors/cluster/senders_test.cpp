@@ -48,10 +48,10 @@ TEST_F(HostileWitness, cannot_write_read_or_kill) {
                                Inspection(KillActor{"n1/raft"}),
                                Inspection(ListActors{}),
                                Inspection(SampleUsage{}),
-                               ChangesRequest{},
+                               RetiredChanges{},
                                FeedRequest{},
                                Chunk{},
-                               Relay{}};
+                               RetiredRelay{}};
   for (const PeerMail& message : messages)
     EXPECT_EQ(ask(message), Code::forbidden) << mail::render(message);
   const Bytes request = to_remote(AdminMail(ReadSnapshot{})).bytes;

@@ -28,10 +28,10 @@ struct PeerMail $Mail.mailbox {
     program @7 :Program;  # The feature levels of the sender's program, for the leader.
     disk @8 :DiskReport;  # The free space on the sender's disk.
     stateHashes @9 :ReportedHashes;  # Hashes of the sender's state, to compare.
-    changes @10 :ChangesRequest;  # A worker asks for the next applied entries.
-    readIndex @11 :ForwardedRead;  # A worker asks the leader for a read index.
+    retiredChanges @10 :Void;  # Retired: workers asked for log entries.
+    retiredRead @11 :Void;  # Retired: workers asked the leader for a read index.
     inspection @12 :Inspection;  # A question about the receiver itself.
-    relay @13 :Relay;  # A worker asks another one through the receiver.
+    retiredRelay @13 :Void;  # Retired: workers asked each other through a replica.
   }
 }
 
@@ -119,33 +119,8 @@ struct StateHash $Mail.cpp("cluster::StateHash") {
   hash @1 :UInt64;  # The hash of the state after this entry.
 }
 
-struct ChangesRequest {
-  applied @0 :Mail.LogIndex;  # The last entry that the worker has applied. 0: it has no state.
-  leader @1 :Mail.MemberId;  # The leader that it knows.
-  term @2 :Mail.Term;  # The term that it knows.
-  reply @3 :Mail.Reply(ChangesAnswer);  # Answered when the replica knows more.
-}
-
-struct ChangesAnswer {
-  leader @0 :Mail.MemberId;  # 0: the replica knows no leader.
-  term @1 :Mail.Term;  # The replica's term.
-  needsSnapshot @2 :Bool;  # The log of the replica does not continue the state of the worker.
-  entries @3 :List(Raft.Entry);  # The next applied entries.
-  group @4 :Raft.SnapshotMeta;  # A recent membership, not necessarily that of the last entry.
-}
-
-struct ForwardedRead {
-  reply @0 :Mail.Reply(Mail.LogIndex);
-  # The index that the worker must have applied before it answers.
-}
-
-struct Relay {
-  to @0 :Text;  # The node to ask.
-  inspection @1 :Inspection;  # The question, with its reply.
-}
-
 struct Inspection {
-  # The answers to these requests do not depend on their sender, so they may be relayed.
+  # The answers to these requests do not depend on their sender.
   union {
     status @0 :GetNodeStatus;  # The role and the position in the log.
     raftStatus @1 :GetRaftReport;  # All that the node knows about its log and its group.
@@ -155,6 +130,7 @@ struct Inspection {
     pollTrace @5 :PollTrace;  # The messages that its actors handle.
     journal @6 :Journal.Read;  # Its last writes and their causes.
     faults @7 :FaultRequest;  # Create, list or end its faults.
+    killProcess @8 :KillOwnProcess;  # Make shoald kill itself.
   }
 }
 
@@ -249,6 +225,10 @@ struct DeathRow {
 struct KillActor {
   path @0 :Text;  # The path of the actor.
   reply @1 :Mail.Reply(Mail.Done);  # notFound if there is no such actor.
+}
+
+struct KillOwnProcess {
+  reply @0 :Mail.Reply(Mail.Done);  # Answered shortly before the process ends.
 }
 
 struct PollTrace {

@@ -1,8 +1,7 @@
 #include "actors/cluster/context/cluster_context.hpp"
 
-#include "actors/cluster/rules/worker_roles.hpp"
 #include "actors/cluster/rules/peer_messages.hpp"
-#include "actors/cluster/rules/senders.hpp"
+#include "actors/cluster/rules/worker_answers.hpp"
 #include "schema/actor/remote.hpp"
 #include "schema/base/log/logging.hpp"
 #include "storage/replica/write_journal.hpp"
@@ -46,10 +45,11 @@ void ClusterContext::remember(const Member& member) {
 
 void ClusterContext::refresh() {
   const auto state = snapshot();
-  auto now = members_of(state);
+  const auto stored = records.of(state);
+  Members now = stored->all;
   // There is no replicated state yet, so keep the list received when joining.
   if (now.empty()) return;
-  for (const auto& other : unreadable_members(state)) {
+  for (const auto& other : stored->unreadable) {
     log_error(
         "member_record_damaged",
         {{"node", other}, {"remedy", "start that node, or run `shoal raft remove " + other + "`"}});
@@ -61,17 +61,18 @@ void ClusterContext::refresh() {
     if (state.revision() < heard_) return;
     follow(std::move(now));
   }
-  const auto members = directory.members();
-  for (const auto& [other, member] : *members)
+  const auto group = directory.group();
+  for (const auto& [other, member] : *group)
     if (member.witness || leads()) send_members(member);
 }
 
 void ClusterContext::send_members(const Member& to) const {
-  if (!role_allows(setup.self, MemberList{}) || to.name == name() || !is_up(to.name)) return;
+  if (!setup.self.has_replica() || to.worker || to.name == name() || !is_up(to.name)) return;
   const auto state = snapshot();
-  if (!unreadable_members(state).empty()) return;  // the receiver would forget them
+  const auto stored = records.of(state);
+  if (!stored->unreadable.empty()) return;  // the receiver would forget them
   // If this fails, it is sent again after a reconnect or the next change.
-  (void)send(to.name, MemberList{members_of(state), state.revision(), state.feature_level()});
+  (void)send(to.name, MemberList{stored->all, state.revision(), state.feature_level()});
 }
 
 void ClusterContext::receive_members(MemberList reported) {
@@ -86,6 +87,7 @@ void ClusterContext::receive_members(MemberList reported) {
 }
 
 void ClusterContext::send_addresses(const NodeName& to) const {
+  if (worker()) return;  // it connects to the replicas itself
   Members reported;
   auto add = [&](const NodeName& of, const PeerAddress& at) {
     auto member = directory.find(of);
@@ -127,6 +129,7 @@ bool ClusterContext::note_moved(const PeerAddress& at, bool moved) {
 }
 
 void ClusterContext::send_disk_report(const NodeName& to) const {
+  if (worker() || directory.is_worker(to)) return;
   const auto reported = disks.reported();
   const auto own = reported.find(name());
   if (to == name() || own == reported.end()) return;
@@ -161,11 +164,16 @@ void ClusterContext::follow(Members now) {
 void ClusterContext::see(const NodeName& peer, PeerHealth health, MonoTime since) {
   if (worker() || !peer_observations.note(name(), peer, health, since)) return;
   const PeerMail observation = Observation{peer, health};
-  const auto members = directory.members();
+  const auto group = directory.group();
   // The peer gets the report too: as a leader, it must know since when this node hears a majority.
-  for (const auto& [other, member] : *members)
-    if (other != name() && !member.worker) (void)send(other, observation);
-  notify_actors();
+  for (const auto& [other, member] : *group)
+    if (other != name()) (void)send(other, observation);
+  observed(peer);
+}
+
+// The next round of the failure detector is early enough for a worker, and there may be a thousand.
+void ClusterContext::observed(const NodeName& peer) const {
+  if (!directory.is_worker(peer)) notify_actors();
 }
 
 void ClusterContext::receive_unheard(const NodeName& from,
@@ -194,8 +202,8 @@ bool ClusterContext::is_up(const NodeName& node, LinkClass lane) const {
 
 std::set<NodeName> ClusterContext::linked_replicas() const {
   std::set<NodeName> linked;
-  const auto members = directory.members();
-  for (const auto& [other, member] : *members)
+  const auto group = directory.group();
+  for (const auto& [other, member] : *group)
     if (member.has_replica() && is_up(other) && is_up(other, LinkClass::bulk)) linked.insert(other);
   return linked;
 }
@@ -211,26 +219,41 @@ Sent ClusterContext::send(const NodeName& to, const PeerMail& message) const {
 }
 
 void ClusterContext::request(const NodeName& to, const PeerMail& message, Duration deadline) const {
-  RemoteMessage remote = to_remote(message);
-  const auto done = [reply = remote.reply](Result<Frame> answer) {
+  request(to, peers_target, to_remote(message), lane_of(message), deadline);
+}
+
+void ClusterContext::request(const NodeName& to, std::string_view target, RemoteMessage remote,
+                             LinkClass lane, Duration deadline) const {
+  const auto member = directory.find(to);
+  const size_t bytes_max = member && member->worker ? answer_bytes_max(*member) : SIZE_MAX;
+  const auto done = [reply = remote.reply, bytes_max](Result<Frame> answer) {
+    if (answer.ok() ? answer->payload.size() > bytes_max
+                    : bytes_max != SIZE_MAX && answer.status().message().size() > error_bytes_max)
+      answer = Status(Code::too_large, "the answer of the worker is too large");
     reply.answer(answer.ok() ? Result<Bytes>(std::move(answer->payload)) : answer.status());
   };
-  Frame frame{.target = std::string(peers_target), .payload = std::move(remote.bytes)};
+  Frame frame{.target = std::string(target), .payload = std::move(remote.bytes)};
   {
     std::shared_lock lock(links_mutex_);
-    if (links_) return links_->request(to, std::move(frame), lane_of(message), deadline, done);
+    if (links_) return links_->request(to, std::move(frame), lane, deadline, done);
   }
   done(Status(Code::unavailable, "this node is stopping"));
 }
 
 void ClusterContext::inspect(const NodeName& to, Inspection inspection, Duration deadline) const {
-  const auto members = directory.members();
-  if (auto found = members->find(to); found == members->end() || has_link_to(found->second))
-    return request(to, std::move(inspection), deadline);
-  const NodeName next = choose_upstream(*members, setup.self, linked_replicas());
-  if (!next.empty()) return request(next, Relay{to, std::move(inspection)}, deadline);
-  const Status alone(Code::unavailable, "this node reaches no replica");
-  std::visit([&](const auto& asked) { asked.reply.answer(alone); }, inspection);
+  const auto member = directory.find(to);
+  const auto prepare = [&](auto& asked) {
+    using Value = AnswerTo<std::decay_t<decltype(asked)>>;
+    if (worker()) return asked.reply.answer(no_replica_here());
+    if (!member || !member->worker) return;
+    asked.reply = Reply<Value>(
+        [reply = asked.reply, from = *member, state = snapshot()](Result<Value> answer) {
+          if (answer.ok()) confine(*answer, from, state);
+          reply.answer(std::move(answer));
+        });
+  };
+  std::visit(prepare, inspection);
+  if (!worker()) request(to, std::move(inspection), deadline);
 }
 
 void ClusterContext::ask_stranger(const PeerAddress& at, const KeyPin& pin, Bytes request,

@@ -13,6 +13,7 @@
 #include "actors/cluster/context/disk_reports.hpp"
 #include "actors/cluster/context/hash_exchange.hpp"
 #include "actors/cluster/context/live_snapshot.hpp"
+#include "actors/cluster/context/member_records.hpp"
 #include "actors/cluster/context/peer_observations.hpp"
 #include "actors/cluster/rules/peer_messages.hpp"
 #include "actors/net/link/links.hpp"
@@ -25,6 +26,7 @@ struct ClusterContext {
 
   ClusterSetup setup;
   Directory directory;
+  MemberRecords records;
   PeerObservations peer_observations;
   DiskReportTable disks;
   LiveExports exports;
@@ -51,7 +53,7 @@ struct ClusterContext {
   void open(std::unique_ptr<Links> links);
   std::unique_ptr<Links> close();
   bool is_up(const NodeName& node, LinkClass lane = LinkClass::control) const;
-  // Workers have no links to each other. inspect() reaches them through a replica.
+  // Workers have no links to each other.
   bool has_link_to(const Member& member) const { return !worker() || !member.worker; }
   std::set<NodeName> linked_replicas() const;  // those whose connections are both up
   void respond(const NodeName& to, const Frame& request, Result<Bytes> answer,
@@ -61,6 +63,7 @@ struct ClusterContext {
   void beats_began() const;  // call this when LinkCallbacks::beat has something to send
   // Records what this node observes about a peer, and informs all others if it has changed.
   void see(const NodeName& peer, PeerHealth health, MonoTime since);
+  void observed(const NodeName& peer) const;  // call this when an observation has changed
   // Replaces all observations of another member: it hears everybody except these.
   void receive_unheard(const NodeName& from, const std::vector<Observation>& unheard);
 
@@ -72,7 +75,8 @@ struct ClusterContext {
   void refresh();
   // Members send each other the list of members. This is for nodes whose own state lacks it: a
   // witness has no state, and a replica that was disconnected may not know the current leader. A
-  // node uses the newest list it has received until its own state is as new.
+  // node uses the newest list it has received until its own state is as new. Workers get the
+  // members with their feed.
   void send_members(const Member& to) const;
   void receive_members(MemberList reported);
   // Members that have moved are found again without a leader: each tells its neighbours where it
@@ -87,6 +91,9 @@ struct ClusterContext {
   // Sends a message whose reply gets the answer, on any thread. It gets `unavailable` as soon as
   // the link is lost, and `timeout` after `deadline`.
   void request(const NodeName& to, const PeerMail& message, Duration deadline) const;
+  void request(const NodeName& to, std::string_view target, RemoteMessage remote, LinkClass lane,
+               Duration deadline) const;
+  // The answer of a worker is reduced to facts about itself. A worker inspects no other node.
   void inspect(const NodeName& to, Inspection inspection, Duration deadline) const;
   // Like Links::join(): for a node that may not know this one.
   void ask_stranger(const PeerAddress& at, const KeyPin& pin, Bytes request, Duration deadline,
