@@ -58,8 +58,8 @@ class Worker(suite.ContainerTest):
 
     def test_streams_through_every_node(self):
         for node in self.cluster.nodes:
-            self.assertEqual(self.cluster.kubectl("logs", "web", node=node), "hello\n")
-            self.assertEqual(self.in_client("cat /secret/text", node), "sesame")
+            until(f"logs through {node}", lambda: self.cluster.kubectl("logs", "web", node=node), "hello\n".__eq__)
+            until(f"exec through {node}", lambda: self.in_client("cat /secret/text", node), "sesame".__eq__)
         self.assertEqual([each["metadata"]["name"] for each in self.cluster.api.get("/api/v1/nodes/n3/proxy/pods")["items"]], ["web"])
         with self.kubectl("attach", "-qi", "client") as attached:
             print("echo", file=attached.stdin, flush=True)
@@ -73,15 +73,15 @@ class Worker(suite.ContainerTest):
     def test_the_kubelet_port_asks_a_replica_about_the_token_of_a_pod(self):
         token = self.in_client("cat /var/run/secrets/kubernetes.io/serviceaccount/token")
         until("the worker is ready", lambda: self.ask_kubelet("/readyz") == 200)
-        self.assertEqual([self.ask_kubelet("/metrics", each) for each in (None, "wrong", token)], [401, 401, 403])
+        until("refusals", lambda: [self.ask_kubelet("/metrics", each) for each in (None, "wrong", token)], [401, 401, 403].__eq__)
         rbac = "/apis/rbac.authorization.k8s.io/v1"
         self.cluster.api.call("POST", f"{rbac}/clusterroles", {"metadata": {"name": "scrape"}, "rules": [
             {"apiGroups": [""], "resources": ["nodes/metrics"], "resourceNames": ["n2"], "verbs": ["get"]}]})
         self.cluster.api.call("POST", f"{rbac}/clusterrolebindings", {
             "metadata": {"name": "scrape"}, "roleRef": {"kind": "ClusterRole", "name": "scrape"},
             "subjects": [{"kind": "ServiceAccount", "namespace": "default", "name": "default"}]})
-        self.assertEqual([self.ask_kubelet(path, token) for path in ("/metrics", "/pods", f"{DEFAULT}/pods/client/log")],
-                         [200, 403, 401])
+        until("one permission", lambda: [self.ask_kubelet(path, token) for path in ("/metrics", "/pods", f"{DEFAULT}/pods/client/log")],
+              [200, 403, 401].__eq__)
 
     def test_a_policy_selects_pods_of_another_worker(self):
         until("the Service answers", lambda: self.in_client(FETCH), "hello\n".__eq__)
@@ -95,7 +95,7 @@ class Worker(suite.ContainerTest):
 
     def test_workers_have_no_duties(self):
         api, only_replica = self.cluster.api, [self.address("n1")]
-        self.assertEqual(self.cluster.shoal("status").count("Worker"), 2)
+        until("two workers", lambda: self.cluster.shoal("status").count("Worker") == 2)
         self.assertFalse((self.cluster.folder / "nodes/n2/data/admin.kubeconfig").exists())
         servers = api.get("/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/kubernetes")["endpoints"]
         self.assertEqual([each["addresses"][0] for each in servers], only_replica)

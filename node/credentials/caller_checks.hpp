@@ -1,5 +1,5 @@
 #pragma once
-// CallerChecks asks a replica whether a caller may send a request to the kubelet API of this worker.
+// CallerChecks asks a replica whether a caller may use the kubelet API of this worker.
 // It remembers permissions for a few seconds, and never refusals. Without a replica, it allows
 // nothing else. Thread safe; keep it in a shared_ptr.
 

@@ -63,8 +63,9 @@ std::vector<FamilyRow> families_of(Parts& node) {
                                             node.options.data_dir + "/apply.page",
                                             {},
                                             chaos::declared_messages()})});
-  rows.push_back({FaultFamily::disk, "disk",
-                  make_disk_faults({parts.disk, !node.state->self().worker, under_guard(), folder})});
+  rows.push_back(
+      {FaultFamily::disk, "disk",
+       make_disk_faults({parts.disk, !node.state->self().worker, under_guard(), folder})});
   rows.push_back({FaultFamily::clock, "clock", make_clock_faults(*parts.clock)});
   const chaos::HostSetup host = host_setup(node);
   rows.push_back({FaultFamily::process, "processes", chaos::make_process_family(host)});
