@@ -14,8 +14,8 @@
 // identity/members, which is kept up to date. If identity_dir is on another disk than the data, the
 // key survives the loss of the data disk.
 //
-// A worker that was promoted rejoins in the same way, and gets the keys. A worker that finds keys in
-// its files, from the time when all nodes had them, deletes them.
+// A worker that was promoted rejoins in the same way, and gets the keys. A worker that finds keys
+// in its files, from the time when all nodes had them, deletes them.
 //
 // Secrets are never logged.
 

@@ -18,8 +18,8 @@ inline constexpr size_t tokens_dropped_max = 64;  // in one transaction
 // The object that every rotation of keys changes (actors/cluster/keys).
 inline constexpr std::string_view keys_record_key = "shoal.dev/keys/cluster";
 
-// The role that a token allows. `node` includes the other two, which get no keys. A worker runs pods
-// and a witness votes, so neither includes the other.
+// The role that a token allows. `node` includes the other two, which get no keys. A worker runs
+// pods and a witness votes, so neither includes the other.
 enum class JoinRole : uint8_t { node, worker, witness };
 std::string_view join_role_name(JoinRole role);
 std::optional<JoinRole> parse_join_role(std::string_view name);

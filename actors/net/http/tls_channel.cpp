@@ -196,8 +196,8 @@ tls::Certificate shared_certificate(X509* certificate) {
       std::make_shared<tls::Certificate::Impl>(tls::CertificatePtr(certificate)));
 }
 
-// SSL_get_error() needs an empty error queue. Clearing costs as much as encrypting a short response,
-// even if the queue is empty.
+// SSL_get_error() needs an empty error queue. Clearing costs as much as encrypting a short
+// response, even if the queue is empty.
 void clear_earlier_errors() {
   if (ERR_peek_error() != 0) ERR_clear_error();
 }
