@@ -4,10 +4,12 @@
 #include "actors/controllers/runner/external_events.hpp"
 #include "actors/controllers/runner/external_shard.hpp"
 #include "actors/controllers/runner/read_watches.hpp"
+#include "schema/custom_kinds/custom_kind.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/outline.hpp"
 #include "storage/objects/quarantine_records.hpp"
+#include "storage/store/held_body.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -26,6 +28,13 @@ uint32_t shard_of(const ObjectName& name, uint32_t shards) {
   uint64_t hash = 14695981039346656037ull;
   for (char c : name.path()) hash = (hash ^ static_cast<unsigned char>(c)) * 1099511628211ull;
   return static_cast<uint32_t>(hash % shards);
+}
+
+// Members, join tokens and similar records have no kind. Unlike custom resources whose definition
+// is gone, they are stored plain, and each attempt to decode one would end in an exception.
+bool is_cluster_record(const schema::Kind& kind, const store::Object& object) {
+  return store::encoding_of(object) == store::Encoding::plain &&
+         (&kind == &custom::unknown_kind(true) || &kind == &custom::unknown_kind(false));
 }
 
 }  // namespace
@@ -206,7 +215,8 @@ void ControllerActor::read_changes() {
     if (context().now() > end) through = change.revision;
   }
   enqueue_neighbours(view);
-  bool more = through > seen_;
+  // Changes after this view will cause a notification of their own.
+  const bool more = through > seen_ && through < view.revision();
   seen_ = std::max(seen_, through);
   std::erase_if(looked_ahead_,
                 [&](const auto& reconciliation) { return reconciliation.second <= seen_; });
@@ -245,7 +255,7 @@ void ControllerActor::enqueue(const store::Change& change, const objects::View& 
       enqueue_changed(name, change.revision);
   const auto& object = change.after ? change.after : change.before;
   const auto kind = watched_kind(object->key, view);
-  if (!kind) return;
+  if (!kind || is_cluster_record(*kind, *object)) return;
   if (!quarantine.skipped().empty() &&
       (quarantine.skips(object->key) || objects::is_held(view, component_of(row_), *object))) {
     unswept_.emplace(objects::split_key(object->key).namespace_);

@@ -1,13 +1,15 @@
+#include "actors/controllers/runner/controllers_tree.hpp"
 #include "actors/controllers/framework/pod_index.hpp"
 #include "actors/controllers/runner/controller_actor.hpp"
-#include "actors/controllers/runner/controllers_tree.hpp"
 
 namespace shoal::controllers {
 
 void ControllersTree::changed(const store::Resources& of) const {
+  const bool everything = of == store::Resources::all();
   // If the mailbox is full, it already contains this message.
   for (const auto& shard : shards)
-    if (shard.watched_resources.meet(of)) (void)shard.ref.send(Changed{});
+    if (everything || (shard.watched_resources.meet(of) && setup->hosts(shard.name)))
+      (void)shard.ref.send(Changed{});
   setup->subscriptions->notify(of);
 }
 
@@ -22,7 +24,7 @@ ControllersTree controllers_tree(std::span<const ControllerRow> rows,
     std::vector<ActorSpec> shells;
     for (uint32_t shard = 0; shard < row.shards; ++shard) {
       auto ref = make_ref<ControllerActor>(controller_letters_max);
-      tree.shards.push_back({ref, row.watched_resources()});
+      tree.shards.push_back({ref, row.watched_resources(), row.shard(shard)});
       shells.push_back(shard_actor({setup, row, shard}, supervised, ref));
     }
     SupervisorFlags flags;

@@ -23,11 +23,13 @@ struct ControllersTree {
   struct Shard {
     ControllerRef ref;
     store::Resources watched_resources;
+    std::string name;
   };
   std::vector<Shard> shards;
 
-  // Notifies the shards that watch these kinds. Call it after the local replica has applied changes
-  // of them, and (for all kinds) after the placement of shards has changed.
+  // Notifies the shards of this node that watch these kinds. Call it after the local replica has
+  // applied changes of them. After the placement of shards has changed, call it for all kinds,
+  // which also notifies the other shards.
   void changed(const store::Resources& of = store::Resources::all()) const;
 };
 
