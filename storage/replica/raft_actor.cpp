@@ -134,6 +134,7 @@ void RaftActor::on_timer() {
   pass_time(2 * setup_->timing.election_ticks);
   // After a long pause of the process, most of the missed ticks are skipped.
   ticked_ = std::max(ticked_, context().now() - setup_->timing.tick);
+  awaited_ = {};
   flush_submits();
   drain();
 }
@@ -141,6 +142,7 @@ void RaftActor::on_timer() {
 void RaftActor::on(const PeerMessage& m) {
   if (!awake()) return;
   raft_->step(m.message);
+  if (awaited_) flush_submits();
   drain();
 }
 
@@ -155,10 +157,14 @@ void RaftActor::on(const Submit& m) {
   drain();
 }
 
-// Creates one entry from the waiting transactions. If too many writes are in progress, the
-// transactions wait until one finishes.
+bool RaftActor::may_propose() const {
+  return writes_under_way_ < writes_under_way_max &&
+         (raft_->committed() >= awaited_ || waiting_bytes_ >= entry_bytes_max);
+}
+
+// Creates one entry from the waiting transactions, unless they have to wait for the previous one.
 void RaftActor::flush_submits() {
-  while (raft_ && !waiting_.empty() && writes_under_way_ < writes_under_way_max) {
+  while (raft_ && !waiting_.empty() && may_propose()) {
     if (!raft_->is_leader()) return drop_submits();
     std::vector<Bytes> batch;
     size_t bytes = 0;
@@ -172,6 +178,7 @@ void RaftActor::flush_submits() {
     if (proposed.ok()) {
       if (measures_) measures_->entry_transactions.observe(static_cast<double>(batch.size()));
       waiting_bytes_ -= bytes;
+      awaited_ = batch.size() >= busy_entry_transactions ? proposed->index : LogIndex{};
       drain();
       continue;
     }
@@ -186,6 +193,7 @@ void RaftActor::drop_submits() {
   if (measures_) measures_->submits_dropped.add(waiting_.size());
   waiting_.clear();
   waiting_bytes_ = 0;
+  awaited_ = {};
 }
 
 void RaftActor::on(const ReadIndex& m) {
@@ -364,8 +372,8 @@ void RaftActor::saved(raft::SaveToken token, Status status, std::vector<raft::Me
     after_.pop_front();
   }
   raft_->saved(token);
-  drain();
   flush_submits();
+  drain();
 }
 
 void RaftActor::applied(LogIndex index) {
@@ -416,7 +424,8 @@ void RaftActor::measure() {
 }
 
 void RaftActor::update_sole_replica() {
-  if (!raft_->is_leader()) return setup_->leadership->set_sole_replica(false);
+  if (!raft_->is_leader() || raft_->membership().voters.size() > 1)
+    return setup_->leadership->set_sole_replica(false);
   auto status = raft_->status();
   const auto& members = status.membership;
   // When an entry of this term is applied, all entries of earlier terms are applied, too.

@@ -63,6 +63,9 @@ inline constexpr size_t entry_bytes_max = 1u << 20;
 // While one write is being synced, the next one collects transactions. With more concurrent writes,
 // entries would only become smaller.
 inline constexpr size_t writes_under_way_max = 1;
+// After an entry with this many transactions, the next one also waits for its commit, at most for
+// one tick. Under load, this gives fewer and larger entries, which also carry the commit index.
+inline constexpr size_t busy_entry_transactions = 8;
 
 class RaftActor final : public Actor<RaftActor, RaftMail>, public WarmsUp {
  public:
@@ -94,6 +97,7 @@ class RaftActor final : public Actor<RaftActor, RaftMail>, public WarmsUp {
   void on_timer();
   void saved(raft::SaveToken token, Status status, std::vector<raft::Message> after);
   void applied(LogIndex index);
+  bool may_propose() const;
   void flush_submits();
   void drop_submits();
   void drain();  // carries out all pending Readys
@@ -117,6 +121,7 @@ class RaftActor final : public Actor<RaftActor, RaftMail>, public WarmsUp {
   std::deque<Bytes> waiting_;        // submitted, but not yet part of an entry
   size_t waiting_bytes_ = 0;
   size_t writes_under_way_ = 0;
+  LogIndex awaited_;                // the next entry waits until this one is committed; 0: none
   raft::SaveToken last_write_ = 0;  // the newest save that was passed to the disk
   raft::SaveToken last_saved_ = 0;
   // Messages that wait for an earlier save, because their own Ready had nothing to save.
