@@ -126,7 +126,7 @@ void Administrator::ask_to_leave(SimNode& node, const Done& done) {
   };
   cluster_.loop().after(timeout, again);
   auto& at = cluster_.node(cluster_.random().below(cluster_.size()));
-  if (!at.up() || &at == &node) return;
+  if (!at.serves() || &at == &node) return;
   at.cluster().leave(node.name(), Reply<shoal::Done>([=, this, &node](Result<shoal::Done> left) {
                        if (!left.ok() && left.status().code() != Code::not_found) return;
                        if (!std::exchange(*finished, true)) gone(node, done);

@@ -104,8 +104,8 @@ Health FailoverMonitor::health_of(size_t place) {
   bool reachable = false;
   for (size_t i = 0; i < cluster_.size() && !reachable; ++i) {
     const auto& other = cluster_.node(i).name();
-    reachable =
-        i != place && !(network.blocked(other, node.name()) && network.blocked(node.name(), other));
+    reachable = i != place && !cluster_.node(i).worker() &&
+                !(network.blocked(other, node.name()) && network.blocked(node.name(), other));
   }
   if (!reachable) return Health::dead;
   const auto& disks = node.speed();

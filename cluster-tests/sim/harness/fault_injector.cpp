@@ -109,7 +109,7 @@ void FaultInjector::cut_power(const Fault& fault) {
 
 void FaultInjector::take_backup(const Fault& fault) {
   auto& node = chosen(fault);
-  if (backup_ || !node.up() || node.worker()) return;
+  if (backup_ || !node.serves()) return;
   const bool recovers = fault.kind == FaultKind::recover;
   const LogIndex applied = node.store().applied();
   node.restart(boot_time, recovers);
@@ -143,7 +143,7 @@ void FaultInjector::of_actors(const Fault& fault) {
   if (fault.kind == FaultKind::kill_raft)
     return (void)node.system().kill(node.name() + (node.worker() ? "/upstream" : "/raft"));
   if (fault.kind == FaultKind::kill_proposer)
-    return (void)node.system().kill(node.name() + "/proposer");
+    return (void)node.system().kill(node.name() + (node.worker() ? "/writes" : "/proposer"));
   const auto tree = node.system().tree();
   (void)node.system().kill(tree[fault.dice / 64 % tree.size()].path);
 }
@@ -261,7 +261,7 @@ void FaultInjector::of_disks(const Fault& fault) {
 
 void FaultInjector::of_leadership(const Fault& fault) {
   auto& node = cluster_.node(leader_or(fault.dice));
-  if (!node.up()) return;
+  if (!node.serves()) return;
   if (fault.kind == FaultKind::transfer) {
     auto& to = cluster_.node(fault.dice / 64 % cluster_.size());
     (void)node.raft().send(replica::TransferLeadership{to.id(), {}});

@@ -116,7 +116,7 @@ void converges_when_quiet(Scene& scene) {
     fail(scene, "some requests never get an answer");
   size_t answered = 0, asked = 0;
   for (size_t i = 0; i < cluster.size(); ++i) {
-    if (!cluster.node(i).up()) continue;
+    if (!cluster.node(i).serves()) continue;
     ++asked;
     workload.write(cluster.node(i), Action::put, Workload::key(i), 0, {},
                    [&](const Operation& op) { answered += op.answer == Answer::done; });

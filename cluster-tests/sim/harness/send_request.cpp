@@ -50,7 +50,7 @@ void send_until_done(SimCluster& cluster, const http::Request& request) {
 SimNode* any_node(SimCluster& cluster, Random& random) {
   size_t place = random.below(cluster.size());
   for (size_t i = 0; i < cluster.size(); ++i, ++place)
-    if (auto& node = cluster.node(place % cluster.size()); node.up()) return &node;
+    if (auto& node = cluster.node(place % cluster.size()); node.serves()) return &node;
   return nullptr;
 }
 

@@ -12,6 +12,7 @@ namespace shoal::sim {
 namespace {
 
 constexpr Duration doubt_lasts = 1s;
+constexpr Duration worker_lag_max = 1500ms;
 constexpr uint64_t appended_ahead_max = 64;  // entries; a later change cannot have been known yet
 constexpr size_t scan_bytes_max = 4 << 20;
 
@@ -28,7 +29,7 @@ SimCluster::SimCluster(uint64_t seed, size_t nodes, size_t spares, size_t worker
     member.name = names.emplace_back("n" + std::to_string(i + 1));
     member.id = {random_.next() | 1};
     member.pin = std::string(cluster::pin_bytes, static_cast<char>('1' + i));
-    member.worker = member.worker_only = i >= nodes + spares;
+    member.worker = i >= nodes + spares;
     member.host = "10.0.0." + std::to_string(i + 1);
     member.port = 7443;
     member.zone = std::string(1, static_cast<char>('a' + std::min(i / 2, size_t{2})));
@@ -52,19 +53,21 @@ SimCluster::SimCluster(uint64_t seed, size_t nodes, size_t spares, size_t worker
 
 NodeEvents SimCluster::events() {
   NodeEvents events;
-  events.led = [this](const std::string& node, Term term) {
-    replicas_.led(node, term);
-  };
+  events.led = [this](const std::string& node, Term term) { replicas_.led(node, term); };
   events.applied = [this](const std::string& node, const raft::Entry& entry,
                           const store::Applied& applied, uint64_t hash) {
     replicas_.applied(node, entry, applied, hash);
     if (applied.index <= committed_) return;
     committed_ = applied.index;
+    committed_at_[committed_] = loop_.now();
     for (const auto& listener : on_committed_) listener(entry, applied);
   };
-  events.started = [this](const std::string& node) { on_started_(node); };
-  events.followed = [this](const std::string& node, const store::Applied& applied) {
-    replicas_.installed(node, applied.index, applied.state_hash);
+  events.started = [this](const std::string& node) {
+    worker_states_.worker_started(node);
+    on_started_(node);
+  };
+  events.has_state = [this](const cluster::Member& node, const store::Snapshot& state) {
+    node.worker ? worker_states_.worker_has(node, state) : worker_states_.replica_has(state);
   };
   events.installed = [this](const std::string& node, const store::Store& store) {
     ++snapshots_;
@@ -95,7 +98,8 @@ void SimCluster::join(const cluster::Member& self,
                       std::function<void(Result<cluster::Members>)> done) {
   auto place = random_.below(nodes_.size());
   for (size_t i = 0; i < nodes_.size(); ++i, ++place)
-    if (const auto& node = *nodes_[place % nodes_.size()]; node.up() && node.name() != self.name)
+    if (const auto& node = *nodes_[place % nodes_.size()];
+        node.serves() && node.name() != self.name)
       break;
   auto& at = *nodes_[place % nodes_.size()];
   cluster::JoinRequest request{std::string(join_token_id), std::string(join_token_secret), self};
@@ -187,13 +191,21 @@ bool SimCluster::is_majority(const std::function<bool(size_t node)>& counts) {
   return raft::quorum_vote(replicas_.membership_at(committed_), votes) == raft::VoteResult::won;
 }
 
+// Entries that change nothing for a worker reach it only about once a second.
+bool SimCluster::has_caught_up(SimNode& node, SimNode& leader) {
+  const LogIndex applied = node.store().applied();
+  if (!node.worker() || !applied) return applied == leader.log().last_index();
+  const auto missed = committed_at_.upper_bound(applied);
+  return missed == committed_at_.end() || loop_.now() - missed->second < worker_lag_max;
+}
+
 bool SimCluster::converged() {
   SimNode* leads = leader();
   if (!leads) return false;
   return std::all_of(nodes_.begin(), nodes_.end(), [&](const auto& node) {
     if (!node->wanted()) return !node->up();
     return node->up() && !node->paused() && node->leadership().leader() == leads->id() &&
-           node->store().applied() == leads->log().last_index();
+           has_caught_up(*node, *leads);
   });
 }
 

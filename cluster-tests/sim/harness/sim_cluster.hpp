@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "cluster-tests/sim/checkers/replicas.hpp"
+#include "cluster-tests/sim/checkers/worker_states.hpp"
 #include "cluster-tests/sim/harness/sim_node.hpp"
 #include "storage/objects/view.hpp"
 
@@ -17,8 +18,8 @@ namespace shoal::sim {
 
 class SimCluster {
  public:
-  // The first `nodes` machines found the cluster; spare ones may join it. `workers` further machines
-  // join at once and never get a replica.
+  // The first `nodes` machines found the cluster; spare ones may join it. `workers` further
+  // machines join at once as workers.
   SimCluster(uint64_t seed, size_t nodes, size_t spares = 0, size_t workers = 0);
   ~SimCluster();
 
@@ -88,6 +89,7 @@ class SimCluster {
   void judge_doubts(Duration before);
   std::string who_holds(LogIndex index, Term term);  // for error messages
   bool quorum_holds(const raft::Membership& membership, LogIndex index, Term term);
+  bool has_caught_up(SimNode& node, SimNode& leader);
   void settle();
   void step(Duration end);
 
@@ -98,6 +100,7 @@ class SimCluster {
                        if (!on_quorum(index, term)) doubt(index, term);
                        return std::nullopt;
                      }};
+  WorkerStates worker_states_{violations_};
   std::unique_ptr<Network> network_;
   std::vector<std::unique_ptr<SimNode>> nodes_;
   size_t founders_;
@@ -107,7 +110,8 @@ class SimCluster {
   std::shared_ptr<objects::Cache> cache_ = std::make_shared<objects::Cache>();
   std::vector<Committed> on_committed_;
   Started on_started_ = [](const std::string&) {};
-  LogIndex committed_;                      // the last index passed to on_committed_
+  LogIndex committed_;  // the last index passed to on_committed_
+  std::map<LogIndex, Duration> committed_at_;
   std::map<MemberId, LogIndex> lost_logs_;  // the last index of each lost log
   uint64_t deaths_ = 0;
   uint64_t snapshots_ = 0;

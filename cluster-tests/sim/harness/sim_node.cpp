@@ -61,6 +61,7 @@ void SimNode::start() {
   if (status.ok()) {
     failed_starts_ = 0;
     log_info("serving", {{"node", name()}});
+    if (!worker()) parts_.events.has_state(self(), store().snapshot());
     return parts_.events.started(name());
   }
   // The guard tries again; a disk that failed once may work.
@@ -209,10 +210,8 @@ void SimNode::applied(const store::Applied& applied) {
   if (!entries.empty()) entry = entries.front();
   // The store may be ahead, because several entries are applied before the first is reported.
   parts_.loop->trace(applied.state_hash);
-  if (worker())
-    parts_.events.followed(name(), applied);
-  else
-    parts_.events.applied(name(), entry, applied, applied.state_hash);
+  parts_.events.has_state(self(), store().snapshot());
+  if (!worker()) parts_.events.applied(name(), entry, applied, applied.state_hash);
   applied_up_to(applied.index);
 }
 
@@ -225,6 +224,7 @@ void SimNode::applied_up_to(LogIndex index) {
 }
 
 void SimNode::replaced() {
+  parts_.events.has_state(self(), store().snapshot());
   parts_.events.installed(name(), store());
   applied_up_to(store().applied());
 }

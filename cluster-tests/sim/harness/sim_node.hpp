@@ -32,8 +32,8 @@ struct NodeEvents {
                      uint64_t state_hash)>
       applied;
   std::function<void(const std::string& node)> started;
-  // A worker has applied an entry.
-  std::function<void(const std::string& node, const store::Applied&)> followed;
+  // The state of a replica or a worker has changed, or was loaded.
+  std::function<void(const cluster::Member& node, const store::Snapshot&)> has_state;
   // A snapshot has replaced the state.
   std::function<void(const std::string& node, const store::Store&)> installed;
   std::function<void(const std::string& node, const CrashReport&)> crashed;
@@ -69,6 +69,8 @@ class SimNode {
   const cluster::Member& self() const { return parts_.self; }
   bool worker() const { return parts_.self.worker; }
   bool up() const { return process_ != nullptr; }
+  // Whether clients can use it. A worker has no API server and no proposer.
+  bool serves() const { return up() && !worker(); }
   // Whether the node should be a member. Other nodes stay down.
   bool wanted() const { return wanted_; }
   void want(bool member) { wanted_ = member; }

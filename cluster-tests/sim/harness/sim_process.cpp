@@ -90,7 +90,7 @@ cluster::Identity SimProcess::identity() const {
   cluster::Identity identity;
   identity.known = machine_.known_;
   identity.key.pin = machine_.self().pin;
-  identity.secrets.data_key = cluster_data_key;
+  if (!machine_.worker()) identity.secrets.data_key = cluster_data_key;
   identity.secrets.ca_certificate_pem = "simulated";
   // A sole founder writes its own record, as in shoald. The administrator registers several.
   if (machine_.founder_ && machine_.parts_.first.size() == 1)

@@ -142,6 +142,19 @@ StandingWorkloads::StandingWorkloads(SimCluster& cluster)
 
 void StandingWorkloads::start() {
   send_until_done(cluster_, create_namespace(standing_namespace));
+  // These give each worker other objects, as its pods come and go.
+  for (const auto& row : rows)
+    send_until_done(
+        cluster_,
+        plain_request("POST", fmt::format("/api/v1/namespaces/{}/secrets", standing_namespace),
+                      fmt::format(R"({{"metadata":{{"name":"{}"}}}})", row.name)));
+  send_until_done(
+      cluster_,
+      plain_request(
+          "POST",
+          fmt::format("/apis/networking.k8s.io/v1/namespaces/{}/networkpolicies",
+                      standing_namespace),
+          R"({"metadata":{"name":"all"},"spec":{"ingress":[{"from":[{"podSelector":{}}]}]}})"));
   keep_all();
 }
 
@@ -183,9 +196,10 @@ std::string StandingWorkloads::manifest(const Row& row) const {
   const auto labels = fmt::format(R"("labels":{{"app":"{}","served":"yes"}})", row.name);
   const auto pod =
       fmt::format(R"({}{}"restartPolicy":"{}","terminationGracePeriodSeconds":1,)"
-                  R"("containers":[{{"name":"app","image":"{}","command":[{}]}}])",
+                  R"("containers":[{{"name":"app","image":"{}","command":[{}],)"
+                  R"("envFrom":[{{"secretRef":{{"name":"{}","optional":true}}}}]}}])",
                   row.pinned ? fmt::format(R"("nodeName":"{}",)", pinned_to_.name()) : "",
-                  tolerations_of(row), row.restart, image_of(row), row.command);
+                  tolerations_of(row), row.restart, image_of(row), row.command, row.name);
   const auto selector = fmt::format(R"("selector":{{"matchLabels":{{"app":"{}"}}}},)", row.name);
   const auto spec = row.plural == "services" ? R"("ports":[{"port":80}])"
                     : row.plural == "pods"

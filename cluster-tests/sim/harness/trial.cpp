@@ -24,7 +24,7 @@ void probe(const std::shared_ptr<Probe>& probing, size_t through) {
   if (!probing->running) return;
   auto& cluster = probing->cluster;
   auto& node = cluster.node(through % cluster.size());
-  if (node.up())
+  if (node.serves())
     probing->workload.write(
         node, Action::put, Workload::key(through % 7), 0, {}, [probing](const Operation& op) {
           if (op.answer != Answer::done || !probing->running) return;

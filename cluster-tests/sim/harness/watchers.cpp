@@ -33,10 +33,10 @@ void Watchers::later(Watcher& watcher) {
 }
 
 void Watchers::reconcile(Watcher& watcher) {
-  if (watcher.roams && (!cluster_.node(watcher.node).up() || watcher.random.below(20) == 0))
+  if (watcher.roams && (!cluster_.node(watcher.node).serves() || watcher.random.below(20) == 0))
     watcher.node = watcher.random.below(cluster_.size());
   auto& node = cluster_.node(watcher.node);
-  if (!node.up()) return;
+  if (!node.serves()) return;
   const auto& window = node.store().window();
   auto& guarantees = watcher.guarantees;
   auto changes =
@@ -51,7 +51,8 @@ void Watchers::reconcile(Watcher& watcher) {
 
 bool Watchers::caught_up() const {
   return std::all_of(watchers_.begin(), watchers_.end(), [&](const auto& watcher) {
-    const bool waits = !cluster_.node(watcher->node).wanted();  // for a node that has left
+    const auto& node = cluster_.node(watcher->node);
+    const bool waits = !node.wanted() || node.worker();  // for a node without a replica
     return waits || watcher->guarantees.position() >= cluster_.replicas().last();
   });
 }

@@ -83,7 +83,7 @@ SimNode* Workload::pick(Client& client) {
   if (client.random.below(8) == 0) client.node = client.random.below(cluster_.size());
   for (size_t i = 0; i < cluster_.size(); ++i) {
     auto& node = cluster_.node(client.node);
-    if (node.up()) return &node;
+    if (node.serves()) return &node;
     client.node = (client.node + 1) % cluster_.size();
   }
   return nullptr;
@@ -139,8 +139,8 @@ void Workload::burst_on(const std::string& key, Duration until, uint64_t number)
   if (!running_ || cluster_.loop().now() >= until) return;
   auto& node = cluster_.node(cluster_.random().below(cluster_.size()));
   auto nothing = [](const Operation&) {};
-  if (node.up() && number % burst_reads == 0) write(node, Action::put, key, 0, {}, nothing);
-  if (node.up() && number % burst_reads != 0) read(node, key, nothing);
+  if (node.serves() && number % burst_reads == 0) write(node, Action::put, key, 0, {}, nothing);
+  if (node.serves() && number % burst_reads != 0) read(node, key, nothing);
   cluster_.loop().after(burst_every,
                         [this, key, until, number] { burst_on(key, until, number + 1); });
 }
@@ -149,7 +149,7 @@ void Workload::burst_on(const std::string& key, Duration until, uint64_t number)
 void Workload::change(Client& client, SimNode& node, Action action, const std::string& key) {
   read(node, key, [this, &client, &node, action, key](const Operation& seen) {
     auto then = [this, &client](const Operation&) { think(client); };
-    if (seen.answer != Answer::done || !node.up() || !running_) return then(seen);
+    if (seen.answer != Answer::done || !node.serves() || !running_) return then(seen);
     if (seen.version == 0) return write(node, Action::create, key, 0, {}, then);
     write(node, action, key, seen.version, seen.revision, then);
   });

@@ -1,15 +1,19 @@
-// Tests workers under faults, and how nodes gain and lose their replica.
+// Tests workers under faults, and that only an administrator gives them a replica.
 
 #include <gtest/gtest.h>
 
+#include "actors/cluster/admin/requests.hpp"
 #include "cluster-tests/sim/harness/administrator.hpp"
+#include "cluster-tests/sim/harness/api_wire.hpp"
+#include "cluster-tests/sim/harness/send_request.hpp"
 #include "cluster-tests/sim/harness/totals.hpp"
 #include "schema/base/log/logging.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::sim {
 namespace {
 
-TEST(Workers, give_the_guarantees_of_replicas_under_faults) {
+TEST(Workers, run_pods_and_have_exactly_their_objects_under_faults) {
   RunOptions options;
   options.nodes = 3;
   options.workers = 2;
@@ -19,81 +23,152 @@ TEST(Workers, give_the_guarantees_of_replicas_under_faults) {
                     << "\nagain: " << replay_command(options, "");
 }
 
+// Three founders, and one worker.
 struct WorkerStory {
-  WorkerStory(size_t spares, size_t workers) : sim(7, 3, spares, workers) {
+  explicit WorkerStory(size_t spares = 0) : sim(7, 3, spares, spares ? 0 : 1) {
     for (size_t i = 0; i < sim.size(); ++i) sim.node(i).want(true);
     sim.start();
     administrator.register_members();
+    settle();
+    for (size_t i = 0; i < sim.size(); ++i)
+      if (sim.node(i).worker()) worker = &sim.node(i);
   }
   ~WorkerStory() {
     for (const auto& violation : sim.violations().all()) ADD_FAILURE() << violation.what;
     for (size_t i = 0; i < sim.size(); ++i) sim.node(i).end();
   }
-  bool settles() {
-    return sim.run_until(60s, [&] { return sim.converged() && sim.membership_settled(); });
+  void settle() {
+    EXPECT_TRUE(sim.run_until(60s, [&] { return sim.converged() && sim.membership_settled(); }))
+        << sim.describe();
   }
-  std::vector<SimNode*> running(bool worker) {
-    std::vector<SimNode*> found;
-    for (size_t i = 0; i < sim.size(); ++i)
-      if (sim.node(i).up() && sim.node(i).worker() == worker) found.push_back(&sim.node(i));
-    return found;
+  SimNode& upstream() {
+    const size_t name = logged.rfind("event=upstream node=n") + sizeof "event=upstream node=";
+    return sim.node(std::stoul(logged.substr(name)) - 1);
   }
+  void create_pod(const std::string& name) {
+    send_until_done(sim, plain_request("POST", "/api/v1/namespaces/default/pods",
+                                       R"({"metadata":{"name":")" + name +
+                                           R"("},"spec":{"nodeName":")" + worker->name() +
+                                           R"(","containers":[{"name":"app","image":"app"}]}})"));
+  }
+  // Asks the worker, so the status has been written and has come back.
+  bool runs(const std::string& name) {
+    if (!worker->up()) return false;
+    const auto pod =
+        objects::View(worker->store().snapshot(), cache).get<core::Pod>("default", name);
+    return pod && pod->status.phase == "Running" &&
+           pod->status.containerStatuses.at(0).restartCount == 0;
+  }
+  bool starts(const std::string& name, Duration limit) {
+    return sim.run_until(limit, [&] { return runs(name); });
+  }
+
+  std::string logged;
+  const LogListener listener{[this](std::string_view line) { logged += line; }};
+  const std::shared_ptr<objects::Cache> cache = std::make_shared<objects::Cache>();
   SimCluster sim;
   Administrator administrator{sim};
+  SimNode* worker = nullptr;
 };
 
-TEST(Workers, replace_replicas_that_stay_dead) {
-  WorkerStory story(9, 0);
-  ASSERT_TRUE(story.settles()) << story.sim.describe();
-  const auto replicas = story.running(false);
-  ASSERT_EQ(replicas.size(), 9u);
-  for (size_t lost = 1; lost <= 5; ++lost) {
-    replicas[lost - 1]->end();
-    story.sim.run_for(8s);
-    EXPECT_EQ(story.running(false).size(), std::max<size_t>(9 - lost, 7)) << story.sim.describe();
+// The rounds cover the time from before the first status of a pod is sent until after its answer.
+TEST(Workers, finish_the_writes_that_their_upstream_has_not_answered) {
+  WorkerStory story;
+  SimCluster& sim = story.sim;
+  story.create_pod("first");
+  ASSERT_TRUE(story.starts("first", 30s));
+  size_t in_flight = 0;
+  for (int round = 0; round < 24; ++round) {
+    const std::string name = "pod-" + std::to_string(round);
+    story.create_pod(name);
+    const auto held = [&] { return story.worker->store().snapshot().get("/pods/default/" + name); };
+    for (int i = 0; i < 100'000 && !held(); ++i) sim.run_for(100us);
+    sim.run_for(round / 3 * 600us);
+    in_flight += !story.runs(name);
+    const size_t mark = story.logged.size();
+    SimNode& lost = story.upstream();
+    round % 3 == 2 ? lost.pause(4s) : lost.restart(4s, round % 3);
+    EXPECT_TRUE(story.starts(name, 3500ms)) << name << sim.describe();
+    sim.run_for(4s);
+    EXPECT_NE(story.logged.find("event=upstream node=", mark), std::string::npos) << name;
+    story.settle();
   }
-  story.sim.start();
-  ASSERT_TRUE(story.settles()) << story.sim.describe();
-  const auto demoted = story.running(true);
-  ASSERT_EQ(demoted.size(), 3u);
+  EXPECT_GE(in_flight, 12u);
+  EXPECT_TRUE(story.runs("first"));
+}
 
-  // The former replicas are promoted again, and still have their old log and state.
-  for (size_t lost = 1; lost <= 5; ++lost) {
-    story.running(false).back()->end();
+TEST(Workers, get_a_replica_from_an_administrator_and_keep_their_pods) {
+  WorkerStory story;
+  story.create_pod("before");
+  ASSERT_TRUE(story.starts("before", 30s));
+  const cluster::AdminMail promote = cluster::PromoteMember{
+      story.worker->name(), Reply<Done>([](const Result<Done>& done) { EXPECT_TRUE(done.ok()); })};
+  const RemoteMessage request = to_remote(promote);
+  story.sim.node(0).cluster().administer("admin", cluster::request_name(promote), request.bytes,
+                                         request.reply);
+  ASSERT_TRUE(story.sim.run_until(10s, [&] { return story.worker->serves(); }));
+  story.settle();
+  EXPECT_TRUE(story.sim.leader()->status().membership.contains(story.worker->id()));
+  story.create_pod("after");
+  EXPECT_TRUE(story.starts("after", 10s));
+  EXPECT_TRUE(story.runs("before"));
+}
+
+// The tenth node has a token for a replica, and has not asked to be a worker.
+TEST(Workers, stay_workers_when_replicas_die_or_leave) {
+  WorkerStory story(7);
+  ASSERT_TRUE(story.worker);
+  for (size_t lost = 0; lost < 3; ++lost) {
+    story.sim.node(lost).end();
     story.sim.run_for(8s);
   }
-  for (SimNode* node : demoted) EXPECT_FALSE(node->worker()) << node->name();
+  story.sim.leader()->cluster().leave("n1", {});
+  story.sim.node(0).want(false);
+  story.sim.run_for(35s);
+  story.worker->lose_disks();
   story.sim.start();
-  EXPECT_TRUE(story.settles()) << story.sim.describe();
+  story.settle();
+  EXPECT_TRUE(story.worker->worker());
+  EXPECT_EQ(story.sim.leader()->status().membership.members().size(), 8u);
 }
 
 TEST(Workers, leave_a_replica_whose_disk_hangs) {
-  WorkerStory story(0, 1);
-  SimNode& worker = story.sim.node(3);
-  for (size_t hung = 0; hung < 3; ++hung) {
-    ASSERT_TRUE(story.settles()) << story.sim.describe();
-    story.sim.node(hung).speed().hung_until = story.sim.loop().now() + 6s;
-    auto written = std::make_shared<bool>(false);
-    worker.cluster().make_join_token(
-        1h, Reply<std::string>([written](const auto& token) { *written = token.ok(); }));
-    story.sim.run_for(5s);
-    EXPECT_TRUE(*written) << story.sim.describe();
-    story.sim.run_for(2s);
-  }
+  WorkerStory story;
+  story.create_pod("first");
+  ASSERT_TRUE(story.starts("first", 30s));
+  SimNode& hung = story.upstream();
+  hung.speed().hung_until = story.sim.loop().now() + 20s;
+  // A request that reaches the hung replica is repeated late, so there is more than one.
+  for (int i = 0; i < 5; ++i) story.create_pod("second");
+  EXPECT_TRUE(story.starts("second", 15s)) << story.sim.describe();
+  EXPECT_NE(story.upstream().name(), hung.name());
 }
 
 TEST(Workers, do_not_blame_their_upstream_for_their_own_pause) {
-  std::string blamed;
-  WorkerStory story(0, 1);
-  ASSERT_TRUE(story.settles()) << story.sim.describe();
+  WorkerStory story;
   story.sim.run_for(2s);
-  const LogListener listener([&](std::string_view line) {
-    if (line.find("event=upstream_left") != line.npos) blamed += line;
-  });
-  story.sim.node(3).pause(2s);
+  story.logged.clear();
+  story.worker->pause(2s);
   story.sim.run_for(6s);
-  EXPECT_EQ(blamed, "");
+  EXPECT_EQ(story.logged.find("event=upstream_left"), std::string::npos) << story.logged;
   EXPECT_FALSE(story.sim.leader()->cluster().members().at("n4").dead);
+}
+
+TEST(Workers, are_reported_if_their_state_is_wrong) {
+  WorkerStory story;
+  story.create_pod("first");
+  const store::Snapshot early = story.worker->store().snapshot();
+  ASSERT_TRUE(story.starts("first", 30s));
+  const store::Snapshot whole = story.sim.leader()->store().snapshot();
+  Violations found;
+  WorkerStates checker(found);
+  checker.replica_has(whole);
+  checker.worker_has(story.worker->self(), whole);
+  checker.worker_has(story.worker->self(), early);
+  std::set<std::string> properties;
+  for (const auto& violation : found.all()) properties.insert(violation.checker);
+  EXPECT_EQ(properties, (std::set<std::string>{"worker_has_its_set", "worker_has_no_more",
+                                               "worker_never_goes_back"}));
 }
 
 }  // namespace
