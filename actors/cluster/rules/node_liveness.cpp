@@ -211,6 +211,7 @@ log::Transaction correct_nodes(const objects::View& view, const NodeName& host,
     bytes += write.body->size();
     transaction.preconditions.push_back(log::precondition::AtRevision{write.key, node.revision});
     transaction.writes.push_back(std::move(write));
+    // The feed of a worker relies on this: it notices the new epoch by the write of the Node.
     if (outdated.host == HostState::lost) {
       const auto epoch = view.snapshot().node_epoch(name).next();
       transaction.records.push_back(log::record::NodeEpochRaise{name, epoch});

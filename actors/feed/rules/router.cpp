@@ -237,12 +237,20 @@ BatchEnd Router::end_for(Session& session) const {
   const store::Snapshot& state = view_.snapshot();
   BatchEnd end{state.applied(), state.revision(), state.cluster_epoch().value,
                state.feature_level()};
-  for (const NodeName& node : session.nodes) {
+  const auto add_epoch = [&](const NodeName& node) {
     const NodeEpoch epoch = state.node_epoch(node);
     const auto [sent, first] = session.epochs.try_emplace(node);
     if (std::exchange(sent->second, epoch) != epoch || first)
       end.records.push_back({store::join(store::record_key::node, node), epoch.value});
-  }
+  };
+  add_epoch(session.member.name);
+  // The epoch of a simulated node is raised only together with a write of its Node, and a new
+  // session begins with all its Nodes unsent. So a batch costs nothing for the unchanged ones.
+  for (auto key = session.unsent.lower_bound(std::string(nodes_prefix));
+       key != session.unsent.end() && key->starts_with(nodes_prefix); ++key)
+    if (const NodeName node = key->substr(nodes_prefix.size());
+        cluster::represents(session.member, node))
+      add_epoch(node);
   // The range is set when the cluster is created.
   if (!std::exchange(session.knows_pod_range, true))
     state.claims(cluster::cluster_cidr_pool, [&](std::string_view range, std::string_view holder) {

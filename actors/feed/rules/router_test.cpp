@@ -198,6 +198,22 @@ TEST_F(Routing, only_the_record_of_a_worker_gives_it_rights) {
   EXPECT_EQ(router_->open(other_.member, {}).status().code(), Code::forbidden);
 }
 
+TEST_F(Routing, the_epoch_of_a_simulated_node_arrives_with_the_session_and_with_its_node) {
+  const auto epoch = [&](const char* node) { return worker_.store.snapshot().node_epoch(node); };
+  stage_.put(worker_named("w1", 1));
+  stage_.record(log::record::NodeEpochRaise{"w1-sim-0", NodeEpoch{1}});
+  concerned();
+  worker_.open(*router_);
+  EXPECT_EQ(epoch("w1-sim-0"), NodeEpoch{1});
+  stage_.put("/nodes/w1-sim-0");
+  stage_.record(log::record::NodeEpochRaise{"w1-sim-0", NodeEpoch{2}});
+  stage_.put("/nodes/w2", "metadata: {annotations: {shoal.dev/networks: a}}");
+  stage_.record(log::record::NodeEpochRaise{"w2", NodeEpoch{1}});
+  EXPECT_EQ(next_batch(), (Keys{"/nodes/w1-sim-0", "/nodes/w2"}));
+  EXPECT_EQ(epoch("w1-sim-0"), NodeEpoch{2});
+  EXPECT_EQ(epoch("w2"), NodeEpoch{});
+}
+
 TEST_F(Routing, a_large_batch_has_several_parts_and_enters_the_window_as_one_step) {
   const Revision before = worker_.store.snapshot().revision();
   const std::string large =
