@@ -1,7 +1,6 @@
 #include "actors/feed/rules/catalog.hpp"
 
 #include "actors/cluster/feed_protocol/mirror.hpp"
-#include "storage/store/key.hpp"
 
 namespace shoal::feed {
 namespace {
@@ -73,51 +72,6 @@ NodeName Catalog::update_owner(const objects::View& view, const std::string& key
   if (const auto before = owner_.extract(key)) owned_.remove(before.mapped(), key);
   if (!owner.empty()) owned_.add(owner_[key] = owner, key);
   return owner;
-}
-
-void Catalog::follow(const objects::View& view, const std::string& policy) {
-  if (!policies_.try_emplace(policy).second) return;
-  update_policy(view, {view, feed_component}, policy, [](const auto&, const auto&) {});
-}
-
-void Catalog::update_peers(const objects::View& view, const objects::Quarantine& quarantine,
-                           const std::string& key, const PeerChanged& changed) {
-  if (policies_.empty()) return;
-  if (key.starts_with(pods_prefix)) return update_pod(view, quarantine, key, changed);
-  if (policies_.contains(key)) return update_policy(view, quarantine, key, changed);
-  if (!key.starts_with(namespaces_prefix)) return;
-  const std::string pods = store::key_prefix("", "pods", store::split_key(key).name);
-  view.snapshot().scan(pods, {}, [&](const store::ObjectPtr& pod) {
-    update_pod(view, quarantine, pod->key, changed);
-    return true;
-  });
-}
-
-void Catalog::update_policy(const objects::View& view, const objects::Quarantine& quarantine,
-                            const std::string& key, const PeerChanged& changed) {
-  Policy& policy = policies_.at(key);
-  policy.rules = {};
-  std::map<std::string, store::ObjectPtr> peers;
-  if (!quarantine.skips(key)) {
-    const WorkMark mark = quarantine.mark(key);
-    policy.rules = PeerRules(view, key);
-    peers = policy.rules.all(view);
-  }
-  for (const auto& [pod, form] : policy.peers) peers.try_emplace(pod);
-  for (const auto& [pod, object] : peers)
-    if (set_form(policy.peers, pod, object)) changed(key, pod);
-}
-
-void Catalog::update_pod(const objects::View& view, const objects::Quarantine& quarantine,
-                         const std::string& key, const PeerChanged& changed) {
-  const auto pod = view.snapshot().get(key);
-  const std::string own =
-      store::key_prefix("networking.k8s.io", "networkpolicies", store::split_key(key).namespace_);
-  for (auto& [name, policy] : policies_) {
-    if ((!policy.rules.is_wide() && !name.starts_with(own)) || quarantine.skips(name)) continue;
-    const WorkMark mark = quarantine.mark(name);
-    if (set_form(policy.peers, key, policy.rules.form_of(view, pod))) changed(name, key);
-  }
 }
 
 }  // namespace shoal::feed

@@ -1,8 +1,7 @@
 #pragma once
-// Catalog contains what a replica computes only once for all its workers: the shared objects, the
-// objects of each node, and the peers of policies. Pure.
+// Catalog contains what a replica computes only once for all its workers: the shared objects and
+// the objects of each node. Pure.
 
-#include "actors/feed/rules/peers.hpp"
 #include "actors/feed/rules/visible.hpp"
 
 namespace shoal::feed {
@@ -42,29 +41,10 @@ class Catalog {
   // Returns the owner of the object, or an empty name.
   NodeName update_owner(const objects::View& view, const std::string& key);
 
-  // The catalog knows the peers of a policy between follow() and drop().
-  void follow(const objects::View& view, const std::string& policy);
-  void drop(const std::string& policy) { policies_.erase(policy); }
-  const Forms& peers_of(const std::string& policy) const { return policies_.at(policy).peers; }
-  using PeerChanged = std::function<void(const std::string& policy, const std::string& pod)>;
-  // The key may be that of any object. Pods, policies and namespaces matter.
-  void update_peers(const objects::View& view, const objects::Quarantine& quarantine,
-                    const std::string& key, const PeerChanged& changed);
-
  private:
-  struct Policy {
-    PeerRules rules;
-    Forms peers;
-  };
-  void update_policy(const objects::View& view, const objects::Quarantine& quarantine,
-                     const std::string& key, const PeerChanged& changed);
-  void update_pod(const objects::View& view, const objects::Quarantine& quarantine,
-                  const std::string& key, const PeerChanged& changed);
-
   Forms shared_;
   Relation owned_;                         // from nodes to keys, without pods
   std::map<std::string, NodeName> owner_;  // the reverse
-  std::map<std::string, Policy> policies_;
 };
 
 }  // namespace shoal::feed

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/cluster/feed_protocol/mirror.hpp"
 #include "actors/feed/rules/reduce.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/networking/networking.hpp"
@@ -36,9 +37,22 @@ std::vector<core::ContainerPort> named_ports(const core::Pod& pod) {
 
 }  // namespace
 
-bool applies_to(const objects::View& view, std::string_view policy, const core::Pod& pod) {
-  const auto stored = read_as<networking::NetworkPolicy>(view, policy);
-  return stored && selector_or_nothing(stored->spec.podSelector).matches(pod.metadata.labels);
+std::optional<Peer> read_peer(const objects::View& view, const std::string& key) {
+  const auto whole = read_as<core::Pod>(view, key);
+  if (!whole) return std::nullopt;
+  Peer peer{key};
+  auto reduced = named_like(*whole);
+  reduced.metadata.labels = peer.labels = whole->metadata.labels;
+  reduced.metadata.creationTimestamp = peer.created = whole->metadata.creationTimestamp;
+  if (has_own_address(*whole)) reduced.status.podIP = peer.address = whole->status.podIP;
+  for (const auto& port : named_ports(*whole)) {
+    peer.port_names.insert(port.name);
+    reduced.spec.containers.resize(1);
+    reduced.spec.containers[0].ports.push_back(port);
+  }
+  peer.form = encode_reduced(*view.snapshot().get(key), std::move(reduced));
+  peer.fingerprint = fingerprint_of(*peer.form);
+  return peer;
 }
 
 template <class Peers>
@@ -48,18 +62,19 @@ void PeerRules::add(const Peers& peers, size_t& size) {
     Term term;
     if (peer.podSelector) term.pods = selector_or_nothing(*peer.podSelector);
     if (peer.namespaceSelector) term.namespaces = selector_or_nothing(*peer.namespaceSelector);
-    size += 1 + term.pods.requirements().size();
-    if (term.namespaces) size += term.namespaces->requirements().size();
-    if (size > peer_terms_max) return;
-    wide_ |= term.namespaces.has_value();
-    terms_.push_back(std::move(term));
+    const size_t terms = 1 + term.pods.requirements().size() +
+                         (term.namespaces ? term.namespaces->requirements().size() : 0);
+    if ((size += terms) > peer_terms_max) return;
+    (term.namespaces ? wide_terms_ : own_terms_) += terms;
+    (term.namespaces ? wide_ : own_).push_back(std::move(term));
   }
 }
 
 PeerRules::PeerRules(const objects::View& view, std::string_view policy) {
   const auto stored = read_as<networking::NetworkPolicy>(view, policy);
   if (!stored) return;
-  namespace_ = stored->metadata.namespace_;
+  isolated_ = selector_or_nothing(stored->spec.podSelector);
+  own_terms_ += isolated_.requirements().size();
   size_t size = 0;
   if (std::ranges::count(stored->spec.policyTypes, "Ingress"))
     for (const auto& rule : stored->spec.ingress) add(rule.from, size);
@@ -71,60 +86,23 @@ PeerRules::PeerRules(const objects::View& view, std::string_view policy) {
     for (const auto& port : rule.ports)
       if (port.port && port.port->is_text()) port_names_.emplace(port.port->text());
   }
-  wide_ |= !port_names_.empty();
+  wide_terms_ += port_names_.size();
 }
 
-PeerRules::Selectors PeerRules::selectors_in(const objects::View& view,
-                                             std::string_view namespace_name) const {
+PeerRules::Selectors PeerRules::selectors_in(bool is_own,
+                                             const std::optional<schema::Labels>& labels) const {
   Selectors selectors;
-  const auto found =
-      wide_ ? view.get<core::Namespace>("", namespace_name) : objects::Typed<core::Namespace>();
-  for (const Term& term : terms_)
-    if (term.namespaces ? found && term.namespaces->matches(found->metadata.labels)
-                        : namespace_name == namespace_)
-      selectors.push_back(&term.pods);
+  if (is_own)
+    for (const Term& term : own_) selectors.push_back(&term.pods);
+  for (const Term& term : wide_)
+    if (labels && term.namespaces->matches(*labels)) selectors.push_back(&term.pods);
   return selectors;
 }
 
-store::ObjectPtr PeerRules::form_of(const objects::View& view, const store::Object& pod,
-                                    const Selectors& selectors) const {
-  if (selectors.empty() && port_names_.empty()) return nullptr;
-  const auto whole = read_as<core::Pod>(view, pod.key);
-  if (!whole || !has_own_address(*whole)) return nullptr;
-  const auto ports = named_ports(*whole);
-  const auto selects = [&](const auto* each) { return each->matches(whole->metadata.labels); };
-  const auto is_named = [&](const auto& port) { return port_names_.contains(port.name); };
-  if (std::ranges::none_of(selectors, selects) && std::ranges::none_of(ports, is_named))
-    return nullptr;
-  auto reduced = named_like(*whole);
-  reduced.metadata.labels = whole->metadata.labels;
-  reduced.metadata.creationTimestamp = whole->metadata.creationTimestamp;
-  reduced.status.podIP = whole->status.podIP;
-  for (const auto& port : ports) {
-    reduced.spec.containers.resize(1);
-    reduced.spec.containers[0].ports.push_back(port);
-  }
-  return encode_reduced(pod, std::move(reduced));
-}
-
-store::ObjectPtr PeerRules::form_of(const objects::View& view, const store::ObjectPtr& pod) const {
-  if (!pod) return nullptr;
-  return form_of(view, *pod, selectors_in(view, objects::split_key(pod->key).namespace_));
-}
-
-std::map<std::string, store::ObjectPtr> PeerRules::all(const objects::View& view) const {
-  std::map<std::string, store::ObjectPtr> peers;
-  if (terms_.empty() && !wide_) return peers;
-  std::string_view current;
-  Selectors selectors;
-  const std::string prefix = store::key_prefix("", "pods", wide_ ? "" : namespace_);
-  view.snapshot().scan(prefix, {}, [&](const store::ObjectPtr& pod) {
-    const std::string_view next = objects::split_key(pod->key).namespace_;
-    if (std::exchange(current, next) != next) selectors = selectors_in(view, next);
-    if (auto form = form_of(view, *pod, selectors)) peers.emplace(pod->key, std::move(form));
-    return true;
-  });
-  return peers;
+bool PeerRules::selects(const Selectors& selectors, const Peer& pod) const {
+  const auto matches = [&](const auto* each) { return each->matches(pod.labels); };
+  const auto is_offered = [&](const auto& name) { return pod.port_names.contains(name); };
+  return std::ranges::any_of(selectors, matches) || std::ranges::any_of(port_names_, is_offered);
 }
 
 }  // namespace shoal::feed

@@ -2,7 +2,6 @@
 // The pods of other nodes that a worker must know to enforce a NetworkPolicy: those that its rules
 // select, and those that offer a port that an egress rule names. Pure.
 
-#include <map>
 #include <set>
 
 #include "schema/kinds/core/pod.hpp"
@@ -15,37 +14,46 @@ namespace shoal::feed {
 // of further ones, so it allows less traffic, never more.
 inline constexpr size_t peer_terms_max = 4096;
 
-// Whether the policy with this key isolates the pod, which must be in its namespace.
-bool applies_to(const objects::View& view, std::string_view policy, const core::Pod& pod);
+// The parts of a pod that policies read.
+struct Peer {
+  std::string key;
+  store::ObjectPtr form;  // the reduced one
+  uint64_t fingerprint = 0;
+  schema::Labels labels;
+  std::set<std::string> port_names;
+  std::string address;  // empty: it has none of its own
+  decltype(meta::ObjectMeta::creationTimestamp) created;
+};
+// Returns nothing if the pod does not exist or cannot be read.
+std::optional<Peer> read_peer(const objects::View& view, const std::string& key);
 
 class PeerRules {
  public:
-  PeerRules() = default;  // selects nothing
   PeerRules(const objects::View& view, std::string_view policy);
 
-  // Whether peers may be in other namespaces than the policy.
-  bool is_wide() const { return wide_; }
-  // Returns the reduced form of a pod that is a peer, and null otherwise. `pod` may be null.
-  store::ObjectPtr form_of(const objects::View& view, const store::ObjectPtr& pod) const;
-  // Returns the reduced forms of all peers, by key.
-  std::map<std::string, store::ObjectPtr> all(const objects::View& view) const;
+  // The comparisons for each pod of the policy's namespace, and for each pod of the cluster.
+  size_t own_terms() const { return own_terms_; }
+  size_t wide_terms() const { return wide_terms_; }
+
+  // The pod must be in the namespace of the policy.
+  bool isolates(const Peer& pod) const { return isolated_.matches(pod.labels); }
+  // Returns the selectors for the pods of a namespace. It has no labels if it does not exist.
+  using Selectors = std::vector<const schema::LabelSelector*>;
+  Selectors selectors_in(bool is_own, const std::optional<schema::Labels>& labels) const;
+  bool selects(const Selectors& selectors, const Peer& pod) const;
 
  private:
   struct Term {
     std::optional<schema::LabelSelector> namespaces;  // nothing: that of the policy
     schema::LabelSelector pods;
   };
-  using Selectors = std::vector<const schema::LabelSelector*>;
   template <class Peers>
   void add(const Peers& peers, size_t& size);
-  Selectors selectors_in(const objects::View& view, std::string_view namespace_name) const;
-  store::ObjectPtr form_of(const objects::View& view, const store::Object& pod,
-                           const Selectors& selectors) const;
 
-  std::string namespace_;
-  std::vector<Term> terms_;
+  schema::LabelSelector isolated_ = schema::LabelSelector::nothing();
+  std::vector<Term> own_, wide_;
   std::set<std::string> port_names_;  // all pods that offer one of them are peers
-  bool wide_ = false;
+  size_t own_terms_ = 1, wide_terms_ = 0;
 };
 
 }  // namespace shoal::feed

@@ -4,6 +4,7 @@
 
 #include "actors/cluster/feed_protocol/mirror.hpp"
 #include "storage/store/held_body.hpp"
+#include "storage/store/key.hpp"
 
 namespace shoal::feed {
 namespace {
@@ -11,6 +12,17 @@ namespace {
 // Returns the prefix with which a Grant names all objects beside this one.
 std::string_view folder_of(std::string_view key) {
   return key.substr(0, key.rfind('/') + 1);
+}
+
+// The source of the grant for the pods on a node that are in the namespace of `pod`.
+std::string group_source(const NodeName& node, std::string_view pod) {
+  return "@" + node + "/" + std::string(store::split_key(pod).namespace_);
+}
+NodeName node_of_group(const std::string& source) {
+  return source.substr(1, source.rfind('/') - 1);
+}
+std::string namespace_of_group(const std::string& source) {
+  return source.substr(source.rfind('/') + 1);
 }
 
 store::Resources routed_resources() {
@@ -62,12 +74,21 @@ Result<std::set<NodeName>> Router::advance(const objects::LocalReplica& replica)
   std::ranges::set_symmetric_difference(before.skipped(), quarantine_.skipped(),
                                         std::inserter(*keys, keys->end()));
   concerned_.clear();
-  for (const std::string& key : *keys) {
-    if (key.starts_with(cluster::members_prefix)) check_member(key);
-    route_object(key, catalog_.update_shared(view_, key));
+  outdated_peers_.clear();
+  for (auto key = keys->begin(); key != keys->end();) {
+    if (key->starts_with(cluster::members_prefix)) check_member(*key);
+    const bool is_shared = catalog_.update_shared(view_, *key);
+    route_object(*key, is_shared);
+    const bool has_same_labels = key->starts_with(namespaces_prefix) && !is_shared;
+    key = has_same_labels ? keys->erase(key) : std::next(key);
   }
-  // This comes last, because the grants that end now must still report the deletion of objects.
+  const auto changes = peers_.update(view_, quarantine_, *keys);
+  for (const std::string& namespace_ : changes.namespaces)
+    for (const auto& [worker, count] : by_namespace_.of(namespace_)) outdated_peers_.insert(worker);
+  // This comes later, because the grants that end now must still report the deletion of objects.
   route_grants(*keys);
+  for (const NodeName& worker : outdated_peers_)
+    if (is_open(worker)) update_peers(worker, changes.pods);
   for (const NodeName& worker : concerned_)
     if (is_open(worker) && sessions_.at(worker).unsent.size() > unsent_keys_max) close(worker);
   return std::exchange(concerned_, {});
@@ -90,27 +111,32 @@ void Router::route_object(const std::string& key, bool is_shared) {
     for (const auto& [worker, session] : sessions_) mark(worker, key);
   for (const std::string_view granted : {std::string_view(key), folder_of(key)})
     for (const auto& [worker, count] : by_key_.of(granted)) mark(worker, key);
-  if (key.starts_with(namespaces_prefix) && !is_shared) return;  // its labels are the same
-  catalog_.update_peers(view_, quarantine_, key, [this](const auto& policy, const auto& pod) {
-    for (const auto& [worker, count] : by_policy_.of(policy))
-      if (!gets_whole(worker, pod)) mark(worker, pod);
-  });
 }
 
 void Router::route_grants(const std::set<std::string>& keys) {
-  std::set<std::string> sources;
+  std::set<std::string> groups;
   for (const std::string& key : keys) {
-    if (key.starts_with(pods_prefix) || may_have_owner(key)) sources.insert(key);
-    for (const std::string_view input : {std::string_view(key), folder_of(key)})
-      for (const auto& [source, count] : by_input_.of(input)) sources.insert(source);
+    for (const auto& [source, count] : by_input_.of(key)) groups.insert(source);
+    if (!key.starts_with(pods_prefix) && !may_have_owner(key)) continue;
+    const NodeName node = catalog_.update_owner(view_, key);
+    const auto& owners = by_node_.of(node);
+    for (const auto& [worker, count] : Relation::Values(by_source_.of(key)))
+      if (!owners.contains(worker)) set_grant(worker, key, {});
+    for (const auto& [worker, count] : owners) set_grant(worker, key, {{key}});
+    if (!owners.empty() && key.starts_with(pods_prefix)) groups.insert(group_source(node, key));
   }
-  for (const std::string& source : sources) {
-    const auto& owners = by_node_.of(catalog_.update_owner(view_, source));
-    for (const auto& [worker, count] : Relation::Values(by_source_.of(source)))
-      if (!owners.contains(worker)) set_grant(worker, source, {});
-    for (const auto& [worker, count] : owners)
-      set_grant(worker, source, grant_of_object(view_, quarantine_, source));
-  }
+  for (const std::string& source : groups)
+    for (const auto& [worker, count] : by_node_.of(node_of_group(source)))
+      update_group(worker, source);
+}
+
+void Router::update_group(const NodeName& worker, const std::string& source) {
+  auto& references = sessions_.at(worker).references;
+  References& known = references[source];
+  const std::string namespace_ = namespace_of_group(source);
+  set_grant(worker, source,
+            grant_of_pods(view_, quarantine_, node_of_group(source), namespace_, known));
+  if (known.empty()) references.erase(source);
 }
 
 // Adds the new grant before it removes the old one, so that their common objects are not sent.
@@ -122,22 +148,23 @@ void Router::set_grant(const NodeName& worker, const std::string& source, Grant 
   for (const std::string& key : grant.keys)
     if (by_key_.add(key, worker)) mark_granted(worker, key);
   for (const std::string& input : grant.inputs) by_input_.add(input, source);
-  for (const std::string& policy : grant.policies) {
-    policies_of_.add(worker, policy);
-    catalog_.follow(view_, policy);
-    if (by_policy_.add(policy, worker)) mark_peers(worker, policy);
+  const std::string namespace_ = namespace_of_group(source);  // used only for grants with pods
+  if (!grant.pods.empty()) {
+    by_namespace_.add(namespace_, worker);
+    peers_.follow(view_, quarantine_, namespace_);
   }
+  if ((old ? old.mapped().pods != grant.pods : !grant.pods.empty()) &&
+      peers_.has_policies(namespace_))
+    outdated_peers_.insert(worker);
   if (!grant.keys.empty()) grants.emplace(source, std::move(grant));
   if (!old) return;
   by_source_.remove(source, worker);
   for (const std::string& key : old.mapped().keys)
     if (by_key_.remove(key, worker)) mark_granted(worker, key);
   for (const std::string& input : old.mapped().inputs) by_input_.remove(input, source);
-  for (const std::string& policy : old.mapped().policies) {
-    policies_of_.remove(worker, policy);
-    if (by_policy_.remove(policy, worker)) mark_peers(worker, policy);
-    if (by_policy_.of(policy).empty()) catalog_.drop(policy);
-  }
+  if (old.mapped().pods.empty()) return;
+  by_namespace_.remove(namespace_, worker);
+  if (by_namespace_.of(namespace_).empty()) peers_.drop(namespace_);
 }
 
 void Router::mark(const NodeName& worker, const std::string& key) {
@@ -154,15 +181,19 @@ void Router::mark_granted(const NodeName& worker, const std::string& key) {
   });
 }
 
-// The worker has begun or ceased to need these peers. It may have some for another reason.
-void Router::mark_peers(const NodeName& worker, const std::string& policy) {
-  for (const auto& peer : catalog_.peers_of(policy)) {
-    const auto has_too = [&](const auto& other) {
-      return other.first != policy && catalog_.peers_of(other.first).contains(peer.first);
-    };
-    if (!gets_whole(worker, peer.first) && std::ranges::none_of(policies_of_.of(worker), has_too))
-      mark(worker, peer.first);
-  }
+void Router::update_peers(const NodeName& worker, const std::vector<size_t>& changed_pods) {
+  Session& session = sessions_.at(worker);
+  PodSet peers;
+  for (auto at = session.grants.lower_bound("@");
+       at != session.grants.end() && at->first.starts_with('@'); ++at)
+    if (!at->second.pods.empty())
+      peers_.add_peers(namespace_of_group(at->first), at->second.pods, peers);
+  std::vector<size_t> changed = peers.differences(session.peers);
+  for (const size_t pod : changed_pods)
+    if (peers.contains(pod)) changed.push_back(pod);
+  for (const size_t pod : changed)
+    if (!gets_whole(worker, peers_.key_of(pod))) mark(worker, peers_.key_of(pod));
+  session.peers = std::move(peers);
 }
 
 bool Router::gets_whole(const NodeName& worker, const std::string& key) const {
@@ -173,11 +204,7 @@ store::ObjectPtr Router::form_for(const NodeName& worker, const std::string& key
   if (gets_whole(worker, key)) return view_.snapshot().get(key);
   if (const auto shared = catalog_.shared().find(key); shared != catalog_.shared().end())
     return shared->second.object;
-  for (const auto& [policy, count] : policies_of_.of(worker)) {
-    const Forms& peers = catalog_.peers_of(policy);
-    if (const auto peer = peers.find(key); peer != peers.end()) return peer->second.object;
-  }
-  return nullptr;
+  return peers_.form_of(key, sessions_.at(worker).peers);
 }
 
 Result<Transfer> Router::open(const cluster::Member& worker, std::vector<uint64_t> held) {
@@ -189,9 +216,14 @@ Result<Transfer> Router::open(const cluster::Member& worker, std::vector<uint64_
   for (const NodeName& node : session.nodes) {
     by_node_.add(node, worker.name);
     set_grant(worker.name, node, grant_of_node(node));
-    for (const std::string& key : catalog_.objects_of(view_, node))
-      set_grant(worker.name, key, grant_of_object(view_, quarantine_, key));
+    std::set<std::string> groups;
+    for (const std::string& key : catalog_.objects_of(view_, node)) {
+      set_grant(worker.name, key, {{key}});
+      if (key.starts_with(pods_prefix)) groups.insert(group_source(node, key));
+    }
+    for (const std::string& source : groups) update_group(worker.name, source);
   }
+  update_peers(worker.name, {});
   Transfer transfer{.end = end_for(session)};
   for (const std::string_view prefix : fed_resources()) transfer.end.readable.emplace_back(prefix);
   std::ranges::sort(held);

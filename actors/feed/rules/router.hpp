@@ -4,6 +4,7 @@
 // open() and take() in order has the visible set of view() at the time of the last one. Pure.
 
 #include "actors/feed/rules/catalog.hpp"
+#include "actors/feed/rules/peer_index.hpp"
 #include "actors/feed/rules/transfer.hpp"
 #include "storage/objects/local_replica.hpp"
 
@@ -36,8 +37,11 @@ class Router {
   struct Session {
     cluster::Member member;
     std::vector<NodeName> nodes;
-    std::map<std::string, Grant> grants;  // by the key of an object, or the name of a node
-    std::set<std::string> unsent;         // keys whose objects may differ on the worker
+    // By source: the key of an object, the name of a node, or a group_source().
+    std::map<std::string, Grant> grants;
+    std::map<std::string, References> references;  // by group_source()
+    PodSet peers;
+    std::set<std::string> unsent;  // keys whose objects may differ on the worker
     std::map<NodeName, NodeEpoch> epochs;
     bool knows_pod_range = false;
   };
@@ -46,10 +50,11 @@ class Router {
   void route_object(const std::string& key, bool is_shared);
   void route_grants(const std::set<std::string>& keys);
   void check_member(const std::string& key);
+  void update_group(const NodeName& worker, const std::string& source);
   void set_grant(const NodeName& worker, const std::string& source, Grant grant);
   void mark(const NodeName& worker, const std::string& key);
   void mark_granted(const NodeName& worker, const std::string& key);
-  void mark_peers(const NodeName& worker, const std::string& policy);
+  void update_peers(const NodeName& worker, const std::vector<size_t>& changed_pods);
   bool gets_whole(const NodeName& worker, const std::string& key) const;
   store::ObjectPtr form_for(const NodeName& worker, const std::string& key) const;
   BatchEnd end_for(Session& session) const;
@@ -57,11 +62,12 @@ class Router {
   objects::View view_;
   objects::Quarantine quarantine_;
   Catalog catalog_;
+  PeerIndex peers_;
   std::map<NodeName, Session> sessions_;
-  Relation by_node_, by_source_, by_key_, by_policy_;  // to workers
-  Relation policies_of_;                               // the reverse of by_policy_
-  Relation by_input_;                                  // to the sources of grants
-  std::set<NodeName> concerned_;                       // by the current step
+  Relation by_node_, by_source_, by_key_, by_namespace_;  // to workers
+  Relation by_input_;                                     // to the sources of grants
+  std::set<NodeName> concerned_;                          // by the current step
+  std::set<NodeName> outdated_peers_;                     // the same
 };
 
 }  // namespace shoal::feed

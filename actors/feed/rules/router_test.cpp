@@ -7,13 +7,15 @@ namespace {
 
 using Keys = std::vector<std::string>;
 
-// In keys and fields, $N stands for a namespace, $H for a host, $X for a name and $R for a number.
+// In keys and fields, $N stands for a namespace, $H for a host, $X for a name, $R for a number
+// and $D for a digit.
 struct Template {
   std::string key, fields;
 };
 const Template pod_template{
     "/pods/$N/$X$X",
-    "metadata: {labels: {app: $X}}, status: {podIP: 10.0.0.$R}, spec: {nodeName: $H, "
+    "metadata: {labels: {app: $X}, creationTimestamp: '202$D-01-01T00:00:00Z'}, "
+    "status: {podIP: 10.0.0.$D}, spec: {nodeName: $H, "
     "imagePullSecrets: [{name: $X}], resourceClaims: [{name: r, resourceClaimName: $X}], "
     "volumes: [{name: v, persistentVolumeClaim: {claimName: $X}}], "
     "containers: [{name: c, ports: [{name: $X, containerPort: 80}]}]}"};
@@ -49,6 +51,7 @@ std::string filled(std::string text, Random& random) {
     const char kind = text[at + 1];
     text.replace(at, 2,
                  kind == 'H'   ? std::string(hosts[random.below(std::size(hosts))])
+                 : kind == 'D' ? std::to_string(random.below(4))
                  : kind == 'R' ? std::to_string(random.below(200))
                                : std::string(1, char((kind == 'N' ? 'a' : 'p') + random.below(2))));
   }
@@ -212,6 +215,110 @@ TEST_F(Routing, the_epoch_of_a_simulated_node_arrives_with_the_session_and_with_
   EXPECT_EQ(next_batch(), (Keys{"/nodes/w1-sim-0", "/nodes/w2"}));
   EXPECT_EQ(epoch("w1-sim-0"), NodeEpoch{2});
   EXPECT_EQ(epoch("w2"), NodeEpoch{});
+}
+
+// Returns the fields of a pod on w1 that names objects whose names are a prefix and a number.
+std::string pod_that_names(const std::string& prefix, size_t count) {
+  std::string names;
+  for (size_t i = 0; i < count; ++i) names += "{name: " + prefix + std::to_string(i) + "},";
+  return "spec: {nodeName: w1, imagePullSecrets: [" + names + "{name: " + prefix + "0}]}";
+}
+
+TEST_F(Routing, missing_objects_are_not_sent_and_references_have_a_budget_in_each_namespace) {
+  for (const char* name : {"a/z0", "a/y0", "a/x0", "b/x0"})
+    stage_.put(std::string("/secrets/") + name);
+  for (const std::string name : {"z", "y", "x"})
+    stage_.put("/pods/a/" + name, pod_that_names(name, references_max / 2 - 1));
+  stage_.put("/pods/b/x", pod_that_names("x", 1));
+  concerned();
+  Transfer transfer = router_->take("w1");
+  EXPECT_EQ(transfer.removed.size(), 0u);
+  EXPECT_EQ(worker_.receive(*router_, std::move(transfer)),
+            (Keys{"/pods/a/x", "/pods/a/y", "/pods/a/z", "/pods/b/x", "/secrets/a/y0",
+                  "/secrets/a/z0", "/secrets/b/x0"}));
+  stage_.remove("/pods/a/z");
+  EXPECT_EQ(next_batch(), Keys{"/secrets/a/x0"});
+  expect_equal(worker_, stage_.view());
+}
+
+TEST_F(Routing, the_bytes_that_pods_name_have_a_budget_in_each_namespace) {
+  const auto sent = [&] {
+    concerned();
+    Keys keys;
+    for (const auto& object : router_->take("w1").objects) keys.push_back(object->key);
+    return keys;
+  };
+  const Bytes large = Bytes::copy(std::string(referenced_bytes_max / 64, 'x'));
+  for (int i = 0; i < 65; ++i) stage_.put_bytes("/secrets/a/s" + std::to_string(i), large);
+  stage_.put_bytes("/secrets/b/s0", large);
+  for (const char* pod : {"/pods/a/p", "/pods/a/q", "/pods/b/p"})
+    stage_.put(pod, pod_that_names("s", 65));
+  EXPECT_EQ(sent().size(), 3u + 64u + 1u);
+  stage_.remove("/secrets/a/s0");
+  EXPECT_EQ(sent(), Keys{"/secrets/a/s9"});
+}
+
+std::string peer_with(const std::string& app, const std::string& year, int address) {
+  return "metadata: {labels: {app: " + app + "}, creationTimestamp: '" + year +
+         "-01-01T00:00:00Z'}, spec: {nodeName: n1}, status: {podIP: 10.0.0." +
+         std::to_string(address) + "}";
+}
+
+// Returns a policy that allows the pods of an app in all namespaces, with about this many terms.
+std::string policy_for(const std::string& app, size_t terms = 2) {
+  std::string peers = "{namespaceSelector: {}, podSelector: {matchLabels: {app: " + app + "}}}";
+  for (size_t i = 2; i < terms; i += 2)
+    peers += ", {namespaceSelector: {matchLabels: {no: match}}}";
+  return "spec: {policyTypes: [Ingress], ingress: [{from: [" + peers + "]}]}";
+}
+
+TEST_F(Routing, a_peer_is_dropped_while_a_newer_pod_has_its_address) {
+  const auto has_peer = [&] {
+    next_batch();
+    expect_equal(worker_, stage_.view());
+    return worker_.store.snapshot().get("/pods/a/allowed") != nullptr;
+  };
+  stage_.put("/namespaces/a");
+  stage_.put("/pods/a/own", "spec: {nodeName: w1}");
+  stage_.put(std::string(policies_prefix) + "a/in", policy_for("db"));
+  stage_.put("/pods/a/allowed", peer_with("db", "2021", 1));
+  stage_.put("/pods/a/older", peer_with("web", "2020", 1));
+  EXPECT_TRUE(has_peer());
+  for (const char* newer : {"/pods/a/newer", "/pods/b/newer"}) {
+    stage_.put(newer, peer_with("web", "2022", 1));
+    EXPECT_FALSE(has_peer());
+    stage_.remove(newer);
+    EXPECT_TRUE(has_peer());
+  }
+}
+
+TEST_F(Routing, the_policies_beyond_the_budget_of_their_namespace_have_no_peers) {
+  const auto peers = [&] {
+    next_batch();
+    expect_equal(worker_, stage_.view());
+    std::string apps;
+    for (const char* app : {"p", "q", "r", "s"})
+      if (worker_.store.snapshot().get(std::string("/pods/c/") + app)) apps += app;
+    return apps;
+  };
+  const std::string policies(policies_prefix);
+  stage_.put("/namespaces/c");
+  for (const char* app : {"p", "q", "r", "s"})
+    stage_.put(std::string("/pods/c/") + app, peer_with(app, "2020", app[0]));
+  for (const char* pod : {"/pods/a/own", "/pods/b/own"}) stage_.put(pod, "spec: {nodeName: w1}");
+  // With up to 1,000 pods, the budget has 20,000 terms. The first five policies have 19,995.
+  for (const char* name : {"a/1", "a/2", "a/3", "a/4"})
+    stage_.put(policies + name, policy_for("p", 3998));
+  stage_.put(policies + "a/5", policy_for("q", 3998));
+  stage_.put(policies + "a/6", policy_for("r", 6));
+  stage_.put(policies + "b/1", policy_for("s"));
+  EXPECT_EQ(peers(), "pqs");
+  for (size_t i = 0; i < compared_pods_min - 5; ++i) stage_.put("/pods/d/" + std::to_string(i));
+  EXPECT_EQ(peers(), "ps");
+  stage_.remove("/pods/d/0");
+  EXPECT_EQ(peers(), "pqs");
+  stage_.remove(policies + "a/1");
+  EXPECT_EQ(peers(), "pqrs");
 }
 
 TEST_F(Routing, a_large_batch_has_several_parts_and_enters_the_window_as_one_step) {

@@ -6,10 +6,11 @@
 #include "actors/access/authorization/node_references.hpp"
 #include "actors/cluster/feed_protocol/mirror.hpp"
 #include "actors/controllers/persistent_volume/local_path.hpp"
-#include "actors/feed/rules/peers.hpp"
+#include "actors/feed/rules/peer_index.hpp"
 #include "actors/feed/rules/reduce.hpp"
 #include "schema/kinds/certificates/certificates.hpp"
 #include "schema/kinds/resource/resource.hpp"
+#include "storage/store/held_body.hpp"
 
 namespace shoal::feed {
 namespace {
@@ -56,57 +57,79 @@ std::string key_of_used(const api::UsedObject& used) {
   return store::object_key(group, used.resource, used.namespace_, used.name);
 }
 
-// The author of a claim can name any volume, so the volume must name the claim too.
-void add_bound_volume(const objects::View& view, const std::string& claim_key, Grant& grant) {
-  grant.inputs.push_back(claim_key);
-  const auto claim = read_as<core::PersistentVolumeClaim>(view, claim_key);
-  if (!claim || claim->spec.volumeName.empty()) return;
-  const std::string key = std::string(volumes_prefix) + claim->spec.volumeName;
-  grant.inputs.push_back(key);
-  const auto volume = view.get<core::PersistentVolume>("", claim->spec.volumeName);
-  if (!volume || !volume->spec.claimRef) return;
-  const auto& bound = *volume->spec.claimRef;
-  if (bound.namespace_ != claim->metadata.namespace_ || bound.name != claim->metadata.name) return;
-  grant.keys.push_back(key);
-  for (const api::UsedObject& secret : api::secrets_used_by(*volume))
-    if (std::string used = key_of_used(secret); !used.empty()) grant.keys.push_back(used);
+std::vector<std::string> keys_named_by(const core::Pod& pod) {
+  std::set<std::string> keys;
+  for (const api::UsedObject& used : api::objects_used_by(pod)) keys.insert(key_of_used(used));
+  keys.erase("");
+  return {keys.begin(), keys.end()};
 }
 
-// The status of a pod names some of its claims, and the worker writes that status. Only the
-// scheduler reserves a claim, and the pod does not start before that.
-bool is_reserved_for(const objects::View& view, const std::string& key, const core::Pod& pod) {
-  const auto claim = read_as<resource::ResourceClaim>(view, key);
-  return claim && std::ranges::any_of(claim->status.reservedFor, [&](const auto& consumer) {
-           return consumer.uid == pod.metadata.uid;
-         });
-}
+// Collects the objects that the pods of one namespace on one node use.
+class UsedObjects {
+ public:
+  explicit UsedObjects(const objects::View& view) : view_(view) {}
 
-void add_used_objects(const objects::View& view, const core::Pod& pod, Grant& grant) {
-  for (const api::UsedObject& used : api::objects_used_by(pod)) {
-    const std::string key = key_of_used(used);
-    if (key.empty()) continue;
-    if (used.resource == "persistentvolumeclaims") add_bound_volume(view, key, grant);
-    if (used.resource == "resourceclaims") {
-      grant.inputs.push_back(key);
-      if (!is_reserved_for(view, key, pod)) continue;
-    }
-    grant.keys.push_back(key);
+  void add(const std::string& key, const Uid& pod) {
+    const bool is_new = inputs_.insert(key).second;
+    if (key.starts_with("resource.k8s.io/") && !is_reserved_for(key, pod)) return;
+    grant(key);
+    if (is_new && key.starts_with("/persistentvolumeclaims/")) add_bound_volume(key);
   }
-}
+  void append_to(Grant& out) const {
+    out.keys.insert(out.keys.end(), keys_.begin(), keys_.end());
+    out.inputs.insert(out.inputs.end(), inputs_.begin(), inputs_.end());
+  }
 
-void add_namespace(const objects::View& view, const objects::Quarantine& quarantine,
-                   const core::Pod& pod, Grant& grant) {
-  const std::string& namespace_ = pod.metadata.namespace_;
-  const std::string policies = std::string(policies_prefix) + namespace_ + "/";
-  grant.keys.push_back(store::key_prefix("shoal.dev", "pushedimages", namespace_));
-  grant.keys.push_back(policies);
-  grant.inputs.push_back(policies);
-  view.snapshot().scan(policies, {}, [&](const store::ObjectPtr& policy) {
-    if (quarantine.skips(policy->key)) return true;
-    const WorkMark mark = quarantine.mark(policy->key);
-    if (applies_to(view, policy->key, pod)) grant.policies.push_back(policy->key);
-    return true;
+ private:
+  // The key is an input, because the existence and the size of the object matter.
+  void grant(const std::string& key) {
+    if (keys_.contains(key)) return;
+    inputs_.insert(key);
+    const auto object = view_.snapshot().get(key);
+    if (!object || bytes_ + store::body_size(*object) > referenced_bytes_max) return;
+    bytes_ += store::body_size(*object);
+    keys_.insert(key);
+  }
+
+  // The author of a claim can name any volume, so the volume must name the claim too.
+  void add_bound_volume(const std::string& claim_key) {
+    const auto claim = read_as<core::PersistentVolumeClaim>(view_, claim_key);
+    if (!claim || claim->spec.volumeName.empty()) return;
+    const std::string key = std::string(volumes_prefix) + claim->spec.volumeName;
+    inputs_.insert(key);
+    const auto volume = view_.get<core::PersistentVolume>("", claim->spec.volumeName);
+    if (!volume || !volume->spec.claimRef) return;
+    const auto& bound = *volume->spec.claimRef;
+    if (bound.namespace_ != claim->metadata.namespace_ || bound.name != claim->metadata.name)
+      return;
+    grant(key);
+    for (const api::UsedObject& secret : api::secrets_used_by(*volume))
+      if (const std::string used = key_of_used(secret); !used.empty()) grant(used);
+  }
+
+  // The status of a pod names some of its claims, and the worker writes that status. Only the
+  // scheduler reserves a claim, and the pod does not start before that.
+  bool is_reserved_for(const std::string& key, const Uid& pod) const {
+    const auto claim = read_as<resource::ResourceClaim>(view_, key);
+    return claim && std::ranges::any_of(claim->status.reservedFor,
+                                        [&](const auto& consumer) { return consumer.uid == pod; });
+  }
+
+  const objects::View& view_;
+  std::set<std::string> keys_, inputs_;
+  size_t bytes_ = 0;
+};
+
+std::vector<store::ObjectPtr> oldest_first(const objects::View& view, const NodeName& node,
+                                           const std::string& namespace_) {
+  const std::string prefix = std::string(pods_prefix) + namespace_ + "/";
+  std::vector<store::ObjectPtr> pods;
+  view.snapshot().by_index(node_index, node, [&](const store::ObjectPtr& object) {
+    if (object->key.starts_with(prefix)) pods.push_back(object);
+    return object->key < prefix || object->key.starts_with(prefix);
   });
+  std::ranges::stable_sort(pods, {}, [](const auto& pod) { return pod->created; });
+  return pods;
 }
 
 std::vector<Grant> grants_of(const objects::View& view, const objects::Quarantine& quarantine,
@@ -114,11 +137,19 @@ std::vector<Grant> grants_of(const objects::View& view, const objects::Quarantin
   std::vector<Grant> grants;
   const auto nodes = cluster::represented_nodes(worker);
   for (const NodeName& node : nodes) grants.push_back(grant_of_node(node));
+  std::set<std::pair<NodeName, std::string>> groups;
   view.snapshot().scan("", {}, [&](const store::ObjectPtr& object) {
-    if (std::ranges::count(nodes, owner_of(view, *object)))
-      grants.push_back(grant_of_object(view, quarantine, object->key));
+    const NodeName owner = owner_of(view, *object);
+    if (!std::ranges::count(nodes, owner)) return true;
+    grants.push_back({{object->key}});
+    if (object->key.starts_with(pods_prefix))
+      groups.emplace(owner, store::split_key(object->key).namespace_);
     return true;
   });
+  for (const auto& [node, namespace_] : groups) {
+    References none;
+    grants.push_back(grant_of_pods(view, quarantine, node, namespace_, none));
+  }
   return grants;
 }
 
@@ -162,15 +193,33 @@ Grant grant_of_node(const NodeName& node) {
            "storage.k8s.io/csinodes/" + node}};
 }
 
-Grant grant_of_object(const objects::View& view, const objects::Quarantine& quarantine,
-                      const std::string& key) {
-  Grant grant{{key}};
-  if (!key.starts_with(pods_prefix) || quarantine.skips(key)) return grant;
-  const WorkMark mark = quarantine.mark(key);
-  const auto pod = read_as<core::Pod>(view, key);
-  if (!pod || api::is_mirror(*pod)) return grant;
-  add_used_objects(view, *pod, grant);
-  add_namespace(view, quarantine, *pod, grant);
+Grant grant_of_pods(const objects::View& view, const objects::Quarantine& quarantine,
+                    const NodeName& node, const std::string& namespace_, References& known) {
+  References before = std::exchange(known, {});
+  Grant grant;
+  UsedObjects used(view);
+  size_t references = 0;
+  for (const store::ObjectPtr& pod : oldest_first(view, node, namespace_)) {
+    if (quarantine.skips(pod->key)) continue;
+    const WorkMark mark = quarantine.mark(pod->key);
+    auto entry = before.extract(pod->key);
+    if (entry && entry.mapped().revision == pod->revision) {
+      known.insert(std::move(entry));
+    } else {
+      const auto whole = read_as<core::Pod>(view, pod->key);
+      if (!whole || api::is_mirror(*whole)) continue;
+      known[pod->key] = {pod->revision, keys_named_by(*whole)};
+    }
+    grant.inputs.push_back(pod->key);
+    const auto& keys = known.at(pod->key).keys;
+    if ((references += 1 + keys.size()) > references_max) break;
+    grant.pods.push_back(pod->key);
+    for (const std::string& key : keys) used.add(key, pod->uid);
+  }
+  if (known.empty()) return grant;
+  grant.keys = {store::key_prefix("shoal.dev", "pushedimages", namespace_),
+                std::string(policies_prefix) + namespace_ + "/"};
+  used.append_to(grant);
   return grant;
 }
 
@@ -178,7 +227,8 @@ std::map<std::string, store::ObjectPtr> visible_set(const objects::View& view,
                                                     const cluster::Member& worker) {
   const objects::Quarantine quarantine(view, feed_component);
   std::map<std::string, store::ObjectPtr> visible;
-  std::set<std::string> policies;
+  PeerIndex index;
+  PodSet peers;
   const auto add_whole = [&](const store::ObjectPtr& object) {
     if (object) visible[object->key] = object;
     return true;
@@ -189,9 +239,13 @@ std::map<std::string, store::ObjectPtr> visible_set(const objects::View& view,
         view.snapshot().scan(key, {}, add_whole);
       else
         add_whole(view.snapshot().get(key));
-    policies.insert(grant.policies.begin(), grant.policies.end());
+    if (grant.pods.empty()) continue;
+    const std::string namespace_(store::split_key(grant.pods[0]).namespace_);
+    index.follow(view, quarantine, namespace_);
+    index.add_peers(namespace_, grant.pods, peers);
   }
-  for (const std::string& policy : policies) visible.merge(PeerRules(view, policy).all(view));
+  for (const size_t pod : peers.differences({}))
+    visible.emplace(index.key_of(pod), index.form_of(index.key_of(pod), peers));
   view.snapshot().scan("", {}, [&](const store::ObjectPtr& object) {
     if (auto form = shared_form(view, object)) visible.emplace(object->key, std::move(form));
     return true;

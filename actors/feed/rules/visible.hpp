@@ -40,16 +40,27 @@ NodeName owner_of(const objects::View& view, const store::Object& object);
 struct Grant {
   // It gets these whole, if they exist. A key that ends with a slash stands for all below it.
   std::vector<std::string> keys;
-  // It gets the peers of these NetworkPolicies (peers.hpp).
-  std::vector<std::string> policies;
-  // The grant must be computed again when one of these changes. Prefixes are allowed here too.
+  // It gets the peers of the NetworkPolicies that isolate these pods (peer_index.hpp).
+  std::vector<std::string> pods;
+  // The grant must be computed again when one of these changes.
   std::vector<std::string> inputs;
   bool operator==(const Grant&) const = default;
 };
 Grant grant_of_node(const NodeName& node);
-// The key must be that of an object with an owner.
-Grant grant_of_object(const objects::View& view, const objects::Quarantine& quarantine,
-                      const std::string& key);
+
+// The budget of the pods of one namespace on one node. The oldest pods count first. A pod beyond
+// the first limit gets no other objects, and an object beyond the second one is omitted.
+inline constexpr size_t references_max = 16384, referenced_bytes_max = 64u << 20;
+
+// The distinct keys that each pod names, by the key of the pod. Keeping them only saves time.
+struct PodReferences {
+  Revision revision;
+  std::vector<std::string> keys;
+};
+using References = std::map<std::string, PodReferences>;
+// Returns the grant for the pods of one namespace on one node, without these pods themselves.
+Grant grant_of_pods(const objects::View& view, const objects::Quarantine& quarantine,
+                    const NodeName& node, const std::string& namespace_, References& known);
 
 // Stands for an object that the replica cannot read. The worker cannot read it either.
 store::ObjectPtr unreadable_form(const store::Object& object);

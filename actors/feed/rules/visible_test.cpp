@@ -31,9 +31,11 @@ class Visible : public ::testing::Test {
     put_pod(name, "n1",
             "containers: [{name: c, image: private, ports: [{name: " + app +
                 ", containerPort: 80}, {containerPort: 81}]}]",
-            "metadata: {labels: {app: " + app + "}}, status: {podIP: 10.0.0.1, " + status + "}");
+            "metadata: {labels: {app: " + app + "}}, status: {podIP: 10.0.0." +
+                std::to_string(++peers_) + ", " + status + "}");
   }
 
+  int peers_ = 0;
   Stage stage_;
   TestWorker worker_{worker_named("w", 1)};
 };
@@ -110,7 +112,7 @@ TEST_F(Visible, a_worker_gets_the_peers_of_the_policies_of_its_pods) {
 
   const auto view = on_worker();
   const auto peer = view.get<core::Pod>("b", "db");
-  EXPECT_EQ(peer->status.podIP + *peer->metadata.labels.get("app"), "10.0.0.1db");
+  EXPECT_EQ(peer->status.podIP + *peer->metadata.labels.get("app"), "10.0.0.3db");
   EXPECT_EQ(peer->spec.nodeName + peer->spec.containers.at(0).image, "");
   EXPECT_EQ(peer->spec.containers.at(0).ports.size(), 1u);
   EXPECT_FALSE(view.get<core::Namespace>("", "b")->metadata.annotations.contains("private"));

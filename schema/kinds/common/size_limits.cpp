@@ -25,6 +25,8 @@ constexpr FieldLimit limits_of_fields[] = {
     {"DeviceClaim", "constraints", 256},
     {"DeviceClaim", "requests", 256},
     {"Endpoints", "subsets", 1024},
+    {"EnvVarSource", "configMapKeyRef", 4096},
+    {"EnvVarSource", "secretKeyRef", 4096},
     {"EphemeralContainer", "envFrom", 1024},
     {"EphemeralContainer", "ports", 256},
     {"EphemeralContainer", "volumeDevices", 256},

@@ -35,6 +35,16 @@ TEST(SizeLimits, apply_to_the_sum_of_a_field_in_an_object) {
             "this field in one object");
 }
 
+TEST(SizeLimits, bound_the_objects_that_variables_name) {
+  core::Pod pod;
+  auto& variables = pod.spec.containers.emplace_back().env;
+  for (int i = 0; i < 4096; ++i)
+    variables.emplace_back().valueFrom.emplace().secretKeyRef.emplace();
+  EXPECT_EQ(check_size(core::Pod::descriptor(), &pod), Status());
+  pod.spec.initContainers.emplace_back().env.push_back(variables[0]);
+  EXPECT_EQ(check_size(core::Pod::descriptor(), &pod).code(), Code::too_large);
+}
+
 TEST(SizeLimits, allow_the_trust_bundles_of_the_conformance_suite) {
   core::Pod pod;
   auto& sources = pod.spec.volumes.emplace_back().projected.emplace().sources;
