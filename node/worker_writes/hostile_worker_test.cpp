@@ -6,6 +6,7 @@
 #include "node/quarantine/rules/worker_strikes.hpp"
 #include "node/worker_writes/rules/confine.hpp"
 #include "node/worker_writes/test_world.hpp"
+#include "schema/kinds/apps/stateful_set.hpp"
 #include "schema/kinds/certificates/certificates.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
 #include "schema/kinds/core/service.hpp"
@@ -187,6 +188,9 @@ TEST_F(HostileWorker, gains_nothing_from_mirror_pods) {
         "initContainers: [{name: i, image: i, envFrom: [{configMapRef: {name: c}}]}]",
         "volumes: [{name: v, secret: {secretName: s}}]", "volumes: [{name: v, csi: {driver: d}}]",
         "volumes: [{name: v, persistentVolumeClaim: {claimName: c}}]",
+        "affinity: {podAffinity: {}}",
+        "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: "
+        "[{topologyKey: kubernetes.io/os, labelSelector: {}, namespaceSelector: {}}]}}",
         "volumes: [{name: v, ephemeral: {}}]", "volumes: [{name: v, image: {reference: i}}]",
         "volumes: [{name: v, projected: {sources: [{serviceAccountToken: {path: t}}]}}]"})
     EXPECT_EQ(write(create_of(mirror("a-w1", spec))), Code::forbidden) << spec;
@@ -194,6 +198,8 @@ TEST_F(HostileWorker, gains_nothing_from_mirror_pods) {
   void (*const edits[])(core::Pod&) = {
       [](core::Pod& p) { p.spec.nodeName = "n2"; },
       [](core::Pod& p) { p.metadata.annotations.clear(); },
+      [](core::Pod& p) { p.metadata.annotations["kubernetes.io/config.mirror"].resize(65, 'a'); },
+      [](core::Pod& p) { p.spec.containers[0].args = {std::string(32 << 10, 'x')}; },
       [](core::Pod& p) { p.metadata.ownerReferences.clear(); },  // a controller could adopt it
       [](core::Pod& p) { p.metadata.ownerReferences[0].kind = "ReplicaSet"; },
       [](core::Pod& p) { p.metadata.finalizers = {"example.com/forever"}; }};
@@ -203,6 +209,7 @@ TEST_F(HostileWorker, gains_nothing_from_mirror_pods) {
     EXPECT_EQ(write(create_of(pod)), Code::forbidden) << &edit - edits;
   }
   EXPECT_EQ(write(create_of(mirror("a-w1", "volumes: [{name: v, emptyDir: {}}]"))), Code::ok);
+  EXPECT_EQ(report<core::Pod>("a-w1", "message: " + std::string(32 << 10, 'x')), Code::forbidden);
   EXPECT_EQ(token("a-w1", "", 3607), Code::forbidden);
   EXPECT_EQ(write(remove_of(stored<core::Pod>("a-w1"))), Code::ok);
 
@@ -225,9 +232,48 @@ TEST_F(HostileWorker, cannot_join_a_service_with_a_mirror_pod) {
   EXPECT_EQ(create("a-w1", "db"), Code::forbidden);
   EXPECT_EQ(create("a-w1", "other"), Code::ok);
   auto namespace_ = stored<core::Namespace>("default");
-  namespace_.metadata.annotations[std::string(confine::mirror_endpoints_annotation)] = "true";
+  namespace_.metadata.annotations[std::string(confine::mirror_pods_annotation)] = "true";
   administer(update_of(namespace_));
   EXPECT_EQ(create("b-w1", "db"), Code::ok);
+}
+
+TEST_F(HostileWorker, creates_mirror_pods_only_in_namespaces_that_allow_them) {
+  add<core::Namespace>("metadata: {name: closed}");
+  add<core::Namespace>(
+      "metadata: {name: open, annotations: {shoal.dev/worker-mirror-pods: 'true'}}");
+  auto pod = mirror("a-w1");
+  pod.metadata.namespace_ = "closed";
+  EXPECT_EQ(write(create_of(pod)), Code::forbidden);
+  pod.metadata.namespace_ = "open";
+  EXPECT_EQ(write(create_of(pod)), Code::ok) << last_.message();
+}
+
+TEST_F(HostileWorker, cannot_take_the_name_of_a_stateful_pod) {
+  add<apps::StatefulSet>(
+      "{metadata: {name: db-w, namespace: default}, spec: {selector: {matchLabels: {a: b}}, "
+      "template: {metadata: {labels: {a: b}}, spec: {containers: [{name: app, image: app}]}}}}");
+  const auto may_create = [&](const std::string& name, const NodeName& node) {
+    auto pod = mirror(name + "-" + node);
+    pod.spec.nodeName = node;
+    auto operation = create_of(pod);
+    return confine::confine_write({member(node, 3, true), node, view()}, operation).ok();
+  };
+  EXPECT_FALSE(may_create("web", "0"));
+  EXPECT_FALSE(may_create("db", "w-0"));
+  EXPECT_TRUE(may_create("web", "w-0"));
+}
+
+TEST_F(HostileWorker, cannot_inflate_its_objects) {
+  auto lease = from_yaml<coordination::Lease>("metadata: {name: w1, namespace: kube-node-lease}");
+  lease.spec.holderIdentity = std::string(16 << 10, 'x');
+  EXPECT_EQ(write(create_of(lease)), Code::forbidden);
+  EXPECT_EQ(report<core::Node>("w1", "nodeInfo: {osImage: " + std::string(128 << 10, 'x') + "}"),
+            Code::forbidden);
+  auto longest = event("own");  // of an honest worker
+  longest.metadata.name.resize(253, 'a');
+  longest.message.resize(1024, 'x');
+  longest.involvedObject.fieldPath.resize(4 * 253, 'x');  // stands for other long names
+  EXPECT_EQ(write(create_of(longest)), Code::ok) << last_.message();
 }
 
 TEST_F(HostileWorker, cannot_flood_the_store) {
@@ -236,9 +282,10 @@ TEST_F(HostileWorker, cannot_flood_the_store) {
     next.metadata.name = "own." + std::to_string(events);
     if (write(create_of(next)) != Code::ok) break;
   }
-  EXPECT_EQ(events, 1000u);
+  EXPECT_EQ(events, 500u) << "the other half is for other namespaces";
   EXPECT_EQ(last_.code(), Code::too_many_requests);
-  while (pods < 300 && write(create_of(mirror(std::to_string(pods) + "-w1"))) == Code::ok) ++pods;
+  while (pods < 300 && write(create_of(mirror(std::to_string(pods) + "-w1"))) == Code::ok)
+    if (++pods % 128 == 0) pass(64s);
   EXPECT_EQ(pods, confine::mirror_pods_max);
   EXPECT_EQ(last_.code(), Code::forbidden);
 }
@@ -250,7 +297,8 @@ TEST_F(HostileWorker, writes_only_its_own_events) {
       [](core::Event& e) { e.involvedObject.kind = "Deployment"; },
       [](core::Event& e) { e.involvedObject.uid = "of-another-object"; },
       [](core::Event& e) { e.reportingComponent = e.source.component = "default-scheduler"; },
-      [](core::Event& e) { e.message.resize(confine::event_text_max_bytes, 'x'); },
+      [](core::Event& e) { e.message.resize(4096, 'x'); },
+      [](core::Event& e) { e.metadata.selfLink.resize(4096, 'x'); },
       [](core::Event& e) { e.metadata.finalizers = {"example.com/forever"}; }};
   for (const auto& edit : edits) {
     auto sent = event("own");

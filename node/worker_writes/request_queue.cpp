@@ -4,11 +4,20 @@
 
 namespace shoal::node {
 
-bool RequestQueue::Bucket::take(double amount, const Rate& rate, MonoTime now) {
-  const std::chrono::duration<double> passed = now - std::exchange(at, now);
-  used = std::max(0.0, used - passed.count() * rate.per_second);
-  if (used + amount > rate.burst) return false;
-  used += amount;
+bool SharedBucket::take(const std::string& tenant, double amount, const Rate& rate, MonoTime now) {
+  constexpr size_t tenants_max = 256;  // further ones share one debt
+  const std::chrono::duration<double> passed = now - std::exchange(at_, now);
+  double credit = passed.count() * rate.per_second, free = rate.burst;
+  size_t left = debts_.size();
+  for (auto& [name, debt] : debts_) {
+    const double paid = std::min(debt, credit / double(left--));
+    credit -= paid, debt -= paid, free -= debt;
+  }
+  std::erase_if(debts_, [](const auto& each) { return each.second <= 0; });
+  const bool has_own = debts_.size() < tenants_max || tenant.empty() || debts_.contains(tenant);
+  double& debt = debts_[has_own ? tenant : "/others"];
+  if (debt + amount > free) return false;
+  debt += amount;
   return true;
 }
 
@@ -24,11 +33,8 @@ Status RequestQueue::enqueue(const cluster::Member& from, RemoteMessage& request
     return {Code::too_large, "the request of the worker " + from.name + " is too large"};
   const std::lock_guard lock(mutex_);
   Share& share = shares_[from.name];
-  const double factor = 1 + from.simulated_nodes / 16.0;
   if (share.waiting.size() >= bounds_.waiting_max ||
-      share.waiting_bytes + bytes > bounds_.waiting_max_bytes ||
-      !share.bytes.take(double(std::max<size_t>(bytes, 1024)),
-                        {bounds_.bytes.burst, bounds_.bytes.per_second * factor}, clock_.mono()))
+      share.waiting_bytes + bytes > bounds_.waiting_max_bytes)
     return {Code::too_many_requests, "the worker " + from.name + " sends too many requests"};
   if (!share.member || !(*share.member == from))
     share.member = std::make_shared<const cluster::Member>(from);
@@ -67,11 +73,20 @@ void RequestQueue::wake() {
   (void)actors_[next_actor_++ % actors_.size()].send(RequestsWait{});
 }
 
-bool RequestQueue::spend(const NodeName& worker, Budget budget) {
+Status RequestQueue::spend(const cluster::Member& worker, const std::string& tenant, Budget budget,
+                           size_t amount) {
+  const Rate rates[] = {bounds_.request_bytes, bounds_.log_bytes, bounds_.events,
+                        bounds_.creations};
+  Rate rate = rates[static_cast<size_t>(budget)];
+  const bool is_bytes = budget == Budget::request_bytes || budget == Budget::log_bytes;
+  if (is_bytes) rate.per_second *= 1 + worker.simulated_nodes / 16.0;
   const std::lock_guard lock(mutex_);
-  Share& share = shares_[worker];
-  return budget == Budget::events ? share.events.take(1, bounds_.events, clock_.mono())
-                                  : share.creations.take(1, bounds_.creations, clock_.mono());
+  if (shares_[worker.name].budgets[budget].take(tenant, double(amount), rate, clock_.mono()))
+    return {};
+  return {Code::too_many_requests,
+          "the worker " + worker.name +
+              (is_bytes ? " writes too much" : " creates too many such objects") +
+              "; try again later"};
 }
 
 void RequestQueue::note_deletion(const NodeName& worker, std::string pod) {

@@ -131,13 +131,9 @@ TEST_F(WorkerRequest, fetches_tokens_without_waiting_and_follows_the_keys) {
 }
 
 TEST_F(WorkerRequest, takes_turns_with_other_workers_within_bounds) {
-  const auto queue =
-      std::make_shared<RequestQueue>(std::vector{make_ref<WorkerWritesActor>()}, clock_,
-                                     WorkerBounds{.waiting_max = 4,
-                                                  .active_min = 1,
-                                                  .active_max = 2,
-                                                  .all_active_max = 3,
-                                                  .bytes = {6 << 10, 1 << 10}});
+  const auto queue = std::make_shared<RequestQueue>(
+      std::vector{make_ref<WorkerWritesActor>()}, clock_,
+      WorkerBounds{.waiting_max = 4, .active_min = 1, .active_max = 2, .all_active_max = 3});
   const auto add = [&](const NodeName& from, size_t bytes = 1) {
     const auto code = std::make_shared<Code>(Code::ok);
     queue->add(member(from, 1, true),
@@ -159,9 +155,111 @@ TEST_F(WorkerRequest, takes_turns_with_other_workers_within_bounds) {
   EXPECT_EQ(take_all(), "c") << "busy workers cannot keep out another one";
   active.clear();
   EXPECT_EQ(take_all(), "baa");
-  EXPECT_EQ(add("a", 3 << 10), Code::too_many_requests);
-  pass(1s);
-  EXPECT_EQ(add("a", 3 << 10), Code::ok);
+}
+
+TEST_F(WorkerRequest, pays_for_the_stored_object_from_the_share_of_its_namespace) {
+  setup_->queue = std::make_shared<RequestQueue>(std::vector{replica_actor_}, clock_,
+                                                 WorkerBounds{.log_bytes = {400 << 10, 1 << 10}});
+  add<core::Namespace>("metadata: {name: greedy}");
+  add<core::ServiceAccount>("metadata: {name: default, namespace: greedy}");
+  add<core::Pod>(
+      "{metadata: {name: huge, namespace: greedy}, spec: {nodeName: w1, containers: "
+      "[{name: app, image: app, args: [" +
+      std::string(100 << 10, 'x') + "]}]}}");
+  const auto flip = [&] {
+    auto pod = stored<core::Pod>("huge", "greedy");
+    pod.status.message += "x";
+    return write_honestly(objects::update_status_of(std::move(pod))).status().code();
+  };
+  EXPECT_EQ(flip(), Code::ok);
+  EXPECT_EQ(flip(), Code::ok);
+  EXPECT_EQ(flip(), Code::too_many_requests);
+  const MonoTime before = clock_.mono();
+  EXPECT_TRUE(has_changed(write_honestly(running())));
+  EXPECT_EQ(clock_.mono(), before) << "another namespace does not wait";
+  pass(70s);
+  EXPECT_EQ(flip(), Code::ok) << "the worker repeats the request until the share allows it";
+}
+
+TEST_F(WorkerRequest, pays_for_its_size_also_if_it_is_refused) {
+  setup_->queue = std::make_shared<RequestQueue>(std::vector{replica_actor_}, clock_,
+                                                 WorkerBounds{.request_bytes = {4 << 10, 0}});
+  for (const Code code : {Code::forbidden, Code::forbidden, Code::too_many_requests})
+    EXPECT_EQ(ask(PodTokenOrder{"greedy", "pod", "uid", "", 1}).code(), code);
+  EXPECT_EQ(ask(PodTokenOrder{"other", "pod", "uid", "", 1}).code(), Code::forbidden);
+}
+
+TEST(SharedBucket, gives_the_whole_rate_and_keeps_room_for_modest_tenants) {
+  for (const int greedy : {1, 10}) {
+    SharedBucket bucket;
+    int taken = 0;
+    for (int second = 0; second <= 100; ++second) {
+      const MonoTime now = MonoTime{} + std::chrono::seconds(second);
+      for (int tenant = 0; tenant < greedy; ++tenant)
+        while (bucket.take(std::to_string(tenant), 1, {1000, 100}, now)) ++taken;
+      if (second % 10 == 9) {
+        EXPECT_TRUE(bucket.take("modest", 1, {1000, 100}, now)) << second;
+      }
+    }
+    EXPECT_GE(taken, 100 * 100);
+    EXPECT_LE(taken, 100 * 100 + 1000);
+  }
+}
+
+TEST_F(WorkerRequest, does_not_wait_behind_those_of_another_namespace) {
+  std::deque<RemoteMessage> held;
+  link_ = [&](RemoteMessage& request) {
+    if (request.bytes.view().find("greedy") == std::string::npos) return true;
+    held.push_back(std::move(request));
+    return false;
+  };
+  for (size_t i = 0; i < requests_queued_max + requests_in_flight_max; ++i) {
+    (void)writes_.send(NodeRequest{"w1", PodTokenOrder{"greedy", "pod", "uid", "", 1}, {}});
+    system_->run_ready();
+  }
+  EXPECT_EQ(held.size(), requests_in_flight_max / 2);
+  const MonoTime before = clock_.mono();
+  EXPECT_TRUE(has_changed(write_honestly(running())));
+  EXPECT_TRUE(has_changed(write_honestly(objects::create_of(
+      from_yaml<coordination::Lease>("metadata: {name: w1, namespace: kube-node-lease}")))));
+  EXPECT_EQ(clock_.mono(), before);
+  link_ = [](RemoteMessage&) { return false; };
+}
+
+TEST_F(WorkerRequest, of_the_node_goes_first_and_namespaces_take_turns) {
+  std::deque<RemoteMessage> held;
+  link_ = [&](RemoteMessage& request) { return held.push_back(std::move(request)), false; };
+  const auto order = [&](const std::string& tenant) {
+    (void)writes_.send(NodeRequest{"w1", PodTokenOrder{tenant, "pod", "uid", "", 1}, {}});
+  };
+  for (size_t i = 0; i < requests_in_flight_max; ++i) order(std::to_string(i));
+  for (const char* tenant : {"first", "first", "second"}) order(tenant);
+  (void)writes_.send(NodeRequest{"w1", raw(objects::update_of(stored<core::Node>("w1"))), {}});
+  system_->run_ready();
+  for (const char* next : {"nodes", "first", "second", "first"}) {
+    RemoteMessage last = std::move(held.back());
+    last.reply.answer(Status(Code::forbidden, "frees one place"));
+    system_->run_ready();
+    EXPECT_NE(held.back().bytes.view().find(next), std::string::npos) << next;
+  }
+  link_ = [](RemoteMessage&) { return false; };
+}
+
+TEST_F(WorkerRequest, orders_only_a_few_tokens_of_a_pod_at_once) {
+  int orders = 0;
+  link_ = [&](RemoteMessage&) { return ++orders > 0; };
+  TokenFetcher fetcher({.upstream = writes_}, [] {});
+  const auto get_all = [&](const std::string& pod) {
+    for (int audience = 0; audience < 10; ++audience)
+      (void)fetcher.get(view(), stored<core::Pod>(pod), std::to_string(audience), 3607,
+                        clock_.wall(), clock_.mono(), 1);
+    system_->run_ready();
+    return std::exchange(orders, 0);
+  };
+  EXPECT_EQ(get_all("own"), 4);
+  EXPECT_EQ(get_all("theirs"), 4) << "the drivers use one fetcher for all pods";
+  pass(1100ms);  // the refusals arrive
+  EXPECT_EQ(get_all("own"), 4);
 }
 
 }  // namespace

@@ -67,8 +67,7 @@ class WorkerWorld : public ::testing::Test, public objects::LocalReplica {
                           std::get<replica::ReadIndex>(m).reply.answer(LogIndex{});
                         }),
                         gate_, clock_};
-    const auto actor = make_ref<WorkerWritesActor>();
-    setup_->queue = std::make_shared<RequestQueue>(std::vector{actor}, clock_);
+    setup_->queue = std::make_shared<RequestQueue>(std::vector{replica_actor_}, clock_);
     const auto ask = [this](RemoteMessage request, Duration) {
       sent_bytes_ = request.bytes;
       if (!link_ || link_(request)) setup_->queue->add(w1_, std::move(request));
@@ -79,7 +78,7 @@ class WorkerWorld : public ::testing::Test, public objects::LocalReplica {
     options.on_crash = [](const CrashReport& report) { ADD_FAILURE() << report.reason; };
     system_ = System::create(std::move(options));
     system_->run({}, {worker<WritesActor>("writes", writes_, WritesSetup{ask, &gate_}),
-                      worker<WorkerWritesActor>("worker-writes", actor,
+                      worker<WorkerWritesActor>("worker-writes", replica_actor_,
                                                 std::shared_ptr<const WorkerWritesSetup>(setup_))});
   }
   ~WorkerWorld() override { system_->stop(); }
@@ -176,6 +175,7 @@ class WorkerWorld : public ::testing::Test, public objects::LocalReplica {
   Bytes sent_bytes_;
   std::shared_ptr<WorkerWritesSetup> setup_ = std::make_shared<WorkerWritesSetup>();
   WritesRef writes_ = make_ref<WritesActor>(requests_queued_max);
+  Ref<WorkerWritesMail> replica_actor_ = make_ref<WorkerWritesActor>();
   std::unique_ptr<System> system_;
 };
 

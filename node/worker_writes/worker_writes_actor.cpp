@@ -9,6 +9,7 @@
 #include "node/quarantine/rules/worker_strikes.hpp"
 #include "node/worker_writes/rules/confine.hpp"
 #include "node/writes/node_context.hpp"
+#include "node/writes/writes_actor.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/codec/capnp/message.hpp"
 #include "schema/kinds/core/pod.hpp"
@@ -24,6 +25,7 @@ constexpr int requests_at_once_max = 16;  // before the actor takes other messag
 constexpr int proposals_max = 3;          // of one request
 constexpr Duration catch_up_deadline = 5s;
 constexpr size_t label_max_bytes = 253;
+constexpr size_t request_min_bytes = 1024;  // a smaller request costs as much
 
 // These texts of a worker reach the terminals of administrators.
 std::string printable_label(std::string_view text) {
@@ -115,10 +117,15 @@ void WorkerWritesActor::on(const RequestsWait&) {
 void WorkerWritesActor::begin(RequestQueue::Turn turn) {
   auto mail = from_remote<WritesMail>(turn.request);
   if (!mail.ok()) return turn.request.reply.answer(mail.status());
+  const size_t bytes = std::max(turn.request.bytes.size(), request_min_bytes);
   const auto job = std::make_shared<Job>(
       Job{std::move(turn), std::move(std::get<NodeRequest>(*mail)), admission_});
   const NodeName& claimed = job->request.node;
   const cluster::Member& worker = *job->turn.worker;
+  if (const Status paid = setup_->queue->spend(worker, tenant_of(job->request),
+                                               RequestQueue::Budget::request_bytes, bytes);
+      !paid.ok())
+    return job->end(paid);
   // The audit log must not blame another node.
   act_as_node(cluster::represents(worker, claimed) ? claimed : worker.name, job->context);
   job->context.now = context().wall();
@@ -157,9 +164,8 @@ void WorkerWritesActor::begin_audit(Job& job, api::Attributes wanted) {
 }
 
 Status WorkerWritesActor::spend(Job& job, RequestQueue::Budget budget) {
-  const NodeName& worker = job.turn.worker->name;
-  if (std::exchange(job.has_paid, true) || setup_->queue->spend(worker, budget)) return {};
-  return {Code::too_many_requests, "the worker " + worker + " creates too many such objects"};
+  if (std::exchange(job.has_paid, true)) return {};
+  return setup_->queue->spend(*job.turn.worker, tenant_of(job.request), budget);
 }
 
 void WorkerWritesActor::judge(const JobPtr& job, const objects::View& view,
@@ -269,6 +275,13 @@ void WorkerWritesActor::judge(const JobPtr& job, const objects::View& view,
 // The proposer answers in every case, so this needs no timer.
 void WorkerWritesActor::propose(const JobPtr& job, log::Transaction transaction,
                                 const journal::Cause& cause) {
+  size_t bytes = 0;
+  for (const auto& write : transaction.writes)
+    bytes += write.key.size() + (write.body ? write.body->size() : 0);
+  if (const Status paid = setup_->queue->spend(*job->turn.worker, tenant_of(job->request),
+                                               RequestQueue::Budget::log_bytes, bytes);
+      !paid.ok())
+    return job->end(paid);
   const auto ended = [this, job](const Result<store::Outcome>& outcome) {
     const Code code = outcome.status().code();
     if (code == Code::timeout || code == Code::unavailable) return job->end(outcome.status());

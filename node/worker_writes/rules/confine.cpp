@@ -8,6 +8,7 @@
 #include "actors/writes/registry/write_steps.hpp"
 #include "node/worker_writes/rules/kind_rules.hpp"
 #include "schema/base/json/parse.hpp"
+#include "schema/codec/capnp/message.hpp"
 #include "schema/kinds/certificates/certificates.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/pod.hpp"
@@ -61,20 +62,21 @@ struct KindRule {
   unsigned authorized;
   bool (*owns)(const Requester&, const objects::Operation&, const schema::Box&);
   Reason (*check)(const Write&);
+  size_t max_kib;
 };
 // clang-format off
 constexpr KindRule kind_rules[] = {
-    {"", "v1", "pods", creates | reports | removes, ~0u, is_on_node<core::Pod>, pod_rule},
-    {"coordination.k8s.io", "v1", "leases", creates | updates, ~0u, is_own_lease, part_of_node},
-    {"", "v1", "nodes", creates | updates | reports, ~0u, has_node_name, node_rule},
-    {"", "v1", "events", creates, ~0u, is_checked_elsewhere, event_rule},
-    {"storage.k8s.io", "v1", "csinodes", creates | updates, ~0u, has_node_name, part_of_node},
-    {"", "v1", "persistentvolumeclaims", reports, ~0u, is_checked_elsewhere, claim_rule},
-    {"", "v1", "persistentvolumes", updates, 0, has_folder_here, volume_rule},
+    {"", "v1", "pods", creates | reports | removes, ~0u, is_on_node<core::Pod>, pod_rule, 256},
+    {"coordination.k8s.io", "v1", "leases", creates | updates, ~0u, is_own_lease, part_of_node, 16},
+    {"", "v1", "nodes", creates | updates | reports, ~0u, has_node_name, node_rule, 128},
+    {"", "v1", "events", creates, ~0u, is_checked_elsewhere, event_rule, 4},
+    {"storage.k8s.io", "v1", "csinodes", creates | updates, ~0u, has_node_name, part_of_node, 32},
+    {"", "v1", "persistentvolumeclaims", reports, ~0u, is_checked_elsewhere, claim_rule, 16},
+    {"", "v1", "persistentvolumes", updates, 0, has_folder_here, volume_rule, 256},
     {"resource.k8s.io", "v1", "resourceslices", removes, 0,
-     is_on_node<resource::ResourceSlice>, no_further_rule},
+     is_on_node<resource::ResourceSlice>, no_further_rule, 0},
     {"certificates.k8s.io", "", "podcertificaterequests", creates | removes, 0,
-     is_on_node<certificates::PodCertificateRequest>, certificate_rule}};
+     is_on_node<certificates::PodCertificateRequest>, certificate_rule, 32}};
 // clang-format on
 
 const KindRule* rule_of(std::string_view plural) {
@@ -211,16 +213,25 @@ Result<bool> confine_write(const Requester& by, objects::Operation& operation) {
   if (old && operation.expected && operation.expected != stored->revision)
     return api::conflict(api::resource_name(kind), operation.name, api::object_modified);
   if (old) operation.expected = stored->revision;
+  const Write write{by, operation, old.get()};
+  if (const Reason why = check_size(write, rule->max_kib); !why.empty()) return refuse(why);
   if (operation.verb == Verb::update) {
     auto& metadata = objects::metadata_of(kind, operation.object);
     metadata.managedFields = objects::metadata_of(kind, *old).managedFields;
     metadata.resourceVersion = objects::metadata_of(kind, *old).resourceVersion;
   }
-  if (const Reason why = rule->check({by, operation, old.get()}); !why.empty()) return refuse(why);
+  if (const Reason why = rule->check(write); !why.empty()) return refuse(why);
   if (stored && operation.object.is<core::Event>())
     if (const auto event = by.view.get<core::Event>(operation.namespace_, operation.name))
       return repeat_event(*event, event.revision, operation);
   return true;
+}
+
+Reason check_size(const Write& write, size_t max_kib) {
+  if (write.is(Verb::remove)) return "";
+  const schema::Box& object = write.operation.object;
+  if (schema::encode_message(object.type(), object.get()).size() <= max_kib << 10) return "";
+  return "cannot write more than " + std::to_string(max_kib) + " KiB into this object";
 }
 
 Reason plain_metadata(const Write& write, std::string_view owner_kind, std::string_view owner) {

@@ -16,9 +16,9 @@ struct Pod;
 namespace shoal::confine {
 
 inline constexpr size_t mirror_pods_max = 256;  // of one worker
-inline constexpr size_t event_text_max_bytes = 2048;
-// With the value "true" on a Namespace, its Services may select the mirror pods of workers.
-inline constexpr std::string_view mirror_endpoints_annotation = "shoal.dev/worker-mirror-endpoints";
+// With the value "true" on a Namespace, workers may create mirror pods in it, and its Services may
+// select them.
+inline constexpr std::string_view mirror_pods_annotation = "shoal.dev/worker-mirror-pods";
 
 struct Requester {
   const cluster::Member& worker;

@@ -30,6 +30,8 @@ Reason claim_rule(const Write& write);
 Reason volume_rule(const Write& write);
 Reason event_rule(const Write& write);
 
+// Limits the encoded size of the object that the worker has sent.
+Reason check_size(const Write& write, size_t max_kib);
 // Allows one owner of this kind and name, and no labels, annotations or finalizers, except for
 // those that the stored object has.
 Reason plain_metadata(const Write& write, std::string_view owner_kind, std::string_view owner);

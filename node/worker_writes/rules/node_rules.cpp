@@ -154,11 +154,7 @@ Reason event_rule(const Write& write) {
   if ((component != "kubelet" && component != "network") || event.source.component != component ||
       event.reportingInstance != node || (!event.source.host.empty() && event.source.host != node))
     return "must be the source of its Events";
-  size_t bytes = 0;
-  for (const auto* text : {&event.message, &event.reason, &event.action, &event.type,
-                           &about.fieldPath, &about.resourceVersion})
-    bytes += text->size();
-  return bytes > event_text_max_bytes ? "the Event is too large" : plain_metadata(write, "", "");
+  return plain_metadata(write, "", "");
 }
 
 }  // namespace shoal::confine

@@ -6,6 +6,7 @@
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "node/images/rules/versions.hpp"
 #include "node/worker_writes/rules/kind_rules.hpp"
+#include "schema/kinds/apps/stateful_set.hpp"
 #include "schema/kinds/certificates/certificates.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
@@ -19,6 +20,8 @@ namespace {
 using api::is_mirror;
 
 constexpr size_t certificate_requests_max = 32;  // of one pod
+constexpr size_t mirror_max_kib = 32;            // for a new mirror pod, and again for its status
+constexpr size_t static_uid_max_bytes = 64;
 constexpr int64_t default_token_seconds = 3600;
 
 // Services, policies and proxies would send the traffic of others to this address, or trust it.
@@ -77,20 +80,32 @@ Reason check_mirror_references(const objects::View& view, const core::Pod& pod) 
   return uses_pushed_image(view, pod) ? "its mirror pods cannot use pushed images" : "";
 }
 
-Reason check_mirror_labels(const objects::View& view, const meta::ObjectMeta& pod) {
+// A mirror pod uses the quota of its namespace, and Services could select it.
+Reason check_mirror_namespace(const objects::View& view, const meta::ObjectMeta& pod) {
   const auto namespace_ = view.get<core::Namespace>("", pod.namespace_);
   const auto* allows =
-      namespace_ ? namespace_->metadata.annotations.get(mirror_endpoints_annotation) : nullptr;
-  if (pod.labels.empty() || (allows && *allows == "true")) return "";
+      namespace_ ? namespace_->metadata.annotations.get(mirror_pods_annotation) : nullptr;
+  if (allows && *allows == "true") return "";
+  const std::string advice = "; to allow that, annotate the namespace with " +
+                             std::string(mirror_pods_annotation) + "=true";
+  if (pod.namespace_ != "kube-system" && pod.namespace_ != "default")
+    return "cannot create mirror pods in this namespace" + advice;
   for (const auto& service : view.list<core::Service>(pod.namespace_)) {
     bool selects = !service->spec.selector.empty();
     for (const auto& [key, value] : service->spec.selector)
       selects = selects && pod.labels.contains(key) && *pod.labels.get(key) == value;
-    if (selects)
-      return "a Service would select its mirror pod; to allow that, annotate the namespace with " +
-             std::string(mirror_endpoints_annotation) + "=true";
+    if (selects) return "a Service would select its mirror pod" + advice;
   }
   return "";
+}
+
+// Such a pod would block the StatefulSet, and receive the streams that are meant for its pod. A
+// node whose name is a number could do that to any StatefulSet, also to a later one.
+bool has_stateful_name(const Requester& by, const meta::ObjectMeta& pod) {
+  const size_t dash = pod.name.find_last_not_of("0123456789");
+  if (pod.name[dash] != '-') return false;
+  return pod.name.substr(dash + 1) == by.node ||
+         by.view.get<apps::StatefulSet>(pod.namespace_, pod.name.substr(0, dash));
 }
 
 // NodeRestriction makes the Node the controller of the pod, so no other controller adopts it.
@@ -99,12 +114,20 @@ Reason check_mirror(const Requester& by, const core::Pod& pod) {
   if (!is_mirror(pod) || by.node != by.worker.name || !metadata.name.ends_with("-" + by.node) ||
       !metadata.finalizers.empty())
     return "can create only mirror pods whose names end with its own, without finalizers";
+  if (has_stateful_name(by, metadata))
+    return "a StatefulSet could need the name of its mirror pod; rename the pod or the node";
+  if (metadata.annotations.get("kubernetes.io/config.mirror")->size() > static_uid_max_bytes)
+    return "the annotation kubernetes.io/config.mirror is too long";
+  // The scheduler applies these terms to the pods of all namespaces.
+  if (const auto& affinity = pod.spec.affinity;
+      affinity && (affinity->podAffinity || affinity->podAntiAffinity))
+    return "its mirror pods cannot have podAffinity or podAntiAffinity";
   if (Reason why = check_mirror_references(by.view, pod); !why.empty()) return why;
   const auto pods = by.view.by_index<core::Pod>("node", by.node);
   if (size_t(std::ranges::count_if(pods, [](auto& each) { return is_mirror(*each); })) >=
       mirror_pods_max)
     return "has too many mirror pods";
-  return check_mirror_labels(by.view, metadata);
+  return check_mirror_namespace(by.view, metadata);
 }
 
 // Returns an empty string unless a CSI driver provides the volume.
@@ -122,6 +145,8 @@ std::string driver_of(const objects::View& view, const core::Pod& pod, const cor
 }  // namespace
 
 Reason pod_rule(const Write& write) {
+  if (!write.old || is_mirror(write.old->as<core::Pod>()))
+    if (Reason why = check_size(write, mirror_max_kib); !why.empty()) return why;
   if (!write.old) return check_mirror(write.by, write.next<core::Pod>());
   const auto& old = write.old->as<core::Pod>();
   if (write.is(objects::Operation::Verb::update_status))
