@@ -30,6 +30,11 @@ uint64_t surplus(uint64_t bytes, uint64_t over) {
   return bytes > over ? bytes - over : 0;
 }
 
+// The size by which a deletion or an update has made an object smaller.
+uint64_t bytes_freed_by(const Change& change) {
+  return surplus(bytes_of(change.before), bytes_of(change.after));
+}
+
 // The size of the engine's files before compression.
 uint64_t content_bytes(const engine::Engine& engine) {
   const auto files = engine.disk_bytes();
@@ -94,6 +99,8 @@ Status StateStore::write(const Applied& applied) {
   for (const auto& recorded : applied.recorded) added += bytes_of(recorded.change.after);
   for (const auto& compacted : applied.compacted) gone += bytes_gone_with(compacted.change);
   size_t bytes = added;
+  // Only a batch releases the memory of these versions, and only a flush leads to a reclaim.
+  for (const auto& compacted : applied.compacted) bytes += bytes_freed_by(compacted.change);
   for (const auto& record : applied.records)
     bytes += record.key.size() + (record.value ? record.value->size() : 0);
   for (const auto& one : applied.outcomes) bytes += one.remembered ? sizeof(RememberedOutcome) : 0;

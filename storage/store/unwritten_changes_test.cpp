@@ -59,6 +59,26 @@ TEST(UnwrittenChanges, a_version_that_has_left_the_history_is_never_written) {
   EXPECT_LT(written.size(), versions);
 }
 
+TEST(UnwrittenChanges, large_objects_that_were_deleted_or_emptied_do_not_stay_in_memory) {
+  constexpr size_t large = 100'000;
+  for (const bool deletes : {true, false}) {
+    engine::MemoryDisk disk(engine::Durability::state);
+    StateStore state(disk.open(), large / 2);
+    Applied applied{.index = {1}, .term = {1}};
+    const auto version = [](uint64_t revision, size_t size) {
+      Object object{"/configmaps/a/b", "u", {revision}, {1}};
+      object.held_body = Bytes::copy(std::string(size, 'x'));
+      return std::make_shared<const Object>(std::move(object));
+    };
+    applied.recorded = {{{{2}, version(1, large), deletes ? nullptr : version(2, 1)}}};
+    applied.compacted = applied.recorded;
+    const std::weak_ptr replaced = applied.recorded[0].change.before;
+    ASSERT_TRUE(state.write(std::exchange(applied, {})).ok());
+    EXPECT_TRUE(replaced.expired());
+    EXPECT_GE(state.unflushed_bytes(), large);
+  }
+}
+
 TEST(UnwrittenChanges, a_flush_on_another_thread_saves_whole_entries_in_order) {
   const RecordedRun run(120);
   for (size_t begin = 1; begin < run.effects.size(); begin += 7) {
