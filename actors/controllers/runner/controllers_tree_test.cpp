@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/controllers/runner/subscriptions.hpp"
+#include "actors/controllers/testing/world.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -20,6 +21,26 @@ TEST(ControllersTree, a_change_is_not_reported_to_the_shards_of_other_nodes) {
   EXPECT_EQ(tree.shards[1].ref.mailbox()->depth(), 0u);
   tree.changed();
   EXPECT_EQ(tree.shards[1].ref.mailbox()->depth(), 1u);
+}
+
+TEST(ControllersTree, a_controller_that_watches_every_kind_does_not_get_records_without_a_kind) {
+  static size_t changes;
+  ControllerRow row{.name = "watcher"};
+  row.watches = {{nullptr, [](const auto&, const auto&, auto&) { ++changes; }}};
+  testing::World world({&row, 1});
+  world.run_for(1s);
+  const auto changes_after_writing = [&](const std::string& key) {
+    changes = 0;
+    // A message with an empty struct, which can be decoded as any kind.
+    const std::string empty("\0\0\0\0\1\0\0\0\xfc\xff\xff\xff\0\0\0\0", 16);
+    log::Transaction transaction;
+    transaction.writes.push_back({.key = key, .uid = "u", .body = Bytes::copy(empty)});
+    EXPECT_TRUE(world.model().commit(std::move(transaction)).committed());
+    world.run_for(5s);
+    return changes;
+  };
+  EXPECT_EQ(changes_after_writing("/configmaps/default/a"), 1u);
+  EXPECT_EQ(changes_after_writing("shoal.dev/members/n1"), 0u);
 }
 
 }  // namespace
