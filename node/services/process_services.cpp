@@ -3,6 +3,7 @@
 #include <signal.h>
 #include <thread>
 
+#include "actors/cluster/rules/worker_roles.hpp"
 #include "actors/runtime/services/log_thread.hpp"
 #include "node/guard/watchdog/watchdog.hpp"
 #include "node/services/measures.hpp"
@@ -31,6 +32,19 @@ SystemOptions system_options(Parts& node) {
   options.clock = &node.clock;
   options.seed = node.environment.random();
   return options;
+}
+
+// A worker that was promoted while it was down gets no feed. The replicas send it the members
+// instead, and the next process reads its role from the saved ones.
+Status follow_promotion(Parts& node) {
+  const cluster::Member& self = node.state->self();
+  const cluster::Members members = node.cluster->members();
+  if (cluster::with_known_role(self, members).worker) return {};
+  cluster::Members saved = cluster::without_workers(members, self.name);
+  for (auto& [name, member] : saved) member.dead = member.stalled = false;
+  SHOAL_TRY(cluster::keep_members(node.options.data_dir + "/identity", saved));
+  node.environment.change_role(false);
+  return {};
 }
 
 }  // namespace
@@ -70,6 +84,7 @@ Status await_first_state(Parts& node) {
   system->run({}, {node.cluster->upstream(make_ref<replica::RaftActor>())});
   const MonoTime began = node.clock.mono();
   for (MonoTime warned = began; !node.state->store().snapshot().applied();) {
+    SHOAL_TRY(follow_promotion(node));
     const MonoTime now = node.clock.mono();
     if (now - began > first_state_timeout || is_asked_to_stop())
       return {Code::unavailable, std::string(no_first_state)};
