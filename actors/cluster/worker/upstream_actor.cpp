@@ -17,6 +17,9 @@ constexpr Duration upstream_retry_max = std::chrono::milliseconds(200);
 // Short enough that lease-bound pods survive an upstream that hangs.
 constexpr Duration upstream_timeout_after_trouble = std::chrono::seconds(3);
 constexpr Duration upstream_calm_after = std::chrono::seconds(30);  // resets the timeout
+// A new upstream reads all pods of the worker, and delays its other workers meanwhile. Workers that
+// simulate hundreds of nodes would drive each other from one replica to the next.
+constexpr Duration upstream_timeout_per_simulated_node = std::chrono::milliseconds(20);
 
 }  // namespace
 
@@ -50,8 +53,17 @@ NodeName UpstreamActor::best_upstream(const std::set<NodeName>& except) const {
   return choose_upstream(*cluster_->directory.members(), cluster_->setup.self, candidates);
 }
 
+bool UpstreamActor::has_untried_replica() const {
+  auto tried = failed_;
+  tried.insert(upstream_);
+  return !tried_all_ && !best_upstream(tried).empty();
+}
+
 void UpstreamActor::choose() {
-  if (best_upstream(failed_).empty()) failed_.clear();
+  if (!failed_.empty() && best_upstream(failed_).empty()) {
+    failed_.clear();
+    tried_all_ = true;
+  }
   upstream_ = best_upstream(failed_);
   if (upstream_.empty()) return leave("");
   log_info("upstream", {{"node", upstream_}});
@@ -100,9 +112,6 @@ void UpstreamActor::take(feed::Part part) {
     if (waiting_since_) waiting_since_ = context().now();
     return poll();
   }
-  // Indexes of an earlier cluster epoch mean nothing in this one.
-  if ((*batch)->cluster_epoch != cluster_->snapshot().cluster_epoch() && applied())
-    wanted_ = awaited_ = {};
   applying_ = true;
   cluster_->setup.disk->apply_batch(
       context().generation(), std::make_shared<const store::Batch>(std::move(**batch)),
@@ -121,9 +130,19 @@ void UpstreamActor::note_read_index(LogIndex index) {
   if (awaited_ <= applied()) note_current();
 }
 
+// An election makes all replicas refuse reads for a moment. A longer refusal may mean that the
+// upstream is in a minority, so the worker tries each of the others once, without waiting there.
+void UpstreamActor::note_failed_read(const Status& status) {
+  if (status.code() != Code::unavailable || applying_ || !stale_since_) return;
+  if (context().now() - *stale_since_ >= upstream_timeout && has_untried_replica())
+    leave(status.message());
+}
+
 void UpstreamActor::note_current() {
   awaited_ = {};
   waiting_since_.reset();
+  stale_since_.reset();
+  tried_all_ = false;
   const bool calm = context().now() - timed_out_at_ > upstream_calm_after;
   timeout_ = std::min(timeout_, calm ? upstream_timeout : upstream_timeout_after_trouble);
   retry_after_ = {};
@@ -138,10 +157,12 @@ void UpstreamActor::check() {
   const MonoTime now = context().now();
   // The upstream is not blamed for a pause of this node.
   const bool paused = now - std::exchange(checked_at_, now) > upstream_check_every + pause_min;
-  if (paused && waiting_since_) waiting_since_ = now;
+  if (paused && waiting_since_) waiting_since_ = stale_since_ = now;
   if (upstream_.empty() || applying_) return;
-  if (waiting_since_ && now - *waiting_since_ >= timeout_) {
-    timeout_ = std::min(2 * timeout_, upstream_timeout_max);
+  const Duration for_size = std::min(upstream_timeout_max, cluster_->setup.self.simulated_nodes *
+                                                               upstream_timeout_per_simulated_node);
+  if (waiting_since_ && now - *waiting_since_ >= std::max(timeout_, for_size)) {
+    if (!has_untried_replica()) timeout_ = std::min(2 * timeout_, upstream_timeout_max);
     timed_out_at_ = now;
     return leave("it is behind the leader, or no leader answers");
   }
@@ -174,9 +195,11 @@ void UpstreamActor::send_reads() {
   reading_ = true;
   read_at_ = context().now();
   if (!waiting_since_) waiting_since_ = read_at_;
+  if (!stale_since_) stale_since_ = read_at_;
   ask(feed::Read{}, upstream_read_deadline,
-      [this, reads = std::exchange(reads_, {})](Result<LogIndex> index) {
+      [this, asked = upstream_, reads = std::exchange(reads_, {})](Result<LogIndex> index) {
         reading_ = false;
+        if (!index.ok() && !asked.empty() && asked == upstream_) note_failed_read(index.status());
         if (index.ok() && !*index) index = Status(Code::bad_request, "the read index is missing");
         if (!index.ok()) index = Status(Code::unavailable, index.status().message());
         if (index.ok()) note_read_index(*index);

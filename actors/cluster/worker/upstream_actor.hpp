@@ -3,8 +3,8 @@
 // one replica, the upstream, applies the batches of its feed, and asks it for read indexes
 // (docs/internals/workers.md).
 //
-// It chooses another upstream if the link fails, or if a read has waited for upstream_timeout
-// without progress. An idle worker reads once a second for that purpose.
+// It chooses another upstream if the link fails, or if reads have failed or made no progress for
+// upstream_timeout. An idle worker reads once a second for that purpose.
 
 #include <set>
 
@@ -13,7 +13,7 @@
 
 namespace shoal::cluster {
 
-// Doubles whenever it is exceeded, so that workers do not keep moving between overloaded replicas.
+// Doubles once all replicas were tried, so that workers do not keep moving between overloaded ones.
 inline constexpr Duration upstream_timeout = std::chrono::seconds(1);
 inline constexpr Duration upstream_timeout_max = std::chrono::seconds(8);
 inline constexpr size_t upstream_reads_max = 65536;
@@ -43,6 +43,7 @@ class UpstreamActor final : public Actor<UpstreamActor, replica::RaftMail> {
   template <class Request, class Then>
   void ask(Request request, Duration deadline, Then then);
   NodeName best_upstream(const std::set<NodeName>& except) const;
+  bool has_untried_replica() const;
   void choose();
   void leave(const std::string& why);
   void open_session();
@@ -51,6 +52,7 @@ class UpstreamActor final : public Actor<UpstreamActor, replica::RaftMail> {
   void advanced();
   void check();
   void note_read_index(LogIndex index);
+  void note_failed_read(const Status& status);
   void note_current();
   void set_leader(MemberId leader, Term term);
   void send_reads();
@@ -60,6 +62,7 @@ class UpstreamActor final : public Actor<UpstreamActor, replica::RaftMail> {
   NodeName upstream_;
   NodeName preferred_;         // the best of all linked replicas at the last check
   std::set<NodeName> failed_;  // upstreams that were left since the state was last current
+  bool tried_all_ = false;     // failed_ has contained all linked replicas since then
   std::optional<feed::Mirror> mirror_;
   uint64_t poll_ = 0;      // number of the newest poll; older answers are ignored
   bool applying_ = false;  // no session may begin or end meanwhile
@@ -67,6 +70,7 @@ class UpstreamActor final : public Actor<UpstreamActor, replica::RaftMail> {
   LogIndex awaited_;       // the first one that the state has not reached; 0: none
   // Since when the state is not known to be current and has made no progress.
   std::optional<MonoTime> waiting_since_;
+  std::optional<MonoTime> stale_since_;  // the same, regardless of progress and of new upstreams
   MonoTime checked_at_{}, timed_out_at_{}, read_at_{};
   Duration timeout_ = upstream_timeout;
   Duration retry_after_{};

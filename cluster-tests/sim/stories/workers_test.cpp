@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/cluster/admin/requests.hpp"
+#include "actors/cluster/rules/worker_roles.hpp"
 #include "cluster-tests/sim/harness/administrator.hpp"
 #include "cluster-tests/sim/harness/api_wire.hpp"
 #include "cluster-tests/sim/harness/send_request.hpp"
@@ -23,9 +24,10 @@ TEST(Workers, run_pods_and_have_exactly_their_objects_under_faults) {
                     << "\nagain: " << replay_command(options, "");
 }
 
-// Three founders, and one worker.
+// The founders, and one worker.
 struct WorkerStory {
-  explicit WorkerStory(size_t spares = 0) : sim(7, 3, spares, spares ? 0 : 1) {
+  explicit WorkerStory(size_t spares = 0, size_t founders = 3)
+      : sim(7, founders, spares, spares ? 0 : 1) {
     for (size_t i = 0; i < sim.size(); ++i) sim.node(i).want(true);
     sim.start();
     administrator.register_members();
@@ -142,6 +144,52 @@ TEST(Workers, leave_a_replica_whose_disk_hangs) {
   for (int i = 0; i < 5; ++i) story.create_pod("second");
   EXPECT_TRUE(story.starts("second", 15s)) << story.sim.describe();
   EXPECT_NE(story.upstream().name(), hung.name());
+}
+
+// A pod's lease lasts 5 s, and was up to 1 s old.
+TEST(Workers, find_the_majority_before_a_lease_ends_if_they_prefer_the_minority) {
+  WorkerStory story(0, 7);
+  SimCluster& sim = story.sim;
+  for (int round = 0; round < 3; ++round) {
+    sim.run_for(3s + round * 300ms);
+    const cluster::Members members = story.worker->cluster().members();
+    std::set<NodeName> minority{story.upstream().name()}, majority;
+    for (const auto& [name, member] : members)
+      if (member.has_replica() && !minority.contains(name)) majority.insert(name);
+    while (minority.size() < 3)
+      minority.insert(
+          majority.extract(cluster::choose_upstream(members, story.worker->self(), majority)));
+    for (const auto& few : minority)
+      for (const auto& many : majority) {
+        sim.network().set_blocked(few, many, true);
+        sim.network().set_blocked(many, few, true);
+      }
+    EXPECT_TRUE(sim.run_until(3500ms, [&] { return majority.contains(story.upstream().name()); }))
+        << round;
+    sim.network().heal();
+    story.settle();
+  }
+}
+
+TEST(Workers, keep_their_session_during_an_election) {
+  WorkerStory story(0, 5);
+  for (int round = 0; round < 6; ++round) {
+    story.sim.run_for(2s);
+    SimNode& leader = *story.sim.leader();
+    const size_t allowed = &leader == &story.upstream(), mark = story.logged.size();
+    leader.restart(2s, round % 2);
+    // These reads are refused, or wait for the next leader.
+    for (int i = 0; i < 100; ++i) {
+      story.worker->raft().send_unbounded(replica::ReadIndex{});
+      story.sim.run_for(20ms);
+    }
+    size_t left = 0;
+    for (size_t at = mark; (at = story.logged.find("event=upstream_left", at)) != std::string::npos;
+         ++at)
+      ++left;
+    EXPECT_LE(left, allowed) << story.logged.substr(mark);
+    story.settle();
+  }
 }
 
 TEST(Workers, do_not_blame_their_upstream_for_their_own_pause) {
