@@ -312,6 +312,11 @@ Status RealCluster::open() {
   options.is_quiet = [cluster = cluster_](const NodeName& peer) {
     return cluster->worker() || cluster->directory.is_worker(peer);
   };
+  options.limits_of = [cluster = cluster_](const NodeName& peer) {
+    const auto member = cluster->directory.find(peer);
+    return member && member->worker ? std::optional(link_limits_of(*member)) : std::nullopt;
+  };
+  if (setup.self.worker) options.join_source = setup.self.host;
   SHOAL_ASSIGN(auto links, make_links(std::move(options), callbacks()));
   port_ = links->port();
   real_links_ = links.get();

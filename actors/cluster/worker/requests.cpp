@@ -1,6 +1,18 @@
 #include "actors/cluster/worker/requests.hpp"
 
+#include "actors/cluster/feed_protocol/mirror.hpp"
+#include "actors/cluster/rules/worker_answers.hpp"
+
 namespace shoal::cluster {
+
+link::PeerLimits link_limits_of(const Member& worker) {
+  // The largest request is the Poll that opens a session of the feed.
+  constexpr size_t poll_bytes_max = feed::held_max * sizeof(uint64_t), header_bytes_max = 64u << 10;
+  const size_t nodes = worker.simulated_nodes;
+  return {.frame_bytes_max = std::max(poll_bytes_max, answer_bytes_max(worker)) + header_bytes_max,
+          .bytes_per_second = (16u << 20) + nodes * (32u << 10),
+          .messages_per_second = 5000 + nodes * 10};
+}
 
 void WorkerRequests::serve(std::string_view target, WorkerService service) {
   std::lock_guard lock(mutex_);

@@ -15,6 +15,9 @@ inline constexpr LinkClass worker_lane = LinkClass::bulk;
 // The requests of one worker for one target that may wait for their answers.
 inline constexpr size_t worker_requests_max = 1024, worker_request_bytes_max = 16u << 20;
 
+// Bounds everything that this worker sends to another member, also frames that are refused.
+link::PeerLimits link_limits_of(const Member& worker);
+
 // On a replica.
 class WorkerRequests : public std::enable_shared_from_this<WorkerRequests> {
  public:

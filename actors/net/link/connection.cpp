@@ -26,7 +26,15 @@ std::string text_of(const boost::system::error_code& error) {
 }  // namespace
 
 Connection::Connection(asio::io_context& io, asio::ssl::context& tls, Duration handshake_max)
-    : stream_(io, tls), deadline_(io), handshake_max_(handshake_max), release_(io) {}
+    : stream_(io, tls), deadline_(io), handshake_max_(handshake_max), release_(io), resume_(io) {}
+
+void Connection::bind_source(const std::string& host) {
+  boost::system::error_code error;
+  const Tcp::endpoint source(asio::ip::make_address(host, error), 0);
+  if (error || source.address().is_loopback()) return;
+  stream_.lowest_layer().open(source.protocol(), error);
+  stream_.lowest_layer().bind(source, error);
+}
 
 void Connection::connect(const Tcp::endpoint& to, Segments segments) {
   if (segments == Segments::small) {
@@ -111,14 +119,23 @@ void Connection::read() {
         self->filled_ += size;
         if (error) return self->close(CloseReason::closed, text_of(error));
         self->heard_ = true;
-        if (const Status parsed = run_contained([&] { self->parse(); }); !parsed.ok())
-          return self->close(CloseReason::protocol, parsed.message());
-        if (!self->closed_) self->read();
+        self->consume();
       });
 }
 
+void Connection::consume() {
+  if (const Status parsed = run_contained([&] { parse(); }); !parsed.ok())
+    return close(CloseReason::protocol, parsed.message());
+  if (closed_) return;
+  if (pause_ == Duration()) return read();
+  resume_.expires_after(std::exchange(pause_, {}));
+  resume_.async_wait([self = shared_from_this()](boost::system::error_code error) {
+    if (!error) self->consume();
+  });
+}
+
 void Connection::parse() {
-  while (!closed_) {
+  while (!closed_ && pause_ == Duration()) {
     // The end of the handshake, which raises the limit, may be among the held messages.
     const size_t limit =
         held(Direction::incoming).empty() ? message_max_ : std::max(message_max_, peer_message_max);
@@ -227,6 +244,7 @@ void Connection::close(CloseReason why, std::string text) {
   boost::system::error_code ignored;
   deadline_.cancel();
   release_.cancel();
+  resume_.cancel();
   stream_.lowest_layer().close(ignored);
   auto events = std::exchange(events_, std::make_shared<Events>());
   // The caller may be in the middle of an operation, so the callback runs later.

@@ -49,7 +49,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
   // Small segments pass any path, also one that silently drops packets below the interface's MTU.
   enum class Segments : uint8_t { normal, small };
   void connect(const Tcp::endpoint& to, Segments segments = Segments::normal);
+  // Call this before connect(). Does nothing for loopback, or if the machine lacks the address.
+  void bind_source(const std::string& host);
   void accept(Tcp::socket socket);
+  // Call this from on_message. The next message is read after this time.
+  void pause(Duration length) { pause_ = length; }
   // Call this after the handshake: ends its deadline and allows messages up to `message_max`.
   void trust(size_t message_max);
   void allow(size_t message_max) { message_max_ = message_max; }
@@ -79,6 +83,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void tune();
   void handshake(asio::ssl::stream_base::handshake_type type);
   void read();
+  void consume();
   void parse();
   bool must_hold(Direction direction) {
     return faults_ &&
@@ -119,6 +124,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::list<HeldMessage> held_[2];
   size_t held_bytes_ = 0;
   asio::steady_timer release_;
+  Duration pause_{};
+  asio::steady_timer resume_;
 };
 
 }  // namespace shoal::link

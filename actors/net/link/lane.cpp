@@ -113,8 +113,8 @@ void Lane::credit(const Bytes& message) {
   flush();
 }
 
-Result<std::optional<Frame>> Lane::receive(Wire type, Bytes message) {
-  if (parts_.size() + message.size() > frame_bytes_max_) {
+Result<std::optional<Frame>> Lane::receive(Wire type, Bytes message, size_t bytes_max) {
+  if (parts_.size() + message.size() > std::min(bytes_max, frame_bytes_max_)) {
     return Status(Code::too_large, "frame larger than allowed");
   }
   if (type == Wire::part) {

@@ -57,7 +57,7 @@ class Lane {
   void credit(const Bytes& message);
   // Returns a frame if this message completes it, or nothing if more parts follow. After an error,
   // the connection must be closed.
-  Result<std::optional<Frame>> receive(Wire type, Bytes message);
+  Result<std::optional<Frame>> receive(Wire type, Bytes message, size_t bytes_max);
 
  private:
   struct Queued {

@@ -164,6 +164,21 @@ TEST(Link, a_fault_holds_frames_in_order_until_it_is_cleared) {
   for (const char* note : {"cleared", "frame a 1", "frame a 2"}) p.b.await(note);
 }
 
+TEST(Link, a_flood_is_read_slowly_and_loses_nothing) {
+  Pair p;
+  p.a.options.silence_max = p.b.options.silence_max = 1h;
+  p.b.options.limits_of = [](const NodeName&) {
+    return link::PeerLimits{1 << 20, 4 << 20, 1000, 0s};
+  };
+  p.open();
+  const auto began = Steady::now();
+  for (int i = 0; i < 20; ++i) (void)p.a.links->send("b", frame("small"), LinkClass::bulk);
+  (void)p.a.links->send("b", frame("last"), LinkClass::bulk);
+  for (int i = 0; i < 20; ++i) p.b.await("frame a small");
+  p.b.await("frame a last");
+  EXPECT_GE(Steady::now() - began, 200ms);  // each message is followed by the shortest pause
+}
+
 TEST(Link, idle_connections_do_not_keep_a_member_out) {
   Pair p;
   p.a.options.handshake_max = 1h;

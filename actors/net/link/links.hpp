@@ -6,10 +6,12 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "actors/net/link/node_key.hpp"
+#include "actors/net/link/peer_limits.hpp"
 #include "actors/net/link/suspicion.hpp"
 #include "schema/base/link.hpp"
 
@@ -58,6 +60,10 @@ struct LinkOptions {
   std::function<void(const std::string&)> log = [](const std::string&) {};
   metrics::Registry* metrics = nullptr;      // may be null
   std::shared_ptr<link::LinkFaults> faults;  // may be null
+  // Returns nothing for a peer that is trusted. May be null.
+  std::function<std::optional<link::PeerLimits>(const NodeName& peer)> limits_of;
+  // Links::join() connects from this address, if the machine has it.
+  std::string join_source;
 };
 
 class RealLinks : public Links {

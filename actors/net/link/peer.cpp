@@ -253,6 +253,7 @@ void Peer::adopt(LinkClass lane, std::shared_ptr<Connection> connection) {
   connection->trust(peer_message_max);
   connection->set_events(std::move(events));
   l.lane.attach(connection);
+  update_limits();
   if (lane == LinkClass::control) {
     suspicion_ = std::make_unique<Suspicion>(suspicion_options(), context_.clock.mono());
     suspected_ = false;
@@ -377,6 +378,12 @@ void Peer::fail_pending(LinkClass lane, const std::string& why) {
 void Peer::message(LinkClass lane, Wire type, Bytes body) {
   Line& l = line(lane);
   if (!l.lane.up()) return;
+  if (limits_) {
+    const Duration pause = l.budget.spend(*limits_, body.size(), context_.clock.mono());
+    l.lane.connection()->pause(pause);
+    // The limits may have been raised. That matters only for much data and for large frames.
+    if (pause > Duration() || type == Wire::part) update_limits();
+  }
   if (suspicion_ && lane == LinkClass::control) {
     suspicion_->heard(context_.clock.mono(), type == Wire::heartbeat);
   }
@@ -386,11 +393,15 @@ void Peer::message(LinkClass lane, Wire type, Bytes body) {
     return l.lane.connection()->close(Connection::CloseReason::protocol,
                                       "unexpected handshake message");
   }
-  auto frame = l.lane.receive(type, std::move(body));
+  auto frame = l.lane.receive(type, std::move(body), limits_ ? limits_->frame_bytes_max : SIZE_MAX);
   if (!frame.ok()) {
     return l.lane.connection()->close(Connection::CloseReason::protocol, frame.status().message());
   }
   if (*frame) deliver(std::move(**frame));
+}
+
+void Peer::update_limits() {
+  if (context_.options.limits_of) limits_ = context_.options.limits_of(name_);
 }
 
 void Peer::deliver(Frame frame) {

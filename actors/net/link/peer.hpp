@@ -60,6 +60,7 @@ class Peer : public std::enable_shared_from_this<Peer> {
     Line(asio::io_context& io, size_t queue, size_t window, size_t frame)
         : lane(io, queue, window, frame), retry(io) {}
     Lane lane;
+    ReadBudget budget;  // a new connection does not refill it
     asio::steady_timer retry;
     std::shared_ptr<Connection> dialing;
     PeerAddress dialed;    // the address of the latest attempt
@@ -97,6 +98,7 @@ class Peer : public std::enable_shared_from_this<Peer> {
   bool is_news(LinkClass lane, const std::string& failure);
   void lost(LinkClass lane, Connection::CloseReason why, const std::string& text);
   void message(LinkClass lane, Wire type, Bytes body);
+  void update_limits();
   void deliver(Frame frame);
   void finish(uint64_t correlation, Result<Frame> result);
   void fail_pending(LinkClass lane, const std::string& why);
@@ -109,6 +111,7 @@ class Peer : public std::enable_shared_from_this<Peer> {
   const NodeName name_;
   PeerAddress address_;
   PeerAddress suggested_;
+  std::optional<PeerLimits> limits_;
   Line control_;
   Line bulk_;
   asio::steady_timer ticker_;

@@ -495,6 +495,7 @@ void Impl::join(const PeerAddress& peer, const KeyPin& expected, Bytes token, Du
     };
     connection->set_events(std::move(events));
     connection->allow(join_answer_max + 1024);
+    connection->bind_source(options_.join_source);
     connection->connect({host, peer.port}, Connection::Segments::small);
   });
 }

@@ -4,12 +4,30 @@
 
 #include "actors/net/link/hello.hpp"
 #include "actors/net/link/link_faults.hpp"
+#include "actors/net/link/peer_limits.hpp"
 #include "actors/net/link/suspicion.hpp"
 #include "schema/base/random.hpp"
 #include "schema/base/text.hpp"
 
 namespace shoal::link {
 namespace {
+
+TEST(ReadBudget, allows_a_burst_and_then_the_rates) {
+  const PeerLimits limits{.bytes_per_second = 1'000'000, .messages_per_second = 1000};
+  // The sender never stops. Returns the number of messages that are read within ten seconds.
+  const auto flood = [&](size_t bytes) {
+    ReadBudget budget;
+    int read = 0;
+    for (MonoTime now(1h); now < MonoTime(1h + 10s); ++read)
+      now += budget.spend(limits, bytes, now);
+    return read;
+  };
+  EXPECT_NEAR(flood(0), 12'000, 20);
+  EXPECT_NEAR(flood(99'000), 120, 1);
+  ReadBudget budget;
+  for (MonoTime now(1h); now < MonoTime(1h + 10s); now += 2ms)
+    ASSERT_EQ(budget.spend(limits, 1000, now), Duration());
+}
 
 Hello hello() {
   Hello h;
