@@ -4,6 +4,7 @@
 #include <thread>
 
 #include "actors/cluster/identity/join_key.hpp"
+#include "actors/cluster/rules/worker_host.hpp"
 #include "schema/base/log/logging.hpp"
 
 namespace shoal::cluster {
@@ -70,8 +71,9 @@ Result<Bytes> try_addresses(Links& links, const std::vector<MemberAddress>& addr
 }  // namespace
 
 Result<std::unique_ptr<RealLinks>> asking_links(const NodeName& name, const std::string& cluster,
-                                                const NodeKey& key) {
+                                                const NodeKey& key, const std::string& source) {
   LinkOptions link;
+  link.join_source = source;
   link.name = name;
   link.cluster = cluster;
   link.key = key;
@@ -97,7 +99,15 @@ Result<JoinAnswer> ask_to_join(const JoinOptions& options, const NodeKey& key, c
       if (!address.pins.empty()) continue;
       SHOAL_ASSIGN(address, find_certified(*links, address.at, options.token, question, true));
     }
-    return try_addresses(*links, addresses, request);
+    auto answer = try_addresses(*links, addresses, request);
+    if (!refuses_source(answer.status())) return answer;
+    // On a machine with several addresses, the kernel may have chosen another one.
+    SHOAL_ASSIGN(const auto bound,
+                 asking_links(options.self.name, options.token.cluster, key, options.self.host));
+    auto again = try_addresses(*bound, addresses, request);
+    if (again.status().code() != Code::unavailable) return again;
+    return Status(Code::unavailable, answer.status().message() + " (from " + options.self.host +
+                                         ": " + again.status().message() + ")");
   };
   const MonoTime until = clock.mono() + options.timeout;
   std::string last;

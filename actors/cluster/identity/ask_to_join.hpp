@@ -29,9 +29,10 @@ struct JoinOptions {
 [[nodiscard]] Result<JoinAnswer> ask_to_join(const JoinOptions& options, const NodeKey& key,
                                              const Clock& clock);
 
-// Returns temporary links for a node that is not a member yet.
+// Returns temporary links for a node that is not a member yet. See LinkOptions::join_source.
 [[nodiscard]] Result<std::unique_ptr<RealLinks>> asking_links(const NodeName& name,
                                                               const std::string& cluster,
-                                                              const NodeKey& key);
+                                                              const NodeKey& key,
+                                                              const std::string& source = "");
 
 }  // namespace shoal::cluster

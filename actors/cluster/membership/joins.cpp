@@ -1,6 +1,7 @@
 #include "actors/cluster/membership/joins.hpp"
 
 #include "actors/cluster/membership/tokens.hpp"
+#include "actors/cluster/rules/worker_host.hpp"
 #include "actors/cluster/rules/worker_roles.hpp"
 #include "actors/net/tls/token.hpp"
 #include "schema/base/log/logging.hpp"
@@ -90,16 +91,19 @@ Status name_is_taken(const ClusterContext& cluster, const NodeName& name, const 
                                  " --data-dir " + cluster.setup.data_dir};
 }
 
-void write_record(const ClusterContextPtr& cluster, JoinRequest request, KeyPin pin,
+void write_record(const ClusterContextPtr& cluster, JoinRequest request, JoinHello hello,
                   std::string hash, int tries_left, JoinDone done) {
   const auto snapshot = cluster->snapshot();
   const auto validity = token_validity(*cluster);
   if (!validity.ok()) return done(validity.status());
-  auto member =
-      admit(snapshot, request, pin, hash, *validity, cluster->setup.worker_simulated_nodes_max);
+  auto member = admit(snapshot, request, hello.pin, hash, *validity,
+                      cluster->setup.worker_simulated_nodes_max);
   if (member.status().code() == Code::already_exists)
     return done(name_is_taken(*cluster, request.member.name, member.status()));
   if (!member.ok()) return done(member.status());
+  if (member->worker)
+    if (auto allowed = check_worker_host(snapshot, *member, hello.address); !allowed.ok())
+      return done(allowed);
   if (stands(snapshot, *member)) return done(answer_of(*cluster, *member));
   const bool is_new = !snapshot.get(member_key(member->name));
   if (member->worker && !is_new && tries_left == claim_tries_max)
@@ -110,7 +114,7 @@ void write_record(const ClusterContextPtr& cluster, JoinRequest request, KeyPin 
   if (!transaction.ok()) return done(transaction.status());
   if (is_new) serialize_admission(*transaction, snapshot);
   if (!request.token_id.empty()) require_token(*transaction, snapshot, request.token_id);
-  auto then = [cluster, request = std::move(request), pin, hash = std::move(hash), tries_left,
+  auto then = [cluster, request = std::move(request), hello, hash = std::move(hash), tries_left,
                member = *member, done = std::move(done)](Result<store::Outcome> outcome) {
     if (!outcome.ok())
       return done(Status(Code::unavailable, "no leader confirms the join; try again"));
@@ -118,7 +122,7 @@ void write_record(const ClusterContextPtr& cluster, JoinRequest request, KeyPin 
     // Another node has joined, or the token has ended in the meantime.
     if (tries_left == 0)
       return done(Status(Code::unavailable, "many nodes are joining at once; try again"));
-    write_record(cluster, request, pin, hash, tries_left - 1, done);
+    write_record(cluster, request, hello, hash, tries_left - 1, done);
   };
   cluster->propose(std::move(*transaction), write_timeout, std::move(then));
 }
@@ -187,12 +191,12 @@ void let_join(const ClusterContextPtr& cluster, const JoinHello& hello, JoinDone
   if (!cluster->setup.self.has_replica()) return done(point_to_replicas(*cluster, *request));
   if (request->asks_membership) return answer_membership(cluster, *request, std::move(done));
   // The token may just have been created or revoked through another node.
-  cluster->setup.catch_up(Reply<Done>([cluster, request = std::move(*request), pin = hello.pin,
+  cluster->setup.catch_up(Reply<Done>([cluster, request = std::move(*request), hello,
                                        done = std::move(done)](const Result<Done>& current) {
     if (!current.ok())
       return done(Status(Code::unavailable, "no leader confirms the join; try again"));
     if (request.wants_introduction) return done(introduce_to_new_node(*cluster, request.token_id));
-    write_record(cluster, request, pin, sha256_hex(request.secret), claim_tries_max, done);
+    write_record(cluster, request, hello, sha256_hex(request.secret), claim_tries_max, done);
   }));
 }
 

@@ -30,6 +30,8 @@ class MembersActor final : public Actor<MembersActor, MembersMail> {
   void report_levels();
   void report_record();
   void take_answer(const RecordAnswer& answer);
+  bool join_from_new_host();
+  void note_refusal(const std::string& refusal);
   void follow_own_role();
   void keep_members_file();
   void write_token_file();

@@ -1,6 +1,7 @@
 // The part of MembersActor that runs on a worker.
 #include "actors/cluster/membership/members_actor.hpp"
 #include "actors/cluster/membership/worker_records.hpp"
+#include "actors/cluster/rules/join.hpp"
 #include "actors/cluster/rules/worker_roles.hpp"
 #include "schema/base/log/logging.hpp"
 
@@ -27,9 +28,35 @@ void MembersActor::report_record() {
   upstream_->ask(record_target, to_remote(WorkerRecordMail(std::move(request))), 2 * write_timeout);
 }
 
+// Only a join changes the address (worker_host.hpp). Returns whether one was begun.
+bool MembersActor::join_from_new_host() {
+  const auto members = cluster_->directory.members();
+  JoinRequest request{.member = cluster_->setup.self};
+  request.member.pin = cluster_->setup.identity.key.pin;
+  const auto record = members->find(request.member.name);
+  if (record == members->end() || record->second.host == request.member.host) return false;
+  const auto replica =
+      members->find(choose_upstream(*members, request.member, cluster_->linked_replicas()));
+  if (replica == members->end()) return false;
+  const auto reply = reply_here<Bytes>(3 * write_timeout, [this](const Result<Bytes>& answer) {
+    note_refusal(answer.status().message());
+    if (answer.ok() || answer.status().code() == Code::forbidden) return;
+    report_due_ = context().now() + record_retry_gap;
+    rounds_.check(report_due_);
+  });
+  cluster_->ask_stranger(replica->second.address(), replica->second.pin, encode(request),
+                         2 * write_timeout,
+                         [reply](Result<Bytes> answer) { reply.answer(std::move(answer)); });
+  return true;
+}
+
+void MembersActor::note_refusal(const std::string& refusal) {
+  if (std::exchange(refusal_, refusal) != refusal && !refusal.empty())
+    log_error("node_not_registered", {{"reason", refusal}});
+}
+
 void MembersActor::take_answer(const RecordAnswer& answer) {
-  if (std::exchange(refusal_, answer.refusal) != answer.refusal && !refusal_.empty())
-    log_error("node_not_registered", {{"reason", refusal_}});
+  if (answer.refusal.empty() || !join_from_new_host()) note_refusal(answer.refusal);
   if (answer.issuer == membership_.worker_issuer) return;
   const auto& directory = cluster_->setup.identity_dir;
   const Status kept = directory.empty() ? Status() : keep_join_issuer(directory, answer.issuer);

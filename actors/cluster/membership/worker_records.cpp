@@ -35,6 +35,9 @@ Status update_record(const ClusterContextPtr& cluster, const Member& from,
   SHOAL_ASSIGN(const auto validity, token_validity(*cluster));
   auto record = updated_worker(before->second, request.wanted, stored->all,
                                cluster->setup.worker_simulated_nodes_max);
+  if (record.ok() && record->host != before->second.host)  // see worker_host.hpp
+    record = Status(Code::forbidden, "the address of " + from.name + " changes to " + record->host +
+                                         " only when it joins again from there; restart it");
   const RecordAnswer answer{validity.issuer, record.ok() ? withheld_nodes(*record, request.wanted)
                                                          : record.status().message()};
   if (!record.ok() || *record == before->second) return request.reply.answer(answer), Status();

@@ -1,8 +1,10 @@
 // A machine joins a real replica as a worker, asks for changes of its record, and is promoted.
 
 #include "actors/cluster/admin/requests.hpp"
+#include "actors/cluster/identity/ask_to_join.hpp"
 #include "actors/cluster/membership/worker_records.hpp"
 #include "actors/cluster/rules/member.capnp.hpp"
+#include "actors/cluster/rules/worker_host.hpp"
 #include "actors/cluster/three_nodes.hpp"
 
 namespace shoal::cluster {
@@ -123,6 +125,37 @@ TEST_F(JoinedWorker, changes_its_zone_but_neither_its_role_nor_anything_else) {
                                FeedRequest{}};
   for (const PeerMail& message : messages)
     EXPECT_EQ(ask(frame_for(message)).status().code(), Code::forbidden) << mail::render(message);
+}
+
+TEST_F(JoinedWorker, changes_its_address_only_with_a_join_from_there) {
+  connect();
+  JoinOptions join{record(), {}, {{entry_.join, {node().cluster->members().at("n1").pin}}}, 90s};
+  join.token.cluster = identity_.secrets.cluster;
+  join.self.host = "192.0.2.7";
+  const Reply<RecordAnswer> ignored([](const auto&) {});
+  const Bytes update = to_remote(WorkerRecordMail(UpdateRecord{join.self, ignored})).bytes;
+  ASSERT_TRUE(ask({.target = std::string(record_target), .payload = update}).ok());
+  EXPECT_TRUE(refuses_source(ask_to_join(join, identity_.key, system_clock()).status()));
+  EXPECT_EQ(record().host, "127.0.0.1");
+  join.self.host = "127.0.0.2";
+  ASSERT_TRUE(ask_to_join(join, identity_.key, system_clock()).ok());
+  EXPECT_EQ(record().host, "127.0.0.2");
+}
+
+TEST_F(JoinedWorker, loses_its_connection_with_a_frame_that_no_worker_needs) {
+  connect();
+  const auto send = [&](size_t bytes) {
+    const Frame frame{.target = std::string(record_target),
+                      .payload = Bytes::copy(std::string(bytes, 'x'))};
+    EXPECT_TRUE(eventually([&] { return links_->is_up("n1", LinkClass::bulk); }));
+    const auto request = [&](Reply<Frame> reply) {
+      links_->request("n1", frame, LinkClass::bulk, 60s,
+                      [reply](Result<Frame> got) { reply.answer(std::move(got)); });
+    };
+    return TestNode::wait<Frame>(request).status().code();
+  };
+  EXPECT_TRUE(eventually([&] { return send(4'000'000) == Code::too_large; })) << "it was read";
+  EXPECT_EQ(send(8u << 20), Code::unavailable);
 }
 
 TEST(MemberDirectory, finds_no_worker_by_its_id_and_ends_the_link_of_a_replaced_key) {

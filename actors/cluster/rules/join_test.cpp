@@ -2,7 +2,13 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/cluster/rules/worker_host.hpp"
 #include "actors/cluster/rules/worker_roles.hpp"
+#include "actors/writes/api_settings/api_settings.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/networking/networking.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/view.hpp"
 #include "storage/store/store.hpp"
 
 namespace shoal::cluster {
@@ -44,9 +50,10 @@ struct JoinedCluster {
     const auto entry = *log::encode_entry(ClusterEpoch{1}, wall_from_unix_ns(1), all);
     return store.apply(LogIndex{sequence}, Term{1}, entry).outcomes.at(0).outcome.committed();
   }
-  void write(const std::string& key, Bytes body) {
+  void write(const std::string& key, Bytes body, store::Encoding encoding = {}) {
     log::Transaction transaction;
-    transaction.writes.push_back({.key = key, .uid = key, .body = std::move(body)});
+    transaction.writes.push_back(
+        {.key = key, .uid = key, .encoding = encoding, .body = std::move(body)});
     EXPECT_TRUE(apply(transaction));
   }
   // Returns the role that the machine gets, or the reason of the refusal.
@@ -128,6 +135,52 @@ TEST(Join, a_worker_takes_no_address_or_range_of_others) {
   EXPECT_EQ(cluster.join(worker, "worker"), "worker");
   worker.host = machine_as("node", JoinRole::node).host;
   EXPECT_EQ(cluster.join(worker, "worker"), "Conflict");
+}
+
+TEST(Join, a_worker_gets_only_the_address_that_it_connects_from) {
+  JoinedCluster cluster;
+  Member worker = machine_as("worker", JoinRole::worker);
+  const auto check = [&](const std::string& host, const char* source) {
+    worker.host = host;
+    return check_worker_host(cluster.store.snapshot(), worker, source);
+  };
+  EXPECT_TRUE(check(worker.host, "10.0.0.1:40000").ok()) << "it has this address already";
+  EXPECT_TRUE(check("10.0.0.1", "10.0.0.1:40000").ok());
+  EXPECT_TRUE(check("127.5.0.2", "127.0.0.1:40000").ok());
+  for (const char* host : {"10.0.0.11", "127.0.0.1", "192.0.2.7"})
+    EXPECT_TRUE(refuses_source(check(host, "10.0.0.1:40000"))) << host;
+  EXPECT_TRUE(refuses_source(check("10.0.0.1", "127.0.0.1:40000")));
+}
+
+TEST(Join, a_worker_gets_no_address_with_another_use_even_if_it_connects_from_there) {
+  JoinedCluster cluster;
+  const objects::View view(cluster.store.snapshot(), std::make_shared<objects::Cache>());
+  const auto store = [&](const std::string& key, const auto& object) {
+    const size_t slash = key.find('/'), end = key.find('/', slash + 1);
+    const auto kind =
+        view.find_stored_kind(key.substr(0, slash), key.substr(slash + 1, end - slash - 1));
+    const auto encoded = objects::encode(*kind, schema::Box::of(object));
+    cluster.write(key, encoded.body, encoded.encoding);
+  };
+  networking::ServiceCIDR services;
+  services.spec.cidrs = {"10.96.0.0/16"};
+  store("networking.k8s.io/servicecidrs/kubernetes", services);
+  store("networking.k8s.io/ipaddresses/10.0.0.200", networking::IPAddress());
+  core::ConfigMap settings;
+  settings.data["address"] = "10.0.0.201";
+  store(std::string(api::api_settings_key), settings);
+  Member worker = machine_as("a", JoinRole::worker);
+  worker.pod_cidr = "172.16.0.0/24";
+  const std::pair<const char*, const char*> cases[] = {
+      {"10.96.0.9", "Service range"},  {"10.247.3.1", "pod range"},   {"172.16.0.1", "pod range"},
+      {"10.0.0.200", "load balancer"}, {"10.0.0.201", "API address"}, {"0.0.0.0", "reserved"},
+      {"169.254.169.254", "reserved"}, {"224.0.0.1", "reserved"}};
+  for (const auto& [host, use] : cases) {
+    worker.host = host;
+    const Status refusal = check_worker_host(cluster.store.snapshot(), worker, host);
+    EXPECT_NE(refusal.message().find(use), std::string::npos) << host << ": " << refusal.message();
+    EXPECT_FALSE(refuses_source(refusal));
+  }
 }
 
 TEST(Join, a_returning_worker_changes_only_its_own_facts) {

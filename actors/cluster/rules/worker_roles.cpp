@@ -25,13 +25,13 @@ bool is_plain_zone(std::string_view zone) {
          });
 }
 
-// A worker gets a certificate for its host, so it shares none with a replica, except on loopback.
-// The machine of a dead worker may have been replaced.
+// A worker gets a certificate for its host, and all nodes keep pods from its port there. It
+// therefore shares no host, except on loopback. The machine of a dead worker may have been replaced.
 bool takes_address_of(const Member& worker, const Member& other) {
   const auto pods = parse_ipv4_range(other.pod_cidr);
   if (pods && pods->overlaps({*parse_ipv4(worker.host), 32})) return true;
   if (worker.host != other.host || (other.worker && other.dead)) return false;
-  if (other.has_replica() && !worker.host.starts_with("127.")) return true;
+  if (!worker.host.starts_with("127.")) return true;
   return worker.port == other.port ||
          (!worker.api.empty() && !worker.api.ends_with(":0") && worker.api == other.api);
 }

@@ -54,7 +54,7 @@ TEST(WorkerRoles, a_worker_moves_only_to_a_free_address) {
   EXPECT_EQ(move("10.0.0.9", 7443, "10.0.0.9:6443"), Code::ok);
   EXPECT_EQ(move("10.0.0.1", 1), Code::conflict) << "the host of a replica";
   EXPECT_EQ(move("10.0.0.2", 7443), Code::conflict);
-  EXPECT_EQ(move("10.0.0.2", 7444), Code::ok);
+  EXPECT_EQ(move("10.0.0.2", 7444), Code::conflict) << "the host of a live worker";
   EXPECT_EQ(move("10.0.0.3", 7443), Code::ok) << "its worker is dead";
   EXPECT_EQ(move("10.244.2.5", 7443), Code::conflict) << "a pod of another node";
   EXPECT_EQ(move("10.0.0.9", 7443, "10.0.0.1:6443"), Code::forbidden);
