@@ -143,11 +143,13 @@ void FeedActor::open(const NodeName& worker, Follower& follower) {
   }
   Poll& poll = *follower.poll;
   const store::Snapshot& state = router_->view().snapshot();
+  // A restore ends all memberships, so no session continues in another epoch.
+  if (poll.applied && state.applied() && poll.cluster_epoch != state.cluster_epoch().value)
+    return std::exchange(follower.poll, {})
+        ->reply.answer(Status(Code::forbidden, "the state of " + worker +
+                                                   " is from another cluster epoch; restart it"));
   // The worker must not go back in time.
-  if (std::pair(state.cluster_epoch().value, state.applied()) <
-      std::pair(poll.cluster_epoch, poll.applied))
-    return void(ahead_.insert(worker));
-  if (poll.cluster_epoch != state.cluster_epoch().value) poll.held.clear(), follower.wanted = {};
+  if (state.applied() < poll.applied) return void(ahead_.insert(worker));
   const MonoTime computed_from = context().now();
   auto transfer = router_->open(follower.member, std::move(poll.held));
   follower.may_open_at = std::max(follower.may_open_at, began - (open_burst - 1) * open_gap) +

@@ -124,6 +124,7 @@ class RootOnWorker(group.Group):
                 "envFrom": [{"secretRef": {"name": f"of-{name}"}}]}]})
         for name in ("w1", "w2"):
             self.until(f"{name} runs its pod", lambda: self.stored("pods", f"on-{name}")["status"]["phase"] == "Running")
+            self.stored("leases", name)
         self.until("n2 is ready", lambda: is_ready(self.stored("nodes", "n2")))
         identity = self.nodes["n1"].data / "identity"
         self.keys = {name: (identity / name).read_bytes().split(b"\n")[1] for name in ("ca.key", "service-account.key")}
@@ -278,10 +279,23 @@ class RootOnWorker(group.Group):
         with self.assertRaises(PeerRefused):
             self.join({**replica, "name": "w3"})
         for wanted in ({**replica, "zone": "first"}, {**replica, "name": "w2", "zone": "last", "dead": True, "stalled": True}):
+            until("the record is written", lambda: self.update_record(wanted))
+
+    def update_record(self, wanted):
+        """Returns False if the leader has written the record meanwhile, for example to declare w1 dead."""
+        try:
             self.ask("member", "messages/member:WorkerRecordMail", {"updateRecord": {"wanted": wanted, **REPLY}})
+        except PeerRefused as refused:
+            if not str(refused).startswith("Conflict"):
+                raise
+            return False
+        return True
 
     def check_feed(self):
         """Reads everything that the replica sends, after all attempts to get more."""
+        with self.assertRaisesRegex(PeerRefused, "^Forbidden: .*another cluster epoch"):
+            self.ask("feed", "messages/feed:UpstreamMail", {"poll": {
+                "session": 1, "applied": {"value": 1}, "clusterEpoch": 7, **REPLY}})
         parts = []
         while not parts or "end" not in decode("messages/feed:Part", parts[-1]):
             parts.append(self.ask("feed", "messages/feed:UpstreamMail", {"poll": {"session": 1, "received": len(parts), **REPLY}}))

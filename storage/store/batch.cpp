@@ -28,7 +28,7 @@ std::vector<HistoryEntry> history_of(const Applied& applied) {
 Applied Store::apply(const Batch& batch) {
   auto& machine = *machine_;
   auto& state = machine.state;
-  const bool continues = state.applied && state.cluster_epoch == batch.cluster_epoch;
+  const bool continues = bool(state.applied);
   Applied applied;
   applied.index = batch.applied;
   applied.revision = batch.revision;

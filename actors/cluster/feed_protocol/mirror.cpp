@@ -59,12 +59,11 @@ Result<std::optional<store::Batch>> Mirror::take(Part part) {
 }
 
 Status Mirror::finish(BatchEnd end) {
-  const ClusterEpoch epoch{end.cluster_epoch};
-  if (std::pair(epoch, end.applied) < std::pair(cluster_epoch_, applied_))
+  if (end.applied < applied_)
     return {Code::bad_request, "the replica has sent a state that is older than this worker's"};
   if (before_) remove_outdated(std::move(end.outdated));
   batch_.applied = applied_ = end.applied;
-  batch_.cluster_epoch = cluster_epoch_ = epoch;
+  batch_.cluster_epoch = cluster_epoch_ = {end.cluster_epoch};
   batch_.revision = end.revision;
   batch_.feature_level = end.feature_level;
   batch_.readable = std::move(end.readable);
