@@ -2,6 +2,7 @@
 
     workers_test.py SHOAL-BINARY
 """
+import contextlib
 import itertools
 import os
 import re
@@ -75,12 +76,12 @@ class Workers(local_nodes.LocalNodes):
 
         paused = self.upstream()
         pid = self.until("the upstream runs", lambda: self.cluster.status()[paused]["pid"])
-        changes = self.log(WORKER).count("event=upstream ")
         os.kill(pid, signal.SIGSTOP)
-        self.until("it leaves its upstream", lambda: self.log(WORKER).count("event=upstream ") > changes)
+        # It may have left earlier, and may be back if the guard has restarted shoald.
+        self.until("it leaves its upstream", lambda: self.upstream() != paused or not process_runs(pid))
         self.links[WORKER].close()  # its connection may lead to the paused replica
         self.check_survived(*pod)
-        if process_runs(pid):  # the guard may have restarted shoald already
+        with contextlib.suppress(ProcessLookupError):  # the guard may have restarted shoald already
             os.kill(pid, signal.SIGCONT)
 
         self.cluster.shoal("kill", "--node", self.upstream())
