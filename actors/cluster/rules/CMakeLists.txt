@@ -2,6 +2,6 @@
 # forms of what is stored and said about it.
 shoal_module(cluster_rules PURE
              LINKS base raft raft_codec disk_pressure store log feature_level kinds objects json mail usage
-               values journal planted tap api_settings
+               values journal planted tap
              EXTERNAL fmt
              MESSAGES cluster.capnp cluster_actors.capnp member.capnp peers.capnp)

@@ -4,7 +4,6 @@
 
 #include "actors/cluster/rules/worker_host.hpp"
 #include "actors/cluster/rules/worker_roles.hpp"
-#include "actors/writes/api_settings/api_settings.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/networking/networking.hpp"
 #include "storage/objects/codec.hpp"
@@ -168,7 +167,7 @@ TEST(Join, a_worker_gets_no_address_with_another_use_even_if_it_connects_from_th
   store("networking.k8s.io/ipaddresses/10.0.0.200", networking::IPAddress());
   core::ConfigMap settings;
   settings.data["address"] = "10.0.0.201";
-  store(std::string(api::api_settings_key), settings);
+  store("/configmaps/kube-system/shoal-api", settings);
   Member worker = machine_as("a", JoinRole::worker);
   worker.pod_cidr = "172.16.0.0/24";
   const std::pair<const char*, const char*> cases[] = {

@@ -2,7 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "actors/writes/api_settings/api_settings.hpp"
+#include "schema/base/text.hpp"
+#include "schema/kinds/core/core.hpp"
 #include "schema/kinds/networking/networking.hpp"
 #include "storage/objects/view.hpp"
 #include "storage/store/held_body.hpp"
@@ -34,7 +35,10 @@ std::string other_use_of(uint32_t ip, const store::Snapshot& state, const Member
     for (const std::string& range : object->spec.cidrs)
       if (covers(range)) return "in the Service range " + range;
   if (view.get<networking::IPAddress>("", worker.host)) return "the address of a load balancer";
-  return api::api_settings_of(view).address == ip ? "the API address" : "";
+  // actors/writes/api_settings defines this ConfigMap, but that folder depends on this one.
+  const auto api = view.get<core::ConfigMap>("kube-system", "shoal-api");
+  const auto* address = api ? api->data.get("address") : nullptr;
+  return address && trim(*address) == worker.host ? "the API address" : "";
 }
 
 }  // namespace

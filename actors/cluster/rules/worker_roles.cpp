@@ -26,7 +26,7 @@ bool is_plain_zone(std::string_view zone) {
 }
 
 // A worker gets a certificate for its host, and all nodes keep pods from its port there. It
-// therefore shares no host, except on loopback. The machine of a dead worker may have been replaced.
+// therefore shares no host, except on loopback. A dead worker's machine may have been replaced.
 bool takes_address_of(const Member& worker, const Member& other) {
   const auto pods = parse_ipv4_range(other.pod_cidr);
   if (pods && pods->overlaps({*parse_ipv4(worker.host), 32})) return true;
