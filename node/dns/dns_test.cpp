@@ -54,13 +54,22 @@ TEST(FairQueue, gives_a_namespace_one_share_however_many_pods_it_has) {
 TEST(PendingWork, leaves_half_to_other_namespaces) {
   PendingWork pending;
   std::vector<Client> begun;
+  const auto purpose_of = [](const Client& client) { return std::to_string(client.ip); };
   for (uint32_t i = 0; i < pending.total_max; ++i)
-    if (pending.begin({"large", i / 200}, "a")) begun.push_back({"large", i / 200});
+    if (const Client client{"large", i / 200}; pending.begin(client, purpose_of(client)))
+      begun.push_back(client);
   EXPECT_EQ(begun.size(), pending.total_max / 2);
   EXPECT_EQ(begun[pending.of_purpose_max].ip, 1u);
-  EXPECT_TRUE(pending.begin(begun.emplace_back(Client{"small", 99}), "a"));
-  for (const Client& client : begun) pending.end(client, "a");
+  EXPECT_TRUE(pending.begin(begun.emplace_back(Client{"small", 99}), "99"));
+  for (const Client& client : begun) pending.end(client, purpose_of(client));
   EXPECT_TRUE(pending.empty());
+}
+
+TEST(PendingWork, a_dead_server_leaves_room_for_the_other_queries_of_its_namespace) {
+  PendingWork pending;
+  for (uint32_t i = 0; i < pending.total_max; ++i) pending.begin({"large", i}, "dead.example");
+  EXPECT_FALSE(pending.begin({"large", 0}, "dead.example"));
+  EXPECT_TRUE(pending.begin({"large", 0}, "upstream"));
 }
 
 TEST(ResolvConf, names_at_most_three_servers) {

@@ -33,8 +33,9 @@ class AnswerBudget {
   std::map<std::string, int64_t> spent_;
 };
 
-// Limits TCP connections and forwarded queries. A client has a separate limit for each purpose: its
-// connections, each stub domain, and the upstream servers. So a dead server blocks no other one.
+// Limits TCP connections and forwarded queries. Clients and namespaces have a limit for each
+// purpose: connections, each stub domain, and the upstream servers. So a dead server blocks no
+// other one.
 class PendingWork {
  public:
   static constexpr size_t total_max = 4096, of_purpose_max = 128;
@@ -42,7 +43,9 @@ class PendingWork {
   bool empty() const { return total_ == 0; }
   // Returns false if a limit is reached.
   bool begin(const Client& client, const std::string& purpose) {
-    const bool has_room = by_namespace_[client.namespace_] < total_max - total_ &&
+    const size_t free = total_max - total_;
+    const bool has_room = by_namespace_[client.namespace_] < free &&
+                          2 * by_namespace_purpose_[{client.namespace_, purpose}] < free &&
                           by_purpose_[{client.ip, purpose}] < of_purpose_max;
     count(client, purpose, has_room ? 1 : 0);
     return has_room;
@@ -52,12 +55,18 @@ class PendingWork {
  private:
   void count(const Client& client, const std::string& purpose, int change) {
     total_ += change;
-    if ((by_namespace_[client.namespace_] += change) == 0) by_namespace_.erase(client.namespace_);
-    if ((by_purpose_[{client.ip, purpose}] += change) == 0) by_purpose_.erase({client.ip, purpose});
+    add(by_namespace_, client.namespace_, change);
+    add(by_namespace_purpose_, {client.namespace_, purpose}, change);
+    add(by_purpose_, {client.ip, purpose}, change);
+  }
+  template <class Key>
+  static void add(std::map<Key, size_t>& counts, const Key& key, int change) {
+    if ((counts[key] += change) == 0) counts.erase(key);
   }
 
   size_t total_ = 0;
   std::map<std::string, size_t> by_namespace_;
+  std::map<std::pair<std::string, std::string>, size_t> by_namespace_purpose_;
   std::map<std::pair<uint32_t, std::string>, size_t> by_purpose_;
 };
 
