@@ -80,13 +80,17 @@ std::optional<std::string> ReloadPacer::payer(const RouteChanges& changes, MonoT
   // A share grows only while it is smaller than what is left.
   size_t left = charged_max;
   for (const auto& [name, account] : accounts_) left -= std::min(left, account.processes.size());
+  // A delay makes the routes that must close answer 503, so the first such change has a reserve.
+  constexpr size_t reserved_for_closing = 8;
+  const size_t unreserved = left - std::min(left, reserved_for_closing);
   std::optional<std::string> found;
-  if (changes.namespaces.empty() && count_of("") < std::min(of_no_namespace_max, left)) found = "";
+  if (changes.namespaces.empty() && count_of("") < std::min(of_no_namespace_max, unreserved))
+    found = "";
   for (const auto& name : changes.namespaces) {
     const size_t count = count_of(name);
-    if (count >= std::min(share_max_, left)) continue;
     const auto closing = changes.closing.lower_bound(name + "/");
     const bool closes = closing != changes.closing.end() && closing->starts_with(name + "/");
+    if (count >= std::min(share_max_, closes && count == 0 ? left : unreserved)) continue;
     if (!closes && count >= unpaced_max &&
         now < accounts_.at(name).last_reload + 1s * (1 << (count - unpaced_max)))
       continue;

@@ -44,6 +44,13 @@ TEST_F(Pacing, leaves_room_for_others_beside_a_namespace_that_always_changes) {
   }
 }
 
+TEST_F(Pacing, keeps_a_reserve_for_the_first_closing_change_of_a_namespace) {
+  for (int i = 0; i < 100; ++i) reload({{std::to_string(i)}});
+  EXPECT_FALSE(reload({{"quiet"}}));
+  EXPECT_EQ(reload({{"quiet"}, {"quiet/web"}}), "quiet");
+  EXPECT_FALSE(reload({{"quiet"}, {"quiet/web"}}));
+}
+
 TEST_F(Pacing, lets_no_group_of_namespaces_end_a_young_process_or_block_changes) {
   std::vector<MonoTime> reloads;
   for (int i = 0; now_ < MonoTime() + 3 * ReloadPacer::drain_min; now_ += 1s, ++i) {
