@@ -14,12 +14,8 @@ constexpr Duration upstream_poll_deadline = std::chrono::minutes(1);
 constexpr Duration upstream_read_deadline = std::chrono::seconds(2);
 constexpr Duration upstream_retry_first = std::chrono::milliseconds(2);
 constexpr Duration upstream_retry_max = std::chrono::milliseconds(200);
-// Short enough that lease-bound pods survive an upstream that hangs.
-constexpr Duration upstream_timeout_after_trouble = std::chrono::seconds(3);
-constexpr Duration upstream_calm_after = std::chrono::seconds(30);  // resets the timeout
-// A new upstream reads all pods of the worker, and delays its other workers meanwhile. Workers that
-// simulate hundreds of nodes would drive each other from one replica to the next.
-constexpr Duration upstream_timeout_per_simulated_node = std::chrono::milliseconds(20);
+// An upstream that sends newer states may stay behind for this many timeouts.
+constexpr int timeouts_with_progress = 3;
 
 }  // namespace
 
@@ -108,7 +104,7 @@ void UpstreamActor::take(feed::Part part) {
   auto batch = mirror_->take(std::move(part));
   if (!batch.ok()) return leave(batch.status().message());
   if (!*batch) {
-    // A large batch may take long. A stream of small ones proves nothing about the upstream.
+    // A large batch may take long. is_late() limits the time for a stream of small ones.
     if (waiting_since_) waiting_since_ = context().now();
     return poll();
   }
@@ -120,11 +116,13 @@ void UpstreamActor::take(feed::Part part) {
 
 void UpstreamActor::advanced() {
   applying_ = false;
+  if (std::exchange(reached_, applied()) < applied()) progressed_at_ = context().now();
   if (awaited_ && awaited_ <= applied()) note_current();
   poll();
 }
 
 void UpstreamActor::note_read_index(LogIndex index) {
+  failing_since_.reset();
   wanted_ = std::max(wanted_, index);
   if (!awaited_) awaited_ = index;
   if (awaited_ <= applied()) note_current();
@@ -133,20 +131,23 @@ void UpstreamActor::note_read_index(LogIndex index) {
 // An election makes all replicas refuse reads for a moment. A longer refusal may mean that the
 // upstream is in a minority, so the worker tries each of the others once, without waiting there.
 void UpstreamActor::note_failed_read(const Status& status) {
-  if (status.code() != Code::unavailable || applying_ || !stale_since_) return;
-  if (context().now() - *stale_since_ >= upstream_timeout && has_untried_replica())
+  if (status.code() != Code::unavailable || applying_ || !failing_since_) return;
+  if (context().now() - *failing_since_ >= upstream_timeout && has_untried_replica())
     leave(status.message());
 }
 
 void UpstreamActor::note_current() {
   awaited_ = {};
   waiting_since_.reset();
-  stale_since_.reset();
   tried_all_ = false;
-  const bool calm = context().now() - timed_out_at_ > upstream_calm_after;
-  timeout_ = std::min(timeout_, calm ? upstream_timeout : upstream_timeout_after_trouble);
   retry_after_ = {};
   failed_.clear();
+}
+
+bool UpstreamActor::is_late(Duration timeout) const {
+  return waiting_since_ &&
+         context().now() >= std::min(std::max(*waiting_since_, progressed_at_) + timeout,
+                                     *waiting_since_ + timeouts_with_progress * timeout);
 }
 
 // An upstream that is cut off or cannot apply entries looks like an idle one. A read index tells
@@ -157,14 +158,13 @@ void UpstreamActor::check() {
   const MonoTime now = context().now();
   // The upstream is not blamed for a pause of this node.
   const bool paused = now - std::exchange(checked_at_, now) > upstream_check_every + pause_min;
-  if (paused && waiting_since_) waiting_since_ = stale_since_ = now;
+  if (paused && waiting_since_) waiting_since_ = now;
+  if (paused) failing_since_.reset();
   if (upstream_.empty() || applying_) return;
-  const Duration for_size = std::min(upstream_timeout_max, cluster_->setup.self.simulated_nodes *
-                                                               upstream_timeout_per_simulated_node);
-  if (waiting_since_ && now - *waiting_since_ >= std::max(timeout_, for_size)) {
-    if (!has_untried_replica()) timeout_ = std::min(2 * timeout_, upstream_timeout_max);
-    timed_out_at_ = now;
-    return leave("it is behind the leader, or no leader answers");
+  if (is_late(upstream_timeout)) {
+    const bool calm = now >= std::exchange(calm_at_, now + upstream_calm_after);
+    if (calm || is_late(upstream_timeout_after_trouble))
+      return leave("it is behind the leader, or no leader answers");
   }
   // Without this, all workers would stay with the replica that they have reached first.
   if (!waiting_since_) {
@@ -195,11 +195,11 @@ void UpstreamActor::send_reads() {
   reading_ = true;
   read_at_ = context().now();
   if (!waiting_since_) waiting_since_ = read_at_;
-  if (!stale_since_) stale_since_ = read_at_;
   ask(feed::Read{}, upstream_read_deadline,
       [this, asked = upstream_, reads = std::exchange(reads_, {})](Result<LogIndex> index) {
         reading_ = false;
         if (!index.ok() && !asked.empty() && asked == upstream_) note_failed_read(index.status());
+        if (!index.ok() && !failing_since_) failing_since_ = read_at_;
         if (index.ok() && !*index) index = Status(Code::bad_request, "the read index is missing");
         if (!index.ok()) index = Status(Code::unavailable, index.status().message());
         if (index.ok()) note_read_index(*index);

@@ -13,9 +13,13 @@
 
 namespace shoal::cluster {
 
-// Doubles once all replicas were tried, so that workers do not keep moving between overloaded ones.
+// Short enough that lease-bound pods survive an upstream that hangs.
 inline constexpr Duration upstream_timeout = std::chrono::seconds(1);
-inline constexpr Duration upstream_timeout_max = std::chrono::seconds(8);
+// A move fails the open writes, and the next replica must open a session. So that workers do not
+// drive each other from one overloaded replica to the next, a worker that has moved by timeout uses
+// the longer one until no read has been late for upstream_calm_after.
+inline constexpr Duration upstream_timeout_after_trouble = std::chrono::seconds(8);
+inline constexpr Duration upstream_calm_after = std::chrono::seconds(30);
 inline constexpr size_t upstream_reads_max = 65536;
 
 class UpstreamActor final : public Actor<UpstreamActor, replica::RaftMail> {
@@ -50,6 +54,7 @@ class UpstreamActor final : public Actor<UpstreamActor, replica::RaftMail> {
   void poll();
   void take(feed::Part part);
   void advanced();
+  bool is_late(Duration timeout) const;
   void check();
   void note_read_index(LogIndex index);
   void note_failed_read(const Status& status);
@@ -68,11 +73,11 @@ class UpstreamActor final : public Actor<UpstreamActor, replica::RaftMail> {
   bool applying_ = false;  // no session may begin or end meanwhile
   LogIndex wanted_;        // the highest read index
   LogIndex awaited_;       // the first one that the state has not reached; 0: none
-  // Since when the state is not known to be current and has made no progress.
+  LogIndex reached_;       // by the last batch
+  // Since when the worker waits for this upstream to make its state current.
   std::optional<MonoTime> waiting_since_;
-  std::optional<MonoTime> stale_since_;  // the same, regardless of progress and of new upstreams
-  MonoTime checked_at_{}, timed_out_at_{}, read_at_{};
-  Duration timeout_ = upstream_timeout;
+  std::optional<MonoTime> failing_since_;  // all reads since then have failed, at any upstream
+  MonoTime checked_at_{}, read_at_{}, progressed_at_{}, calm_at_{};
   Duration retry_after_{};
   std::vector<Reply<LogIndex>> reads_;  // not sent yet
   bool reading_ = false;

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/cluster/admin/requests.hpp"
+#include "actors/cluster/feed_protocol/mirror.hpp"
 #include "actors/cluster/rules/worker_roles.hpp"
 #include "cluster-tests/sim/harness/administrator.hpp"
 #include "cluster-tests/sim/harness/api_wire.hpp"
@@ -64,7 +65,27 @@ struct WorkerStory {
   bool starts(const std::string& name, Duration limit) {
     return sim.run_until(limit, [&] { return runs(name); });
   }
+  size_t moves(size_t mark = 0) const {
+    size_t count = 0;
+    while ((mark = logged.find("event=upstream_left", mark)) != std::string::npos) ++count, ++mark;
+    return count;
+  }
+  // The replica answers no more polls. It refuses the next `refusals` reads, and gives the others
+  // an index that no state reaches.
+  void fall_behind(SimNode& replica) {
+    const auto held = std::make_shared<std::vector<feed::UpstreamMail>>();
+    const auto serve = [this, held](const cluster::Member&, RemoteMessage request) {
+      auto message = *from_remote<feed::UpstreamMail>(std::move(request));
+      const auto* read = std::get_if<feed::Read>(&message);
+      if (!read) return held->push_back(std::move(message));
+      if (refusals == 0) return read->reply.answer(LogIndex{1'000'000});
+      --refusals;
+      read->reply.answer(Status(Code::unavailable, "there is no leader"));
+    };
+    replica.cluster().serve_workers(feed::feed_target, serve);
+  }
 
+  size_t refusals = 0;
   std::string logged;
   const LogListener listener{[this](std::string_view line) { logged += line; }};
   const std::shared_ptr<objects::Cache> cache = std::make_shared<objects::Cache>();
@@ -183,11 +204,49 @@ TEST(Workers, keep_their_session_during_an_election) {
       story.worker->raft().send_unbounded(replica::ReadIndex{});
       story.sim.run_for(20ms);
     }
-    size_t left = 0;
-    for (size_t at = mark; (at = story.logged.find("event=upstream_left", at)) != std::string::npos;
-         ++at)
-      ++left;
-    EXPECT_LE(left, allowed) << story.logged.substr(mark);
+    EXPECT_LE(story.moves(mark), allowed) << story.logged.substr(mark);
+    story.settle();
+  }
+}
+
+TEST(Workers, move_only_once_if_all_replicas_are_slow_and_not_for_a_single_refusal) {
+  WorkerStory story(0, 5);
+  story.sim.run_for(2s);
+  story.logged.clear();
+  for (size_t i = 0; i < 5; ++i) story.fall_behind(story.sim.node(i));
+  ASSERT_TRUE(story.sim.run_until(3s, [&] { return story.moves() == 1; }));
+  for (int round = 0; round < 3; ++round) {
+    story.refusals = 1;
+    story.sim.run_for(2500ms);
+  }
+  EXPECT_EQ(story.moves(), 1u) << story.logged;
+  EXPECT_TRUE(story.sim.run_until(1500ms, [&] { return story.moves() == 2; }));
+  story.refusals = 100;
+  EXPECT_TRUE(story.sim.run_until(2500ms, [&] { return story.moves() > 2; }));
+}
+
+TEST(Workers, stay_for_a_limited_time_with_a_replica_that_is_behind_but_advances) {
+  WorkerStory story;
+  story.sim.run_for(2s);
+  const size_t mark = story.logged.size();
+  story.fall_behind(story.upstream());
+  ASSERT_TRUE(story.sim.run_until(3s, [&] { return story.moves(mark) == 1; }));
+  const Duration began = story.sim.loop().now();
+  for (int i = 0; i < 30 && story.moves(mark) == 1; ++i) {
+    story.create_pod("pod-" + std::to_string(i));
+    story.sim.run_for(1s);
+  }
+  EXPECT_GE(story.sim.loop().now() - began, 20s);
+  EXPECT_EQ(story.moves(mark), 2u);
+}
+
+TEST(Workers, leave_a_hung_replica_quickly_again_after_a_calm_time) {
+  WorkerStory story;
+  for (int round = 0; round < 2; ++round) {
+    story.sim.run_for(round ? 31s : 2s);
+    const size_t mark = story.logged.size();
+    story.upstream().pause(2900ms);
+    EXPECT_TRUE(story.sim.run_until(2700ms, [&] { return story.moves(mark) > 0; })) << round;
     story.settle();
   }
 }
