@@ -8,8 +8,12 @@ namespace {
 // The first change is routed at once. Those that follow within this time are routed together.
 constexpr Duration advance_gap = std::chrono::milliseconds(2);
 constexpr Duration feed_read_deadline = std::chrono::seconds(1);
-// Opening the sessions of one worker takes at most this part of the time.
-constexpr int open_time_part = 20;
+// An expensive session delays the next one of its worker by a multiple of its cost. The limit is
+// below the time after which that worker would give up and open a session elsewhere.
+constexpr int open_cost_factor = 20;
+constexpr Duration open_delay_max = open_burst * open_gap;
+// A worker that waits for a session keeps sending reads. One that is silent for longer has left.
+constexpr Duration waiting_silence_max = std::chrono::seconds(3);
 
 }  // namespace
 
@@ -137,6 +141,9 @@ void FeedActor::open(const NodeName& worker, Follower& follower) {
           "open");
     return;
   }
+  if (began - follower.heard_at > waiting_silence_max)
+    return std::exchange(follower.poll, {})
+        ->reply.answer(Status(Code::expired, "the request for a session has waited too long"));
   if (!router_) {
     setup_.handle.listen();
     router_.emplace(setup_.replica->view());
@@ -150,10 +157,10 @@ void FeedActor::open(const NodeName& worker, Follower& follower) {
                                                    " is from another cluster epoch; restart it"));
   // The worker must not go back in time.
   if (state.applied() < poll.applied) return void(ahead_.insert(worker));
-  const MonoTime computed_from = context().now();
   auto transfer = router_->open(follower.member, std::move(poll.held));
-  follower.may_open_at = std::max(follower.may_open_at, began - (open_burst - 1) * open_gap) +
-                         std::max(open_gap, open_time_part * (context().now() - computed_from));
+  follower.may_open_at =
+      std::max(follower.may_open_at, began - (open_burst - 1) * open_gap) +
+      std::clamp<Duration>(open_cost_factor * (context().now() - began), open_gap, open_delay_max);
   setup_.measures.sessions.set(int64_t(router_->sessions()));
   if (!transfer.ok()) return std::exchange(follower.poll, {})->reply.answer(transfer.status());
   setup_.measures.opened.add();

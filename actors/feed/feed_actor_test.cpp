@@ -1,0 +1,70 @@
+#include "actors/feed/feed_actor.hpp"
+
+#include "actors/feed/rules/stage.hpp"
+#include "actors/runtime/supervision/system.hpp"
+
+namespace shoal::feed::testing {
+namespace {
+
+class Opening : public ::testing::Test, public Stage {
+ protected:
+  Opening() {
+    put(worker_named("w1"));
+    SystemOptions options;
+    options.clock = &clock_;
+    options.deterministic = true;
+    system_ = System::create(std::move(options));
+    system_->run({}, {worker<FeedActor>("feed", handle_.actor(),
+                                        FeedSetup{handle_, this, &leadership_, {}, measures_})});
+  }
+  ~Opening() override { system_->stop(); }
+
+  objects::View view() const override {
+    clock_.advance(std::exchange(cost_, {}));
+    return Stage::view();
+  }
+  void open(LogIndex applied = {}) {
+    Poll poll;
+    poll.applied = applied;
+    poll.cluster_epoch = Stage::view().snapshot().cluster_epoch().value;
+    poll.reply = Reply<Part>([this](const Result<Part>& part) { answer_ = part.status().code(); });
+    answer_.reset();
+    handle_.actor().send_unbounded(WorkerPoll{worker_named("w1"), std::move(poll)});
+    system_->run_ready();
+  }
+
+  mutable ManualClock clock_;
+  mutable Duration cost_{};  // of the next view
+  metrics::Registry registry_;
+  FeedMeasures measures_{registry_};
+  replica::Leadership leadership_;
+  FeedHandle handle_;
+  std::optional<Code> answer_;
+  std::unique_ptr<System> system_;
+};
+
+TEST_F(Opening, an_expensive_session_delays_the_next_one_only_briefly) {
+  clock_.advance(1min);  // the whole burst is available
+  cost_ = 500ms;
+  open();
+  ASSERT_EQ(answer_, Code::ok);
+  open();
+  EXPECT_EQ(answer_, std::nullopt);
+  run_for(*system_, clock_, 2s);
+  EXPECT_EQ(answer_, Code::ok);
+}
+
+TEST_F(Opening, no_session_is_computed_for_a_worker_that_has_left) {
+  open(view().snapshot().applied().next());
+  run_for(*system_, clock_, 4s);
+  put("/namespaces/a");
+  handle_.state_advanced();
+  system_->run_ready();
+  EXPECT_EQ(answer_, Code::expired);
+  EXPECT_EQ(measures_.opened.value(), 0u);
+  open();
+  EXPECT_EQ(answer_, Code::ok);
+}
+
+}  // namespace
+}  // namespace shoal::feed::testing
