@@ -258,6 +258,19 @@ TEST_F(Routing, the_bytes_that_pods_name_have_a_budget_in_each_namespace) {
   EXPECT_EQ(sent(), Keys{"/secrets/a/s9"});
 }
 
+TEST_F(Routing, a_pod_that_finishes_leaves_its_budget_to_newer_ones) {
+  for (const char* name : {"old0", "new0"}) stage_.put(std::string("/secrets/a/") + name);
+  const std::string greedy = pod_that_names("old", references_max - 1);
+  stage_.put("/pods/a/old", greedy);
+  stage_.put("/pods/a/new", pod_that_names("new", 1));
+  EXPECT_EQ(next_batch(), (Keys{"/pods/a/new", "/pods/a/old", "/secrets/a/old0"}));
+  stage_.put("/pods/a/old", greedy + ", status: {phase: Succeeded}");
+  EXPECT_EQ(next_batch(), (Keys{"/pods/a/old", "/secrets/a/new0"}));
+  expect_equal(worker_, stage_.view());
+  stage_.remove("/pods/a/new");
+  EXPECT_EQ(next_batch(), Keys{"/secrets/a/old0"}) << "a finished pod gets the rest";
+}
+
 std::string peer_with(const std::string& app, const std::string& year, int address) {
   return "metadata: {labels: {app: " + app + "}, creationTimestamp: '" + year +
          "-01-01T00:00:00Z'}, spec: {nodeName: n1}, status: {podIP: 10.0.0." +

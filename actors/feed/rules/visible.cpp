@@ -5,6 +5,7 @@
 
 #include "actors/access/authorization/node_references.hpp"
 #include "actors/cluster/feed_protocol/mirror.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/controllers/persistent_volume/local_path.hpp"
 #include "actors/feed/rules/peer_index.hpp"
 #include "actors/feed/rules/reduce.hpp"
@@ -197,8 +198,7 @@ Grant grant_of_pods(const objects::View& view, const objects::Quarantine& quaran
                     const NodeName& node, const std::string& namespace_, References& known) {
   References before = std::exchange(known, {});
   Grant grant;
-  UsedObjects used(view);
-  size_t references = 0;
+  std::vector<store::ObjectPtr> pods;
   for (const store::ObjectPtr& pod : oldest_first(view, node, namespace_)) {
     if (quarantine.skips(pod->key)) continue;
     const WorkMark mark = quarantine.mark(pod->key);
@@ -208,9 +208,17 @@ Grant grant_of_pods(const objects::View& view, const objects::Quarantine& quaran
     } else {
       const auto whole = read_as<core::Pod>(view, pod->key);
       if (!whole || api::is_mirror(*whole)) continue;
-      known[pod->key] = {pod->revision, keys_named_by(*whole)};
+      known[pod->key] = {pod->revision, controllers::is_finished(*whole), keys_named_by(*whole)};
     }
     grant.inputs.push_back(pod->key);
+    pods.push_back(pod);
+  }
+  std::ranges::stable_partition(pods,
+                                [&](const auto& pod) { return !known.at(pod->key).finished; });
+  UsedObjects used(view);
+  size_t references = 0;
+  for (const store::ObjectPtr& pod : pods) {
+    const WorkMark mark = quarantine.mark(pod->key);
     const auto& keys = known.at(pod->key).keys;
     if ((references += 1 + keys.size()) > references_max) break;
     grant.pods.push_back(pod->key);

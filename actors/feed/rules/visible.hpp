@@ -48,13 +48,15 @@ struct Grant {
 };
 Grant grant_of_node(const NodeName& node);
 
-// The budget of the pods of one namespace on one node. The oldest pods count first. A pod beyond
-// the first limit gets no other objects, and an object beyond the second one is omitted.
+// The budget of the pods of one namespace on one node. Unfinished pods count first, and among equal
+// ones the oldest. A pod beyond the first limit gets no other objects, and an object beyond the
+// second one is omitted.
 inline constexpr size_t references_max = 16384, referenced_bytes_max = 64u << 20;
 
 // The distinct keys that each pod names, by the key of the pod. Keeping them only saves time.
 struct PodReferences {
   Revision revision;
+  bool finished = false;
   std::vector<std::string> keys;
 };
 using References = std::map<std::string, PodReferences>;
