@@ -278,14 +278,14 @@ TEST_F(HostileWorker, cannot_inflate_its_objects) {
 
 TEST_F(HostileWorker, cannot_flood_the_store) {
   size_t events = 0, pods = 0;
-  for (auto next = event("own"); events <= 1000; ++events) {
+  for (auto next = event("own"); events <= 2000; ++events) {
     next.metadata.name = "own." + std::to_string(events);
     if (write(create_of(next)) != Code::ok) break;
   }
-  EXPECT_EQ(events, 500u) << "the other half is for other namespaces";
+  EXPECT_EQ(events, 1000u) << "the other half is for other namespaces";
   EXPECT_EQ(last_.code(), Code::too_many_requests);
   while (pods < 300 && write(create_of(mirror(std::to_string(pods) + "-w1"))) == Code::ok)
-    if (++pods % 128 == 0) pass(64s);
+    if (++pods == confine::mirror_pods_max) pass(1s);
   EXPECT_EQ(pods, confine::mirror_pods_max);
   EXPECT_EQ(last_.code(), Code::forbidden);
 }

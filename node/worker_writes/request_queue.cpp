@@ -8,10 +8,14 @@ bool SharedBucket::take(const std::string& tenant, double amount, const Rate& ra
   constexpr size_t tenants_max = 256;  // further ones share one debt
   const std::chrono::duration<double> passed = now - std::exchange(at_, now);
   double credit = passed.count() * rate.per_second, free = rate.burst;
-  size_t left = debts_.size();
-  for (auto& [name, debt] : debts_) {
-    const double paid = std::min(debt, credit / double(left--));
-    credit -= paid, debt -= paid, free -= debt;
+  // The smallest debts come first, so that the larger ones get the credit that they leave.
+  std::vector<double*> ascending;
+  for (auto& [name, debt] : debts_) ascending.push_back(&debt);
+  std::ranges::sort(ascending, {}, [](const double* debt) { return *debt; });
+  size_t left = ascending.size();
+  for (double* debt : ascending) {
+    const double paid = std::min(*debt, credit / double(left--));
+    credit -= paid, *debt -= paid, free -= *debt;
   }
   std::erase_if(debts_, [](const auto& each) { return each.second <= 0; });
   const bool has_own = debts_.size() < tenants_max || tenant.empty() || debts_.contains(tenant);

@@ -42,8 +42,8 @@ struct WorkerBounds {
   // Each simulated node adds a sixteenth to these two rates.
   Rate request_bytes{32 << 20, 1 << 20};
   Rate log_bytes{64 << 20, 2 << 20};  // a small request can rewrite a large object
-  Rate events{1000, 5};
-  Rate creations{256, 2};  // of mirror pods, certificate requests and quarantine records
+  Rate events{2000, 5};
+  Rate creations{512, 2};  // of mirror pods, certificate requests and quarantine records
   size_t deleted_pods_max = 256;
 };
 

@@ -206,6 +206,17 @@ TEST(SharedBucket, gives_the_whole_rate_and_keeps_room_for_modest_tenants) {
   }
 }
 
+TEST(SharedBucket, passes_on_the_credit_that_a_small_debt_does_not_need) {
+  for (const char* modest : {"a", "z"}) {
+    SharedBucket bucket;
+    ASSERT_TRUE(bucket.take(modest, 1, {1000, 100}, MonoTime{}));
+    ASSERT_TRUE(bucket.take("greedy", 499, {1000, 100}, MonoTime{}));
+    int taken = 0;
+    while (bucket.take("greedy", 1, {1000, 100}, MonoTime(1s))) ++taken;
+    EXPECT_EQ(taken, 100) << modest;
+  }
+}
+
 TEST_F(WorkerRequest, does_not_wait_behind_those_of_another_namespace) {
   std::deque<RemoteMessage> held;
   link_ = [&](RemoteMessage& request) {
@@ -245,21 +256,22 @@ TEST_F(WorkerRequest, of_the_node_goes_first_and_namespaces_take_turns) {
   link_ = [](RemoteMessage&) { return false; };
 }
 
-TEST_F(WorkerRequest, orders_only_a_few_tokens_of_a_pod_at_once) {
-  int orders = 0;
-  link_ = [&](RemoteMessage&) { return ++orders > 0; };
+// The files of a pod are written only when none of its tokens is awaited.
+TEST_F(WorkerRequest, has_the_refusals_of_all_tokens_of_a_pod_at_the_same_time) {
   TokenFetcher fetcher({.upstream = writes_}, [] {});
-  const auto get_all = [&](const std::string& pod) {
-    for (int audience = 0; audience < 10; ++audience)
-      (void)fetcher.get(view(), stored<core::Pod>(pod), std::to_string(audience), 3607,
-                        clock_.wall(), clock_.mono(), 1);
+  const auto count = [&](Code code) {
+    int found = 0;
+    for (int audience = 0; audience < 20; ++audience) {
+      const auto token = fetcher.get(view(), stored<core::Pod>("own"), std::to_string(audience),
+                                     3607, clock_.wall(), clock_.mono(), 1);
+      found += token.status().code() == code;
+    }
     system_->run_ready();
-    return std::exchange(orders, 0);
+    return found;
   };
-  EXPECT_EQ(get_all("own"), 4);
-  EXPECT_EQ(get_all("theirs"), 4) << "the drivers use one fetcher for all pods";
+  EXPECT_EQ(count(Code::timeout), 20);
   pass(1100ms);  // the refusals arrive
-  EXPECT_EQ(get_all("own"), 4);
+  EXPECT_EQ(count(Code::forbidden), 20);
 }
 
 }  // namespace

@@ -11,7 +11,6 @@ namespace {
 
 constexpr Duration token_kept_for = request_deadline + 5s;  // from the time of the request
 constexpr Duration error_kept_for = 3s;
-constexpr int open_orders_max = 4;  // of one pod
 
 }  // namespace
 
@@ -20,7 +19,6 @@ struct TokenFetcher::Slot {
   Status status;
   std::string token;
   std::atomic<bool> answered = false;
-  std::shared_ptr<std::atomic<int>> open_orders;  // shared by the slots of a pod
 };
 
 std::string TokenSource::signing_key_id(const objects::View& view) const {
@@ -40,26 +38,16 @@ Result<api::IssuedToken> TokenFetcher::get(const objects::View& view, const core
     return each.second.slot->answered && now >= each.second.kept_until;
   };
   const auto& metadata = pod.metadata;
-  const std::string prefix = metadata.uid + "/";
-  const std::string key =
-      prefix + source_.signing_key_id(view) + "/" + std::to_string(seconds) + "/" + audience;
+  const std::string key = metadata.uid + "/" + source_.signing_key_id(view) + "/" +
+                          std::to_string(seconds) + "/" + audience;
   if (const auto known = asked_.find(key); known == asked_.end() || is_outdated(*known)) {
-    const auto sibling = asked_.lower_bound(prefix);
-    const auto open_orders = sibling != asked_.end() && sibling->first.starts_with(prefix)
-                                 ? sibling->second.slot->open_orders
-                                 : std::make_shared<std::atomic<int>>(0);
-    if (*open_orders >= open_orders_max)
-      return Status(Code::timeout, "waiting for the other tokens of the pod");
-    ++*open_orders;
     std::erase_if(asked_, is_outdated);
     Asked& asked = asked_[key];
     asked = {std::make_shared<Slot>(), wall + std::chrono::seconds(seconds), now + token_kept_for};
-    asked.slot->open_orders = open_orders;
     const auto take = [slot = asked.slot, arrived = arrived_](Result<NodeAnswer> answer) {
       slot->status = answer.ok() ? answer->refusal : answer.status();
       if (answer.ok()) slot->token = std::move(answer->token);
       slot->answered = true;
-      --*slot->open_orders;
       arrived();
     };
     (void)source_.upstream.send(NodeRequest{
