@@ -3,6 +3,7 @@
 #include <signal.h>
 #include <thread>
 
+#include "actors/cluster/identity/saved_members.hpp"
 #include "actors/cluster/rules/worker_roles.hpp"
 #include "actors/runtime/services/log_thread.hpp"
 #include "node/guard/watchdog/watchdog.hpp"
@@ -40,8 +41,7 @@ Status follow_promotion(Parts& node) {
   const cluster::Member& self = node.state->self();
   const cluster::Members members = node.cluster->members();
   if (cluster::with_known_role(self, members).worker) return {};
-  cluster::Members saved = cluster::without_workers(members, self.name);
-  for (auto& [name, member] : saved) member.dead = member.stalled = false;
+  const cluster::Members saved = cluster::members_to_save(members, self.name);
   SHOAL_TRY(cluster::keep_members(node.options.data_dir + "/identity", saved));
   node.environment.change_role(false);
   return {};

@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "actors/cluster/identity/cluster_note.hpp"
+#include "actors/cluster/identity/saved_members.hpp"
 #include "actors/cluster/membership/joins.hpp"
 #include "actors/cluster/membership/tokens.hpp"
 #include "actors/net/tls/pem_file.hpp"
@@ -105,10 +106,8 @@ void MembersActor::keep_members_file() {
   const auto& directory = cluster_->setup.identity_dir;
   if (directory.empty()) return;
   const auto all = cluster_->directory.members();
-  auto now = std::make_shared<Members>(without_workers(*all, cluster_->name()));
+  auto now = std::make_shared<Members>(members_to_save(*all, cluster_->name()));
   if (!now->contains(cluster_->name())) return;
-  // Verdicts are not saved. This node learns that it is stalled when its disk hangs.
-  for (auto& [name, member] : *now) member.dead = member.stalled = false;
   const bool saved = kept_ && *kept_ == *now;
   if (std::exchange(noted_count_, all->size()) == all->size() && saved) return;
   // An existing note is kept up to date after --init was removed.
