@@ -101,7 +101,7 @@ def new_node(cluster, args):
     with tempfile.TemporaryDirectory(prefix="bench-store-", dir="/var/lib") as folder:
         node = Node(folder, "n4", cluster.nodes["n3"]["address"], os.path.join(args.programs, "shoald"))
         with inside(cluster.network("n3")):
-            node.launch("--advertise", node.host, "--pod-cidr", "10.244.250.0/24",
+            node.start("--advertise", node.host, "--pod-cidr", "10.244.250.0/24",
                         "--join", f"{cluster.nodes['n1']['address']}:{PEER_PORT}",
                         "--token-file", os.path.join(cluster.data_dir("n1"), "join-token"))
         try:
