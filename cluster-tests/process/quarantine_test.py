@@ -15,7 +15,6 @@ DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments"
 PODS = "/api/v1/namespaces/default/pods"
 MERGE = "application/merge-patch+json"
 POD_SPEC = {"containers": [{"name": "app", "image": "app"}], "terminationGracePeriodSeconds": 1}
-WATCHDOG_MS = 400  # the guard ends a stall after ten times as long
 FAULTS = """crash deployment-controller apps/deployments/default/crashes
 throw deployment-controller apps/deployments/default/throws
 spin scheduler /pods/default/spins
@@ -24,6 +23,8 @@ overflow agent /pods/default/overflows
 
 
 class GuardedNode(shoald_node.Node):
+    watchdog_ms = 400  # the guard ends a stall after ten times as long
+
     def __init__(self, *arguments):
         super().__init__(*arguments)
         (self.data / "guard").mkdir(parents=True, mode=0o700)
@@ -32,7 +33,7 @@ class GuardedNode(shoald_node.Node):
     def command(self, *more):
         own = [word for word in super().command(*more, "--allow-faults") if word != "--no-guard"]
         guard = pathlib.Path(shoald_node.SHOALD).with_name("shoal-guard")
-        return [guard, "--dir", self.data / "guard", "--watchdog-ms", str(WATCHDOG_MS), "--", *own]
+        return [guard, "--dir", self.data / "guard", "--watchdog-ms", str(self.watchdog_ms), "--", *own]
 
     def end(self, number=signal.SIGTERM):
         return super().end(signal.SIGTERM)  # shoald would survive a guard that is killed
@@ -42,7 +43,11 @@ class GuardedNode(shoald_node.Node):
         return int(pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text().split()[0])
 
 
-class Quarantine(group.Group):
+class PatientlyGuardedNode(GuardedNode):
+    watchdog_ms = 30_000
+
+
+class GuardedGroup(group.Group):
     node_class = GuardedNode
 
     def logged(self, text):
@@ -59,6 +64,8 @@ class Quarantine(group.Group):
             return True
         self.until(f"{method} {path}", done)
 
+
+class Quarantine(GuardedGroup):
     def deploy(self, name):
         labels = {"app": name}
         self.send_request("POST", DEPLOYMENTS, {"metadata": {"name": name}, "spec": {
@@ -132,6 +139,10 @@ class Quarantine(group.Group):
         self.send_request("PATCH", "/api/v1/namespaces/kube-system", {"metadata": {"annotations": {key: value}}},
                           kind=MERGE)
         self.until("an Event about its end", lambda: messages("Released"))
+
+
+class Signals(GuardedGroup):
+    node_class = PatientlyGuardedNode  # the signal must end the stall, not the guard
 
     def test_signals_from_outside_are_not_charged(self):
         node = self.nodes["n1"]
