@@ -15,7 +15,7 @@ from types import SimpleNamespace
 
 from suite import ContainerTest, main
 from harness.archives import Image, add_blob, busybox_layer, digest_of, tar_of, write_archive
-from harness.containers import BUSYBOX, PODS, container, pod
+from harness.containers import BUSYBOX, PODS, ContainerCluster, container, pod
 from harness.programs import ROOT
 from harness.waiting import until
 
@@ -151,20 +151,49 @@ class Images(ContainerTest):
         self.serve(name, manifest)
         return manifest
 
-    def test_a_registry_must_deliver_the_private_layers_that_it_names(self):
-        victim, secret = self.tenant("keeper"), Image(busybox_layer(), {"text": "base\n"}, {"text": "secret\n"})
-        layers = [self.layout.store("layer.v1.tar+gzip", gzip.compress(each)) for each in secret.layers]
-        self.serve_layers("private/kept", secret, layers)
+    def run_privately(self, name, image):
+        """Runs the image in a new namespace, from a repository that needs a login. Returns its layers."""
+        victim = self.tenant(name)
+        layers = [self.layout.store("layer.v1.tar+gzip", gzip.compress(each)) for each in image.layers]
+        self.serve_layers("private/" + name, image, layers)
         self.cluster.api.call("POST", victim + "/secrets", {
             "metadata": {"name": "login"}, "type": "kubernetes.io/dockerconfigjson",
             "stringData": {".dockerconfigjson": json.dumps({"auths": {REGISTRY: {"auth": LOGIN}}})}})
-        self.run_in(victim, f"{REGISTRY}/private/kept:1", imagePullSecrets=[{"name": "login"}])
+        self.run_in(victim, f"{REGISTRY}/private/{name}:1", imagePullSecrets=[{"name": "login"}])
+        return layers
+
+    def assert_present_but_refused(self, image):
+        name = "left-" + image.rpartition("/")[2]
+        self.cluster.create(self.pod_of(name, image, "Never", "cat /text", restartPolicy="Never"))
+        state = self.cluster.wait_container(
+            name, lambda c: "terminated" in c["state"] or c["state"]["waiting"]["reason"] == "ErrImageNeverPull")["state"]
+        self.assertIn("waiting", state, "the pod has run")
+        self.assertIn(f"{REGISTRY}/{image}:1", self.cluster.on_node("ctr -n k8s.io images ls -q").split())
+
+    def test_a_failed_pull_plants_no_image(self):
+        # The name makes this test run before the node has used a login.
+        self.assertEqual([], [file for file in self.data().glob("registries/pull-records") if "registry " in file.read_text()])
+        secret = Image(busybox_layer(), {"text": "later\n"})
+        self.serve_layers("planted", secret, [])
+        self.cluster.create(self.pod_of("plants", "planted"))
+        self.cluster.wait_event("plants", "Failed", "mismatched image rootfs")
+        self.cluster.api.call("DELETE", PODS + "/plants")
+        self.run_privately("later", secret)
+        self.assert_present_but_refused("planted")
+
+    def test_a_registry_must_deliver_the_private_layers_that_it_names(self):
+        secret = Image(busybox_layer(), {"text": "base\n"}, {"text": "secret\n"})
+        layers = self.run_privately("kept", secret)
 
         DifficultPull.withheld.add(layers[2]["digest"])
         diff_ids, junk = secret.config["rootfs"]["diff_ids"], self.layout.store("layer.v1.tar", tar_of({"junk": "x"}))
         chain_id = functools.reduce(lambda parent, each: digest_of(f"{parent} {each}".encode()), diff_ids)
         claims = {"same-id": (layers, None), "same-blob": (layers[::2], diff_ids[::2]), "same-chain": ([junk], [chain_id])}
+        # containerd copies the digest of a layer into a label.
+        claims["forged-label"] = ([{**junk, "digest": f"{junk['digest']},containerd.io/uncompressed={chain_id}"}], [chain_id])
         for name, claim in claims.items():
+            if name == "forged-label":  # a configuration that two repositories name would need a proof anyway
+                secret.config = {**secret.config, "author": name}
             self.serve_layers("thief/" + name, secret, *claim)
             self.cluster.create(self.pod_of(name, "thief/" + name, script="cat /text", restartPolicy="Never"))
         for name in claims:
@@ -173,10 +202,9 @@ class Images(ContainerTest):
                     name, lambda c: "terminated" in c["state"] or "must deliver" in c["state"]["waiting"]["message"])["state"]
                 self.assertIn("waiting", state, "the pod has run")
             self.cluster.api.call("DELETE", f"{PODS}/{name}")
-        self.cluster.create(self.pod_of("left-behind", "thief/same-chain", "Never"))
         self.serve_layers("honest", secret, layers[:2], diff_ids[:2])
         self.assertEqual("base\n", self.cluster.output(self.pod_of("honest", "honest", script="cat /text")))
-        self.waiting("left-behind", "ErrImageNeverPull")
+        self.assert_present_but_refused("thief/same-chain")
 
         def downloads_of_a_new_layer():
             name = f"fresh-{len(DifficultPull.requests)}"
@@ -363,14 +391,18 @@ class Images(ContainerTest):
         self.cluster.wait_event("forged", "Failed", "wrong diff id")
 
     def test_unused_images_are_removed(self):
-        self.cluster.create(pod("stays"))
-        self.cluster.wait_ready("stays")
+        # The other tests need a node that keeps its images.
         self.publish("once", "once\n")
-        self.cluster.output(self.pod_of("once", "once"))
-        left = until("the image removed", lambda: self.cluster.on_node("ctr -n k8s.io images ls -q"),
-                     lambda names: "/once" not in names)
+        with ContainerCluster(self.cluster.program, "unused", 1, ["--image-gc-threshold=0", "--image-gc-seconds=3"]) as cluster:
+            registry = cluster.in_network(lambda: images.Registry(self.layout, REGISTRY, DifficultPull))
+            threading.Thread(target=registry.serve_forever, daemon=True).start()
+            cluster.create(pod("stays"))
+            cluster.wait_ready("stays")
+            cluster.output(self.pod_of("once", "once"))
+            left = until("the image removed", lambda: cluster.on_node("ctr -n k8s.io images ls -q"),
+                         lambda names: "/once" not in names)
         self.assertLessEqual({BUSYBOX, "local.test/pause:1"}, set(left.split()))
 
 
 if __name__ == "__main__":
-    main("images", ["--image-gc-threshold=0", "--image-gc-seconds=3", "--image-pull-seconds=80"])
+    main("images", ["--image-gc-seconds=3600", "--image-pull-seconds=80"])

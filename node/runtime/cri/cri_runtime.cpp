@@ -110,6 +110,7 @@ class CriDriver final : public Driver {
   void start() {
     monitor_.start();
     calls_.start(collect_images_regularly());
+    calls_.start(images_.remove_leftovers());
   }
 
   void stop() {

@@ -54,8 +54,9 @@ class CtrProcess {
     std::vector<std::string> all = {"ctr", "--address=" + call_.socket, "--namespace=k8s.io",
                                     limit};
     all.insert(all.end(), words.begin(), words.end());
-    const auto pid =
-        node::spawn_program({.command = all, .files = {files.input, files.output, errors_.get()}});
+    const auto pid = node::spawn_program({.command = all,
+                                          .files = {files.input, files.output, errors_.get()},
+                                          .environment = call_.environment});
     if (!pid.ok())
       return {Code::internal, "cannot run ctr, a program of containerd: " + pid.status().message()};
     pid_ = *pid;
@@ -183,6 +184,9 @@ Status ctr_pull(const CtrCall& call, const CtrPull& pull) {
   }
   std::vector<std::string> words = {"images", "pull", snapshotter_flag(call),
                                     "--hosts-dir=" + hosts, name};
+  // By default, ctr 2 leaves the pull to containerd's transfer service. ctr 1.6 lacks the flag.
+  SHOAL_ASSIGN(const std::string help, ctr_output(call, {"images", "pull", "--help"}));
+  if (help.find("--local ") != help.npos) words.insert(words.end() - 1, "--local");
   if (login.username.empty()) return run_ctr(call, words);
   SHOAL_ASSIGN(const Terminal terminal, terminal_with(login.password));
   words.insert(words.end() - 1, "--user=" + login.username);
@@ -198,6 +202,10 @@ Status await_cri(const CtrCall& call, const std::string& name) {
     if (unknown->empty()) return {};
   }
   return {Code::timeout, "containerd does not list the image that it has pulled"};
+}
+
+Status find_snapshot(const CtrCall& call, const std::string& chain_id) {
+  return run_ctr(call, {"snapshots", snapshotter_flag(call), "info", chain_id});
 }
 
 Status run_ctr(const CtrCall& call, const std::vector<std::string>& words, CtrFiles files) {

@@ -14,6 +14,7 @@ struct CtrCall {
   std::string snapshotter;  // empty: the default one
   Duration timeout{};
   std::function<bool()> cancelled;  // ctr is killed soon after this returns true
+  std::optional<std::vector<std::string>> environment = {};  // missing: that of this process
 };
 
 Status ctr_import(const CtrCall& call, const oci::Loadable& image);
@@ -29,6 +30,8 @@ Status ctr_pull(const CtrCall& call, const CtrPull& pull);
 
 // Waits until CRI lists the image that has this name, if there is one.
 Status await_cri(const CtrCall& call, const std::string& name);
+
+Status find_snapshot(const CtrCall& call, const std::string& chain_id);
 
 struct CtrFiles {
   int input = node::null_device, output = node::null_device;

@@ -61,8 +61,9 @@ Task<Status> ImageAccess::check(StoredImage image, ImageRequest request) {
 Task<Result<Image>> ImageAccess::record(ImageRequest request, RegistryLogin login,
                                         Task<Result<Image>> pull) {
   const Proofs proofs = proofs_for(request, login);
-  const auto is_guarded = [&] { return !proofs.empty() || records_.is_guarded(); };
-  if (is_guarded()) SHOAL_CO_TRY(co_await settle());
+  // Without this list, more images count as private. A tenant's image can make it too large.
+  const Status listed = co_await settle();
+  if (listed.code() == Code::unavailable || listed.code() == Code::timeout) co_return listed;
   struct Running {
     // The runtime may finish a pull that was cancelled.
     ~Running() { abandon(self.options_.pull_timeout); }
@@ -72,7 +73,8 @@ Task<Result<Image>> ImageAccess::record(ImageRequest request, RegistryLogin logi
     ImageAccess& self;
     uint64_t pull;
   } running{*this, records_.begin_pull(request.image, proofs)};
-  if (const Status saved = co_await save(); !saved.ok() && is_guarded()) {
+  if (const Status saved = co_await save(); !saved.ok() && records_.has_used_logins()) {
+    records_.forget_login(running.pull);
     records_.end_pull(running.pull);
     co_return saved;
   }
@@ -80,23 +82,17 @@ Task<Result<Image>> ImageAccess::record(ImageRequest request, RegistryLogin logi
   const Code code = image.status().code();
   if (image.ok()) {
     // The pull may have left another image under the same name, which must not count as preloaded.
-    Status settled;
-    if (is_guarded()) settled = co_await settle();
+    const Status settled = co_await settle();
     const uint64_t ended = settled.ok() ? running.pull : 0;
     (void)co_await changes_.run("", grant_and_save(image->id, proofs, ended));
-  } else if (!is_guarded()) {
-    records_.end_pull(running.pull);
   } else if (code != Code::timeout && code != Code::unavailable) {
-    running.abandon(Duration::zero());
+    const bool is_empty = has_not_resolved(image.status());
+    if (is_empty) records_.forget_login(running.pull);
+    // A failed pull can leave an image, and CRI learns of it from an event.
+    running.abandon(is_empty ? Duration::zero() : query_timeout);
     (void)co_await settle();
   }
   co_return image;
-}
-
-Task<Status> ImageAccess::guard() {
-  if (!records_.is_guarded()) SHOAL_CO_TRY(co_await settle());
-  records_.guard();
-  co_return co_await save();
 }
 
 Task<Result<Image>> ImageAccess::without_labels(Task<Result<Image>> import) {

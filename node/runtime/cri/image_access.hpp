@@ -19,11 +19,9 @@ class ImageAccess {
   }
   // Returns not_found if the pod must pull the image although the node has it.
   Task<Status> check(StoredImage image, ImageRequest request);
-  // Runs `pull`, which uses `login`, and records the result. With a login, or if the records are
-  // guarded, it does not start the pull before the file says so.
+  // Runs `pull`, which uses `login`, and records the result. Once the node uses logins, it does not
+  // start the pull before the file says so.
   Task<Result<Image>> record(ImageRequest request, RegistryLogin login, Task<Result<Image>> pull);
-  // Call this before ctr pulls. It creates an image before it has checked the layers.
-  Task<Status> guard();
   // Runs `import`, which gives containerd private blobs and only then labels them.
   Task<Result<Image>> without_labels(Task<Result<Image>> import);
   // Removes the records of images that are gone.

@@ -39,6 +39,7 @@ class Images {
   // Removes unused images if their file system is fuller than the policy allows.
   Task<Status> collect_garbage(ImagePolicy policy);
   Task<Result<ImageList>> list();
+  Task<> remove_leftovers() { return pulls_.remove_leftovers(); }
 
   // The following functions are for Pulls.
   using CtrJob = std::function<Status(const CtrCall&)>;

@@ -3,6 +3,8 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <signal.h>
+#include <sys/socket.h>
+#include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -12,6 +14,7 @@
 
 #include "node/runtime/cri/pod_files.hpp"
 #include "node/spawn/spawn.hpp"
+#include "schema/base/text.hpp"
 
 namespace shoal::runtime::cri {
 namespace {
@@ -25,19 +28,47 @@ disabled_plugins = ["io.containerd.grpc.v1.cri", "io.containerd.cri.v1.images",
   "io.containerd.snapshotter.v1.aufs"]
 )";
 
+// A pull needs room for the blobs, the unpacked layers and the reserve.
+constexpr uint64_t pull_reserve_bytes = 512 << 20, pull_growth_factor = 3;
+
+// The path of a socket must be short, so it is beside that of the node's containerd.
+fs::path sockets_beside(const std::string& socket) {
+  return fs::path(socket).parent_path() / "shoal-pulls";
+}
+
+void remove_folders(std::initializer_list<fs::path> folders) {
+  std::error_code ignored;
+  for (const auto& each : folders) fs::remove_all(each, ignored);
+}
+
+// Returns the environment of the process that listens on the socket, if it can be read.
+std::optional<std::vector<std::string>> environment_behind(const std::string& path) {
+  sockaddr_un address{.sun_family = AF_UNIX};
+  path.copy(address.sun_path, sizeof address.sun_path - 1);
+  const shim::Fd link(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+  ucred peer{};
+  socklen_t size = sizeof peer;
+  if (connect(link.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) != 0 ||
+      getsockopt(link.get(), SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0 || peer.pid <= 1)
+    return std::nullopt;
+  const std::string text = shim::read_file(fmt::format("/proc/{}/environ", peer.pid));
+  if (text.empty()) return std::nullopt;
+  const auto variables = split_at(std::string_view(text).substr(0, text.size() - 1), '\0');
+  return std::vector<std::string>(variables.begin(), variables.end());
+}
+
 class TemporaryContainerd {
  public:
-  // The path of a socket must be short, so it is beside that of the node's containerd.
-  TemporaryContainerd(const CtrCall& call, const std::string& folder) : call_(call) {
-    const fs::path sockets = fs::path(call.socket).parent_path() / "shoal-pulls";
-    static std::once_flag first;
+  TemporaryContainerd(const CtrCall& call, const IsolatedPull& pull) : call_(call), pull_(pull) {
     static std::atomic<uint64_t> serial;
-    std::call_once(first, [&] { remove_folders({folder, sockets}); });  // left by a crash
+    remove_old_pulls(call.socket, pull.folder);
     const std::string name = std::to_string(++serial);
-    root_ = folder + "/" + name;
-    state_ = sockets / name;
+    root_ = pull.folder + "/" + name;
+    state_ = sockets_beside(call.socket) / name;
     call_.socket = state_ + "/socket";
-    if (call.snapshotter != "overlayfs") call_.snapshotter = "native";  // needs no configuration
+    if (pull.replaces_cri) call_.environment = environment_behind(call.socket);
+    if (!call.snapshotter.empty() && call.snapshotter != "overlayfs")
+      call_.snapshotter = "native";  // needs no configuration
   }
   ~TemporaryContainerd() {
     if (pid_ != 0) {
@@ -47,22 +78,21 @@ class TemporaryContainerd {
     remove_folders({root_, state_});
   }
 
-  Status pull(const CtrPull& pull) {
+  Status pull() {
     SHOAL_TRY(start());
-    return ctr_pull(call_, pull);
+    return ctr_pull(call_, pull_.pull);
   }
   const CtrCall& call() const { return call_; }
 
  private:
-  static void remove_folders(std::initializer_list<fs::path> folders) {
-    std::error_code ignored;
-    for (const auto& each : folders) fs::remove_all(each, ignored);
-  }
-
   // The process ends with this thread, and its mounts end with the process.
   Status start() {
     if (!shim::make_folders(root_, 0700) || !shim::make_folders(state_, 0700))
       return {Code::internal, shim::with_errno("cannot create " + root_)};
+    std::error_code unknown;  // the space is then the largest number
+    if (fs::space(root_, unknown).available <
+        pull_reserve_bytes + pull_growth_factor * pull_.image_bytes)
+      return {Code::internal, "the disk of the images has no room for a second download"};
     SHOAL_TRY(write_driver_file(state_, "config.toml", std::string(temporary_config), 0600));
     SHOAL_ASSIGN(pid_,
                  node::spawn_program(
@@ -81,28 +111,32 @@ class TemporaryContainerd {
   }
 
   CtrCall call_;
+  const IsolatedPull& pull_;
   std::string root_, state_;
   pid_t pid_ = 0;
 };
 
 }  // namespace
 
+void remove_old_pulls(const std::string& socket, const std::string& folder) {
+  static std::once_flag first;
+  std::call_once(first, [&] { remove_folders({folder, sockets_beside(socket)}); });
+}
+
 // The registry may serve another image than before, so success of the pull proves nothing.
 Status prove_delivery(const CtrCall& call, const IsolatedPull& pull, const ImageParts& image) {
-  TemporaryContainerd temporary(call, pull.folder);
-  SHOAL_TRY(temporary.pull(pull.pull));
+  TemporaryContainerd temporary(call, pull);
+  SHOAL_TRY(temporary.pull());
   const CtrCall& there = temporary.call();
   Status found = run_ctr(there, {"content", "get", image.id});
-  if (found.ok() && !image.layers.empty())
-    found = run_ctr(there,
-                    {"snapshots", "--snapshotter=" + there.snapshotter, "info", image.chain_id()});
+  if (found.ok() && !image.layers.empty()) found = find_snapshot(there, image.chain_id());
   if (found.code() != Code::internal) return found;
   return {Code::invalid, "the registry has served another image the second time"};
 }
 
 Result<std::shared_ptr<shim::Fd>> pull_to_archive(const CtrCall& call, const IsolatedPull& pull) {
-  TemporaryContainerd temporary(call, pull.folder);
-  SHOAL_TRY(temporary.pull(pull.pull));
+  TemporaryContainerd temporary(call, pull);
+  SHOAL_TRY(temporary.pull());
   auto archive =
       std::make_shared<shim::Fd>(open(pull.folder.c_str(), O_TMPFILE | O_RDWR | O_CLOEXEC, 0600));
   if (!*archive) return Status(Code::internal, shim::with_errno("cannot write in " + pull.folder));

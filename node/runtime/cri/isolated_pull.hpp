@@ -12,8 +12,13 @@ namespace shoal::runtime::cri {
 
 struct IsolatedPull {
   CtrPull pull;
-  std::string folder;  // on the file system of the images; only these pulls use it
+  std::string folder;         // on the file system of the images; only these pulls use it
+  bool replaces_cri = false;  // ctr then gets containerd's environment, which may name a proxy
+  uint64_t image_bytes = 0;   // compressed; 0 if it is not known
 };
+
+// Removes what an earlier process has left of such pulls. Only the first call does anything.
+void remove_old_pulls(const std::string& socket, const std::string& folder);
 
 // Succeeds only if the registry delivers the configuration and all layers of this image.
 Status prove_delivery(const CtrCall& call, const IsolatedPull& pull, const ImageParts& image);

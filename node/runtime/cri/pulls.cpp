@@ -9,14 +9,15 @@
 namespace shoal::runtime::cri {
 namespace {
 
-// A pull waits for the downloads of other namespaces for this fraction of its time.
-constexpr int patience_divisor = 20;
+// A pull compares the progress of the downloads at intervals of this fraction of its time.
+constexpr int patience_divisor = 40;
 
-// containerd continues the unfinished download of any other pull, whatever that has written.
-bool may_be_spoiled(const Status& failure) {
-  return std::ranges::any_of(
-      std::array{"failed commit", "resume write", "failed to copy"},
-      [&](const char* text) { return failure.message().find(text) != std::string::npos; });
+Status find_blobs(const std::set<std::string>& filters, const CtrCall& call) {
+  for (const std::string& filter : filters) {
+    SHOAL_ASSIGN(const std::string found, ctr_output(call, {"content", "ls", "--quiet", filter}));
+    if (found.empty()) return {Code::not_found, "no blob matches " + filter};
+  }
+  return {};
 }
 
 Status pull_into_cri(const CtrPull& pull, const std::shared_ptr<shim::Fd>& archive,
@@ -43,10 +44,10 @@ Task<Result<Image>> Pulls::run(Attempt attempt) {
 
 Task<Result<Image>> Pulls::download_and_verify(Attempt attempt) {
   SHOAL_CO_ASSIGN(Image image, co_await download(attempt));
-  if (has_ctr() && access_.records().is_guarded()) {
+  if (has_ctr()) {
     const auto kept = unverified_.insert(image.id);
     const AtEnd end{[this, kept] { unverified_.erase(kept); }};
-    SHOAL_CO_TRY(co_await verify(attempt, image.id));
+    SHOAL_CO_TRY(co_await verify(attempt, image));
     SHOAL_CO_TRY(co_await images_.find(image.id));  // counts as a use
   }
   image.pulled = true;
@@ -54,10 +55,8 @@ Task<Result<Image>> Pulls::download_and_verify(Attempt attempt) {
 }
 
 Task<Result<Image>> Pulls::download(Attempt attempt) {
-  const auto own = downloads_.insert(downloads_.end(), Download{attempt.request.pod_namespace});
-  const AtEnd end{[this, own] { downloads_.erase(own); }};
-  for (Download& other : downloads_)
-    if (other.namespace_ != own->namespace_) other.has_rival = own->has_rival = true;
+  const auto own = downloading_.insert(attempt.request.pod_namespace);
+  const AtEnd end{[this, own] { downloading_.erase(own); }};
   std::optional<Result<Image>> shared;
   Archive archive;
   {
@@ -68,7 +67,7 @@ Task<Result<Image>> Pulls::download(Attempt attempt) {
       shared.emplace(std::move(image));
       decide(true);
     });
-    race.start(download_if_slow(attempt, *own), [&](Result<Archive> isolated) {
+    race.start(download_if_slow(attempt), [&](Result<Archive> isolated) {
       if (!isolated.ok()) return;
       archive = *isolated;
       decide(true);
@@ -99,7 +98,6 @@ Task<Result<Image>> Pulls::download_shared(Attempt attempt) {
 }
 
 Task<Result<Image>> Pulls::download_by_ctr(CtrPull pull, Archive archive) {
-  SHOAL_CO_TRY(co_await access_.guard());
   const Images::CtrJob job = std::bind_front(pull_into_cri, pull, archive);
   SHOAL_CO_ASSIGN(const StoredImage stored,
                   co_await images_.with_ctr("image-pulls", pull.name, job));
@@ -109,9 +107,21 @@ Task<Result<Image>> Pulls::download_by_ctr(CtrPull pull, Archive archive) {
   co_return stored.image;
 }
 
-Task<Result<Pulls::Archive>> Pulls::download_if_slow(Attempt attempt, const Download& download) {
-  do co_await pause_for(client_.loop(), options_.pull_timeout / patience_divisor);
-  while (!download.has_rival || !has_ctr());
+// containerd does not tell which downloads belong to a pull, so all of them must stand still.
+Task<Result<Pulls::Archive>> Pulls::download_if_slow(Attempt attempt) {
+  for (std::string before;;) {
+    co_await pause_for(client_.loop(), options_.pull_timeout / patience_divisor);
+    const auto progress = std::make_shared<std::string>();
+    const Images::CtrJob look = [progress](const CtrCall& call) -> Status {
+      SHOAL_ASSIGN(const std::string active, ctr_output(call, {"content", "active"}));
+      *progress = read_progress(active);
+      return {};
+    };
+    if (has_ctr() && downloading_.size() > downloading_.count(attempt.request.pod_namespace))
+      (void)co_await images_.run_job("image-lists", look);
+    if (!progress->empty() && *progress == before) break;
+    before = *progress;
+  }
   co_return co_await download_isolated(attempt);
 }
 
@@ -122,45 +132,81 @@ Task<Result<Pulls::Archive>> Pulls::download_isolated(Attempt attempt) {
     SHOAL_ASSIGN(*archive, pull_to_archive(call, plan));
     return {};
   };
-  SHOAL_CO_TRY(co_await images_.run_job("isolated-pulls", job));
+  SHOAL_CO_TRY(co_await isolated_.run(attempt.request.pod_namespace,
+                                      images_.run_job("isolated-pulls", job)));
   co_return *archive;
 }
 
 Task<Result<IsolatedPull>> Pulls::plan_isolated(Attempt attempt) {
   SHOAL_CO_ASSIGN(const oci::Name name, co_await images_.full_name(attempt.request.image));
   SHOAL_CO_ASSIGN(const auto status, co_await client_.status(true));
-  SHOAL_CO_ASSIGN(const auto disks, co_await client_.call(method::image_disks));
-  const auto root = std::filesystem::path(read_image_folder(disks)).parent_path();
-  if (!root.is_absolute())
-    co_return Status(Code::internal, "containerd does not report the folder of its images");
-  IsolatedPull plan{{name.text(), attempt.login, {}, options_.registries_dir},
-                    root / "shoal-pulls"};
+  SHOAL_CO_ASSIGN(const std::string folder, co_await isolated_folder());
+  IsolatedPull plan{{name.text(), attempt.login, {}, options_.registries_dir}, folder};
   if (attempt.files) {
     plan.pull.files = *attempt.files;
   } else {
-    plan.pull.files.hosts = read_mirrors(status, name.registry);
+    plan.replaces_cri = true;
+    if (attempt.login == RegistryLogin()) plan.pull.login = read_login(status, name.registry);
+    plan.pull.files.hosts = read_hosts_file(status, name.registry);
     plan.pull.hosts_dir = read_hosts_folder(status);
   }
   co_return std::move(plan);
 }
 
-Task<Status> Pulls::verify(Attempt attempt, std::string id) {
-  SHOAL_CO_ASSIGN(const oci::Name name, co_await images_.full_name(attempt.request.image));
-  SHOAL_CO_ASSIGN(const ImageParts parts, co_await parts_of(id));
-  SHOAL_CO_ASSIGN(const Provenance known, co_await provenance_for(attempt, name, id));
-  if (known.usable.contains(id)) co_return Status();
-  const auto content = std::make_shared<std::string>();
-  const Images::CtrJob list = [content](const CtrCall& call) -> Status {
-    SHOAL_ASSIGN(*content, ctr_output(call, {"content", "ls"}));
-    return {};
-  };
-  SHOAL_CO_TRY(co_await images_.run_job("image-lists", list));
-  if (!known.needs_proof(parts, name, *content)) co_return Status();
-  SHOAL_CO_ASSIGN(const IsolatedPull plan, co_await plan_isolated(attempt));
+Task<Result<std::string>> Pulls::isolated_folder() {
+  SHOAL_CO_ASSIGN(const auto disks, co_await client_.call(method::image_disks));
+  const auto root = std::filesystem::path(read_image_folder(disks)).parent_path();
+  if (root.is_absolute()) co_return (root / "shoal-pulls").string();
+  co_return Status(Code::internal, "containerd does not report the folder of its images");
+}
+
+Task<> Pulls::remove_leftovers() {
+  for (;;) {
+    const auto folder = co_await isolated_folder();
+    if (folder.ok()) {
+      const Images::CtrJob job = [path = *folder](const CtrCall& call) {
+        remove_old_pulls(call.socket, path);
+        return Status();
+      };
+      const Status removed = co_await images_.run_job("isolated-pulls", job);
+      if (removed.ok()) co_return;
+    }
+    co_await pause_for(client_.loop(), query_timeout);
+  }
+}
+
+// Returns true if in doubt.
+Task<bool> Pulls::needs_proof(Attempt attempt, ImageParts parts) {
+  if (!access_.records().has_used_logins()) {
+    // All content is public, but the image must not name a snapshot that appears only later.
+    const Images::CtrJob look = [parts](const CtrCall& call) {
+      return parts.layers.empty() ? Status() : find_snapshot(call, parts.chain_id());
+    };
+    const Status found = co_await images_.run_job("image-lists", look);
+    if (found.ok() && !access_.records().has_used_logins()) co_return false;
+  }
+  const auto name = co_await images_.full_name(attempt.request.image);
+  if (!name.ok()) co_return true;
+  const auto known = co_await provenance_for(attempt, *name);
+  if (!known.ok()) co_return true;
+  const auto filters = known->required_blobs(parts, *name);
+  if (!filters) co_return true;
+  const Images::CtrJob look = std::bind_front(find_blobs, *filters);
+  const Status found = co_await images_.run_job("image-lists", look);
+  co_return !found.ok();
+}
+
+Task<Status> Pulls::verify(Attempt attempt, Image image) {
+  SHOAL_CO_ASSIGN(const ImageParts parts, co_await parts_of(image.id));
+  const bool is_doubtful = co_await needs_proof(attempt, parts);
+  if (!is_doubtful) co_return Status();
+  SHOAL_CO_ASSIGN(IsolatedPull plan, co_await plan_isolated(attempt));
+  plan.image_bytes = image.bytes;
   const Images::CtrJob prove = [plan, parts](const CtrCall& call) {
     return prove_delivery(call, plan, parts);
   };
-  const Status proof = co_await images_.run_job("isolated-pulls", prove);
+  const Status proof = co_await isolated_.run(attempt.request.pod_namespace,
+                                              images_.run_job("isolated-pulls", prove));
   if (proof.ok()) co_return proof;
   co_return Status(Code::invalid,
                    "the image may share content with a private one on this node, so its registry "
@@ -175,12 +221,11 @@ Task<Result<ImageParts>> Pulls::parts_of(std::string id) {
   SHOAL_CO_ASSIGN(const auto response, co_await client_.call(method::image_status, query));
   const auto layers = read_diff_ids(response);
   if (!layers) co_return Status(Code::invalid, "the layers of the image lack SHA-256 digests");
-  parts_[id] = {id, *layers};
-  co_return parts_[id];
+  co_return ImageParts{id, *layers};
 }
 
 // The pulls that are unfinished are read first, because each one has its image when it finishes.
-Task<Result<Provenance>> Pulls::provenance_for(Attempt attempt, oci::Name name, std::string id) {
+Task<Result<Provenance>> Pulls::provenance_for(Attempt attempt, oci::Name name) {
   const PullRecords& records = access_.records();
   const Proofs proofs = access_.proofs_for(attempt.request, attempt.login);
   Provenance known{.login_registries = records.login_registries(),
@@ -189,12 +234,14 @@ Task<Result<Provenance>> Pulls::provenance_for(Attempt attempt, oci::Name name, 
   const std::vector<StoredImage> present = read_images(listed);
   std::map<std::string, ImageParts> kept;
   for (const StoredImage& each : present) {
-    const auto parts = co_await parts_of(each.image.id);
-    if (parts.status().code() == Code::invalid) continue;  // it is gone, or no pod can use it
-    SHOAL_CO_TRY(parts.status());
-    kept[each.image.id] = *parts;
     const bool is_usable = !is_hidden(each, "") && records.allows(each, proofs);
-    if (is_usable || each.image.id != id || records.has_owner(id)) known.add(*parts, is_usable);
+    // The labels cover the images of pulls that are running or have failed.
+    if (!is_usable && !is_hidden(each, "") && !records.has_owner(each.image.id)) continue;
+    const auto parts = co_await parts_of(each.image.id);
+    if (parts.ok())
+      known.add(kept[each.image.id] = *parts, is_usable);
+    else if (!is_usable && parts.status().code() != Code::invalid)  // invalid: it is gone
+      known.labels_are_reliable = false;
   }
   parts_ = std::move(kept);
   co_return std::move(known);

@@ -163,6 +163,38 @@ TEST(CriImages, that_were_pushed_keep_their_id_on_the_node) {
   EXPECT_EQ(read_image(found)->image.digest, "sha256:12");
 }
 
+TEST(CriPulls, get_the_registry_settings_of_containerd) {
+  const v1::StatusResponse status{.info = {{"config", R"({"registry": {
+      "mirrors": {"*": {"endpoint": ["https://m.test/v2"]}},
+      "configs": {"m.test": {"tls": {"caFile": "/ca"}}, "r.test": {
+          "tls": {"insecure_skip_verify": true}, "auth": {"auth": "YTpiOmM="}}}}})"}}};
+  EXPECT_EQ(read_hosts_file(status, "r.test"),
+            "skip_verify = true\n[host]\n[host.\"https://m.test/v2\"]\nca = '/ca'\n");
+  EXPECT_EQ(read_login(status, "r.test"), (RegistryLogin{"a", "b:c"}));
+  EXPECT_EQ(read_login(status, "r.test:1"), RegistryLogin());
+  EXPECT_EQ(read_hosts_folder(status), "");
+  EXPECT_EQ(read_hosts_folder({.info = {{"config", "{}"}}}), "/etc/containerd/certs.d");
+}
+
+TEST(CriPulls, tell_their_failures_apart) {
+  const auto failure = [](const std::string& text) {
+    return Status(Code::internal, R"(failed to pull and unpack image "r.test/a:1": )" + text);
+  };
+  EXPECT_TRUE(has_not_resolved(failure("failed to resolve reference")));
+  EXPECT_FALSE(has_not_resolved(failure(R"(failed to copy: ": failed to resolve reference)")));
+  EXPECT_TRUE(may_be_spoiled(failure("failed commit on ref: unexpected commit digest")));
+  EXPECT_FALSE(may_be_spoiled(failure("failed commit on ref: no space left on device")));
+  EXPECT_FALSE(may_be_spoiled(failure("failed to copy: 429 Too Many Requests")));
+}
+
+TEST(CriPulls, advance_only_if_a_size_changes) {
+  const std::string head = "REF\tSIZE\tAGE\t\n",
+                    before = read_progress(head + "a\t1MB\t1 second\t\n");
+  EXPECT_EQ(read_progress(head + "a\t1MB\tAbout a minute\t\n"), before);
+  EXPECT_NE(read_progress(head + "a\t2MB\t1 second\t\n"), before);
+  EXPECT_EQ(read_progress(head), "");
+}
+
 TEST(CriImages, of_sandboxes_are_replaced_unless_an_administrator_has_chosen_them) {
   EXPECT_TRUE(is_stock_sandbox_image("images.k8s.example/pause:3.6"));
   EXPECT_FALSE(is_stock_sandbox_image("r.example/pause:3.6"));

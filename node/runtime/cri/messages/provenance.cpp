@@ -1,43 +1,26 @@
 #include "node/runtime/cri/messages/provenance.hpp"
 
-#include <algorithm>
-
-#include "schema/base/text.hpp"
 #include "schema/oci/digest.hpp"
 
 namespace shoal::runtime::cri {
 namespace {
 
-constexpr std::string_view source_label = "containerd.io/distribution.source.",
-                           diff_id_label = "containerd.io/uncompressed";
+constexpr size_t filters_max = 256;  // each one costs a run of ctr
 
-struct LabelledBlob {
-  std::string digest;
-  std::string diff_id = {};  // containerd sets it after it has unpacked and verified the layer
-  std::set<std::pair<std::string, std::string>> sources = {};  // hosts and paths
-};
+// Its value lists the paths at this host that have named the blob.
+std::string source_label(const std::string& host) {
+  return "labels.\"containerd.io/distribution.source." + host + "\"";
+}
 
-// Commas separate the labels, and also the paths within one.
-LabelledBlob read_blob_line(std::string_view line) {
-  LabelledBlob blob{std::string(line.substr(0, line.find('\t')))};
-  std::string_view key;
-  for (std::string_view value : split_at(line.substr(line.rfind('\t') + 1), ',')) {
-    if (const size_t end = value.find('='); end != value.npos) {
-      key = value.substr(0, end);
-      value.remove_prefix(end + 1);
-    }
-    if (key == diff_id_label) blob.diff_id = value;
-    if (key.starts_with(source_label)) blob.sources.emplace(key.substr(source_label.size()), value);
-  }
-  return blob;
+std::string next_chain_id(const std::string& chain, const std::string& layer) {
+  return chain.empty() ? layer : oci::digest_of(chain + " " + layer);
 }
 
 }  // namespace
 
 std::string ImageParts::chain_id() const {
   std::string chain;
-  for (const auto& layer : layers)
-    chain = chain.empty() ? layer : oci::digest_of(chain + " " + layer);
+  for (const auto& layer : layers) chain = next_chain_id(chain, layer);
   return chain;
 }
 
@@ -49,34 +32,35 @@ std::string host_of(const std::string& registry) {
 void Provenance::add(const ImageParts& image, bool is_usable) {
   auto& parts = is_usable ? usable : foreign;
   parts.insert(image.id);
-  parts.insert(image.layers.begin(), image.layers.end());
+  std::string chain;  // as a first diff ID, it would select the same snapshot
+  for (const auto& layer : image.layers) parts.insert({layer, chain = next_chain_id(chain, layer)});
 }
 
-bool Provenance::needs_proof(const ImageParts& image, const oci::Name& name,
-                             std::string_view content) const {
-  std::set<std::string> private_hosts;
-  bool shares_its_host = false;  // a label lacks the port
+std::optional<std::set<std::string>> Provenance::required_blobs(const ImageParts& image,
+                                                                const oci::Name& name) const {
+  const std::string host = host_of(name.registry);
+  bool trusts_labels = labels_are_reliable;
+  std::string own = source_label(host), others;
   for (const auto& registry : login_registries) {
-    private_hosts.insert(host_of(registry));
-    shares_its_host |= registry != name.registry && host_of(registry) == host_of(name.registry);
+    if (registry == name.registry)
+      own += "==\"" + name.path + "\"";
+    else if (host_of(registry) == host)
+      trusts_labels = false;  // a label lacks the port
+    else
+      others += "," + source_label(host_of(registry)) + "~=\"^$\"";  // matches a missing label
   }
-  const std::pair own(host_of(name.registry), name.path);
-  const auto is_harmless = [&](const auto& source) {
-    return source == own || !private_hosts.contains(source.first);
+  std::set<std::string> filters;
+  const auto require = [&](const std::string& field, const std::string& part) {
+    if (usable.contains(part)) return true;
+    if (!trusts_labels || foreign.contains(part)) return false;
+    filters.insert(field + "==\"" + part + "\"," + own + others);
+    return filters.size() <= filters_max;
   };
-  std::set<std::string> blobs, layers;  // that no other private repository has named
-  for (const auto line : split_at(content, '\n')) {
-    const LabelledBlob blob = read_blob_line(line);
-    if (!blob.sources.contains(own) || !std::ranges::all_of(blob.sources, is_harmless)) continue;
-    blobs.insert(blob.digest);
-    layers.insert(blob.diff_id);
-  }
-  const auto is_own = [&](const std::set<std::string>& delivered, const std::string& part) {
-    return usable.contains(part) || (labels_are_reliable && !shares_its_host &&
-                                     !foreign.contains(part) && delivered.contains(part));
-  };
-  return !is_own(blobs, image.id) ||
-         !std::ranges::all_of(image.layers, [&](const auto& each) { return is_own(layers, each); });
+  if (!require("digest", image.id)) return std::nullopt;
+  // containerd sets this label after it has unpacked and verified the layer.
+  for (const auto& layer : image.layers)
+    if (!require("labels.\"containerd.io/uncompressed\"", layer)) return std::nullopt;
+  return filters;
 }
 
 }  // namespace shoal::runtime::cri

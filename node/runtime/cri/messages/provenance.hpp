@@ -2,6 +2,7 @@
 // Decides whether a pull may have taken a part of its image from a private image on the node,
 // instead of from its registry; see docs/internals/images.md. Pure; accepts any input.
 
+#include <optional>
 #include <set>
 #include <vector>
 
@@ -21,16 +22,18 @@ struct ImageParts {
 std::string host_of(const std::string& registry);
 
 struct Provenance {
-  // The parts of the images on the node that the pull's login may use, and of the others.
+  // The parts of the images on the node that the pull's login may use, and of private ones.
   std::set<std::string> usable = {}, foreign = {};
   // The registries, with their ports, from which the node has ever pulled with a login.
   std::set<std::string> login_registries = {};
   bool labels_are_reliable = true;
 
   void add(const ImageParts& image, bool is_usable);
-  // `name` is the full name that was pulled. `content` is the output of `ctr content ls`, whose
-  // labels name each repository that has asked for a blob.
-  bool needs_proof(const ImageParts& image, const oci::Name& name, std::string_view content) const;
+  // Returns filters for `ctr content ls`. The image needs no proof if each of them matches a blob.
+  // Returns nothing if it needs a proof anyway. `name` is the full name that was pulled.
+  // containerd must do the matching: a registry can forge any line of a printed list of labels.
+  std::optional<std::set<std::string>> required_blobs(const ImageParts& image,
+                                                      const oci::Name& name) const;
 };
 
 }  // namespace shoal::runtime::cri

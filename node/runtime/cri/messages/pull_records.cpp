@@ -58,8 +58,6 @@ PullRecords PullRecords::parse(std::string_view text, MonoTime deadline) {
           deadline);
     else if (words.size() == 2 && words[0] == "registry")
       records.registries_.emplace(words[1]);
-    else if (line == "guarded")
-      records.guard();
     else if (line == label_gap)
       records.open_label_gap();
     else if (words.size() >= 2 && (words[0] == "public" || words[0] == "private"))
@@ -69,19 +67,18 @@ PullRecords PullRecords::parse(std::string_view text, MonoTime deadline) {
       damaged = true;
   }
   if (damaged) records.abandon_pull(records.begin_pull("", unknown), deadline);
-  const auto is_private = [](const auto& each) { return !each.second.is_public; };
-  if (damaged || (!records.is_guarded() && std::ranges::any_of(records.images_, is_private)))
+  const auto is_owned = [](const auto& each) { return !each.second.proofs.empty(); };
+  if (damaged || (!records.has_used_logins() && std::ranges::any_of(records.images_, is_owned)))
     records.open_label_gap();  // the registries are not known
   return records;
 }
 
 std::string PullRecords::print() const {
   std::string text;
-  if (guarded_) text += "guarded\n";
   if (label_gaps_ > 0) text.append(label_gap).append("\n");
   for (const auto& registry : registries_) text += "registry " + registry + "\n";
   for (const auto& [pull, each] : unfinished_)
-    if (counts(each)) text += (each.proofs.empty() ? "anonymous " : "pulling ") + each.name + "\n";
+    text += (each.proofs.empty() ? "anonymous " : "pulling ") + each.name + "\n";
   for (const auto& [id, record] : images_) {
     text += (record.is_public ? "public " : "private ") + id;
     for (const std::string& proof : record.proofs) text += " " + proof;
@@ -93,9 +90,8 @@ std::string PullRecords::print() const {
 bool PullRecords::is_public(const StoredImage& image) const {
   if (const auto record = images_.find(image.image.id); record != images_.end())
     return record->second.is_public;
-  return std::ranges::none_of(unfinished_, [&](const auto& each) {
-    return counts(each.second) && may_deliver(each.second.name, image);
-  });
+  return std::ranges::none_of(
+      unfinished_, [&](const auto& each) { return may_deliver(each.second.name, image); });
 }
 
 std::optional<Proofs> PullRecords::find_access(const StoredImage& image,
@@ -140,18 +136,42 @@ bool PullRecords::labels_are_reliable(const oci::Name& name, const Proofs& proof
 uint64_t PullRecords::begin_pull(const std::string& name, const Proofs& proofs) {
   const auto parsed = oci::parse_name(name);
   unfinished_[++last_pull_] = {parsed.ok() ? parsed->text() : "", proofs};
-  if (!proofs.empty() && parsed.ok() && !parsed->registry.empty()) {
-    if (registries_.size() < registries_max)
-      registries_.insert(parsed->registry);
-    else if (!registries_.contains(parsed->registry))
-      open_label_gap();
-  }
   return last_pull_;
 }
 
+std::string PullRecords::login_registry(const Unfinished& pull) {
+  const auto name = oci::parse_name(pull.name);
+  return name.ok() && !pull.proofs.empty() ? name->registry : "";
+}
+
+std::set<std::string> PullRecords::login_registries() const {
+  std::set<std::string> all = registries_;
+  for (const auto& [pull, each] : unfinished_)
+    if (each.deadline == MonoTime::max()) all.insert(login_registry(each));
+  all.erase("");
+  return all;
+}
+
 void PullRecords::abandon_pull(uint64_t pull, MonoTime deadline) {
+  const auto found = unfinished_.find(pull);
+  if (found == unfinished_.end()) return;
+  found->second.deadline = deadline;
+  const std::string registry = login_registry(found->second);
+  if (registry.empty() || registries_.contains(registry)) return;
+  if (registries_.size() < registries_max)
+    registries_.insert(registry);
+  else
+    open_label_gap();
+}
+
+void PullRecords::end_pull(uint64_t pull) {
+  abandon_pull(pull, {});
+  unfinished_.erase(pull);
+}
+
+void PullRecords::forget_login(uint64_t pull) {
   if (const auto found = unfinished_.find(pull); found != unfinished_.end())
-    found->second.deadline = deadline;
+    found->second.proofs.clear();
 }
 
 void PullRecords::grant(const std::string& id, const Proofs& proofs) {

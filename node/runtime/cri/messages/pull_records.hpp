@@ -32,10 +32,9 @@ class PullRecords {
   bool allows(const StoredImage& image, const Proofs& proofs) const;
   bool has_owner(const std::string& id) const;  // whether any login gives access to the image
 
-  // Whether anonymous pulls are checked, too. They are after any pull with a login, or guard().
-  bool is_guarded() const { return guarded_ || !registries_.empty() || label_gaps_ > 0; }
-  void guard() { guarded_ = true; }
-  const std::set<std::string>& login_registries() const { return registries_; }
+  // Whether containerd may have content that was downloaded with a login.
+  bool has_used_logins() const { return label_gaps_ > 0 || !login_registries().empty(); }
+  std::set<std::string> login_registries() const;  // includes those of running pulls
   // Whether containerd's labels name all private sources of the blobs that this pull has used.
   bool labels_are_reliable(const oci::Name& name, const Proofs& proofs) const;
   // Between these calls, containerd gets private blobs without labels. The gap stays open for ever
@@ -44,11 +43,13 @@ class PullRecords {
   void close_label_gap() { --label_gaps_; }
 
   // Notes a pull. Call settle() before, so that it does not affect preloaded images. An anonymous
-  // pull has no proofs, and counts only if is_guarded(). Any other needs the image's full name.
+  // pull has no proofs. Any other needs the image's full name.
   uint64_t begin_pull(const std::string& name, const Proofs& proofs);
   // The pull can still deliver an image until `deadline`.
   void abandon_pull(uint64_t pull, MonoTime deadline);
-  void end_pull(uint64_t pull) { unfinished_.erase(pull); }
+  void end_pull(uint64_t pull);
+  // The pull has downloaded nothing, so its registry is not remembered. Call it before the above.
+  void forget_login(uint64_t pull);
   // Without proofs, the image becomes public. The proofs that were added first are dropped first.
   void grant(const std::string& id, const Proofs& proofs);
 
@@ -67,14 +68,13 @@ class PullRecords {
     MonoTime deadline = MonoTime::max();
   };
 
-  bool counts(const Unfinished& pull) const { return is_guarded() || !pull.proofs.empty(); }
+  static std::string login_registry(const Unfinished& pull);  // empty if there is none
 
   std::map<std::string, Record> images_;  // by id
   std::map<uint64_t, Unfinished> unfinished_;
   uint64_t last_pull_ = 0;
   std::set<std::string> registries_;
   size_t label_gaps_ = 0;
-  bool guarded_ = false;
 };
 
 }  // namespace shoal::runtime::cri

@@ -100,12 +100,22 @@ TEST_F(PullRecordsTest, has_a_bounded_size) {
   EXPECT_FALSE(records_.is_public(other_)) << "its pull is still running";
 }
 
-TEST_F(PullRecordsTest, an_anonymous_pull_hides_its_image_once_the_node_has_used_a_login) {
-  records_.begin_pull("r.test/other:1", {});
-  EXPECT_TRUE(records_.is_public(other_));
-  pull(ann_, "a");
+TEST_F(PullRecordsTest, the_image_of_a_failed_anonymous_pull_does_not_count_as_preloaded) {
+  records_.abandon_pull(records_.begin_pull("r.test/other:1", {}), start_);
+  records_.settle({other_}, start_);
   restart();
   EXPECT_FALSE(records_.is_public(other_));
+  EXPECT_FALSE(records_.has_used_logins());
+}
+
+TEST_F(PullRecordsTest, remembers_a_registry_unless_the_pull_has_downloaded_nothing) {
+  const uint64_t made_up = records_.begin_pull("r.test:1/x:1", {"guess"});
+  EXPECT_TRUE(records_.has_used_logins());
+  records_.begin_pull("r.test/app:1", {"ann"});
+  records_.forget_login(made_up);
+  records_.abandon_pull(made_up, start_);
+  restart();
+  records_.settle({}, start_ + 1s);
   EXPECT_EQ(records_.login_registries(), std::set<std::string>{"r.test"});
 }
 

@@ -4,7 +4,9 @@
 
 #include "node/runtime/cri/messages/image_names.hpp"
 #include "node/runtime/cri/messages/requests.hpp"
+#include "schema/base/base64.hpp"
 #include "schema/base/json/parse.hpp"
+#include "schema/base/text.hpp"
 #include "schema/oci/digest.hpp"
 #include "schema/oci/manifest.hpp"
 
@@ -55,6 +57,19 @@ StoredImage stored_image(const v1::ImageDetails& details) {
   image.bytes = uint64_t(details.bytes);
   image.user = details.userName.empty() ? std::to_string(details.uid.value) : details.userName;
   return stored;
+}
+
+// Translates the TLS settings of a host in registry.configs into lines of hosts.toml.
+std::string tls_lines(const json::Value& config, std::string_view host) {
+  const auto& tls = oci::member_of(oci::member_of(oci::member_of(config, "configs"), host), "tls");
+  const auto file = [&](auto key) { return std::string(oci::member_of(tls, key).text_or_empty()); };
+  std::string text;
+  if (oci::member_of(tls, "insecure_skip_verify") == json::Value(true))
+    text += "skip_verify = true\n";
+  if (!file("caFile").empty()) text += "ca = '" + file("caFile") + "'\n";
+  if (!file("certFile").empty())
+    text += "client = [['" + file("certFile") + "', '" + file("keyFile") + "']]\n";
+  return text;
 }
 
 }  // namespace
@@ -169,6 +184,27 @@ std::string read_pulled_name(std::string_view error) {
   return std::string(error.substr(before.size(), end - before.size()));
 }
 
+bool has_not_resolved(const Status& failure) {
+  std::string_view text = failure.message();
+  if (const std::string name = read_pulled_name(text); !name.empty())
+    text.remove_prefix(text.find('"') + 1 + name.size());
+  return text.starts_with("\": failed to resolve ") || text.starts_with("failed to resolve ");
+}
+
+bool may_be_spoiled(const Status& failure) {
+  const auto says = [&](auto text) { return failure.message().find(text) != std::string::npos; };
+  return (says("failed commit") || says("resume write")) && !says("no space left");
+}
+
+std::string read_progress(std::string_view active) {
+  std::string progress;
+  for (std::string_view line : split_at(active, '\n')) {
+    line = trim(line);
+    if (!line.starts_with("REF")) progress += trim(line.substr(0, line.rfind('\t')));
+  }
+  return progress;
+}
+
 std::string read_image_folder(const v1::ImageDisks& disks) {
   return disks.fileSystems.empty() ? "" : disks.fileSystems.front().fileSystem.folder;
 }
@@ -185,18 +221,35 @@ std::string read_snapshotter(const v1::StatusResponse& verbose_status) {
 
 std::string read_hosts_folder(const v1::StatusResponse& verbose_status) {
   const json::Value config = verbose_value(verbose_status.info, "config", "registry");
+  if (config.is_null()) return "/etc/containerd/certs.d";
   const std::string_view folders = oci::member_of(config, "configPath").text_or_empty();
   return std::string(folders.substr(0, folders.find(':')));
 }
 
-std::string read_mirrors(const v1::StatusResponse& verbose_status, const std::string& registry) {
+std::string read_hosts_file(const v1::StatusResponse& verbose_status, const std::string& registry) {
   const json::Value config = verbose_value(verbose_status.info, "config", "registry");
   const json::Value& mirrors = oci::member_of(config, "mirrors");
   const json::Value& entry = oci::member_of(mirrors, mirrors.find(registry) ? registry : "*");
-  std::string text;
-  for (const json::Value& endpoint : oci::list_of(entry, "endpoint"))
-    text += "[host.\"" + std::string(endpoint.text_or_empty()) + "\"]\n";
-  return text;
+  std::string hosts;
+  for (const json::Value& endpoint : oci::list_of(entry, "endpoint")) {
+    const std::string url(endpoint.text_or_empty());
+    const std::string rest = url.substr(url.find("//") == url.npos ? 0 : url.find("//") + 2);
+    hosts += "[host.\"" + url + "\"]\n" + tls_lines(config, rest.substr(0, rest.find('/')));
+  }
+  const std::string own = tls_lines(config, registry);
+  return own.empty() ? hosts : own + "[host]\n" + hosts;  // containerd 1.6 needs the table
+}
+
+RegistryLogin read_login(const v1::StatusResponse& verbose_status, const std::string& registry) {
+  const json::Value config = verbose_value(verbose_status.info, "config", "registry");
+  const auto& entry = oci::member_of(oci::member_of(config, "configs"), registry);
+  const auto field = [&](auto key) {
+    return std::string(oci::member_of(oci::member_of(entry, "auth"), key).text_or_empty());
+  };
+  const auto pair = decode_base64(field("auth"));
+  const size_t colon = pair.ok() ? pair->find(':') : std::string::npos;
+  if (colon == std::string::npos) return {field("username"), field("password")};
+  return {pair->substr(0, colon), pair->substr(colon + 1)};
 }
 
 std::optional<CgroupDriver> read_cgroup_driver(const v1::StatusResponse& verbose_status,

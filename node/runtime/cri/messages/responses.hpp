@@ -50,14 +50,22 @@ std::vector<StoredImage> read_images(const v1::ImageListResponse& list);
 std::optional<std::vector<std::string>> read_diff_ids(const v1::ImageStatusResponse& response);
 // Returns the full name of the image from the error of a pull; empty if it is not there.
 std::string read_pulled_name(std::string_view error);
+// Whether a pull of CRI or ctr has failed before it downloaded anything.
+bool has_not_resolved(const Status& failure);
+// Whether a pull may have failed because it continued the download of another one.
+bool may_be_spoiled(const Status& failure);
+// Returns the names and sizes in the output of `ctr content active`.
+std::string read_progress(std::string_view active);
 std::string read_image_folder(const v1::ImageDisks& disks);
 // Returns an empty string if the runtime does not report the image.
 std::string read_sandbox_image(const v1::StatusResponse& verbose_status);
 std::string read_snapshotter(const v1::StatusResponse& verbose_status);  // likewise
 // These return the settings of registries in containerd's own configuration: its first folder for
-// hosts.toml files, and the mirrors of a registry as such a file. Empty if there are none.
+// hosts.toml files, the mirrors and TLS settings of a registry as such a file, and its login.
+// Empty if there are none. containerd 2 reports none of them, and gets its default folder.
 std::string read_hosts_folder(const v1::StatusResponse& verbose_status);
-std::string read_mirrors(const v1::StatusResponse& verbose_status, const std::string& registry);
+std::string read_hosts_file(const v1::StatusResponse& verbose_status, const std::string& registry);
+RegistryLogin read_login(const v1::StatusResponse& verbose_status, const std::string& registry);
 
 // Returns the driver that containerd uses for a handler (empty: the default one). Returns nothing
 // for other runtimes, and for handlers that do not use the shim of runc.
