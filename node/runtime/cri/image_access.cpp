@@ -88,6 +88,9 @@ Task<Result<Image>> ImageAccess::record(ImageRequest request, RegistryLogin logi
   } else if (code != Code::timeout && code != Code::unavailable) {
     const bool is_empty = has_not_resolved(image.status());
     if (is_empty) records_.forget_login(running.pull);
+    // An administrator may have imported the image while CRI waited for an unreachable registry.
+    if (is_empty && !read_pulled_name(image.status().message()).empty())
+      records_.end_pull(running.pull);
     // A failed pull can leave an image, and CRI learns of it from an event.
     running.abandon(is_empty ? Duration::zero() : query_timeout);
     (void)co_await settle();

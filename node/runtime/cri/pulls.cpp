@@ -28,7 +28,8 @@ Status pull_into_cri(const CtrPull& pull, const std::shared_ptr<shim::Fd>& archi
   // After an import, this downloads nothing, but it labels the blobs with their source.
   if (status.ok()) status = ctr_pull(call, pull);
   SHOAL_TRY(await_cri(call, pull.name));  // a failed pull can leave an image, too
-  return status;
+  // A registry can choose ctr's last line, which must not pass for a message of CRI.
+  return status.ok() ? status : Status(status.code(), "ctr: " + status.message());
 }
 
 }  // namespace

@@ -188,7 +188,7 @@ bool has_not_resolved(const Status& failure) {
   std::string_view text = failure.message();
   if (const std::string name = read_pulled_name(text); !name.empty())
     text.remove_prefix(text.find('"') + 1 + name.size());
-  return text.starts_with("\": failed to resolve ") || text.starts_with("failed to resolve ");
+  return text.starts_with("\": failed to resolve ") || text.starts_with("ctr: failed to resolve ");
 }
 
 bool may_be_spoiled(const Status& failure) {
