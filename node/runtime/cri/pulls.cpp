@@ -11,6 +11,7 @@ namespace {
 
 // A pull compares the progress of the downloads at intervals of this fraction of its time.
 constexpr int patience_divisor = 40;
+constexpr size_t delayed_pulls_max = 256;  // of one namespace
 
 Status find_blobs(const std::set<std::string>& filters, const CtrCall& call) {
   for (const std::string& filter : filters) {
@@ -55,9 +56,38 @@ Task<Result<Image>> Pulls::download_and_verify(Attempt attempt) {
   co_return std::move(image);
 }
 
+// A registry that keeps sending a little of a common layer looks like a slow network. A pull that
+// has timed out beside that of another namespace is therefore repeated where nothing is shared.
 Task<Result<Image>> Pulls::download(Attempt attempt) {
-  const auto own = downloading_.insert(attempt.request.pod_namespace);
+  const std::string namespace_ = attempt.request.pod_namespace;
+  const auto own = downloading_.insert(namespace_);
   const AtEnd end{[this, own] { downloading_.erase(own); }};
+  if (take_delayed(attempt.request)) {
+    SHOAL_CO_ASSIGN(const Archive archive, co_await download_isolated(attempt));
+    co_return co_await import_archive(attempt, archive);
+  }
+  const bool had_rival = has_rival(namespace_);
+  Result<Image> image = co_await download_beside_others(attempt);
+  if (image.status().code() == Code::timeout && (had_rival || has_rival(namespace_))) {
+    auto& delayed = delayed_[namespace_];
+    if (delayed.size() >= delayed_pulls_max) delayed.clear();
+    delayed.insert(attempt.request.image);
+  }
+  co_return std::move(image);
+}
+
+bool Pulls::has_rival(const std::string& namespace_) const {
+  return has_ctr() && downloading_.size() > downloading_.count(namespace_);
+}
+
+bool Pulls::take_delayed(const ImageRequest& request) {
+  const auto delayed = delayed_.find(request.pod_namespace);
+  if (delayed == delayed_.end() || !delayed->second.erase(request.image)) return false;
+  if (delayed->second.empty()) delayed_.erase(delayed);
+  return true;
+}
+
+Task<Result<Image>> Pulls::download_beside_others(Attempt attempt) {
   std::optional<Result<Image>> shared;
   Archive archive;
   {
@@ -81,6 +111,10 @@ Task<Result<Image>> Pulls::download(Attempt attempt) {
     if (!isolated.ok()) co_return *shared;
     archive = *isolated;
   }
+  co_return co_await import_archive(attempt, archive);
+}
+
+Task<Result<Image>> Pulls::import_archive(Attempt attempt, Archive archive) {
   SHOAL_CO_ASSIGN(const IsolatedPull plan, co_await plan_isolated(attempt));
   if (attempt.login == RegistryLogin()) co_return co_await download_by_ctr(plan.pull, archive);
   co_return co_await access_.without_labels(download_by_ctr(plan.pull, archive));
@@ -118,7 +152,7 @@ Task<Result<Pulls::Archive>> Pulls::download_if_slow(Attempt attempt) {
       *progress = read_progress(active);
       return {};
     };
-    if (has_ctr() && downloading_.size() > downloading_.count(attempt.request.pod_namespace))
+    if (has_rival(attempt.request.pod_namespace))
       (void)co_await images_.run_job("image-lists", look);
     if (!progress->empty() && *progress == before) break;
     before = *progress;

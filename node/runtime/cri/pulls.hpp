@@ -33,6 +33,10 @@ class Pulls {
   bool has_ctr() const { return client_.version().first != "cri-o"; }
   Task<Result<Image>> download_and_verify(Attempt attempt);
   Task<Result<Image>> download(Attempt attempt);
+  bool has_rival(const std::string& namespace_) const;  // another namespace is downloading
+  bool take_delayed(const ImageRequest& request);
+  Task<Result<Image>> download_beside_others(Attempt attempt);
+  Task<Result<Image>> import_archive(Attempt attempt, Archive archive);
   Task<Result<Image>> download_shared(Attempt attempt);
   Task<Result<Image>> download_by_ctr(CtrPull pull, Archive archive);
   Task<Result<Archive>> download_isolated(Attempt attempt);
@@ -50,6 +54,8 @@ class Pulls {
   const CriOptions& options_;
   std::multiset<std::string> downloading_;    // namespaces
   Turns isolated_{client_.loop(), SIZE_MAX};  // one for each namespace
+  // The images whose last pull has timed out beside a rival, by namespace.
+  std::map<std::string, std::set<std::string>> delayed_;
   std::multiset<std::string> unverified_;
   std::map<std::string, ImageParts> parts_;  // a cache, by id
 };
