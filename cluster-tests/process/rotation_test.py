@@ -115,8 +115,12 @@ class RotationTest(group.Group):
         self.connect("n1", renewed).get(MAPS)
         with self.assertRaises((api.Refused, api.Unsure)):
             kept.get(MAPS)
-        with self.assertRaisesRegex(api.Refused, "401"):
-            self.connect("n1", trusts_both).get(MAPS)
+        refused = http.client.HTTPSConnection(self.link("n1").host, context=trusts_both, timeout=PATIENCE_S)
+        self.addCleanup(refused.close)
+        refused.request("GET", MAPS)
+        answer = refused.getresponse()
+        # On a kept connection, a node that learns an authority late would refuse its clients forever.
+        self.assertEqual((answer.status, answer.getheader("Connection")), (401, "close"))
         self.start("n3")
         self.join("n4")
         for name in self.nodes:

@@ -185,7 +185,7 @@ void H1Protocol::refuse(int status, const std::string& why) {
 
 void H1Protocol::write_head(std::string& out, Stream::Head head) {
   upgraded_ = head.status == 101;
-  if (stopping_) keep_alive_ = false;
+  if (stopping_ || context_->closes_after(head.status)) keep_alive_ = false;
   out += "HTTP/1.1 " + std::to_string(head.status) + " ";
   out += reason_phrase(head.status);
   out += "\r\n";

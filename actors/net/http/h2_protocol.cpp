@@ -340,6 +340,7 @@ void H2Protocol::submit(int32_t id, H2Stream& stream, Stream::Head head) {
   stream.answered = true;
   nghttp2_submit_response(session_.get(), id, fields.data(), fields.size(),
                           bodiless ? nullptr : &body);
+  if (context_->closes_after(head.status)) shut_down();
 }
 
 ssize_t H2Protocol::read_body(int32_t id, uint8_t* out, size_t length, uint32_t& flags) {

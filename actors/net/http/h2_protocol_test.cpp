@@ -240,6 +240,23 @@ TEST_F(H2, goaway_lets_open_streams_finish) {
   EXPECT_TRUE(server_->done());
 }
 
+TEST_F(H2, only_a_401_for_a_rejected_certificate_ends_the_connection) {
+  serve([](Request&& request, std::shared_ptr<Exchange> exchange) {
+    exchange->respond({request.path == "/token" ? 200 : 401, {}, Bytes::copy("body")});
+  });
+  get("/");
+  exchange();
+  context_->peer_error = "unknown authority";
+  get("/token");
+  exchange();
+  EXPECT_FALSE(server_->done());
+  const int32_t id = get("/");
+  exchange();
+  EXPECT_EQ(answers_[id].status, "401");
+  EXPECT_EQ(answers_[id].body, "body");
+  EXPECT_TRUE(server_->done());
+}
+
 TEST_F(H2, survives_arbitrary_bytes) {
   for (uint64_t seed = 1; seed < 300; ++seed) {
     if (seed == 1) serve(hello);

@@ -32,6 +32,10 @@ struct ConnectionContext {
   std::function<void()> wake;        // there is output; call pull() soon
   std::function<void()> on_request;  // updates a counter
   std::function<void()> on_refused;
+
+  // Only the handshake checks the client's certificate, and the server may trust its authority a
+  // moment later. A client whose certificate has caused a 401 must therefore connect again.
+  bool closes_after(int status) const { return status == 401 && !peer_error.empty(); }
 };
 
 class Protocol {
