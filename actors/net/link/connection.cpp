@@ -9,6 +9,7 @@
 #include <cstring>
 
 #include "actors/net/link/key_pin.hpp"
+#include "actors/runtime/services/caller_runs.hpp"
 #include "actors/runtime/services/thread.hpp"
 
 namespace shoal::link {
@@ -18,6 +19,8 @@ namespace {
 constexpr int tcp_user_timeout_ms = 3000;
 // A fault that is ended early releases its messages within this time.
 constexpr Duration held_check_gap = 50ms;
+// After a larger read, this thread is probably busy, so Raft runs on another one.
+constexpr size_t small_read_bytes = 4096;
 
 std::string text_of(const boost::system::error_code& error) {
   return error ? error.message() : "end of stream";
@@ -124,8 +127,11 @@ void Connection::read() {
 }
 
 void Connection::consume() {
+  std::optional<CallerRuns> woken;
+  if (filled_ - parsed_ <= small_read_bytes) woken.emplace();
   if (const Status parsed = run_contained([&] { parse(); }); !parsed.ok())
     return close(CloseReason::protocol, parsed.message());
+  if (woken) woken->run();
   if (closed_) return;
   if (pause_ == Duration()) return read();
   resume_.expires_after(std::exchange(pause_, {}));

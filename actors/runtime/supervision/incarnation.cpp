@@ -3,6 +3,7 @@
 #include <caf/all.hpp>
 #include <vector>
 
+#include "actors/runtime/services/caller_runs.hpp"
 #include "actors/runtime/services/cpu.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "schema/actor/warms_up.hpp"
@@ -201,6 +202,7 @@ void Incarnation::process() {
     // Read before the letter is taken, so that the letter cannot overtake those which an ending
     // fault returns.
     auto faults = world_.injections->any() ? world_.injections->list() : nullptr;
+    if (faults && CallerRuns::is_running()) break;  // a fault must not block the links or the disk
     auto [returned, stage] = world_.record->take_returned();
     if (returned) faults = world_.injections->list();  // it may come from a new fault
     in_hand_ = returned ? std::move(returned) : world_.spec.mailbox->take();

@@ -8,6 +8,7 @@
 #include "actors/runtime/services/thread.hpp"
 #include "actors/runtime/services/thread_time.hpp"
 #include "actors/runtime/supervision/incarnation.hpp"
+#include "actors/runtime/supervision/run_queue.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "actors/runtime/supervision/system.hpp"
 #include "actors/runtime/supervision/timer_queue.hpp"
@@ -29,8 +30,11 @@ class ThreadNamer final : public caf::thread_hook {
 };
 
 struct Config : caf::actor_system_config {
-  Config(std::string name, size_t threads) {
-    set("scheduler.policy", threads == 0 ? caf::atom("testing") : caf::atom("sharing"));
+  Config(std::string name, size_t threads, Handlers handlers) {
+    if (threads == 0)
+      set("scheduler.policy", caf::atom("testing"));
+    else
+      use_run_queue(*this, handlers);
     set("scheduler.max-threads", std::max<size_t>(threads, 1));
     // One message of CAF is a whole batch of ours. After it, the actor goes to the end of the
     // queue.
@@ -48,7 +52,8 @@ void release_caf_logger() {
 
 // The threads of one scheduler. With zero threads, the caller runs the jobs.
 struct Workers {
-  Workers(std::string name, size_t threads) : config(std::move(name), threads), system(config) {
+  Workers(std::string name, size_t threads, Handlers handlers = Handlers::may_be_long)
+      : config(std::move(name), threads, handlers), system(config) {
     release_caf_logger();
   }
   Config config;
@@ -61,7 +66,8 @@ std::map<Scheduler, std::unique_ptr<Workers>> make_workers(const SystemOptions& 
   all[Scheduler::control] =
       std::make_unique<Workers>("control", options.deterministic ? 0 : threads.control);
   if (options.deterministic) return all;
-  all[Scheduler::consensus] = std::make_unique<Workers>("consensus", threads.consensus);
+  all[Scheduler::consensus] =
+      std::make_unique<Workers>("consensus", threads.consensus, Handlers::are_short);
   all[Scheduler::requests] =
       std::make_unique<Workers>("requests", threads.short_requests + threads.long_requests);
   return all;

@@ -9,6 +9,8 @@
 #include <latch>
 #include <thread>
 
+#include "actors/runtime/services/caller_runs.hpp"
+#include "actors/runtime/supervision/injection.hpp"
 #include "actors/runtime/supervision/supervision_test.capnp.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "actors/runtime/supervision/system.hpp"
@@ -71,6 +73,70 @@ TEST(Threads, a_scheduler_answers_and_restarts_actors_while_the_others_are_busy)
     while (ask(echoes[free]).get().value() != 2) {
     }
     released.count_down();
+  }
+}
+
+// Two actors on `consensus` and one on `control`.
+struct CallerRunsTest : testing::Test {
+  CallerRunsTest() {
+    system->run({}, {worker<EchoActor>("first", first).on(Scheduler::consensus),
+                     worker<EchoActor>("second", second).on(Scheduler::consensus),
+                     worker<EchoActor>("other", other)});
+    for (const EchoRef& each : {first, second, other}) ask(each).wait();
+  }
+
+  // Returns true if this thread has handled a message to `to`, which then runs `then`.
+  bool runs_here(
+      const EchoRef& to, const std::function<void()>& then = [] {}) {
+    const auto thread = std::make_shared<std::promise<std::thread::id>>();
+    auto answered = thread->get_future();
+    {
+      CallerRuns woken;
+      (void)to.send(Ping{Reply<uint64_t>([thread, then](Result<uint64_t>) {
+        then();
+        thread->set_value(std::this_thread::get_id());
+      })});
+      woken.run();
+    }
+    return answered.get() == std::this_thread::get_id();
+  }
+
+  EchoRef first = make_ref<EchoActor>(), second = make_ref<EchoActor>(),
+          other = make_ref<EchoActor>();
+  std::unique_ptr<System> system = System::create(real());
+};
+
+// A thread of the scheduler that is still awake may take the actor first, so this test repeats.
+TEST_F(CallerRunsTest, the_sender_runs_actors_of_consensus_and_those_that_they_wake) {
+  bool both = false;
+  while (!both) {
+    const auto next = std::make_shared<std::promise<std::thread::id>>();
+    auto answered = next->get_future();
+    const auto note = [next](Result<uint64_t>) { next->set_value(std::this_thread::get_id()); };
+    both = runs_here(first, [&] { (void)second.send(Ping{Reply<uint64_t>(note)}); });
+    both &= answered.get() == std::this_thread::get_id();
+    std::this_thread::sleep_for(1ms);
+  }
+}
+
+TEST_F(CallerRunsTest, the_sender_runs_no_other_actors_and_none_during_a_fault) {
+  const auto ever_runs_here = [this](const EchoRef& to) {
+    bool here = false;
+    for (int i = 0; i < 50; ++i, std::this_thread::sleep_for(1ms)) here |= runs_here(to);
+    return here;
+  };
+  EXPECT_FALSE(ever_runs_here(other));
+  const auto fault = system->inject(
+      {.name = "slow", .effect = Effect::slow, .path = "n1/first", .ends = MonoTime::max()});
+  EXPECT_FALSE(ever_runs_here(first));
+}
+
+TEST_F(CallerRunsTest, an_actor_that_the_sender_does_not_run_gets_a_thread) {
+  for (int i = 0; i < 50; ++i, std::this_thread::sleep_for(1ms)) {
+    std::optional<CallerRuns> woken(std::in_place);
+    auto answer = ask(first);
+    woken.reset();
+    EXPECT_TRUE(answer.get().ok());
   }
 }
 

@@ -34,6 +34,18 @@ guard::Page* page() {
   return mapped;
 }
 
+// A thread returns its slot when it ends, because the threads of the disk can be replaced. If all
+// slots are taken, the further threads share the last one.
+struct SlotLease {
+  SlotLease() {
+    while (index < guard::slots_max - 1 && taken[index].exchange(true)) ++index;
+  }
+  ~SlotLease() { taken[index] = false; }
+
+  static inline std::atomic<bool> taken[guard::slots_max];
+  uint32_t index = 0;
+};
+
 class GuardedPage final : public RunningPage {
  public:
   explicit GuardedPage(guard::Page* page) : page_(page) {}
@@ -44,9 +56,8 @@ class GuardedPage final : public RunningPage {
 
  private:
   guard::Slot& slot() {
-    static std::atomic<uint32_t> next{0};
-    thread_local const uint32_t index = std::min(next.fetch_add(1), guard::slots_max - 1);
-    return page_->slots[index];
+    thread_local const SlotLease lease;
+    return page_->slots[lease.index];
   }
   guard::Page* page_;
 };

@@ -1,0 +1,51 @@
+#pragma once
+// CallerRuns saves the wake-up of a thread. The threads of the links and of the disk often send
+// one message to Raft and then sleep. With a CallerRuns, they run the handler themselves. Only the
+// scheduler `consensus` allows this, because its handlers are short and never block.
+
+#include <memory>
+#include <vector>
+
+namespace shoal {
+
+// While it exists, the actors that the calling thread wakes are queued, but no thread is woken for
+// them. Keep it short-lived, and do not wait for these actors. A thread has at most one; a second
+// one does nothing.
+class CallerRuns {
+ public:
+  // One call of run() runs at most this many batches of messages.
+  static constexpr size_t jobs_max = 6;
+
+  // The queue of a scheduler. Thread safe.
+  class Queue {
+   public:
+    virtual ~Queue() = default;
+    // Runs `job` on the calling thread, unless another thread has taken it.
+    virtual void run_here(const void* job) = 0;
+    virtual void wake_a_thread() = 0;
+  };
+
+  CallerRuns();
+  ~CallerRuns();  // wakes a thread for each actor that run() has left
+  CallerRuns(const CallerRuns&) = delete;
+  CallerRuns& operator=(const CallerRuns&) = delete;
+
+  // Runs these actors, and those that they wake. The caller must not hold a lock.
+  void run();
+
+  // For a scheduler that has just queued `job`. Returns false if it must wake a thread itself.
+  static bool defer(const std::shared_ptr<Queue>& queue, const void* job);
+  // True inside run().
+  static bool is_running();
+
+ private:
+  struct Deferred {
+    std::shared_ptr<Queue> queue;
+    const void* job;
+  };
+  std::vector<Deferred> deferred_;
+  size_t ran_ = 0;
+  bool running_ = false;
+};
+
+}  // namespace shoal

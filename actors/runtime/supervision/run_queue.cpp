@@ -1,0 +1,134 @@
+#include "actors/runtime/supervision/run_queue.hpp"
+
+#include <algorithm>
+#include <caf/all.hpp>
+#include <caf/policy/unprofiled.hpp>
+#include <caf/scheduler/coordinator.hpp>
+#include <condition_variable>
+#include <deque>
+#include <mutex>
+
+#include "actors/runtime/services/caller_runs.hpp"
+
+namespace shoal {
+namespace {
+
+// A job in the queue owns one reference to its actor.
+class RunQueue final : public CallerRuns::Queue {
+ public:
+  explicit RunQueue(caf::actor_system& system) : system_(system) {}
+
+  // Returns true if no other job waits.
+  bool add(caf::resumable* job) {
+    std::lock_guard lock(mutex_);
+    jobs_.push_back(job);
+    return jobs_.size() == 1;
+  }
+
+  caf::resumable* take() {
+    std::unique_lock lock(mutex_);
+    added_.wait(lock, [this] { return !jobs_.empty(); });
+    caf::resumable* job = jobs_.front();
+    jobs_.pop_front();
+    const bool more = !jobs_.empty();
+    lock.unlock();
+    if (more) wake_a_thread();  // this thread may have been woken for the next job
+    return job;
+  }
+
+  void wake_a_thread() override { added_.notify_one(); }
+
+  void run_here(const void* wanted) override {
+    std::unique_lock lock(mutex_);
+    const auto at = std::ranges::find(jobs_, wanted);
+    if (at == jobs_.end() || closed_) return;
+    caf::resumable* job = *at;
+    jobs_.erase(at);
+    ++guests_;
+    lock.unlock();
+    resume(job);
+    lock.lock();
+    if (--guests_ == 0 && closed_) left_.notify_all();
+  }
+
+  // Waits until no other thread uses the system, and returns the remaining jobs.
+  std::deque<caf::resumable*> close() {
+    std::unique_lock lock(mutex_);
+    closed_ = true;
+    left_.wait(lock, [this] { return guests_ == 0; });
+    return std::exchange(jobs_, {});
+  }
+
+ private:
+  void resume(caf::resumable* job) {
+    caf::scoped_execution_unit unit(&system_);
+    if (job->resume(&unit, 1) != caf::resumable::resume_later) return intrusive_ptr_release(job);
+    add(job);
+    wake_a_thread();
+  }
+
+  caf::actor_system& system_;
+  std::mutex mutex_;
+  std::condition_variable added_, left_;
+  std::deque<caf::resumable*> jobs_;
+  size_t guests_ = 0;  // threads in run_here()
+  bool closed_ = false;
+};
+
+thread_local const RunQueue* queue_of_this_thread = nullptr;
+
+// CAF prescribes the names of these members.
+template <Handlers handlers>
+class RunQueuePolicy : public caf::policy::unprofiled {
+ public:
+  struct coordinator_data {
+    explicit coordinator_data(caf::scheduler::abstract_coordinator* coordinator)
+        : queue(std::make_shared<RunQueue>(coordinator->system())) {}
+    std::shared_ptr<RunQueue> queue;
+  };
+  struct worker_data {
+    explicit worker_data(caf::scheduler::abstract_coordinator*) {}
+  };
+
+  void central_enqueue(auto* coordinator, caf::resumable* job) {
+    const auto& queue = d(coordinator).queue;
+    const bool first = queue->add(job);
+    if (handlers == Handlers::are_short &&
+        ((first && queue.get() == queue_of_this_thread) || CallerRuns::defer(queue, job)))
+      return;
+    queue->wake_a_thread();
+  }
+  void internal_enqueue(auto* worker, caf::resumable* job) {
+    central_enqueue(worker->parent(), job);
+  }
+  void external_enqueue(auto* worker, caf::resumable* job) {
+    queue_of(worker).add(job);
+    queue_of(worker).wake_a_thread();
+  }
+  // The thread calls take() next, which wakes another one if necessary.
+  void resume_job_later(auto* worker, caf::resumable* job) { queue_of(worker).add(job); }
+  caf::resumable* dequeue(auto* worker) {
+    queue_of_this_thread = &queue_of(worker);
+    return queue_of(worker).take();
+  }
+  void foreach_resumable(auto*, auto) {}
+  void foreach_central_resumable(auto* coordinator, auto visit) {
+    for (caf::resumable* job : d(coordinator).queue->close()) visit(job);
+  }
+
+ private:
+  static RunQueue& queue_of(auto* worker) { return *d(worker->parent()).queue; }
+};
+
+}  // namespace
+
+void use_run_queue(caf::actor_system_config& config, Handlers handlers) {
+  using caf::scheduler::coordinator;
+  config.module_factories.push_back([=](caf::actor_system& system) -> caf::actor_system::module* {
+    if (handlers == Handlers::are_short)
+      return new coordinator<RunQueuePolicy<Handlers::are_short>>(system);
+    return new coordinator<RunQueuePolicy<Handlers::may_be_long>>(system);
+  });
+}
+
+}  // namespace shoal
