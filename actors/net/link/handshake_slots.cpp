@@ -1,7 +1,6 @@
 #include "actors/net/link/handshake_slots.hpp"
 
 #include <algorithm>
-#include <map>
 #include <tuple>
 
 namespace shoal::link {
@@ -16,6 +15,18 @@ std::optional<size_t> choose_displaced(std::span<const Handshake> open, std::str
   const bool exceeds_share = counts[worst->source] > counts[source] + 1;
   if (!exceeds_share && !worst->silent && worst->age < handshake_grace) return std::nullopt;
   return worst - open.begin();
+}
+
+bool HandshakeRates::take(const std::string& source, bool is_member, MonoTime now) {
+  if (now - second_began_ >= 1s) {
+    second_began_ = now;
+    by_source_.clear();
+    of_strangers_ = 0;
+  }
+  if (!is_member && of_strangers_ >= handshakes_of_strangers_max) return false;
+  if (++by_source_[source] > handshakes_of_source_max) return false;
+  of_strangers_ += !is_member;
+  return true;
 }
 
 }  // namespace shoal::link

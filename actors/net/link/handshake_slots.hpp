@@ -1,9 +1,12 @@
 #pragma once
 // Decides which connection loses its slot when too many have not identified themselves yet. Anybody
-// who reaches the port can hold such slots, so a full table must not simply refuse newcomers. Pure.
+// who reaches the port can hold such slots, so a full table must not simply refuse newcomers. Also
+// limits the rate of handshakes, which run on the thread that carries Raft's heartbeats. Pure.
 
+#include <map>
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 
 #include "schema/base/time.hpp"
@@ -23,5 +26,19 @@ struct Handshake {
 // one has to be refused. The source with the most connections loses one, so no source can displace
 // another. A handshake that makes progress is kept unless its source has more than its share.
 std::optional<size_t> choose_displaced(std::span<const Handshake> open, std::string_view source);
+
+// In each second. The addresses of no member share the second limit, because a machine can use many.
+inline constexpr size_t handshakes_of_source_max = 30, handshakes_of_strangers_max = 150;
+
+class HandshakeRates {
+ public:
+  // Counts a connection, and returns false if it must be closed before its handshake.
+  bool take(const std::string& source, bool is_member, MonoTime now);
+
+ private:
+  MonoTime second_began_{};
+  std::map<std::string, size_t> by_source_;
+  size_t of_strangers_ = 0;
+};
 
 }  // namespace shoal::link

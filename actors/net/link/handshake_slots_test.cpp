@@ -27,5 +27,19 @@ TEST(HandshakeSlots, many_nodes_that_connect_at_once_do_not_displace_each_other)
   EXPECT_EQ(choose_displaced(open, "c"), std::nullopt);
 }
 
+TEST(HandshakeRates, neither_a_member_nor_many_strangers_use_up_the_rate_of_a_member) {
+  HandshakeRates rates;
+  const MonoTime now(1min);
+  size_t of_member = 0, of_strangers = 0;
+  for (int i = 0; i < 1000; ++i) {
+    of_member += rates.take("worker", true, now);
+    of_strangers += rates.take("pod-" + std::to_string(i), false, now);
+  }
+  EXPECT_EQ(of_member, handshakes_of_source_max);
+  EXPECT_EQ(of_strangers, handshakes_of_strangers_max);
+  EXPECT_TRUE(rates.take("replica", true, now));
+  EXPECT_TRUE(rates.take("worker", true, now + 1s) && rates.take("pod-0", false, now + 1s));
+}
+
 }  // namespace
 }  // namespace shoal::link

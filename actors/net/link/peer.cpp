@@ -20,6 +20,9 @@ constexpr Duration probe_timeout = std::chrono::milliseconds(200);
 
 constexpr size_t failures_max = 32;
 
+// A peer that is not trusted could close each connection at once, and cause a handshake each time.
+constexpr PeerLimits connection_limits{.messages_per_second = 1, .burst = 10s};
+
 std::string text_of(const PeerAddress& address) {
   return address.host + ":" + std::to_string(address.port);
 }
@@ -87,8 +90,9 @@ void Peer::connect_now() {
 }
 
 bool Peer::accepts(LinkClass lane, const Connection& offered) const {
-  if (!dials_first()) return true;
   const Line& l = line(lane);
+  if (is_blocked(l)) return false;
+  if (!dials_first()) return true;
   if (l.dialing && l.greeted) return false;
   // Refuse a connection that is older than the current one.
   return !l.lane.up() || offered.began() > l.up_since;
@@ -125,6 +129,7 @@ void Peer::reconnect() {
 void Peer::dial(LinkClass lane) {
   Line& l = line(lane);
   if (forgotten_ || l.lane.up() || !has_address()) return;
+  if (is_blocked(l)) return redial_later(lane);
   l.dialed = next_address(l);
   l.dialed_at = asio::steady_timer::clock_type::now();
   l.greeted = false;
@@ -149,7 +154,9 @@ void Peer::dial(LinkClass lane) {
 void Peer::dialed(LinkClass lane, Connection& connection) {
   const NodeName owner = context_.callbacks.is_pinned(connection.pin());
   if (owner != name_) {
-    if (!owner.empty() && context_.on_found)
+    // A peer that is not trusted may have passed this connection on.
+    update_limits();
+    if (!owner.empty() && context_.on_found && !limits_)
       context_.on_found({owner, line(lane).dialed.host, line(lane).dialed.port});
     report(lane, LinkDown::wrong_peer, "its key is not the one pinned to " + name_);
     return connection.close(Connection::CloseReason::local, "wrong key");
@@ -254,6 +261,8 @@ void Peer::adopt(LinkClass lane, std::shared_ptr<Connection> connection) {
   connection->set_events(std::move(events));
   l.lane.attach(connection);
   update_limits();
+  if (const MonoTime now = context_.clock.mono(); limits_)
+    l.blocked_until = now + l.connections.spend(connection_limits, 0, now);
   if (lane == LinkClass::control) {
     suspicion_ = std::make_unique<Suspicion>(suspicion_options(), context_.clock.mono());
     suspected_ = false;

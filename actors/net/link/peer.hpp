@@ -60,7 +60,9 @@ class Peer : public std::enable_shared_from_this<Peer> {
     Line(asio::io_context& io, size_t queue, size_t window, size_t frame)
         : lane(io, queue, window, frame), retry(io) {}
     Lane lane;
-    ReadBudget budget;  // a new connection does not refill it
+    ReadBudget budget;         // a new connection does not refill it
+    ReadBudget connections;    // of a peer with limits
+    MonoTime blocked_until{};  // no new connection is made or accepted before
     asio::steady_timer retry;
     std::shared_ptr<Connection> dialing;
     PeerAddress dialed;    // the address of the latest attempt
@@ -83,6 +85,7 @@ class Peer : public std::enable_shared_from_this<Peer> {
   const Line& line(LinkClass lane) const { return lane == LinkClass::control ? control_ : bulk_; }
   bool dials_first() const { return context_.options.client || context_.options.name < name_; }
   bool has_address() const { return address_.port != 0 || suggested_.port != 0; }
+  bool is_blocked(const Line& line) const { return context_.clock.mono() < line.blocked_until; }
   void connect_now();
   const PeerAddress& next_address(Line& line) const;
   void dial(LinkClass lane);

@@ -91,6 +91,7 @@ class Impl final : public RealLinks {
             [this](const PeerAddress& at) { found(at); },
             [this](const std::string& line) { log(line); }};
   }
+  bool belongs_to_untrusted(const PeerAddress& at) const;
   void found(const PeerAddress& at);
   std::shared_ptr<Peer> find(const NodeName& name) const;
   std::map<NodeName, std::shared_ptr<Peer>> all_peers() const;
@@ -101,6 +102,7 @@ class Impl final : public RealLinks {
   void listen();
   void accept();
   bool make_room(const Slot& wanted);
+  bool is_within_rates(const Tcp::socket& socket, const Slot& slot);
   void receive(Tcp::socket socket);
   void greeted(const Guest& guest, Wire type, const Bytes& body);
   void welcome(const Guest& guest, const Hello& hello);
@@ -124,6 +126,7 @@ class Impl final : public RealLinks {
   uint16_t port_ = 0;
   std::map<Guest, Slot> strangers_;
   std::map<NodeName, std::string> member_hosts_;
+  HandshakeRates handshakes_;
   PerSecond joins_;
   std::map<NodeName, PerSecond> returns_;  // one member must not use up the limit of the others
   PerSecond log_lines_{log_lines_per_second_max};
@@ -249,8 +252,19 @@ void Impl::suggest(const PeerAddress& place) {
   });
 }
 
+// Such a member could pass the connections on to the member that was found, and later stall them.
+bool Impl::belongs_to_untrusted(const PeerAddress& at) const {
+  bool untrusted = false;
+  for (const auto& [name, host] : member_hosts_) {
+    if (host != at.host) continue;
+    if (name == at.name) return false;
+    untrusted |= options_.limits_of && options_.limits_of(name);
+  }
+  return untrusted;
+}
+
 void Impl::found(const PeerAddress& at) {
-  if (ending_ || at.name == options_.name) return;
+  if (ending_ || at.name == options_.name || belongs_to_untrusted(at)) return;
   if (!is_up(at.name, LinkClass::control))
     log("link: " + at.name + " listens at " + at.host + ":" + std::to_string(at.port));
   obtain(at.name)->suggest(at);
@@ -338,12 +352,20 @@ bool Impl::make_room(const Slot& wanted) {
   return true;
 }
 
+// The nodes and programs of one machine have the same source address, and are not limited.
+bool Impl::is_within_rates(const Tcp::socket& socket, const Slot& slot) {
+  boost::system::error_code ignored;
+  return slot.source == "127.0.0.1" ||
+         slot.source == socket.local_endpoint(ignored).address().to_string() ||
+         handshakes_.take(slot.source, slot.reserved, system_clock().mono());
+}
+
 void Impl::receive(Tcp::socket socket) {
   boost::system::error_code error;
   Slot slot{socket.remote_endpoint(error).address().to_string()};
   slot.reserved = std::ranges::any_of(
       member_hosts_, [&](const auto& member) { return member.second == slot.source; });
-  if (error || !make_room(slot)) return;  // closes the socket
+  if (error || !is_within_rates(socket, slot) || !make_room(slot)) return;  // closes the socket
   auto guest = std::make_shared<Connection>(io_, server_tls_, options_.handshake_max);
   std::weak_ptr<Connection> weak = guest;
   Connection::Events events;
