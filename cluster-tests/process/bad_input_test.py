@@ -113,8 +113,8 @@ class BadInput(unittest.TestCase):
         self.check_refused(two, one.join_flags(), "belongs to cluster")
         version = two.data / "VERSION"
         before = version.read_text()
-        version.write_text(before.replace("format 1", "format 2"))
-        self.check_refused(two, [], "format", "2")
+        version.write_text(before.replace("format ", "format 9"))
+        self.check_refused(two, [], "format 9", "newer")
         version.write_text(before)
         two.start("--init").ready()
 

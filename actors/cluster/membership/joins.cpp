@@ -106,6 +106,8 @@ void write_record(const ClusterContextPtr& cluster, JoinRequest request, JoinHel
       return done(allowed);
   if (stands(snapshot, *member)) return done(answer_of(*cluster, *member));
   const bool is_new = !snapshot.get(member_key(member->name));
+  if (member->worker && is_new)
+    if (auto ready = check_ready_for_workers(*cluster); !ready.ok()) return done(ready);
   if (member->worker && !is_new && tries_left == claim_tries_max)
     if (auto turn = cluster->records.take_turn(member->name, cluster->setup.clock->mono());
         !turn.ok())

@@ -1,7 +1,9 @@
 // The part of MembersActor that handles the feature level.
 #include "actors/cluster/membership/members_actor.hpp"
 #include "actors/cluster/rules/upgrade.hpp"
+#include "actors/cluster/rules/worker_roles.hpp"
 #include "schema/base/log/logging.hpp"
+#include "storage/log/directory/version_file.hpp"
 
 namespace shoal::cluster {
 
@@ -21,6 +23,20 @@ void MembersActor::raise_level(const raft::RaftStatus& status) {
       });
   cluster_->propose(std::move(*transaction), write_timeout,
                     [reply](Result<store::Outcome> outcome) { reply.answer(std::move(outcome)); });
+}
+
+// Like a feature level, this waits for the programs of the others, and while the level is held. A
+// state without this program's own record may be older than the hold.
+void MembersActor::exclude_older_programs() {
+  if (has_raised_format_ || cluster_->setup.data_dir.empty()) return;
+  const auto state = cluster_->snapshot();
+  const auto stored = cluster_->records.of(state);
+  if (!stored->all.contains(cluster_->name()) || state.get(level_hold_key) ||
+      !check_programs_know_workers(stored->all).ok())
+    return;
+  const Status raised = log::raise_format(cluster_->setup.data_dir);
+  has_raised_format_ = raised.ok();
+  if (!raised.ok()) log_warning("level_not_noted", {{"reason", raised.message()}});
 }
 
 // Repeated at every check until the member record is correct.

@@ -4,6 +4,7 @@
 #include "actors/cluster/identity/ask_to_join.hpp"
 #include "actors/cluster/membership/worker_records.hpp"
 #include "actors/cluster/rules/member.capnp.hpp"
+#include "actors/cluster/rules/upgrade.hpp"
 #include "actors/cluster/rules/worker_host.hpp"
 #include "actors/cluster/three_nodes.hpp"
 
@@ -156,6 +157,29 @@ TEST_F(JoinedWorker, loses_its_connection_with_a_frame_that_no_worker_needs) {
   };
   EXPECT_TRUE(eventually([&] { return send(4'000'000) == Code::too_large; })) << "it was read";
   EXPECT_EQ(send(8u << 20), Code::unavailable);
+}
+
+TEST_F(JoinedWorker, is_the_last_one_while_a_replica_can_go_back_to_an_older_program) {
+  const std::string& directory = three_.m1.data_dir;
+  ASSERT_TRUE(eventually([&] {
+    const auto version = **log::read_version(directory);
+    return version.format == 2 && version.level == log::Levels().highest;
+  }));
+  ASSERT_TRUE(eventually([&] { return node().put(std::string(level_hold_key), "").ok(); }));
+  EXPECT_TRUE(eventually([&] { return administer(CreateToken{JoinRole::worker, 3600}).ok(); }));
+  ASSERT_TRUE(log::write_version(directory, {identity_.secrets.cluster}).ok());
+  const auto is_refused = [](const Status& status) {
+    return status.message().find("shoal upgrade finalize") != std::string::npos;
+  };
+  EXPECT_TRUE(eventually([&] {
+    return is_refused(administer(CreateToken{JoinRole::worker, 3600}).status());
+  }));
+  TestMachine second{"x"};
+  entry_.data_dir = second.data_dir;
+  entry_.self.name = "x", entry_.self.id = MemberId{8}, entry_.self.port = 2;
+  entry_.timeout = 0s;
+  EXPECT_TRUE(
+      eventually([&] { return is_refused(enter_cluster(entry_, system_clock()).status()); }));
 }
 
 TEST(MemberDirectory, finds_no_worker_by_its_id_and_ends_the_link_of_a_replaced_key) {

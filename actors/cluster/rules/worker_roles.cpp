@@ -102,7 +102,7 @@ Result<Member> updated_worker(Member record, const Member& wanted, const Members
   record.api = wanted.api;
   record.zone = wanted.zone;
   record.set_levels(wanted.levels());
-  record.knows_workers = wanted.knows_workers;
+  record.knows_workers |= wanted.knows_workers;  // otherwise, it could let older replicas in
   // A replica with a lower limit does not take away what another one has granted.
   const uint32_t granted =
       std::min(wanted.simulated_nodes, std::max(simulated_nodes_max, record.simulated_nodes));

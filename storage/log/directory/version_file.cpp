@@ -9,6 +9,7 @@
 #include <cerrno>
 #include <charconv>
 #include <filesystem>
+#include <mutex>
 #include <system_error>
 
 namespace shoal::log {
@@ -67,6 +68,15 @@ Status check_format(const std::string& data_directory, uint32_t format) {
                       data_directory, format, directory_format_level)};
 }
 
+Status raise_field(const std::string& data_directory, uint32_t Version::*field, uint32_t value) {
+  static std::mutex mutex;
+  const std::lock_guard lock(mutex);
+  SHOAL_ASSIGN(auto found, read_version(data_directory));
+  if (!found || *found.*field >= value) return {};
+  *found.*field = value;
+  return write_version(data_directory, *found);
+}
+
 }  // namespace
 
 std::string print_version(const Version& version) {
@@ -121,7 +131,7 @@ Status sync_directory(const std::string& directory) {
 
 Status claim_directory(const std::string& data_directory, const std::string& cluster) {
   SHOAL_ASSIGN(const auto found, read_version(data_directory));
-  if (!found) return write_version(data_directory, {cluster, directory_format_level});
+  if (!found) return write_version(data_directory, {cluster});
   if (found->cluster != cluster)
     return {Code::forbidden,
             fmt::format("{} belongs to cluster {}, not to {}: choose another data directory, or "
@@ -140,10 +150,11 @@ Status check_directory(const std::string& data_directory, const Levels& known) {
 }
 
 Status note_level(const std::string& data_directory, uint32_t level) {
-  SHOAL_ASSIGN(auto found, read_version(data_directory));
-  if (!found || found->level >= level) return {};
-  found->level = level;
-  return write_version(data_directory, *found);
+  return raise_field(data_directory, &Version::level, level);
+}
+
+Status raise_format(const std::string& data_directory) {
+  return raise_field(data_directory, &Version::format, directory_format_level);
 }
 
 }  // namespace shoal::log

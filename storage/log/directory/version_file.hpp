@@ -11,11 +11,13 @@
 
 namespace shoal::log {
 
-inline constexpr uint32_t directory_format_level = 1;
+// Format 2 has the same files as format 1. It keeps out the programs from before workers, which
+// would give them the keys of the cluster.
+inline constexpr uint32_t directory_format_first = 1, directory_format_level = 2;
 
 struct Version {
   std::string cluster;  // 32 hexadecimal digits
-  uint32_t format = directory_format_level;
+  uint32_t format = directory_format_first;
   uint32_t level = level_first;  // the highest feature level that the cluster is known to have had
 };
 
@@ -37,6 +39,8 @@ std::string print_version(const Version& version);
 // before it opens a database. Does nothing if the level is already recorded or the directory does
 // not belong to a cluster yet.
 [[nodiscard]] Status note_level(const std::string& data_directory, uint32_t level);
+// The same for directory_format_level. These two may be called from different threads.
+[[nodiscard]] Status raise_format(const std::string& data_directory);
 
 // Syncs a directory: files that were created in it or renamed into it are durable afterwards.
 [[nodiscard]] Status sync_directory(const std::string& directory);
