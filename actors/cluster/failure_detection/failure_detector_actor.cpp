@@ -23,6 +23,13 @@ constexpr size_t node_cache_bytes_max = 4u << 20;
 
 static_assert(2 * watch_round < pause_min);
 
+std::set<NodeName> workers_without_node(const Members& members, const store::Snapshot& state) {
+  std::set<NodeName> joining;
+  for (const auto& [name, member] : members)
+    if (member.worker && !state.get("/nodes/" + name)) joining.insert(name);
+  return joining;
+}
+
 }  // namespace
 
 FailureDetectorActor::FailureDetectorActor(Context& context, ClusterContextPtr cluster)
@@ -80,8 +87,9 @@ void FailureDetectorActor::judge() {
   const Members& members = stored->all;
   const auto seen = cluster_->peer_observations.seen();
   const auto restarts = tenure_->restarts.decide(nodes_.announced_restarts(view), now);
-  const auto deaths =
-      decide_deaths(members, seen, tenure_->leader, now, {.planned_restarts = restarts.valid});
+  const DeathRules rules{.planned_restarts = restarts.valid,
+                         .joining = workers_without_node(members, view.snapshot())};
+  const auto deaths = decide_deaths(members, seen, tenure_->leader, now, rules);
   const auto stalls = tenure_->stalls.decide(members, deaths.suspected, now);
   Members wanted = members;
   for (const auto& name : deaths.dead) wanted.at(name).dead = true;

@@ -109,8 +109,10 @@ Verdict decide_deaths(const Members& members, const Observations& seen,
         plan != rules.planned_restarts.end() && mine->health == PeerHealth::refused;
     if (!planned) verdict.suspected.insert(name);
     if (!leader_counts_from) continue;
-    const MonoTime restarted = planned ? mine->since + plan->second : MonoTime{};
-    const MonoTime due = std::max({ripe(*mine, rules), restarted, *leader_counts_from, *confirmed});
+    const MonoTime started = planned                        ? mine->since + plan->second
+                             : rules.joining.contains(name) ? mine->since + rules.grace_joining
+                                                            : MonoTime{};
+    const MonoTime due = std::max({ripe(*mine, rules), started, *leader_counts_from, *confirmed});
     if (due <= now)
       verdict.dead.push_back(name);
     else

@@ -34,6 +34,10 @@ struct DeathRules {
   // Replaces grace_refused for these nodes (planned_restart.hpp). They are not suspected meanwhile,
   // so they are declared stalled, which moves their duties and leaves their pods in service.
   std::map<NodeName, Duration> planned_restarts = {};
+  // Workers that have no Node yet. A machine listens only some time after its admission, and these
+  // have neither pods nor duties that would wait for the verdict.
+  std::set<NodeName> joining = {};
+  Duration grace_joining = std::chrono::minutes(1);
 };
 
 struct ObservingLeader {

@@ -141,6 +141,17 @@ TEST(Death, silence_during_a_pause_of_the_leader_does_not_count) {
   EXPECT_EQ(mesh.verdict(7000), "dead n2;");
 }
 
+TEST(Death, a_worker_that_is_joining_has_a_minute_to_listen) {
+  Mesh mesh("1 2 3");
+  mesh.all_links(3, PeerHealth::refused, 1000);
+  const auto decide = [&](int ms) {
+    return decide_deaths(mesh.members, mesh.seen, mesh.leader, at_ms(ms), {.joining = {"n3"}});
+  };
+  EXPECT_TRUE(decide(60999).dead.empty());
+  EXPECT_TRUE(decide(60999).suspected.contains("n3")) << "so it is not declared stalled either";
+  EXPECT_EQ(decide(61000).dead.size(), 1u);
+}
+
 TEST(Death, the_grace_period_restarts_when_a_majority_is_heard_again) {
   Mesh mesh("1 2 3 4 5");
   for (int node = 1; node <= 5; ++node) mesh.all_links(node, PeerHealth::silent, 0);
