@@ -1,6 +1,7 @@
 #include "actors/feed/feed_actor.hpp"
 
 #include "actors/cluster/feed_protocol/mirror.hpp"
+#include "storage/store/key.hpp"
 
 namespace shoal::feed {
 namespace {
@@ -24,13 +25,23 @@ void FeedHandle::serve(const cluster::Member& worker, RemoteMessage request) con
   if (!message.ok()) return reply.answer(message.status());
   if (auto* poll = std::get_if<Poll>(&*message); poll && poll->reply)
     return actor_.send_unbounded(WorkerPoll{worker, std::move(*poll)});
-  if (auto* read = std::get_if<Read>(&*message); read && read->reply)
-    return actor_.send_unbounded(WorkerRead{worker.name, std::move(*read)});
-  reply.answer(Status(Code::bad_request, "a request for the feed needs a reply"));
+  auto* read = std::get_if<Read>(&*message);
+  if (!read || !read->reply)
+    return reply.answer(Status(Code::bad_request, "a request for the feed needs a reply"));
+  if (!note_read()) return reply.answer(Status(Code::unavailable, "its feed does not run"));
+  actor_.send_unbounded(WorkerRead{worker.name, std::move(*read)});
+}
+
+// Returns false if the actor has neither taken an earlier read nor worked on anything else.
+bool FeedHandle::note_read() const {
+  const MonoTime now = clock_->mono();
+  MonoTime since = MonoTime::max();
+  return shared_->unread_since.compare_exchange_strong(since, now) || shared_->computes ||
+         now - since < standstill_max;
 }
 
 void FeedHandle::state_advanced() const {
-  if (*listens_ && listens_->exchange(false)) actor_.send_unbounded(StateAdvanced{});
+  if (shared_->listens && shared_->listens.exchange(false)) actor_.send_unbounded(StateAdvanced{});
 }
 
 FeedMeasures::FeedMeasures(metrics::Registry& registry)
@@ -44,6 +55,7 @@ FeedMeasures::FeedMeasures(metrics::Registry& registry)
                              "Size of the keys and objects that this node has sent to workers")) {}
 
 Status FeedActor::start() {
+  setup_.handle.note_start();
   setup_.measures.sessions.set(0);
   return {};
 }
@@ -61,8 +73,10 @@ void FeedActor::advance() {
   advanced_at_ = context().now();
   setup_.handle.listen();
   auto due = std::exchange(ahead_, {});
-  if (auto concerned = router_->advance(*setup_.replica); concerned.ok()) {
+  auto concerned = setup_.handle.compute([&] { return router_->advance(*setup_.replica); });
+  if (concerned.ok()) {
     due.merge(*concerned);
+    report_shortages();
   } else {
     router_.reset();
     for (const auto& [worker, follower] : followers_) due.insert(worker);
@@ -71,7 +85,22 @@ void FeedActor::advance() {
   setup_.measures.sessions.set(router_ ? int64_t(router_->sessions()) : 0);
 }
 
+void FeedActor::report_shortages() {
+  objects::PodReports reports;
+  for (auto& [key, message] : router_->take_shortages()) {
+    const auto pod = router_->view().snapshot().get(key);
+    const auto parts = store::split_key(key);
+    if (pod)
+      reports.all.push_back({std::string(parts.namespace_),
+                             std::string(parts.name),
+                             pod->uid,
+                             {true, "WorkerBudgetExceeded", std::move(message), ""}});
+  }
+  if (!reports.all.empty() && setup_.events) (void)setup_.events.send(std::move(reports));
+}
+
 FeedActor::Follower& FeedActor::hear(const NodeName& worker) {
+  setup_.handle.note_running();
   if (followers_.empty())
     context().later(
         session_idle_max / 2, [this] { drop_idle(); }, "drop idle");
@@ -146,7 +175,7 @@ void FeedActor::open(const NodeName& worker, Follower& follower) {
         ->reply.answer(Status(Code::expired, "the request for a session has waited too long"));
   if (!router_) {
     setup_.handle.listen();
-    router_.emplace(setup_.replica->view());
+    setup_.handle.compute([&] { return &router_.emplace(setup_.replica->view()); });
   }
   Poll& poll = *follower.poll;
   const store::Snapshot& state = router_->view().snapshot();
@@ -157,7 +186,9 @@ void FeedActor::open(const NodeName& worker, Follower& follower) {
                                                    " is from another cluster epoch; restart it"));
   // The worker must not go back in time.
   if (state.applied() < poll.applied) return void(ahead_.insert(worker));
-  auto transfer = router_->open(follower.member, std::move(poll.held));
+  auto transfer =
+      setup_.handle.compute([&] { return router_->open(follower.member, std::move(poll.held)); });
+  report_shortages();
   follower.may_open_at =
       std::max(follower.may_open_at, began - (open_burst - 1) * open_gap) +
       std::clamp<Duration>(open_cost_factor * (context().now() - began), open_gap, open_delay_max);
@@ -192,13 +223,23 @@ void FeedActor::on(const WorkerRead& m) {
   send_reads();
 }
 
+bool FeedActor::stands_still(const Result<LogIndex>& read_index) {
+  if (!router_) return false;
+  const LogIndex applied = router_->view().snapshot().applied();
+  if (read_index.ok() && applied >= *read_index) return behind_.reset(), false;
+  if (!behind_ || behind_->first != applied) behind_.emplace(applied, context().now());
+  return context().now() - behind_->second >= standstill_max;
+}
+
 // All workers share one request. A read never joins one that was already sent, because the leader
 // must take its commit index after the read has begun.
 void FeedActor::send_reads() {
   if (reading_ || reads_.empty()) return;
   reading_ = true;
-  const auto answer = [this, reads = std::exchange(reads_, {})](const Result<LogIndex>& index) {
+  const auto answer = [this, reads = std::exchange(reads_, {})](Result<LogIndex> index) {
     reading_ = false;
+    if (stands_still(index) && index.status().code() != Code::unavailable)
+      index = Status(Code::unavailable, "it does not apply the log");
     for (const auto& [worker, read] : reads) {
       read.reply.answer(index);
       const auto found = followers_.find(worker);

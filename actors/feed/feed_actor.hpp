@@ -2,6 +2,9 @@
 // FeedActor serves the feeds of the workers that have chosen this replica as their upstream
 // (docs/internals/workers.md). Without workers it has no state and gets no messages. When it dies,
 // the workers open their sessions again.
+//
+// A worker is patient with a slow replica, so one that stands still must tell it: reads get
+// `unavailable` if the replica applies nothing although it is behind, or if this actor does not run.
 
 #include <atomic>
 
@@ -10,6 +13,7 @@
 #include "schema/actor/actor.hpp"
 #include "schema/actor/remote.hpp"
 #include "schema/base/metrics/metrics.hpp"
+#include "storage/objects/report.capnp.hpp"
 #include "storage/replica/leadership.hpp"
 #include "storage/replica/replica.capnp.hpp"
 
@@ -20,10 +24,13 @@ inline constexpr int open_burst = 4;
 inline constexpr Duration open_gap = std::chrono::seconds(1);
 // The session of a worker that sends no request for this time is closed.
 inline constexpr Duration session_idle_max = std::chrono::seconds(10);
+inline constexpr Duration standstill_max = std::chrono::seconds(1);
 
 // The handle with which other threads reach the actor. Copies refer to the same one.
 class FeedHandle {
  public:
+  explicit FeedHandle(const Clock& clock) : clock_(&clock) {}
+
   // A cluster::WorkerService for feed_target.
   void serve(const cluster::Member& worker, RemoteMessage request) const;
   // Call this after the replica has applied an entry or a snapshot.
@@ -31,11 +38,30 @@ class FeedHandle {
 
   // For the actor. After listen(), the next state_advanced() sends a message.
   const Ref<FeedMail>& actor() const { return actor_; }
-  void listen() const { *listens_ = true; }
+  void listen() const { shared_->listens = true; }
+  void note_running() const { shared_->unread_since = MonoTime::max(); }
+  // The actor counts as running for as long as `work` takes.
+  template <class Work>
+  auto compute(Work work) const {
+    shared_->computes = true;
+    auto result = work();
+    note_running();
+    shared_->computes = false;
+    return result;
+  }
+  void note_start() const { shared_->computes = false, note_running(); }
 
  private:
+  struct Shared {
+    std::atomic<bool> listens{false}, computes{false};
+    // When the first read was sent after the actor last ran.
+    std::atomic<MonoTime> unread_since{MonoTime::max()};
+  };
+  bool note_read() const;
+
+  const Clock* clock_;
   Ref<FeedMail> actor_{std::make_shared<Mailbox>()};
-  std::shared_ptr<std::atomic<bool>> listens_ = std::make_shared<std::atomic<bool>>(false);
+  std::shared_ptr<Shared> shared_ = std::make_shared<Shared>();
 };
 
 struct FeedMeasures {
@@ -50,6 +76,7 @@ struct FeedSetup {
   const replica::Leadership* leadership = nullptr;
   Ref<replica::RaftMail> raft;
   FeedMeasures measures;
+  Ref<objects::EventsMail> events = {};  // about pods that exceed a budget
 };
 
 class FeedActor final : public Actor<FeedActor, FeedMail> {
@@ -76,6 +103,8 @@ class FeedActor final : public Actor<FeedActor, FeedMail> {
   void open(const NodeName& worker, Follower& follower);
   void send_part(Follower& follower);
   void send_reads();
+  bool stands_still(const Result<LogIndex>& read_index);
+  void report_shortages();
   void drop_idle();
 
   const FeedSetup setup_;
@@ -85,6 +114,8 @@ class FeedActor final : public Actor<FeedActor, FeedMail> {
   std::vector<WorkerRead> reads_;
   bool reading_ = false, advance_due_ = false;
   MonoTime advanced_at_{};
+  // The position at which reads have not found this replica current, and since when.
+  std::optional<std::pair<LogIndex, MonoTime>> behind_;
 };
 
 }  // namespace shoal::feed

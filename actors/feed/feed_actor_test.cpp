@@ -38,7 +38,7 @@ class Opening : public ::testing::Test, public Stage {
   metrics::Registry registry_;
   FeedMeasures measures_{registry_};
   replica::Leadership leadership_;
-  FeedHandle handle_;
+  FeedHandle handle_{clock_};
   std::optional<Code> answer_;
   std::unique_ptr<System> system_;
 };
@@ -52,6 +52,20 @@ TEST_F(Opening, an_expensive_session_delays_the_next_one_only_briefly) {
   EXPECT_EQ(answer_, std::nullopt);
   run_for(*system_, clock_, 2s);
   EXPECT_EQ(answer_, Code::ok);
+}
+
+TEST_F(Opening, reads_are_refused_while_the_actor_does_not_run_but_not_while_it_computes) {
+  const auto is_refused = [&] {
+    const auto refused = std::make_shared<bool>(false);
+    const Reply<LogIndex> reply([refused](const auto&) { *refused = true; });
+    handle_.serve(worker_named("w1"), to_remote(UpstreamMail(Read{reply})));
+    return *refused;
+  };
+  EXPECT_FALSE(is_refused());
+  clock_.advance(standstill_max);
+  EXPECT_TRUE(is_refused());
+  EXPECT_FALSE(handle_.compute([&] { return clock_.advance(1min), is_refused(); }));
+  EXPECT_FALSE(is_refused());
 }
 
 TEST_F(Opening, no_session_is_computed_for_a_worker_that_has_left) {

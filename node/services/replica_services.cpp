@@ -171,10 +171,15 @@ Status add_proposer(Parts& node) {
 
 Status add_feed(Parts& node) {
   State& state = *node.state;
-  const feed::FeedHandle handle;
+  const feed::FeedHandle handle(node.clock);
+  const EventsRef events = make_ref<EventsActor>();
   node.add(worker<feed::FeedActor>("feed", handle.actor(),
                                    feed::FeedSetup{handle, &state, &state.leadership(), node.raft,
-                                                   feed::FeedMeasures(node.metrics)}));
+                                                   feed::FeedMeasures(node.metrics), events}));
+  const EventsSetup reporter{"feed", false,        "system:shoal:cluster", node.options.name,
+                             &state, node.writer()};
+  node.add(
+      worker<EventsActor>("feed-events", events, std::make_shared<const EventsSetup>(reporter)));
   node.cluster->serve_workers(feed::feed_target, std::bind_front(&feed::FeedHandle::serve, handle));
   state.on_applied([handle](const store::Applied&) { handle.state_advanced(); });
   state.on_replaced([handle] { handle.state_advanced(); });

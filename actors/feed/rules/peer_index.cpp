@@ -39,6 +39,12 @@ bool PeerIndex::has_policies(const std::string& namespace_) const {
   return !followed_.at(namespace_).empty();
 }
 
+std::string PeerIndex::first_beyond_budget(const std::string& namespace_) const {
+  for (const auto& [key, policy] : followed_.at(namespace_))
+    if (!policy.is_selecting) return key;
+  return unread_.contains(namespace_) ? unread_.at(namespace_) : "";
+}
+
 PeerIndex::Changes PeerIndex::update(const objects::View& view,
                                      const objects::Quarantine& quarantine,
                                      const std::set<std::string>& keys) {
@@ -78,6 +84,7 @@ void PeerIndex::read_policies(const objects::View& view, const objects::Quaranti
                               const std::string& namespace_) {
   Policies& policies = followed_.at(namespace_);
   Policies before = std::exchange(policies, {});
+  unread_.erase(namespace_);
   size_t own_terms = 0, wide_terms = 0;
   const std::string prefix = std::string(policies_prefix) + namespace_ + "/";
   view.snapshot().scan(prefix, {}, [&](const store::ObjectPtr& object) {
@@ -87,9 +94,11 @@ void PeerIndex::read_policies(const objects::View& view, const objects::Quaranti
     Policy policy = known ? std::move(known.mapped()) : Policy{PeerRules(view, object->key)};
     policy.own_terms = own_terms += policy.rules.own_terms();
     policy.wide_terms = wide_terms += policy.rules.wide_terms();
-    if ((own_terms + wide_terms) * compared_pods_min > namespace_comparisons_max) return false;
+    if (policies.size() == namespace_policies_max ||
+        (own_terms + wide_terms) * compared_pods_min > namespace_comparisons_max)
+      return unread_[namespace_] = object->key, false;
     policies.emplace(object->key, std::move(policy));
-    return policies.size() < namespace_policies_max;
+    return true;
   });
   if (policies.empty() || std::exchange(has_pods_, true)) return;
   ByNamespace touched;

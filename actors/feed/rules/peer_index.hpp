@@ -37,8 +37,12 @@ class PeerIndex {
   // it knows a policy.
   void follow(const objects::View& view, const objects::Quarantine& quarantine,
               const std::string& namespace_);
-  void drop(const std::string& namespace_) { followed_.erase(namespace_); }
+  void drop(const std::string& namespace_) {
+    followed_.erase(namespace_), unread_.erase(namespace_);
+  }
   bool has_policies(const std::string& namespace_) const;
+  // Returns the key of the first policy beyond the budget, or "" if there is none.
+  std::string first_beyond_budget(const std::string& namespace_) const;
 
   struct Changes {
     std::set<std::string> namespaces;  // the peers of their pods, or their forms, may differ
@@ -90,7 +94,8 @@ class PeerIndex {
                     const std::string& namespace_);
   bool select(const std::string& namespace_, Policy& policy, std::span<const Group> groups) const;
 
-  std::map<std::string, Policies> followed_;  // by namespace
+  std::map<std::string, Policies> followed_;   // by namespace
+  std::map<std::string, std::string> unread_;  // by namespace: the first policy that is not there
   bool has_pods_ = false;
   std::vector<Peer> pods_;  // by number
   std::vector<size_t> unused_, deleted_;

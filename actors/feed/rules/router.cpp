@@ -25,6 +25,19 @@ std::string namespace_of_group(const std::string& source) {
   return source.substr(source.rfind('/') + 1);
 }
 
+std::string objects_shortage(const NodeName& node) {
+  return "The pods of this namespace on the worker " + node + " name more than " +
+         std::to_string(references_max) + " objects or " +
+         std::to_string(referenced_bytes_max >> 20) +
+         " MiB, so this pod does not get all of its objects; move or delete some pods";
+}
+
+std::string policies_shortage(const std::string& policy) {
+  return "The NetworkPolicies of this namespace are too many or too large for workers, so " +
+         std::string(store::split_key(policy).name) +
+         " and those with later names match no pods of other nodes; merge or delete some";
+}
+
 store::Resources routed_resources() {
   store::Resources all;
   for (const std::string_view prefix : fed_resources()) all.add(store::Resources::of(prefix));
@@ -144,6 +157,9 @@ void Router::set_grant(const NodeName& worker, const std::string& source, Grant 
   auto& grants = sessions_.at(worker).grants;
   const auto old = grants.extract(source);
   if (old && old.mapped() == grant) return void(grants.emplace(source, std::move(grant)));
+  for (const std::string& pod : grant.short_pods)
+    if (!old || !std::ranges::binary_search(old.mapped().short_pods, pod))
+      shortages_.emplace_back(pod, objects_shortage(node_of_group(source)));
   if (!grant.keys.empty()) by_source_.add(source, worker);
   for (const std::string& key : grant.keys)
     if (by_key_.add(key, worker)) mark_granted(worker, key);
@@ -184,10 +200,17 @@ void Router::mark_granted(const NodeName& worker, const std::string& key) {
 void Router::update_peers(const NodeName& worker, const std::vector<size_t>& changed_pods) {
   Session& session = sessions_.at(worker);
   PodSet peers;
+  const auto reported = std::exchange(session.ignored_policies, {});
   for (auto at = session.grants.lower_bound("@");
-       at != session.grants.end() && at->first.starts_with('@'); ++at)
-    if (!at->second.pods.empty())
-      peers_.add_peers(namespace_of_group(at->first), at->second.pods, peers);
+       at != session.grants.end() && at->first.starts_with('@'); ++at) {
+    if (at->second.pods.empty()) continue;
+    const std::string namespace_ = namespace_of_group(at->first);
+    peers_.add_peers(namespace_, at->second.pods, peers);
+    const std::string policy = peers_.first_beyond_budget(namespace_);
+    if (!policy.empty() && session.ignored_policies.insert(policy).second &&
+        !reported.contains(policy))
+      shortages_.emplace_back(at->second.pods.front(), policies_shortage(policy));
+  }
   std::vector<size_t> changed = peers.differences(session.peers);
   for (const size_t pod : changed_pods)
     if (peers.contains(pod)) changed.push_back(pod);

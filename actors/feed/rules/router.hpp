@@ -29,6 +29,12 @@ class Router {
   bool is_open(const NodeName& worker) const { return sessions_.contains(worker); }
   size_t sessions() const { return sessions_.size(); }
 
+  // Returns the keys of the pods that a budget has begun to affect since the last call, each with a
+  // message for its owner. A new session reports its pods again.
+  std::vector<std::pair<std::string, std::string>> take_shortages() {
+    return std::exchange(shortages_, {});
+  }
+
   // These need an open session.
   bool has_changes(const NodeName& worker) const { return !sessions_.at(worker).unsent.empty(); }
   Transfer take(const NodeName& worker);
@@ -41,7 +47,8 @@ class Router {
     std::map<std::string, Grant> grants;
     std::map<std::string, References> references;  // by group_source()
     PodSet peers;
-    std::set<std::string> unsent;  // keys whose objects may differ on the worker
+    std::set<std::string> ignored_policies;  // the first beyond the budget, in each namespace
+    std::set<std::string> unsent;            // keys whose objects may differ on the worker
     std::map<NodeName, NodeEpoch> epochs;
     bool knows_pod_range = false;
   };
@@ -68,6 +75,7 @@ class Router {
   Relation by_input_;                                     // to the sources of grants
   std::set<NodeName> concerned_;                          // by the current step
   std::set<NodeName> outdated_peers_;                     // the same
+  std::vector<std::pair<std::string, std::string>> shortages_;
 };
 
 }  // namespace shoal::feed

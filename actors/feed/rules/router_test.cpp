@@ -224,6 +224,13 @@ std::string pod_that_names(const std::string& prefix, size_t count) {
   return "spec: {nodeName: w1, imagePullSecrets: [" + names + "{name: " + prefix + "0}]}";
 }
 
+Keys short_pods(Router& router, const std::string& text = "does not get all of its objects") {
+  Keys pods;
+  for (const auto& [pod, message] : router.take_shortages())
+    pods.push_back(message.find(text) == message.npos ? message : pod);
+  return pods;
+}
+
 TEST_F(Routing, missing_objects_are_not_sent_and_references_have_a_budget_in_each_namespace) {
   for (const char* name : {"a/z0", "a/y0", "a/x0", "b/x0"})
     stage_.put(std::string("/secrets/") + name);
@@ -236,6 +243,10 @@ TEST_F(Routing, missing_objects_are_not_sent_and_references_have_a_budget_in_eac
   EXPECT_EQ(worker_.receive(*router_, std::move(transfer)),
             (Keys{"/pods/a/x", "/pods/a/y", "/pods/a/z", "/pods/b/x", "/secrets/a/y0",
                   "/secrets/a/z0", "/secrets/b/x0"}));
+  EXPECT_EQ(short_pods(*router_), Keys{"/pods/a/x"});
+  stage_.put("/secrets/a/y1");
+  next_batch();
+  EXPECT_EQ(short_pods(*router_), Keys{}) << "a pod is reported once";
   stage_.remove("/pods/a/z");
   EXPECT_EQ(next_batch(), Keys{"/secrets/a/x0"});
   expect_equal(worker_, stage_.view());
@@ -254,6 +265,7 @@ TEST_F(Routing, the_bytes_that_pods_name_have_a_budget_in_each_namespace) {
   for (const char* pod : {"/pods/a/p", "/pods/a/q", "/pods/b/p"})
     stage_.put(pod, pod_that_names("s", 65));
   EXPECT_EQ(sent().size(), 3u + 64u + 1u);
+  EXPECT_EQ(short_pods(*router_), (Keys{"/pods/a/p", "/pods/a/q"}));
   stage_.remove("/secrets/a/s0");
   EXPECT_EQ(sent(), Keys{"/secrets/a/s9"});
 }
@@ -326,8 +338,10 @@ TEST_F(Routing, the_policies_beyond_the_budget_of_their_namespace_have_no_peers)
   stage_.put(policies + "a/6", policy_for("r", 6));
   stage_.put(policies + "b/1", policy_for("s"));
   EXPECT_EQ(peers(), "pqs");
+  EXPECT_EQ(short_pods(*router_, "so 6 and those with later names"), Keys{"/pods/a/own"});
   for (size_t i = 0; i < compared_pods_min - 5; ++i) stage_.put("/pods/d/" + std::to_string(i));
   EXPECT_EQ(peers(), "ps");
+  EXPECT_EQ(short_pods(*router_, "so 5 and those with later names"), Keys{"/pods/a/own"});
   stage_.remove("/pods/d/0");
   EXPECT_EQ(peers(), "pqs");
   stage_.remove(policies + "a/1");

@@ -76,6 +76,8 @@ class UsedObjects {
     grant(key);
     if (is_new && key.starts_with("/persistentvolumeclaims/")) add_bound_volume(key);
   }
+  // Whether the budget has refused an object since the last call.
+  bool take_refusal() { return std::exchange(has_refused_, false); }
   void append_to(Grant& out) const {
     out.keys.insert(out.keys.end(), keys_.begin(), keys_.end());
     out.inputs.insert(out.inputs.end(), inputs_.begin(), inputs_.end());
@@ -87,7 +89,8 @@ class UsedObjects {
     if (keys_.contains(key)) return;
     inputs_.insert(key);
     const auto object = view_.snapshot().get(key);
-    if (!object || bytes_ + store::body_size(*object) > referenced_bytes_max) return;
+    if (!object) return;
+    if (bytes_ + store::body_size(*object) > referenced_bytes_max) return void(has_refused_ = true);
     bytes_ += store::body_size(*object);
     keys_.insert(key);
   }
@@ -119,6 +122,7 @@ class UsedObjects {
   const objects::View& view_;
   std::set<std::string> keys_, inputs_;
   size_t bytes_ = 0;
+  bool has_refused_ = false;
 };
 
 std::vector<store::ObjectPtr> oldest_first(const objects::View& view, const NodeName& node,
@@ -219,11 +223,15 @@ Grant grant_of_pods(const objects::View& view, const objects::Quarantine& quaran
   size_t references = 0;
   for (const store::ObjectPtr& pod : pods) {
     const WorkMark mark = quarantine.mark(pod->key);
-    const auto& keys = known.at(pod->key).keys;
-    if ((references += 1 + keys.size()) > references_max) break;
-    grant.pods.push_back(pod->key);
-    for (const std::string& key : keys) used.add(key, pod->uid);
+    const PodReferences& named = known.at(pod->key);
+    const bool fits = (references += 1 + named.keys.size()) <= references_max;
+    if (fits) {
+      grant.pods.push_back(pod->key);
+      for (const std::string& key : named.keys) used.add(key, pod->uid);
+    }
+    if ((used.take_refusal() || !fits) && !named.finished) grant.short_pods.push_back(pod->key);
   }
+  std::ranges::sort(grant.short_pods);
   if (known.empty()) return grant;
   grant.keys = {store::key_prefix("shoal.dev", "pushedimages", namespace_),
                 std::string(policies_prefix) + namespace_ + "/"};

@@ -44,6 +44,8 @@ struct Grant {
   std::vector<std::string> pods;
   // The grant must be computed again when one of these changes.
   std::vector<std::string> inputs;
+  // The unfinished pods that do not get all their objects, because of the budget below. Sorted.
+  std::vector<std::string> short_pods;
   bool operator==(const Grant&) const = default;
 };
 Grant grant_of_node(const NodeName& node);
