@@ -239,7 +239,7 @@ struct Inbox {
     cluster->send_disk_report(peer);
     // The peer may have missed hashes that this node sent earlier.
     if (member && member->has_replica()) cluster->hashes.send_own(*cluster, peer);
-    if (member && member->worker) return;
+    if (cluster->worker() || (member && member->worker)) return;
     for (const auto& [of, observers] : cluster->peer_observations.seen()) {
       auto mine = observers.find(cluster->name());
       if (mine != observers.end()) (void)cluster->send(peer, Observation{of, mine->second.health});

@@ -42,7 +42,7 @@ with fewer faults, and printed with the command that repeats it. Exit status: 0 
 RunOptions options_of(const po::variables_map& given) {
   RunOptions options;
   options.nodes = given["nodes"].as<size_t>();
-  options.workers = given["workers"].as<size_t>();
+  if (given.count("workers")) options.workers = given["workers"].as<size_t>();
   options.faults = given["faults"].as<size_t>();
   if (given.count("show")) options.show = given["show"].as<std::vector<std::string>>();
   if (!given.count("only")) return options;
@@ -163,7 +163,8 @@ po::options_description known_options() {
   add("from", po::value<uint64_t>()->default_value(1), "the first seed");
   add("nodes", po::value<size_t>()->default_value(0),
       "number of nodes: 3, 5 or 7; 0 varies it with the seed");
-  add("workers", po::value<size_t>()->default_value(0), "additional nodes without a replica");
+  add("workers", po::value<size_t>(),
+      "additional nodes without a replica; by default 2 if the seed chooses 3 nodes");
   add("faults", po::value<size_t>()->default_value(20), "number of faults for each seed");
   add("only", po::value<std::string>(),
       "inject only these faults of the plan, such as 3,7 or none");

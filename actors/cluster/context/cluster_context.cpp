@@ -38,9 +38,10 @@ void ClusterContext::remember(const Member& member) {
     if (!has_link_to(member)) return links_->forget(member.name);
     links_->remember(member.address());
   }
-  if (!peer_observations.known(name(), member.name))
-    see(member.name, is_up(member.name) ? PeerHealth::alive : PeerHealth::silent,
-        setup.clock->mono());
+  if (peer_observations.known(name(), member.name)) return;
+  if (!is_up(member.name)) see(member.name, PeerHealth::silent, setup.clock->mono());
+  // The link may have come up just now, and its observation must not be lost.
+  if (is_up(member.name)) see(member.name, PeerHealth::alive, setup.clock->mono());
 }
 
 void ClusterContext::refresh() {
@@ -162,7 +163,7 @@ void ClusterContext::follow(Members now) {
 }
 
 void ClusterContext::see(const NodeName& peer, PeerHealth health, MonoTime since) {
-  if (worker() || !peer_observations.note(name(), peer, health, since)) return;
+  if (!peer_observations.note(name(), peer, health, since) || worker()) return;
   const PeerMail observation = Observation{peer, health};
   const auto group = directory.group();
   // The peer gets the report too: as a leader, it must know since when this node hears a majority.

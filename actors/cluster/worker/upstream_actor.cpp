@@ -43,9 +43,19 @@ void UpstreamActor::ask(Request request, Duration deadline, Then then) {
   requests_->ask(feed::feed_target, to_remote(feed::UpstreamMail(std::move(request))), deadline);
 }
 
+std::set<NodeName> UpstreamActor::silent_replicas() const {
+  std::set<NodeName> silent;
+  for (const auto& unheard : cluster_->peer_observations.unheard_by(cluster_->name()))
+    silent.insert(unheard.peer);
+  return silent;
+}
+
+// A short silence is no reason to leave the upstream.
 NodeName UpstreamActor::best_upstream(const std::set<NodeName>& except) const {
   auto candidates = cluster_->linked_replicas();
   for (const auto& name : except) candidates.erase(name);
+  for (const auto& name : silent_replicas())
+    if (name != upstream_) candidates.erase(name);
   return choose_upstream(*cluster_->directory.members(), cluster_->setup.self, candidates);
 }
 
@@ -72,6 +82,7 @@ void UpstreamActor::choose() {
 void UpstreamActor::leave(const std::string& why) {
   if (!upstream_.empty()) {
     log_info("upstream_left", {{"node", upstream_}, {"reason", why}});
+    postpone_return();
     failed_.insert(std::exchange(upstream_, {}));
   }
   ++poll_;
@@ -80,6 +91,14 @@ void UpstreamActor::leave(const std::string& why) {
   retry_after_ = std::clamp(2 * retry_after_, upstream_retry_first, upstream_retry_max);
   context().later(
       retry_after_, [this] { choose(); }, "choose");
+}
+
+void UpstreamActor::postpone_return() {
+  const MonoTime now = context().now();
+  if (now >= return_at_ + upstream_calm_after) return_after_ = {};
+  if (now >= return_at_)
+    return_after_ = std::clamp(2 * return_after_, upstream_return_first, upstream_return_max);
+  return_at_ = now + return_after_ + Duration(context().random().below(return_after_.count()));
 }
 
 void UpstreamActor::open_session() {
@@ -162,15 +181,14 @@ void UpstreamActor::check() {
   if (paused) failing_since_.reset();
   if (upstream_.empty() || applying_) return;
   if (is_late(upstream_timeout)) {
+    if (silent_replicas().contains(upstream_) && !best_upstream({upstream_}).empty())
+      return leave("it is silent");
     const bool calm = now >= std::exchange(calm_at_, now + upstream_calm_after);
     if (calm || is_late(upstream_timeout_after_trouble))
       return leave("it is behind the leader, or no leader answers");
   }
-  // Without this, all workers would stay with the replica that they have reached first.
-  if (!waiting_since_) {
-    const NodeName best = best_upstream({});
-    if (std::exchange(preferred_, best) != best && best != upstream_) return choose();
-  }
+  // Without this, workers would collect at the replica that has failed least.
+  if (!waiting_since_ && now >= return_at_ && best_upstream({}) != upstream_) return choose();
   if (!reading_ && (waiting_since_ || now - read_at_ >= idle_read_every)) on(replica::ReadIndex{});
 }
 

@@ -4,7 +4,8 @@
 // (docs/internals/workers.md).
 //
 // It chooses another upstream if the link fails, or if reads have failed or made no progress for
-// upstream_timeout. An idle worker reads once a second for that purpose.
+// upstream_timeout. An idle worker reads once a second for that purpose. Later, it returns to the
+// replica that choose_upstream() prefers.
 
 #include <set>
 
@@ -17,9 +18,14 @@ namespace shoal::cluster {
 inline constexpr Duration upstream_timeout = std::chrono::seconds(1);
 // A move fails the open writes, and the next replica must open a session. So that workers do not
 // drive each other from one overloaded replica to the next, a worker that has moved by timeout uses
-// the longer one until no read has been late for upstream_calm_after.
+// the longer one until no read has been late for upstream_calm_after. That concerns only slow
+// replicas: the link reports a silent one, and one that stands still refuses reads.
 inline constexpr Duration upstream_timeout_after_trouble = std::chrono::seconds(8);
 inline constexpr Duration upstream_calm_after = std::chrono::seconds(30);
+// A worker that has left a replica stays with the next one for this long, and for a random part of
+// that again. The time doubles while its returns fail within upstream_calm_after.
+inline constexpr Duration upstream_return_first = std::chrono::seconds(4);
+inline constexpr Duration upstream_return_max = std::chrono::seconds(64);
 inline constexpr size_t upstream_reads_max = 65536;
 
 class UpstreamActor final : public Actor<UpstreamActor, replica::RaftMail> {
@@ -46,10 +52,12 @@ class UpstreamActor final : public Actor<UpstreamActor, replica::RaftMail> {
   LogIndex applied() const { return cluster_->snapshot().applied(); }
   template <class Request, class Then>
   void ask(Request request, Duration deadline, Then then);
+  std::set<NodeName> silent_replicas() const;
   NodeName best_upstream(const std::set<NodeName>& except) const;
   bool has_untried_replica() const;
   void choose();
   void leave(const std::string& why);
+  void postpone_return();
   void open_session();
   void poll();
   void take(feed::Part part);
@@ -65,7 +73,6 @@ class UpstreamActor final : public Actor<UpstreamActor, replica::RaftMail> {
   ClusterContextPtr cluster_;
   std::shared_ptr<UpstreamRequests> requests_;
   NodeName upstream_;
-  NodeName preferred_;         // the best of all linked replicas at the last check
   std::set<NodeName> failed_;  // upstreams that were left since the state was last current
   bool tried_all_ = false;     // failed_ has contained all linked replicas since then
   std::optional<feed::Mirror> mirror_;
@@ -77,8 +84,8 @@ class UpstreamActor final : public Actor<UpstreamActor, replica::RaftMail> {
   // Since when the worker waits for this upstream to make its state current.
   std::optional<MonoTime> waiting_since_;
   std::optional<MonoTime> failing_since_;  // all reads since then have failed, at any upstream
-  MonoTime checked_at_{}, read_at_{}, progressed_at_{}, calm_at_{};
-  Duration retry_after_{};
+  MonoTime checked_at_{}, read_at_{}, progressed_at_{}, calm_at_{}, return_at_{};
+  Duration retry_after_{}, return_after_{};
   std::vector<Reply<LogIndex>> reads_;  // not sent yet
   bool reading_ = false;
 };

@@ -25,7 +25,7 @@ constexpr Duration restored_alone_for = 5s;
 // A cluster whose users run pods. The destructor of Rollouts ends the nodes.
 struct Operated {
   Operated(uint64_t seed, const RunOptions& options)
-      : cluster(seed, nodes_of(options), 1, options.workers) {
+      : cluster(seed, nodes_of(options), 1, workers_of(options)) {
     if (options.stop_at_first) cluster.stop_at_first();
     printed_log = show(cluster, options.show);
   }
@@ -258,6 +258,10 @@ Report report_of(Scene& scene, const RunOptions& options, const std::vector<Faul
 size_t nodes_of(const RunOptions& options) {
   static constexpr size_t sizes[] = {3, 5, 7};
   return options.nodes ? options.nodes : sizes[options.seed % 3];
+}
+
+size_t workers_of(const RunOptions& options) {
+  return options.workers.value_or(!options.nodes && nodes_of(options) == 3 ? 2 : 0);
 }
 
 Report run_seed(const RunOptions& options) {

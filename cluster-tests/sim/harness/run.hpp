@@ -19,8 +19,8 @@ inline constexpr size_t api_answers_min = 300;
 
 struct RunOptions {
   uint64_t seed = 1;
-  size_t nodes = 0;  // 0: 3, 5 or 7, by the seed
-  size_t workers = 0;  // additional nodes without a replica
+  size_t nodes = 0;               // 0: 3, 5 or 7, by the seed
+  std::optional<size_t> workers;  // additional nodes without a replica; unset: see workers_of()
   size_t faults = 20;
   bool stop_at_first = false;               // stop at the first violation
   std::optional<std::vector<size_t>> only;  // the numbers of the faults to keep
@@ -51,6 +51,8 @@ struct Report {
 };
 
 size_t nodes_of(const RunOptions& options);
+// If the seed chooses the nodes, it adds two workers to three of them.
+size_t workers_of(const RunOptions& options);
 Report run_seed(const RunOptions& options);
 // Measures how many seconds of an idle cluster are simulated per real second.
 double idle_seconds_per_s(size_t nodes, Duration lasting);

@@ -83,7 +83,7 @@ std::string replay_command(const RunOptions& options, const std::string& planted
   std::ostringstream out;
   out << "cluster-tests/sim/sim --seeds 1 --from " << options.seed << " --nodes "
       << nodes_of(options) << " --faults " << options.faults;
-  if (options.workers) out << " --workers " << options.workers;
+  if (workers_of(options)) out << " --workers " << workers_of(options);
   if (options.only)
     out << " --only "
         << (options.only->empty()

@@ -5,24 +5,21 @@
 #include "actors/cluster/admin/requests.hpp"
 #include "actors/cluster/feed_protocol/mirror.hpp"
 #include "actors/cluster/rules/worker_roles.hpp"
+#include "actors/feed/rules/visible.hpp"
 #include "cluster-tests/sim/harness/administrator.hpp"
 #include "cluster-tests/sim/harness/api_wire.hpp"
 #include "cluster-tests/sim/harness/send_request.hpp"
 #include "cluster-tests/sim/harness/totals.hpp"
 #include "schema/base/log/logging.hpp"
+#include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/pod.hpp"
 
 namespace shoal::sim {
 namespace {
 
-TEST(Workers, run_pods_and_have_exactly_their_objects_under_faults) {
-  RunOptions options;
-  options.nodes = 3;
-  options.workers = 2;
-  for (options.seed = 1; options.seed <= 3; ++options.seed)
-    for (const auto& violation : run_seed(options).violations)
-      ADD_FAILURE() << violation.checker << ": " << violation.what
-                    << "\nagain: " << replay_command(options, "");
+TEST(Workers, are_in_every_third_seed_and_in_its_replay) {
+  for (const uint64_t seed : {1001, 1002, 1003})
+    EXPECT_EQ(replay_command({.seed = seed}, "").ends_with("--workers 2"), seed == 1002);
 }
 
 // The founders, and one worker.
@@ -48,11 +45,12 @@ struct WorkerStory {
     const size_t name = logged.rfind("event=upstream node=n") + sizeof "event=upstream node=";
     return sim.node(std::stoul(logged.substr(name)) - 1);
   }
-  void create_pod(const std::string& name) {
-    send_until_done(sim, plain_request("POST", "/api/v1/namespaces/default/pods",
-                                       R"({"metadata":{"name":")" + name +
-                                           R"("},"spec":{"nodeName":")" + worker->name() +
-                                           R"(","containers":[{"name":"app","image":"app"}]}})"));
+  void create_pod(const std::string& name, const std::string& fields = "") {
+    send_until_done(sim,
+                    plain_request("POST", "/api/v1/namespaces/default/pods",
+                                  R"({"metadata":{"name":")" + name + R"("},"spec":{"nodeName":")" +
+                                      worker->name() + "\"," + fields +
+                                      R"("containers":[{"name":"app","image":"app"}]}})"));
   }
   // Asks the worker, so the status has been written and has come back.
   bool runs(const std::string& name) {
@@ -69,6 +67,25 @@ struct WorkerStory {
     size_t count = 0;
     while ((mark = logged.find("event=upstream_left", mark)) != std::string::npos) ++count, ++mark;
     return count;
+  }
+  // Like the lease of a pod, this reads twice a second. Returns the longest time from the beginning
+  // of a successful read until the end of the next one.
+  Duration longest_lease_gap(Duration lasting) {
+    Duration renewed = sim.loop().now() - 500ms, gap{};
+    std::map<Duration, std::shared_ptr<LogIndex>> reads;  // by their beginning; 0: no answer
+    for (Duration waited{}; waited < lasting; waited += 500ms) {
+      const auto index = reads[sim.loop().now()] = std::make_shared<LogIndex>();
+      worker->raft().send_unbounded(replica::ReadIndex{Reply<LogIndex>([index](const auto& answer) {
+        if (answer.ok()) *index = *answer;
+      })});
+      for (int step = 0; step < 10; ++step) {
+        sim.run_for(50ms);
+        gap = std::max(gap, sim.loop().now() - renewed);
+        for (const auto& [began, read] : reads)
+          if (*read && *read <= worker->store().applied()) renewed = std::max(renewed, began);
+      }
+    }
+    return gap;
   }
   // The replica answers no more polls. It refuses the next `refusals` reads, and gives the others
   // an index that no state reaches.
@@ -249,6 +266,77 @@ TEST(Workers, leave_a_hung_replica_quickly_again_after_a_calm_time) {
     EXPECT_TRUE(story.sim.run_until(2700ms, [&] { return story.moves(mark) > 0; })) << round;
     story.settle();
   }
+}
+
+// A pod's lease lasts 5 s.
+TEST(Workers, keep_their_leases_if_one_upstream_after_another_hangs) {
+  WorkerStory story(0, 5);
+  SimCluster& sim = story.sim;
+  sim.run_for(2s);
+  for (int round = 0; round < 6; ++round) {
+    SimNode& hung = story.upstream();
+    if (round % 2) {
+      hung.pause(6s);
+    } else {
+      hung.speed().hung_until = sim.loop().now() + 6s;
+      sim.leader()->cluster().make_join_token(1h, {});  // an entry that it cannot apply
+    }
+    EXPECT_LE(story.longest_lease_gap(6s), 4s) << round << story.logged;
+    sim.run_for(1s + round * 100ms);
+  }
+}
+
+TEST(Workers, return_to_their_best_replica_and_less_often_if_it_keeps_failing) {
+  WorkerStory story;
+  SimCluster& sim = story.sim;
+  sim.run_for(10s);
+  SimNode& best = story.upstream();
+  std::vector<Duration> waits;
+  for (int round = 0; round < 3; ++round) {
+    const Duration began = sim.loop().now();
+    ASSERT_TRUE(best.system().kill(best.name() + "/feed").ok());
+    ASSERT_TRUE(sim.run_until(2s, [&] { return &story.upstream() != &best; }));
+    ASSERT_TRUE(sim.run_until(40s, [&] { return &story.upstream() == &best; })) << round;
+    waits.push_back(sim.loop().now() - began);
+    sim.run_for(2s);
+  }
+  EXPECT_LT(waits.front(), 9s);
+  EXPECT_GE(waits.back(), 16s);
+}
+
+TEST(Workers, get_no_verdict_before_they_have_registered_their_node) {
+  SimCluster sim(7, 3, 0, 1);
+  Administrator administrator{sim};
+  SimNode& worker = sim.node(3);
+  worker.want(true);
+  sim.start();
+  administrator.register_members();
+  const auto is_member = [&] {
+    return sim.leader() && sim.leader()->cluster().members().contains(worker.name());
+  };
+  for (int i = 0; i < 600'000 && !is_member(); ++i) sim.run_for(100us);
+  worker.pause(30s);
+  sim.run_for(25s);
+  ASSERT_FALSE(sim.leader()->store().snapshot().get("/nodes/" + worker.name()));
+  const cluster::Member record = sim.leader()->cluster().members().at(worker.name());
+  EXPECT_FALSE(record.dead || record.stalled);
+  for (size_t i = 0; i < sim.size(); ++i) sim.node(i).end();
+}
+
+TEST(Workers, have_an_event_for_a_pod_that_exceeds_the_budget_of_its_namespace) {
+  WorkerStory story;
+  std::string secrets;
+  for (size_t i = 0; i < 256; ++i)
+    secrets += std::string(i ? "," : "") + R"({"name":"s)" + std::to_string(i) + R"("})";
+  for (size_t i = 0; i < feed::references_max / 256; ++i)
+    story.create_pod("pod-" + std::to_string(i), R"("imagePullSecrets":[)" + secrets + "],");
+  const auto is_reported = [&] {
+    const objects::View view(story.sim.leader()->store().snapshot(), story.cache);
+    return std::ranges::any_of(view.list<core::Event>("default"), [](const auto& event) {
+      return event->reason == "WorkerBudgetExceeded" && event->involvedObject.kind == "Pod";
+    });
+  };
+  EXPECT_TRUE(story.sim.run_until(5s, is_reported));
 }
 
 TEST(Workers, do_not_blame_their_upstream_for_their_own_pause) {
