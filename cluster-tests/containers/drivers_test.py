@@ -1,4 +1,4 @@
-"""CSI volumes and the devices of ResourceClaims, with fake_driver.py on two nodes."""
+"""CSI volumes and the devices of ResourceClaims, with fake_driver.py on a replica (n1) and a worker (n2)."""
 import contextlib
 import json
 import subprocess
@@ -85,7 +85,7 @@ class Drivers(DriverTest):
             self.cluster.api.call("DELETE", f"{PODS}/first")
             self.cluster.wait_event("first", "FailedUnMount", "NodeUnstageVolume: the disk is on fire")
             self.cluster.api.call("DELETE", f"{PODS}/first?gracePeriodSeconds=0")
-            self.cluster.wait_event("second", "FailedMount", "still attached to node n1")
+            self.cluster.wait_event("second", "FailedMount", "still attached to another node")
         self.attach("n2")
         self.terminated("second")
         self.assertRegex(self.cluster.logs("second"), "kept\n.*Read-only")
@@ -113,6 +113,9 @@ class Drivers(DriverTest):
         self.assertEqual(self.cluster.wait_ready("stays")["status"]["containerStatuses"][0]["restartCount"], 0)
         (self.disks / "kept/exit").touch()
         until("the next container has the volume", (self.disks / "kept/stays").read_text, "started\nstarted\n".__eq__)
+        self.cluster.create(user("elsewhere", "kept", nodeName="n1"))
+        self.cluster.wait_event("elsewhere", "FailedMount", "still attached to node n2")
+        self.delete_pod("elsewhere")
 
     def test_a_call_that_has_failed_halfway_is_undone(self):
         self.claim("halfway")
@@ -198,4 +201,4 @@ class Drivers(DriverTest):
 
 
 if __name__ == "__main__":
-    suite.main("drivers", nodes=2)
+    suite.main("drivers", nodes=2, workers=1)

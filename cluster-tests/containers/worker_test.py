@@ -1,4 +1,4 @@
-"""Pods on two workers: streams, volumes, a pushed image, DNS, Services and a policy; the ports of a worker."""
+"""Pods on two workers: streams, volumes, a pushed image, DNS, Services, a load balancer and a policy; the ports of a worker."""
 import contextlib
 import http.client
 import ssl
@@ -82,6 +82,16 @@ class Worker(suite.ContainerTest):
             "subjects": [{"kind": "ServiceAccount", "namespace": "default", "name": "default"}]})
         until("one permission", lambda: [self.ask_kubelet(path, token) for path in ("/metrics", "/pods", f"{DEFAULT}/pods/client/log")],
               [200, 403, 401].__eq__)
+
+    def test_a_worker_announces_the_address_of_a_load_balancer(self):
+        cluster, address = self.cluster, self.address("n1").rsplit(".", 1)[0] + ".180"
+        cluster.api.call("POST", "/api/v1/namespaces/kube-system/configmaps", {
+            "metadata": {"name": "shoal-load-balancers"}, "data": {"addresses": f"{address}-{address}"}})
+        cluster.create({"kind": "Service", "metadata": {"name": "outside"}, "spec": {
+            "type": "LoadBalancer", "externalTrafficPolicy": "Local", "selector": {"app": "web"}, "ports": [{"port": 80}]}})
+        fetch = ["timeout", "2", "busybox", "wget", "-qO-", f"http://{address}"]
+        until("the address answers", lambda: cluster.in_network(
+            lambda: subprocess.run(fetch, capture_output=True, text=True, check=False).stdout, "switch"), "hello\n".__eq__)
 
     def test_a_policy_selects_pods_of_another_worker(self):
         until("the Service answers", lambda: self.in_client(FETCH), "hello\n".__eq__)

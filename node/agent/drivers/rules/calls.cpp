@@ -34,6 +34,10 @@ Result<Texts> publish_context(const SetUpInput& in) {
     if (const auto others = controllers::attachments_of(in.view, unique); !others.empty())
       return Status(Code::timeout, "Multi-Attach error: the volume is still attached to node " +
                                        others[0]->spec.nodeName);
+    // A worker sees only its own attachments.
+    return Status(Code::timeout,
+                  "the volume is not attached to this node yet; if that lasts, it is still "
+                  "attached to another node, which `kubectl get volumeattachments` shows");
   } else if (attachment->status.attached && !controllers::is_terminating(attachment->metadata) &&
              node && std::ranges::count(node->status.volumesInUse, unique) &&
              std::ranges::count(node->status.volumesAttached, unique,
