@@ -1,4 +1,4 @@
-"""`shoal chaos run`, `stop` and `check` on a local cluster.
+"""`shoal chaos run`, `stop` and `check` on a local cluster of three replicas and a worker.
 
 A busy machine can violate the properties that have a time limit, so this test expects only the others to hold.
 
@@ -27,10 +27,10 @@ class ChaosRun(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.cluster = LocalCluster(SHOAL, "chaosrun").up()
+        cls.cluster = LocalCluster(SHOAL, "chaosrun", 4, options=["--workers", 1]).up()
         cls.addClassCleanup(cls.cluster.down)
-        until("all nodes vote", lambda: {node["role"] for node in cls.cluster.status().values()} == {"Leader", "Voter"},
-              every_s=0.2)
+        until("all replicas vote", lambda: {node["role"] for node in cls.cluster.status().values()}
+              == {"Leader", "Voter", "Worker"}, every_s=0.2)
 
     def setUp(self):
         folder = tempfile.TemporaryDirectory(prefix="shoal-test-")
@@ -69,8 +69,11 @@ class ChaosRun(unittest.TestCase):
         return report
 
     def test_1_a_run_is_judged_and_can_be_checked_again(self):
-        run = self.start("{fault: KillActor, actor: proposer, moment: {handling: Propose}, after: 1s, duration: 3m}", "--force")
-        outcomes = {verdict["id"]: verdict["outcome"] for verdict in self.finish(run)["verdicts"]}
+        run = self.start("{fault: KillActor, actor: proposer, moment: {handling: Propose}, after: 1s, duration: 3m}\n"
+                         "- {fault: CrashProcess, node: worker, actor: upstream, duration: 3m}", "--force")
+        report = self.finish(run)
+        self.assertIn("crashed shoald in n4/upstream", json.dumps(report))
+        outcomes = {verdict["id"]: verdict["outcome"] for verdict in report["verdicts"]}
         self.assertEqual([outcomes[name] for name in ("writes-kept", "linearizable", "actors-return")], ["held"] * 3)
         again = subprocess.run([SHOAL, "chaos", "check", self.folder / "run.json", "-o", "json"], capture_output=True,
                                check=False)

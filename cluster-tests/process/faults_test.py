@@ -6,7 +6,10 @@ import signal
 import time
 
 from harness import api, group, shoald_node
+from harness.local_cluster import is_ready
 from harness.shoald_node import FAULTS, MAPS, PEERS
+
+CLOCK_EVENTS = "/api/v1/namespaces/default/events?fieldSelector=reason=ClockFault"
 
 
 class GuardedNode(shoald_node.Node):
@@ -59,9 +62,13 @@ class Faults(group.Group):
             for peer in self.link("n1").get(PEERS)["items"] if peer["status"]["connected"]})
         self.refused(403, "--allow-faults", "n1", "a", type="JumpClock", node="closed", offset="1s")
         self.refused(422, "no log", "n1", "a", type="HangDisk", node="worker")
-        self.create_fault("n1", "a", type="DriftClock", node="worker", driftPercent=10)
-        self.until("the target logs the user", lambda: "event=fault_created fault=a type=DriftClock user="
+        self.until("the worker has seen its Node", lambda: is_ready(self.link("n1").get("/api/v1/nodes/worker")))
+        self.create_fault("n1", "a", type="JumpClock", node="worker", offset="20h", duration="5m")
+        self.until("the target logs the user", lambda: "event=fault_created fault=a type=JumpClock user="
                    in self.nodes["worker"].log.read_text())
+        self.until("an idle worker reads the wrong clock", lambda: any(
+            calendar.timegm(time.strptime(event["firstTimestamp"], "%Y-%m-%dT%H:%M:%SZ")) > time.time() + 36000
+            for event in self.link("n1").get(CLOCK_EVENTS)["items"]))
         self.assertEqual("Deleted", self.link("n1").call("DELETE", f"{FAULTS}/a")["status"]["endReason"])
 
     def test_a_failing_disk_loses_nothing_and_its_fault_survives_the_restarts(self):

@@ -50,6 +50,16 @@ chaos::HostSetup host_setup(Parts& node) {
   return setup;
 }
 
+// An idle node reads its wall clock only every few seconds, so a short fault would often have no
+// effect. The time of this Event shows the wrong clock from outside.
+void record_wrong_clock(const Parts& node, const std::string& fault) {
+  if (!node.runs_pods) return;
+  if (const auto own = node.state->view().snapshot().get("/nodes/" + node.options.name))
+    agent::EventRecorder(node.pod_events)(
+        "", node.options.name, own->uid,
+        {true, "ClockFault", "The fault " + fault + " changes the clock of this node", ""});
+}
+
 // A witness has no agents and no API.
 std::vector<FamilyRow> families_of(Parts& node) {
   using live::FaultFamily;
@@ -66,7 +76,9 @@ std::vector<FamilyRow> families_of(Parts& node) {
   rows.push_back(
       {FaultFamily::disk, "disk",
        make_disk_faults({parts.disk, !node.state->self().worker, under_guard(), folder})});
-  rows.push_back({FaultFamily::clock, "clock", make_clock_faults(*parts.clock)});
+  rows.push_back(
+      {FaultFamily::clock, "clock",
+       make_clock_faults(*parts.clock, std::bind_front(record_wrong_clock, std::cref(node)))});
   const chaos::HostSetup host = host_setup(node);
   rows.push_back({FaultFamily::process, "processes", chaos::make_process_family(host)});
   rows.push_back({FaultFamily::link, "links", chaos::make_link_family(host)});

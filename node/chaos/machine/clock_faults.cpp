@@ -8,7 +8,8 @@ namespace {
 
 class ClockFaults final : public chaos::Family {
  public:
-  explicit ClockFaults(SkewedClock& clock) : clock_(clock) {}
+  ClockFaults(SkewedClock& clock, std::function<void(const std::string&)> began)
+      : clock_(clock), began_(std::move(began)) {}
 
   Status prepare(chaos::ActiveFault&) override { return {}; }
 
@@ -16,6 +17,7 @@ class ClockFaults final : public chaos::Family {
     const live::FaultSpec& spec = fault.spec;
     skew(fault, {spec.clock != "Monotonic", spec.clock != "Wall", Duration(spec.offset.ns()),
                  spec.driftPercent, fault.ends});
+    began_(fault.name);
     return {};
   }
 
@@ -57,14 +59,16 @@ class ClockFaults final : public chaos::Family {
   }
 
   SkewedClock& clock_;
+  const std::function<void(const std::string&)> began_;
   uint64_t current_ = 0;  // a node has one clock fault at a time
   int64_t earlier_readings_ = 0;
 };
 
 }  // namespace
 
-std::unique_ptr<chaos::Family> make_clock_faults(SkewedClock& clock) {
-  return std::make_unique<ClockFaults>(clock);
+std::unique_ptr<chaos::Family> make_clock_faults(SkewedClock& clock,
+                                                 std::function<void(const std::string&)> began) {
+  return std::make_unique<ClockFaults>(clock, std::move(began));
 }
 
 }  // namespace shoal::node

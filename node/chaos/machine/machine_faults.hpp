@@ -2,6 +2,7 @@
 // The families of disk faults and of clock faults (docs/reference/faults.md). Both exist only
 // within the process, and end by themselves at their deadline.
 
+#include <functional>
 #include <memory>
 
 #include "actors/chaos/faults/family.hpp"
@@ -23,7 +24,8 @@ struct DiskFaultSetup {
 };
 std::unique_ptr<chaos::Family> make_disk_faults(DiskFaultSetup setup);
 
-// `clock` must outlive the result.
-std::unique_ptr<chaos::Family> make_clock_faults(SkewedClock& clock);
+// `clock` must outlive the result. `began` gets the name of each fault when the clock is wrong.
+std::unique_ptr<chaos::Family> make_clock_faults(SkewedClock& clock,
+                                                 std::function<void(const std::string&)> began);
 
 }  // namespace shoal::node

@@ -101,6 +101,8 @@ Status too_few(const TargetSelector& select, const ClusterShape& cluster, size_t
             fmt::format("count is {}, but the selector matches only {}", select.count, found)};
   if (!select.actors.empty())
     return {Code::not_found, "the selector matches no actor; `shoal tree` lists them"};
+  if (select.pods.empty())
+    return {Code::not_found, "the selector matches only workers, which keep no log on their disk"};
   return {Code::not_found,
           "the selector matches no running pod in the namespace " + namespace_of(select, cluster)};
 }
@@ -134,9 +136,7 @@ Result<std::vector<FaultTarget>> candidates_of(const FaultTemplate& fault,
   bool has_voter = false;
   for (const auto* node : nodes) {
     // These faults act on the log, which a worker does not write.
-    if (type && type->family == live::FaultFamily::disk && node->role == "Worker" &&
-        fault.spec.type != "FillDisk")
-      continue;
+    if (type && type->family == live::FaultFamily::disk && node->role == "Worker") continue;
     add_candidates(fault, *node, cluster, all);
     has_voter |= node->role == "Leader" || node->role == "Voter";
   }
