@@ -77,7 +77,8 @@ std::shared_ptr<cluster::HostedShards> ControlPlane::make_shards() const {
 void ControlPlane::changed(const store::Resources& of) const {
   static const auto scheduled = scheduler::SchedulerActor::watched_resources();
   controllers_.changed(of);
-  if (scheduled.meet(of)) (void)scheduler_.send(scheduler::Changed{});
+  if (of == store::Resources::all() || (scheduled.meet(of) && hosted_->has(scheduler_shard)))
+    (void)scheduler_.send(scheduler::Changed{});
 }
 
 std::shared_ptr<const controllers::ControllersSetup> ControlPlane::controllers_setup() const {

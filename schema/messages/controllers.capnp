@@ -60,6 +60,7 @@ struct Reconcile {
   leaderSince @5 :Mail.MonoTime $Mail.initial("MonoTime::min()");
   # The start of the period in which this node has known a leader without a long interruption.
   epoch @6 :UInt64;  # The epoch of the shard.
+  podsMax @7 :UInt32;  # If the plan creates more pods, it is carried out without them.
 }
 
 struct Reconciliation {
@@ -72,6 +73,7 @@ struct Reconciliation {
   revision @6 :Mail.Revision;  # The revision of the view.
   reads @7 :List(RecordedRead);  # Empty unless the controller records its reads.
   program @8 :ProgramResult $Mail.optional;  # Only for an external controller.
+  pods @9 :UInt32;  # The number of pods that the plan creates, or would have created.
 }
 
 struct RecordedRead $Mail.cpp("controllers::RecordedRead") {

@@ -77,6 +77,7 @@ const schema::Kind& pod_outline_kind() {
                                                    "metadata.deletionTimestamp",
                                                    "metadata.deletionGracePeriodSeconds",
                                                    "spec.nodeName",
+                                                   "spec.schedulerName",
                                                    "spec.volumes.name",
                                                    "spec.volumes.ephemeral",
                                                    "spec.volumes.persistentVolumeClaim",

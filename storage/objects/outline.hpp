@@ -5,7 +5,7 @@
 //
 //   Pod   metadata: name, namespace, uid, resourceVersion, labels, annotations, ownerReferences,
 //                   finalizers, creationTimestamp, deletionTimestamp, deletionGracePeriodSeconds
-//         spec:     nodeName, hostname, subdomain, resourceClaims,
+//         spec:     nodeName, schedulerName, hostname, subdomain, resourceClaims,
 //                   volumes (name, ephemeral, persistentVolumeClaim)
 //         status:   phase, podIP, conditions (type, status, reason, lastTransitionTime),
 //                   containerStatuses (containerID, restartCount), resourceClaimStatuses

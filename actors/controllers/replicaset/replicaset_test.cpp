@@ -2,9 +2,12 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/controllers/framework/backpressure.hpp"
 #include "actors/controllers/framework/slow_start.hpp"
 #include "actors/controllers/replicaset/replication.hpp"
 #include "actors/controllers/testing/story.hpp"
+#include "actors/controllers/testing/world.hpp"
+#include "schema/kinds/core/core.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -23,6 +26,29 @@ TEST(ReplicaSet, waits_while_too_many_of_its_pods_are_pending) {
   pod.spec.containers.emplace_back().args = {std::string(1 << 20, 'x')};
   EXPECT_EQ(new_pods_max(pod, std::vector(64, running)), 7u);
   EXPECT_EQ(new_pods_max(pod, std::vector(64, pending)), 0u);
+}
+
+// Pods that were planned, but held back, must not cause the backoff for pods that disappear.
+TEST(ReplicaSet, waits_only_briefly_for_a_scheduler_that_does_nothing) {
+  const ControllerRow rows[] = {row<ReplicaSetController>()};
+  testing::World world(rows);
+  world.run_for(1s);
+  apps::ReplicaSet set;
+  set.metadata.namespace_ = "default", set.metadata.name = "web";
+  set.spec.replicas = namespace_starting_pods_max + 600;
+  set.spec.template_.metadata.labels["app"] = "web";
+  set.spec.selector.emplace().matchLabels = set.spec.template_.metadata.labels;
+  auto& container = set.spec.template_.spec.containers.emplace_back();
+  container.name = "main", container.image = "web";
+  world.model().put(objects::View::kind_of<apps::ReplicaSet>(), schema::Box::of(set));
+  const auto pods = [&] { return world.model().view().snapshot().count("/pods/"); };
+  world.run_for(no_start_max / 2);
+  EXPECT_EQ(pods(), namespace_starting_pods_max);
+  world.run_for(no_start_max + 200ms);
+  EXPECT_EQ(pods(), namespace_starting_pods_max + 600);
+  world.run_for(2s);
+  for (const auto& event : world.model().view().list<core::Event>("default"))
+    EXPECT_EQ(event->reason, "SuccessfulCreate");
 }
 
 }  // namespace

@@ -77,8 +77,14 @@ void ControllerActor::pump() {
       "due");
 }
 
+void ControllerActor::give_turns() {
+  for (const auto& name : backpressure_.take_turns(context().now()))
+    queue_.add(name, context().now());
+}
+
 void ControllerActor::reconcile_object(const ObjectName& name) {
   Reconcile request;
+  request.pods_max = backpressure_.begin(name, context().now());
   request.at_least = std::max({seen_, committed_, setup_.view().revision()});
   if (request.at_least > seen_) looked_ahead_[name] = request.at_least;
   if (auto found = last_.find(name); found != last_.end()) {
@@ -99,6 +105,7 @@ void ControllerActor::reconcile_object(const ObjectName& name) {
       });
   Job& job = jobs_[name] = {};
   job.began = context().now();
+  job.pods_max = request.pods_max;
   const auto cause = enqueue_causes_.extract(name);
   job.cause = cause ? cause.mapped() : journal::Wake{journal::Trigger::scan};
   if (external_) external_->begin(name);
@@ -117,6 +124,11 @@ void ControllerActor::looked(const ObjectName& name, Result<ReconciliationPtr> r
   if (!reconciliation.about.uid.empty() && !reconciliation.times.empty())
     times_[name] = std::move(reconciliation.times);
   Job& job = found->second;
+  backpressure_.planned(name, reconciliation.pods, job.pods_max);
+  if (reconciliation.pods > job.pods_max) {
+    enqueue_causes_.try_emplace(name, job.cause);  // the plan of its turn does the same work
+    give_turns();
+  }
   if (reads_) {
     if (const auto changed = reads_->record(name, reconciliation, seen_)) {
       enqueue_causes_[name].add_change(*changed);
@@ -253,6 +265,8 @@ void ControllerActor::finish(const ObjectName& name, bool failed) {
   note_next_cause(name, job, done.failed);
   if (failed || progress) last_[name] = std::move(job.last);
   queue_.done(name, context().now(), done);
+  // The next turn is given after the new pods have been counted.
+  if (backpressure_.end(name)) (void)self().send(Changed{});
   pump();
 }
 

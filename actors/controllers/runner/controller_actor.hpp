@@ -19,6 +19,7 @@
 #include <optional>
 #include <set>
 
+#include "actors/controllers/framework/backpressure.hpp"
 #include "actors/controllers/framework/pending_writes.hpp"
 #include "actors/controllers/framework/plan_order.hpp"
 #include "actors/controllers/runner/workloads.hpp"
@@ -48,6 +49,7 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
     About about;
     std::deque<Proposal> waiting;
     size_t in_flight = 0;
+    uint32_t pods_max = 0;  // see Backpressure
     MonoTime began{};
     LastPlan last;
     std::optional<Duration> requeue_after;
@@ -80,6 +82,7 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
   void watch(const store::Resources& more);
   void check_everything(const objects::View& view);
   void read_changes();
+  void doze_if_unconcerned(bool concerned);
   void enqueue(const store::Change& change, const objects::View& view,
                const objects::Quarantine& quarantine);
   void enqueue_changed(const ObjectName& name, Revision revision);
@@ -88,6 +91,7 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
 
   // controller_actor.cpp: reconciles, proposals and outcomes
   void pump();
+  void give_turns();
   void reconcile_object(const ObjectName& name);
   void looked(const ObjectName& name, Result<ReconciliationPtr> result);
   void propose_waiting();
@@ -133,6 +137,10 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
   PlanOrder proposing_;                    // jobs with waiting proposals
   size_t in_flight_ = 0, bytes_in_flight_ = 0;
   PendingWrites under_way_;
+  Backpressure backpressure_;
+  uint64_t concerning_changes_ = 0;  // counts the changes that have affected a primary object
+  uint32_t needless_reads_ = 0;      // reads in quick succession that found only other changes
+  MonoTime last_read_ = MonoTime::min();
   std::optional<MonoTime> pump_at_;
   EventAggregator events_;
   bool writing_events_ = false;              // the timer is set, or a batch waits for webhooks

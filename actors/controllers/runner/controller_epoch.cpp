@@ -22,6 +22,10 @@ constexpr Duration include_again = 2ms;
 constexpr Duration read_step_max = 100ms, read_pause = 1ms;
 // Changes of quarantined objects cause at most one scan of all primary objects in this time.
 constexpr Duration sweep_period = 30s;
+// Most changes of a watched kind do not concern a controller. After this many needless reads in
+// quick succession, it reads only once in each period, until a change concerns it again.
+constexpr uint32_t needless_reads_max = 8;
+constexpr Duration doze_period = 25ms;
 
 // Uses FNV-1a because every node and every version must compute the same shard.
 uint32_t shard_of(const ObjectName& name, uint32_t shards) {
@@ -44,6 +48,7 @@ bool ControllerActor::mine(const ObjectName& name) const {
 }
 
 Status ControllerActor::start() {
+  *shard_setup_->dozes = false;
   watched_resources_ = row_.watched_resources();
   for (const auto* kind : row_.primaries) kinds_[objects::prefix_of(*kind, {})] = kind;
   for (const auto& watch : row_.watches)
@@ -160,6 +165,7 @@ void ControllerActor::lose() {
   reads_ = nullptr;
   if (external_) external_->stand_by();
   under_way_.clear();
+  backpressure_ = {};
   queue_ = WorkQueue(setup_.bounds.queue);
   auto round = round_;
   context().later(
@@ -209,12 +215,15 @@ void ControllerActor::read_changes() {
   }
   const MonoTime end = context().now() + read_step_max;
   Revision through = changes->through;
+  const uint64_t concerning_before = concerning_changes_;
   for (const auto& change : changes->changes) {
     if (change.revision > through) break;
     enqueue(change, view, quarantine);
     if (context().now() > end) through = change.revision;
   }
   enqueue_neighbours(view);
+  give_turns();
+  if (!changes->changes.empty()) doze_if_unconcerned(concerning_changes_ != concerning_before);
   // Changes after this view will cause a notification of their own.
   const bool more = through > seen_ && through < view.revision();
   seen_ = std::max(seen_, through);
@@ -227,6 +236,22 @@ void ControllerActor::read_changes() {
     context().later(read_pause, read_on, "read on");
   else if (more)
     context().reentry().post(read_on, "read on");
+}
+
+void ControllerActor::doze_if_unconcerned(bool concerned) {
+  const MonoTime now = context().now();
+  const bool is_quick = std::exchange(last_read_, now) > now - 2 * doze_period;
+  needless_reads_ = is_quick && !concerned ? std::min(needless_reads_ + 1, needless_reads_max) : 0;
+  // Subscriptions notify the controllers that record their reads.
+  if (needless_reads_ < needless_reads_max || reads_ || shard_setup_->dozes->exchange(true)) return;
+  // All controllers wake up at the same multiples of the period.
+  context().later(
+      doze_period - now.time_since_epoch() % doze_period,
+      [this] {
+        *shard_setup_->dozes = false;
+        read_changes();
+      },
+      "doze");
 }
 
 schema::KindPtr ControllerActor::watched_kind(std::string_view key, const objects::View& view) {
@@ -269,12 +294,14 @@ void ControllerActor::enqueue(const store::Change& change, const objects::View& 
   ObjectChange seen = decoded_as(is_pod ? objects::pod_outline_kind() : *kind);
   if (is_pod) seen.whole = [&] { return decoded_as(*kind); };
   if (!seen.before && !seen.after) return;
+  if (is_pod) backpressure_.see_pod(object->created, seen, context().now());
   for (const auto& name :
        external_ ? external_->keys_to_enqueue(seen) : keys_to_enqueue(row_, seen, view))
     enqueue_changed(name, change.revision);
 }
 
 void ControllerActor::enqueue_changed(const ObjectName& name, Revision revision) {
+  ++concerning_changes_;
   const auto reconciliation = looked_ahead_.find(name);
   if (reconciliation != looked_ahead_.end() && reconciliation->second >= revision) {
     if (const auto job = jobs_.find(name); job != jobs_.end())

@@ -4,6 +4,7 @@
 
 #include "actors/controllers/runner/subscriptions.hpp"
 #include "actors/controllers/testing/world.hpp"
+#include "schema/kinds/core/core.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -21,6 +22,40 @@ TEST(ControllersTree, a_change_is_not_reported_to_the_shards_of_other_nodes) {
   EXPECT_EQ(tree.shards[1].ref.mailbox()->depth(), 0u);
   tree.changed();
   EXPECT_EQ(tree.shards[1].ref.mailbox()->depth(), 1u);
+}
+
+TEST(ControllersTree, a_stream_of_changes_that_do_not_concern_a_controller_does_not_wake_it) {
+  static size_t changes, reconciles;
+  changes = reconciles = 0;
+  const auto& maps = objects::View::kind_of<core::ConfigMap>();
+  ControllerRow row{.name = "watcher", .primaries = {&objects::View::kind_of<core::Secret>()}};
+  row.watches = {watch<core::ConfigMap>([](const ObjectChange& seen, const auto&, auto& out) {
+    ++changes;
+    if (seen.metadata().name == "wanted")
+      out.push_back({&objects::View::kind_of<core::Secret>(), "default", "a"});
+  })};
+  row.reconcile = [](const auto&, const auto&, const auto&) {
+    return ++reconciles, objects::Plan();
+  };
+  testing::World world({&row, 1});
+  world.run_for(1s);
+  const auto write = [&](std::string name) {
+    core::ConfigMap map;
+    map.metadata.namespace_ = "default", map.metadata.name = std::move(name);
+    world.model().put(maps, schema::Box::of(std::move(map)));
+    world.run_for(1ms);
+  };
+  const auto& shard = world.tree().shards.at(0);
+  for (int i = 0; i < 20; ++i) write("m" + std::to_string(i));
+  ASSERT_TRUE(*shard.dozes);
+  world.tree().changed(store::Resources::of("/configmaps/"));
+  EXPECT_EQ(shard.ref.mailbox()->depth(), 0u);
+  world.set_faults({.notified = [](uint64_t) { return 0u; }});
+  write("wanted");
+  world.run_for(30ms);
+  EXPECT_EQ(changes, 21u);
+  EXPECT_EQ(reconciles, 1u);
+  EXPECT_FALSE(*shard.dozes);
 }
 
 TEST(ControllersTree, a_controller_that_watches_every_kind_does_not_get_records_without_a_kind) {

@@ -2,6 +2,7 @@
 // The configuration of the actors of a controller, and their messages
 // (schema/messages/controllers.capnp). Plain values.
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -79,6 +80,8 @@ struct ShardSetup {
   ControllerRow row;
   uint32_t number = 0;
   std::shared_ptr<Switchboard> board = nullptr;  // only for an external controller
+  // While this is true, the shard's actor reads changes on a timer, and needs no notifications.
+  std::shared_ptr<std::atomic<bool>> dozes = std::make_shared<std::atomic<bool>>();
 };
 
 using ReconciliationPtr = std::shared_ptr<Reconciliation>;

@@ -1,5 +1,6 @@
 #include "actors/controllers/runner/workload_actor.hpp"
 
+#include "actors/controllers/framework/backpressure.hpp"
 #include "actors/controllers/framework/checked_reconcile.hpp"
 #include "actors/controllers/runner/consultation.hpp"
 #include "actors/controllers/runner/switchboard.hpp"
@@ -36,7 +37,8 @@ WorkloadActor::WorkloadActor(Context& context, std::shared_ptr<const ShardSetup>
       name_(std::move(name)) {}
 
 void WorkloadActor::on(const Reconcile& m) {
-  if (const auto rest = rests_until_ - context().now(); rest > Duration::zero()) {
+  const bool has_turn = m.pods_max == unlimited_pods;  // others wait for its end
+  if (const auto rest = rests_until_ - context().now(); rest > Duration::zero() && !has_turn) {
     send_later(rest, m);
     return;
   }
@@ -103,6 +105,7 @@ void WorkloadActor::reconcile(const objects::View& view, const Reconcile& reques
   reconciliation.times.begin_reconcile(inputs.now, context().now(), request.first_reconcile);
   const MonoTime began = context().now();
   planned->plan = checked_reconcile(*row_, view, name_, inputs);
+  reconciliation.pods = hold_back_pods(planned->plan, request.pods_max, reconciliation.times);
   // A single slow reconcile may only mean that the thread was preempted.
   const Duration cost = context().now() - began;
   if (planned->plan.units.size() < large_plan_units)

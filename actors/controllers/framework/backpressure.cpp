@@ -1,0 +1,157 @@
+#include "actors/controllers/framework/backpressure.hpp"
+
+#include <algorithm>
+
+#include "actors/controllers/framework/churn_backoff.hpp"
+#include "actors/controllers/framework/slow_start.hpp"
+#include "schema/kinds/core/pod.hpp"
+
+namespace shoal::controllers {
+namespace {
+
+// The pods of a turn are not counted before they exist, so only few turns may overlap. A turn that
+// takes longer, for example because of a webhook, does not delay the next one any more.
+constexpr Duration turn_age_max = std::chrono::milliseconds(500);
+
+size_t pods_created_by(const objects::Unit& unit) {
+  return std::ranges::count_if(unit.operations, [](const objects::Operation& operation) {
+    return operation.verb == objects::Operation::Verb::create && operation.object.is<core::Pod>();
+  });
+}
+
+// Whether the pod waits only for its turn in the default scheduler or in an agent. An unschedulable
+// or gated pod has a false condition, and so has a pod whose agent pulls an image.
+bool is_starting(const core::Pod& pod) {
+  const auto is_binding = [](const core::PodCondition& condition) {
+    return condition.type == "PodScheduled" && condition.status == "True";
+  };
+  return pod.status.phase == "Pending" && pod.metadata.deletionTimestamp.is_zero() &&
+         std::ranges::all_of(pod.status.conditions, is_binding) &&
+         (!pod.spec.nodeName.empty() || pod.spec.schedulerName == "default-scheduler");
+}
+
+}  // namespace
+
+uint32_t hold_back_pods(objects::Plan& plan, uint32_t pods_max, FactTimes& times) {
+  size_t pods = 0;
+  for (const auto& unit : plan.units) pods += pods_created_by(unit);
+  if (pods > pods_max) {
+    std::erase_if(plan.units, pods_created_by);
+    ChurnBackoff::note_held_back(times);
+  }
+  return static_cast<uint32_t>(pods);
+}
+
+void Backpressure::see_pod(Revision created, const ObjectChange& change, MonoTime now) {
+  if (!creates_pods_) return;
+  const bool starts = change.after && is_starting(change.after->as<core::Pod>());
+  if (starts && !change.before && !starting_.contains(created)) {
+    forget_old(now);
+    if (starting_.empty()) last_start_ = now;
+    const auto count = counts_.try_emplace(change.metadata().namespace_).first;
+    load_ += ++count->second <= namespace_starting_pods_max;
+    starting_.emplace(created, Starting{count, now});
+  } else if (const auto pod = starts ? starting_.end() : starting_.find(created);
+             pod != starting_.end()) {
+    forget(pod);
+    last_start_ = now;
+  }
+}
+
+void Backpressure::forget(std::map<Revision, Starting>::iterator pod) {
+  const auto count = pod->second.namespace_;
+  load_ -= count->second-- <= namespace_starting_pods_max;
+  if (count->second == 0) counts_.erase(count);
+  starting_.erase(pod);
+}
+
+void Backpressure::forget_old(MonoTime now) {
+  while (!starting_.empty() && now - starting_.begin()->second.since >= starting_age_max)
+    forget(starting_.begin());
+}
+
+uint32_t Backpressure::begin(const ObjectName& name, MonoTime now) {
+  if (const auto turn = turns_.find(name); turn != turns_.end()) {
+    turn->second.begun = true;
+    return turn->second.pods > small_plan_pods_max ? unlimited_pods : small_plan_pods_max;
+  }
+  forget_old(now);
+  const bool is_next = !small_.by_namespace.contains(name.namespace_);
+  return is_next && has_room(small_, name.namespace_, now) ? small_plan_pods_max : 0;
+}
+
+void Backpressure::planned(const ObjectName& name, uint32_t pods, uint32_t pods_max) {
+  creates_pods_ |= pods > 0;
+  const auto turn = turns_.find(name);
+  if (turn != turns_.end() && !turn->second.begun) return;  // it was given during this reconcile
+  if (pods > pods_max)
+    wait(name, pods);
+  else if (turn != turns_.end())
+    turn->second.was_full = pods >= pods_burst_max;
+}
+
+// After a full turn, the workload waits again at once. That saves the reconcile that would ask.
+bool Backpressure::end(const ObjectName& name) {
+  const auto turn = turns_.find(name);
+  if (turn == turns_.end() || !turn->second.begun) return false;
+  if (turn->second.was_full) wait(name, pods_burst_max);
+  turns_.erase(turn);
+  return true;
+}
+
+// A workload keeps its place if its plan changes. At worst, its turn costs a needless reconcile.
+void Backpressure::wait(const ObjectName& name, uint32_t pods) {
+  if (!waiting_.insert_or_assign(name, pods).second) return;
+  Line& line = pods > small_plan_pods_max ? large_ : small_;
+  const auto [names, is_first] = line.by_namespace.try_emplace(name.namespace_);
+  names->second.push_back(name);
+  if (is_first) line.namespaces.push_back(name.namespace_);
+}
+
+bool Backpressure::has_room(const Line& line, const std::string& namespace_, MonoTime now) const {
+  if (now - last_start_ >= no_start_max) return true;
+  const auto count = counts_.find(namespace_);
+  return load_ < starting_pods_max + line.extra_pods &&
+         (count == counts_.end() || count->second < namespace_starting_pods_max + line.extra_pods);
+}
+
+size_t Backpressure::pods_of_turns(MonoTime now) const {
+  size_t pods = 0;
+  for (const auto& [name, turn] : turns_)
+    if (now - turn.given < turn_age_max) pods += turn.pods;
+  return pods;
+}
+
+bool Backpressure::advance(Line& line, MonoTime now, std::vector<ObjectName>& out) {
+  if (line.namespaces.empty()) return false;
+  auto next = line.namespaces.begin();
+  if (line.advanced > now - turn_period_max) {
+    if (!has_room(line, "", now) || pods_of_turns(now) >= pods_burst_max) return false;
+    next = std::ranges::find_if(line.namespaces,
+                                [&](const auto& each) { return has_room(line, each, now); });
+    if (next == line.namespaces.end()) return false;
+  }
+  const auto names = line.by_namespace.find(*next);
+  line.namespaces.erase(next);
+  const ObjectName& name = out.emplace_back(std::move(names->second.front()));
+  names->second.pop_front();
+  if (names->second.empty())
+    line.by_namespace.erase(names);
+  else
+    line.namespaces.push_back(name.namespace_);
+  turns_[name] = {waiting_.extract(name).mapped(), now};
+  line.advanced = now;
+  return true;
+}
+
+std::vector<ObjectName> Backpressure::take_turns(MonoTime now) {
+  std::vector<ObjectName> names;
+  forget_old(now);
+  for (bool advanced = true; advanced;) {
+    advanced = advance(small_, now, names);
+    advanced |= advance(large_, now, names);
+  }
+  return names;
+}
+
+}  // namespace shoal::controllers
