@@ -191,6 +191,7 @@ class Images(ContainerTest):
         claims = {"same-id": (layers, None), "same-blob": (layers[::2], diff_ids[::2]), "same-chain": ([junk], [chain_id])}
         # containerd copies the digest of a layer into a label.
         claims["forged-label"] = ([{**junk, "digest": f"{junk['digest']},containerd.io/uncompressed={chain_id}"}], [chain_id])
+        claims["false-size"] = ([{**junk, "size": 1 << 50}], [chain_id])  # must not make proofs fail for lack of space
         for name, claim in claims.items():
             if name == "forged-label":  # a configuration that two repositories name would need a proof anyway
                 secret.config = {**secret.config, "author": name}
@@ -244,13 +245,15 @@ class Images(ContainerTest):
         layer = self.layout.blob(self.publish("corrupt", "corrupt")["layers"][0]["digest"])
         layer.write_bytes(layer.read_bytes()[::-1])
         self.publish("no-command", "", command=None)
-        for name in ("missing", "corrupt", "no-command", "UPPER"):
+        images.build(self.layout, "long-user:1", {"config": {"User": "x" * 1025}})
+        for name in ("missing", "corrupt", "no-command", "UPPER", "long-user"):
             self.cluster.create(self.pod_of(name.lower(), name))
         self.assertIn("not found", self.waiting("missing", "ImagePullBackOff"))
         self.cluster.wait_event("missing", "BackOff", "Back-off pulling image")
         self.assertIn("unexpected commit digest", self.waiting("corrupt", "ImagePullBackOff"))
         self.assertIn("no command specified", self.waiting("no-command", "CreateContainerError"))
         self.waiting("upper", "InvalidImageName")
+        self.cluster.wait_event("long-user", "Failed", "USER of at most")
         self.cluster.patch("missing", {"spec": {"containers": [{"name": "app", "image": BUSYBOX}]}})
         self.cluster.wait_event("missing", "Started")
 
@@ -398,9 +401,12 @@ class Images(ContainerTest):
             threading.Thread(target=registry.serve_forever, daemon=True).start()
             cluster.create(pod("stays"))
             cluster.wait_ready("stays")
+            # Its user is longer than any message of CRI. A cancelled pull can leave such an image, too.
+            images.build(self.layout, "huge:1", {"config": {"User": "x" * (17 << 20)}})
+            cluster.on_node(f"ctr -n k8s.io images pull --plain-http {REGISTRY}/huge:1")
             cluster.output(self.pod_of("once", "once"))
             left = until("the image removed", lambda: cluster.on_node("ctr -n k8s.io images ls -q"),
-                         lambda names: "/once" not in names)
+                         lambda names: "/once" not in names and "/huge" not in names)
         self.assertLessEqual({BUSYBOX, "local.test/pause:1"}, set(left.split()))
 
 

@@ -18,6 +18,7 @@ Code code_of(const http::GrpcAnswer& answer) {
   if (answer.code == GrpcCode::not_found) return Code::not_found;
   if (answer.code == GrpcCode::deadline_exceeded) return Code::timeout;
   if (answer.code == GrpcCode::unimplemented) return Code::method_not_allowed;
+  if (answer.code == GrpcCode::resource_exhausted) return Code::too_large;
   // containerd sends this message without a code while it reloads its containers.
   const bool starting = answer.error == "server is not initialized yet";
   return starting || answer.code == GrpcCode::unavailable ? Code::unavailable : Code::internal;

@@ -2,7 +2,8 @@
 // Client calls the two services of CRI. Used only on its loop, except for version().
 //
 // Errors: unavailable (the runtime is not running or is starting), timeout, not_found,
-// method_not_allowed (the runtime lacks the method), internal (the runtime's own message).
+// method_not_allowed (the runtime lacks the method), too_large (a message exceeds the limit of
+// gRPC), internal (the runtime's own message).
 
 #include <mutex>
 
@@ -52,6 +53,7 @@ class Client {
   // Asks for the runtime's name and version, which version() returns from then on.
   Task<Status> refresh_version();
   std::pair<std::string, std::string> version() const;
+  bool is_containerd() const { return version().first == "containerd"; }
   const std::shared_ptr<IoLoop>& loop() const { return loop_; }
 
  private:

@@ -177,7 +177,8 @@ class CriDriver final : public Driver {
     const std::shared_ptr<Turns> share = downloads_of(request.pod_namespace);
     if (pushed)
       co_return co_await share->run(pushed->id, loads_.run(pushed->id, images_.load(*pushed)));
-    co_return co_await share->run(request.image, pulls_.run(request.image, pull(request)));
+    // It does not wait for another namespace's pull of this name, which that tenant can stall.
+    co_return co_await share->run(request.image, pulls_.run({}, pull(request)));
   }
 
   std::shared_ptr<Turns> downloads_of(const std::string& namespace_) {
@@ -207,7 +208,7 @@ class CriDriver final : public Driver {
   const std::shared_ptr<IoLoop> loop_ = std::make_shared<IoLoop>();
   cri::Client client_{loop_, options_.socket, options_.on_call};
   cri::Pods pods_{client_, options_};
-  cri::Images images_{client_, options_};
+  cri::Images images_{client_, pods_, options_};
   ExitQueue exits_;
   cri::Monitor monitor_{client_, pods_, *options_.pool, exits_};
   Turns queries_{loop_, queries_max}, changes_{loop_, changes_max}, pulls_{loop_, pulls_max};

@@ -35,8 +35,8 @@ struct ImageAccess::File {
   std::string wanted, written;
 };
 
-ImageAccess::ImageAccess(Client& client, const CriOptions& options)
-    : client_(client), options_(options), file_(std::make_shared<File>()) {
+ImageAccess::ImageAccess(Client& client, ImageListing& listing, const CriOptions& options)
+    : client_(client), listing_(listing), options_(options), file_(std::make_shared<File>()) {
   const std::string path = options.registries_dir + "/" + File::name;
   if (::access(path.c_str(), F_OK) == 0 || errno != ENOENT)
     records_ =
@@ -61,7 +61,7 @@ Task<Status> ImageAccess::check(StoredImage image, ImageRequest request) {
 Task<Result<Image>> ImageAccess::record(ImageRequest request, RegistryLogin login,
                                         Task<Result<Image>> pull) {
   const Proofs proofs = proofs_for(request, login);
-  // Without this list, more images count as private. A tenant's image can make it too large.
+  // Without this list, more images count as private.
   const Status listed = co_await settle();
   if (listed.code() == Code::unavailable || listed.code() == Code::timeout) co_return listed;
   struct Running {
@@ -111,8 +111,8 @@ Task<Result<Image>> ImageAccess::without_labels(Task<Result<Image>> import) {
 
 Task<Status> ImageAccess::compare_and_save() {
   const MonoTime listed = client_.loop()->now();
-  SHOAL_CO_ASSIGN(const auto images, co_await client_.call(method::list_images));
-  records_.settle(read_images(images), listed);
+  SHOAL_CO_ASSIGN(const auto images, co_await listing_.all());
+  records_.settle(images, listed);
   co_return co_await save();
 }
 

@@ -4,13 +4,15 @@
 #include "actors/runtime/tasks/turns.hpp"
 #include "node/runtime/cri/client.hpp"
 #include "node/runtime/cri/cri_runtime.hpp"
+#include "node/runtime/cri/image_listing.hpp"
 #include "node/runtime/cri/messages/pull_records.hpp"
 
 namespace shoal::runtime::cri {
 
 class ImageAccess {
  public:
-  ImageAccess(Client& client, const CriOptions& options);  // reads the file, and so blocks
+  // Reads the file, and so blocks.
+  ImageAccess(Client& client, ImageListing& listing, const CriOptions& options);
 
   bool is_public(const StoredImage& image) const { return records_.is_public(image); }
   const PullRecords& records() const { return records_; }
@@ -35,6 +37,7 @@ class ImageAccess {
   Task<Status> save();
 
   Client& client_;
+  ImageListing& listing_;
   const CriOptions& options_;
   const std::shared_ptr<File> file_;
   PullRecords records_;

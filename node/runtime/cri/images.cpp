@@ -41,12 +41,9 @@ Status import_pushed(const PushedImage& image, const CtrCall& call) {
 }  // namespace
 
 Task<Result<StoredImage>> Images::inspect(std::string name) {
-  SHOAL_CO_ASSIGN(const auto response,
-                  co_await client_.call(method::image_status, image_query(name)));
-  const auto stored = read_image(response);
-  if (!stored) co_return Status(Code::not_found, "the image is not on this node");
-  last_used_[stored->image.id] = client_.loop()->now();
-  co_return *stored;
+  SHOAL_CO_ASSIGN(const StoredImage stored, co_await listing_.one(name));
+  last_used_[stored.image.id] = client_.loop()->now();
+  co_return stored;
 }
 
 Task<Result<Image>> Images::find(std::string name) {
@@ -159,6 +156,7 @@ Task<Result<oci::Name>> Images::full_name(std::string image) {
 Task<Result<Image>> Images::pull(ImageRequest request) {
   if (request.image.starts_with(pushed_registry))
     co_return Status(Code::bad_request, "this registry is reserved for pushed images");
+  SHOAL_CO_TRY(co_await client_.refresh_version());  // the checks of a pull depend on it
   auto name = oci::parse_name(request.image);
   const auto& source = options_.image_source;
   if (!source || !source->has_registries()) co_return co_await pull_by_cri(request);
@@ -187,7 +185,23 @@ Task<Result<Image>> Images::pull_with(ImageRequest request, RegistryFiles files)
   co_return as_failed_pull("with the settings of the ImageConfig: ", failure);
 }
 
+// Runtimes reuse each layer whose digest a registry names, and CRI cannot tell where a layer has
+// come from. Any pod could therefore get a private image.
+Task<Result<Image>> Images::pull_without_logins(ImageRequest request) {
+  request.logins.clear();
+  request.keyring.clear();
+  const auto image = co_await pull_by_cri(request);
+  if (image.status().code() != Code::invalid) co_return image;
+  co_return as_failed_pull(
+      "the node has not used the imagePullSecrets, because " + client_.version().first +
+          " cannot keep a private image from other pods. Use containerd, or give the login to the "
+          "runtime itself, for all pods: ",
+      image.status());
+}
+
 Task<Result<Image>> Images::pull_by_cri(ImageRequest request) {
+  if (!client_.is_containerd() && !(request.logins.empty() && request.keyring.empty()))
+    co_return co_await pull_without_logins(request);
   std::vector<RegistryLogin> logins = request.logins;
   if (logins.empty()) logins.emplace_back();
   Status failure;
@@ -211,12 +225,9 @@ Task<Result<ImageDisk>> Images::measure() {
   auto measuring = in_pool(client_.loop(), *options_.pool, {"cri-files"},
                            std::bind_front(measure_space, read_image_folder(disks)));
   SHOAL_CO_ASSIGN(ImageDisk disk, co_await measuring);
-  SHOAL_CO_ASSIGN(const auto images, co_await client_.call(method::list_images));
-  disk.images = read_images(images);
-  const v1::ContainerListRequest unfiltered;
-  SHOAL_CO_ASSIGN(const auto containers,
-                  co_await client_.call(method::list_containers, unfiltered));
-  disk.in_use = read_used_images(containers);
+  SHOAL_CO_ASSIGN(disk.images, co_await listing_.all());
+  SHOAL_CO_ASSIGN(const auto used, co_await pods_.used_images(Uid()));
+  disk.in_use.insert(used.begin(), used.end());
   // containerd 1.6 does not pin the image of its sandboxes.
   SHOAL_CO_ASSIGN(const auto status, co_await client_.status(true));
   const auto pause = co_await find(read_sandbox_image(status));
@@ -227,25 +238,34 @@ Task<Result<ImageDisk>> Images::measure() {
 
 Task<Result<ImageList>> Images::list() {
   SHOAL_CO_ASSIGN(const auto disks, co_await client_.call(method::image_disks));
-  SHOAL_CO_ASSIGN(const auto images, co_await client_.call(method::list_images));
+  SHOAL_CO_ASSIGN(const auto images, co_await listing_.all());
   ImageList all{.folder = read_image_folder(disks)};
-  for (const StoredImage& stored : read_images(images)) {
-    std::vector<std::string> names = stored.digests;
-    names.insert(names.end(), stored.tags.begin(), stored.tags.end());
+  for (const StoredImage& stored : images) {
     // All tenants may be able to read the list, and containerd serves any digest that they know.
     if (is_hidden(stored, "") || !access_.is_public(stored)) continue;
-    all.images.push_back({std::move(names), stored.image.bytes});
+    all.images.push_back({stored.names(), stored.image.bytes});
   }
   co_return std::move(all);
 }
 
+// The disk is measured again after each round, because a registry can claim any size for an image.
 Task<Status> Images::collect_garbage(ImagePolicy policy) {
-  SHOAL_CO_ASSIGN(const ImageDisk disk, co_await measure());
-  const auto ids = images_to_remove(disk, policy, client_.loop()->now(), last_used_);
-  for (const std::string& id : ids)
-    SHOAL_CO_TRY(co_await client_.remove(method::remove_image, image_query(id)));
+  Status failure;
+  std::set<std::string> tried;
+  for (;;) {
+    SHOAL_CO_ASSIGN(ImageDisk disk, co_await measure());
+    disk.in_use.insert(tried.begin(), tried.end());
+    const auto ids = images_to_remove(disk, policy, client_.loop()->now(), last_used_);
+    if (ids.empty()) break;
+    for (const std::string& id : ids) {
+      tried.insert(id);
+      const Status removed = co_await client_.remove(method::remove_image, image_query(id));
+      if (removed.code() == Code::unavailable || removed.code() == Code::timeout) co_return removed;
+      if (!removed.ok()) failure = removed;
+    }
+  }
   (void)co_await access_.settle();  // the next collection repeats it
-  co_return Status();
+  co_return failure;
 }
 
 }  // namespace shoal::runtime::cri

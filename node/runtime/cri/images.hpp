@@ -6,6 +6,7 @@
 
 #include "node/runtime/cri/client.hpp"
 #include "node/runtime/cri/cri_runtime.hpp"
+#include "node/runtime/cri/pods.hpp"
 #include "node/runtime/cri/pulls.hpp"
 
 namespace shoal::runtime::cri {
@@ -18,7 +19,8 @@ struct AtEnd {
 
 class Images {
  public:
-  Images(Client& client, const CriOptions& options) : client_(client), options_(options) {}
+  Images(Client& client, Pods& pods, const CriOptions& options)
+      : client_(client), pods_(pods), options_(options) {}
 
   // Returns not_found if the node does not have the image, if it is a pushed one, or if the pod
   // must show its login to the registry. Counts as a use of the image.
@@ -41,9 +43,10 @@ class Images {
   Task<Result<ImageList>> list();
   Task<> remove_leftovers() { return pulls_.remove_leftovers(); }
 
-  // The following functions are for Pulls.
+  // The following functions are for Pulls and ImageListing.
   using CtrJob = std::function<Status(const CtrCall&)>;
   Task<Result<Image>> find(std::string name);  // checks no login
+  Task<Result<std::vector<StoredImage>>> stored() { return listing_.all(); }
   Task<Result<oci::Name>> full_name(std::string image);
   // Runs the job in the pool.
   Task<Status> run_job(std::string kind, CtrJob job);
@@ -56,11 +59,14 @@ class Images {
   Task<Result<std::string>> default_registry();
   Task<Result<Image>> pull_with(ImageRequest request, RegistryFiles files);
   Task<Result<Image>> pull_by_cri(ImageRequest request);
+  Task<Result<Image>> pull_without_logins(ImageRequest request);
   Task<Result<ImageDisk>> measure();
 
   Client& client_;
+  Pods& pods_;
   const CriOptions& options_;
-  ImageAccess access_{client_, options_};
+  ImageListing listing_{*this, client_};
+  ImageAccess access_{client_, listing_, options_};
   Pulls pulls_{*this, access_, client_, options_};
   std::map<std::string, MonoTime> last_used_;
   std::set<std::string> loading_;  // ids of pushed images

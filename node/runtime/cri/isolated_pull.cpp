@@ -28,9 +28,6 @@ disabled_plugins = ["io.containerd.grpc.v1.cri", "io.containerd.cri.v1.images",
   "io.containerd.snapshotter.v1.aufs"]
 )";
 
-// A pull needs room for the blobs, the unpacked layers and the reserve.
-constexpr uint64_t pull_reserve_bytes = 512 << 20, pull_growth_factor = 3;
-
 // The path of a socket must be short, so it is beside that of the node's containerd.
 fs::path sockets_beside(const std::string& socket) {
   return fs::path(socket).parent_path() / "shoal-pulls";
@@ -78,21 +75,30 @@ class TemporaryContainerd {
     remove_folders({root_, state_});
   }
 
+  // The size of the image tells nothing, because any tenant's registry may have claimed it.
   Status pull() {
     SHOAL_TRY(start());
-    return ctr_pull(call_, pull_.pull);
+    Status room;
+    CtrCall watched = call_;
+    watched.cancelled = [&] { return call_.cancelled() || !(room = check_room()).ok(); };
+    const Status pulled = ctr_pull(watched, pull_.pull);
+    return room.ok() ? pulled : room;
   }
   const CtrCall& call() const { return call_; }
 
  private:
+  Status check_room() const {
+    std::error_code unknown;  // the space is then the largest number
+    if (fs::space(root_, unknown).available >> 20 >= pull_.free_mib_min) return {};
+    return {Code::internal, fmt::format("no space left in {}, where {} MiB must stay free",
+                                        pull_.folder, pull_.free_mib_min)};
+  }
+
   // The process ends with this thread, and its mounts end with the process.
   Status start() {
     if (!shim::make_folders(root_, 0700) || !shim::make_folders(state_, 0700))
       return {Code::internal, shim::with_errno("cannot create " + root_)};
-    std::error_code unknown;  // the space is then the largest number
-    if (fs::space(root_, unknown).available <
-        pull_reserve_bytes + pull_growth_factor * pull_.image_bytes)
-      return {Code::internal, "the disk of the images has no room for a second download"};
+    SHOAL_TRY(check_room());
     SHOAL_TRY(write_driver_file(state_, "config.toml", std::string(temporary_config), 0600));
     SHOAL_ASSIGN(pid_,
                  node::spawn_program(

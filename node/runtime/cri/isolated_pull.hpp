@@ -12,9 +12,9 @@ namespace shoal::runtime::cri {
 
 struct IsolatedPull {
   CtrPull pull;
-  std::string folder;         // on the file system of the images; only these pulls use it
-  bool replaces_cri = false;  // ctr then gets containerd's environment, which may name a proxy
-  uint64_t image_bytes = 0;   // compressed; 0 if it is not known
+  std::string folder;           // on the file system of the images; only these pulls use it
+  bool replaces_cri = false;    // ctr then gets containerd's environment, which may name a proxy
+  uint64_t free_mib_min = 512;  // the pull fails as soon as the disk has less
 };
 
 // Removes what an earlier process has left of such pulls. Only the first call does anything.

@@ -65,6 +65,15 @@ Result<v1::SandboxConfig> PodFiles::stored_config(const Uid& uid) const {
   return Status(Code::internal, path + " is damaged; delete the pod");
 }
 
+Result<std::set<Uid>> PodFiles::pods() const {
+  std::set<Uid> uids;
+  std::error_code error;
+  for (const auto& entry : std::filesystem::directory_iterator(options_.pods_dir, error))
+    uids.insert(entry.path().filename());
+  if (!error) return uids;
+  return Status(Code::internal, "cannot read " + options_.pods_dir + ": " + error.message());
+}
+
 bool PodFiles::has_sandbox(const Uid& uid) const {
   return access((folder(uid) + "/hosts").c_str(), F_OK) == 0 || errno != ENOENT;
 }
@@ -79,12 +88,9 @@ std::vector<Sandbox> PodFiles::check_sandboxes(std::vector<Sandbox> all) const {
 Result<uint32_t> PodFiles::free_ids() const {
   constexpr uint32_t first = 1u << 30, end = first + 8192 * ids_per_pod;
   std::set<uint32_t> taken;
-  std::error_code error;
-  for (const auto& entry : std::filesystem::directory_iterator(options_.pods_dir, error))
-    if (const auto config = stored_config(entry.path().filename()); config.ok())
-      taken.insert(first_id_of(*config));
-  if (error)
-    return Status(Code::internal, "cannot read " + options_.pods_dir + ": " + error.message());
+  SHOAL_ASSIGN(const auto uids, pods());
+  for (const Uid& uid : uids)
+    if (const auto config = stored_config(uid); config.ok()) taken.insert(first_id_of(*config));
   for (uint32_t id = first; id < end; id += ids_per_pod)
     if (!taken.contains(id)) return id;
   return Status(Code::internal, "all ranges of user IDs for pods are in use on this node");

@@ -22,6 +22,7 @@ class PodFiles {
  public:
   explicit PodFiles(CriOptions options) : options_(std::move(options)) {}
 
+  Result<std::set<Uid>> pods() const;  // includes those whose sandbox is being created
   bool has_sandbox(const Uid& uid) const;
   // Marks sandboxes as not ready if their creation was interrupted.
   std::vector<Sandbox> check_sandboxes(std::vector<Sandbox> all) const;

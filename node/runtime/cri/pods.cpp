@@ -17,7 +17,11 @@ Status failed_as(Code code, const Status& failure) {
 
 // Older runtimes ignore the fields of a mount that they do not know.
 Status check_image_volumes(const ContainerSpec& spec, const Client& client) {
-  if (std::ranges::all_of(spec.mounts, &std::string::empty, &Mount::image)) return {};
+  const size_t count =
+      std::ranges::count_if(spec.mounts, [](const Mount& each) { return !each.image.empty(); });
+  if (count == 0) return {};
+  if (count > image_mounts_of_container_max)
+    return {Code::bad_request, "a container may have at most 64 mounts of image volumes"};
   const auto [name, version] = client.version();
   const std::string needed = name == "containerd" ? "2.2" : "1.33";  // CRI-O follows Kubernetes
   if (strverscmp(version.c_str() + version.starts_with('v'), needed.c_str()) >= 0) return {};
@@ -47,10 +51,26 @@ Task<Result<RuntimeFacts>> Pods::runtime_facts() {
   co_return std::move(facts);
 }
 
+template <class T>
+Task<Result<std::vector<T>>> Pods::pod_by_pod(Status failure,
+                                              Task<Result<std::vector<T>>> (Pods::*of_pod)(Uid)) {
+  if (failure.code() != Code::too_large) co_return failure;
+  SHOAL_CO_ASSIGN(const auto uids, co_await on_disk(Uid(), &PodFiles::pods));
+  std::vector<T> all;
+  for (const Uid& uid : uids) {
+    auto listing = (this->*of_pod)(uid);
+    SHOAL_CO_ASSIGN(const auto some, co_await listing);
+    all.insert(all.end(), some.begin(), some.end());
+  }
+  co_return std::move(all);
+}
+
 Task<Result<std::vector<Sandbox>>> Pods::sandboxes(Uid uid) {
   const auto request = filtered_request(options_.node, uid);
-  SHOAL_CO_ASSIGN(const auto list, co_await client_.call(method::list_sandboxes, request));
-  auto all = read_sandboxes(list);
+  const auto list = co_await client_.call(method::list_sandboxes, request);
+  if (!list.ok() && uid.empty()) co_return co_await pod_by_pod(list.status(), &Pods::sandboxes);
+  SHOAL_CO_TRY(list.status());
+  auto all = read_sandboxes(*list);
   if (!all.empty()) all = co_await on_disk(uid, &PodFiles::check_sandboxes, all);
   co_return std::move(all);
 }
@@ -152,8 +172,21 @@ Task<Result<std::vector<SandboxStatus>>> Pods::list() {
 
 Task<Result<std::vector<ListedContainer>>> Pods::containers(Uid uid) {
   const auto request = list_containers_request(options_.node, uid);
-  SHOAL_CO_ASSIGN(const auto list, co_await client_.call(method::list_containers, request));
-  co_return read_containers(list);
+  const auto list = co_await client_.call(method::list_containers, request);
+  if (!list.ok() && uid.empty()) co_return co_await pod_by_pod(list.status(), &Pods::containers);
+  SHOAL_CO_TRY(list.status());
+  co_return read_containers(*list);
+}
+
+// The list for the node includes containers that other programs have created.
+Task<Result<std::vector<std::string>>> Pods::used_images(Uid uid) {
+  v1::ContainerListRequest request;
+  if (!uid.empty()) request = list_containers_request(options_.node, uid);
+  const auto list = co_await client_.call(method::list_containers, request);
+  if (!list.ok() && uid.empty()) co_return co_await pod_by_pod(list.status(), &Pods::used_images);
+  SHOAL_CO_TRY(list.status());
+  const auto images = read_used_images(*list);
+  co_return std::vector<std::string>(images.begin(), images.end());
 }
 
 Task<Result<std::string>> Pods::find(ContainerKey key) {
@@ -165,8 +198,12 @@ Task<Result<std::string>> Pods::find(ContainerKey key) {
 
 Task<Result<ContainerStatus>> Pods::inspect(ContainerKey key, std::string id, Detail detail) {
   const v1::ContainerStatusRequest request{id, detail == Detail::with_pid};
-  SHOAL_CO_ASSIGN(const auto response, co_await client_.call(method::container_status, request));
-  Container container = read_container(response);
+  const auto response = co_await client_.call(method::container_status, request);
+  // The verbose answer repeats the environment. The monitor must still see the exit and the log.
+  if (response.status().code() == Code::too_large && request.verbose)
+    co_return co_await inspect(key, id);
+  SHOAL_CO_TRY(response.status());
+  Container container = read_container(*response);
   container.status.id = public_id(id);
   if (container.status.state == ContainerState::exited) {
     auto message = co_await on_disk(key.pod_uid, &PodFiles::termination_message, key, container);
@@ -221,6 +258,9 @@ Task<Status> Pods::start_container(Uid uid, ContainerSpec spec, std::string& id)
     SHOAL_CO_TRY(failed_as(Code::unavailable, removed));
     (void)co_await on_disk(uid, &PodFiles::remove_container, each.key, status.log_path);
   }
+  if (existing.size() >= containers_of_pod_max)
+    co_return Status(Code::bad_request,
+                     "a pod may have at most 1,000 containers, including their previous runs");
   SHOAL_CO_ASSIGN(id, co_await create_container(uid, spec, target_id));
   const auto started = co_await client_.start(method::start_container, id_request(id));
   co_return failed_as(Code::invalid, started.status());

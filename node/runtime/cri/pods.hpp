@@ -11,6 +11,9 @@
 
 namespace shoal::runtime::cri {
 
+// These keep the list of one pod's containers below the size of the largest message of gRPC.
+inline constexpr size_t containers_of_pod_max = 1000, image_mounts_of_container_max = 64;
+
 class Pods {
  public:
   Pods(Client& client, const CriOptions& options)
@@ -34,6 +37,8 @@ class Pods {
 
   // Returns the containers of one pod. With an empty uid, returns those of the node.
   Task<Result<std::vector<ListedContainer>>> containers(Uid uid);
+  // Likewise, returns the ids or digests of the images that containers run or mount.
+  Task<Result<std::vector<std::string>>> used_images(Uid uid);
   enum class Detail : uint8_t { brief, with_pid };
   Task<Result<ContainerStatus>> inspect(ContainerKey key, std::string id,
                                         Detail detail = Detail::brief);
@@ -58,6 +63,10 @@ class Pods {
     return in_pool(client_.loop(), *options_.pool, {"cri-files", pod},
                    [=, files = files_] { return std::invoke(function, *files, arguments...); });
   }
+  // Takes the place of a list for the whole node that has failed, if that was too large.
+  template <class T>
+  Task<Result<std::vector<T>>> pod_by_pod(Status failure,
+                                          Task<Result<std::vector<T>>> (Pods::*of_pod)(Uid));
   Task<Result<RuntimeFacts>> runtime_facts();
   Task<Result<std::vector<Sandbox>>> sandboxes(Uid uid);
   Task<Result<std::string>> ready_sandbox(Uid uid);

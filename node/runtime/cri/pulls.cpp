@@ -11,6 +11,8 @@ namespace {
 
 // A pull compares the progress of the downloads at intervals of this fraction of its time.
 constexpr int patience_divisor = 40;
+// After this many of them beside another namespace, it stops trusting that progress.
+constexpr int contested_intervals_max = 4;
 constexpr size_t delayed_pulls_max = 256;  // of one namespace
 
 Status find_blobs(const std::set<std::string>& filters, const CtrCall& call) {
@@ -56,19 +58,22 @@ Task<Result<Image>> Pulls::download_and_verify(Attempt attempt) {
   co_return std::move(image);
 }
 
-// A registry that keeps sending a little of a common layer looks like a slow network. A pull that
-// has timed out beside that of another namespace is therefore repeated where nothing is shared.
+// A slow network may not suffice for two downloads. A pull that has timed out beside that of another
+// namespace is therefore repeated with only one, where nothing is shared.
 Task<Result<Image>> Pulls::download(Attempt attempt) {
   const std::string namespace_ = attempt.request.pod_namespace;
-  const auto own = downloading_.insert(namespace_);
+  const auto own = downloading_.emplace(downloading_.end());
+  own->namespace_ = namespace_, own->image = attempt.request.image;
+  for (Download& other : downloading_)
+    if (own->is_rival(other)) own->met_rival = other.met_rival = true;
   const AtEnd end{[this, own] { downloading_.erase(own); }};
   if (take_delayed(attempt.request)) {
     SHOAL_CO_ASSIGN(const Archive archive, co_await download_isolated(attempt));
     co_return co_await import_archive(attempt, archive);
   }
-  const bool had_rival = has_rival(namespace_);
-  Result<Image> image = co_await download_beside_others(attempt);
-  if (image.status().code() == Code::timeout && (had_rival || has_rival(namespace_))) {
+  const bool had_rival = own->met_rival;
+  Result<Image> image = co_await download_beside_others(attempt, *own);
+  if (image.status().code() == Code::timeout && has_ctr() && (had_rival || own->met_rival)) {
     auto& delayed = delayed_[namespace_];
     if (delayed.size() >= delayed_pulls_max) delayed.clear();
     delayed.insert(attempt.request.image);
@@ -76,8 +81,8 @@ Task<Result<Image>> Pulls::download(Attempt attempt) {
   co_return std::move(image);
 }
 
-bool Pulls::has_rival(const std::string& namespace_) const {
-  return has_ctr() && downloading_.size() > downloading_.count(namespace_);
+bool Pulls::has_rival(const Download& own) const {
+  return std::ranges::any_of(downloading_, [&](const auto& each) { return own.is_rival(each); });
 }
 
 bool Pulls::take_delayed(const ImageRequest& request) {
@@ -87,7 +92,8 @@ bool Pulls::take_delayed(const ImageRequest& request) {
   return true;
 }
 
-Task<Result<Image>> Pulls::download_beside_others(Attempt attempt) {
+Task<Result<Image>> Pulls::download_beside_others(Attempt attempt, Download& own) {
+  if (!has_ctr()) co_return co_await download_shared(attempt);
   std::optional<Result<Image>> shared;
   Archive archive;
   {
@@ -98,7 +104,7 @@ Task<Result<Image>> Pulls::download_beside_others(Attempt attempt) {
       shared.emplace(std::move(image));
       decide(true);
     });
-    race.start(download_if_slow(attempt), [&](Result<Archive> isolated) {
+    race.start(download_if_slow(attempt, own), [&](Result<Archive> isolated) {
       if (!isolated.ok()) return;
       archive = *isolated;
       decide(true);
@@ -106,7 +112,7 @@ Task<Result<Image>> Pulls::download_beside_others(Attempt attempt) {
     co_await decided;
   }
   if (shared) {
-    if (!has_ctr() || !may_be_spoiled(shared->status())) co_return *shared;
+    if (!may_be_spoiled(shared->status())) co_return *shared;
     const auto isolated = co_await download_isolated(attempt);
     if (!isolated.ok()) co_return *shared;
     archive = *isolated;
@@ -142,18 +148,21 @@ Task<Result<Image>> Pulls::download_by_ctr(CtrPull pull, Archive archive) {
   co_return stored.image;
 }
 
-// containerd does not tell which downloads belong to a pull, so all of them must stand still.
-Task<Result<Pulls::Archive>> Pulls::download_if_slow(Attempt attempt) {
+// containerd does not tell which downloads belong to a pull, so all of them must stand still for an
+// early start. A rival's registry can feign progress, so the late start depends only on the time.
+Task<Result<Pulls::Archive>> Pulls::download_if_slow(Attempt attempt, Download& own) {
+  int contested = 0;
   for (std::string before;;) {
     co_await pause_for(client_.loop(), options_.pull_timeout / patience_divisor);
+    contested = std::exchange(own.met_rival, has_rival(own)) ? contested + 1 : 0;
+    if (contested >= contested_intervals_max) break;
     const auto progress = std::make_shared<std::string>();
     const Images::CtrJob look = [progress](const CtrCall& call) -> Status {
       SHOAL_ASSIGN(const std::string active, ctr_output(call, {"content", "active"}));
       *progress = read_progress(active);
       return {};
     };
-    if (has_rival(attempt.request.pod_namespace))
-      (void)co_await images_.run_job("image-lists", look);
+    if (has_rival(own)) (void)co_await images_.run_job("image-lists", look);
     if (!progress->empty() && *progress == before) break;
     before = *progress;
   }
@@ -235,14 +244,18 @@ Task<Status> Pulls::verify(Attempt attempt, Image image) {
   SHOAL_CO_ASSIGN(const ImageParts parts, co_await parts_of(image.id));
   const bool is_doubtful = co_await needs_proof(attempt, parts);
   if (!is_doubtful) co_return Status();
-  SHOAL_CO_ASSIGN(IsolatedPull plan, co_await plan_isolated(attempt));
-  plan.image_bytes = image.bytes;
+  SHOAL_CO_ASSIGN(const IsolatedPull plan, co_await plan_isolated(attempt));
   const Images::CtrJob prove = [plan, parts](const CtrCall& call) {
     return prove_delivery(call, plan, parts);
   };
   const Status proof = co_await isolated_.run(attempt.request.pod_namespace,
                                               images_.run_job("isolated-pulls", prove));
   if (proof.ok()) co_return proof;
+  if (lacks_disk_space(proof))
+    co_return Status(Code::invalid,
+                     "the image may share content with a private one, and the node lacks the disk "
+                     "space to check that with a second download. Free some space: " +
+                         proof.message());
   co_return Status(Code::invalid,
                    "the image may share content with a private one on this node, so its registry "
                    "must deliver all of it, and has not: " +
@@ -265,8 +278,7 @@ Task<Result<Provenance>> Pulls::provenance_for(Attempt attempt, oci::Name name) 
   const Proofs proofs = access_.proofs_for(attempt.request, attempt.login);
   Provenance known{.login_registries = records.login_registries(),
                    .labels_are_reliable = records.labels_are_reliable(name, proofs)};
-  SHOAL_CO_ASSIGN(const auto listed, co_await client_.call(method::list_images));
-  const std::vector<StoredImage> present = read_images(listed);
+  SHOAL_CO_ASSIGN(const auto present, co_await images_.stored());
   std::map<std::string, ImageParts> kept;
   for (const StoredImage& each : present) {
     const bool is_usable = !is_hidden(each, "") && records.allows(each, proofs);

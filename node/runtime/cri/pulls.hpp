@@ -30,17 +30,26 @@ class Pulls {
  private:
   using Archive = std::shared_ptr<shim::Fd>;
 
-  bool has_ctr() const { return client_.version().first != "cri-o"; }
+  struct Download {
+    // Only another tenant with another image can have a registry that delays this download.
+    bool is_rival(const Download& other) const {
+      return other.namespace_ != namespace_ && other.image != image;
+    }
+    std::string namespace_, image;
+    bool met_rival = false;  // since download_if_slow() has last looked
+  };
+
+  bool has_ctr() const { return client_.is_containerd(); }
   Task<Result<Image>> download_and_verify(Attempt attempt);
   Task<Result<Image>> download(Attempt attempt);
-  bool has_rival(const std::string& namespace_) const;  // another namespace is downloading
+  bool has_rival(const Download& own) const;
   bool take_delayed(const ImageRequest& request);
-  Task<Result<Image>> download_beside_others(Attempt attempt);
+  Task<Result<Image>> download_beside_others(Attempt attempt, Download& own);
   Task<Result<Image>> import_archive(Attempt attempt, Archive archive);
   Task<Result<Image>> download_shared(Attempt attempt);
   Task<Result<Image>> download_by_ctr(CtrPull pull, Archive archive);
   Task<Result<Archive>> download_isolated(Attempt attempt);
-  Task<Result<Archive>> download_if_slow(Attempt attempt);
+  Task<Result<Archive>> download_if_slow(Attempt attempt, Download& own);
   Task<Result<IsolatedPull>> plan_isolated(Attempt attempt);
   Task<Result<std::string>> isolated_folder();
   Task<Status> verify(Attempt attempt, Image image);
@@ -52,7 +61,7 @@ class Pulls {
   ImageAccess& access_;
   Client& client_;
   const CriOptions& options_;
-  std::multiset<std::string> downloading_;    // namespaces
+  std::list<Download> downloading_;
   Turns isolated_{client_.loop(), SIZE_MAX};  // one for each namespace
   // The images whose last pull has timed out beside a rival, by namespace.
   std::map<std::string, std::set<std::string>> delayed_;

@@ -110,6 +110,33 @@ TEST(UnusedImages, the_least_recently_used_are_removed_until_there_is_room) {
   EXPECT_FALSE(last_used.contains("gone"));
 }
 
+TEST(UnusedImages, are_removed_from_an_empty_disk_until_their_list_is_short) {
+  ImageDisk disk{.in_use = {"a"}, .capacity_bytes = 100};
+  std::map<std::string, MonoTime> last_used;
+  for (std::string id : {"a", "b", "c", "d", "e"}) {
+    disk.images.push_back({{.id = id}, {std::string(image_list_bytes_max / 4, 'x')}});
+    last_used[id] = MonoTime(1s * disk.images.size());
+  }
+  EXPECT_EQ(images_to_remove(disk, {}, MonoTime(1000s), last_used),
+            (std::vector<std::string>{"b", "c"}));
+}
+
+TEST(UnusedImages, an_image_with_too_many_names_keeps_its_first_ones) {
+  std::vector<StoredImage> images{{.image = {.id = "a"}, .tags = {"preloaded"}}};
+  KeptNames kept{{"gone", {"name"}}};
+  auto& tags = images[0].tags;
+  while (tags.size() <= 2 * image_names_max) {
+    ASSERT_TRUE(names_to_remove(images, kept).empty());
+    tags.insert(tags.begin() + tags.size() % 2, std::to_string(tags.size()));
+  }
+  const auto surplus = names_to_remove(images, kept);
+  EXPECT_EQ(surplus.size(), image_names_max + 1);
+  EXPECT_EQ(std::ranges::count(surplus, "preloaded"), 0);
+  EXPECT_FALSE(kept.contains("gone"));
+  kept.clear();  // a restart
+  EXPECT_TRUE(names_to_remove(images, kept).empty());
+}
+
 TEST(CriResponses, protections_that_a_runtime_does_not_report_are_missing) {
   using enum Protection;
   const Protections old = read_protections({}, "", {});

@@ -13,16 +13,10 @@ namespace {
 
 constexpr std::string_view records_end = "end\n", label_gap = "labels-unreliable";
 
-std::vector<std::string> names_of(const StoredImage& image) {
-  std::vector<std::string> names = image.tags;
-  names.insert(names.end(), image.digests.begin(), image.digests.end());
-  return names;
-}
-
 // Returns true if in doubt. The runtime completes names, and drops "index." from one registry.
 bool may_deliver(const std::string& pulled, const StoredImage& image) {
   const auto asked = oci::parse_name(pulled);
-  const auto names = names_of(image);
+  const auto names = image.names();
   if (!asked.ok() || names.empty()) return true;
   return std::ranges::any_of(names, [&](const std::string& name) {
     const auto stored = oci::parse_name(name);
@@ -100,7 +94,7 @@ std::optional<Proofs> PullRecords::find_access(const StoredImage& image,
   const auto record = images_.find(image.image.id);
   if (record == images_.end()) return std::nullopt;
   std::vector<RegistryLogin> logins = request.logins;
-  for (const std::string& name : names_of(image))
+  for (const std::string& name : image.names())
     for (const RegistryLogin& login : logins_for(request.keyring, name)) logins.push_back(login);
   const Proofs& known = record->second.proofs;
   for (const RegistryLogin& login : logins) {

@@ -185,9 +185,10 @@ v1::SandboxConfig sandbox_config(const SandboxSpec& spec, const std::string& nod
   config.labels["io.kubernetes.pod.name"] = spec.name;
   config.labels["io.kubernetes.pod.namespace"] = spec.pod_namespace;
   // A list of sandboxes repeats all annotations, and its size is limited.
+  constexpr size_t entry_bytes = 10;  // for the tags and lengths
   size_t annotation_bytes_left = 8 << 10;
   for (const auto& [key, value] : spec.annotations) {
-    const size_t bytes = key.size() + value.size();
+    const size_t bytes = entry_bytes + key.size() + value.size();
     if (bytes > annotation_bytes_left) continue;
     annotation_bytes_left -= bytes;
     config.annotations[key] = value;

@@ -55,7 +55,8 @@ StoredImage stored_image(const v1::ImageDetails& details) {
   image.digest = stored.digests.empty() ? image.id : stored.digests.front();
   for (const std::string& tag : stored.tags) image.digest = public_digest(tag, image.digest);
   image.bytes = uint64_t(details.bytes);
-  image.user = details.userName.empty() ? std::to_string(details.uid.value) : details.userName;
+  image.user = details.userName.empty() ? std::to_string(details.uid.value)
+                                        : details.userName.substr(0, image_user_bytes_max + 1);
   return stored;
 }
 
@@ -156,6 +157,12 @@ std::vector<ContainerStats> read_stats(const v1::StatsList& list) {
   return all;
 }
 
+std::vector<std::string> StoredImage::names() const {
+  std::vector<std::string> all = digests;
+  all.insert(all.end(), tags.begin(), tags.end());
+  return all;
+}
+
 std::optional<StoredImage> read_image(const v1::ImageStatusResponse& response) {
   if (response.image.id.empty()) return std::nullopt;
   return stored_image(response.image);
@@ -193,7 +200,12 @@ bool has_not_resolved(const Status& failure) {
 
 bool may_be_spoiled(const Status& failure) {
   const auto says = [&](auto text) { return failure.message().find(text) != std::string::npos; };
-  return (says("failed commit") || says("resume write")) && !says("no space left");
+  return (says("failed commit") || says("resume write")) && !lacks_disk_space(failure);
+}
+
+// The C library and Go differ in the first letter.
+bool lacks_disk_space(const Status& failure) {
+  return failure.message().find("o space left") != std::string::npos;
 }
 
 std::string read_progress(std::string_view active) {

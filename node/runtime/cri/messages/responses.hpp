@@ -38,11 +38,17 @@ Container read_container(const v1::ContainerStatusResponse& response);
 ExecResult read_exec(const v1::ExecSyncResponse& response);
 std::vector<ContainerStats> read_stats(const v1::StatsList& list);
 
+// Each list of images repeats the names of their users.
+inline constexpr size_t image_user_bytes_max = 1024;
+
 struct StoredImage {
   Image image;
   std::vector<std::string> digests;
   bool pinned = false;
   std::vector<std::string> tags = {};
+
+  std::vector<std::string> names() const;  // the digests, and then the tags
+  bool is_oversized() const { return image.user.size() > image_user_bytes_max; }
 };
 std::optional<StoredImage> read_image(const v1::ImageStatusResponse& response);
 std::vector<StoredImage> read_images(const v1::ImageListResponse& list);
@@ -54,6 +60,7 @@ std::string read_pulled_name(std::string_view error);
 bool has_not_resolved(const Status& failure);
 // Whether a pull may have failed because it continued the download of another one.
 bool may_be_spoiled(const Status& failure);
+bool lacks_disk_space(const Status& failure);
 // Returns the names and sizes in the output of `ctr content active`.
 std::string read_progress(std::string_view active);
 std::string read_image_folder(const v1::ImageDisks& disks);

@@ -1,0 +1,161 @@
+// Runs parts of the driver against a fake runtime, for what the tests with containerd cannot show.
+
+#include <gtest/gtest.h>
+
+#include <filesystem>
+
+#include "actors/net/grpc/grpc_server.hpp"
+#include "actors/runtime/services/blocking_pool.hpp"
+#include "actors/runtime/tasks/task_group.hpp"
+#include "node/runtime/cri/images.hpp"
+
+namespace shoal::runtime::cri {
+namespace {
+
+using http::GrpcAnswer;
+using http::GrpcCode;
+
+const GrpcAnswer too_large{GrpcCode::resource_exhausted, "trying to send message larger than max"};
+
+// Methods without an entry in `methods_` answer with an empty message.
+class FakeRuntime : public testing::Test {
+ protected:
+  void SetUp() override {
+    for (const char* pod : {"/pods/a", "/pods/b"})
+      std::filesystem::create_directories(folder_ + pod);
+    loop_->run_in_thread("fake-runtime");
+    on(method::version, [](auto) { return v1::Version{"cri-o", "1.35.0"}; });
+    loop_->call([&] {
+      const auto serve = [this](const std::string& path, const std::string& request) {
+        const auto found = methods_.find(path.substr(path.rfind('/') + 1));
+        return found == methods_.end() ? GrpcAnswer() : found->second(request);
+      };
+      server_ = std::move(*http::GrpcServer::listen(loop_, options_.socket, serve));
+    });
+  }
+  void TearDown() override {
+    loop_->call([&] { tasks_.cancel(), server_.reset(); });
+    loop_->stop();
+    std::filesystem::remove_all(folder_);
+  }
+
+  // `answer` returns a Response, or a GrpcAnswer.
+  template <class Request, class Response, class Answer>
+  void on(Method<Request, Response> method, Answer answer) {
+    methods_[method.name] = [answer](const std::string& bytes) {
+      return encode(answer(*protobuf::parse<Request>(bytes)));
+    };
+  }
+  static GrpcAnswer encode(GrpcAnswer answer) { return answer; }
+  static GrpcAnswer encode(const auto& message) { return {.response = protobuf::print(message)}; }
+
+  template <class T>
+  T run(Task<T> task) {
+    std::promise<T> result;
+    loop_->call([&] { tasks_.start(std::move(task), [&](T got) { result.set_value(got); }); });
+    T value = result.get_future().get();
+    loop_->call([] {});  // set_value() has returned
+    return value;
+  }
+
+  const std::string folder_ = testing::TempDir() + "shoal-cri-" + std::to_string(getpid());
+  const std::unique_ptr<BlockingPool> pool_ = make_blocking_pool(8);
+  const CriOptions options_{.pool = pool_.get(),
+                            .socket = folder_ + "/socket",
+                            .pods_dir = folder_ + "/pods",
+                            .registries_dir = folder_ + "/registries"};
+  const std::shared_ptr<IoLoop> loop_ = std::make_shared<IoLoop>();
+  std::map<std::string, std::function<GrpcAnswer(const std::string&)>> methods_;
+  std::unique_ptr<http::GrpcServer> server_;
+  Client client_{loop_, options_.socket};
+  Pods pods_{client_, options_};
+  Images images_{client_, pods_, options_};
+  TaskGroup tasks_{loop_};
+};
+
+TEST_F(FakeRuntime, lists_that_are_too_large_for_the_node_are_read_pod_by_pod) {
+  on(method::list_sandboxes, [](const v1::FilteredRequest& request) {
+    const std::string* uid = request.filter.labels.get(uid_label);
+    return uid ? encode(v1::SandboxList{{{*uid, {.uid = *uid}}}}) : too_large;
+  });
+  on(method::list_containers, [](const v1::ContainerListRequest& request) {
+    const std::string* uid = request.filter.labels.get(uid_label);
+    if (!uid) return too_large;
+    v1::ContainerList list;
+    auto& only = list.containers.emplace_back();
+    only.sandboxId = *uid, only.imageRef = "image of " + *uid;
+    return encode(list);
+  });
+  on(method::container_status, [](const v1::ContainerStatusRequest& request) {
+    v1::ContainerStatusResponse response;
+    response.status.state = int32_t(State::running);
+    return request.verbose ? too_large : encode(response);
+  });
+  const auto all = run(pods_.list());
+  ASSERT_EQ(all.status().message(), "");
+  ASSERT_EQ(all->size(), 2u);
+  EXPECT_EQ(all->back().containers.size(), 1u);
+  EXPECT_EQ(*run(pods_.used_images("")), (std::vector<std::string>{"image of a", "image of b"}));
+  EXPECT_EQ(run(pods_.inspect({}, "c", Pods::Detail::with_pid))->state, ContainerState::running);
+}
+
+TEST_F(FakeRuntime, the_list_of_one_pod_is_bounded) {
+  on(method::list_containers, [](auto) {
+    return v1::ContainerList{std::vector<v1::ContainerSummary>(containers_of_pod_max)};
+  });
+  ContainerSpec spec;
+  spec.name = "app", spec.log_path = "/log", spec.command = {"x"};
+  std::string id;
+  EXPECT_NE(run(pods_.start_container("a", spec, id)).message().find("at most 1,000"), id.npos);
+  spec.mounts.resize(image_mounts_of_container_max + 1, {.image = "a"});
+  for (Mount& each : spec.mounts) each.host_path = each.container_path = "/v";
+  EXPECT_NE(run(pods_.start_container("a", spec, id)).message().find("at most 64"), id.npos);
+}
+
+TEST_F(FakeRuntime, a_runtime_that_cannot_protect_private_images_gets_no_login) {
+  on(method::pull_image, [](const v1::PullRequest& request) {
+    const bool allowed = request.login || request.image.image == "r.test/public";
+    return allowed ? encode(v1::Id{"id"}) : GrpcAnswer{GrpcCode::aborted, "unauthorized"};
+  });
+  on(method::image_status, [](auto) {
+    v1::ImageStatusResponse response;
+    response.image.id = "id", response.image.tags = {"r.test/public:latest"};
+    return response;
+  });
+  ImageRequest request{.image = "r.test/private", .logins = {{"ann", "s3cret"}}};
+  const std::string refusal = run(images_.pull(request)).status().message();
+  EXPECT_TRUE(refusal.starts_with("the node has not used the imagePullSecrets, because cri-o"));
+  EXPECT_TRUE(refusal.ends_with("unauthorized")) << refusal;
+  request.image = "r.test/public";
+  EXPECT_EQ(run(images_.pull(request)).status().message(), "");
+}
+
+TEST_F(FakeRuntime, a_proof_fails_without_disk_space_and_says_so) {
+  const IsolatedPull pull{.folder = folder_ + "/pulls", .free_mib_min = uint64_t{1} << 43};
+  const Status proof = prove_delivery({options_.socket, "", 60s, [] { return false; }}, pull, {});
+  EXPECT_TRUE(lacks_disk_space(proof)) << proof.message();
+  EXPECT_TRUE(std::filesystem::is_empty(pull.folder));
+}
+
+TEST_F(FakeRuntime, neither_a_false_size_nor_a_failed_removal_stops_garbage_collection) {
+  std::set<std::string> present{"a-claims-all-space", "b-cannot-be-removed", "c"};
+  on(method::image_disks, [&](auto) { return v1::ImageDisks{{{.fileSystem = {folder_}}}}; });
+  on(method::list_images, [&](auto) {
+    v1::ImageListResponse list;
+    for (const auto& id : present) {
+      auto& image = list.images.emplace_back();
+      image.id = id, image.bytes = INT64_MAX / 2;
+    }
+    return list;
+  });
+  on(method::remove_image, [&](const v1::ImageQuery& query) {
+    if (query.image.image.starts_with('b')) return GrpcAnswer{GrpcCode::aborted, "no"};
+    present.erase(query.image.image);
+    return GrpcAnswer();
+  });
+  EXPECT_EQ(run(images_.collect_garbage({.threshold_percent = 0, .age_min = {}})).message(), "no");
+  EXPECT_EQ(present, std::set<std::string>{"b-cannot-be-removed"});
+}
+
+}  // namespace
+}  // namespace shoal::runtime::cri
