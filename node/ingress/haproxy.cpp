@@ -56,7 +56,7 @@ Result<std::unique_ptr<Haproxy>> Haproxy::open(const HaproxySetup& setup) {
                        .user = node::ingress_user,
                        .ready_request = "show version\n",
                        .drain_signal = SIGUSR1,
-                       .drain_max = std::chrono::hours(24),
+                       .drain_max = haproxy::ReloadPacer::drain_max,
                        .drain_min = haproxy::ReloadPacer::drain_min,
                        .draining_max = haproxy::ReloadPacer::draining_max,
                        .on_exit = setup.on_exit,

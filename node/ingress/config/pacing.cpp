@@ -64,50 +64,62 @@ std::vector<std::string> hold_commands(const std::set<std::string>& before,
 
 void ReloadPacer::set_draining(std::set<uint64_t> processes, MonoTime now) {
   draining_ = std::move(processes);
-  for (auto& [name, account] : accounts_)
-    std::erase_if(account.processes, [&](const auto& each) {
+  charged_ = 0;
+  for (auto& [name, account] : accounts_) {
+    std::erase_if(account.lingering, [&](uint64_t each) { return !draining_.contains(each); });
+    std::erase_if(account.charged, [&](const auto& each) {
       return !draining_.contains(each.first) || now >= each.second + drain_min;
     });
-  std::erase_if(accounts_, [](const auto& each) { return each.second.processes.empty(); });
+    charged_ += account.charged.size();
+  }
+  std::erase_if(accounts_, [](const auto& each) { return each.second.lingering.empty(); });
 }
 
-std::optional<std::string> ReloadPacer::payer(const RouteChanges& changes, MonoTime now) const {
-  if (now >= next_free_) return "";
-  const auto count_of = [&](const std::string& name) {
-    const auto account = accounts_.find(name);
-    return account == accounts_.end() ? 0 : account->second.processes.size();
-  };
+const ReloadPacer::Account& ReloadPacer::account_of(const std::string& name) const {
+  static const Account none;
+  const auto account = accounts_.find(name);
+  return account == accounts_.end() ? none : account->second;
+}
+
+bool ReloadPacer::may_reload(const std::string& name, const RouteChanges& changes,
+                             MonoTime now) const {
+  const Account& account = account_of(name);
+  if (account.lingering.size() >= lingering_max && now < account.last_reload + slow_every)
+    return false;
+  if (now >= next_free_) return true;
   // A share grows only while it is smaller than what is left.
-  size_t left = charged_max;
-  for (const auto& [name, account] : accounts_) left -= std::min(left, account.processes.size());
+  const size_t count = account.charged.size(), left = charged_max - std::min(charged_max, charged_);
   // A delay makes the routes that must close answer 503, so the first such change has a reserve.
   constexpr size_t reserved_for_closing = 8;
   const size_t unreserved = left - std::min(left, reserved_for_closing);
+  if (name.empty()) return count < std::min(of_no_namespace_max, unreserved);
+  const auto closing = changes.closing.lower_bound(name + "/");
+  const bool closes = closing != changes.closing.end() && closing->starts_with(name + "/");
+  if (count >= std::min(share_max_, closes && count == 0 ? left : unreserved)) return false;
+  return closes || count < unpaced_max ||
+         now >= account.last_reload + 1s * (1 << (count - unpaced_max));
+}
+
+std::optional<std::string> ReloadPacer::payer(const RouteChanges& changes, MonoTime now) const {
+  if (changes.namespaces.empty() && may_reload("", changes, now)) return "";
   std::optional<std::string> found;
-  if (changes.namespaces.empty() && count_of("") < std::min(of_no_namespace_max, unreserved))
-    found = "";
-  for (const auto& name : changes.namespaces) {
-    const size_t count = count_of(name);
-    const auto closing = changes.closing.lower_bound(name + "/");
-    const bool closes = closing != changes.closing.end() && closing->starts_with(name + "/");
-    if (count >= std::min(share_max_, closes && count == 0 ? left : unreserved)) continue;
-    if (!closes && count >= unpaced_max &&
-        now < accounts_.at(name).last_reload + 1s * (1 << (count - unpaced_max)))
-      continue;
-    // A namespace that changes all the time must not use up the shares of others.
-    if (!found || count > count_of(*found)) found = name;
-  }
+  // A namespace that changes all the time must not use up the shares of others.
+  for (const auto& name : changes.namespaces)
+    if (may_reload(name, changes, now) &&
+        (!found || account_of(name).lingering.size() > account_of(*found).lingering.size()))
+      found = name;
   return found;
 }
 
 void ReloadPacer::charge(const std::string& payer, std::set<uint64_t> processes, MonoTime now) {
-  if (now >= next_free_) {
-    next_free_ = now + free_every;
-  } else {
-    Account& account = accounts_[payer];
-    account.last_reload = now;
-    for (const uint64_t each : processes)
-      if (!draining_.contains(each)) account.processes.emplace(each, now);
+  const bool is_free = now >= next_free_;
+  if (is_free) next_free_ = now + free_every;
+  Account& account = accounts_[payer];
+  account.last_reload = now;
+  for (const uint64_t each : processes) {
+    if (draining_.contains(each)) continue;
+    account.lingering.insert(each);
+    if (!is_free) account.charged.emplace(each, now);
   }
   set_draining(std::move(processes), now);
 }

@@ -20,33 +20,44 @@ std::vector<std::string> hold_commands(const std::set<std::string>& before,
                                        const std::set<std::string>& after);
 
 // In any period of `drain_min`, reloads leave at most `charged_max` draining processes that
-// namespaces pay for, and one for each `free_every`.
+// namespaces pay for, and one for each `free_every`. In the longer term, one namespace cannot
+// leave so many processes that one must be killed before `drain_max`.
 class ReloadPacer {
  public:
   static constexpr Duration drain_min = std::chrono::hours(1), free_every = std::chrono::minutes(2);
   // Numbers of draining processes. The pause of a namespace begins at 1 s, and doubles with each.
   static constexpr size_t unpaced_max = 8, of_no_namespace_max = 6, charged_max = 32;
+  // A namespace whose reloads have left this many processes, of any age, gets one in `slow_every`.
+  static constexpr size_t lingering_max = 24;
+  static constexpr Duration slow_every = std::chrono::hours(1), drain_max = std::chrono::hours(24);
   // With this many, one is old enough to be killed.
   static constexpr size_t draining_max = charged_max + drain_min / free_every + 2;
+  static_assert(lingering_max + drain_max / slow_every <= draining_max * 3 / 4);
 
   explicit ReloadPacer(size_t share_max = charged_max) : share_max_(share_max) {}
 
   // Takes the serial numbers of all processes that drain.
   void set_draining(std::set<uint64_t> processes, MonoTime now);
   // Returns the namespace that pays for a reload now, or nothing if the reload must wait. The name
-  // is empty if the reload is free, or if the change belongs to no namespace.
+  // is empty if the change belongs to no namespace.
   std::optional<std::string> payer(const RouteChanges& changes, MonoTime now) const;
   // Like set_draining(), after a reload. Charges the processes that are new.
   void charge(const std::string& payer, std::set<uint64_t> processes, MonoTime now);
 
  private:
   struct Account {
-    std::map<uint64_t, MonoTime> processes;  // with the time at which they were replaced
+    std::set<uint64_t> lingering;  // the processes that its reloads have replaced
+    // Those of them that count for its share, with the time at which they were replaced.
+    std::map<uint64_t, MonoTime> charged;
     MonoTime last_reload{};
   };
+  const Account& account_of(const std::string& name) const;
+  bool may_reload(const std::string& name, const RouteChanges& changes, MonoTime now) const;
+
   size_t share_max_;
   std::set<uint64_t> draining_;
   std::map<std::string, Account> accounts_;
+  size_t charged_ = 0;  // of all accounts
   MonoTime next_free_{};
 };
 

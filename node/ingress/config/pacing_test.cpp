@@ -5,25 +5,29 @@
 namespace shoal::haproxy {
 namespace {
 
-// No process ever ends.
+// Each process has a connection that lasts as long as it may.
 class Pacing : public ::testing::Test {
  protected:
   std::optional<std::string> reload(const RouteChanges& changes) {
+    while (!draining_.empty() && now_ >= replaced_[*draining_.begin()] + ReloadPacer::drain_max)
+      draining_.erase(draining_.begin());
     pacer_.set_draining(draining_, now_);
     const auto payer = pacer_.payer(changes, now_);
     if (!payer) return payer;
-    draining_.insert(draining_.size());
+    draining_.insert(replaced_.size());
+    replaced_.push_back(now_);
     pacer_.charge(*payer, draining_, now_);
     return payer;
   }
 
   ReloadPacer pacer_;
   std::set<uint64_t> draining_;
+  std::vector<MonoTime> replaced_;  // by serial number
   MonoTime now_{};
 };
 
 TEST_F(Pacing, doubles_the_pause_of_a_namespace_but_not_of_its_closed_routes_or_of_others) {
-  ASSERT_EQ(reload({{"a"}}), "");
+  ASSERT_EQ(reload({{"a"}}), "a") << "this one is free";
   for (size_t i = 0; i < ReloadPacer::unpaced_max; ++i) ASSERT_EQ(reload({{"a"}}), "a");
   for (const auto pause : {1s, 2s, 4s}) {
     now_ += pause - 1ms;
@@ -41,6 +45,16 @@ TEST_F(Pacing, leaves_room_for_others_beside_a_namespace_that_always_changes) {
   for (; now_ < MonoTime() + 3 * ReloadPacer::drain_min; now_ += 1s) {
     reload({{"a"}, {"a/web"}});
     ASSERT_TRUE(pacer_.payer({{"b"}}, now_));
+  }
+}
+
+TEST_F(Pacing, lets_a_namespace_that_always_changes_neither_end_connections_nor_delay_others) {
+  for (int i = 1; now_ < MonoTime() + 3 * ReloadPacer::drain_max; now_ += 20s, ++i) {
+    reload({{"a"}, {"a/web"}});
+    // Another namespace makes eight changes in a row every half day.
+    for (int change = 0; i % 2160 == 0 && change < 8; ++change) ASSERT_TRUE(reload({{"a", "b"}}));
+    ASSERT_LE(draining_.size(), ReloadPacer::draining_max) << i;
+    ASSERT_LE(now_ - replaced_.back(), ReloadPacer::slow_every) << i;
   }
 }
 
