@@ -220,11 +220,11 @@ class Snapshot(group.Group):
         self.assertEqual(USAGE, code, output)
         self.assertIn("start it with --name n1", output)
 
-    def test_a_backup_of_a_node_without_a_leader_comes_with_a_warning(self):
+    def test_a_backup_of_a_node_that_cannot_catch_up_comes_with_a_warning(self):
         self.grow(2)
-        self.assertNotIn("no leader", shoal("snapshot", "save", self.path("good"), *self.asked_at("n2")).stderr)
-        self.nodes["n1"].end(signal.SIGKILL)
-        until("n2 has no leader", lambda: self.status_of("n2")[0] == 1)
+        until("a current backup", lambda: shoal("snapshot", "save", self.path("good"), *self.asked_at("n2")),
+              lambda done: done.returncode == 0 and "may lack" not in done.stderr)
+        self.nodes["n1"].end(signal.SIGKILL)  # for a moment, n2 still takes n1 for its leader
         output = shoal("snapshot", "save", self.path("stale"), *self.asked_at("n2"))
         self.assertEqual(0, output.returncode, output.stderr)
         self.assertIn("may lack the newest writes", output.stderr)

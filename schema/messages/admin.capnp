@@ -35,6 +35,8 @@ struct ReadSnapshot {
   number @1 :UInt64;  # The number of the part. Parts are read in order, from 0.
   reply @2 :Mail.Reply(SnapshotPart);
   # `gone` if the export was closed because it was not read in time.
+  onlyIfCurrent @3 :Bool;
+  # For a new export: answer `unavailable` if the state may lack an acknowledged write.
 }
 
 struct SnapshotPart {

@@ -6,11 +6,9 @@
 
 #include <filesystem>
 
-#include "actors/cluster/admin/requests.hpp"
 #include "actors/cluster/recovery/backup_keys.hpp"
 #include "actors/cluster/recovery/encrypted_backup.hpp"
 #include "actors/cluster/recovery/recovery.hpp"
-#include "actors/cluster/rules/raft_document.hpp"
 #include "actors/net/tls/pem_file.hpp"
 #include "schema/base/random.hpp"
 #include "schema/base/time.hpp"
@@ -19,14 +17,11 @@
 #include "tools/cli/backup_commands.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/cli/raft_view.hpp"
 #include "tools/local_cluster/record.hpp"
 #include "tools/push/lost_images.hpp"
 
 namespace shoal::cli {
 namespace {
-
-constexpr Duration leader_question_timeout = std::chrono::seconds(5);
 
 std::string time_of(const archive::Summary& backup) {
   return api::Time::from_unix_ns(to_unix_ns(backup.head.taken)).to_string();
@@ -144,10 +139,12 @@ Result<archive::Summary> run_save(const Arguments& arguments, const cluster::Bac
     return summary;
   }
   SHOAL_ASSIGN(auto link, link_to_node(arguments));
-  const auto status = cluster::ask_node(*link, cluster::GetRaftReport{}, leader_question_timeout);
-  if (status.ok() && !view_raft({{"", cluster::raft_item(*status), ""}}).led)
-    say("warning: the node reaches no leader, so the backup may lack the newest writes");
-  SHOAL_ASSIGN(const auto saved, cluster::save_live_snapshot(*link, now, file));
+  const auto current = cluster::save_live_snapshot(*link, now, file, cluster::Freshness::current);
+  if (current.ok()) return current->summary;
+  if (current.status().code() != Code::unavailable) return current.status();
+  SHOAL_ASSIGN(const auto saved,
+               cluster::save_live_snapshot(*link, now, file, cluster::Freshness::any));
+  say("warning: the backup may be older than its time, because " + current.status().message());
   return saved.summary;
 }
 

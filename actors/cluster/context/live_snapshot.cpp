@@ -44,14 +44,22 @@ void begin(const ClusterContextPtr& cluster, const NodeName& client, uint64_t id
 // A backup contains the writes that other nodes have acknowledged. If the node cannot catch up, its
 // state may still be the newest that is left.
 void begin_when_current(const ClusterContextPtr& cluster, const NodeName& client,
-                        const Reply<SnapshotPart>& reply) {
+                        const ReadSnapshot& request) {
+  const auto& reply = request.reply;
   // Reserved first, so that the end of the link also closes an export that is still waiting.
   const auto id = cluster->exports.reserve(client, cluster->setup.clock->mono());
   if (!id.ok()) return reply.answer(id.status());
-  if (cluster->setup.leadership->leader() == MemberId{} || cluster->setup.disk->held_at())
-    return begin(cluster, client, *id, reply);
-  cluster->setup.catch_up(
-      Reply<Done>([=](const Result<Done>&) { begin(cluster, client, *id, reply); }));
+  const auto proceed = [=](const Result<Done>& current) {
+    if (current.ok() || !request.only_if_current) return begin(cluster, client, *id, request.reply);
+    cluster->exports.close(*id);
+    request.reply.answer(Status(
+        Code::unavailable, "the node may lack the newest writes: " + current.status().message()));
+  };
+  if (cluster->setup.leadership->leader() == MemberId{})
+    return proceed(Status(Code::unavailable, "it reaches no leader"));
+  if (cluster->setup.disk->held_at())
+    return proceed(Status(Code::unavailable, "it does not apply the log"));
+  cluster->setup.catch_up(Reply<Done>(proceed));
 }
 
 }  // namespace
@@ -110,7 +118,7 @@ void read_snapshot(const ClusterContextPtr& cluster, const NodeName& client,
   if (cluster->witness())
     return reply.answer(Status(Code::conflict, "a witness has no state; ask another node"));
   if (cluster->worker()) return reply.answer(no_replica_here());
-  if (!request.export_id) return begin_when_current(cluster, client, reply);
+  if (!request.export_id) return begin_when_current(cluster, client, request);
   cluster->read_later([cluster, client, request] {
     request.reply.answer(read_part(*cluster, client, request.export_id, request.number));
   });

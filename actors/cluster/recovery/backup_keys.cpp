@@ -111,8 +111,10 @@ Result<KeyCheck> check_keys(const Secrets& secrets, const store::Snapshot& state
   const auto keyring = known.keyring(0);
   KeyCheck check{.outdated = keys::record_of(state).generation > known.generation};
   state.scan(keys::secrets_prefix, "", [&](const store::ObjectPtr& secret) {
-    if (store::encoding_of(*secret) == store::Encoding::encrypted)
-      check.unreadable += !keyring->open(secret->key, store::body_of(*secret).view()).ok();
+    if (store::encoding_of(*secret) == store::Encoding::encrypted &&
+        !keyring->open(secret->key, store::body_of(*secret).view()).ok() && ++check.unreadable == 1)
+      check.first_unreadable =
+          std::string_view(secret->key).substr(std::string_view(keys::secrets_prefix).size());
     return true;
   });
   return check;

@@ -36,8 +36,9 @@ bool are_keys_of(const Secrets& secrets, const archive::Summary& backup);
                                              const store::Snapshot& state);
 
 struct KeyCheck {
-  bool outdated = false;    // the state contains a rotation that the keys do not
-  uint64_t unreadable = 0;  // Secrets that the keys do not decrypt
+  bool outdated = false;              // the state contains a rotation that the keys do not
+  uint64_t unreadable = 0;            // Secrets that the keys do not decrypt
+  std::string first_unreadable = {};  // namespace/name
 };
 [[nodiscard]] Result<KeyCheck> check_keys(const Secrets& secrets, const store::Snapshot& state);
 

@@ -11,8 +11,10 @@ constexpr Duration part_timeout = std::chrono::seconds(30);
 }  // namespace
 
 Result<LiveSnapshot> save_live_snapshot(ClientLink& link, WallTime now, const BackupTarget& target,
+                                        Freshness freshness,
                                         const std::function<Status(uint64_t)>& has_room) {
-  SHOAL_ASSIGN(auto part, ask_node(link, ReadSnapshot{}, part_timeout));
+  const ReadSnapshot first{.only_if_current = freshness == Freshness::current};
+  SHOAL_ASSIGN(auto part, ask_node(link, first, part_timeout));
   archive::Head head{link.cluster(), {part.applied, part.term}, now};
   SHOAL_ASSIGN(auto writer, archive::Writer::create(target.file, head));
   for (uint64_t number = 1; part.bytes.size(); ++number) {

@@ -83,10 +83,15 @@ struct LiveSnapshot {
   Secrets secrets;  // the keys in the file; those in the node's identity/ can be older
 };
 
-// Saves the state of a running node, with all acknowledged writes if the node has a leader.
+enum class Freshness : uint8_t {
+  current,  // the error is `unavailable` if the node may lack an acknowledged write
+  any,
+};
+
+// Saves the state of a running node, with all acknowledged writes if the node can catch up.
 // `has_room` is asked before each write. Its error ends the call, and no file remains.
 [[nodiscard]] Result<LiveSnapshot> save_live_snapshot(
-    ClientLink& link, WallTime now, const BackupTarget& target,
+    ClientLink& link, WallTime now, const BackupTarget& target, Freshness freshness,
     const std::function<Status(uint64_t bytes)>& has_room = nullptr);
 
 struct RestoreRequest {
@@ -99,6 +104,7 @@ struct RestoreRequest {
   WallTime now;
   // Is shown the state of the backup before anything is written. May be null.
   std::function<void(const store::Snapshot&)> look_at = nullptr;
+  bool needs_all_secrets = false;  // the error is `invalid` if the keys do not decrypt one
 };
 struct Restored {
   archive::Summary from;

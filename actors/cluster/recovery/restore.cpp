@@ -100,6 +100,11 @@ Result<Checked> choose_keys(const RestoreRequest& request, const archive::Summar
   }
   if (!sealed) return without_keys(backup, why);
   SHOAL_ASSIGN(const auto check, check_keys(*sealed, state));
+  if (check.unreadable > 0 && request.needs_all_secrets)
+    return Status(Code::invalid,
+                  fmt::format("the keys of the cluster do not decrypt {} of its Secrets, such as "
+                              "{}. Delete these Secrets, and create them again",
+                              check.unreadable, check.first_unreadable));
   return Checked{{std::move(*sealed), own.ok() ? own->pin : KeyPin()}, check.unreadable};
 }
 

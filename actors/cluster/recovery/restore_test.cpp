@@ -150,6 +150,10 @@ TEST_F(Restore, a_secret_that_no_key_decrypts_is_reported) {
   save(secrets_);
   give_identity(secrets_);
   EXPECT_TRUE(is_refused({}, "cannot decrypt 1 Secrets"));
+  const auto trial = restore_snapshot({file_, target_, key_, MemberId{77}, time_, nullptr, true});
+  EXPECT_EQ(trial.status().code(), Code::invalid);
+  EXPECT_NE(trial.status().message().find("1 of its Secrets, such as default/"), std::string::npos)
+      << trial.status().message();
   EXPECT_EQ(restore(key_)->unreadable_secrets, 1u);
 }
 

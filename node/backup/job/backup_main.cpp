@@ -33,6 +33,8 @@ namespace fs = std::filesystem;
 
 constexpr uint64_t mib = 1 << 20;
 constexpr Duration connect_timeout = std::chrono::seconds(10);
+constexpr Duration catch_up_patience = std::chrono::seconds(30),
+                   catch_up_gap = std::chrono::seconds(1);
 constexpr int nice_level = 5;
 // The lowest priority of the class "best effort". The class "idle" could starve a backup.
 constexpr int io_priority = (2 << 13) | 7;
@@ -83,7 +85,14 @@ Result<cluster::LiveSnapshot> save_state(const Task& task, const std::string& fi
                         "its pods; free some space",
                         folder, task.free_min / mib)};
   };
-  return cluster::save_live_snapshot(*link, system_clock().wall(), {file, key}, has_room);
+  // The name of the file has the current time, so an older state would displace newer backups.
+  const MonoTime deadline = system_clock().mono() + catch_up_patience;
+  for (;; std::this_thread::sleep_for(catch_up_gap)) {
+    auto saved = cluster::save_live_snapshot(*link, system_clock().wall(), {file, key},
+                                             cluster::Freshness::current, has_room);
+    if (saved.status().code() != Code::unavailable || system_clock().mono() > deadline)
+      return saved;
+  }
 }
 
 Status check_room_for_trial(const Task& task, uint64_t bytes) {
@@ -103,6 +112,7 @@ Status restore_on_trial(const Task& task, const std::string& file,
                         const cluster::Secrets& secrets) {
   cluster::RestoreRequest request{file, trial_folder(task.data_dir), std::nullopt,
                                   MemberId{entropy()}, system_clock().wall()};
+  request.needs_all_secrets = true;  // older backups may have them, and must not be displaced
   if (task.entries.contains(sealed_key_entry)) {
     const auto rotated = keys::decode_key_set(secrets.rotated_keys);
     const DataKeys data_keys = rotated.ok() ? rotated->data_keys : DataKeys{secrets.data_key};
