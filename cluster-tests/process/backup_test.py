@@ -103,6 +103,7 @@ class Nodes(Backups):
         self.client.call("POST", MAPS, {"metadata": {"name": "c"}, "data": {"a": "planted"}})
         archive = write_archive(pathlib.Path(self.folder, "app.tar"), Image({"a": "1"}).docker_files("app:1"))
         self.run_shoal("push", archive)
+        self.until("status warns of it", lambda: "Not in backups: the layers" in self.attempt("status").stdout)
         self.until("the data key is rotated", lambda: self.attempt("rotate", "data-key").returncode == 0)
         self.until("the rotation is complete", lambda: "Complete" in self.run_shoal("rotate", "status"))
         (self.nodes["n1"].data / "identity/keys").unlink()  # as on a node that has not yet saved the new keys

@@ -20,9 +20,14 @@ Status require_leader(Peers peers) {
   return Status(Code::unavailable, "no node reports that it is the leader");
 }
 
+struct PushedImages {
+  size_t count = 0;
+  std::vector<std::string> lost;
+};
+
 // It reads the answering node's own replica, so it also works without a leader.
 Result<backup::Overview> read_backups(const Arguments& arguments, Peers peers,
-                                      std::vector<std::string>& lost_images) {
+                                      PushedImages& pushed) {
   if (peers.empty()) return Status(Code::unavailable, "no node answers");
   SHOAL_ASSIGN(auto session, ApiSession::open(arguments));
   session.set_timeout(backup_status_timeout);
@@ -31,14 +36,15 @@ Result<backup::Overview> read_backups(const Arguments& arguments, Peers peers,
     return session.send(method, url + "?resourceVersion=0");
   };
   if (const auto images = push::pushed_images({.send = get_stale}, ""); images.ok())
-    lost_images = push::lost_images(*images);
+    pushed = {push::all_images(*images).size(), push::lost_images(*images)};
   return overview;
 }
 
 // `nodes` is a table or a JSON object.
 void print_with_backups(const Arguments& arguments, const std::string& nodes, Peers peers) {
-  std::vector<std::string> lost;
-  const auto backups = read_backups(arguments, peers, lost);
+  PushedImages pushed;
+  const auto backups = read_backups(arguments, peers, pushed);
+  const auto& lost = pushed.lost;
   if (arguments.json()) {
     json::Value all = json::parse_or_null(nodes);
     all.set("backup", backups.ok() ? backup::summary_json(*backups) : json::Value());
@@ -48,6 +54,9 @@ void print_with_backups(const Arguments& arguments, const std::string& nodes, Pe
   print(nodes + "\n" + promotion_advice(peers) +
         (backups.ok() ? backup::summary_text(*backups)
                       : "Last good backup: unknown: " + backups.status().message() + "\n"));
+  if (pushed.count > 0)
+    print("Not in backups: the layers of pushed images (" + std::to_string(pushed.count) +
+          "). Keep their archives; `kubectl get pushedimages -A` lists them.\n");
   if (!lost.empty())
     print("Warning: no node has these pushed images; push their archives again:" +
           push::image_lines(lost) + "\n");
