@@ -10,6 +10,7 @@
 #include "actors/cluster/rules/planned_restart.hpp"
 #include "actors/cluster/three_nodes.hpp"
 #include "schema/base/files.hpp"
+#include "schema/kinds/core/core.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/view.hpp"
@@ -174,6 +175,28 @@ TEST(Cluster, the_leader_removes_the_annotation_of_a_planned_restart_that_has_ex
     const objects::View view(n1.disk->store().snapshot(), std::make_shared<objects::Cache>());
     const auto node = view.get<core::Node>("", "n1");
     return node && !node->metadata.annotations.get(planned_restart_annotation);
+  }));
+}
+
+TEST(Cluster, the_planned_restart_of_a_member_without_a_node_expires_too) {
+  Three three;
+  three.found();
+  auto& n1 = three["n1"];
+  core::ConfigMap marks;
+  marks.metadata.namespace_ = "kube-system";
+  marks.metadata.name = stand_in_name("n1");
+  marks.metadata.uid = "uid-marks";
+  marks.metadata.annotations = {{"other", "stays"}, {std::string(planned_restart_annotation), "1"}};
+  const auto& kind = objects::View::kind_of<core::ConfigMap>();
+  const auto encoded = objects::encode(kind, schema::Box::of(std::move(marks)));
+  ASSERT_TRUE(n1.put(objects::key_of(kind, "kube-system", stand_in_name("n1")),
+                     std::string(encoded.body.view()), encoded.encoding)
+                  .ok());
+  EXPECT_TRUE(eventually([&] {
+    const objects::View view(n1.disk->store().snapshot(), std::make_shared<objects::Cache>());
+    const auto left = view.get<core::ConfigMap>("kube-system", stand_in_name("n1"));
+    return left && left->metadata.annotations.size() == 1 &&
+           left->metadata.annotations.get("other");
   }));
 }
 

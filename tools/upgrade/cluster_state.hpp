@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/cluster/rules/planned_restart.hpp"
 #include "schema/base/json/value.hpp"
 #include "schema/base/result.hpp"
 
@@ -14,9 +15,7 @@ inline constexpr std::string_view maintenance_annotation = "shoal.dev/maintenanc
 // A ConfigMap with this label has the annotations of a member that has no Node.
 inline constexpr std::string_view stand_in_label = "shoal.dev/stands-in-for-node";
 inline constexpr std::string_view stand_ins_path = "/api/v1/namespaces/kube-system/configmaps";
-inline std::string stand_in_name(const std::string& node) {
-  return "shoal-member-" + node;
-}
+using cluster::stand_in_name;
 
 // The code of each refusal that protects the majority. No other error of this module has it.
 inline constexpr Code majority_needed = Code::not_acceptable;

@@ -18,6 +18,7 @@ namespace {
 constexpr const char* stalled_message =
     "The node does not apply the cluster's log. Its duties have moved to other nodes, and it gets "
     "no new pods. Check its disk and its link to the leader.";
+constexpr const char* stand_in_namespace = "kube-system";
 constexpr const char* progress_message = "The node keeps up with the cluster's log.";
 
 std::string_view condition_status(const core::Node& node, std::string_view type) {
@@ -122,6 +123,25 @@ log::Write write_of(T value) {
   return write;
 }
 
+// Returns nothing unless the stand-in announces a restart.
+objects::Typed<core::ConfigMap> restarting_stand_in(const objects::View& view,
+                                                    const NodeName& member) {
+  auto stand_in = view.get<core::ConfigMap>(stand_in_namespace, stand_in_name(member));
+  if (stand_in && stand_in->metadata.annotations.get(planned_restart_annotation)) return stand_in;
+  return {};
+}
+
+void end_restart_of_stand_in(const objects::View& view, const NodeName& member,
+                             log::Transaction& transaction) {
+  const auto stand_in = restarting_stand_in(view, member);
+  if (!stand_in) return;
+  core::ConfigMap next = *stand_in;
+  next.metadata.annotations.erase(planned_restart_annotation);
+  auto write = write_of(std::move(next));
+  transaction.preconditions.push_back(log::precondition::AtRevision{write.key, stand_in.revision});
+  transaction.writes.push_back(std::move(write));
+}
+
 }  // namespace
 
 HostState state_of(const Member& member) {
@@ -158,6 +178,14 @@ std::map<NodeName, std::string> NodeLiveness::announced_restarts(const objects::
   std::map<NodeName, std::string> announced;
   for (const auto& [name, summary] : nodes_)
     if (!summary.planned_restart.empty()) announced[name] = summary.planned_restart;
+  const auto prefix = objects::key_of(objects::View::kind_of<core::ConfigMap>(), stand_in_namespace,
+                                      stand_in_name(""));
+  view.snapshot().scan(prefix, {}, [&](const store::ObjectPtr& object) {
+    const NodeName name(std::string_view(object->key).substr(prefix.size()));
+    if (const auto stand_in = restarting_stand_in(view, name); stand_in && !nodes_.contains(name))
+      announced[name] = *stand_in->metadata.annotations.get(planned_restart_annotation);
+    return true;
+  });
   return announced;
 }
 
@@ -191,12 +219,18 @@ std::map<NodeName, OutdatedNodes> NodeLiveness::outdated(
     outdated.restart_expired = expired_restarts.contains(host);
     outdated.nodes.insert(simulated ? outdated.nodes.end() : outdated.nodes.begin(), name);
   }
+  for (const auto& name : expired_restarts)
+    if (const auto member = members.find(name); member != members.end() && !nodes_.contains(name)) {
+      by_host[name].host = state_of(member->second);
+      by_host[name].restart_expired = true;
+    }
   return by_host;
 }
 
 log::Transaction correct_nodes(const objects::View& view, const NodeName& host,
                                const OutdatedNodes& outdated, WallTime now, Random& random) {
   log::Transaction transaction;
+  if (outdated.restart_expired) end_restart_of_stand_in(view, host, transaction);
   size_t bytes = 0;
   for (const auto& name : outdated.nodes) {
     if (transaction.preconditions.size() >= liveness_nodes_max || bytes >= liveness_bytes_max)

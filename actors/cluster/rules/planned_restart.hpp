@@ -16,6 +16,10 @@ namespace shoal::cluster {
 // Its value begins with the number of seconds for which it is valid. Any text may follow.
 inline constexpr std::string_view planned_restart_annotation = "shoal.dev/planned-restart-seconds";
 inline constexpr std::chrono::seconds planned_restart_max = std::chrono::minutes(30);
+// A member without a Node, such as a witness, has its annotations on a ConfigMap in kube-system.
+inline std::string stand_in_name(std::string_view member) {
+  return "shoal-member-" + std::string(member);
+}
 
 // A leader counts the seconds from when it first sees a value, so no clocks are compared.
 class PlannedRestarts {
@@ -24,7 +28,7 @@ class PlannedRestarts {
     std::map<NodeName, Duration> valid;  // for DeathRules
     std::set<NodeName> expired;          // or malformed
   };
-  // `announced` has the values of the annotation of all Nodes.
+  // `announced` has the values of the annotation of all Nodes and stand-ins.
   Plans decide(const std::map<NodeName, std::string>& announced, MonoTime now);
 
  private:
