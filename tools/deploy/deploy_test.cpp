@@ -3,6 +3,7 @@
 #include "schema/base/golden/golden.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/codec/yaml/print.hpp"
+#include "tools/deploy/reach.hpp"
 #include "tools/deploy/rollout.hpp"
 
 namespace shoal::deploy {
@@ -60,6 +61,16 @@ TEST_F(Deploy, uses_acme_unless_the_cluster_is_known_to_lack_it) {
   answers_.emplace("/shoal-acme", Status(Code::forbidden, "no"));
   ASSERT_TRUE(survey(api(), app_, {}).ok());
   EXPECT_TRUE(app_.acme);
+}
+
+TEST_F(Deploy, advises_the_api_address_for_the_dns_record) {
+  using Addresses = std::vector<std::string>;
+  const Addresses nodes{"10.0.0.1", "10.0.0.2"};
+  answers_.emplace("/shoal-api", Status(Code::forbidden, "no"));
+  EXPECT_EQ(addresses_for_dns(api(), nodes, "10.0.0.2"), nodes);
+  EXPECT_EQ(addresses_for_dns(api(), nodes, "10.0.0.100"), Addresses{"10.0.0.100"});
+  answer("/shoal-api", R"({"data": {"address": "10.0.0.100"}})");
+  EXPECT_EQ(addresses_for_dns(api(), nodes, "10.0.0.2"), Addresses{"10.0.0.100"});
 }
 
 TEST_F(Deploy, keeps_the_number_of_replicas) {

@@ -9,6 +9,7 @@
 
 #include "actors/net/client/client.hpp"
 #include "schema/base/base64.hpp"
+#include "schema/base/text.hpp"
 #include "tools/local_cluster/addresses.hpp"
 
 namespace shoal::deploy {
@@ -48,6 +49,13 @@ Result<std::vector<std::string>> await_addresses(const ClusterApi& api,
                 fmt::format("the pods run, but no node serves the Ingress. `kubectl -n {} describe "
                             "ingress {}` may say why",
                             application.namespace_, application.name));
+}
+
+// Returns an empty string if the cluster has none, or if the user may not read the setting.
+std::string api_address(const ClusterApi& api) {
+  const auto settings = get_object(api, "/api/v1/namespaces/kube-system/configmaps/shoal-api");
+  return settings.ok() ? std::string(trim(value_at(*settings, "data.address").text_or_empty()))
+                       : "";
 }
 
 // Returns the pin of the certificate in the application's Secret, or an empty string.
@@ -155,6 +163,13 @@ bool await_certificate(const ClusterApi& api, const Application& application, Ur
 
 }  // namespace
 
+std::vector<std::string> addresses_for_dns(const ClusterApi& api, std::vector<std::string> nodes,
+                                           const std::string& reached) {
+  if (const std::string address = api_address(api); !address.empty()) return {address};
+  if (std::ranges::count(nodes, reached) == 0) return {reached};
+  return nodes;
+}
+
 Result<Reached> await_url(const ClusterApi& api, const Application& application,
                           const std::string& api_host, MonoTime deadline) {
   SHOAL_ASSIGN(const auto nodes, await_addresses(api, application));
@@ -166,6 +181,8 @@ Result<Reached> await_url(const ClusterApi& api, const Application& application,
       own.push_back(address);
   own.resize(std::min(own.size(), addresses_max / 2));
   own.insert(own.end(), nodes.begin(), nodes.end());
+  if (const auto address = api_address(api); !address.empty() && !std::ranges::count(own, address))
+    own.push_back(address);
   const std::set<std::string> named = resolved(application.host);
   const auto is_named = [&](const std::string& address) { return named.contains(address); };
   const bool leads_here = std::ranges::any_of(own, is_named);
@@ -185,7 +202,7 @@ Result<Reached> await_url(const ClusterApi& api, const Application& application,
     api.say(
         fmt::format("note: {} {}. Point its DNS record to {}.", application.host,
                     named.empty() ? "does not resolve" : "resolves to no address of the cluster",
-                    fmt::join(nodes, ", ")));
+                    fmt::join(addresses_for_dns(api, nodes, reached->address), ", ")));
   reached->certificate = !application.tls                                       ? "none"
                          : await_certificate(api, application, probe, deadline) ? "secret"
                                                                                 : "cluster";

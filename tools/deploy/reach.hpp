@@ -12,6 +12,11 @@ struct Reached {
   std::string certificate;  // "secret", "cluster" (of the cluster's own authority), or "none"
 };
 
+// Returns the addresses for the DNS record of a site, which has answered at the address `reached`.
+// An address that outlives the nodes, or one that leads to them from outside, replaces theirs.
+std::vector<std::string> addresses_for_dns(const ClusterApi& api, std::vector<std::string> nodes,
+                                           const std::string& reached);
+
 // `api_host` is that of the kubeconfig. If ACME delivers no certificate, it warns and succeeds,
 // because the site then works with one of the cluster's own authority.
 Result<Reached> await_url(const ClusterApi& api, const Application& application,
