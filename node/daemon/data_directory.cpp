@@ -211,10 +211,9 @@ void start_executors(metrics::Registry& metrics, StateParts& parts) {
     parts.executor_actors.push_back(executor->actor(name));
     return executor;
   };
-  ThreadOptions writing{
+  const ThreadOptions writing{
       .metrics = &metrics, .clock = &system_clock(), .exceptions_are_fatal = true};
   parts.flush_executor = start("flush", writing);
-  writing.runs_woken_actors = true;
   parts.apply_executor = start("apply", writing);
   parts.log_executor = start("log", writing);
   parts.scrub_executor = start("scrub", {});

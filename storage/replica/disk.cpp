@@ -4,11 +4,15 @@
 #include <future>
 #include <utility>
 
+#include "schema/actor/caller_runs.hpp"
 #include "storage/store/batch.hpp"
 #include "storage/store/record_entry.hpp"
 
 namespace shoal::replica {
 namespace {
+
+// After more transactions, the applier is probably busy, so the proposer runs on another thread.
+constexpr size_t few_transactions = 8;
 
 bool writes_skip(const store::Applied& applied) {
   return std::any_of(applied.records.begin(), applied.records.end(), [](const auto& record) {
@@ -135,7 +139,9 @@ void Disk::write_group(std::vector<WaitingSave>& group) {
   for (auto& waiting : group) saves.push_back(std::move(waiting.save));
   if (log_fault_.ok()) log_fault_ = parts_.log->save(saves);
   report(log_fault_);
+  CallerRuns woken;
   for (auto& waiting : group) waiting.done(log_fault_);
+  woken.run();
 }
 
 void Disk::report(const Status& fault) {
@@ -182,11 +188,14 @@ Status Disk::publish_applied(const std::vector<store::Applied>& step) {
   // A skip record is flushed at once. If a restart lost it, the skipped entry would be applied
   // after all.
   if (std::any_of(step.begin(), step.end(), writes_skip)) SHOAL_TRY(parts_.state->flush());
+  std::optional<CallerRuns> woken;
+  if (step.size() == 1 && step[0].outcomes.size() <= few_transactions) woken.emplace();
   for (const auto& applied : step) {
     if (parts_.page) parts_.page->begin(applied.index);
     parts_.on_applied(applied);
   }
   if (parts_.page) parts_.page->end(step.back().index);
+  if (woken) woken->run();
   return {};
 }
 
@@ -205,7 +214,9 @@ void Disk::apply(uint64_t generation, std::vector<raft::Entry> entries,
       offer(membership, entries.back().index, entries.back().term);
     keep_small(entries, membership);
     drop_passed();
+    CallerRuns woken;
     done(entries.back().index);
+    woken.run();
   });
 }
 

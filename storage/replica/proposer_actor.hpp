@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "schema/actor/actor.hpp"
+#include "schema/actor/caller_runs.hpp"
 #include "storage/replica/interfaces.hpp"
 #include "storage/replica/outbox.hpp"
 #include "storage/replica/replica.capnp.hpp"
@@ -31,7 +32,7 @@ struct ProposerSetup {
   metrics::Registry* metrics = nullptr;  // may be null
 };
 
-class ProposerActor final : public Actor<ProposerActor, ProposerMail> {
+class ProposerActor final : public Actor<ProposerActor, ProposerMail>, public RunsOnCaller {
  public:
   ProposerActor(Context& context, std::shared_ptr<const ProposerSetup> setup);
   ~ProposerActor() override;

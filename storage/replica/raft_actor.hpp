@@ -12,6 +12,7 @@
 #include <optional>
 
 #include "schema/actor/actor.hpp"
+#include "schema/actor/caller_runs.hpp"
 #include "schema/actor/warms_up.hpp"
 #include "schema/base/executor.hpp"
 #include "storage/replica/interfaces.hpp"
@@ -67,13 +68,15 @@ inline constexpr size_t writes_under_way_max = 1;
 // one tick. Under load, this gives fewer and larger entries, which also carry the commit index.
 inline constexpr size_t busy_entry_transactions = 8;
 
-class RaftActor final : public Actor<RaftActor, RaftMail>, public WarmsUp {
+class RaftActor final : public Actor<RaftActor, RaftMail>, public WarmsUp, public RunsOnCaller {
  public:
   RaftActor(Context& context, std::shared_ptr<const RaftSetup> setup);
   ~RaftActor() override;
 
   Status start() override;
   bool warm() const override;  // the log is open and a leader is known
+  // Not during an election, in which Raft may read entries from the disk.
+  bool may_run_on_caller() const override { return warm() && !opening_; }
   void on(const PeerMessage& m);
   void on(const Submit& m);
   void on(const ReadIndex& m);

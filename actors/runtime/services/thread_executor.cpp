@@ -8,7 +8,6 @@
 #include <mutex>
 #include <optional>
 
-#include "actors/runtime/services/caller_runs.hpp"
 #include "actors/runtime/services/service.hpp"
 #include "actors/runtime/services/thread.hpp"
 #include "schema/base/metrics/metrics.hpp"
@@ -67,7 +66,6 @@ class OwnThreadExecutor final : public ThreadExecutor {
   MonoTime now() const { return measures_ ? options_.clock->mono() : MonoTime(); }
   void run();
   void run_job(Job& job);
-  bool has_jobs();
   bool start_successor();
 
   const std::string name_;
@@ -138,20 +136,12 @@ void OwnThreadExecutor::run() {
 
 void OwnThreadExecutor::run_job(Job& job) {
   const auto began = now();
-  std::optional<CallerRuns> woken;
-  if (options_.runs_woken_actors) woken.emplace();
   if (!run_supervised(job.run)) {
     if (options_.exceptions_are_fatal) std::abort();
     job.poster.fail("a job has failed on the thread " + name_);
   }
   job.run = nullptr;
   if (measures_) measures_->ran(job.posted, began, now());
-  if (woken && !has_jobs()) woken->run();
-}
-
-bool OwnThreadExecutor::has_jobs() {
-  std::lock_guard lock(mutex_);
-  return !jobs_.empty();
 }
 
 // If no thread can be created, the actor fails, and this thread continues. This holds the lock and

@@ -29,8 +29,6 @@ struct ThreadOptions {
   // An exception normally ends the executor's actor and the one that posted the job. With this
   // option it ends the process, because later jobs must not see what the job has left half done.
   bool exceptions_are_fatal = false;
-  // After its last job, the thread runs the actors that this job has woken (see CallerRuns).
-  bool runs_woken_actors = false;
 };
 
 class ThreadExecutor : public Executor {

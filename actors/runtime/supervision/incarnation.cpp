@@ -3,9 +3,9 @@
 #include <caf/all.hpp>
 #include <vector>
 
-#include "actors/runtime/services/caller_runs.hpp"
 #include "actors/runtime/services/cpu.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
+#include "schema/actor/caller_runs.hpp"
 #include "schema/actor/warms_up.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/work_mark.hpp"
@@ -88,6 +88,7 @@ class Incarnation : public caf::event_based_actor {
   void on_exit() override { end(handle_->exit_when_killed(), "killed"); }
 
  private:
+  bool is_on_wrong_thread() const;
   void on_wake();
   bool start();
   void process();
@@ -107,8 +108,9 @@ class Incarnation : public caf::event_based_actor {
   std::unique_ptr<Context> context_;
   Reentry self_;
   std::unique_ptr<ActorBase> body_;
-  const WorksOnObject* object_ = nullptr;  // a base of body_, if it has one
-  const WarmsUp* warms_up_ = nullptr;      // the same
+  const WorksOnObject* object_ = nullptr;    // a base of body_, if it has one
+  const WarmsUp* warms_up_ = nullptr;        // the same
+  const RunsOnCaller* on_caller_ = nullptr;  // the same
   std::unique_ptr<Letter> in_hand_;
   MonoTime now_;  // in process(): the end of the last handler
   // For a crash report. A process can have 100,000 cells, so these are smaller than HandledMessage.
@@ -136,10 +138,15 @@ caf::behavior Incarnation::make_behavior() {
           }};
 }
 
+bool Incarnation::is_on_wrong_thread() const {
+  return CallerRuns::is_running() && !(on_caller_ && on_caller_->may_run_on_caller());
+}
+
 void Incarnation::on_wake() {
   const ActorScope scope(self_);
   const LogScope log_scope(world_.path);
   if (ended_) return;
+  if (is_on_wrong_thread()) return caf::anon_send(this, WakeAtom::value);
   thread_local CpuMeter meter(system_clock(), thread_cpu_clock());
   const bool measures = !world_.injections->world.deterministic;
   if (measures) meter.begin();
@@ -178,6 +185,7 @@ bool Incarnation::start() {
         body_ = world_.spec.make(*context_);
         object_ = dynamic_cast<const WorksOnObject*>(body_.get());
         warms_up_ = dynamic_cast<const WarmsUp*>(body_.get());
+        on_caller_ = dynamic_cast<const RunsOnCaller*>(body_.get());
         const WorkMark mark(object_);
         started = body_->start();
       })) {
@@ -202,7 +210,8 @@ void Incarnation::process() {
     // Read before the letter is taken, so that the letter cannot overtake those which an ending
     // fault returns.
     auto faults = world_.injections->any() ? world_.injections->list() : nullptr;
-    if (faults && CallerRuns::is_running()) break;  // a fault must not block the links or the disk
+    // A fault must not block the links or the disk.
+    if (is_on_wrong_thread() || (faults && CallerRuns::is_running())) break;
     auto [returned, stage] = world_.record->take_returned();
     if (returned) faults = world_.injections->list();  // it may come from a new fault
     in_hand_ = returned ? std::move(returned) : world_.spec.mailbox->take();

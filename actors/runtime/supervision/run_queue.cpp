@@ -8,7 +8,7 @@
 #include <deque>
 #include <mutex>
 
-#include "actors/runtime/services/caller_runs.hpp"
+#include "schema/actor/caller_runs.hpp"
 
 namespace shoal {
 namespace {
@@ -91,7 +91,7 @@ class RunQueuePolicy : public caf::policy::unprofiled {
   };
 
   void central_enqueue(auto* coordinator, caf::resumable* job) {
-    const auto& queue = d(coordinator).queue;
+    const auto queue = d(coordinator).queue;  // the job may end the system before this returns
     const bool first = queue->add(job);
     if (handlers == Handlers::are_short &&
         ((first && queue.get() == queue_of_this_thread) || CallerRuns::defer(queue, job)))
@@ -102,8 +102,9 @@ class RunQueuePolicy : public caf::policy::unprofiled {
     central_enqueue(worker->parent(), job);
   }
   void external_enqueue(auto* worker, caf::resumable* job) {
-    queue_of(worker).add(job);
-    queue_of(worker).wake_a_thread();
+    const auto queue = d(worker->parent()).queue;
+    queue->add(job);
+    queue->wake_a_thread();
   }
   // The thread calls take() next, which wakes another one if necessary.
   void resume_job_later(auto* worker, caf::resumable* job) { queue_of(worker).add(job); }

@@ -9,20 +9,21 @@
 #include <latch>
 #include <thread>
 
-#include "actors/runtime/services/caller_runs.hpp"
 #include "actors/runtime/supervision/injection.hpp"
 #include "actors/runtime/supervision/supervision_test.capnp.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "actors/runtime/supervision/system.hpp"
+#include "schema/actor/caller_runs.hpp"
 
 namespace shoal {
 namespace {
 
 using Steady = std::chrono::steady_clock;
 
-class EchoActor final : public Actor<EchoActor, EchoMail> {
+class EchoActor final : public Actor<EchoActor, EchoMail>, public RunsOnCaller {
  public:
   using Actor::Actor;
+  bool may_run_on_caller() const override { return !context().path().ends_with("/unwilling"); }
   void on(const Ping& m) { m.reply.answer(context().generation()); }
   void on(const Tick&) { ++ticks_; }
 
@@ -76,13 +77,14 @@ TEST(Threads, a_scheduler_answers_and_restarts_actors_while_the_others_are_busy)
   }
 }
 
-// Two actors on `consensus` and one on `control`.
+// Three actors on `consensus` and one on `control`.
 struct CallerRunsTest : testing::Test {
   CallerRunsTest() {
     system->run({}, {worker<EchoActor>("first", first).on(Scheduler::consensus),
                      worker<EchoActor>("second", second).on(Scheduler::consensus),
+                     worker<EchoActor>("unwilling", unwilling).on(Scheduler::consensus),
                      worker<EchoActor>("other", other)});
-    for (const EchoRef& each : {first, second, other}) ask(each).wait();
+    for (const EchoRef& each : {first, second, unwilling, other}) ask(each).wait();
   }
 
   // Returns true if this thread has handled a message to `to`, which then runs `then`.
@@ -102,14 +104,14 @@ struct CallerRunsTest : testing::Test {
   }
 
   EchoRef first = make_ref<EchoActor>(), second = make_ref<EchoActor>(),
-          other = make_ref<EchoActor>();
+          unwilling = make_ref<EchoActor>(), other = make_ref<EchoActor>();
   std::unique_ptr<System> system = System::create(real());
 };
 
 // A thread of the scheduler that is still awake may take the actor first, so this test repeats.
 TEST_F(CallerRunsTest, the_sender_runs_actors_of_consensus_and_those_that_they_wake) {
   bool both = false;
-  while (!both) {
+  for (const auto deadline = Steady::now() + 60s; !both && Steady::now() < deadline;) {
     const auto next = std::make_shared<std::promise<std::thread::id>>();
     auto answered = next->get_future();
     const auto note = [next](Result<uint64_t>) { next->set_value(std::this_thread::get_id()); };
@@ -117,6 +119,7 @@ TEST_F(CallerRunsTest, the_sender_runs_actors_of_consensus_and_those_that_they_w
     both &= answered.get() == std::this_thread::get_id();
     std::this_thread::sleep_for(1ms);
   }
+  EXPECT_TRUE(both);
 }
 
 TEST_F(CallerRunsTest, the_sender_runs_no_other_actors_and_none_during_a_fault) {
@@ -126,6 +129,7 @@ TEST_F(CallerRunsTest, the_sender_runs_no_other_actors_and_none_during_a_fault) 
     return here;
   };
   EXPECT_FALSE(ever_runs_here(other));
+  EXPECT_FALSE(ever_runs_here(unwilling));
   const auto fault = system->inject(
       {.name = "slow", .effect = Effect::slow, .path = "n1/first", .ends = MonoTime::max()});
   EXPECT_FALSE(ever_runs_here(first));

@@ -1,15 +1,24 @@
 #pragma once
 // CallerRuns saves the wake-up of a thread. The threads of the links and of the disk often send
-// one message to Raft and then sleep. With a CallerRuns, they run the handler themselves. Only the
-// scheduler `consensus` allows this, because its handlers are short and never block.
+// one message to Raft and then sleep. With a CallerRuns, they run the handler themselves. This
+// applies only to actors of the scheduler `consensus` that derive from RunsOnCaller.
 
 #include <memory>
 #include <vector>
 
 namespace shoal {
 
+class RunsOnCaller {
+ public:
+  // True if the next handlers are short, and wait neither for the links nor for the disk.
+  virtual bool may_run_on_caller() const { return true; }
+
+ protected:
+  ~RunsOnCaller() = default;
+};
+
 // While it exists, the actors that the calling thread wakes are queued, but no thread is woken for
-// them. Keep it short-lived, and do not wait for these actors. A thread has at most one; a second
+// them. The thread must not block meanwhile. A thread has at most one; a second
 // one does nothing.
 class CallerRuns {
  public:

@@ -1,4 +1,4 @@
-#include "actors/runtime/services/caller_runs.hpp"
+#include "schema/actor/caller_runs.hpp"
 
 namespace shoal {
 namespace {
