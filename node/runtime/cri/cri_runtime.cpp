@@ -178,7 +178,7 @@ class CriDriver final : public Driver {
     if (pushed)
       co_return co_await share->run(pushed->id, loads_.run(pushed->id, images_.load(*pushed)));
     // It does not wait for another namespace's pull of this name, which that tenant can stall.
-    co_return co_await share->run(request.image, pulls_.run({}, pull(request)));
+    co_return co_await share->run(request.image, pulls_.run("", pull(request)));
   }
 
   std::shared_ptr<Turns> downloads_of(const std::string& namespace_) {

@@ -58,8 +58,8 @@ Task<Result<Image>> Pulls::download_and_verify(Attempt attempt) {
   co_return std::move(image);
 }
 
-// A slow network may not suffice for two downloads. A pull that has timed out beside that of another
-// namespace is therefore repeated with only one, where nothing is shared.
+// A slow network may not suffice for two downloads. A pull that has timed out beside that of
+// another namespace is therefore repeated with only one, where nothing is shared.
 Task<Result<Image>> Pulls::download(Attempt attempt) {
   const std::string namespace_ = attempt.request.pod_namespace;
   const auto own = downloading_.emplace(downloading_.end());
