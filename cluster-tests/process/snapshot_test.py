@@ -222,8 +222,11 @@ class Snapshot(group.Group):
 
     def test_a_backup_of_a_node_that_cannot_catch_up_comes_with_a_warning(self):
         self.grow(2)
-        until("a current backup", lambda: shoal("snapshot", "save", self.path("good"), *self.asked_at("n2")),
-              lambda done: done.returncode == 0 and "may lack" not in done.stderr)
+
+        def save_again():
+            self.path("good").unlink(missing_ok=True)
+            return shoal("snapshot", "save", self.path("good"), *self.asked_at("n2"))
+        until("a current backup", save_again, lambda done: done.returncode == 0 and "may lack" not in done.stderr)
         self.nodes["n1"].end(signal.SIGKILL)  # for a moment, n2 still takes n1 for its leader
         output = shoal("snapshot", "save", self.path("stale"), *self.asked_at("n2"))
         self.assertEqual(0, output.returncode, output.stderr)
