@@ -4,7 +4,7 @@
 // the workers open their sessions again.
 //
 // A worker is patient with a slow replica, so one that stands still must tell it: reads get
-// `unavailable` if the replica applies nothing although it is behind, or if this actor does not run.
+// `unavailable` if the replica applies nothing although it is behind, or this actor does not run.
 
 #include <atomic>
 

@@ -27,7 +27,7 @@ struct Handshake {
 // another. A handshake that makes progress is kept unless its source has more than its share.
 std::optional<size_t> choose_displaced(std::span<const Handshake> open, std::string_view source);
 
-// In each second. The addresses of no member share the second limit, because a machine can use many.
+// Per second. The addresses of no member share the second limit, because a machine can use many.
 inline constexpr size_t handshakes_of_source_max = 30, handshakes_of_strangers_max = 150;
 
 class HandshakeRates {

@@ -25,7 +25,7 @@ TEST(Untrusted, a_peer_that_closes_its_connections_gets_one_in_a_second) {
     p.b.open(p.pins);
     const auto began = Steady::now();
     if (!peer_connects) p.a.links->remember(p.b.address());
-    for (int i = 0; i < 12; ++i) {
+    for (int i = 0; i < 13; ++i) {
       if (peer_connects) p.b.links->remember(p.a.address());
       p.b.await("up a control");
       p.b.links->forget("a");
