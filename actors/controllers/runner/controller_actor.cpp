@@ -19,6 +19,16 @@ size_t written_bytes(const log::Transaction& transaction) {
   return bytes;
 }
 
+// A change that has arrived meanwhile, or that arrives before the next reconcile, takes precedence.
+std::optional<journal::Wake> next_cause(const journal::Wake& last, Revision written, bool failed,
+                                        bool has_timer) {
+  using journal::Trigger;
+  if (failed) return journal::Wake{Trigger::retry, last.first, last.last};
+  if (written) return journal::Wake{Trigger::progress, written};
+  if (has_timer) return journal::Wake{Trigger::timer, last.first, last.last};
+  return std::nullopt;
+}
+
 }  // namespace
 
 ActorSpec shard_actor(ShardSetup shard, const SupervisorRef& supervisor, Ref<ControllerMail> ref) {
@@ -262,25 +272,13 @@ void ControllerActor::finish(const ObjectName& name, bool failed) {
   // Requeue the object, because the plan's changes may call for another step and may not have been
   // read yet.
   if (done.progress && !done.failed) queue_.add(name, context().now());
-  note_next_cause(name, job, done.failed);
+  if (const auto cause = next_cause(job.cause, job.written, done.failed, bool(job.requeue_after)))
+    enqueue_causes_.try_emplace(name, *cause);
   if (failed || progress) last_[name] = std::move(job.last);
   queue_.done(name, context().now(), done);
   // The next turn is given after the new pods have been counted.
   if (backpressure_.end(name)) (void)self().send(Changed{});
   pump();
-}
-
-// A change that has arrived meanwhile, or that arrives before the next reconcile, takes precedence.
-void ControllerActor::note_next_cause(const ObjectName& name, const Job& job, bool failed) {
-  using journal::Trigger;
-  if (failed)
-    enqueue_causes_.try_emplace(name,
-                                journal::Wake{Trigger::retry, job.cause.first, job.cause.last});
-  else if (job.written)
-    enqueue_causes_.try_emplace(name, journal::Wake{Trigger::progress, job.written});
-  else if (job.requeue_after)
-    enqueue_causes_.try_emplace(name,
-                                journal::Wake{Trigger::timer, job.cause.first, job.cause.last});
 }
 
 }  // namespace shoal::controllers

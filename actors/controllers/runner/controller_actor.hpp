@@ -22,6 +22,7 @@
 #include "actors/controllers/framework/backpressure.hpp"
 #include "actors/controllers/framework/pending_writes.hpp"
 #include "actors/controllers/framework/plan_order.hpp"
+#include "actors/controllers/runner/doze.hpp"
 #include "actors/controllers/runner/workloads.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "schema/actor/actor.hpp"
@@ -82,7 +83,6 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
   void watch(const store::Resources& more);
   void check_everything(const objects::View& view);
   void read_changes();
-  void doze_if_unconcerned(bool concerned);
   void enqueue(const store::Change& change, const objects::View& view,
                const objects::Quarantine& quarantine);
   void enqueue_changed(const ObjectName& name, Revision revision);
@@ -101,7 +101,6 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
   void note_outcome(Job& job, const Unit& unit, const Result<store::Outcome>& result);
   void finish_if_done(const ObjectName& name);
   void finish(const ObjectName& name, bool failed);
-  void note_next_cause(const ObjectName& name, const Job& job, bool failed);
   void write_events();
   void write_events_later();
   bool mine(const ObjectName& name) const;
@@ -138,9 +137,7 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
   size_t in_flight_ = 0, bytes_in_flight_ = 0;
   PendingWrites under_way_;
   Backpressure backpressure_;
-  uint64_t concerning_changes_ = 0;  // counts the changes that have affected a primary object
-  uint32_t needless_reads_ = 0;      // reads in quick succession that found only other changes
-  MonoTime last_read_ = MonoTime::min();
+  Doze doze_{*shard_setup_->dozes};
   std::optional<MonoTime> pump_at_;
   EventAggregator events_;
   bool writing_events_ = false;              // the timer is set, or a batch waits for webhooks

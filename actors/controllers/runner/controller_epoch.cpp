@@ -22,10 +22,6 @@ constexpr Duration include_again = 2ms;
 constexpr Duration read_step_max = 100ms, read_pause = 1ms;
 // Changes of quarantined objects cause at most one scan of all primary objects in this time.
 constexpr Duration sweep_period = 30s;
-// Most changes of a watched kind do not concern a controller. After this many needless reads in
-// quick succession, it reads only once in each period, until a change concerns it again.
-constexpr uint32_t needless_reads_max = 8;
-constexpr Duration doze_period = 25ms;
 
 // Uses FNV-1a because every node and every version must compute the same shard.
 uint32_t shard_of(const ObjectName& name, uint32_t shards) {
@@ -48,7 +44,6 @@ bool ControllerActor::mine(const ObjectName& name) const {
 }
 
 Status ControllerActor::start() {
-  *shard_setup_->dozes = false;
   watched_resources_ = row_.watched_resources();
   for (const auto* kind : row_.primaries) kinds_[objects::prefix_of(*kind, {})] = kind;
   for (const auto& watch : row_.watches)
@@ -215,7 +210,6 @@ void ControllerActor::read_changes() {
   }
   const MonoTime end = context().now() + read_step_max;
   Revision through = changes->through;
-  const uint64_t concerning_before = concerning_changes_;
   for (const auto& change : changes->changes) {
     if (change.revision > through) break;
     enqueue(change, view, quarantine);
@@ -223,7 +217,6 @@ void ControllerActor::read_changes() {
   }
   enqueue_neighbours(view);
   give_turns();
-  if (!changes->changes.empty()) doze_if_unconcerned(concerning_changes_ != concerning_before);
   // Changes after this view will cause a notification of their own.
   const bool more = through > seen_ && through < view.revision();
   seen_ = std::max(seen_, through);
@@ -231,27 +224,12 @@ void ControllerActor::read_changes() {
                 [&](const auto& reconciliation) { return reconciliation.second <= seen_; });
   pump();
   const auto read_on = [this] { read_changes(); };
+  if (!changes->changes.empty() && !reads_) doze_.after_read(context(), read_on);
   // Only a timer frees the thread; the actor would handle a message to itself at once.
   if (through < changes->through)
     context().later(read_pause, read_on, "read on");
   else if (more)
     context().reentry().post(read_on, "read on");
-}
-
-void ControllerActor::doze_if_unconcerned(bool concerned) {
-  const MonoTime now = context().now();
-  const bool is_quick = std::exchange(last_read_, now) > now - 2 * doze_period;
-  needless_reads_ = is_quick && !concerned ? std::min(needless_reads_ + 1, needless_reads_max) : 0;
-  // Subscriptions notify the controllers that record their reads.
-  if (needless_reads_ < needless_reads_max || reads_ || shard_setup_->dozes->exchange(true)) return;
-  // All controllers wake up at the same multiples of the period.
-  context().later(
-      doze_period - now.time_since_epoch() % doze_period,
-      [this] {
-        *shard_setup_->dozes = false;
-        read_changes();
-      },
-      "doze");
 }
 
 schema::KindPtr ControllerActor::watched_kind(std::string_view key, const objects::View& view) {
@@ -301,7 +279,7 @@ void ControllerActor::enqueue(const store::Change& change, const objects::View& 
 }
 
 void ControllerActor::enqueue_changed(const ObjectName& name, Revision revision) {
-  ++concerning_changes_;
+  doze_.note_concern();
   const auto reconciliation = looked_ahead_.find(name);
   if (reconciliation != looked_ahead_.end() && reconciliation->second >= revision) {
     if (const auto job = jobs_.find(name); job != jobs_.end())

@@ -24,7 +24,7 @@ TEST(ControllersTree, a_change_is_not_reported_to_the_shards_of_other_nodes) {
   EXPECT_EQ(tree.shards[1].ref.mailbox()->depth(), 1u);
 }
 
-TEST(ControllersTree, a_stream_of_changes_that_do_not_concern_a_controller_does_not_wake_it) {
+TEST(ControllersTree, a_controller_reads_a_stream_of_changes_that_do_not_concern_it_on_a_timer) {
   static size_t changes, reconciles;
   changes = reconciles = 0;
   const auto& maps = objects::View::kind_of<core::ConfigMap>();

@@ -1,0 +1,48 @@
+#pragma once
+// Most changes of a watched kind do not concern a controller. After some needless reads in quick
+// succession, Doze turns its notifications off. It then reads only once in each period, until a
+// change concerns it again. Only the actor of the shard uses it.
+
+#include <algorithm>
+#include <atomic>
+#include <functional>
+#include <utility>
+
+#include "schema/actor/context.hpp"
+
+namespace shoal::controllers {
+
+class Doze {
+ public:
+  static constexpr uint32_t needless_reads_max = 8;
+  static constexpr Duration period = std::chrono::milliseconds(25);
+
+  // `dozes` is ShardSetup::dozes, which an earlier incarnation may have left set.
+  explicit Doze(std::atomic<bool>& dozes) : dozes_(dozes) { dozes_ = false; }
+
+  void note_concern() { concerned_ = true; }
+  // Call this after each read that has found changes. It may call `read` later.
+  void after_read(Context& context, std::function<void()> read) {
+    const MonoTime now = context.now();
+    const bool is_quick = std::exchange(last_read_, now) > now - 2 * period;
+    const bool is_needless = !std::exchange(concerned_, false) && is_quick;
+    needless_reads_ = is_needless ? std::min(needless_reads_ + 1, needless_reads_max) : 0;
+    if (needless_reads_ < needless_reads_max || dozes_.exchange(true)) return;
+    // All controllers read at the same multiples of the period.
+    context.later(
+        period - now.time_since_epoch() % period,
+        [this, read = std::move(read)] {
+          dozes_ = false;
+          read();
+        },
+        "doze");
+  }
+
+ private:
+  std::atomic<bool>& dozes_;
+  bool concerned_ = false;  // by a change of the current read
+  uint32_t needless_reads_ = 0;
+  MonoTime last_read_ = MonoTime::min();
+};
+
+}  // namespace shoal::controllers
