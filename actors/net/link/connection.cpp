@@ -9,8 +9,8 @@
 #include <cstring>
 
 #include "actors/net/link/key_pin.hpp"
-#include "actors/runtime/services/caller_runs.hpp"
 #include "actors/runtime/services/thread.hpp"
+#include "schema/actor/caller_runs.hpp"
 
 namespace shoal::link {
 namespace {
