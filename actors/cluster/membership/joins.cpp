@@ -106,8 +106,6 @@ void write_record(const ClusterContextPtr& cluster, JoinRequest request, JoinHel
       return done(allowed);
   if (stands(snapshot, *member)) return done(answer_of(*cluster, *member));
   const bool is_new = !snapshot.get(member_key(member->name));
-  if (member->worker && is_new)
-    if (auto ready = check_ready_for_workers(*cluster); !ready.ok()) return done(ready);
   if (member->worker && !is_new && tries_left == claim_tries_max)
     if (auto turn = cluster->records.take_turn(member->name, cluster->setup.clock->mono());
         !turn.ok())
@@ -202,13 +200,14 @@ void let_join(const ClusterContextPtr& cluster, const JoinHello& hello, JoinDone
   }));
 }
 
-bool register_self(const ClusterContextPtr& cluster) {
+bool register_self(const ClusterContextPtr& cluster, bool knows_workers) {
   const auto snapshot = cluster->snapshot();
   const auto stored = cluster->records.of(snapshot);
   const Members& known = stored->all;
   Member self = with_known_role(cluster->setup.self, known);
   if (self.worker) return true;  // this state is older than the node's promotion
   self.pin = cluster->setup.identity.key.pin;
+  self.knows_workers = knows_workers;
   auto mine = known.find(self.name);
   if (mine == known.end() && snapshot.get(member_key(self.name))) {
     // The record cannot be decoded, and this node knows what it should contain.

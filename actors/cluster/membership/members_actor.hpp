@@ -46,7 +46,7 @@ class MembersActor final : public Actor<MembersActor, MembersMail> {
   bool asking_ = false;  // waits for a status or for a change of the configuration
   bool requeue_after_ = false;
   bool raising_ = false;
-  bool has_raised_format_ = false;
+  bool excluding_ = false, excludes_older_ = false;
   bool reporting_ = false;
   MonoTime report_due_{};
   std::string refusal_;  // of the last report

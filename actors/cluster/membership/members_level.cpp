@@ -1,7 +1,6 @@
 // The part of MembersActor that handles the feature level.
 #include "actors/cluster/membership/members_actor.hpp"
 #include "actors/cluster/rules/upgrade.hpp"
-#include "actors/cluster/rules/worker_roles.hpp"
 #include "schema/base/log/logging.hpp"
 #include "storage/log/directory/version_file.hpp"
 
@@ -25,18 +24,25 @@ void MembersActor::raise_level(const raft::RaftStatus& status) {
                     [reply](Result<store::Outcome> outcome) { reply.answer(std::move(outcome)); });
 }
 
-// Like a feature level, this waits for the programs of the others, and while the level is held. A
-// state without this program's own record may be older than the hold.
+// The member record says `knows_workers` only once an older program cannot start here, because such
+// a program would leave the record as it is.
 void MembersActor::exclude_older_programs() {
-  if (has_raised_format_ || cluster_->setup.data_dir.empty()) return;
-  const auto state = cluster_->snapshot();
-  const auto stored = cluster_->records.of(state);
-  if (!stored->all.contains(cluster_->name()) || state.get(level_hold_key) ||
-      !check_programs_know_workers(stored->all).ok())
-    return;
-  const Status raised = log::raise_format(cluster_->setup.data_dir);
-  has_raised_format_ = raised.ok();
-  if (!raised.ok()) log_warning("level_not_noted", {{"reason", raised.message()}});
+  const std::string& directory = cluster_->setup.data_dir;
+  if (excludes_older_ || excluding_) return;
+  if (directory.empty()) return void(excludes_older_ = true);
+  const auto version = log::read_version(directory);
+  excludes_older_ =
+      version.ok() && (!*version || (*version)->format >= log::directory_format_level);
+  if (excludes_older_ || cluster_->snapshot().get(level_hold_key)) return;
+  // After a restart, the state may be older than the hold.
+  excluding_ = true;
+  cluster_->setup.catch_up(reply_here<Done>(write_timeout, [this](const Result<Done>& current) {
+    excluding_ = false;
+    if (current.ok() && !cluster_->snapshot().get(level_hold_key))
+      if (const Status raised = log::raise_format(cluster_->setup.data_dir); !raised.ok())
+        return log_warning("level_not_noted", {{"reason", raised.message()}});
+    rounds_.soon();
+  }));
 }
 
 // Repeated at every check until the member record is correct.

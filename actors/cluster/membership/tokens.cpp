@@ -1,12 +1,10 @@
 #include "actors/cluster/membership/tokens.hpp"
 
-#include "actors/cluster/rules/upgrade.hpp"
 #include "actors/cluster/rules/worker_roles.hpp"
 #include "actors/net/tls/token.hpp"
 #include "actors/runtime/services/skewed_clock.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/sha256.hpp"
-#include "storage/log/directory/version_file.hpp"
 
 namespace shoal::cluster {
 namespace {
@@ -22,7 +20,9 @@ struct NewToken {
 Result<NewToken> new_token(const ClusterContext& cluster, Duration lifetime, JoinRole role) {
   const auto state = cluster.snapshot();
   SHOAL_ASSIGN(const auto validity, token_validity(cluster));
-  if (role == JoinRole::worker) SHOAL_TRY(check_ready_for_workers(cluster));
+  // An older replica would answer this token with the keys.
+  if (role == JoinRole::worker)
+    SHOAL_TRY(check_programs_know_workers(cluster.records.of(state)->all));
   if (valid_tokens(state, validity).size() >= join_tokens_max)
     return Status(Code::conflict, "there are too many join tokens; use `shoal token revoke`");
   const JoinToken token{cluster.setup.identity.secrets.cluster, tls::random_token(token_id_length),
@@ -106,18 +106,6 @@ Result<JoinKey> join_key_of(const ClusterContext& cluster) {
 Result<TokenValidity> token_validity(const ClusterContext& cluster) {
   SHOAL_ASSIGN(const auto key, join_key_of(cluster));
   return TokenValidity{key.issuer(), true_clock_of(*cluster.setup.clock).wall()};
-}
-
-Status check_ready_for_workers(const ClusterContext& cluster) {
-  const auto state = cluster.snapshot();
-  SHOAL_TRY(check_programs_know_workers(cluster.records.of(state)->all));
-  if (!state.get(level_hold_key) || cluster.setup.data_dir.empty()) return {};
-  SHOAL_ASSIGN(const auto version, log::read_version(cluster.setup.data_dir));
-  if (version && version->format > log::directory_format_first) return {};
-  return {Code::unavailable,
-          "the feature level is held, so " + cluster.name() +
-              " can go back to a shoald that would give workers the keys of the cluster; run "
-              "`shoal upgrade finalize` first"};
 }
 
 void make_token(const ClusterContextPtr& cluster, Duration lifetime, JoinRole role,

@@ -21,8 +21,4 @@ void serve_tokens(const ClusterContextPtr& cluster, const CreateToken& request);
 void serve_tokens(const ClusterContextPtr& cluster, const ListTokens& request);
 void serve_tokens(const ClusterContextPtr& cluster, const RevokeToken& request);
 
-// Returns unavailable while a replica runs a program that would answer a worker with the keys, or
-// can go back to one.
-[[nodiscard]] Status check_ready_for_workers(const ClusterContext& cluster);
-
 }  // namespace shoal::cluster

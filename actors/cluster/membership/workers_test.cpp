@@ -160,26 +160,28 @@ TEST_F(JoinedWorker, loses_its_connection_with_a_frame_that_no_worker_needs) {
 }
 
 TEST_F(JoinedWorker, is_the_last_one_while_a_replica_can_go_back_to_an_older_program) {
-  const std::string& directory = three_.m1.data_dir;
-  ASSERT_TRUE(eventually([&] {
-    const auto version = **log::read_version(directory);
-    return version.format == 2 && version.level == log::Levels().highest;
-  }));
-  ASSERT_TRUE(eventually([&] { return node().put(std::string(level_hold_key), "").ok(); }));
-  EXPECT_TRUE(eventually([&] { return administer(CreateToken{JoinRole::worker, 3600}).ok(); }));
-  ASSERT_TRUE(log::write_version(directory, {identity_.secrets.cluster}).ok());
-  const auto is_refused = [](const Status& status) {
-    return status.message().find("shoal upgrade finalize") != std::string::npos;
+  const std::string directory = three_.m1.data_dir;
+  const auto format = [&] { return (*log::read_version(directory))->format; };
+  const auto asking = [&] { return administer(CreateToken{JoinRole::worker, 3600}).status(); };
+  const auto propose = [&](const log::Transaction& transaction) {
+    return TestNode::wait<store::Outcome>([&](auto reply) {
+      node().proposer.send_unbounded(replica::Propose{transaction, 10s, reply});
+    });
   };
-  EXPECT_TRUE(eventually([&] {
-    return is_refused(administer(CreateToken{JoinRole::worker, 3600}).status());
+  ASSERT_TRUE(eventually([&] { return propose(hold_level()).ok(); }));
+  three_.nodes.erase("n1");  // the hold is then only in its log
+  ASSERT_TRUE(log::write_version(directory, {identity_.secrets.cluster, 1}).ok());
+  three_.nodes["n1"] = std::make_unique<TestNode>(three_.m1);
+  ASSERT_TRUE(eventually([&] {
+    const Members members = members_of(node().disk->store().snapshot());
+    return members.contains("n1") && !members.at("n1").knows_workers;
   }));
-  TestMachine second{"x"};
-  entry_.data_dir = second.data_dir;
-  entry_.self.name = "x", entry_.self.id = MemberId{8}, entry_.self.port = 2;
-  entry_.timeout = 0s;
-  EXPECT_TRUE(
-      eventually([&] { return is_refused(enter_cluster(entry_, system_clock()).status()); }));
+  EXPECT_TRUE(eventually(
+      [&] { return asking().message().find("shoal upgrade finalize") != std::string::npos; }));
+  EXPECT_EQ(format(), 1u);
+  ASSERT_TRUE(eventually([&] { return propose(let_level_rise()).ok(); }));
+  EXPECT_TRUE(eventually([&] { return asking().ok(); }));
+  EXPECT_EQ(format(), 2u);
 }
 
 TEST(MemberDirectory, finds_no_worker_by_its_id_and_ends_the_link_of_a_replaced_key) {

@@ -80,9 +80,10 @@ Status check_programs_know_workers(const Members& members) {
   for (const auto& [name, member] : members)
     if (!member.worker && !member.knows_workers) older += (older.empty() ? "" : ", ") + name;
   if (older.empty()) return {};
-  return {Code::unavailable, "the shoald of " + older +
-                                 " is too old for workers and would give them the keys of the "
-                                 "cluster; upgrade it first"};
+  return {Code::unavailable,
+          "the shoald of " + older +
+              " is too old for workers, or can go back to such a version, which would give them "
+              "the keys of the cluster; upgrade it, and run `shoal upgrade finalize`"};
 }
 
 Result<Member> updated_worker(Member record, const Member& wanted, const Members& members,

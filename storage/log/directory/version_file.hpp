@@ -13,11 +13,11 @@ namespace shoal::log {
 
 // Format 2 has the same files as format 1. It keeps out the programs from before workers, which
 // would give them the keys of the cluster.
-inline constexpr uint32_t directory_format_first = 1, directory_format_level = 2;
+inline constexpr uint32_t directory_format_level = 2;
 
 struct Version {
   std::string cluster;  // 32 hexadecimal digits
-  uint32_t format = directory_format_first;
+  uint32_t format = directory_format_level;
   uint32_t level = level_first;  // the highest feature level that the cluster is known to have had
 };
 
