@@ -153,7 +153,7 @@ void FeedActor::serve(const NodeName& worker) {
   const LogIndex applied = router_->view().snapshot().applied();
   if (!follower.transfer &&
       (router_->has_changes(worker) || (waits && follower.poll->applied < applied)))
-    follower.transfer = router_->take(worker);
+    follower.transfer = setup_.handle.compute([&] { return router_->take(worker); });
   if (follower.transfer) return send_part(follower);
   if (waits) ahead_.insert(worker);
 }
@@ -202,7 +202,8 @@ void FeedActor::open(const NodeName& worker, Follower& follower) {
 }
 
 void FeedActor::send_part(Follower& follower) {
-  Part part = follower.transfer->take_part(router_->view().keys());
+  Part part =
+      setup_.handle.compute([&] { return follower.transfer->take_part(router_->view().keys()); });
   if (part.end) {
     follower.transfer.reset();
     part.end->leader = setup_.leadership->leader();

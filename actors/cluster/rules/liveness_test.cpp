@@ -267,6 +267,17 @@ TEST(Stall, no_member_is_stalled_unless_another_replica_keeps_up) {
   EXPECT_EQ(rounds.run(20'000), "");
 }
 
+TEST(Stall, no_worker_is_stalled_while_most_workers_are_late) {
+  Rounds rounds("1 2e 3e 4e 5e");
+  rounds.run(2000, false);
+  rounds.hanging = {"n2", "n3", "n4"};
+  EXPECT_EQ(rounds.run(30'000), "");
+  rounds.hanging = {"n2"};
+  const std::string verdicts = rounds.run(5000);
+  EXPECT_TRUE(verdicts.starts_with("n2 stalls")) << verdicts;
+  EXPECT_EQ(std::ranges::count(verdicts, ';'), 1) << verdicts;
+}
+
 TEST(Stall, a_member_that_is_not_heard_gets_time_to_catch_up) {
   Rounds rounds("1 2 3");
   rounds.run(2000, false);

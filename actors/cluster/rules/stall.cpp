@@ -82,6 +82,22 @@ void StallDetector::judge(const Member& member, bool suspected, MonoTime now,
     verdict.recovered.push_back(member.name);
 }
 
+// If most workers are late, the cause is an overload of the replicas. Verdicts would replace pods,
+// for which there is no better place, and so add to that load.
+void StallDetector::spare_workers_if_most_lag(const Members& members, MonoTime now,
+                                              StallVerdict& verdict) {
+  size_t live = 0, late = 0;
+  for (const auto& [name, member] : members) {
+    if (!member.worker || member.dead || member.stalled) continue;
+    ++live;
+    late += lag_of(position_of(name, now), now) >= rules_.worker_keeps_up_lag;
+  }
+  if (late < rules_.late_workers_min || 2 * late <= live) return;
+  std::erase_if(verdict.stalled, [&](const NodeName& name) {
+    return members.at(name).worker && !members.at(name).stalled;
+  });
+}
+
 StallVerdict StallDetector::decide(const Members& members, const std::set<NodeName>& suspected,
                                    MonoTime now) {
   if (planted::on(planted::Bug::duties_kept_with_hung_disk)) return {};
@@ -93,6 +109,7 @@ StallVerdict StallDetector::decide(const Members& members, const std::set<NodeNa
   for (const auto& [name, member] : members)
     if (!member.dead && !member.witness) judge(member, suspected.contains(name), now, verdict);
   if (verdict.keeping_up.empty()) verdict.stalled.clear();
+  if (!verdict.stalled.empty()) spare_workers_if_most_lag(members, now, verdict);
   // If no other replica can host the duties, those that keep up need not prove it any longer.
   const bool has_host = std::ranges::any_of(members, [&](const auto& each) {
     const Member& member = each.second;

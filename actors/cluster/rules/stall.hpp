@@ -30,6 +30,8 @@ struct StallRules {
   Duration worker_lag_max = std::chrono::seconds(10);
   Duration worker_keeps_up_lag = std::chrono::seconds(4);  // also the lag from which it is asked
   Duration worker_ask_gap = std::chrono::milliseconds(500);
+  // No worker is declared stalled while more than half of them, and this many, do not keep up.
+  size_t late_workers_min = 3;
   // A stalled member must keep up for this time before it gets duties again. The time doubles if
   // the member stalls again within `relapse`.
   Duration recovery_first = std::chrono::seconds(3);
@@ -70,6 +72,7 @@ class StallDetector {
   bool should_ask(const Member& member, Position& position, Duration lag, MonoTime now) const;
   void follow_record(const Member& member, Position& position, MonoTime now) const;
   void judge(const Member& member, bool suspected, MonoTime now, StallVerdict& verdict);
+  void spare_workers_if_most_lag(const Members& members, MonoTime now, StallVerdict& verdict);
 
   StallRules rules_;
   // When each commit index was first seen. Only one sample is older than worker_lag_max.

@@ -187,7 +187,10 @@ void UpstreamActor::check() {
     if (calm || is_late(upstream_timeout_after_trouble))
       return leave("it is behind the leader, or no leader answers");
   }
-  // Without this, workers would collect at the replica that has failed least.
+  // Without this, workers would collect at the replica that has failed least. While reads are late,
+  // the cluster is overloaded, and a new session would add to the load.
+  if (now < calm_at_ && return_at_ < calm_at_)
+    return_at_ = calm_at_ + Duration(context().random().below(upstream_return_first.count()));
   if (!waiting_since_ && now >= return_at_ && best_upstream({}) != upstream_) return choose();
   if (!reading_ && (waiting_since_ || now - read_at_ >= idle_read_every)) on(replica::ReadIndex{});
 }

@@ -304,6 +304,20 @@ TEST(Workers, return_to_their_best_replica_and_less_often_if_it_keeps_failing) {
   EXPECT_GE(waits.back(), 16s);
 }
 
+TEST(Workers, do_not_return_to_an_overloaded_replica_before_a_calm_time) {
+  WorkerStory story;
+  story.sim.run_for(10s);
+  SimNode& best = story.upstream();
+  const auto is_at_best = [&] { return &story.upstream() == &best; };
+  const auto held = std::make_shared<std::vector<RemoteMessage>>();
+  best.cluster().serve_workers(feed::feed_target, [held](const auto&, RemoteMessage request) {
+    held->push_back(std::move(request));
+  });
+  ASSERT_TRUE(story.sim.run_until(3s, [&] { return !is_at_best(); }));
+  EXPECT_FALSE(story.sim.run_until(29s, is_at_best));
+  EXPECT_TRUE(story.sim.run_until(10s, is_at_best));
+}
+
 TEST(Workers, get_no_verdict_before_they_have_registered_their_node) {
   SimCluster sim(7, 3, 0, 1);
   Administrator administrator{sim};
