@@ -23,7 +23,9 @@ bool HandshakeRates::take(const std::string& source, bool is_member, MonoTime no
     by_source_.clear();
     of_strangers_ = 0;
   }
-  if (!is_member && of_strangers_ >= handshakes_of_strangers_max) return false;
+  // Half of the rate is reserved for the first connection of each address.
+  const size_t shared_max = handshakes_of_strangers_max / (by_source_.contains(source) ? 2 : 1);
+  if (!is_member && of_strangers_ >= shared_max) return false;
   if (++by_source_[source] > handshakes_of_source_max) return false;
   of_strangers_ += !is_member;
   return true;

@@ -41,5 +41,12 @@ TEST(HandshakeRates, neither_a_member_nor_many_strangers_use_up_the_rate_of_a_me
   EXPECT_TRUE(rates.take("worker", true, now + 1s) && rates.take("pod-0", false, now + 1s));
 }
 
+TEST(HandshakeRates, a_few_busy_strangers_do_not_block_a_join) {
+  HandshakeRates rates;
+  const MonoTime now(1min);
+  for (int i = 0; i < 1000; ++i) rates.take("pod-" + std::to_string(i % 20), false, now);
+  EXPECT_TRUE(rates.take("new machine", false, now));
+}
+
 }  // namespace
 }  // namespace shoal::link
