@@ -71,6 +71,7 @@ TEST_F(Deploy, advises_the_api_address_for_the_dns_record) {
   EXPECT_EQ(addresses_for_dns(api(), nodes, "10.0.0.100"), Addresses{"10.0.0.100"});
   answer("/shoal-api", R"({"data": {"address": "10.0.0.100"}})");
   EXPECT_EQ(addresses_for_dns(api(), nodes, "10.0.0.2"), Addresses{"10.0.0.100"});
+  EXPECT_EQ(addresses_for_dns(api(), nodes, "203.0.113.7"), Addresses{"203.0.113.7"});
 }
 
 TEST_F(Deploy, keeps_the_number_of_replicas) {

@@ -165,8 +165,8 @@ bool await_certificate(const ClusterApi& api, const Application& application, Ur
 
 std::vector<std::string> addresses_for_dns(const ClusterApi& api, std::vector<std::string> nodes,
                                            const std::string& reached) {
-  if (const std::string address = api_address(api); !address.empty()) return {address};
   if (std::ranges::count(nodes, reached) == 0) return {reached};
+  if (const std::string address = api_address(api); !address.empty()) return {address};
   return nodes;
 }
 
