@@ -70,6 +70,14 @@ Status without_keys(const archive::Summary& backup, const std::string& why) {
                       why, recovery_key_id(backup))};
 }
 
+Status check_secrets(const RestoreRequest& request, const KeyCheck& check) {
+  if (check.unreadable == 0 || !request.needs_all_secrets) return {};
+  return {Code::invalid,
+          fmt::format("the keys of the cluster do not decrypt {} of its Secrets, such as {}. "
+                      "Delete these Secrets, and create them again",
+                      check.unreadable, check.first_unreadable)};
+}
+
 // The keys in the folder are preferred if they suffice, because they may be newer: a key that was
 // rotated after the backup then stays out of use.
 Result<Checked> choose_keys(const RestoreRequest& request, const archive::Summary& backup,
@@ -87,6 +95,7 @@ Result<Checked> choose_keys(const RestoreRequest& request, const archive::Summar
                     identity + " has the keys of another cluster: restore into an empty folder");
     SHOAL_ASSIGN(const auto check, check_keys(own->secrets, state));
     if (!check.outdated && check.unreadable == 0) return Checked{*own};
+    if (!check.outdated && !sealed) SHOAL_TRY(check_secrets(request, check));
     why = identity + (check.outdated ? " is from before a key rotation"
                                      : fmt::format(" cannot decrypt {} Secrets", check.unreadable));
   } else if (is_there(identity)) {
@@ -100,11 +109,7 @@ Result<Checked> choose_keys(const RestoreRequest& request, const archive::Summar
   }
   if (!sealed) return without_keys(backup, why);
   SHOAL_ASSIGN(const auto check, check_keys(*sealed, state));
-  if (check.unreadable > 0 && request.needs_all_secrets)
-    return Status(Code::invalid,
-                  fmt::format("the keys of the cluster do not decrypt {} of its Secrets, such as "
-                              "{}. Delete these Secrets, and create them again",
-                              check.unreadable, check.first_unreadable));
+  SHOAL_TRY(check_secrets(request, check));
   return Checked{{std::move(*sealed), own.ok() ? own->pin : KeyPin()}, check.unreadable};
 }
 
