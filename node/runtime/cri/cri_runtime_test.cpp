@@ -130,6 +130,24 @@ TEST_F(FakeRuntime, a_runtime_that_cannot_protect_private_images_gets_no_login) 
   EXPECT_EQ(run(images_.pull(request)).status().message(), "");
 }
 
+TEST_F(FakeRuntime, an_oversized_image_that_a_failed_pull_has_left_is_removed) {
+  bool is_present = false, can_remove = false;
+  on(method::pull_image, [&](auto) {
+    is_present = true;
+    return GrpcAnswer{GrpcCode::aborted, "interrupted"};
+  });
+  on(method::list_images, [&](auto) { return is_present ? too_large : GrpcAnswer(); });
+  on(method::image_status, [&](auto) { return is_present ? too_large : GrpcAnswer(); });
+  on(method::remove_image, [&](const v1::ImageQuery& query) {
+    if (can_remove && query.image.image == "r.test/large:latest") is_present = false;
+    return GrpcAnswer();
+  });
+  EXPECT_FALSE(run(images_.pull({.image = "r.test/large"})).ok());
+  EXPECT_EQ(run(images_.stored()).status().code(), Code::too_large) << "a list must be complete";
+  can_remove = true;
+  EXPECT_EQ(run(images_.stored()).status().message(), "");
+}
+
 TEST_F(FakeRuntime, a_proof_fails_without_disk_space_and_says_so) {
   const IsolatedPull pull{.folder = folder_ + "/pulls", .free_mib_min = uint64_t{1} << 43};
   const Status proof = prove_delivery({options_.socket, "", 60s, [] { return false; }}, pull, {});

@@ -41,7 +41,7 @@ Task<Result<std::vector<StoredImage>>> ImageListing::all() {
   const auto response = co_await client_.call(method::list_images);
   std::vector<StoredImage> images;
   if (response.status().code() == Code::too_large) {
-    SHOAL_CO_ASSIGN(images, co_await one_by_one());
+    SHOAL_CO_ASSIGN(images, co_await without_oversized());
   } else {
     SHOAL_CO_TRY(response.status());
     images = read_images(*response);
@@ -53,14 +53,24 @@ Task<Result<std::vector<StoredImage>>> ImageListing::all() {
   co_return std::move(images);
 }
 
-// Only containerd can list the ids alone. With other runtimes, this misses images that are new.
-Task<Result<std::vector<StoredImage>>> ImageListing::one_by_one() {
+// The result is never partial, because the images that it lacks would lose their pull records.
+Task<Result<std::vector<StoredImage>>> ImageListing::without_oversized() {
   log_warning("image_list_too_large", {{"known_images", kept_.size()}});
+  SHOAL_CO_TRY(co_await client_.refresh_version());
+  if (client_.is_containerd()) co_return co_await one_by_one();
+  // An oversized image is one that a pull has left without looking at it.
+  const std::set<std::string> names = images_.unfinished_pulls();
+  for (const std::string& name : names) (void)co_await one(name);
+  SHOAL_CO_ASSIGN(const auto response, co_await client_.call(method::list_images));
+  co_return read_images(response);
+}
+
+// Only containerd can list the ids alone.
+Task<Result<std::vector<StoredImage>>> ImageListing::one_by_one() {
   const auto ids = std::make_shared<std::set<std::string>>();
   for (const auto& each : kept_) ids->insert(each.first);
-  SHOAL_CO_TRY(co_await client_.refresh_version());
   const Images::CtrJob job = std::bind_front(add_image_ids, ids);
-  if (client_.is_containerd()) SHOAL_CO_TRY(co_await images_.run_job("image-lists", job));
+  SHOAL_CO_TRY(co_await images_.run_job("image-lists", job));
   std::vector<StoredImage> images;
   for (const std::string& id : *ids) {
     const auto stored = co_await one(id);

@@ -20,6 +20,7 @@ class ImageListing {
   Task<Result<std::vector<StoredImage>>> all();
 
  private:
+  Task<Result<std::vector<StoredImage>>> without_oversized();
   Task<Result<std::vector<StoredImage>>> one_by_one();
   Task<> remove_names(std::vector<std::string> names);
 

@@ -47,6 +47,7 @@ class Images {
   using CtrJob = std::function<Status(const CtrCall&)>;
   Task<Result<Image>> find(std::string name);  // checks no login
   Task<Result<std::vector<StoredImage>>> stored() { return listing_.all(); }
+  std::set<std::string> unfinished_pulls() const { return access_.records().unfinished_names(); }
   Task<Result<oci::Name>> full_name(std::string image);
   // Runs the job in the pool.
   Task<Status> run_job(std::string kind, CtrJob job);

@@ -75,14 +75,17 @@ class TemporaryContainerd {
     remove_folders({root_, state_});
   }
 
-  // The size of the image tells nothing, because any tenant's registry may have claimed it.
   Status pull() {
     SHOAL_TRY(start());
+    return while_there_is_room([&](const CtrCall& call) { return ctr_pull(call, pull_.pull); });
+  }
+  // The size of the image tells nothing, because any tenant's registry may have claimed it.
+  Status while_there_is_room(const std::function<Status(const CtrCall&)>& work) const {
     Status room;
     CtrCall watched = call_;
     watched.cancelled = [&] { return call_.cancelled() || !(room = check_room()).ok(); };
-    const Status pulled = ctr_pull(watched, pull_.pull);
-    return room.ok() ? pulled : room;
+    const Status done = work(watched);
+    return room.ok() ? done : room;
   }
   const CtrCall& call() const { return call_; }
 
@@ -146,8 +149,10 @@ Result<std::shared_ptr<shim::Fd>> pull_to_archive(const CtrCall& call, const Iso
   auto archive =
       std::make_shared<shim::Fd>(open(pull.folder.c_str(), O_TMPFILE | O_RDWR | O_CLOEXEC, 0600));
   if (!*archive) return Status(Code::internal, shim::with_errno("cannot write in " + pull.folder));
-  SHOAL_TRY(run_ctr(temporary.call(), {"images", "export", "-", pull.pull.name},
-                    {.output = archive->get()}));
+  const auto export_image = [&](const CtrCall& there) {
+    return run_ctr(there, {"images", "export", "-", pull.pull.name}, {.output = archive->get()});
+  };
+  SHOAL_TRY(temporary.while_there_is_room(export_image));
   lseek(archive->get(), 0, SEEK_SET);
   return archive;
 }

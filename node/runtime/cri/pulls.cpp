@@ -9,10 +9,9 @@
 namespace shoal::runtime::cri {
 namespace {
 
-// A pull compares the progress of the downloads at intervals of this fraction of its time.
-constexpr int patience_divisor = 40;
-// After this many of them beside another namespace, it stops trusting that progress.
-constexpr int contested_intervals_max = 4;
+// A download that has had a rival for this long, or for a tenth of its time, is made twice.
+constexpr Duration contested_max = std::chrono::seconds(10);
+constexpr int looks_for_rivals = 4;        // during that time
 constexpr size_t delayed_pulls_max = 256;  // of one namespace
 
 Status find_blobs(const std::set<std::string>& filters, const CtrCall& call) {
@@ -148,27 +147,18 @@ Task<Result<Image>> Pulls::download_by_ctr(CtrPull pull, Archive archive) {
   co_return stored.image;
 }
 
-// containerd does not tell which downloads belong to a pull, so all of them must stand still for an
-// early start. A rival's registry can feign progress, so the late start depends only on the time.
+// A rival's registry can feign progress, so the start depends only on the time.
 Task<Result<Pulls::Archive>> Pulls::download_if_slow(Attempt attempt, Download& own) {
-  int contested = 0;
-  for (std::string before;;) {
-    co_await pause_for(client_.loop(), options_.pull_timeout / patience_divisor);
+  const Duration gap = std::min(contested_max, options_.pull_timeout / 10) / looks_for_rivals;
+  for (int contested = 0; contested < looks_for_rivals;) {
+    co_await pause_for(client_.loop(), gap);
     contested = std::exchange(own.met_rival, has_rival(own)) ? contested + 1 : 0;
-    if (contested >= contested_intervals_max) break;
-    const auto progress = std::make_shared<std::string>();
-    const Images::CtrJob look = [progress](const CtrCall& call) -> Status {
-      SHOAL_ASSIGN(const std::string active, ctr_output(call, {"content", "active"}));
-      *progress = read_progress(active);
-      return {};
-    };
-    if (has_rival(own)) (void)co_await images_.run_job("image-lists", look);
-    if (!progress->empty() && *progress == before) break;
-    before = *progress;
   }
   co_return co_await download_isolated(attempt);
 }
 
+// Namespaces that pull the same public image take turns, because the first import serves them all.
+// A registry may be slow for one login, so pulls with a login do not wait.
 Task<Result<Pulls::Archive>> Pulls::download_isolated(Attempt attempt) {
   SHOAL_CO_ASSIGN(const IsolatedPull plan, co_await plan_isolated(attempt));
   const auto archive = std::make_shared<Archive>();
@@ -176,8 +166,10 @@ Task<Result<Pulls::Archive>> Pulls::download_isolated(Attempt attempt) {
     SHOAL_ASSIGN(*archive, pull_to_archive(call, plan));
     return {};
   };
-  SHOAL_CO_TRY(co_await isolated_.run(attempt.request.pod_namespace,
-                                      images_.run_job("isolated-pulls", job)));
+  const std::string public_name = attempt.login == RegistryLogin() ? plan.pull.name : "";
+  SHOAL_CO_TRY(
+      co_await isolated_.run(attempt.request.pod_namespace,
+                             same_image_.run(public_name, images_.run_job("isolated-pulls", job))));
   co_return *archive;
 }
 

@@ -63,6 +63,7 @@ class Pulls {
   const CriOptions& options_;
   std::list<Download> downloading_;
   Turns isolated_{client_.loop(), SIZE_MAX};  // one for each namespace
+  Turns same_image_{client_.loop(), SIZE_MAX};
   // The images whose last pull has timed out beside a rival, by namespace.
   std::map<std::string, std::set<std::string>> delayed_;
   std::multiset<std::string> unverified_;

@@ -214,14 +214,6 @@ TEST(CriPulls, tell_their_failures_apart) {
   EXPECT_FALSE(may_be_spoiled(failure("failed to copy: 429 Too Many Requests")));
 }
 
-TEST(CriPulls, advance_only_if_a_size_changes) {
-  const std::string head = "REF\tSIZE\tAGE\t\n",
-                    before = read_progress(head + "a\t1MB\t1 second\t\n");
-  EXPECT_EQ(read_progress(head + "a\t1MB\tAbout a minute\t\n"), before);
-  EXPECT_NE(read_progress(head + "a\t2MB\t1 second\t\n"), before);
-  EXPECT_EQ(read_progress(head), "");
-}
-
 TEST(CriImages, of_sandboxes_are_replaced_unless_an_administrator_has_chosen_them) {
   EXPECT_TRUE(is_stock_sandbox_image("images.k8s.example/pause:3.6"));
   EXPECT_FALSE(is_stock_sandbox_image("r.example/pause:3.6"));

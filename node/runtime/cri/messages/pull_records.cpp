@@ -146,6 +146,13 @@ std::set<std::string> PullRecords::login_registries() const {
   return all;
 }
 
+std::set<std::string> PullRecords::unfinished_names() const {
+  std::set<std::string> names;
+  for (const auto& [pull, each] : unfinished_)
+    if (!each.name.empty()) names.insert(each.name);
+  return names;
+}
+
 void PullRecords::abandon_pull(uint64_t pull, MonoTime deadline) {
   const auto found = unfinished_.find(pull);
   if (found == unfinished_.end()) return;

@@ -48,6 +48,7 @@ class PullRecords {
   // The pull can still deliver an image until `deadline`.
   void abandon_pull(uint64_t pull, MonoTime deadline);
   void end_pull(uint64_t pull);
+  std::set<std::string> unfinished_names() const;  // of running and of abandoned pulls
   // The pull has downloaded nothing, so its registry is not remembered. Call it before the above.
   void forget_login(uint64_t pull);
   // Without proofs, the image becomes public. The proofs that were added first are dropped first.

@@ -208,15 +208,6 @@ bool lacks_disk_space(const Status& failure) {
   return failure.message().find("o space left") != std::string::npos;
 }
 
-std::string read_progress(std::string_view active) {
-  std::string progress;
-  for (std::string_view line : split_at(active, '\n')) {
-    line = trim(line);
-    if (!line.starts_with("REF")) progress += trim(line.substr(0, line.rfind('\t')));
-  }
-  return progress;
-}
-
 std::string read_image_folder(const v1::ImageDisks& disks) {
   return disks.fileSystems.empty() ? "" : disks.fileSystems.front().fileSystem.folder;
 }

@@ -61,8 +61,6 @@ bool has_not_resolved(const Status& failure);
 // Whether a pull may have failed because it continued the download of another one.
 bool may_be_spoiled(const Status& failure);
 bool lacks_disk_space(const Status& failure);
-// Returns the names and sizes in the output of `ctr content active`.
-std::string read_progress(std::string_view active);
 std::string read_image_folder(const v1::ImageDisks& disks);
 // Returns an empty string if the runtime does not report the image.
 std::string read_sandbox_image(const v1::StatusResponse& verbose_status);
