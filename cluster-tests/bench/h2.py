@@ -24,8 +24,8 @@ def percentile(ordered, share):
 class H2:
     """Runs closed-loop clients: each one waits for a response before it sends its next request."""
 
-    def __init__(self, folder):
-        self.folder = folder
+    def __init__(self, folder, token=TOKEN):
+        self.folder, self.token = folder, token
 
     def run(self, urls, clients, requests, method=None, body=None, headers=(), prefix=()):
         """Sends the requests to `urls` in turn. Returns {"rate", "p50_ms", "p99_ms", "failed", "requests"}."""
@@ -33,7 +33,7 @@ class H2:
         connections = max(1, clients // STREAMS)
         command = [*prefix, "h2load", "-n", str(requests), "-c", str(connections), "-m",
                    str(max(1, clients // connections)), "-t", "1", "--log-file", log.name,
-                   "-H", f"Authorization: Bearer {TOKEN}"]
+                   "-H", f"Authorization: Bearer {self.token}"]
         for header in headers:
             command += ["-H", header]
         if method:

@@ -21,9 +21,10 @@ PACKAGES = {"kube-apiserver": "k8s.io/kubernetes/cmd/kube-apiserver",
 GARBAGE_PERCENT = "400"  # Go's default of 100 saves memory, but costs CPU time
 
 
-def build():
-    """Returns the folder with both programs."""
-    folder = suite.cache_folder()
+def build(optimized=False):
+    """Returns the folder with both programs. Only benchmarks need the slower build with optimization."""
+    folder = suite.cache_folder() / ("optimized" if optimized else "")
+    folder.mkdir(exist_ok=True)
     if all((folder / name).exists() for name in PACKAGES):
         return folder  # without the lock, which a build of the suite holds for many minutes
     with suite.locked(folder):
@@ -32,7 +33,7 @@ def build():
                 continue
             print(f"building {name} into {folder}; this takes several minutes, once",
                   file=sys.stderr)
-            suite.go("build", suite.UNOPTIMIZED, "-o", folder / f"{name}.part",
+            suite.go("build", *([] if optimized else [suite.UNOPTIMIZED]), "-o", folder / f"{name}.part",
                      "-ldflags", suite.linker_flags(suite.kubernetes_version()), package)
             (folder / f"{name}.part").rename(folder / name)
     return folder
@@ -57,13 +58,14 @@ def is_ready(server, client, log):
         return False
 
 
-def start(programs, folder, cleanup):
-    """Starts both in `folder` and returns a client. The ExitStack `cleanup` ends them."""
+def start(programs, folder, cleanup, fsync=False):
+    """Starts both in `folder`, and returns their processes and a client. The ExitStack `cleanup` ends them."""
     tokens, key = write_credentials(folder)
     etcd, port = f"http://127.0.0.1:{free_port()}", free_port()
-    spawn([programs / "etcd", "--data-dir", folder / "etcd", "--unsafe-no-fsync",
-           "--listen-client-urls", etcd, "--advertise-client-urls", etcd,
-           "--listen-peer-urls", f"http://127.0.0.1:{free_port()}"], folder / "etcd.log", cleanup)
+    store = spawn(
+        [programs / "etcd", "--data-dir", folder / "etcd", f"--unsafe-no-fsync={not fsync}",
+         "--listen-client-urls", etcd, "--advertise-client-urls", etcd,
+         "--listen-peer-urls", f"http://127.0.0.1:{free_port()}"], folder / "etcd.log", cleanup)
     server = spawn(
         [programs / "kube-apiserver", f"--etcd-servers={etcd}", f"--cert-dir={folder}",
          "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", f"--secure-port={port}",
@@ -76,4 +78,4 @@ def start(programs, folder, cleanup):
     client = Client(f"https://127.0.0.1:{port}", REQUEST_TIMEOUT_S)
     cleanup.callback(client.close)
     until("kube-apiserver is ready", lambda: is_ready(server, client, folder / "log"), every_s=0.1)
-    return client
+    return [store, server], client
