@@ -110,8 +110,6 @@ class Annotations(ingress_test.WithBackend):
         uid = api.call("POST", "/apis/networking.k8s.io/v1/namespaces/large/ingresses",
                        {"metadata": {"name": "many", "annotations": nginx({"use_regex": "true"})},
                         "spec": {"rules": [{"host": "many.example", "http": {"paths": paths}}]}})["metadata"]["uid"]
-        # The removal reloads HAProxy, which would reset the rate limits of a later test.
-        self.addCleanup(self.expect, 404, "many.example", path="/0")
         self.addCleanup(api.call, "DELETE", "/apis/networking.k8s.io/v1/namespaces/large/ingresses/many")
         self.expect(503, "many.example", path="/0")
         event = until("the Event", lambda: api.get("/api/v1/namespaces/large/events?fieldSelector=reason%3DRouteClosed")["items"])[0]

@@ -227,7 +227,12 @@ class Ingress(WithBackend):
             link.sendall(b"\x81\x84\0\0\0\0ping")
             self.assertEqual((link.recv(1000), self.ask(host)[0]), (b"\x81\x04ping", 200))
 
-        self.expect(200, self.publish("reloaded"))
+        pid, other = self.haproxy()["Pid"], self.publish("reloaded")
+        self.expect(200, other)
+        self.cluster.patch(f"{NETWORKING}/ingresses/reloaded",
+                           {"metadata": {"annotations": {"nginx.ingress.kubernetes.io/whitelist-source-range": "192.0.2.1"}}})
+        self.expect(403, other)
+        self.assertNotEqual(self.haproxy()["Pid"], pid)
         check()
         idle.request("POST", "/app", "x")
         self.assertEqual(idle.getresponse().status, 200)

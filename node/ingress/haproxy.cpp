@@ -7,7 +7,6 @@
 #include <thread>
 
 #include "node/ingress/access_log.hpp"
-#include "node/ingress/config/text.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/random.hpp"
 #include "schema/base/text.hpp"
@@ -19,7 +18,7 @@ constexpr Duration command_timeout = 5s, health_timeout = 2s;
 constexpr int unanswered_max = 3;
 constexpr size_t commands_per_line = 100;
 constexpr size_t certificate_commands_max = 400;  // for more, a reload is faster
-// However often tenants change their routes, reloads take at most a quarter of the time.
+// However often tenants change their routes, the changes take at most a quarter of the time.
 constexpr Duration reload_pause_min = 250ms, reload_pause_max = 30s;
 constexpr int reload_pause_factor = 3;
 constexpr unsigned haproxy_threads_max = 8;
@@ -33,13 +32,21 @@ haproxy::Settings settings_of(const HaproxySetup& setup) {
 }
 
 // The reloads of the only namespace with routes can harm no other one.
-bool has_several_namespaces(const haproxy::Outlines& installed, const haproxy::Outlines& wanted) {
-  std::set<std::string> names;
-  for (const auto* outlines : {&installed, &wanted})
-    if (!outlines->empty())
-      for (const std::string& object : {outlines->begin()->first, outlines->rbegin()->first})
-        names.insert(object.substr(0, object.find('/')));
-  return names.size() > 1;
+bool has_several_namespaces(std::set<std::string> installed, const haproxy::Config& wanted) {
+  installed.insert(wanted.namespaces.begin(), wanted.namespaces.end());
+  return installed.size() > 1;
+}
+
+std::optional<std::string> owner_of_default(const haproxy::CertificateList& list,
+                                            const std::set<std::string>& closed) {
+  if (!list.has_default() || closed.contains(list.at(list.default_file).namespace_))
+    return std::nullopt;
+  return list.at(list.default_file).namespace_;
+}
+
+std::string digest_of(const std::string& namespace_, const haproxy::Config& config,
+                      const Haproxy::Wanted& wanted) {
+  return config.digest_of(namespace_) + wanted.certificates.digest_of(namespace_);
 }
 
 }  // namespace
@@ -85,10 +92,10 @@ Status Haproxy::update(const objects::View& view, const Wanted& wanted) {
   if (!installed_ || !change_at_runtime(wanted)) must_reload_ = true;
   changed_services_.clear();
   const auto began = system_clock().mono();
-  pacer_.set_draining(child_->draining(), began);
-  if (delayed_ && pacer_.payer(*delayed_, began)) may_differ_ = true;
+  pacer_.set_draining(child_->draining());
+  if (pacer_.payer(delayed_payers_, began)) may_differ_ = true;
   if (!waits() || (installed_ && began < next_reload_)) return {};
-  const Status status = reload_if_needed(view, wanted);
+  const Status status = change_routes(view, wanted);
   if (status.ok()) may_differ_ = must_reload_ = false;
   // Without a reload, only the time for rendering counts.
   const auto ended = system_clock().mono();
@@ -101,17 +108,13 @@ Status Haproxy::update(const objects::View& view, const Wanted& wanted) {
 // Makes as many changes as it can. Returns false if others need a reload.
 bool Haproxy::change_at_runtime(const Wanted& wanted) {
   std::vector<std::string> commands;
-  std::map<std::string, std::set<std::string>> by_namespace;
-  for (const auto& id : changed_services_) by_namespace[id.substr(0, id.find('/'))].insert(id);
-  for (const auto& [name, services] : by_namespace)
-    if (!installed_->servers.update(wanted.services, services, commands))
-      may_differ_ |= short_of_servers_.insert(name).second;
+  may_differ_ |= !installed_->routes.servers().update(wanted.services, changed_services_, commands);
   bool complete = send_all(commands);
   if (!std::exchange(certificates_changed_, false)) return complete;
   complete &= send_all(haproxy::challenge_commands(installed_->challenges, wanted.challenges));
   installed_->challenges = wanted.challenges;
   auto certificates = wanted.certificates.without(refused_);
-  // Only a reload adds or removes the default certificate. The version of the config shows that.
+  // Only a reload adds or removes the default certificate. other_payers() asks for it.
   if (const auto& before = installed_->certificates; !before.has_default())
     certificates.erase(before.default_file);
   else
@@ -129,115 +132,118 @@ bool Haproxy::change_at_runtime(const Wanted& wanted) {
   return complete;
 }
 
-// These commands print nothing, or what they have changed.
 bool Haproxy::send_all(const std::vector<std::string>& commands) {
   for (size_t first = 0; first < commands.size(); first += commands_per_line) {
     std::string line;
     for (size_t i = first; i < std::min(first + commands_per_line, commands.size()); ++i)
       line += commands[i] + ";";
     line.back() = '\n';
-    const auto answer = child_->ask(line, command_timeout);
-    const std::string text = answer.ok() ? *answer : answer.status().message();
-    for (const auto part : split_at(text, '\n')) {
-      if (part.empty() || part.find("change") != part.npos) continue;
-      log_warning("ingress_command_failed", {{"error", part}});
-      return false;
-    }
+    if (!send(line)) return false;
   }
   return true;
 }
 
-// A namespace that was refused gets another chance when any certificate changes.
-std::string Haproxy::version_of(const haproxy::Config& config, const Wanted& wanted) const {
-  return haproxy::short_hash(config.digest() + node::program_version(program_) +
-                             (refused_.empty() ? "" : wanted.certificates.digest()));
+// `set server` prints what it has changed, and the other commands print only errors.
+bool Haproxy::send(const std::string& request) {
+  const auto answer = child_->ask(request, command_timeout);
+  const std::string text = answer.ok() ? *answer : answer.status().message();
+  for (const auto part : split_at(text, '\n')) {
+    if (part.empty() || (request.starts_with("set server") && part.find("change") != part.npos))
+      continue;
+    log_warning("ingress_command_failed", {{"error", part}});
+    return false;
+  }
+  return true;
 }
 
 haproxy::Config Haproxy::render(const objects::View& view, const Wanted& wanted,
                                 const Namespaces& closed) const {
-  const auto& all = wanted.certificates;
-  return haproxy::render_config(
-      *wanted.table, view, settings_, wanted.services, closed,
-      all.has_default() && !closed.contains(all.at(all.default_file).namespace_));
+  return haproxy::render_config(*wanted.table, view, settings_, wanted.services, closed,
+                                owner_of_default(wanted.certificates, closed).has_value());
 }
 
-Status Haproxy::reload_if_needed(const objects::View& view, const Wanted& wanted) {
-  auto config = render(view, wanted, {});
+// Reloads if a change needs that and the pacer allows it. Otherwise, sends commands.
+Status Haproxy::change_routes(const objects::View& view, const Wanted& wanted) {
+  const auto config = render(view, wanted, {});
   used_services_.insert(config.services.begin(), config.services.end());
-  std::optional<std::string> payer;
-  if (!must_reload_) {
-    if (short_of_servers_.empty() && installed_->version == version_of(config, wanted)) {
-      if (refused_.empty()) note_closed(config);
-      installed_->outlines = config.outlines;
-      if (delay(std::nullopt)) return {};
-    } else if (has_several_namespaces(installed_->outlines, config.outlines)) {
-      auto changes = changes_in(config);
-      payer = pacer_.payer(changes, system_clock().mono());
-      if (!payer && delay(std::move(changes))) {
-        note_delayed(config.outlines);
-        return {};
-      }
-    }
+  if (must_reload_)
+    return reload(view, wanted, config,
+                  installed_ ? installed_->routes.servers().spares() : haproxy::Spares());
+  const auto without_refused =
+      refused_.empty() ? haproxy::Config() : render(view, wanted, refused_);
+  const auto& served = refused_.empty() ? config : without_refused;
+  auto routes = installed_->routes;  // a failed reload must leave them as they are
+  auto change = routes.change(served, wanted.services);
+  change.payers.merge(other_payers(config, wanted));
+  const auto& spares = routes.servers().spares();
+  if (!change.payers.empty() && !has_several_namespaces(installed_->namespaces, config))
+    return reload(view, wanted, config, spares);
+  if (const auto payer = pacer_.payer(change.payers, system_clock().mono())) {
+    SHOAL_TRY(reload(view, wanted, config, spares));
+    pacer_.charge(*payer, child_->draining(), system_clock().mono());
+    return {};
   }
+  must_reload_ = !send_all(change.server_commands) ||
+                 !std::ranges::all_of(change.map_requests, [&](auto& each) { return send(each); });
+  if (must_reload_) return reload(view, wanted, config, spares);
+  installed_->routes = std::move(routes);
+  used_services_ = config.services;
+  note_installed(served, change);
+  return {};
+}
+
+// Returns the namespaces that need a reload for other reasons than their routes.
+Haproxy::Namespaces Haproxy::other_payers(const haproxy::Config& config,
+                                          const Wanted& wanted) const {
+  Namespaces payers;
+  if (installed_->program_version != node::program_version(program_)) payers.insert("");
+  const auto before = owner_of_default(installed_->certificates, {});
+  const auto after = owner_of_default(wanted.certificates, refused_);
+  if (before.has_value() != after.has_value()) payers.insert(before ? *before : *after);
+  // A namespace that was refused gets another chance when it has changed.
+  for (const auto& [name, digest] : installed_->refused_digests)
+    if (digest != digest_of(name, config, wanted)) payers.insert(name);
+  return payers;
+}
+
+Status Haproxy::reload(const objects::View& view, const Wanted& wanted,
+                       const haproxy::Config& config, const haproxy::Spares& spares) {
   auto refused_before = std::exchange(refused_, {});
-  Status status = start(config, wanted, version_of(config, wanted));
+  std::optional<haproxy::Config> without_refused;
+  Status status = start(config, wanted, spares);
   if (status.code() == Code::invalid) {
     Namespaces suspects = config.namespaces;
     for (const auto& [file, entry] : wanted.certificates) suspects.insert(entry.namespace_);
     if (auto found = find_refused(view, wanted, std::move(suspects));
         found.ok() && !found->empty()) {
       refused_ = std::move(*found);
-      status = start(render(view, wanted, refused_), wanted, version_of(config, wanted));
+      without_refused = render(view, wanted, refused_);
+      status = start(*without_refused, wanted, spares);
     }
   }
   if (!status.ok()) {
     refused_ = std::move(refused_before);
     return status;
   }
-  if (payer) pacer_.charge(*payer, child_->draining(), system_clock().mono());
-  installed_->outlines = std::move(config.outlines);
-  short_of_servers_.clear();
-  delay(std::nullopt);
+  for (const auto& name : refused_)
+    installed_->refused_digests[name] = digest_of(name, config, wanted);
   used_services_ = config.services;
-  if (!refused_.empty()) config = render(view, wanted, refused_);
-  note_closed(config);
+  note_installed(without_refused ? *without_refused : config, {});
   return {};
 }
 
-haproxy::RouteChanges Haproxy::changes_in(const haproxy::Config& config) const {
-  auto changes = haproxy::compare_routes(installed_->outlines, config.outlines);
-  changes.namespaces.insert(short_of_servers_.begin(), short_of_servers_.end());
-  return changes;
-}
-
-// Replaces the changes that wait, and closes their routes. Returns false if that needs a reload.
-bool Haproxy::delay(std::optional<haproxy::RouteChanges> changes) {
-  if (changes && (!delayed_ || delayed_->namespaces != changes->namespaces))
-    for (const auto& name : changes->namespaces)
+void Haproxy::note_installed(const haproxy::Config& config, const haproxy::RouteChange& change) {
+  used_services_.merge(installed_->routes.servers().services());
+  delayed_payers_ = change.payers;
+  Namespaces delayed_before;
+  for (const auto& object : std::exchange(delayed_objects_, {}))
+    delayed_before.insert(object.namespace_);
+  for (const auto& [name, object] : change.waiting) {
+    delayed_objects_.insert(object);
+    if (!delayed_before.contains(name))
       log_warning("ingress_reload_delayed", {{"namespace", name}});
-  delayed_ = std::move(changes);
-  delayed_objects_.clear();
-  measures_.delayed_namespaces.set(delayed_ ? std::ssize(delayed_->namespaces) : 0);
-  const auto before =
-      std::exchange(installed_->held, delayed_ ? delayed_->closing : std::set<std::string>());
-  must_reload_ = !send_all(haproxy::hold_commands(before, installed_->held));
-  return !must_reload_;
-}
-
-void Haproxy::note_delayed(const haproxy::Outlines& wanted) {
-  for (const auto& name : delayed_->namespaces) {
-    // Without an example, only endpoints wait, and any object of the namespace will do.
-    const auto example = delayed_->examples.find(name);
-    const std::string key = example == delayed_->examples.end() ? name + "/" : example->second;
-    const auto& outlines = wanted.contains(key) ? wanted : installed_->outlines;
-    const auto found = outlines.lower_bound(key);
-    if (found != outlines.end() && found->first.starts_with(key))
-      delayed_objects_.insert(
-          {name, found->first.substr(name.size() + 1), found->second.kind, found->second.uid});
   }
-}
-
-void Haproxy::note_closed(const haproxy::Config& config) {
+  measures_.delayed_namespaces.set(std::ssize(delayed_objects_));
   closed_ = config.closed;
   const Namespaces before = std::exchange(over_limit_, {});
   for (const auto& object : closed_)
@@ -249,24 +255,25 @@ void Haproxy::note_closed(const haproxy::Config& config) {
 }
 
 Result<Haproxy::Installed> Haproxy::write_files(const haproxy::Config& config, const Wanted& wanted,
-                                                const Namespaces& closed) {
-  Installed next{"", haproxy::Servers(config, wanted.services, seed_),
-                 wanted.certificates.without(closed), wanted.challenges};
+                                                const Namespaces& closed,
+                                                const haproxy::Spares& spares) {
+  Installed next{haproxy::Routes(config, wanted.services, seed_, spares),
+                 wanted.certificates.without(closed), wanted.challenges, config.namespaces,
+                 node::program_version(program_)};
   child_->remove_files([](const std::string&) { return true; });  // a process reads them only once
-  for (const auto& [name, content] : config.files) SHOAL_TRY(child_->write_file(name, content));
+  for (const auto& [name, content] : next.routes.files(config))
+    SHOAL_TRY(child_->write_file(name, content));
   for (const auto& [name, entry] : next.certificates)
     SHOAL_TRY(child_->write_file(name, entry.pem));
   SHOAL_TRY(child_->write_file(haproxy::certificate_list_file, next.certificates.render()));
   SHOAL_TRY(child_->write_file(haproxy::challenges_file, next.challenges));
-  SHOAL_TRY(child_->write_file(haproxy::config_file, config.head + next.servers.render(config)));
   return next;
 }
 
 Status Haproxy::start(const haproxy::Config& config, const Wanted& wanted,
-                      const std::string& version) {
-  SHOAL_ASSIGN(auto next, write_files(config, wanted, refused_));
-  SHOAL_TRY(child_->start({program_, "-db", "-f", haproxy::config_file}, version));
-  next.version = version;
+                      const haproxy::Spares& spares) {
+  SHOAL_ASSIGN(auto next, write_files(config, wanted, refused_, spares));
+  SHOAL_TRY(child_->start({program_, "-db", "-f", haproxy::config_file}, next.program_version));
   installed_ = std::move(next);
   certificates_changed_ = false;
   unanswered_ = 0;
@@ -282,7 +289,7 @@ Result<Haproxy::Namespaces> Haproxy::find_refused(const objects::View& view, con
   const auto check = [&](const Group& open) -> Status {
     Namespaces closed = suspects;
     for (const auto& name : open) closed.erase(name);
-    SHOAL_TRY(write_files(render(view, wanted, closed), wanted, closed));
+    SHOAL_TRY(write_files(render(view, wanted, closed), wanted, closed, {}));
     return child_->check({program_, "-c", "-f", haproxy::config_file});
   };
   SHOAL_TRY(check({}));

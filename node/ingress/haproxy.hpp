@@ -1,12 +1,12 @@
 #pragma once
-// Haproxy keeps the HAProxy process of this node in line with the cluster. It changes endpoints,
-// certificates and ACME challenges through the runtime API. For all other changes, it starts a new
-// process, and the previous one finishes its connections. All functions block.
+// Haproxy keeps the HAProxy process of this node in line with the cluster. It changes plain routes,
+// endpoints, certificates and ACME challenges through the runtime API. For other changes, it starts
+// a new process, and the previous one finishes its connections. All functions block.
 
 #include "node/child/child.hpp"
 #include "node/ingress/config/certificate_list.hpp"
 #include "node/ingress/config/pacing.hpp"
-#include "node/ingress/config/servers.hpp"
+#include "node/ingress/config/routes.hpp"
 #include "node/ingress/ingress_measures.hpp"
 
 namespace shoal::network {
@@ -21,7 +21,7 @@ struct HaproxySetup {
   std::function<void()> on_exit = {};    // called on another thread when a process has ended
   std::string program = haproxy_path;
   uint64_t open_files_max = 1 << 20;  // HAProxy uses no more, even if its limit is higher
-  size_t draining_of_namespace_max = haproxy::ReloadPacer::charged_max;
+  size_t draining_of_namespace_max = haproxy::ReloadPacer::young_max;
 };
 
 class Haproxy {
@@ -44,7 +44,7 @@ class Haproxy {
 
   // After an error, the previous configuration stays in use.
   Status update(const objects::View& view, const Wanted& wanted);
-  // Whether a reload has to wait for the pause after the previous one. Call update() again soon.
+  // Whether a change has to wait for the pause after the previous one. Call update() again soon.
   // A change that the ReloadPacer delays does not count; a later update() makes it.
   bool waits() const { return may_differ_ || must_reload_; }
   // Kills a process that has not answered three calls in a row. Call this every few seconds.
@@ -55,30 +55,30 @@ class Haproxy {
   uid_t user_id() const { return child_->user_id(); }
 
  private:
+  using Namespaces = std::set<std::string>;
   // The state of the serving process.
   struct Installed {
-    std::string version;
-    haproxy::Servers servers;
+    haproxy::Routes routes;
     haproxy::CertificateList certificates;
     std::string challenges;
-    haproxy::Outlines outlines = {};
-    std::set<std::string> held = {};  // the keys of held_file
+    Namespaces namespaces;  // that had routes when it started
+    std::string program_version = {};
+    std::map<std::string, std::string> refused_digests = {};  // by namespace
   };
-  using Namespaces = std::set<std::string>;
 
   bool change_at_runtime(const Wanted& wanted);
   bool send_all(const std::vector<std::string>& commands);
-  Status reload_if_needed(const objects::View& view, const Wanted& wanted);
-  haproxy::RouteChanges changes_in(const haproxy::Config& config) const;
-  bool delay(std::optional<haproxy::RouteChanges> changes);
-  void note_delayed(const haproxy::Outlines& wanted);
-  void note_closed(const haproxy::Config& config);
-  std::string version_of(const haproxy::Config& config, const Wanted& wanted) const;
+  bool send(const std::string& request);
+  Status change_routes(const objects::View& view, const Wanted& wanted);
+  Namespaces other_payers(const haproxy::Config& config, const Wanted& wanted) const;
+  Status reload(const objects::View& view, const Wanted& wanted, const haproxy::Config& config,
+                const haproxy::Spares& spares);
+  void note_installed(const haproxy::Config& config, const haproxy::RouteChange& change);
   haproxy::Config render(const objects::View& view, const Wanted& wanted,
                          const Namespaces& closed) const;
   Result<Installed> write_files(const haproxy::Config& config, const Wanted& wanted,
-                                const Namespaces& closed);
-  Status start(const haproxy::Config& config, const Wanted& wanted, const std::string& version);
+                                const Namespaces& closed, const haproxy::Spares& spares);
+  Status start(const haproxy::Config& config, const Wanted& wanted, const haproxy::Spares& spares);
   Result<Namespaces> find_refused(const objects::View& view, const Wanted& wanted,
                                   Namespaces suspects);
 
@@ -90,9 +90,8 @@ class Haproxy {
   std::optional<Installed> installed_;
   std::set<std::string> used_services_, changed_services_;
   Namespaces refused_, over_limit_;
-  Namespaces short_of_servers_;  // with more endpoints than their backends can take
   haproxy::ReloadPacer pacer_;
-  std::optional<haproxy::RouteChanges> delayed_;
+  Namespaces delayed_payers_;  // see RouteChange::payers
   std::set<haproxy::ClosedObject> closed_, delayed_objects_;
   bool may_differ_ = true, must_reload_ = true, certificates_changed_ = false;
   MonoTime next_reload_{};

@@ -17,6 +17,7 @@
 #include "node/ingress/access_log.hpp"
 #include "node/runtime/host/files.hpp"
 #include "schema/base/files.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal::network {
 namespace {
@@ -41,6 +42,10 @@ std::string receive_until(const Fd& link, std::string_view end) {
   return text;
 }
 
+void send_text(const Fd& link, std::string_view text) {
+  send(link.get(), text.data(), text.size(), MSG_NOSIGNAL);
+}
+
 // Answers with its name and the head of the request.
 struct EchoServer {
   explicit EchoServer(const std::string& name)
@@ -50,7 +55,7 @@ struct EchoServer {
             const auto answer =
                 fmt::format("HTTP/1.1 200 OK\r\nconnection: close\r\ncontent-length: {}\r\n\r\n{}",
                             body.size(), body);
-            send(link.get(), answer.data(), answer.size(), MSG_NOSIGNAL);
+            send_text(link, answer);
           }
         }) {}
   ~EchoServer() { shutdown(listener.get(), SHUT_RDWR); }
@@ -63,6 +68,44 @@ struct EchoServer {
 std::string between(const std::string& text, std::string_view start, std::string_view end) {
   const size_t from = text.find(start) + start.size();
   return text.substr(from, text.find(end, from) - from);
+}
+
+int processes_listening_at(uint16_t port) {
+  FILE* output =
+      popen(fmt::format("ss -Hltnp sport = {} | grep -o pid= | wc -l", port).c_str(), "r");
+  int count = 0;
+  EXPECT_EQ(fscanf(output, "%d", &count), 1);
+  pclose(output);
+  return count;
+}
+
+// `id` is namespace/name. Each path leads to a Service.
+std::string ingress_yaml(const std::string& id, const std::string& host,
+                         const std::vector<routing::Field>& paths,
+                         const std::string& annotation = "", const std::string& type = "Prefix") {
+  std::string list;
+  for (const auto& [path, service] : paths)
+    list += fmt::format(
+        "{}{{path: '{}', pathType: {}, backend: {{service: {{name: {}, port: {{number: 80}}}}}}}}",
+        list.empty() ? "" : ", ", path, type, service);
+  return fmt::format(
+      "kind: Ingress\nmetadata: {{namespace: {}, name: {}, annotations: {{{}{}}}}}\n"
+      "spec: {{rules: [{{host: '{}', http: {{paths: [{}]}}}}]}}\n",
+      id.substr(0, id.find('/')), id.substr(id.find('/') + 1),
+      annotation.empty() ? "" : "nginx.ingress.kubernetes.io/", annotation, host, list);
+}
+
+// Each rule has a match and a Service.
+std::string route_yaml(const std::string& kind, const std::string& name, const std::string& hosts,
+                       const std::vector<routing::Field>& rules) {
+  std::string list;
+  for (const auto& [match, service] : rules)
+    list += fmt::format("{}{{matches: [{{{}}}], backendRefs: [{{name: {}, port: 80}}]}}",
+                        list.empty() ? "" : ", ", match, service);
+  return fmt::format(
+      "kind: {}\nmetadata: {{name: {}}}\n"
+      "spec: {{parentRefs: [{{name: main}}], hostnames: [{}], rules: [{}]}}\n",
+      kind, name, hosts, list);
 }
 
 class RealHaproxy : public ::testing::Test {
@@ -91,8 +134,31 @@ class RealHaproxy : public ::testing::Test {
     const auto view = stage_.world().model().view();
     wanted_.table = routing::Table::of(view);
     proxy_->routes_changed();
+    const uint64_t before = reloads();
     for (; proxy_->waits(); std::this_thread::sleep_for(10ms))
       ASSERT_EQ(proxy_->update(view, wanted_).message(), "");
+    if (before == 0 || before == reloads()) return;
+    // The previous process accepts connections until it has handled its signal. The test itself has
+    // the socket, too.
+    for (int i = 0; processes_listening_at(setup_.addresses[{}].port) > 2; ++i) {
+      ASSERT_LT(i, 3000);
+      std::this_thread::sleep_for(10ms);
+    }
+  }
+  void apply(const std::string& yaml) {
+    ASSERT_EQ(stage_.run("given\n" + yaml), "");
+    update();
+  }
+  void drop(const std::string& kind_and_id) {
+    stage_.run("drop " + kind_and_id);
+    update();
+  }
+  // Runs HAProxy through a shell script, in which $0 is the program.
+  void wrap_program(const std::string& script) {
+    const std::string path = setup_.data_dir + "/wrapper";
+    std::ofstream(path) << "#!/bin/bash\nBASH_ARGV0=" << setup_.program << "\n" << script << "\n";
+    for (const auto& each : {path, setup_.data_dir}) chmod(each.c_str(), 0755);
+    setup_.program = path;
   }
 
   Fd send_request(const std::string& host, const std::string& target,
@@ -102,9 +168,10 @@ class RealHaproxy : public ::testing::Test {
     EXPECT_EQ(bind(link.get(), reinterpret_cast<const sockaddr*>(&from), sizeof from), 0);
     const sockaddr_in to{AF_INET, htons(setup_.addresses[{}].port), {htonl(INADDR_LOOPBACK)}};
     EXPECT_EQ(connect(link.get(), reinterpret_cast<const sockaddr*>(&to), sizeof to), 0);
-    const auto request = fmt::format("{} {} HTTP/1.1\r\nhost: {}\r\nconnection: close\r\n{}\r\n",
-                                     method, target, host, headers);
-    send(link.get(), request.data(), request.size(), MSG_NOSIGNAL);
+    const auto request =
+        fmt::format("{} {} HTTP/1.1\r\nhost: {}\r\n{}{}\r\n", method, target, host,
+                    headers.starts_with("connection:") ? "" : "connection: close\r\n", headers);
+    send_text(link, request);
     return link;
   }
   std::string ask(const std::string& host, const std::string& target,
@@ -128,6 +195,41 @@ class RealHaproxy : public ::testing::Test {
     return fmt::format("{} {} {}", backend.service, request.method, request.target);
   }
 
+  void check(const std::string& host, const std::string& target,
+             const routing::Field& header = {"team", "none"}, const std::string& method = "GET") {
+    const size_t mark = target.find('?');
+    const auto query = *http::parse_query(mark == target.npos ? "" : target.substr(mark + 1));
+    EXPECT_EQ(outcome_of(ask(host, target, header.first + ": " + header.second + "\r\n", method)),
+              expected_for({{}, host, target, method, {&header, 1}, query.parameters()}))
+        << method << " " << host << target << " " << header.second;
+  }
+
+  // Makes the serving process keep a WebSocket of the namespace "other", whose Service must lead to
+  // `backend`. Returns both ends.
+  std::pair<Fd, Fd> open_websocket(const Fd& backend) {
+    Fd client = send_request("other.test", "/",
+                             "connection: upgrade\r\nupgrade: websocket\r\n"
+                             "sec-websocket-key: AAAAAAAAAAAAAAAAAAAAAA==\r\n");
+    Fd server;
+    do server = Fd(accept4(backend.get(), nullptr, nullptr, SOCK_CLOEXEC));
+    while (receive_until(server, "\r\n\r\n").empty());  // a health check sends nothing
+    send_text(server,
+              "HTTP/1.1 101 OK\r\nconnection: upgrade\r\nupgrade: websocket\r\n"
+              "sec-websocket-accept: ICX+Yqv66kxgM0FcWaLWlFLwTAI=\r\n\r\n");
+    EXPECT_EQ(outcome_of(receive_until(client, "\r\n\r\n")), "101");
+    return {std::move(client), std::move(server)};
+  }
+
+  // Afterwards, the namespace "default" may not reload for 2 minutes.
+  void use_up_reloads(const std::string& yaml) {
+    wanted_.services["other/four"][0].endpoints = {listen_on(websocket_backend_)};
+    setup_.draining_of_namespace_max = 1;
+    ASSERT_NO_FATAL_FAILURE(update());
+    websocket_ = open_websocket(websocket_backend_);
+    ASSERT_NO_FATAL_FAILURE(apply(yaml));
+    ASSERT_EQ(reloads(), 2u);
+  }
+
   uint64_t reloads() { return IngressMeasures(registry_).reloads.value(); }
 
   controllers::testing::Stage stage_{std::span<const controllers::ControllerRow>()};
@@ -138,6 +240,8 @@ class RealHaproxy : public ::testing::Test {
   std::list<EchoServer> servers_;
   Haproxy::Wanted wanted_;
   std::unique_ptr<Haproxy> proxy_;
+  const Fd websocket_backend_{socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
+  std::pair<Fd, Fd> websocket_;
 };
 
 const std::string hostile_text = "it's \"a\" #%[src] $HOME\\";
@@ -151,14 +255,8 @@ TEST_F(RealHaproxy, routes_like_the_table) {
          {"/", "/a", "/ab", "/a/b", "/a/b/", "//%61%2f/b", "/a/b%20c%0a%23/d", "/b", "/b?%71=a+b",
           "/b/c?q=x&q=a+b", "/xxx", "/xx%0a"})
       for (const auto& [method, team] :
-           {routing::Field{"GET", "blue"}, {"PUT", "red"}, {"GET", hostile_text}}) {
-        const routing::Field header{"team", team};
-        const size_t mark = target.find('?');
-        const auto query = *http::parse_query(mark == target.npos ? "" : target.substr(mark + 1));
-        EXPECT_EQ(outcome_of(ask(host, target, "team: " + team + "\r\n", method)),
-                  expected_for({{}, host, target, method, {&header, 1}, query.parameters()}))
-            << method << " " << host << target << " " << team;
-      }
+           {routing::Field{"GET", "blue"}, {"PUT", "red"}, {"GET", hostile_text}})
+        check(host, target, {"team", team}, method);
 }
 
 TEST_F(RealHaproxy, keeps_the_encoding_and_the_query_when_it_changes_a_url) {
@@ -211,24 +309,119 @@ TEST_F(RealHaproxy, changes_endpoints_and_challenges_without_a_reload) {
   EXPECT_EQ(set_endpoints({servers_.front().address}), "default/one GET /");
   EXPECT_TRUE(ask("other.test", "/.well-known/acme-challenge/a-b").ends_with("\r\n\r\na-b.thumb"));
   EXPECT_EQ(reloads(), 1u);
-  std::vector<Address> many;
-  for (int i = 0; i < 8; ++i) many.push_back(servers_.emplace_back("new").address);
-  // The previous process accepts connections until it has handled its signal.
-  std::string outcome = set_endpoints(many);
-  for (int i = 0; i < 3000 && outcome != "new GET /"; ++i) {
-    std::this_thread::sleep_for(10ms);
-    outcome = outcome_of(ask("other.test", "/"));
+  // A larger spare backend takes 8 endpoints, but not 20.
+  for (const size_t count : {8, 20}) {
+    std::vector<Address> many;
+    while (many.size() < count)
+      many.push_back(servers_.emplace_back(std::to_string(many.size())).address);
+    std::set<std::string> outcomes{set_endpoints(many)};
+    for (int i = 0; i < 1000 && outcomes.size() < count; ++i)
+      outcomes.insert(outcome_of(ask("other.test", "/")));
+    EXPECT_EQ(outcomes.size(), count);
+    EXPECT_EQ(reloads(), count == 8 ? 1u : 2u);
   }
-  EXPECT_EQ(outcome, "new GET /");
+}
+
+TEST_F(RealHaproxy, routes_like_the_table_after_random_changes_without_a_reload) {
+  Random random(GTEST_FLAG_GET(random_seed));  // 0 without --gtest_random_seed
+  const auto pick = [&](const std::vector<std::string>& all) {
+    return all[random.below(all.size())];
+  };
+  const std::vector<std::string> paths{"/", "/a", "/a/b", "/b", "/a;\\b<<"},
+      services{"one", "two", "three", "missing"},
+      route_hosts{"", "t.gateway.test", "u.gateway.test", "t.gateway.test, '*.u.gateway.test'"};
+  const std::vector<routing::Field> tested{
+      {"path: {value: /a/b}, method: PUT", "one"},
+      {"path: {value: /a}, headers: [{name: team, value: red}]", "two"},
+      {"path: {value: /}, method: PUT", "three"}};
+  // Routes with tests may lose and regain rules and hosts.
+  for (const char* name : {"general", "specific"})
+    stage_.run(fmt::format("drop httproute default/{}", name));
+  ASSERT_NO_FATAL_FAILURE(apply(route_yaml("HTTPRoute", "tested", "t.gateway.test", tested)));
+  for (int step = 0; step < 60 && !HasFailure(); ++step) {
+    const std::string name = pick({"r0", "r1", "r2"});
+    std::vector<routing::Field> rules;
+    std::string yaml;
+    if (const auto kind = random.below(9); kind < 2) {
+      rules = {{pick(paths), pick(services)}, {pick(paths), pick(services)}};
+      yaml = ingress_yaml("default/" + name,
+                          pick({"", "a.ingress.test", "*.ingress.test", "new.test"}), rules, "",
+                          pick({"Prefix", "Exact"}));
+    } else if (kind < 4) {
+      rules = {{"path: {value: '" + pick(paths) + "'}", pick(services)}};
+      yaml = route_yaml("HTTPRoute", name, pick(route_hosts), rules);
+    } else if (kind < 5) {  // the servers of this test do not speak HTTP/2
+      rules = {{pick({"", "method: {service: a}", "method: {service: a, method: b}"}), "missing"}};
+      yaml = route_yaml("GRPCRoute", name, pick(route_hosts), rules);
+    } else if (kind < 7) {
+      std::ranges::copy_if(tested, std::back_inserter(rules),
+                           [&](auto&) { return random.below(3); });
+      if (!rules.empty()) yaml = route_yaml("HTTPRoute", "tested", pick(route_hosts), rules);
+    }
+    const std::string dropped = pick({"ingress", "httproute", "grpcroute"}) + " default/" + name;
+    SCOPED_TRACE(fmt::format("step {}: {}", step, yaml.empty() ? "drop " + dropped : yaml));
+    ASSERT_NO_FATAL_FAILURE(yaml.empty() ? drop(dropped) : apply(yaml));
+    for (const std::string host : {"a.ingress.test", "b.ingress.test", "new.test", "t.gateway.test",
+                                   "u.gateway.test", "x.y.u.gateway.test"})
+      for (const auto& path : paths) {
+        const routing::Field headers[] = {
+            {"team", "red"}, {"team", "blue"}, {"content-type", "application/grpc+proto"}};
+        const auto& header = headers[random.below(3)];
+        check(host, path, header, pick({"GET", "PUT"}));
+      }
+  }
+  EXPECT_EQ(reloads(), 1u);
+}
+
+TEST_F(RealHaproxy, makes_a_hundred_plain_changes_with_few_reloads_beside_a_websocket) {
+  wanted_.services["other/four"][0].endpoints = {listen_on(websocket_backend_)};
+  ASSERT_NO_FATAL_FAILURE(update());
+  websocket_ = open_websocket(websocket_backend_);
+  std::jthread steady_client([&](const std::stop_token& stop) {
+    for (; !stop.stop_requested(); std::this_thread::sleep_for(1ms))
+      ASSERT_EQ(outcome_of(ask("a.ingress.test", "/a/b")), "default/three GET /a/b");
+  });
+  // Each Ingress is created, gets another path and another Service, and is mostly deleted later.
+  for (int step = 0; step < 100 && !HasFailure(); ++step) {
+    const int number = step % 3 == 2 ? step / 3 - 3 : step / 3;
+    const std::string id = fmt::format("busy/i{}", number), host = fmt::format("i{}.test", number);
+    const std::string service = fmt::format("s{}", step);
+    wanted_.services["busy/" + service] = {
+        {.number = 80, .endpoints = {servers_.emplace_back("busy/" + service).address}}};
+    ASSERT_NO_FATAL_FAILURE(
+        step % 3 == 2 ? drop("ingress " + id)
+                      : apply(ingress_yaml(id, host, {{step % 3 ? "/b" : "/a", service}})));
+    for (const char* path : {"/a", "/b"}) check(host, path);
+    ASSERT_TRUE(proxy_->delayed_objects().empty());
+  }
+  EXPECT_EQ(reloads(), 3u) << "the start, and two for more spare backends";
+  send_text(websocket_.first, "ping");
+  EXPECT_EQ(receive_until(websocket_.second, "ping"), "ping");
+}
+
+TEST_F(RealHaproxy, replaces_maps_that_are_larger_than_a_request) {
+  ASSERT_NO_FATAL_FAILURE(update());
+  const auto path_of = [](int round, int i) { return fmt::format("/{}/{:0>100}", round, i); };
+  for (int round = 0; round < 3; ++round) {
+    std::vector<routing::Field> paths;
+    for (int i = 0; i < 1000; ++i) paths.emplace_back(path_of(round, i), "one");
+    ASSERT_NO_FATAL_FAILURE(apply(ingress_yaml("default/big", "big.test", paths)));
+    for (int each = 0; each <= round; ++each)
+      for (int i = 0; i < 1000; i += 111) check("big.test", path_of(each, i));
+  }
+  EXPECT_EQ(reloads(), 1u);
+}
+
+TEST_F(RealHaproxy, reloads_after_a_command_has_failed) {
+  wrap_program("exec $0 -db -f <(sed 's/targets-1.map/targets-0.map/' haproxy.cfg)");
+  ASSERT_NO_FATAL_FAILURE(update());
+  ASSERT_NO_FATAL_FAILURE(apply(ingress_yaml("default/new", "new.test", {{"/", "one"}})));
   EXPECT_EQ(reloads(), 2u);
+  check("new.test", "/");
 }
 
 TEST_F(RealHaproxy, closes_only_the_namespace_that_it_refuses) {
-  const std::string picky = setup_.data_dir + "/picky";
-  std::ofstream(picky) << "#!/bin/sh\n! grep -q other/web haproxy.cfg && exec " << setup_.program
-                       << " \"$@\"\n";
-  for (const auto& path : {picky, setup_.data_dir}) chmod(path.c_str(), 0755);
-  setup_.program = picky;
+  wrap_program("! grep -q other/web targets-0.map && exec $0 \"$@\"");
   ASSERT_NO_FATAL_FAILURE(update());
   EXPECT_EQ(outcome_of(ask("other.test", "/a")), "503");
   EXPECT_EQ(outcome_of(ask("a.ingress.test", "/a")), "default/one GET /a");
@@ -236,6 +429,12 @@ TEST_F(RealHaproxy, closes_only_the_namespace_that_it_refuses) {
   ASSERT_EQ(proxy_->closed_objects().size(), 1u);
   const auto& closed = *proxy_->closed_objects().begin();
   EXPECT_TRUE(closed.refused && closed.namespace_ == "other" && closed.name == "web");
+  ASSERT_NO_FATAL_FAILURE(apply(ingress_yaml("default/new", "new.test", {{"/", "one"}})));
+  EXPECT_EQ(outcome_of(ask("other.test", "/a")), "503");
+  EXPECT_EQ(reloads(), 1u);
+  stage_.run("drop ingress other/web");
+  ASSERT_NO_FATAL_FAILURE(apply(ingress_yaml("other/mended", "other.test", {{"/", "four"}})));
+  check("other.test", "/a");
 }
 
 TEST_F(RealHaproxy, leaves_room_for_others_beside_a_backend_that_hangs) {
@@ -252,53 +451,60 @@ TEST_F(RealHaproxy, leaves_room_for_others_beside_a_backend_that_hangs) {
   EXPECT_EQ(outcome_of(ask("a.ingress.test", "/a")), "default/one GET /a");
 }
 
-TEST_F(RealHaproxy, closes_the_routes_of_a_namespace_that_has_used_up_its_reloads) {
-  const auto set_path = [&](const std::string& id, const std::string& path) {
-    ASSERT_EQ(stage_.run(fmt::format(R"(given
-kind: Ingress
-metadata: {{name: {0}, namespace: {0}}}
-spec:
-  rules:
-  - host: {0}.test
-    http:
-      paths:
-      - path: {1}
-        pathType: Prefix
-        backend: {{service: {{name: s, port: {{number: 80}}}}}}
-)",
-                                     id, path)),
-              "");
-    update();
+TEST_F(RealHaproxy, makes_plain_changes_and_closes_restricted_paths_while_a_reload_waits) {
+  const auto guarded = [](const std::vector<routing::Field>& paths, const std::string& range) {
+    return ingress_yaml("default/guarded", "busy.test", paths, "whitelist-source-range: " + range);
   };
-  const Fd hanging(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  wanted_.services["other/four"][0].endpoints = {listen_on(hanging)};
-  setup_.draining_of_namespace_max = 2;
-  wanted_.services["busy/s"] = wanted_.services["default/one"];
-  ASSERT_NO_FATAL_FAILURE(set_path("busy", "/0"));
-  // The previous process accepts connections until it has handled its signal.
-  const auto answers = [&](const std::string& path, std::string_view text = "default/one GET") {
-    for (int i = 0; i < 3000; ++i, std::this_thread::sleep_for(10ms))
-      if (ask("busy.test", path).find(text) != text.npos) return true;
-    return false;
-  };
-  std::vector<Fd> held;
-  std::string path = "/0";
-  const auto& delayed = IngressMeasures(registry_).delayed_namespaces;
-  for (int i = 1; i < 100 && delayed.value() == 0; ++i) {
-    ASSERT_TRUE(answers(path));
-    held.push_back(send_request("other.test", "/", "", "PUT"));
-    held.emplace_back(accept4(hanging.get(), nullptr, nullptr, SOCK_CLOEXEC));
-    ASSERT_NO_FATAL_FAILURE(set_path("busy", path = fmt::format("/{}", i)));
-  }
-  ASSERT_EQ(delayed.value(), 1);
-  ASSERT_EQ(proxy_->delayed_objects().size(), 1u);
+  const auto outcome = [&](const std::string& path) { return outcome_of(ask("busy.test", path)); };
+  ASSERT_NO_FATAL_FAILURE(use_up_reloads(guarded({{"/a", "one"}, {"/b", "one"}}, "127.0.0.1")));
+  ASSERT_NO_FATAL_FAILURE(apply(guarded({{"/a", "two"}}, "127.0.0.1")));
+  ASSERT_EQ(IngressMeasures(registry_).delayed_namespaces.value(), 1);
   const auto waiting = *proxy_->delayed_objects().begin();
-  EXPECT_EQ(waiting.kind + " " + waiting.namespace_ + "/" + waiting.name, "Ingress busy/busy");
-  EXPECT_TRUE(answers(fmt::format("/{}", reloads() - 1), "must wait for a reload"));
-  ASSERT_NO_FATAL_FAILURE(set_path("default", "/"));
-  EXPECT_TRUE(answers(path)) << "the reload of another namespace includes all changes";
-  EXPECT_EQ(delayed.value(), 0);
+  EXPECT_EQ(waiting.kind + " " + waiting.namespace_ + "/" + waiting.name,
+            "Ingress default/guarded");
+  EXPECT_EQ(outcome("/a"), "default/one GET /a") << "it keeps its previous version";
+  EXPECT_EQ(outcome("/b"), "404");
+
+  ASSERT_NO_FATAL_FAILURE(apply(ingress_yaml("default/public", "busy.test", {{"/", "three"}})));
+  ASSERT_NO_FATAL_FAILURE(apply(guarded({{"/a", "two"}, {"/c", "two"}}, "10.0.0.1")));
+  EXPECT_EQ(outcome("/b"), "default/three GET /b");
+  for (const char* path : {"/a", "/c"})
+    EXPECT_NE(ask("busy.test", path).find("must wait for a reload"), std::string::npos) << path;
+  EXPECT_EQ(reloads(), 2u);
+
+  ASSERT_NO_FATAL_FAILURE(
+      apply(ingress_yaml("other/new", "new.test", {{"/", "four"}}, "limit-rps: '1'")));
+  EXPECT_EQ(outcome("/c"), "403") << "the reload of another namespace includes all changes";
+  EXPECT_EQ(IngressMeasures(registry_).delayed_namespaces.value(), 0);
   EXPECT_TRUE(proxy_->delayed_objects().empty());
+}
+
+TEST_F(RealHaproxy, lets_no_request_bypass_a_match_that_waits_for_a_reload) {
+  const auto route = [](const std::string& name, const std::vector<routing::Field>& rules) {
+    return route_yaml("HTTPRoute", name, "w.gateway.test", rules);
+  };
+  const auto for_team = [](const std::string& path, const std::string& team) {
+    return "path: {value: " + path + "}, headers: [{name: team, value: " + team + "}]";
+  };
+  const auto outcome = [&](const std::string& path) {
+    return outcome_of(ask("w.gateway.test", path, "team: red\r\n"));
+  };
+  ASSERT_NO_FATAL_FAILURE(
+      use_up_reloads(route("main", {{for_team("/x", "red"), "two"}, {"", "one"}})));
+  ASSERT_NO_FATAL_FAILURE(apply(route("main", {{for_team("/x", "red"), "three"}, {"", "one"}})));
+  EXPECT_EQ(outcome("/x"), "default/two GET /x") << "it keeps its previous version";
+  ASSERT_NO_FATAL_FAILURE(apply(route("canary", {{for_team("/", "red"), "three"}})));
+  EXPECT_EQ(outcome("/y"), "default/one GET /y") << "an addition closes nothing";
+
+  const routing::Field new_path{"path: {value: /new}", "three"};
+  ASSERT_NO_FATAL_FAILURE(apply(route("pair", {{for_team("/new", "red"), "missing"}, new_path})));
+  ASSERT_NO_FATAL_FAILURE(apply(route("main", {{for_team("/x", "blue"), "two"}, {"", "one"}})));
+  for (int repeated = 0; repeated < 2; ++repeated, update()) {
+    EXPECT_EQ(outcome("/new"), "503");
+    EXPECT_EQ(outcome("/x"), "503");
+    EXPECT_EQ(outcome("/y"), "default/one GET /y");
+  }
+  EXPECT_EQ(reloads(), 2u);
 }
 
 TEST_F(RealHaproxy, limits_the_password_hashes_of_a_namespace_but_not_its_known_users) {

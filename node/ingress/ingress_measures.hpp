@@ -24,9 +24,9 @@ struct IngressMeasures {
         closed_namespaces(registry.gauge("shoal_ingress_closed_namespaces",
                                          "Namespaces with routes that answer 503, because they are "
                                          "too many or HAProxy refuses them")),
-        delayed_namespaces(registry.gauge("shoal_ingress_delayed_namespaces",
-                                          "Namespaces whose changes wait, because their reloads "
-                                          "have left too many HAProxy processes")) {}
+        delayed_namespaces(
+            registry.gauge("shoal_ingress_delayed_namespaces",
+                           "Namespaces with a change that waits for a reload of HAProxy")) {}
 
   metrics::Family<metrics::Counter>& requests;
   metrics::Family<metrics::Histogram>& durations;

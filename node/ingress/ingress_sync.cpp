@@ -57,10 +57,10 @@ objects::Report why_closed(const haproxy::ClosedObject& object) {
 
 objects::Report why_delayed() {
   return {true, "ReloadDelayed",
-          "Changes to the routes of this namespace wait, because earlier changes have left many "
-          "HAProxy processes with open connections: for up to 2 minutes, or for up to an hour if "
-          "24 of these are from this namespace. Routes that have lost a host or a path answer 503 "
-          "meanwhile. Change routes less often"};
+          "A change of this route needs a reload of HAProxy, which must wait because replaced "
+          "processes still have connections: for up to 2 minutes, or for up to an hour if this "
+          "namespace has caused 24 reloads in a day. Rules that the change adds or restricts may "
+          "answer 503 meanwhile. Change filters, annotations and header matches less often"};
 }
 
 class IngressSync final : public node::Sync {

@@ -14,6 +14,11 @@ namespace {
 constexpr size_t actions_per_namespace_max = 1000, bytes_per_namespace_max = 4 << 20;
 constexpr int64_t timeout_ms_max = 2'000'000'000;  // HAProxy counts in 31 bits
 constexpr std::string_view no_backend = "The route has no valid backend";
+constexpr Refusal too_many_rules{503, "The namespace of this route has too many rules"},
+    refused_namespace{503, "HAProxy has refused the routes of this namespace"},
+    must_wait{503, "This route has changed, and its namespace must wait for a reload"};
+constexpr std::string_view shared_route_line =
+    "  http-request set-var(txn.route) var(txn.target),word(2,|)\n";
 
 std::string set_text(std::string_view variable, std::string_view text) {
   return fmt::format("  http-request set-var-fmt(txn.{}) {}\n", variable, word(in_format(text)));
@@ -26,20 +31,14 @@ std::string refusal_line(int status, std::string_view reason) {
 
 // A namespace with a backend that hangs, or with many WebSockets, must leave room for the others.
 // It gets three quarters of the capacity, and a sixteenth once that much of it is in use.
-std::string share_lines(const std::string& namespace_, uint64_t requests_max) {
+// HAProxy can forward `requests_max` requests at a time.
+std::string share_lines(uint64_t requests_max) {
   return fmt::format(
-      "  http-request track-sc1 {0} table namespaces\n"
-      "  http-request return status 503 content-type text/plain string {1} "
-      "if {{ sc1_conn_cur gt {2} }} || {{ fe_conn(ingress) gt {2} }} {{ sc1_conn_cur gt {3} }}\n",
-      word("str(" + namespace_ + ")"), word("This namespace has too many requests in progress\n"),
-      requests_max * 3 / 4, requests_max / 16);
-}
-
-std::string held_line() {
-  return fmt::format(
-      "  http-request return status 503 content-type text/plain string {} "
-      "if {{ var(txn.route),map_str({}) -m found }}\n",
-      word("This route has changed, and its namespace must wait for a reload\n"), held_file);
+      "  http-request track-sc1 var(txn.route),word(1,/) table namespaces\n"
+      "  http-request return status 503 content-type text/plain string {0} "
+      "if {{ sc1_conn_cur gt {1} }} || {{ fe_conn(ingress) gt {1} }} {{ sc1_conn_cur gt {2} }}\n",
+      word("This namespace has too many requests in progress\n"), requests_max * 3 / 4,
+      requests_max / 16);
 }
 
 // Also matches X_User for X-User, because CGI and its successors do not tell them apart.
@@ -107,28 +106,90 @@ const ServicePort* find_port(const Services& services, const routing::Backend& b
   return nullptr;
 }
 
-ClosedObject closed_object(const routing::Rule& rule, bool refused) {
-  return {rule.namespace_, rule.object.substr(rule.object.find('/') + 1), std::string(rule.kind),
-          rule.uid, refused};
+// Returns true if the rule passes all requests unchanged to at most one backend.
+bool is_plain_rule(const routing::Rule& rule) {
+  const auto is_empty = [](const routing::HeaderChanges& changes) {
+    return changes.remove.empty() && changes.add.empty();
+  };
+  size_t backends = 0;
+  for (const auto& backend : rule.backends)
+    if (backend.weight > 0 && (++backends > 1 || backend.tls || !is_empty(backend.request) ||
+                               !is_empty(backend.response)))
+      return false;
+  return !rule.access && rule.url.redirect_status == 0 && !rule.url.path && rule.url.host.empty() &&
+         rule.timeout <= 0s && is_empty(rule.request) && is_empty(rule.response);
+}
+
+std::string server_options_of(const routing::Backend& backend, const ServicePort& port) {
+  std::string options = backend.tls ? " ssl verify none sni var(txn.host)" : "";
+  if (backend.http2 || port.http2) options += backend.tls ? " alpn h2" : " proto h2";
+  return options;
 }
 
 }  // namespace
 
+ClosedObject object_of(const routing::Rule& rule) {
+  return {rule.namespace_, rule.object.substr(rule.object.find('/') + 1), std::string(rule.kind),
+          rule.uid};
+}
+
+Actions::Actions(const objects::View& view, const Services& services, uint64_t requests_max,
+                 Config& config)
+    : view_(view), services_(services), share_lines_(share_lines(requests_max)), config_(config) {
+  for (const auto& each : {no_match, invalid_match, too_complex, too_many_rules, refused_namespace})
+    refusal(each);
+  for (const int status : {500, 503}) shared_refusal(status);
+  config_.waiting_action = refusal(must_wait);
+  config_.shared_lines =
+      std::string(shared_route_line) + share_lines_ +
+      "  http-request set-var(txn.service) var(txn.target),word(3,|)\n"
+      "  use-server fallback if { stopping } { var(txn.target),word(4,|) -m str 1 }\n";
+}
+
 const std::vector<WeightedAction>& Actions::of(const routing::Rule& rule,
-                                               const routing::Match& match) {
+                                               const routing::Match& match, bool fits_maps) {
   auto& found = by_match_[&match];
-  if (found.empty()) found = render(rule, match);
+  if (!found.empty()) return found;
+  if (usage_[rule.namespace_].bytes > bytes_per_namespace_max)
+    found = {{over_limit(rule)}};
+  else if (fits_maps && is_plain_rule(rule))
+    found = {shared(rule)};
+  else
+    found = render(rule, match);
   return found;
+}
+
+// The API server has checked the names of the object and of a Service that exists.
+WeightedAction Actions::shared(const routing::Rule& rule) {
+  const std::string route = "|" + rule.object;
+  const auto backend =
+      std::ranges::find_if(rule.backends, [](const auto& each) { return each.weight > 0; });
+  if (backend == rule.backends.end())
+    return {shared_refusal(rule.status_without_backend), 1, route};
+  config_.services.insert(backend->service);
+  const auto* port = find_port(services_, *backend);
+  if (!port) return {shared_refusal(backend->status_if_missing), 1, route};
+  Action action{rule.namespace_,
+                config_.shared_lines,
+                backend->service,
+                port->number,
+                server_options_of(*backend, *port),
+                true};
+  return {
+      add(std::move(action), &rule), 1,
+      fmt::format("{}|{}:{}|{:d}", route, backend->service, port->number, port->cluster_ip != 0)};
+}
+
+std::string Actions::shared_refusal(int status) {
+  return add({.lines = std::string(shared_route_line) + refusal_line(status, no_backend)});
 }
 
 std::vector<WeightedAction> Actions::render(const routing::Rule& rule,
                                             const routing::Match& match) {
-  if (usage_[rule.namespace_].bytes > bytes_per_namespace_max) return {{over_limit(rule)}};
   const auto of_rule = [&](Action action) {
     action.namespace_ = rule.namespace_;
-    action.lines = set_text("route", rule.object) + held_line() +
-                   share_lines(rule.namespace_, requests_max_) + access_lines(rule) + action.lines +
-                   header_lines("http-after-response", rule.response);
+    action.lines = set_text("route", rule.object) + share_lines_ + access_lines(rule) +
+                   action.lines + header_lines("http-after-response", rule.response);
     return add(std::move(action), &rule);
   };
   if (rule.url.redirect_status != 0) return {{of_rule({.lines = redirect_lines(rule.url, match)})}};
@@ -172,14 +233,14 @@ Action Actions::forwarding(const routing::Rule& rule, const routing::Match& matc
                        std::clamp<int64_t>(rule.timeout / 1ms, 1, timeout_ms_max));
   // A process that was replaced hears of no new endpoints, but the rules of the kernel do.
   if (port->cluster_ip != 0) out += "  use-server fallback if { stopping }\n";
-  const bool http2 = backend.http2 || port->http2;
-  if (backend.tls) action.server_options = " ssl verify none sni var(txn.host)";
-  if (http2) action.server_options += backend.tls ? " alpn h2" : " proto h2";
+  action.server_options = server_options_of(backend, *port);
   return action;
 }
 
 std::string Actions::add(Action action, const routing::Rule* rule) {
-  const std::string name = short_hash(action.lines + action.server_options);
+  const std::string name =
+      short_hash(fmt::format("{} {} {} {}\n{}", action.namespace_, action.service, action.port,
+                             action.server_options, action.lines));
   if (config_.actions.contains(name)) return name;
   if (rule) {
     auto& usage = usage_[action.namespace_];
@@ -191,8 +252,8 @@ std::string Actions::add(Action action, const routing::Rule* rule) {
   return name;
 }
 
-std::string Actions::refusal(int status, std::string_view reason) {
-  return add({.lines = refusal_line(status, reason)});
+std::string Actions::refusal(const Refusal& refusal) {
+  return add({.lines = refusal_line(refusal.status, refusal.reason)});
 }
 
 std::string Actions::redirect_to_https(uint16_t port) {
@@ -201,13 +262,15 @@ std::string Actions::redirect_to_https(uint16_t port) {
 }
 
 std::string Actions::over_limit(const routing::Rule& rule) {
-  config_.closed.insert(closed_object(rule, false));
-  return refusal(503, "The namespace of this route has too many rules");
+  config_.closed.insert(object_of(rule));
+  return refusal(too_many_rules);
 }
 
 std::string Actions::refused(const routing::Rule& rule) {
-  config_.closed.insert(closed_object(rule, true));
-  return refusal(503, "HAProxy has refused the routes of this namespace");
+  ClosedObject object = object_of(rule);
+  object.refused = true;
+  config_.closed.insert(std::move(object));
+  return refusal(refused_namespace);
 }
 
 }  // namespace shoal::haproxy

@@ -1,6 +1,9 @@
 #pragma once
 // Actions turns rules into the Actions of a Config. Equal ones get one name. Pure. Not for other
 // modules.
+//
+// The actions of plain rules are shared: their lines do not name the rule, but read its values from
+// txn.target, which is BACKEND|OBJECT|SERVICE:PORT|1. The last part is 0 without a ClusterIP.
 
 #include "node/ingress/config/config.hpp"
 
@@ -9,19 +12,30 @@ namespace shoal::haproxy {
 struct WeightedAction {
   std::string name;
   uint64_t weight = 1;
+  std::string values = {};  // of a shared action: the end of txn.target
 };
+
+struct Refusal {
+  int status;
+  std::string_view reason;
+};
+inline constexpr Refusal no_match{404, "No Ingress or route matches this request"},
+    invalid_match{500, "The route has an invalid match"},
+    too_complex{500, "The request is too complex for a regular expression"};
 
 class Actions {
  public:
-  // All arguments must outlive the object.
+  // All arguments must outlive the object. Adds all refusals, so that a change of the maps can
+  // begin to use any of them.
   Actions(const objects::View& view, const Services& services, uint64_t requests_max,
-          Config& config)
-      : view_(view), services_(services), requests_max_(requests_max), config_(config) {}
+          Config& config);
 
-  // Returns at least one action, each with a weight above 0.
-  const std::vector<WeightedAction>& of(const routing::Rule& rule, const routing::Match& match);
+  // Returns at least one action, each with a weight above 0. Only a match that `fits_maps` can get
+  // a shared one.
+  const std::vector<WeightedAction>& of(const routing::Rule& rule, const routing::Match& match,
+                                        bool fits_maps);
   // These two belong to no rule.
-  std::string refusal(int status, std::string_view reason);
+  std::string refusal(const Refusal& refusal);
   std::string redirect_to_https(uint16_t port);
   // These two replace the actions of a rule, and add its object to Config::closed.
   std::string over_limit(const routing::Rule& rule);
@@ -36,18 +50,22 @@ class Actions {
   };
 
   std::vector<WeightedAction> render(const routing::Rule& rule, const routing::Match& match);
+  WeightedAction shared(const routing::Rule& rule);
+  std::string shared_refusal(int status);
   Action forwarding(const routing::Rule& rule, const routing::Match& match,
                     const routing::Backend& backend);
   std::string add(Action action, const routing::Rule* rule = nullptr);
 
   const objects::View& view_;
   const Services& services_;
-  const uint64_t requests_max_;  // that HAProxy can forward at a time
+  const std::string share_lines_;
   Config& config_;
   std::map<const routing::Match*, std::vector<WeightedAction>> by_match_;
   std::map<const routing::Access*, std::string> access_;
   std::map<std::string, Usage> usage_;  // by namespace
   std::set<std::string> sections_;
 };
+
+ClosedObject object_of(const routing::Rule& rule);
 
 }  // namespace shoal::haproxy

@@ -81,9 +81,10 @@ std::string CertificateList::render() const {
   return out;
 }
 
-std::string CertificateList::digest() const {
+std::string CertificateList::digest_of(const std::string& namespace_) const {
   std::string parts;
-  for (const auto& [file, entry] : *this) parts += file + short_hash(entry.pem);
+  for (const auto& [file, entry] : *this)
+    if (entry.namespace_ == namespace_) parts += file + short_hash(entry.pem);
   return short_hash(parts);
 }
 

@@ -29,7 +29,7 @@ struct CertificateList : std::map<std::string, CertificateEntry> {
   bool has_default() const { return contains(default_file); }
   CertificateList without(const std::set<std::string>& namespaces) const;
   std::string render() const;  // the content of certificate_list_file
-  std::string digest() const;
+  std::string digest_of(const std::string& namespace_) const;
 };
 
 // `has_secret` tells whether the Secret of a host exists. `pem_for` returns an empty text if there

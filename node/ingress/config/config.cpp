@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "node/ingress/config/access.hpp"
+#include "node/ingress/config/maps.hpp"
 #include "node/ingress/config/sites.hpp"
 #include "node/ingress/config/text.hpp"
 
@@ -118,24 +119,14 @@ constexpr std::string_view header_lines_of_all =
     "  http-request add-header x-forwarded-proto %[var(txn.scheme)]\n";
 
 // An idle event stream is not of the first kind, for which one lost keepalive probe is the end.
-// See sites.hpp. txn.choice is RANK/ACTION, and RANK is 0 if no `use_backend` line ranks higher.
+// txn.rank is 0 if no `use_backend` line of a site ranks higher than the target from the maps.
 constexpr std::string_view choosing_lines =
-    "  http-request set-var-fmt(txn.key) %[var(txn.host)]/%[so_name]\n"
-    "  http-request set-var(txn.site) var(txn.key),map_str_int(hosts.map)\n"
-    "  http-request set-var(txn.site) 'var(txn.key),regsub(\"^[^./]+\",*),"
-    "map_str_int(hosts.map)' unless { var(txn.site) -m found }\n"
-    "  http-request set-var(txn.site) var(txn.key),map_end_int(suffixes.map) "
-    "unless { var(txn.site) -m found }\n"
-    "  http-request set-var(txn.choice) var(txn.site),concat(,txn.path),map_str(exact.map)\n"
-    "  http-request set-var(txn.choice) var(txn.site),concat(,txn.path,/),map_beg(prefixes.map) "
-    "unless { var(txn.choice) -m found }\n"
-    "  http-request set-var(txn.rank) var(txn.choice),word(1,/),add(0)\n"
     "  http-request set-var(txn.kind) str(-any)\n"
     "  http-request set-var(txn.kind) str(-get) if METH_GET !upgrade "
     "!{ req.hdr(accept) -i -m beg text/event-stream }\n"
-    "  use_backend %[var(txn.choice),word(2,/),concat(,txn.kind)] if { var(txn.rank) -m int 0 }\n";
+    "  use_backend %[var(txn.target),word(1,|),concat(,txn.kind)] if { var(txn.rank) -m int 0 }\n";
 constexpr std::string_view last_line =
-    "  use_backend %[var(txn.choice),word(2,/),concat(,txn.kind)]\n";
+    "  use_backend %[var(txn.target),word(1,|),concat(,txn.kind)]\n";
 
 constexpr std::string_view requests_lua = R"lua(local function decoded(text)
   local function byte_of(hex) return string.char(tonumber(hex, 16)) end
@@ -194,10 +185,13 @@ bool same_for_config(const std::vector<ServicePort>& a, const std::vector<Servic
   });
 }
 
-std::string Config::digest() const {
-  std::string parts = short_hash(head);
-  for (const auto& [name, action] : actions) parts += name;
-  for (const auto& [name, content] : files) parts += short_hash(content);
+std::string Config::digest_of(const std::string& namespace_) const {
+  std::set<std::string_view> keys;
+  for (const auto& site : sites)
+    for (const auto& match : site)
+      if (match->object.namespace_ == namespace_) keys.insert(match->key);
+  std::string parts;
+  for (const auto key : keys) parts += key;
   return short_hash(parts);
 }
 
@@ -205,9 +199,8 @@ Config render_config(const routing::Table& table, const objects::View& view,
                      const Settings& settings, const Services& services,
                      const std::set<std::string>& closed, bool has_default_certificate) {
   Config config;
-  config.files = {{"requests.lua", std::string(requests_lua)},
-                  {"access.lua", std::string(access_lua())},
-                  {held_file, ""}};
+  config.scripts = {{"requests.lua", std::string(requests_lua)},
+                    {"access.lua", std::string(access_lua())}};
   Actions actions(view, services, std::min(connections_max, settings.open_files_max / 2), config);
   auto& out = config.head;
   out = fmt::format(
@@ -218,6 +211,7 @@ Config render_config(const routing::Table& table, const objects::View& view,
   out.append(logging_lines)
       .append(checking_lines)
       .append(header_lines_of_all)
+      .append(lookup_lines())
       .append(choosing_lines);
   out.append(render_sites(table, settings, closed, actions, config)).append(last_line);
   for (const auto& section : actions.sections()) out += "\n" + section;

@@ -1,7 +1,7 @@
 #pragma once
 // Renders the routing table as the configuration of HAProxy 2.6 and later; see
-// docs/internals/ingress.md. Endpoints (servers.hpp) and certificates (certificate_list.hpp) are
-// separate, because they change without a reload. Pure.
+// docs/internals/ingress.md. Maps (routes.hpp), endpoints (servers.hpp) and certificates
+// (certificate_list.hpp) are separate, because they change without a reload. Pure.
 
 #include <map>
 #include <set>
@@ -14,8 +14,6 @@ namespace shoal::haproxy {
 inline constexpr const char *config_file = "haproxy.cfg",
                             *certificate_list_file = "certificates.list",
                             *challenges_file = "challenges.map";
-// Lists the objects (namespace/name) that answer 503 until the next reload; see pacing.hpp.
-inline constexpr const char* held_file = "held.map";
 
 // A TCP port of a Service.
 struct ServicePort {
@@ -45,6 +43,7 @@ struct Action {
   std::string service;  // empty: `lines` answer the request
   int32_t port = 0;
   std::string server_options;
+  bool shared = false;  // it has Config::shared_lines, so a spare backend can stand in for it
 };
 
 // HAProxy may repeat a GET request at another endpoint, so it gives up on a silent endpoint early.
@@ -64,27 +63,44 @@ struct ClosedObject {
   auto operator<=>(const ClosedObject&) const = default;
 };
 
-// Hashes of the rules of an Ingress or a route, which tell whose changes need a reload.
-struct Outline {
-  std::set<size_t> entries;               // each for a port, a host, a match and its access rules
-  std::map<size_t, std::string> guarded;  // the entries that restrict access, with their hosts
-  std::set<std::string> hosts;
-  size_t actions = 0;  // of all entries
-  std::string kind, uid;
-  bool operator==(const Outline&) const = default;
+// A match of a site with its actions. Either the maps lead to it, or `use_backend` lines do.
+struct SiteMatch {
+  ClosedObject object;  // empty for a refusal that every process has
+  // Hashes. `id` covers the object, the requests that the match accepts, its access rules and its
+  // Services in other namespaces. `key` also covers the actions.
+  std::string id, key;
+  // The path of its requests, or a prefix of it if the maps cannot express the match.
+  std::string path;
+  bool exact = false, only_grpc = false;
+  bool has_lines = false, guarded = false;
+  std::vector<std::string> actions;  // only one without lines
+  std::string values;                // for a shared action
 };
-using Outlines = std::map<std::string, Outline>;  // by namespace/name
+// The first match that accepts a request wins. The last one accepts all.
+using Site = std::vector<std::shared_ptr<const SiteMatch>>;
+// The keys of the matches of a site that have lines. A site may use any selection of them.
+using LineGroup = std::vector<std::string>;
+
+struct HostKey {
+  std::string host;  // as in routing::Table::distinct_hosts()
+  routing::ListenerPort port;
+  auto operator<=>(const HostKey&) const = default;
+};
 
 struct Config {
-  std::string head;                          // all sections except those of `actions`
-  std::map<std::string, Action> actions;     // by name
-  std::map<std::string, std::string> files;  // the maps and scripts of `head`, by name
-  std::set<std::string> services;            // the Services of all rules, also missing ones
-  std::set<std::string> namespaces;          // the namespaces that have rules
+  std::string head;                            // all sections except those of `actions`
+  std::map<std::string, std::string> scripts;  // the files that `head` loads, by name
+  std::vector<LineGroup> groups;               // of the lines in `head`
+  std::map<std::string, Action> actions;       // by name
+  std::string waiting_action;                  // answers for a match that waits for a reload
+  std::string shared_lines;                    // forward a request as the values of its match say
+  std::vector<Site> sites;
+  std::map<HostKey, size_t> hosts;   // indexes of `sites`
+  std::set<std::string> services;    // the Services of all rules, also missing ones
+  std::set<std::string> namespaces;  // the namespaces that have rules
   std::set<ClosedObject> closed;
-  Outlines outlines;
 
-  std::string digest() const;
+  std::string digest_of(const std::string& namespace_) const;  // of its matches and actions
 };
 
 // The rules of the namespaces in `closed` answer 503, and the result contains only their hosts and

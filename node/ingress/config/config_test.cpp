@@ -5,8 +5,7 @@
 
 #include "actors/controllers/testing/story.hpp"
 #include "node/ingress/config/certificate_list.hpp"
-#include "node/ingress/config/pacing.hpp"
-#include "node/ingress/config/servers.hpp"
+#include "node/ingress/config/routes.hpp"
 #include "node/ingress/config/text.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/golden/golden.hpp"
@@ -27,6 +26,19 @@ class Rendering : public ::testing::Test {
     for (const auto& each : config.closed)
       text += fmt::format("{} {}/{} ", each.kind, each.namespace_, each.name);
     return text;
+  }
+  std::string map_of(const Config& config, const std::string& name) {
+    return Routes(config, services_, 0).files(config).at(name + "-0.map");
+  }
+  // Publishes NAME.NAMESPACE.test with a Service of its own.
+  void publish(const std::string& namespace_, const std::string& name,
+               const std::string& annotations = "") {
+    services_[namespace_ + "/" + name] = services_["default/web"];
+    given(
+        fmt::format("kind: Ingress\nmetadata: {{namespace: {0}, name: {1}, annotations: {{{2}}}}}\n"
+                    "spec: {{rules: [{{host: {1}.{0}.test}}], "
+                    "defaultBackend: {{service: {{name: {1}, port: {{number: 80}}}}}}}}\n",
+                    namespace_, name, annotations));
   }
   CertificateList certificates() {
     return list_certificates(
@@ -56,41 +68,49 @@ spec:
 TEST_F(Rendering, gives_the_files_of_one_ingress) {
   given(one_ingress);
   const auto config = render();
-  std::string text = config.head + Servers(config, services_, 0).render(config);
-  for (const auto& [name, content] : config.files)
+  std::string text = config.head + Servers(config, services_, 0).render(config);  // no spares
+  for (const auto& [name, content] : Routes(config, services_, 0).files(config))
     if (name.ends_with(".map")) text += "\n# " + name + "\n" + content;
   text += "\n# certificates.list\n" + certificates().render();
   EXPECT_EQ(golden::check_text("testdata/one_ingress.cfg", text), "");
 }
 
-TEST_F(Rendering, tells_whose_routes_have_changed_and_which_must_close) {
-  Outlines installed;
-  const auto change = [&](const std::string& metadata, const std::string& host,
-                          const std::string& path, const std::string& service = "web") {
-    given("kind: Ingress\nmetadata: {" + metadata + "}\nspec: {rules: [{host: '" + host +
-          "', http: {paths: [{path: " + path + ", pathType: Prefix, backend: {service: {name: " +
-          service + ", port: {number: 80}}}}]}}]}\n");
-    const Outlines before = std::exchange(installed, render().outlines);
-    const auto changes = compare_routes(before, installed);
-    std::string text;
-    for (const auto& name : changes.namespaces) text += name + ":";
-    for (const auto& object : changes.closing) text += " " + object;
-    return text;
-  };
-  EXPECT_EQ(change("name: web", "a.test", "/"), "default:");
-  EXPECT_EQ(change("name: web", "a.test", "/"), "");
-  EXPECT_EQ(change("name: web", "a.test", "/", "missing"), "default:");
-  EXPECT_EQ(change("name: web", "a.test", "/app"), "default: default/web");
-  EXPECT_EQ(change("name: wild", "*.c.test", "/"), "default:");
-  EXPECT_EQ(change("name: any", "", "/any"), "default:");
-  EXPECT_EQ(change("name: web, namespace: other", "b.test", "/"), "other:");
-  EXPECT_EQ(change("name: web, namespace: other", "*.b.test", "/"), "other: other/web");
-  const std::string guarded =
-      "name: admin, annotations: {nginx.ingress.kubernetes.io/whitelist-source-range: 10.0.0.";
-  const std::string public_ones = "default/any default/web default/wild";
-  EXPECT_EQ(change(guarded + "1}", "a.test", "/app/admin"), "default: " + public_ones);
-  EXPECT_EQ(change(guarded + "2}", "a.test", "/app/admin"),
-            "default: default/admin " + public_ones);
+using Names = std::set<std::string>;
+
+TEST_F(Rendering, tells_whose_changes_need_a_reload) {
+  given(one_ingress);
+  Routes routes(render(), services_, 0);
+  const auto change = [&] { return routes.change(render(), services_); };
+  EXPECT_TRUE(change().map_requests.empty());
+  publish("a", "plain");
+  EXPECT_EQ(change().payers, Names());
+  publish("b", "filtered", "nginx.ingress.kubernetes.io/permanent-redirect: 'http://x.test'");
+  publish("c", "guarded", "nginx.ingress.kubernetes.io/whitelist-source-range: 10.0.0.1");
+  EXPECT_EQ(change().payers, (Names{"b", "c"}));
+  EXPECT_EQ(change().waiting.at("c").name, "guarded");
+  stage_.run("drop ingress b/filtered");
+  EXPECT_EQ(change().payers, Names{"c"});
+}
+
+TEST_F(Rendering, charges_a_namespace_for_the_spares_that_it_has_taken_but_not_for_others) {
+  given(one_ingress);
+  Routes routes(render(), services_, 0);
+  const size_t count = spare_shapes[0].count_min;
+  for (size_t i = 0; i <= count / 2; ++i) publish("greedy", fmt::format("s{}", i));
+  EXPECT_EQ(routes.change(render(), services_).payers, Names{"greedy"});
+  for (size_t i = 0; i < count / 2; ++i) publish(fmt::format("modest{}", i), "s");
+  EXPECT_EQ(routes.change(render(), services_).payers, Names{"greedy"});
+  // A spare is never used again.
+  stage_.run("drop ingress modest0/s");
+  publish("late", "s");
+  EXPECT_EQ(routes.change(render(), services_).payers, (Names{"", "greedy"}));
+  const Spares next = routes.servers().spares().refilled();
+  EXPECT_EQ(next.count(0), 4 * count);
+  EXPECT_EQ(next.refilled().count(0), 2 * count);
+}
+
+TEST_F(Rendering, has_no_spares_without_routes) {
+  EXPECT_EQ(Routes(render(), services_, 0).servers().spares().count(0), 0u);
 }
 
 TEST_F(Rendering, enables_a_new_endpoint_before_it_disables_the_old_one) {
@@ -134,7 +154,7 @@ TEST_F(Rendering, closes_the_rules_beyond_the_limit_of_a_namespace) {
   EXPECT_EQ(std::ranges::count_if(config.actions,
                                   [](const auto& each) { return !each.second.service.empty(); }),
             1001);
-  EXPECT_EQ(std::ranges::count(config.files.at("exact.map"), '\n'), 2 * 1001) << "for both ports";
+  EXPECT_EQ(std::ranges::count(map_of(config, "exact"), '\n'), 2 * 1001) << "for both ports";
   const auto sections = Servers(config, services_, 0).render(config);
   EXPECT_NE(sections.find("server s15 "), sections.npos);
   EXPECT_EQ(sections.find("server s16 "), sections.npos);
@@ -190,8 +210,9 @@ TEST_F(Rendering, closes_only_the_tenant_that_has_too_many_matches) {
         route_yaml("good", "same", "a", "h999.a.test", "{path: {value: /same}}"));
   const auto config = render();
   EXPECT_EQ(closed_in(config), "HTTPRoute evil/big ");
+  const std::string paths_in_map = map_of(config, "prefixes");
   for (const char* path : {"/good/", "/later/", "/same/"})
-    EXPECT_NE(config.files.at("prefixes.map").find(path), std::string::npos) << path;
+    EXPECT_NE(paths_in_map.find(path), std::string::npos) << path;
 }
 
 TEST_F(Rendering, counts_the_copied_tests_of_each_namespace_apart) {
@@ -218,16 +239,16 @@ TEST_F(Rendering, reserves_copies_for_a_namespace_that_comes_after_many_greedy_o
   const auto config = render();
   EXPECT_EQ(closed_in(config), "HTTPRoute owner/general ");
   // An entry begins with the site, and then has the path and the number of tests that rank higher.
-  const std::string& paths = config.files.at("prefixes.map");
+  const std::string paths = map_of(config, "prefixes");
   const size_t end = paths.find("/good/"), begin = paths.rfind('\n', end) + 1;
-  EXPECT_NE(paths.find("\n" + paths.substr(begin, end - begin) + "/ 500/"), paths.npos);
+  EXPECT_NE(paths.find("\n" + paths.substr(begin, end - begin) + "/ 500|"), paths.npos);
 }
 
 TEST_F(Rendering, keeps_a_long_path_out_of_the_maps) {
   std::string yaml = one_ingress;
   given(yaml.insert(yaml.find("/app") + 1, 50'000, 'a'));
   const auto config = render();
-  EXPECT_LT(config.files.at("prefixes.map").size(), 1000u);
+  EXPECT_LT(map_of(config, "prefixes").size(), 1000u);
   EXPECT_NE(config.head.find("var(txn.path),bytes(0,4096)"), config.head.npos);
   EXPECT_LT(config.head.size(), 20'000u);
 }

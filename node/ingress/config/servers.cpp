@@ -35,17 +35,50 @@ void add_commands(const std::string& action, size_t slot, const std::optional<Ad
   }
 }
 
+// Returns the number of slots that a backend of each namespace may have.
+std::map<std::string, size_t> slot_limits(const Config& config) {
+  std::map<std::string, size_t> limits;
+  for (const auto& [name, action] : config.actions)
+    if (!action.service.empty()) ++limits[action.namespace_];
+  for (auto& [name, count] : limits)
+    count = std::min(slots_per_namespace / count, slots_per_action_max);
+  return limits;
+}
+
+std::optional<size_t> smallest_shape(const Action& action, size_t slots) {
+  for (size_t shape = 0; shape < std::size(spare_shapes); ++shape)
+    if (spare_shapes[shape].server_options == action.server_options &&
+        spare_shapes[shape].servers >= slots)
+      return shape;
+  return std::nullopt;
+}
+
+std::string backend_sections(const std::string& name, std::string_view lines,
+                             std::string_view server_options,
+                             const std::vector<std::optional<Address>>& slots) {
+  std::string out;
+  for (const auto& kind : request_kinds) {
+    out += fmt::format("\nbackend {}{}\n{}{}", name, kind.suffix, lines,
+                       slots.empty() ? "" : kind.lines);
+    for (size_t i = 0; i < slots.size(); ++i) {
+      const Address at = slots[i].value_or(Address{0x7f000001, 1});
+      out += fmt::format("  server {} {}:{}{}{}{}{}\n", server_name(i), print_ipv4(at.ip), at.port,
+                         server_options, kind.server_options, i == 0 ? " backup" : observing,
+                         slots[i] ? "" : " disabled");
+    }
+  }
+  return out;
+}
+
 }  // namespace
 
-Servers::Servers(const Config& config, const Services& services, uint32_t seed) : seed_(seed) {
-  std::map<std::string, size_t> count;
-  for (const auto& [name, action] : config.actions)
-    count[action.namespace_] += !action.service.empty();
+Servers::Servers(const Config& config, const Services& services, uint32_t seed, Spares spares)
+    : seed_(seed), spares_(std::move(spares)) {
+  const auto limits = slot_limits(config);
   for (const auto& [name, action] : config.actions) {
+    backends_[name] = name;
     if (action.service.empty()) continue;
-    auto& pool = pools_[name] = {
-        action.service, action.port,
-        std::min(slots_per_namespace / count[action.namespace_], slots_per_action_max)};
+    auto& pool = pools_[name] = {action.service, action.port, limits.at(action.namespace_)};
     for (const auto& address : wanted_by(pool, services)) pool.slots.emplace_back(address);
     const size_t used = std::max<size_t>(pool.slots.size(), 2);
     pool.slots.resize(std::min(used + std::max(used / 2, spare_slots_min), pool.slots_max));
@@ -73,20 +106,36 @@ std::string Servers::render(const Config& config) const {
   std::string out;
   for (const auto& [name, action] : config.actions) {
     const auto pool = pools_.find(name);
-    for (const auto& kind : request_kinds) {
-      out += fmt::format("\nbackend {}{}\n{}", name, kind.suffix, action.lines);
-      if (pool == pools_.end()) continue;
-      out += kind.lines;
-      const auto& slots = pool->second.slots;
-      for (size_t i = 0; i < slots.size(); ++i) {
-        const Address at = slots[i].value_or(Address{0x7f000001, 1});
-        out += fmt::format("  server {} {}:{}{}{}{}{}\n", server_name(i), print_ipv4(at.ip),
-                           at.port, action.server_options, kind.server_options,
-                           i == 0 ? " backup" : observing, slots[i] ? "" : " disabled");
-      }
-    }
+    out += backend_sections(name, action.lines, action.server_options,
+                            pool == pools_.end() ? std::vector<Slot>() : pool->second.slots);
   }
+  for (size_t shape = 0; shape < std::size(spare_shapes); ++shape)
+    for (size_t i = 0; i < spares_.count(shape); ++i)
+      out += backend_sections(Spares::name_of(shape, i), config.shared_lines,
+                              spare_shapes[shape].server_options,
+                              std::vector<Slot>(spare_shapes[shape].servers));
   return out;
+}
+
+void Servers::fill(const std::string& backend, Pool& pool, const Services& services,
+                   std::vector<std::string>& commands) const {
+  const auto wanted = wanted_by(pool, services);
+  pool.is_short = wanted.size() > pool.slots.size();
+  auto slots = pool.slots;
+  slots[0] = wanted.empty() ? Slot() : wanted[0];
+  std::set<Address> missing(wanted.begin() + !wanted.empty(), wanted.end());
+  for (size_t i = 1; i < slots.size(); ++i)
+    if (slots[i] && missing.erase(*slots[i]) == 0) slots[i].reset();
+  // Slots that were free come first, so that a backend is never without a server in between.
+  for (const bool was_free : {true, false})
+    for (size_t i = 1; i < slots.size() && !missing.empty(); ++i)
+      if (!slots[i] && pool.slots[i].has_value() != was_free)
+        slots[i] = missing.extract(missing.begin()).value();
+  for (const bool was_free : {true, false})
+    for (size_t i = 0; i < slots.size(); ++i)
+      if (pool.slots[i].has_value() != was_free)
+        add_commands(backend, i, pool.slots[i], slots[i], commands);
+  pool.slots = std::move(slots);
 }
 
 bool Servers::update(const Services& services, const std::set<std::string>& changed,
@@ -94,25 +143,61 @@ bool Servers::update(const Services& services, const std::set<std::string>& chan
   bool complete = true;
   for (auto& [name, pool] : pools_) {
     if (!changed.contains(pool.service)) continue;
-    const auto wanted = wanted_by(pool, services);
-    complete &= wanted.size() <= pool.slots.size();
-    auto slots = pool.slots;
-    slots[0] = wanted.empty() ? Slot() : wanted[0];
-    std::set<Address> missing(wanted.begin() + !wanted.empty(), wanted.end());
-    for (size_t i = 1; i < slots.size(); ++i)
-      if (slots[i] && missing.erase(*slots[i]) == 0) slots[i].reset();
-    // Slots that were free come first, so that a backend is never without a server in between.
-    for (const bool was_free : {true, false})
-      for (size_t i = 1; i < slots.size() && !missing.empty(); ++i)
-        if (!slots[i] && pool.slots[i].has_value() != was_free)
-          slots[i] = missing.extract(missing.begin()).value();
-    for (const bool was_free : {true, false})
-      for (size_t i = 0; i < slots.size(); ++i)
-        if (pool.slots[i].has_value() != was_free)
-          add_commands(name, i, pool.slots[i], slots[i], commands);
-    pool.slots = std::move(slots);
+    const bool was_short = pool.is_short;
+    fill(name, pool, services, commands);
+    complete &= was_short || !pool.is_short;
   }
   return complete;
+}
+
+Servers::Shortages Servers::place(const Config& config, const Services& services,
+                                  std::vector<std::string>& commands) {
+  Shortages shortages;
+  const auto limits = slot_limits(config);
+  for (const auto& entry : config.actions) {
+    const std::string& name = entry.first;
+    const Action& action = entry.second;
+    if (has_enough_servers(name)) continue;
+    if (!action.shared) {
+      shortages[name] = action.namespace_;
+      continue;
+    }
+    Pool pool{action.service, action.port, limits.at(action.namespace_)};
+    const auto move_to = [&](std::optional<size_t> shape) {
+      const auto spare = shape ? spares_.take(*shape, action.namespace_) : std::nullopt;
+      if (!spare) return false;
+      pool.slots.resize(spare_shapes[*shape].servers);
+      fill(*spare, pool, services, commands);
+      backends_[name] = *spare;
+      pools_[*spare] = pool;
+      return true;
+    };
+    const auto shape = smallest_shape(action, wanted_by(pool, services).size());
+    if (move_to(shape)) continue;
+    shortages[name] =
+        shape && spares_.is_modest(*shape, action.namespace_) ? "" : action.namespace_;
+    // Some of the endpoints are better than none.
+    if (!backend_of(name)) move_to(smallest_shape(action, 0));
+  }
+  return shortages;
+}
+
+bool Servers::has_enough_servers(const std::string& action) const {
+  const auto* backend = backend_of(action);
+  if (!backend) return false;
+  const auto pool = pools_.find(*backend);
+  return pool == pools_.end() || !pool->second.is_short;
+}
+
+const std::string* Servers::backend_of(const std::string& action) const {
+  const auto found = backends_.find(action);
+  return found == backends_.end() ? nullptr : &found->second;
+}
+
+std::set<std::string> Servers::services() const {
+  std::set<std::string> all;
+  for (const auto& [name, pool] : pools_) all.insert(pool.service);
+  return all;
 }
 
 }  // namespace shoal::haproxy

@@ -1,25 +1,39 @@
 #pragma once
-// Servers assigns endpoints to the servers of HAProxy's backends. A backend has more servers than
-// endpoints, so that commands of the runtime API can add some. Servers that `add server` creates
-// lack options that failover needs. Pure.
+// Servers assigns actions to HAProxy's backends, and endpoints to their servers. A backend has more
+// servers than endpoints, so that commands of the runtime API can add some. Servers that
+// `add server` creates lack options that failover needs. Pure.
 
 #include <optional>
 
 #include "node/ingress/config/config.hpp"
+#include "node/ingress/config/spares.hpp"
 
 namespace shoal::haproxy {
 
 class Servers {
  public:
   // A backend with too many endpoints gets some of them. `seed` makes nodes choose different ones.
-  Servers(const Config& config, const Services& services, uint32_t seed);
+  Servers(const Config& config, const Services& services, uint32_t seed, Spares spares = {});
 
   // Returns the `backend` sections. `config` is the one from the constructor.
   std::string render(const Config& config) const;
   // Adds the commands that give HAProxy the current endpoints of these Services. Returns false if a
-  // backend lacks servers for some of them; HAProxy then needs a reload with a new object.
+  // backend has begun to lack servers for some of them; place() may then find a larger one.
   bool update(const Services& services, const std::set<std::string>& changed,
               std::vector<std::string>& commands);
+
+  // The actions that lack a backend or servers, each with the namespace that pays for the reload.
+  // That is empty if other namespaces have taken the spares.
+  using Shortages = std::map<std::string, std::string>;
+  // Gives spares to the shared actions that are new or have outgrown their backends, and adds the
+  // commands that fill them.
+  Shortages place(const Config& config, const Services& services,
+                  std::vector<std::string>& commands);
+
+  // Returns null if the process has no backend for the action.
+  const std::string* backend_of(const std::string& action) const;
+  std::set<std::string> services() const;  // of all backends
+  const Spares& spares() const { return spares_; }
 
  private:
   using Slot = std::optional<network::Address>;
@@ -29,13 +43,20 @@ class Servers {
     size_t slots_max = 0;
     // The first is the fallback, which gets requests while all others count as down.
     std::vector<Slot> slots;
+    bool is_short = false;  // of slots
   };
 
   // Returns the fallback and the endpoints, or an empty list.
   std::vector<network::Address> wanted_by(const Pool& pool, const Services& services) const;
+  void fill(const std::string& backend, Pool& pool, const Services& services,
+            std::vector<std::string>& commands) const;
+  bool has_enough_servers(const std::string& action) const;
 
   uint32_t seed_;
-  std::map<std::string, Pool> pools_;  // by the name of the action
+  Spares spares_;
+  std::map<std::string, std::string> backends_;  // by the name of the action
+  // By the name of the backend. One that is no longer used still gets endpoints, for its retries.
+  std::map<std::string, Pool> pools_;
 };
 
 }  // namespace shoal::haproxy

@@ -14,6 +14,7 @@ using routing::Match;
 using Candidates = std::vector<routing::Table::Found>;
 
 constexpr size_t tests_per_match_max = 44;  // a line has at most 64 words
+constexpr size_t group_size_max = 16'000;   // the mask of a site must fit into a line of a map
 // PCRE2 backtracks. The expressions of a site share a number of steps for each request.
 constexpr size_t steps_per_site = 100'000, steps_min = 200, steps_max = 10'000;
 constexpr size_t subject_bytes_max = 4096;
@@ -23,10 +24,28 @@ constexpr size_t path_bytes_max = 4096;
 constexpr std::string_view name_characters = "!#$%&*+-.^_`|~";
 constexpr std::string_view path_characters = "!\"#$%&'()*+,-./:;<=>?@[\\]^_`{|}~";
 
-bool has_only_plain_path(const Match& match) {
-  return !match.pattern && match.method.empty() && match.headers.empty() && match.query.empty() &&
-         match.path.size() <= path_bytes_max &&
-         (match.path.empty() || (match.path[0] == '/' && is_plain(match.path, path_characters)));
+bool is_plain_path(const std::string& path) {
+  return path.size() <= path_bytes_max &&
+         (path.empty() || (path[0] == '/' && is_plain(path, path_characters)));
+}
+
+// Every match of a GRPCRoute has this test, which the lookup in the maps includes.
+bool tests_only_for_grpc(const std::vector<routing::FieldMatch>& headers) {
+  return headers.size() == 1 && headers[0].name == "content-type" && !headers[0].value &&
+         headers[0].pattern.pcre == routing::starting_with("application/grpc").pcre;
+}
+
+bool fits_maps(const Match& match) {
+  return !match.pattern && match.method.empty() && match.query.empty() &&
+         (match.headers.empty() || tests_only_for_grpc(match.headers)) && is_plain_path(match.path);
+}
+
+// The path of the result covers at least the requests that the match accepts.
+SiteMatch path_of(const Match& match) {
+  if (match.pattern || !is_plain_path(match.path)) return {};
+  return {.path = match.path,
+          .exact = match.type == Match::Type::exact,
+          .only_grpc = tests_only_for_grpc(match.headers)};
 }
 
 size_t tests_of(const Match& match) {
@@ -210,6 +229,7 @@ class SiteRenderer {
       : table_(table), closed_(closed), actions_(actions), config_(config) {
     if (const auto https = settings.ports.find({.secure = true}); https != settings.ports.end())
       https_port_ = https->second.port;
+    if (https_port_ != 0) to_https_ = {{actions_.redirect_to_https(https_port_)}};
   }
 
   void note_host(routing::ListenerPort port, const std::string& host) {
@@ -220,43 +240,30 @@ class SiteRenderer {
     const bool is_deep = host.starts_with("*.*.");
     // No request has another host.
     if (!host.empty() && !is_host_or_wildcard(host.substr(is_deep ? 2 : 0))) return;
-    const std::string entry = fmt::format("/{} {}\n", name_of(port), site_of(port, host));
-    if (host.empty() || is_deep)
-      suffixes_.push_back(host.substr(is_deep ? 3 : 0) + entry);
-    else
-      config_.files["hosts.map"] += host + entry;
+    config_.hosts[{host, port}] = site_of(port, host);
   }
 
   std::string finish() {
-    const auto key_size = [](const std::string& entry) { return entry.find('/'); };
-    std::ranges::stable_sort(suffixes_, std::greater(), key_size);  // the first one that fits wins
-    for (const auto& entry : suffixes_) config_.files["suffixes.map"] += entry;
-    for (const auto* name : {"hosts.map", "exact.map", "prefixes.map"}) config_.files[name];
-    // A request passes the lines of the sites before its own, so large sites come last.
-    std::ranges::stable_sort(lines_by_site_, {}, [](const std::string& s) { return s.size(); });
-    for (const auto& lines : lines_by_site_) acl_lines_ += lines;
+    // A request passes the lines of the groups before its own, so large groups come last.
+    std::ranges::stable_sort(lines_by_group_, {}, [](const std::string& s) { return s.size(); });
+    for (const auto& lines : lines_by_group_) acl_lines_ += lines;
     return std::move(acl_lines_);
   }
 
  private:
   // The state while one site is rendered.
-  struct Site {
-    size_t id = 0, steps = 0;
+  struct Draft {
+    size_t steps = 0;
     std::string author;  // the namespace of the most specific route
-    size_t rank = 0;     // the number of matches so far that have lines
-    std::set<std::string, std::less<>> exact, prefixes;
-    std::string lines;
+    Site matches;
+    LineGroup keys;
+    std::vector<std::pair<std::string, std::string>> lines;  // an action and its tests
   };
   struct Usage {
     explicit Usage(size_t authors)
         : tests(test_limits, authors), bytes(test_byte_limits, authors) {}
     Allowance tests, bytes;
     std::set<std::string> out_of_bytes;  // the namespace itself, or authors of hosts
-  };
-  // The hashes of a match for the Outline of its object.
-  struct Outlined {
-    size_t reach = 0, actions = 0;
-    std::set<std::pair<routing::ListenerPort, std::string>> wildcards;  // the ends of their names
   };
   enum class Redirect : uint8_t { impossible, by_rule, by_default };
 
@@ -273,43 +280,11 @@ class SiteRenderer {
     const auto [entry, is_new] =
         site_ids_.try_emplace({redirect, refusal.empty(), std::move(matches)});
     if (is_new)
-      entry->second =
-          add_site(candidates, redirect,
-                   !refusal.empty() ? refusal
-                   : redirect == Redirect::by_default
-                       ? actions_.redirect_to_https(https_port_)
-                       : actions_.refusal(404, "No Ingress or route matches this request"));
-    for (const auto& [rule, match] : candidates) outline(port, host, redirect, *rule, *match);
+      entry->second = add_site(candidates, redirect,
+                               !refusal.empty()                   ? refusal
+                               : redirect == Redirect::by_default ? to_https_[0].name
+                                                                  : actions_.refusal(no_match));
     return entry->second;
-  }
-
-  // Leaves out a host that a wildcard of the match covers, because any namespace can add that.
-  void outline(routing::ListenerPort port, const std::string& host, Redirect redirect,
-               const routing::Rule& rule, const Match& match) {
-    if (closed_.contains(rule.namespace_)) return;
-    const std::hash<std::string> hash;
-    const auto [entry, is_new] = outlined_.try_emplace(&match);
-    Outlined& known = entry->second;
-    for (size_t at = 0; at <= host.size(); ++at)
-      if ((at == host.size() || host[at] == '.') &&
-          known.wildcards.contains({port, host.substr(at)}))
-        return;
-    if (host.empty() || host.starts_with("*.*."))
-      known.wildcards.insert({port, host.substr(host.empty() ? 0 : 3)});
-    else if (host.starts_with('*'))
-      known.wildcards.insert({port, host.substr(1)});
-    if (is_new) known.reach = hash(reach_of(rule, match) + actions_.access_lines(rule));
-    const bool redirects = redirects_to_https(rule, redirect);
-    if (!redirects && known.actions == 0)
-      for (const auto& [name, weight] : actions_.of(rule, match))
-        known.actions = hash(fmt::format("{} {} {}", known.actions, name, weight));
-    const size_t id = hash(fmt::format("{} {} {} {}", name_of(port), host, redirects, known.reach));
-    Outline& out = config_.outlines[rule.object];
-    if (out.entries.empty()) out.kind = rule.kind, out.uid = rule.uid;
-    out.entries.insert(id);
-    if (rule.access) out.guarded[id] = host;
-    out.hosts.insert(host);
-    out.actions = hash(fmt::format("{} {} {}", out.actions, id, redirects ? 0 : known.actions));
   }
 
   static bool redirects_to_https(const routing::Rule& rule, Redirect redirect) {
@@ -318,50 +293,74 @@ class SiteRenderer {
   }
 
   size_t add_site(const Candidates& candidates, Redirect redirect, const std::string& otherwise) {
-    Site site{.id = ++sites_, .steps = steps_for(candidates)};
+    Draft site{.steps = steps_for(candidates)};
     if (!candidates.empty()) site.author = candidates.front().rule->namespace_;
     for (const auto& [rule, match] : candidates) {
       config_.namespaces.insert(rule->namespace_);
       if (closed_.contains(rule->namespace_))
         close(site, *match, actions_.refused(*rule));
-      else if (redirects_to_https(*rule, redirect))
-        add_match(site, *rule, *match, {{actions_.redirect_to_https(https_port_)}});
       else
-        add_match(site, *rule, *match, actions_.of(*rule, *match));
+        add_match(site, *rule, *match, redirects_to_https(*rule, redirect));
     }
-    add_path(site, false, "", otherwise);
-    lines_by_site_.push_back(std::move(site.lines));
-    return site.id;
+    site.matches.push_back(std::make_shared<const SiteMatch>(SiteMatch{.actions = {otherwise}}));
+    if (!site.keys.empty() && groups_.insert(site.keys).second) add_group(site);
+    config_.sites.push_back(std::move(site.matches));
+    return config_.sites.size() - 1;
+  }
+
+  void add_group(const Draft& site) {
+    const auto group = acl(fmt::format("var(txn.group) -m int {}", config_.groups.size()));
+    config_.groups.push_back(site.keys);
+    auto& out = lines_by_group_.emplace_back();
+    for (const auto& [action, tests] : site.lines)
+      out += fmt::format("  use_backend {}%[var(txn.kind)] if{}{}\n", action, group, tests);
   }
 
   // Refuses at least the requests that the match accepts, so that no other rule gets them.
-  void close(Site& site, const Match& match, const std::string& refusal) {
-    const bool plain = has_only_plain_path({.path = match.path}) && !match.pattern;
-    add_path(site, plain && match.type == Match::Type::exact, plain ? match.path : "", refusal);
+  void close(Draft& site, const Match& match, const std::string& refusal) {
+    auto& known = closed_matches_[{&match, refusal}];
+    if (!known) {
+      SiteMatch closed = path_of(match);
+      closed.actions = {refusal};
+      known = std::make_shared<const SiteMatch>(std::move(closed));
+    }
+    site.matches.push_back(known);
   }
 
-  // HAProxy takes the longest prefix, so a path that an earlier prefix covers is left out.
-  void add_path(Site& site, bool exact, const std::string& path, const std::string& action) {
-    for (size_t end = 0; end <= path.size(); ++end)
-      if ((end == path.size() || path[end] == '/') &&
-          site.prefixes.contains(std::string_view(path).substr(0, end)))
-        return;
-    if (!(exact ? site.exact : site.prefixes).insert(path).second) return;
-    config_.files[exact ? "exact.map" : "prefixes.map"] +=
-        fmt::format("{}{}{} {}/{}\n", site.id, path, exact ? "" : "/", site.rank, action);
+  const std::vector<WeightedAction>& actions_of(const routing::Rule& rule, const Match& match,
+                                                bool redirects) {
+    return redirects ? to_https_ : actions_.of(rule, match, fits_maps(match));
   }
 
-  void add_match(Site& site, const routing::Rule& rule, const Match& match,
-                 const std::vector<WeightedAction>& actions) {
-    if (actions.size() == 1 && has_only_plain_path(match))
-      return add_path(site, match.type == Match::Type::exact, match.path, actions[0].name);
-    if (!can_render(match))
-      return close(site, match, actions_.refusal(500, "The route has an invalid match"));
+  SiteMatch describe(const routing::Rule& rule, const Match& match, bool redirects) {
+    const auto& actions = actions_of(rule, match, redirects);
+    SiteMatch out = path_of(match);
+    out.object = object_of(rule);
+    out.id = short_hash(fmt::format("{} {} {} {}\n{}", rule.kind, rule.object, redirects,
+                                    reach_of(rule, match), actions_.access_lines(rule)));
+    out.has_lines = actions.size() > 1 || !fits_maps(match);
+    out.guarded = rule.access != nullptr;
+    out.values = actions[0].values;
+    std::string parts = out.id;
+    for (const auto& each : actions) {
+      out.actions.push_back(each.name);
+      parts += fmt::format(" {} {}", each.name, each.weight);
+    }
+    out.key = short_hash(parts);
+    return out;
+  }
+
+  void add_match(Draft& site, const routing::Rule& rule, const Match& match, bool redirects) {
+    auto& described = matches_[{&match, redirects}];
+    if (!described) described = std::make_shared<const SiteMatch>(describe(rule, match, redirects));
+    if (!described->has_lines) return site.matches.push_back(described);
+    if (!can_render(match)) return close(site, match, actions_.refusal(invalid_match));
+    const auto& actions = actions_of(rule, match, redirects);
     auto& usage = usage_.try_emplace(rule.namespace_, budget_.authors()).first->second;
     const bool is_copy = !with_lines_.insert(&match).second && site.author != rule.namespace_;
     const std::string& payer = is_copy ? site.author : rule.namespace_;
     const std::string* author = is_copy ? &payer : nullptr;
-    if (usage.out_of_bytes.contains(payer) ||
+    if (site.keys.size() == group_size_max || usage.out_of_bytes.contains(payer) ||
         !usage.tests.spend(author, actions.size() * tests_of(match)))
       return close(site, match, actions_.over_limit(rule));
     // A copy needs new lines if other routes of its site change the steps of its expressions.
@@ -369,21 +368,20 @@ class SiteRenderer {
     const Conditions conditions = conditions_of(match, site.steps);
     if (!usage.bytes.spend(author, acl_lines_.size() - bytes_before))
       usage.out_of_bytes.insert(payer);
-    const auto start = fmt::format("{} {{ var(txn.rank) -m int ge {} }}{}",
-                                   acl(fmt::format("var(txn.site) -m int {}", site.id)),
-                                   ++site.rank, conditions.certain);
-    const auto add_line = [&](const std::string& action, const std::string& tests) {
-      site.lines += fmt::format("  use_backend {}%[var(txn.kind)] if{}{}\n", action, start, tests);
-    };
+    const auto in_mask = acl(fmt::format("var(txn.mask),bytes({},1) -m str 1", site.keys.size()));
+    site.keys.push_back(described->key);
+    site.matches.push_back(described);
+    const auto start = fmt::format(" {{ var(txn.rank) -m int ge {} }}{}{}", site.keys.size(),
+                                   conditions.certain, in_mask);
     uint64_t left = 0;
     for (const auto& each : actions) left += each.weight;
-    for (const auto& [name, weight] : actions) {
-      const auto chance = fmt::format(" {{ rand(1000000) lt {} }}", weight * 1'000'000 / left);
-      add_line(name, ((left -= weight) > 0 ? chance : "") + conditions.matched);
+    for (const auto& each : actions) {
+      const auto chance = fmt::format(" {{ rand(1000000) lt {} }}", each.weight * 1'000'000 / left);
+      left -= each.weight;
+      site.lines.emplace_back(each.name, start + (left > 0 ? chance : "") + conditions.matched);
     }
     if (!conditions.matched.empty())
-      add_line(actions_.refusal(500, "The request is too complex for a regular expression"),
-               conditions.not_refuted);
+      site.lines.emplace_back(actions_.refusal(too_complex), start + conditions.not_refuted);
   }
 
   Conditions conditions_of(const Match& match, size_t steps) {
@@ -435,14 +433,17 @@ class SiteRenderer {
   Actions& actions_;
   Config& config_;
   uint16_t https_port_ = 0;
-  size_t sites_ = 0;
+  std::vector<WeightedAction> to_https_;
   std::map<std::tuple<Redirect, bool, std::vector<const Match*>>, size_t> site_ids_;
   std::map<std::string, size_t> acl_ids_;
   std::map<std::string, Usage> usage_;  // by namespace
   MatchBudget budget_;
   std::set<const Match*> with_lines_;
-  std::map<const Match*, Outlined> outlined_;
-  std::vector<std::string> suffixes_, lines_by_site_;
+  // By the match and whether it redirects to HTTPS, or by the match and its refusal.
+  std::map<std::pair<const Match*, bool>, std::shared_ptr<const SiteMatch>> matches_;
+  std::map<std::pair<const Match*, std::string>, std::shared_ptr<const SiteMatch>> closed_matches_;
+  std::set<LineGroup> groups_;
+  std::vector<std::string> lines_by_group_;
   std::string acl_lines_;
 };
 

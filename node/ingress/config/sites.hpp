@@ -1,8 +1,8 @@
 #pragma once
-// A site is a list of matches, which one or more hosts share. Sites renders how HAProxy finds the
-// action for a request. Maps lead from the port and the host to the site, and from there to the
-// best match that has only a path. Other matches become `use_backend` lines, which a request passes
-// only if one of them ranks higher. Pure. Not for other modules.
+// A site is a list of matches, which one or more hosts share. Maps lead from the port and the host
+// to the site, and from there to the best match that has only a path (maps.hpp). Other matches
+// become `use_backend` lines, which a request passes only if one of them ranks higher. Pure. Not
+// for other modules.
 
 #include "node/ingress/config/actions.hpp"
 
@@ -11,7 +11,7 @@ namespace shoal::haproxy {
 // The name of the port's socket in HAProxy, such as "https-443".
 std::string name_of(routing::ListenerPort port);
 
-// Adds the maps to `config`, and returns the lines for the end of the frontend.
+// Adds the hosts, the sites and the groups of lines to `config`, and returns the lines for the end of the frontend.
 std::string render_sites(const routing::Table& table, const Settings& settings,
                          const std::set<std::string>& closed, Actions& actions, Config& config);
 

@@ -24,3 +24,12 @@ spec:
   names: {plural: httproutes, kind: HTTPRoute}
   versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]
 status: {acceptedNames: {plural: httproutes, kind: HTTPRoute}, conditions: [{type: Established, status: "True"}], storedVersions: [v1]}
+---
+kind: CustomResourceDefinition
+metadata: {name: grpcroutes.gateway.networking.k8s.io}
+spec:
+  group: gateway.networking.k8s.io
+  scope: Namespaced
+  names: {plural: grpcroutes, kind: GRPCRoute}
+  versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]
+status: {acceptedNames: {plural: grpcroutes, kind: GRPCRoute}, conditions: [{type: Established, status: "True"}], storedVersions: [v1]}
