@@ -420,6 +420,14 @@ TEST_F(RealHaproxy, reloads_after_a_command_has_failed) {
   check("new.test", "/");
 }
 
+TEST_F(RealHaproxy, reloads_after_an_upgrade_of_the_program) {
+  wrap_program("exec $0 \"$@\"");
+  ASSERT_NO_FATAL_FAILURE(update());
+  std::ofstream(setup_.program, std::ios::app) << "# newer\n";
+  ASSERT_NO_FATAL_FAILURE(update());
+  EXPECT_EQ(reloads(), 2u);
+}
+
 TEST_F(RealHaproxy, closes_only_the_namespace_that_it_refuses) {
   wrap_program("! grep -q other/web targets-0.map && exec $0 \"$@\"");
   ASSERT_NO_FATAL_FAILURE(update());

@@ -11,7 +11,7 @@ namespace shoal::haproxy {
 // The name of the port's socket in HAProxy, such as "https-443".
 std::string name_of(routing::ListenerPort port);
 
-// Adds the hosts, the sites and the groups of lines to `config`, and returns the lines for the end of the frontend.
+// Adds the hosts, sites and groups to `config`, and returns the lines for the end of the frontend.
 std::string render_sites(const routing::Table& table, const Settings& settings,
                          const std::set<std::string>& closed, Actions& actions, Config& config);
 
