@@ -93,7 +93,8 @@ Status add_metadata(const objects::View& view, const meta::ObjectMeta& sent, Pla
   auto& metadata = bound.object.as<core::Pod>().metadata;
   for (const auto& [key, value] : sent.labels) metadata.labels[key] = value;
   for (const auto& [key, value] : sent.annotations) metadata.annotations[key] = value;
-  SHOAL_TRY(validate(pods, bound.object, &before));
+  const Update update{.old = before};
+  SHOAL_TRY(validate(pods, bound.object, &update));
   bound.transaction.writes.clear();
   put_object(view, pods, bound.object, FreeCapacity::reduced, bound.transaction);
   return {};

@@ -200,11 +200,19 @@ TEST(Writes, tolerate_an_invalid_stored_spec_until_it_changes) {
   networking::IngressClass object;  // lacks spec.controller
   object.metadata.name = "old";
   const auto stored = schema::Box::of(object);
-  EXPECT_FALSE(validate(kind, stored, nullptr, nullptr).ok());
+  EXPECT_FALSE(validate(kind, stored, nullptr).ok());
+  const auto is_accepted = [&] {
+    const auto next = schema::Box::of(object);
+    const Update update{stored, main_part_differs(kind, next, stored), nullptr, false};
+    return validate(kind, next, &update).ok();
+  };
   object.metadata.labels["a"] = "b";
-  EXPECT_TRUE(validate(kind, schema::Box::of(object), &stored, nullptr).ok());
+  EXPECT_TRUE(is_accepted());
+  object.metadata.labels["a"] = "no label";
+  EXPECT_FALSE(is_accepted());
+  object.metadata.labels["a"] = "b";
   object.spec.controller = "no path";
-  EXPECT_FALSE(validate(kind, schema::Box::of(object), &stored, nullptr).ok());
+  EXPECT_FALSE(is_accepted());
 }
 
 TEST(Writes, choose_the_default_class) {

@@ -186,8 +186,8 @@ Result<PlannedWrite> plan_rewrite(const WriteContext& context, const objects::Vi
   PlannedWrite planned;
   planned.transaction.preconditions.push_back(
       log::precondition::AtRevision{stored->key, stored->revision});
-  put_object(view, *kind, *object, FreeCapacity::unchanged, planned.transaction);
   planned.object = object->clone();
+  put_object(view, *kind, planned.object, FreeCapacity::unchanged, planned.transaction);
   return planned;
 }
 

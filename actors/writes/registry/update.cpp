@@ -11,12 +11,14 @@
 #include "schema/custom/tolerated.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/common/addresses.hpp"
+#include "schema/kinds/common/rules.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/core/quota.hpp"
 #include "schema/kinds/core/runtime_warnings.hpp"
 #include "schema/kinds/disabled_fields.hpp"
 #include "schema/kinds/plain_kinds.hpp"
 #include "schema/kinds/resource/resource.hpp"
+#include "schema/model/walk/defaults.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/versions.hpp"
@@ -73,13 +75,15 @@ void merge_parts(const schema::Kind& kind, bool of_status, schema::Box& next,
     if (kind.has_status) copy_field(*kind.structure, "status", old, next);
     return;
   }
+  if (next.is<core::Pod>()) {
+    auto& pod = next.as<core::Pod>();
+    pod.spec = old.as<core::Pod>().spec;
+    pod.metadata.ownerReferences = old.as<core::Pod>().metadata.ownerReferences;
+    return;
+  }
   schema::Box merged = old.clone();
   copy_field(*kind.structure, "status", next, merged);
   if (!status_keeps_metadata(kind)) copy_field(*kind.structure, "metadata", next, merged);
-
-  if (next.is<core::Pod>())
-    objects::metadata_of(kind, merged).ownerReferences =
-        objects::metadata_of(kind, old).ownerReferences;
   if (kind.kind == "Deployment")
     objects::metadata_of(kind, merged).labels = objects::metadata_of(kind, old).labels;
   next = std::move(merged);
@@ -137,11 +141,11 @@ const ObjectPart* find_part(const Behaviour& behaviour, std::string_view subreso
 }
 
 // Reports the causes of all rules together.
-Status validate_change(const schema::Kind& kind, const schema::Box& next, const schema::Box& old,
-                       const ObjectPart* part, bool checks_status) {
+Status validate_change(const schema::Kind& kind, const schema::Box& next, const Update& update) {
+  const schema::Box& old = update.old;
   Causes causes;
   check_finalizers(objects::metadata_of(kind, next), objects::metadata_of(kind, old), causes);
-  const Status general = validate(kind, next, &old, part, checks_status);
+  const Status general = validate(kind, next, &update);
   if (!general.ok() && general.code() != Code::invalid) return general;
   causes.insert(causes.end(), general.details().causes.begin(), general.details().causes.end());
   if (causes.empty()) return general;
@@ -192,7 +196,24 @@ bool last_finalizer_is_gone(const Behaviour& behaviour, const meta::ObjectMeta& 
   return !behaviour.grace || next.deletionGracePeriodSeconds.value_or(0) == 0;
 }
 
-void add_write(const objects::View& view, const schema::Kind& kind, const schema::Box& next,
+// A status update discards the spec that was sent, so that of a pod gets no defaults.
+void set_sent_defaults(const schema::Kind& kind, bool of_status, schema::Box& next) {
+  if (!of_status || !next.is<core::Pod>()) return set_defaults(kind, next);
+  schema::apply_defaults(core::PodStatus::descriptor(), &next.as<core::Pod>().status, rules());
+}
+
+// Defaults are set again for the changes of the plugins, and for a status that has got the stored
+// spec. Kubernetes adds the latter only to an object that stays. No default of a pod depends on
+// both its status and its spec.
+bool lacks_defaults(const AdmissionRequest& request, bool of_status) {
+  if (!of_status) return true;
+  const schema::Kind& kind = request.kind;
+  return (request.rounds.changed || !request.object->is<core::Pod>()) &&
+         !last_finalizer_is_gone(behaviour_of(kind), objects::metadata_of(kind, *request.object),
+                                 objects::metadata_of(kind, *request.old));
+}
+
+void add_write(const objects::View& view, const schema::Kind& kind, schema::Box& next,
                const schema::Box& old, bool main_part_changed, PlannedWrite& planned) {
   const auto& metadata = objects::metadata_of(kind, next);
   auto stored = view.snapshot().get(objects::key_of(kind, metadata.namespace_, metadata.name));
@@ -238,7 +259,7 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
   auto managed = std::move(objects::metadata_of(kind, next).managedFields);
   if (context.by_client && part == Part::main)
     SHOAL_TRY(check_deletion_kept(kind, objects::metadata_of(kind, next), old_metadata));
-  set_defaults(kind, next);
+  set_sent_defaults(kind, of_status, next);
   const schema::Box sent = of_status ? schema::Box() : as_sent(context, kind, next, old);
   merge_parts(kind, of_status, next, old);
   record_write(context, {kind, &old, next, subresource, sent.get() ? &sent : nullptr}, next,
@@ -248,10 +269,7 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
   if (part != Part::scale) SHOAL_TRY(mutate(request));
   if (request.rounds.changed) keep_rest(kind, of_status, next, old);
   auto& metadata = objects::metadata_of(kind, next);
-  // These are for the changes of the plugins, and for a status that has got the stored spec.
-  // Kubernetes adds the latter only to an object that stays.
-  if (!of_status || !last_finalizer_is_gone(behaviour, metadata, old_metadata))
-    set_defaults(kind, next);
+  if (lacks_defaults(request, of_status)) set_defaults(kind, next);
   drop_repeated_owners(metadata, true, planned.warnings);
   drop_disabled_fields(*kind.structure, next.get());
   renew_taint_time(next, old, context.now);
@@ -261,7 +279,9 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
     SHOAL_TRY(settle_service(view, allocation_seed(context), &old.as<core::Service>(),
                              next.as<core::Service>(), planned.transaction));
   if (context.by_client) SHOAL_TRY(check_escalation(view, context.caller, kind, next, &old));
-  SHOAL_TRY(validate_change(kind, next, old, own, context.by_client && of_status));
+  const bool main_part_changed = main_part_differs(kind, next, old);
+  SHOAL_TRY(
+      validate_change(kind, next, {old, main_part_changed, own, context.by_client && of_status}));
   if (part != Part::scale) SHOAL_TRY(validate(request));
   // This is no task of the plugin ResourceQuota: without the plugin, the controller would wait
   // forever for the counters to become correct.
@@ -269,7 +289,6 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
     follow_usage(view.snapshot(), old.as<core::ResourceQuota>(), next.as<core::ResourceQuota>(),
                  planned.transaction);
   keep_times(kind, next, old);
-  const bool main_part_changed = main_part_differs(kind, next, old);
   if (kind.generation && kind.group != "scheduling.k8s.io" &&
       (main_part_changed ||
        (of_spec && behaviour.counts_change && behaviour.counts_change(metadata, old_metadata))))

@@ -22,7 +22,7 @@
 #include "schema/model/walk/names.hpp"
 #include "schema/model/walk/newer_fields.hpp"
 #include "schema/model/walk/reach.hpp"
-#include "schema/model/walk/validate.hpp"
+#include "schema/model/walk/validate_rest.hpp"
 #include "storage/log/level/feature_level.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
@@ -61,10 +61,13 @@ bool is_main_part(const schema::Kind& kind, const schema::Field& field) {
 
 }  // namespace
 
-void put_object(const objects::View& view, const schema::Kind& kind, const schema::Box& object,
+void put_object(const objects::View& view, const schema::Kind& kind, schema::Box& object,
                 FreeCapacity free_capacity, log::Transaction& transaction) {
-  const auto& metadata = objects::metadata_of(kind, object);
+  auto& metadata = objects::metadata_of(kind, object);
+  // encode() would copy the whole object to leave the version out.
+  std::string version = std::exchange(metadata.resourceVersion, {});
   auto encoded = objects::encode(kind, object, view.keys());
+  metadata.resourceVersion = std::move(version);
   log::Write write;
   write.key = objects::key_of(kind, metadata.namespace_, metadata.name);
   write.uid = metadata.uid;
@@ -112,19 +115,23 @@ void set_defaults(const schema::Kind& kind, schema::Box& object) {
   if (behaviour.apply_defaults) behaviour.apply_defaults(kind, object);
 }
 
-Status validate(const schema::Kind& kind, const schema::Box& object, const schema::Box* old,
-                const ObjectPart* part, bool status_of_client) {
+Status validate(const schema::Kind& kind, const schema::Box& object, const Update* update) {
+  const schema::Box* old = update ? &update->old : nullptr;
+  const ObjectPart* part = update ? update->part : nullptr;
+  // An earlier version may have accepted this spec. Its status and finalizers must stay writable.
+  const bool keeps_spec = update && !update->changes_main_part;
   // Defaults and admission may have enlarged the object since its body was checked.
   SHOAL_TRY(check_size(*kind.structure, object.get()));
   const Behaviour& behaviour = behaviour_of(kind);
   Causes causes;
   if (!old && behaviour.validate_create) behaviour.validate_create(object, causes);
   Causes of_fields =
-      schema::validate(*kind.structure, object.get(), old ? old->get() : nullptr, rules());
+      schema::validate_rest(*kind.structure, object.get(), old ? old->get() : nullptr, rules(),
+                            keeps_spec ? kind.structure->find("spec") : nullptr);
   order_like_kubernetes(of_fields);
   std::ranges::move(of_fields, std::back_inserter(causes));
-  if (old && !causes.empty() && !main_part_differs(kind, object, *old)) {
-    // An earlier version may have accepted this spec. Its status and finalizers must stay writable.
+  if (keeps_spec && !causes.empty()) {
+    // The rules of the whole object may also report fields of the spec.
     for (const Cause& known : schema::validate(*kind.structure, old->get(), nullptr, rules()))
       if (known.field.starts_with("spec.")) std::erase(causes, known);
   }
@@ -143,7 +150,7 @@ Status validate(const schema::Kind& kind, const schema::Box& object, const schem
     validate_update(object, *old, causes);
   else if (old)
     validate_plain_update(object, *old, causes);
-  if (status_of_client && behaviour.validate_status)
+  if (update && update->status_of_client && behaviour.validate_status)
     behaviour.validate_status(object, *old, causes);
   if (causes.empty()) return {};
   std::ranges::stable_partition(causes, std::not_fn(is_about_template));

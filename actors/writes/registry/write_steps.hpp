@@ -11,7 +11,8 @@ namespace shoal::api {
 // before must be refused.
 enum class FreeCapacity : uint8_t { unchanged, reduced };
 // Adds a write of the object to the transaction. Secrets are encrypted with the keys of the view.
-void put_object(const objects::View& view, const schema::Kind& kind, const schema::Box& object,
+// The object is the same afterwards.
+void put_object(const objects::View& view, const schema::Kind& kind, schema::Box& object,
                 FreeCapacity free_capacity, log::Transaction& transaction);
 void drop_object(const schema::Kind& kind, const schema::Box& object,
                  log::Transaction& transaction);
@@ -26,11 +27,15 @@ void set_defaults(const schema::Kind& kind, schema::Box& object);
 // The defaults that depend on the time: when the taint of a device was added.
 void set_default_times(schema::Box& object, WallTime now);
 
-// Validates the object, which has its defaults, with the general rules and those of its kind. `old`
-// is null for a new object. `part` is what the update is limited to, or null. A status that a
-// client writes must follow further rules. Returns Invalid with all causes.
-Status validate(const schema::Kind& kind, const schema::Box& object, const schema::Box* old,
-                const ObjectPart* part = nullptr, bool status_of_client = false);
+struct Update {
+  const schema::Box& old;
+  bool changes_main_part = false;    // see main_part_differs(); if not, the spec is not validated
+  const ObjectPart* part = nullptr;  // the update is limited to it
+  bool status_of_client = false;     // such a status must follow further rules
+};
+// Validates the object, which has its defaults, with the general rules and those of its kind.
+// `update` is null for a new object. Returns Invalid with all causes.
+Status validate(const schema::Kind& kind, const schema::Box& object, const Update* update);
 
 // Copies a top-level field (spec, status, data, …) between two values of the same kind.
 void copy_field(const schema::Struct& type, std::string_view field, const schema::Box& from,

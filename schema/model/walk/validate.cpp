@@ -10,6 +10,7 @@
 #include "schema/model/walk/json_encode.hpp"
 #include "schema/model/walk/names.hpp"
 #include "schema/model/walk/reach.hpp"
+#include "schema/model/walk/validate_rest.hpp"
 
 namespace shoal::schema {
 namespace {
@@ -48,7 +49,8 @@ bool needs_check(const Field& field, const void* value, const void* old) {
 
 class Validator {
  public:
-  explicit Validator(std::span<const Rules> rules) : rules_(rules) {}
+  Validator(std::span<const Rules> rules, const Field* skipped)
+      : rules_(rules), skipped_(skipped) {}
   std::vector<Cause> causes;
 
   // Errors of immutable fields come after all others, except for those of the metadata.
@@ -83,6 +85,7 @@ class Validator {
 
  private:
   std::span<const Rules> rules_;
+  const Field* skipped_;
   std::vector<Cause> changes_;
 
   void add(Cause cause) {
@@ -116,6 +119,7 @@ class Validator {
   }
 
   void whole(const Field& field, const void* value, const void* old, const std::string& path) {
+    if (&field == skipped_) return;
     const void* held = member(field, value);
     if (old && field.immutable && !equal_field(field, value, old)) {
       const std::string shown = field.format == "hidden" ? "null" : shown_whole(field, held);
@@ -289,7 +293,12 @@ class Validator {
 
 std::vector<Cause> validate(const Struct& type, const void* value, const void* old,
                             std::span<const Rules> rules) {
-  Validator validator(rules);
+  return validate_rest(type, value, old, rules, nullptr);
+}
+
+std::vector<Cause> validate_rest(const Struct& type, const void* value, const void* old,
+                                 std::span<const Rules> rules, const Field* unchanged) {
+  Validator validator(rules, unchanged);
   validator.object(type, value, old, "");
   return validator.take();
 }
