@@ -13,6 +13,7 @@
 #include "actors/controllers/node_lifecycle/node_condition.hpp"
 #include "actors/controllers/node_lifecycle/toleration.hpp"
 #include "storage/objects/operation.hpp"
+#include "storage/objects/outline.hpp"
 #include "storage/objects/pod_move.hpp"
 #include "storage/planted/planted.hpp"
 
@@ -55,7 +56,7 @@ void enqueue_node(const ObjectChange& seen, const objects::View& view,
                   std::vector<ObjectName>& out) {
   const auto& pod = (seen.after ? seen.after : seen.before)->as<core::Pod>();
   if (pod.spec.nodeName.empty()) return;
-  auto node = view.get<core::Node>("", pod.spec.nodeName);
+  const auto node = objects::get_node_outline(view, pod.spec.nodeName);
   if (node && concerns_pods(*node))
     out.push_back({&objects::View::kind_of<core::Node>(), "", pod.spec.nodeName});
 }

@@ -5,13 +5,14 @@
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/core/pod.hpp"
+#include "storage/objects/outline.hpp"
 
 namespace shoal::api {
 namespace {
 
 void copy_labels(const objects::View& view, const std::string& node_name,
                  meta::ObjectMeta& metadata) {
-  const auto node = view.get<core::Node>("", node_name);
+  const auto node = objects::get_node_outline(view, node_name);
   if (!node) return;
   for (const char* key : {"topology.kubernetes.io/region", "topology.kubernetes.io/zone"})
     if (const auto* value = node->metadata.labels.get(key)) metadata.labels[key] = *value;
