@@ -37,6 +37,21 @@ bool is_cluster_record(const schema::Kind& kind, const store::Object& object) {
          (&kind == &custom::unknown_kind(true) || &kind == &custom::unknown_kind(false));
 }
 
+// Most changes are those of pods, and they do not concern a controller without primary objects. The
+// first reconcile of an object that is created after this view includes these changes.
+bool can_skip_pods(const ControllerRow& row, const objects::View& view,
+                   const store::Changes& changes) {
+  if (changes.changes.empty() || view.revision() < changes.through) return false;
+  return std::ranges::none_of(row.primaries, [&](const schema::Kind* kind) {
+    bool found = false;
+    view.snapshot().scan(objects::prefix_of(*kind, {}), {}, [&](const store::ObjectPtr&) {
+      found = true;
+      return false;
+    });
+    return found;
+  });
+}
+
 }  // namespace
 
 bool ControllerActor::mine(const ObjectName& name) const {
@@ -210,8 +225,10 @@ void ControllerActor::read_changes() {
   }
   const MonoTime end = context().now() + read_step_max;
   Revision through = changes->through;
+  const bool skips_pods = !external_ && !reads_ && can_skip_pods(row_, view, *changes);
   for (const auto& change : changes->changes) {
     if (change.revision > through) break;
+    if (skips_pods && change.key().starts_with("/pods/")) continue;
     enqueue(change, view, quarantine);
     if (context().now() > end) through = change.revision;
   }

@@ -5,6 +5,7 @@
 #include "actors/controllers/runner/subscriptions.hpp"
 #include "actors/controllers/testing/world.hpp"
 #include "schema/kinds/core/core.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -56,6 +57,26 @@ TEST(ControllersTree, a_controller_reads_a_stream_of_changes_that_do_not_concern
   EXPECT_EQ(changes, 21u);
   EXPECT_EQ(reconciles, 1u);
   EXPECT_FALSE(*shard.dozes);
+}
+
+TEST(ControllersTree, a_controller_gets_changes_of_pods_only_while_it_has_a_primary_object) {
+  static size_t changes;
+  const auto& secrets = objects::View::kind_of<core::Secret>();
+  ControllerRow row{.name = "watcher", .primaries = {&secrets}};
+  row.watches = {watch<core::Pod>([](const auto&, const auto&, auto&) { ++changes; })};
+  row.reconcile = [](const auto&, const auto&, const auto&) { return objects::Plan(); };
+  testing::World world({&row, 1});
+  world.run_for(1s);
+  const auto changes_after_writing = [&]<class T>(T object) {
+    changes = 0;
+    object.metadata.namespace_ = "default", object.metadata.name = "a";
+    world.model().put(objects::View::kind_of<T>(), schema::Box::of(std::move(object)));
+    world.run_for(1s);
+    return changes;
+  };
+  EXPECT_EQ(changes_after_writing(core::Pod()), 0u);
+  EXPECT_EQ(changes_after_writing(core::Secret()), 0u);
+  EXPECT_EQ(changes_after_writing(core::Pod()), 1u);
 }
 
 TEST(ControllersTree, a_controller_that_watches_every_kind_does_not_get_records_without_a_kind) {
