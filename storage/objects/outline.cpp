@@ -92,7 +92,8 @@ const schema::Kind& pod_outline_kind() {
                                                    "status.conditions.reason",
                                                    "status.conditions.lastTransitionTime",
                                                    "status.containerStatuses.containerID",
-                                                   "status.containerStatuses.restartCount"});
+                                                   "status.containerStatuses.restartCount",
+                                                   "status.initContainerStatuses.restartCount"});
   return partial->kind();
 }
 

@@ -8,7 +8,8 @@
 //         spec:     nodeName, schedulerName, hostname, subdomain, resourceClaims,
 //                   volumes (name, ephemeral, persistentVolumeClaim)
 //         status:   phase, podIP, conditions (type, status, reason, lastTransitionTime),
-//                   containerStatuses (containerID, restartCount), resourceClaimStatuses
+//                   containerStatuses (containerID, restartCount),
+//                   initContainerStatuses (restartCount), resourceClaimStatuses
 //   Node  metadata: name, resourceVersion, labels
 //         spec:     taints
 //         status:   conditions (type, status), volumesAttached

@@ -5,13 +5,13 @@
 
 #include "actors/controllers/daemonset/daemon_round.hpp"
 #include "actors/controllers/framework/churn_backoff.hpp"
+#include "actors/controllers/framework/kept_outlines.hpp"
 #include "actors/controllers/framework/new_pod.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/controllers/framework/pod_keepers.hpp"
 #include "actors/controllers/framework/slow_start.hpp"
 #include "storage/objects/operation.hpp"
-#include "storage/objects/outline.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -24,6 +24,11 @@ constexpr std::string_view hash_label = "controller-revision-hash";
 Versioned versioned(const apps::DaemonSet& set) {
   return {objects::View::kind_of<apps::DaemonSet>(), set.metadata, set.spec.template_,
           set.status.collisionCount.value_or(0), hash_label};
+}
+
+// An outline lacks the affinity, which names the node of an unbound pod.
+bool is_settled(const core::Pod& pod) {
+  return !pod.spec.nodeName.empty() && !is_finished(pod);
 }
 
 void write_status(const apps::DaemonSet& set, apps::DaemonSetStatus status, Plan& plan) {
@@ -61,12 +66,13 @@ void create_pods(DaemonRound& round, const NodeRules& rules, const Observed& obs
   if (round.create_on.empty()) return;
   const auto& metadata = round.set.metadata;
   const auto pods = template_of_pods(round, rules);
+  const size_t count = std::min({round.create_on.size(), pods_at_once_max(round.inputs.last),
+                                 new_pods_max(pods, observed.owned)});
+  if (!may_create_pods(round.inputs, count)) return;
   const auto owner = controller_reference(objects::View::kind_of<apps::DaemonSet>(), metadata);
   std::set<std::string> taken;
   for (const auto& pod : observed.owned) taken.insert(pod->metadata.name);
   Random random(round.inputs.seed);
-  const size_t count = std::min({round.create_on.size(), pods_at_once_max(round.inputs.last),
-                                 new_pods_max(pods, observed.owned)});
   for (size_t i = 0; i < count; ++i) {
     core::Pod pod = pod_from(pods, metadata.namespace_, owner);
     generate_name(pod, metadata.name + "-", random, taken);
@@ -127,27 +133,24 @@ void enqueue_for_node(const ObjectChange& seen, const objects::View& view,
 }  // namespace
 
 DaemonSetController::Observed DaemonSetController::observe(const objects::View& view,
-                                                           const ObjectName& object) {
+                                                           const ObjectName& object,
+                                                           KeptOutlines* kept) {
   Observed observed;
   observed.set = view.get<apps::DaemonSet>(object.namespace_, object.name);
   if (!observed.set) return observed;
   const auto& set = *observed.set;
   observed.history = history_of(view, versioned(set));
-  const auto is_settled = [selector = selector_of(set)](const core::Pod& pod) {
-    return selector.matches(pod.metadata.labels) && !pod.spec.nodeName.empty() && !is_finished(pod);
-  };
-  for (auto& pod : objects::owned_pod_outlines(view, set.metadata.uid, is_settled))
-    if (controlled_by(pod->metadata, set.metadata.uid)) observed.owned.push_back(std::move(pod));
+  observed.owned =
+      KeptOutlines::pods_of(view, kept, set.metadata.uid, selector_of(set), is_settled);
   observed.unowned = view.by_index<core::Pod>("unowned", object.namespace_);
-  observed.nodes = objects::node_outlines(view);
+  observed.nodes = KeptOutlines::nodes(view, kept);
   return observed;
 }
 
-objects::Plan DaemonSetController::reconcile(const Observed& seen, const Inputs& inputs) {
+objects::Plan DaemonSetController::reconcile(Observed observed, const Inputs& inputs) {
   Plan plan;
-  if (!seen.set || is_terminating(seen.set->metadata)) return plan;
-  const auto& set = *seen.set;
-  Observed observed = seen;
+  if (!observed.set || is_terminating(observed.set->metadata)) return plan;
+  const auto& set = *observed.set;
   const auto selector = selector_of(set.spec.selector);
   const auto reference =
       controller_reference(objects::View::kind_of<apps::DaemonSet>(), set.metadata);

@@ -23,8 +23,9 @@ struct DaemonSetController {
     Pods unowned;  // pods in its namespace without a controller
     std::vector<objects::Typed<core::Node>> nodes;  // outlines
   };
-  static Observed observe(const objects::View& view, const ObjectName& object);
-  static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);
+  static Observed observe(const objects::View& view, const ObjectName& object,
+                          KeptOutlines* kept = nullptr);
+  static objects::Plan reconcile(Observed observed, const Inputs& inputs);
   static std::vector<Watch> watches();
 };
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "actors/controllers/framework/churn_backoff.hpp"
 #include "actors/controllers/framework/slow_start.hpp"
 #include "schema/kinds/core/pod.hpp"
 
@@ -12,12 +11,6 @@ namespace {
 // The pods of a turn are not counted before they exist, so only few turns may overlap. A turn that
 // takes longer, for example because of a webhook, does not delay the next one any more.
 constexpr Duration turn_age_max = std::chrono::milliseconds(500);
-
-size_t pods_created_by(const objects::Unit& unit) {
-  return std::ranges::count_if(unit.operations, [](const objects::Operation& operation) {
-    return operation.verb == objects::Operation::Verb::create && operation.object.is<core::Pod>();
-  });
-}
 
 // Whether the pod waits only for its turn in the default scheduler or in an agent. An unschedulable
 // or gated pod has a false condition, and so has a pod whose agent pulls an image.
@@ -31,16 +24,6 @@ bool is_starting(const core::Pod& pod) {
 }
 
 }  // namespace
-
-uint32_t hold_back_pods(objects::Plan& plan, uint32_t pods_max, FactTimes& times) {
-  size_t pods = 0;
-  for (const auto& unit : plan.units) pods += pods_created_by(unit);
-  if (pods > pods_max) {
-    std::erase_if(plan.units, pods_created_by);
-    ChurnBackoff::note_held_back(times);
-  }
-  return static_cast<uint32_t>(pods);
-}
 
 void Backpressure::see_pod(Revision created, const ObjectChange& change, MonoTime now) {
   if (!creates_pods_) return;

@@ -1,7 +1,7 @@
 #pragma once
 // Backpressure keeps a controller from creating pods much faster than the scheduler and the agents
 // start them. It counts the starting pods of the whole cluster. While there are too many, workloads
-// wait for a turn, and their plans are carried out without the units that create pods.
+// wait for a turn, and their reconciles create no pods (may_create_pods() in slow_start.hpp).
 //
 // No workload waits for pods that will not start:
 // - A pod counts only until the scheduler or its agent has reported on it, and for 10 s at most.
@@ -29,10 +29,6 @@ inline constexpr size_t small_plans_extra_pods = 1000;  // added to both limits 
 inline constexpr Duration starting_age_max = std::chrono::seconds(10);
 inline constexpr Duration no_start_max = std::chrono::seconds(1);
 inline constexpr Duration turn_period_max = std::chrono::seconds(3);
-
-// Returns the number of pods that the plan creates. If that is more than `pods_max`, removes all
-// units that create one, and notes this in `times`.
-uint32_t hold_back_pods(objects::Plan& plan, uint32_t pods_max, FactTimes& times);
 
 class Backpressure {
  public:

@@ -3,7 +3,6 @@
 #include <gtest/gtest.h>
 
 #include "schema/kinds/core/pod.hpp"
-#include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -173,19 +172,6 @@ TEST(Backpressure, a_turn_that_is_given_during_a_reconcile_belongs_to_the_next_o
   backpressure.planned(web, 100, unlimited_pods);
   EXPECT_TRUE(backpressure.end(web));
   EXPECT_TRUE(backpressure.take_turns(now).empty());
-}
-
-TEST(Backpressure, a_plan_that_is_held_back_keeps_its_other_units) {
-  objects::Plan plan;
-  for (int i = 0; i < 3; ++i)
-    plan.units.push_back(objects::unit_of(objects::create_of(core::Pod()), "create"));
-  plan.units.push_back(objects::unit_of(objects::update_of(core::Pod()), "adopt"));
-  FactTimes times;
-  EXPECT_EQ(hold_back_pods(plan, 3, times), 3u);
-  EXPECT_EQ(plan.units.size(), 4u);
-  EXPECT_EQ(hold_back_pods(plan, 2, times), 3u);
-  ASSERT_EQ(plan.units.size(), 1u);
-  EXPECT_EQ(plan.units[0].why, "adopt");
 }
 
 }  // namespace

@@ -10,7 +10,6 @@ namespace {
 
 // Beyond this number of young pods, only the first pod of each reconcile is followed.
 constexpr size_t followed_pods_max = 64;
-constexpr const char* held_back_fact = "pods held back";
 
 Duration delay_after(int failures) {
   if (failures < 2) return {};
@@ -38,8 +37,6 @@ ChurnBackoff::ChurnBackoff(int64_t generation, const std::vector<objects::Typed<
       counts_(counts),
       prefix_("churn " + std::to_string(generation) + " ") {
   FactTimes& times = *inputs.times;
-  may_lack_pods_ = inputs.last.refused > 0 || !times.starting_with(held_back_fact).empty();
-  times.forget(held_back_fact);
   for (const auto& fact : times.starting_with(prefix_ + "failures ")) {
     const auto [count, place] = split(fact, prefix_ + "failures ");
     const Failures failures{std::stoi(count), times.seen(fact)};
@@ -50,8 +47,10 @@ ChurnBackoff::ChurnBackoff(int64_t generation, const std::vector<objects::Typed<
   }
   const auto facts = times.starting_with(prefix_ + "pod ");
   if (facts.empty()) return;
-  std::map<std::string_view, const core::Pod*> by_name;
-  for (const auto& pod : pods) by_name[pod->metadata.name] = &*pod;
+  std::map<std::string, const core::Pod*> by_name;  // the few pods that are followed
+  for (const auto& fact : facts) by_name[split(fact, prefix_ + "pod ").first] = nullptr;
+  for (const auto& pod : pods)
+    if (const auto at = by_name.find(pod->metadata.name); at != by_name.end()) at->second = &*pod;
   for (const auto& fact : facts) {
     const auto [name, place] = split(fact, prefix_ + "pod ");
     check_pod(fact, name, place, by_name[name]);
@@ -77,7 +76,8 @@ void ChurnBackoff::check_pod(const std::string& fact, const std::string& name,
 }
 
 bool ChurnBackoff::ended_badly(const core::Pod* pod, bool was_ready) const {
-  if (!pod) return counts_ == Counts::all_ends && !was_ready && !may_lack_pods_;
+  // After a refusal, the pod may never have existed.
+  if (!pod) return counts_ == Counts::all_ends && !was_ready && inputs_.last.refused == 0;
   if (!is_terminating(pod->metadata))
     return counts_ == Counts::all_ends && pod->status.phase == "Failed";
   return was_disrupted(*pod) || (pod->status.phase == "Failed" && !was_ready);
@@ -114,10 +114,6 @@ void ChurnBackoff::note_created(const core::Pod& pod, const std::string& place) 
   if (std::exchange(created_, true) && followed_ >= followed_pods_max) return;
   ++followed_;
   inputs_.times->seen(prefix_ + "pod " + pod.metadata.name + " " + place);
-}
-
-void ChurnBackoff::note_held_back(FactTimes& times) {
-  times.seen(held_back_fact);
 }
 
 void ChurnBackoff::requeue_at(WallTime when) {

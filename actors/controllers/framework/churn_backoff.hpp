@@ -33,8 +33,6 @@ class ChurnBackoff {
 
   bool may_create(const std::string& place = "");
   void note_created(const core::Pod& pod, const std::string& place = "");
-  // Records that the pods of this reconcile are not created after all.
-  static void note_held_back(FactTimes& times);
 
  private:
   struct Failures {
@@ -55,7 +53,6 @@ class ChurnBackoff {
   std::string prefix_;                        // of all facts
   std::map<std::string, Failures> failures_;  // by place
   size_t followed_ = 0;                       // young pods
-  bool may_lack_pods_ = false;                // the last plan has not created all its pods
   bool created_ = false, reported_ = false;
 };
 

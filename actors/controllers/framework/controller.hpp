@@ -51,7 +51,9 @@ struct Table;
 
 namespace shoal::controllers {
 
+class KeptOutlines;   // kept_outlines.hpp
 class RecordedReads;  // recorded_reads.hpp
+struct PodAllowance;  // slow_start.hpp
 
 // Names a primary object, which may or may not exist. Ordered by kind, namespace and name, never by
 // address.
@@ -103,6 +105,9 @@ struct Inputs {
   // The object is reconciled again when something changes that the controller has noted here. Null
   // unless the row has `records_reads`, and in tests of single plans.
   RecordedReads* reads = nullptr;
+  PodAllowance* new_pods = nullptr;  // see allowed_pods(); null: there is no backpressure
+  // An observe() with a third parameter gets this. It only saves work, and may be null.
+  KeptOutlines* kept = nullptr;
 };
 
 // A change as watches report it. `before` is null for a new object, `after` for a deleted one.
@@ -175,7 +180,10 @@ ControllerRow row() {
   made.watches = C::watches();
   if constexpr (requires { C::records_reads; }) made.records_reads = C::records_reads;
   made.reconcile = [](const objects::View& view, const ObjectName& object, const Inputs& inputs) {
-    return C::reconcile(C::observe(view, object), inputs);
+    if constexpr (requires { C::observe(view, object, inputs.kept); })
+      return C::reconcile(C::observe(view, object, inputs.kept), inputs);
+    else
+      return C::reconcile(C::observe(view, object), inputs);
   };
   return made;
 }

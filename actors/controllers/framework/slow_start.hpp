@@ -17,6 +17,20 @@ inline size_t pods_at_once_max(const LastPlan& last) {
   return std::clamp<size_t>(2 * size_t{last.committed}, 1, pods_burst_max);
 }
 
+// The answer of Backpressure (backpressure.hpp) for one reconcile.
+struct PodAllowance {
+  uint32_t pods_max = 0;
+  uint32_t asked = 0;  // the number of pods that the controller creates, or would have created
+};
+
+// Ask once in a reconcile, when nothing else keeps the controller from creating these pods. If the
+// answer is false, it creates none of them, and is reconciled again when it has its turn.
+inline bool may_create_pods(const Inputs& inputs, size_t pods) {
+  if (!inputs.new_pods) return true;
+  inputs.new_pods->asked = static_cast<uint32_t>(pods);
+  return pods <= inputs.new_pods->pods_max;
+}
+
 // A workload of a few bytes can ask for billions of pods, and each pod is a copy of its template.
 // A controller therefore waits while too many of its pods are pending, and creates fewer pods at
 // once if they are large. The sizes are those in memory.

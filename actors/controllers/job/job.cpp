@@ -1,6 +1,8 @@
 #include "actors/controllers/job/job.hpp"
 
+#include "actors/controllers/framework/kept_outlines.hpp"
 #include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/controllers/job/job_plan.hpp"
 #include "storage/objects/operation.hpp"
 
@@ -20,6 +22,13 @@ void enqueue_job(const ObjectChange& seen, const objects::View&, std::vector<Obj
   if (!seen.after || controller_of(seen.metadata())) return;
   const std::string* job = seen.metadata().labels.get(job_name_label);
   if (job) out.push_back({&kind, namespace_, *job});
+}
+
+// Active pods are only counted. But a failure policy examines the containers of pods that the Job
+// stops, and a Job that is being deleted updates all its pods.
+KeptOutlines::Suffices outlines_for(const batch::Job& job) {
+  if (!job.spec.podFailurePolicy && !is_terminating(job.metadata)) return is_active;
+  return [](const core::Pod&) { return false; };
 }
 
 // A Job removes its own finalizer from pods that it does not own any more.
@@ -55,26 +64,27 @@ Plan plan_finished(const batch::Job& job, const Inputs& inputs) {
 
 }  // namespace
 
-JobController::Observed JobController::observe(const objects::View& view,
-                                               const ObjectName& object) {
+JobController::Observed JobController::observe(const objects::View& view, const ObjectName& object,
+                                               KeptOutlines* kept) {
   Observed observed;
   observed.job = view.get<batch::Job>(object.namespace_, object.name);
   if (!observed.job || is_finished(*observed.job) || is_managed_elsewhere(*observed.job))
     return observed;
   const auto& metadata = observed.job->metadata;
-  for (auto& pod : view.owned_by<core::Pod>(metadata.uid))
-    if (controlled_by(pod->metadata, metadata.uid)) observed.owned.push_back(std::move(pod));
+  observed.owned =
+      KeptOutlines::pods_of(view, kept, metadata.uid, selector_of(observed.job->spec.selector),
+                            outlines_for(*observed.job));
   observed.unowned = view.by_index<core::Pod>("unowned", metadata.namespace_);
   return observed;
 }
 
-Plan JobController::reconcile(const Observed& observed, const Inputs& inputs) {
+Plan JobController::reconcile(Observed observed, const Inputs& inputs) {
   if (!observed.job) return {};
   const batch::Job& job = *observed.job;
   if (is_finished(job)) return plan_finished(job, inputs);
   if (is_managed_elsewhere(job)) return {};
   Plan plan;
-  JobPods pods = observed.owned;
+  JobPods& pods = observed.owned;
   if (!is_terminating(job.metadata))
     claim(controller_reference(objects::View::kind_of<batch::Job>(), job.metadata),
           selector_of(job.spec.selector), true, pods, observed.unowned, plan);

@@ -16,11 +16,12 @@ struct JobController {
   struct Observed {
     objects::Typed<batch::Job> job;
     // Empty if the Job is finished or managed by another controller.
-    JobPods owned;
+    JobPods owned;    // most active ones are outlines (objects/outline.hpp)
     JobPods unowned;  // pods in its namespace without a controller
   };
-  static Observed observe(const objects::View& view, const ObjectName& object);
-  static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);
+  static Observed observe(const objects::View& view, const ObjectName& object,
+                          KeptOutlines* kept = nullptr);
+  static objects::Plan reconcile(Observed observed, const Inputs& inputs);
   static std::vector<Watch> watches();
 };
 

@@ -6,6 +6,7 @@
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/controllers/framework/seconds.hpp"
+#include "actors/controllers/framework/slow_start.hpp"
 #include "actors/controllers/job/policies.hpp"
 #include "storage/objects/operation.hpp"
 
@@ -90,7 +91,9 @@ void change_pods(const JobPods& pods, Step& step, Plan& plan) {
   if (step.create_apart) {
     const size_t committed = step.inputs.last.committed;
     created.resize(std::min(created.size(), std::max<size_t>(2 * committed, 1)));
-  } else {
+  }
+  if (!may_create_pods(step.inputs, created.size())) created.clear();
+  if (!step.create_apart) {
     for (const auto& pod : created)
       if (const auto index = index_of(pod, step.job)) step.progress.to_replace.erase(*index);
   }

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "actors/controllers/framework/churn_backoff.hpp"
+#include "actors/controllers/framework/kept_outlines.hpp"
 #include "actors/controllers/framework/new_pod.hpp"
 #include "actors/controllers/framework/node_census.hpp"
 #include "actors/controllers/framework/ownership.hpp"
@@ -27,6 +28,11 @@ int32_t wanted(const apps::ReplicaSet& set) {
   return set.spec.replicas.value_or(1);
 }
 
+// The status of a pod that moves is updated.
+bool stays_in_place(const core::Pod& pod) {
+  return objects::move_of(pod) == objects::Move::none;
+}
+
 Pods active(const Pods& pods) {
   Pods out;
   for (const auto& pod : pods) {
@@ -37,13 +43,15 @@ Pods active(const Pods& pods) {
 
 void create_pods(const Observed& observed, size_t missing, const Inputs& inputs,
                  ChurnBackoff& churn, Plan& plan) {
+  const auto& set = *observed.set;
+  const size_t count = std::min(
+      {missing, pods_at_once_max(inputs.last), new_pods_max(set.spec.template_, observed.owned)});
+  if (!may_create_pods(inputs, count)) return;
   std::set<std::string> taken;
   for (const auto& pod : observed.owned) taken.insert(pod->metadata.name);
   Random random(inputs.seed);
-  const auto& set = *observed.set;
   const auto owner = controller_reference(*observed.kind, set.metadata);
-  missing = std::min(missing, new_pods_max(set.spec.template_, observed.owned));
-  for (size_t i = 0; i < std::min(missing, pods_at_once_max(inputs.last)); ++i) {
+  for (size_t i = 0; i < count; ++i) {
     core::Pod pod = pod_from(set.spec.template_, set.metadata.namespace_, owner);
     generate_name(pod, set.metadata.name + "-", random, taken);
     churn.note_created(pod);
@@ -131,26 +139,27 @@ void wait_for_availability(const Observed& observed, const Pods& pods, const Inp
 }  // namespace
 
 ReplicaSetController::Observed ReplicaSetController::observe(const objects::View& view,
-                                                             const ObjectName& object) {
-  return observe_pods(view, view.get<apps::ReplicaSet>(object.namespace_, object.name));
+                                                             const ObjectName& object,
+                                                             KeptOutlines* kept) {
+  return observe_pods(view, view.get<apps::ReplicaSet>(object.namespace_, object.name), kept);
 }
 
 ReplicaSetController::Observed ReplicaSetController::observe_pods(
-    const objects::View& view, objects::Typed<apps::ReplicaSet> set) {
+    const objects::View& view, objects::Typed<apps::ReplicaSet> set, KeptOutlines* kept) {
   Observed observed;
   observed.set = std::move(set);
   if (!observed.set) return observed;
   const auto& metadata = observed.set->metadata;
-  const auto is_only_read = [selector = selector_of(*observed.set)](const core::Pod& pod) {
-    return selector.matches(pod.metadata.labels) && objects::move_of(pod) == objects::Move::none;
+  observed.owned =
+      KeptOutlines::pods_of(view, kept, metadata.uid, selector_of(*observed.set), stays_in_place);
+  const auto is_lost = [](const auto& pod) {
+    return objects::move_of(*pod) == objects::Move::node_lost;
   };
-  for (auto& pod : objects::owned_pod_outlines(view, metadata.uid, is_only_read)) {
-    if (objects::move_of(*pod) == objects::Move::node_lost)
-      observed.most_nodes_are_unhealthy = view.derived<NodeCensus>()->most_are_unhealthy();
-    if (controlled_by(pod->metadata, metadata.uid)) observed.owned.push_back(std::move(pod));
-  }
+  if (std::ranges::any_of(observed.owned, is_lost))
+    observed.most_nodes_are_unhealthy = view.derived<NodeCensus>()->most_are_unhealthy();
   observed.unowned = view.by_index<core::Pod>("unowned", metadata.namespace_);
-  if (std::ssize(active(observed.owned)) <= wanted(*observed.set)) return observed;
+  const auto counts = [](const auto& pod) { return is_active(*pod); };
+  if (std::ranges::count_if(observed.owned, counts) <= wanted(*observed.set)) return observed;
   std::vector<Uid> siblings{metadata.uid};
   if (const auto* owner = controller_of(metadata)) {
     for (const auto& set : view.owned_by<apps::ReplicaSet>(owner->uid))
@@ -163,11 +172,10 @@ ReplicaSetController::Observed ReplicaSetController::observe_pods(
   return observed;
 }
 
-objects::Plan ReplicaSetController::reconcile(const Observed& seen, const Inputs& inputs) {
+objects::Plan ReplicaSetController::reconcile(Observed observed, const Inputs& inputs) {
   Plan plan;
-  if (!seen.set) return plan;
-  const auto& set = *seen.set;
-  Observed observed = seen;
+  if (!observed.set) return plan;
+  const auto& set = *observed.set;
   bool terminating = is_terminating(set.metadata);
   if (!terminating)
     claim(controller_reference(*observed.kind, set.metadata), selector_of(set.spec.selector), true,

@@ -34,9 +34,11 @@ struct ReplicaSetController {
         objects::update_status_of<apps::ReplicaSet>;
     bool counts_terminating = true;  // whether the status has terminatingReplicas
   };
-  static Observed observe(const objects::View& view, const ObjectName& object);
-  static Observed observe_pods(const objects::View& view, objects::Typed<apps::ReplicaSet> set);
-  static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);
+  static Observed observe(const objects::View& view, const ObjectName& object,
+                          KeptOutlines* kept = nullptr);
+  static Observed observe_pods(const objects::View& view, objects::Typed<apps::ReplicaSet> set,
+                               KeptOutlines* kept);
+  static objects::Plan reconcile(Observed observed, const Inputs& inputs);
   static std::vector<Watch> watches();
 };
 

@@ -28,7 +28,7 @@ TEST(ReplicaSet, waits_while_too_many_of_its_pods_are_pending) {
   EXPECT_EQ(new_pods_max(pod, std::vector(64, pending)), 0u);
 }
 
-// Pods that were planned, but held back, must not cause the backoff for pods that disappear.
+// Pods that had to wait must not cause the backoff for pods that disappear.
 TEST(ReplicaSet, waits_only_briefly_for_a_scheduler_that_does_nothing) {
   const ControllerRow rows[] = {row<ReplicaSetController>()};
   testing::World world(rows);

@@ -48,20 +48,22 @@ objects::Operation write_status(apps::ReplicaSet next) {
 }  // namespace
 
 ReplicationController::Observed ReplicationController::observe(const objects::View& view,
-                                                               const ObjectName& object) {
+                                                               const ObjectName& object,
+                                                               KeptOutlines* kept) {
   const auto controller = view.get<core::ReplicationController>(object.namespace_, object.name);
   if (!controller) return {};
   auto observed = ReplicaSetController::observe_pods(
       view,
-      {std::make_shared<const apps::ReplicaSet>(as_replica_set(*controller)), controller.revision});
+      {std::make_shared<const apps::ReplicaSet>(as_replica_set(*controller)), controller.revision},
+      kept);
   observed.kind = &objects::View::kind_of<core::ReplicationController>();
   observed.write_status = write_status;
   observed.counts_terminating = false;
   return observed;
 }
 
-objects::Plan ReplicationController::reconcile(const Observed& observed, const Inputs& inputs) {
-  return ReplicaSetController::reconcile(observed, inputs);
+objects::Plan ReplicationController::reconcile(Observed observed, const Inputs& inputs) {
+  return ReplicaSetController::reconcile(std::move(observed), inputs);
 }
 
 std::vector<Watch> ReplicationController::watches() {

@@ -11,8 +11,9 @@ struct ReplicationController {
   static constexpr std::string_view name = "replication";
   using Primary = core::ReplicationController;
   using Observed = ReplicaSetController::Observed;
-  static Observed observe(const objects::View& view, const ObjectName& object);
-  static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);
+  static Observed observe(const objects::View& view, const ObjectName& object,
+                          KeptOutlines* kept = nullptr);
+  static objects::Plan reconcile(Observed observed, const Inputs& inputs);
   static std::vector<Watch> watches();
 };
 

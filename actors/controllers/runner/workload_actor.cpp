@@ -2,6 +2,7 @@
 
 #include "actors/controllers/framework/backpressure.hpp"
 #include "actors/controllers/framework/checked_reconcile.hpp"
+#include "actors/controllers/framework/slow_start.hpp"
 #include "actors/controllers/runner/consultation.hpp"
 #include "actors/controllers/runner/switchboard.hpp"
 #include "actors/runtime/services/skewed_clock.hpp"
@@ -15,7 +16,7 @@ namespace {
 // The replica is at most a moment behind the changes that the controller has read.
 constexpr Duration view_retry = 2ms;
 
-// A reconcile reads all pods of its object. To do so for each change of one of them would take a
+// A reconcile counts all pods of its object. To do so for each change of one of them would take a
 // time that grows with the square of their number. After a reconcile, an object therefore rests for
 // a multiple of the time that it took, and the changes meanwhile are handled together.
 constexpr int rest_factor = 20;
@@ -23,18 +24,25 @@ constexpr Duration rest_max = 1s;
 // A plan with this many units was worth its reconcile, and is usually followed by another one.
 constexpr size_t large_plan_units = 250;
 
+constexpr Duration keep_outlines_for = 3s;  // after the last reconcile
+
 // The end of a quarantine does not enqueue the object.
 constexpr Duration quarantine_recheck = 500ms;
 
 }  // namespace
 
 WorkloadActor::WorkloadActor(Context& context, std::shared_ptr<const ShardSetup> shard,
-                             ObjectName name)
+                             ObjectName name, std::shared_ptr<KeptBytes> kept_by_all)
     : Actor(context),
       shard_(std::move(shard)),
       setup_(shard_->setup.get()),
       row_(&shard_->row),
-      name_(std::move(name)) {}
+      name_(std::move(name)),
+      kept_by_all_(std::move(kept_by_all)) {}
+
+WorkloadActor::~WorkloadActor() {
+  drop_outlines();
+}
 
 void WorkloadActor::on(const Reconcile& m) {
   const bool has_turn = m.pods_max == unlimited_pods;  // others wait for its end
@@ -97,6 +105,9 @@ void WorkloadActor::reconcile(const objects::View& view, const Reconcile& reques
                 usage.get()};
   RecordedReads reads;
   if (row_->records_reads) inputs.reads = &reads;
+  PodAllowance new_pods{request.pods_max};
+  inputs.new_pods = &new_pods;
+  inputs.kept = &kept_;
   inputs.failover = {setup_->unreachable_toleration, setup_->early_replacement};
   if (request.leader_since == MonoTime::max())
     inputs.leader_since = WallTime::max();
@@ -105,7 +116,8 @@ void WorkloadActor::reconcile(const objects::View& view, const Reconcile& reques
   reconciliation.times.begin_reconcile(inputs.now, context().now(), request.first_reconcile);
   const MonoTime began = context().now();
   planned->plan = checked_reconcile(*row_, view, name_, inputs);
-  reconciliation.pods = hold_back_pods(planned->plan, request.pods_max, reconciliation.times);
+  reconciliation.pods = new_pods.asked;
+  keep_outlines();
   // A single slow reconcile may only mean that the thread was preempted.
   const Duration cost = context().now() - began;
   if (planned->plan.units.size() < large_plan_units)
@@ -120,6 +132,21 @@ void WorkloadActor::reconcile(const objects::View& view, const Reconcile& reques
   planned->context.caller = caller_of(*row_);
   planned->context.manager.name = manager_of(*row_);
   admit_plan(planned);
+}
+
+void WorkloadActor::keep_outlines() {
+  if (const auto timer = std::exchange(drop_timer_, std::nullopt)) context().cancel(*timer);
+  *kept_by_all_ -= std::exchange(kept_bytes_, kept_.bytes());
+  if (kept_bytes_ == 0) return;
+  if ((*kept_by_all_ += kept_bytes_) > kept_outlines_max_bytes) return drop_outlines();
+  drop_timer_ = context().later(
+      keep_outlines_for, [this] { drop_outlines(); }, "drop outlines");
+}
+
+void WorkloadActor::drop_outlines() {
+  *kept_by_all_ -= std::exchange(kept_bytes_, 0);
+  kept_ = {};
+  drop_timer_.reset();
 }
 
 void WorkloadActor::admit_plan(const std::shared_ptr<Planned>& planned) {

@@ -31,6 +31,7 @@ class Workloads {
   std::shared_ptr<const ShardSetup> shard_;
   SupervisorRef supervisor_;
   std::map<ObjectName, Entry> entries_;
+  std::shared_ptr<KeptBytes> kept_bytes_ = std::make_shared<KeptBytes>();
 };
 
 }  // namespace shoal::controllers

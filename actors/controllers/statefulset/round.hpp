@@ -39,10 +39,11 @@ struct Round {
   const Inputs& inputs;
   // The pods that should exist, by ascending number, with those of missing_ordinals().
   std::vector<Member> wanted;
-  std::vector<Member> surplus;  // by descending number
-  int64_t unavailable = 0;      // number of wanted pods that do not work
-  size_t pods_left = 0;         // how many more pods this reconcile may create or delete
-  size_t new_pods_left = 0;     // how many of those it may create
+  std::vector<Member> surplus;     // by descending number
+  int64_t unavailable = 0;         // number of wanted pods that do not work
+  size_t pods_left = 0;            // how many more pods this reconcile may create or delete
+  size_t new_pods_left = 0;        // how many of those it may create
+  std::vector<int64_t> to_create;  // numbers
   objects::Plan& plan;
   ChurnBackoff& churn;
 
@@ -62,6 +63,8 @@ std::vector<int64_t> missing_ordinals(const apps::StatefulSet& set,
 
 void add_members(const StatefulSetController::Pods& pods, Round& round);
 
+// steps.cpp: whether the labels of the pod contain its name and number. Otherwise it is updated.
+bool has_identity(const core::Pod& pod);
 // steps.cpp: plans what can be done now.
 void make_steps(Round& round);
 

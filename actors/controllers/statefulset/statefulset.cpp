@@ -1,5 +1,6 @@
 #include "actors/controllers/statefulset/statefulset.hpp"
 
+#include "actors/controllers/framework/kept_outlines.hpp"
 #include "actors/controllers/framework/new_pod.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/pod_keepers.hpp"
@@ -92,14 +93,15 @@ void enqueue_for_claim(const ObjectChange& seen, const objects::View& view,
 }  // namespace
 
 StatefulSetController::Observed StatefulSetController::observe(const objects::View& view,
-                                                               const ObjectName& object) {
+                                                               const ObjectName& object,
+                                                               KeptOutlines* kept) {
   Observed observed;
   observed.set = view.get<apps::StatefulSet>(object.namespace_, object.name);
   if (!observed.set) return observed;
   const auto& set = *observed.set;
   observed.history = history_of(view, versioned(set));
-  for (auto& pod : view.owned_by<core::Pod>(set.metadata.uid))
-    if (controlled_by(pod->metadata, set.metadata.uid)) observed.owned.push_back(std::move(pod));
+  observed.owned =
+      KeptOutlines::pods_of(view, kept, set.metadata.uid, selector_of(set), has_identity);
   observed.unowned = view.by_index<core::Pod>("unowned", object.namespace_);
   if (set.spec.volumeClaimTemplates.empty()) return observed;
   for (const auto& pod : observed.owned)
@@ -110,11 +112,10 @@ StatefulSetController::Observed StatefulSetController::observe(const objects::Vi
   return observed;
 }
 
-objects::Plan StatefulSetController::reconcile(const Observed& seen, const Inputs& inputs) {
+objects::Plan StatefulSetController::reconcile(Observed observed, const Inputs& inputs) {
   Plan plan;
-  if (!seen.set) return plan;
-  const auto& set = *seen.set;
-  Observed observed = seen;
+  if (!observed.set) return plan;
+  const auto& set = *observed.set;
   const bool terminating = is_terminating(set.metadata);
   if (!terminating) {
     claim_all(observed, plan);

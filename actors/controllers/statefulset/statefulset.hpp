@@ -19,12 +19,13 @@ struct StatefulSetController {
   struct Observed {
     objects::Typed<apps::StatefulSet> set;
     History history;
-    Pods owned;     // pods controlled by the StatefulSet
+    Pods owned;     // its pods; most of them are outlines (objects/outline.hpp)
     Pods unowned;   // pods in its namespace without a controller
     Claims claims;  // existing volume claims of its pods
   };
-  static Observed observe(const objects::View& view, const ObjectName& object);
-  static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);
+  static Observed observe(const objects::View& view, const ObjectName& object,
+                          KeptOutlines* kept = nullptr);
+  static objects::Plan reconcile(Observed observed, const Inputs& inputs);
   static std::vector<Watch> watches();
 };
 

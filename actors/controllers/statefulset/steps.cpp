@@ -9,6 +9,7 @@
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/controllers/framework/replacement_delay.hpp"
+#include "actors/controllers/framework/slow_start.hpp"
 #include "actors/controllers/framework/stable_pods.hpp"
 #include "actors/controllers/statefulset/identity.hpp"
 #include "actors/controllers/statefulset/round.hpp"
@@ -51,7 +52,7 @@ core::Pod new_pod(const Round& round, int64_t ordinal) {
   return pod;
 }
 
-void create(Round& round, int64_t ordinal) {
+void ask_for_pod(Round& round, int64_t ordinal) {
   const std::string place = std::to_string(ordinal);
   if (round.pods_left == 0 || round.new_pods_left == 0 || !round.churn.may_create(place)) return;
   const std::string in_the_way = claims_in_the_way(round.set, round.claims, ordinal);
@@ -60,11 +61,15 @@ void create(Round& round, int64_t ordinal) {
         {true, "FailedCreate",
          event_text(round, "Create", ordinal) + "failed error: " + in_the_way});
   --round.pods_left, --round.new_pods_left;
+  round.to_create.push_back(ordinal);
+}
+
+void create(Round& round, int64_t ordinal) {
   objects::Unit unit;
   unit.why = std::string(create_pod_why) + member_name(round.set, ordinal);
   write_claims(round.set, round.claims, ordinal, nullptr, true, unit);
   core::Pod pod = new_pod(round, ordinal);
-  round.churn.note_created(pod, place);
+  round.churn.note_created(pod, std::to_string(ordinal));
   unit.operations.push_back(objects::create_of(std::move(pod)));
   unit.reports.push_back(
       {false, "SuccessfulCreate", event_text(round, "Create", ordinal) + "successful"});
@@ -84,9 +89,9 @@ void remove(Round& round, Member& member, objects::Unit unit = {}) {
 
 // Adopted pods lack the labels of their identity.
 void update_labels(Round& round, Member& member) {
+  if (has_identity(*member.pod)) return;
   core::Pod next = *member.pod;
   set_identity(next, member.ordinal);
-  if (next.metadata.labels == member.pod->metadata.labels) return;
   member.written = true;
   auto unit = objects::unit_of(objects::update_of(std::move(next)),
                                "update labels of " + member.pod->metadata.name);
@@ -112,7 +117,7 @@ bool replaces_unready(const apps::StatefulSet& set) {
 bool tend(Round& round, Member& member) {
   const Duration delay =
       replacement_delay(member.pod, member_name(round.set, member.ordinal), round.inputs);
-  if (!member.pod) return create(round, member.ordinal), false;
+  if (!member.pod) return ask_for_pod(round, member.ordinal), false;
   if (is_finished(*member.pod)) {
     if (delay > Duration::zero()) {
       round.wait(delay);
@@ -194,11 +199,20 @@ void update_pods(Round& round) {
 
 }  // namespace
 
+bool has_identity(const core::Pod& pod) {
+  const std::string_view name = pod.metadata.name;
+  const auto* label = pod.metadata.labels.get(pod_name_label);
+  const auto* index = pod.metadata.labels.get(pod_index_label);
+  return label && *label == name && index && *index == name.substr(name.rfind('-') + 1);
+}
+
 void make_steps(Round& round) {
   find_stable(round);
-  for (auto& member : round.wanted)
-    if (!tend(round, member) && round.ordered()) return;
-  if (remove_surplus(round)) update_pods(round);
+  const bool may_continue = std::ranges::all_of(
+      round.wanted, [&](Member& member) { return tend(round, member) || !round.ordered(); });
+  if (may_create_pods(round.inputs, round.to_create.size()))
+    for (const int64_t ordinal : round.to_create) create(round, ordinal);
+  if (may_continue && remove_surplus(round)) update_pods(round);
 }
 
 }  // namespace shoal::controllers

@@ -6,6 +6,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "actors/controllers/framework/slow_start.hpp"
 #include "actors/controllers/table/controllers.hpp"
 #include "actors/controllers/testing/properties.hpp"
 #include "actors/controllers/testing/story.hpp"
@@ -74,6 +75,41 @@ TEST_P(EveryController, undoes_the_change_of_each_property) {
 }
 TEST_P(EveryController, does_not_overwrite_concurrent_updates) {
   EXPECT_EQ(testing::keep_concurrent_updates(scenario()), "");
+}
+
+size_t operations_in(const objects::Plan& plan, objects::Operation::Verb verb,
+                     std::string_view plural) {
+  size_t count = 0;
+  for (const auto& unit : plan.units)
+    for (const auto& each : unit.operations)
+      count += each.verb == verb && each.kind->plural == plural;
+  return count;
+}
+
+TEST_P(EveryController, asks_for_the_pods_that_it_creates_and_writes_its_status_while_it_waits) {
+  static const ControllerRow* tested;
+  static size_t asked, statuses;
+  tested = &row(), asked = statuses = 0;
+  std::vector<ControllerRow> rows(all_controllers().begin(), all_controllers().end());
+  rows[GetParam()].reconcile = [](const objects::View& view, const ObjectName& name,
+                                  const Inputs& inputs) {
+    using Verb = objects::Operation::Verb;
+    FactTimes times = *inputs.times;
+    PodAllowance none;
+    Inputs waiting = inputs;
+    waiting.times = &times, waiting.new_pods = &none;
+    const auto held = tested->reconcile(view, name, waiting);
+    auto plan = tested->reconcile(view, name, inputs);
+    EXPECT_EQ(operations_in(held, Verb::create, "pods"), 0u);
+    EXPECT_EQ(operations_in(plan, Verb::create, "pods"), none.asked);
+    asked += none.asked;
+    if (none.asked > 0) statuses += operations_in(held, Verb::update_status, name.kind->plural);
+    return plan;
+  };
+  auto watched = scenario();
+  watched.rows = rows;
+  (void)testing::play(watched);
+  EXPECT_EQ(statuses > 0, asked > 0);
 }
 
 INSTANTIATE_TEST_SUITE_P(Table, EveryController,
