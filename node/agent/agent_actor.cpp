@@ -337,6 +337,7 @@ void AgentActor::see_pod(const core::Pod& pod, const store::ObjectPtr& stored) {
   auto runtime_status = found_.find(name.uid);
   auto rejection = admission_.see(pod, runtime_status != found_.end());
   auto entry = parts_->table->find(id);
+  seen.is_new = !entry && runtime_status == found_.end();
   if (!entry || (entry->uid == name.uid && first)) {
     start_pod_actor(parts_, name, runtime_status == found_.end() ? nullptr : runtime_status->second,
                     std::move(rejection), {stored, epoch_});
@@ -395,7 +396,7 @@ void AgentActor::see_references(const store::Snapshot& snapshot) {
   const Revision keys_now = record ? record->revision : Revision();
   const bool rotated = std::exchange(keys_seen_, keys_now) != keys_now;
   std::map<std::string, Revision> now;
-  for (const auto& [id, seen] : seen_) {
+  for (auto& [id, seen] : seen_) {
     bool changed = rotated;
     for (const auto& key : seen.references) {
       const auto [at, first] = now.try_emplace(key);
@@ -406,7 +407,7 @@ void AgentActor::see_references(const store::Snapshot& snapshot) {
       auto before = references_.find(key);
       changed = changed || before == references_.end() || before->second != revision;
     }
-    if (!changed) continue;
+    if (std::exchange(seen.is_new, false) || !changed) continue;
     if (auto at = parts_->table->find(id)) (void)at->ref.send(ReconcilePod{true});
   }
   references_ = std::move(now);

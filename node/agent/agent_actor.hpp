@@ -36,6 +36,7 @@ class AgentActor final : public Actor<AgentActor, AgentMail> {
     Uid uid;
     Revision revision;
     std::vector<std::string> references;  // keys of the objects that configure the pod
+    bool is_new = false;                  // its actor has just been started, and reads them anyway
   };
 
   void await_exits();
@@ -67,7 +68,7 @@ class AgentActor final : public Actor<AgentActor, AgentMail> {
   std::optional<NodeEpoch> adopted_;  // the epoch under which the pods were taken over
   bool caught_up_ = false;
   bool adopting_ = false;
-  std::set<Uid> orphans_;       // pods that are being killed because they should not run here
+  std::set<Uid> orphans_;  // pods that are being killed because they should not run here
   std::map<Uid, RuntimeStatusPtr>
       found_;  // pods found by the last adoption whose actors have not started yet
   // The pods of this node in the state with which the agent started, until the first adoption.
