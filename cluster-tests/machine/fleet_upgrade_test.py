@@ -197,5 +197,25 @@ class Nodes(WithApplication):
         self.fleet.shoal("create", *(each.destination for each in (*others, leader)))
 
 
+class Worker(WithApplication):
+    def test_a_worker_joins_without_keys_runs_pods_and_is_upgraded_and_removed(self):
+        fleet, worker = self.fleet, self.fleet.spare
+        worker.power_on()
+        fleet.create(worker.destination, "--workers", 1)
+        self.assertEqual("", worker.run("find /var/lib/shoal -name ca.key -o -name data.key -o -name admin.kubeconfig"))
+        replicas = [each.name for each in fleet.machines]
+        fleet.kubectl("cordon", *replicas)
+        self.addCleanup(fleet.kubectl, "uncordon", *replicas)
+        with self.undisturbed():
+            self.assertEqual(worker.name, fleet.kubectl("get", "pods", "-l", "app=upgraded", "-o",
+                                                        "jsonpath={.items[*].spec.nodeName}"))
+            fleet.shoal("upgrade", "apply", fleet.repackage("90.4"))
+        self.assertEqual("90.4", worker.run("dpkg-query -W -f '${Version}' shoal").strip())
+        self.assertEqual("here", fleet.kubectl("exec", "deployment/upgraded", "--", "echo", "here"))
+        fleet.shoal("node", "remove", worker.name, "--reset")
+        self.assertNotEqual(0, worker.attempt("test -e /var/lib/shoal").returncode)
+        worker.discard()
+
+
 if __name__ == "__main__":
     unittest.main()
