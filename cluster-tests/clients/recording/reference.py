@@ -39,10 +39,10 @@ def build(optimized=False):
     return folder
 
 
-def spawn(command, log, cleanup):
+def spawn(command, log, cleanup, fast):
     with log.open("w") as output:
         process = subprocess.Popen(command, stdout=output, stderr=subprocess.STDOUT,
-                                   env=dict(os.environ, GOGC=GARBAGE_PERCENT))
+                                   env=dict(os.environ, GOGC=GARBAGE_PERCENT) if fast else None)
     cleanup.callback(process.wait)
     cleanup.callback(process.kill)
     return process
@@ -58,14 +58,16 @@ def is_ready(server, client, log):
         return False
 
 
-def start(programs, folder, cleanup, fsync=False):
-    """Starts both in `folder`, and returns their processes and a client. The ExitStack `cleanup` ends them."""
+def start(programs, folder, cleanup, fast=True):
+    """Starts both in `folder`, and returns their processes and a client. The ExitStack `cleanup` ends them.
+
+    With `fast`, etcd does not sync, and both collect less garbage than they do by default."""
     tokens, key = write_credentials(folder)
     etcd, port = f"http://127.0.0.1:{free_port()}", free_port()
     store = spawn(
-        [programs / "etcd", "--data-dir", folder / "etcd", f"--unsafe-no-fsync={not fsync}",
+        [programs / "etcd", "--data-dir", folder / "etcd", f"--unsafe-no-fsync={fast}",
          "--listen-client-urls", etcd, "--advertise-client-urls", etcd,
-         "--listen-peer-urls", f"http://127.0.0.1:{free_port()}"], folder / "etcd.log", cleanup)
+         "--listen-peer-urls", f"http://127.0.0.1:{free_port()}"], folder / "etcd.log", cleanup, fast)
     server = spawn(
         [programs / "kube-apiserver", f"--etcd-servers={etcd}", f"--cert-dir={folder}",
          "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", f"--secure-port={port}",
@@ -74,7 +76,7 @@ def start(programs, folder, cleanup, fsync=False):
          "--etcd-compaction-interval=0",  # a compaction would end the watch of a history
          "--service-account-issuer=https://kubernetes.default.svc",
          f"--service-account-key-file={key}", f"--service-account-signing-key-file={key}"],
-        folder / "log", cleanup)
+        folder / "log", cleanup, fast)
     client = Client(f"https://127.0.0.1:{port}", REQUEST_TIMEOUT_S)
     cleanup.callback(client.close)
     until("kube-apiserver is ready", lambda: is_ready(server, client, folder / "log"), every_s=0.1)
