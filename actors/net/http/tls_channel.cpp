@@ -120,6 +120,18 @@ Result<std::shared_ptr<const TlsContext>> TlsContext::server(const tls::KeyPair&
   return std::make_shared<const TlsContext>(std::move(impl));
 }
 
+Result<std::shared_ptr<const TlsContext>> TlsContext::mutual(const tls::KeyPair& certificate,
+                                                             Side side) {
+  auto impl = new_context(side == Side::server);
+  SSL_CTX* context = impl->context.get();
+  impl->rules.insecure = true;
+  SHOAL_TRY(use_certificate(context, certificate));
+  SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION);
+  SSL_CTX_set_ciphersuites(context, OSSL_default_ciphersuites());
+  SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, judge_later);
+  return std::make_shared<const TlsContext>(std::move(impl));
+}
+
 std::shared_ptr<const TlsContext> TlsContext::by_server_name(Chooser choose) {
   auto impl = new_context(true);
   impl->choose = std::move(choose);
@@ -304,7 +316,7 @@ Status TlsChannel::receive(std::string_view input, std::string& plain, std::stri
   clear_earlier_errors();
   impl_->pipe = Pipe{input, &cipher};
   if (!impl_->established) SHOAL_TRY(impl_->handshake());
-  while (impl_->established) {
+  while (impl_->established && (!impl_->pipe.input.empty() || SSL_has_pending(impl_->ssl.get()))) {
     char chunk[16 * 1024];
     int n = SSL_read(impl_->ssl.get(), chunk, sizeof chunk);
     if (n > 0) {
@@ -343,6 +355,9 @@ void TlsChannel::close(std::string& cipher) {
   impl_->pipe = {};
 }
 
+bool TlsChannel::began() const {
+  return SSL_get_state(impl_->ssl.get()) != TLS_ST_BEFORE;
+}
 bool TlsChannel::established() const {
   return impl_->established;
 }
@@ -358,6 +373,11 @@ bool TlsChannel::http2() const {
   unsigned int size = 0;
   SSL_get0_alpn_selected(impl_->ssl.get(), &name, &size);
   return size == 2 && std::memcmp(name, "h2", 2) == 0;
+}
+
+std::optional<tls::Certificate> TlsChannel::peer_certificate() const {
+  X509* leaf = SSL_get0_peer_certificate(impl_->ssl.get());
+  return leaf ? std::optional(shared_certificate(leaf)) : std::nullopt;
 }
 
 std::optional<tls::Identity> TlsChannel::peer() const {

@@ -1,7 +1,7 @@
 #pragma once
 // TLS for server and client connections, working on bytes in memory. A TlsContext holds the
-// configuration and is immutable and shared. A TlsChannel belongs to one connection and is used on
-// its I/O thread only.
+// configuration and is immutable and shared. A TlsChannel belongs to one connection and is not
+// thread safe.
 
 #include <functional>
 #include <memory>
@@ -30,6 +30,11 @@ class TlsContext {
   static Result<std::shared_ptr<const TlsContext>> server(const tls::KeyPair& certificate,
                                                           const std::string& client_ca_pem);
   static Result<std::shared_ptr<const TlsContext>> client(const TlsClientRules& rules);
+  // TLS 1.3 in which both sides must present a certificate and prove that they have its key. The
+  // certificate is not verified: the caller identifies the peer by TlsChannel::peer_certificate().
+  enum class Side : uint8_t { client, server };
+  static Result<std::shared_ptr<const TlsContext>> mutual(const tls::KeyPair& certificate,
+                                                          Side side);
   // A server that continues each handshake with the context for the name that the client asks for
   // (SNI). If `choose` returns null, the handshake fails. It is called on I/O threads.
   using Chooser = std::function<std::shared_ptr<const TlsContext>(const std::string& name)>;
@@ -54,11 +59,13 @@ class TlsChannel {
   Status receive(std::string_view input, std::string& plain, std::string& cipher);
   Status send(std::string_view plain, std::string& cipher);
   void close(std::string& cipher);  // sends close_notify
+  bool began() const;               // on a server: the client's first message has arrived
   bool established() const;
   bool ended() const;                         // the peer has sent close_notify
   bool http2() const;                         // negotiated with ALPN
   std::optional<tls::Identity> peer() const;  // of the verified client certificate
   std::string peer_error() const;             // why the client's certificate was not accepted
+  std::optional<tls::Certificate> peer_certificate() const;  // whether it was accepted or not
 
  private:
   struct Impl;

@@ -1,20 +1,23 @@
 #pragma once
 // Connection is a TLS connection that transfers messages in the format of wire.hpp. It knows
-// nothing about peers or frames. It is used only on the I/O thread and keeps itself alive until it
-// is closed. For this folder only, because it includes Asio.
+// nothing about peers or frames. It keeps itself alive until it is closed. Any thread may call
+// write(), add(), flush() and writable(); everything else, and all events, belong to the I/O
+// thread. For this folder only, because it includes Asio.
 
+#include <array>
+#include <atomic>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/ssl/context.hpp>
-#include <boost/asio/ssl/stream.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <list>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <string_view>
 #include <utility>
 
+#include "actors/net/http/tls_channel.hpp"
 #include "actors/net/link/link_faults.hpp"
 #include "actors/net/link/wire.hpp"
 #include "schema/base/bytes.hpp"
@@ -24,12 +27,13 @@ namespace shoal::link {
 
 namespace asio = boost::asio;
 using Tcp = asio::ip::tcp;
+using TlsContextPtr = std::shared_ptr<const http::TlsContext>;
 
 constexpr size_t stranger_message_max = 8192;     // before the Hello was accepted
 constexpr size_t chunk_bytes = 256 * 1024;        // larger frames are split into parts
 constexpr size_t peer_message_max = chunk_bytes;  // after the Hello was accepted
 constexpr size_t write_buffer_max = 256 * 1024;   // small messages are collected up to this size
-constexpr size_t read_buffer_bytes = 16 * 1024;   // one read returns at most one TLS record
+constexpr size_t read_buffer_bytes = 16 * 1024;   // the size of one read from the socket
 constexpr size_t held_bytes_max = 160 << 20;      // by a fault; more than a frame in each direction
 
 class Connection : public std::enable_shared_from_this<Connection> {
@@ -43,7 +47,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     std::function<void(CloseReason, const std::string&)> on_closed;
   };
 
-  Connection(asio::io_context& io, asio::ssl::context& tls, Duration handshake_max);
+  Connection(asio::io_context& io, TlsContextPtr tls, Duration handshake_max);
   // May be called from within one of the callbacks it replaces.
   void set_events(Events events) { events_ = std::make_shared<Events>(std::move(events)); }
   // Small segments pass any path, also one that silently drops packets below the interface's MTU.
@@ -64,12 +68,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
   // write() in two steps, so that several messages share one system call.
   void add(Wire type, std::string_view head, std::string_view body);
   void flush();
-  bool writable() const { return open_ && pending_.size() < write_buffer_max; }
+  bool writable() const;
   // Whether anything was written since the last call of this function.
-  bool wrote() { return std::exchange(wrote_, false); }
-  bool heard_anything() const { return heard_; }
+  bool wrote() { return wrote_.exchange(false); }
   // For an accepted connection: whether the other side has sent its first TLS message.
-  bool began_tls() { return SSL_get_state(stream_.native_handle()) != TLS_ST_BEFORE; }
+  bool began_tls() const;
   // Sends what was written, then closes.
   void close_after_write(CloseReason why, std::string text);
   void close(CloseReason why, std::string text);
@@ -81,10 +84,14 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
  private:
   void tune();
-  void handshake(asio::ssl::stream_base::handshake_type type);
   void read();
+  void decrypt(std::string_view input);
+  void finish_handshake();
   void consume();
   void parse();
+  void resume_output();
+  // These three need mutex_, except for must_hold(Direction::incoming).
+  void send_output();
   bool must_hold(Direction direction) {
     return faults_ &&
            ((faults_->any() && faults_->holds(peer_, direction, system_clock().mono())) ||
@@ -99,33 +106,38 @@ class Connection : public std::enable_shared_from_this<Connection> {
   };
   std::list<HeldMessage>& held(Direction direction) { return held_[size_t(direction)]; }
 
-  asio::ssl::stream<Tcp::socket> stream_;
+  Tcp::socket socket_;
   asio::steady_timer deadline_;
   Duration handshake_max_;
   std::shared_ptr<Events> events_ = std::make_shared<Events>();
   KeyPin pin_;
   std::string remote_;
-  std::string received_;  // never shrinks, because growing clears the new bytes
-  size_t filled_ = 0;
+  std::array<char, read_buffer_bytes> input_;
+  std::string received_;  // decrypted
   size_t parsed_ = 0;
-  std::string pending_;  // to be written next
-  std::string writing_;
   size_t message_max_ = stranger_message_max;
   const asio::steady_timer::time_point began_ = asio::steady_timer::clock_type::now();
-  bool open_ = false;
-  bool closed_ = false;
-  bool heard_ = false;
-  bool wrote_ = false;
+  bool ended_ = false;  // the other side has ended TLS
+  std::atomic<bool> wrote_{false};
   bool close_when_written_ = false;
   CloseReason close_reason_ = CloseReason::local;
   std::string last_text_;
   std::shared_ptr<LinkFaults> faults_;
   NodeName peer_;
-  std::list<HeldMessage> held_[2];
-  size_t held_bytes_ = 0;
   asio::steady_timer release_;
   Duration pause_{};
   asio::steady_timer resume_;
+
+  mutable std::mutex mutex_;  // for the following members; never held during an event
+  http::TlsChannel channel_;
+  std::string pending_;       // to be encrypted next
+  std::string output_;        // encrypted, and not yet accepted by the socket
+  bool awaits_room_ = false;  // the I/O thread continues the output
+  std::list<HeldMessage> held_[2];
+  size_t held_bytes_ = 0;
+  // Only the I/O thread changes these two, so it reads them without the lock.
+  bool open_ = false;
+  bool closed_ = false;
 };
 
 }  // namespace shoal::link

@@ -41,7 +41,7 @@ void Lane::count_queued(size_t bytes) {
   if (shown_) shown_->set(static_cast<int64_t>(bytes));
 }
 
-Sent Lane::queue(const Frame& frame, bool& schedule) {
+Sent Lane::queue(const Frame& frame) {
   if (!up_) return Sent::refused_down;
   Queued item{encode_frame_header(frame), frame.payload};
   if (item.size() > frame_bytes_max_) return Sent::refused_size;
@@ -52,11 +52,11 @@ Sent Lane::queue(const Frame& frame, bool& schedule) {
   }
   count_queued(queued_bytes_ + item.size());
   queue_.push_back(std::move(item));
-  schedule = !std::exchange(flush_posted_, true);
   return Sent::queued;
 }
 
 void Lane::attach(std::shared_ptr<Connection> connection) {
+  std::lock_guard lock(mutex_);
   connection_ = std::move(connection);
   account_ = std::make_shared<CreditAccount>(io_, connection_, window_);
   outstanding_ = 0;
@@ -68,16 +68,18 @@ void Lane::detach() {
   up_ = false;
   if (account_) account_->close();
   account_ = nullptr;
-  connection_ = nullptr;
+  std::shared_ptr<Connection> ending;  // released after the lock
   std::lock_guard lock(mutex_);
+  ending.swap(connection_);
   queue_.clear();
   count_queued(0);
 }
 
 void Lane::flush() {
+  flush_claimed_ = false;
   std::unique_lock lock(mutex_);
-  flush_posted_ = false;
-  while (up_ && !queue_.empty() && connection_->writable()) {
+  const auto connection = connection_;
+  while (connection && !queue_.empty() && connection->writable()) {
     Queued& item = queue_.front();
     // A frame that is larger than the window is sent when almost nothing else is in flight.
     bool fits = outstanding_ + item.size() <= window_ || outstanding_ <= window_ / 8;
@@ -89,7 +91,7 @@ void Lane::flush() {
     queue_.pop_front();
   }
   lock.unlock();  // senders must not wait for the system call
-  if (connection_) connection_->flush();
+  if (connection) connection->flush();
 }
 
 void Lane::send_part(Queued& item) {
@@ -109,7 +111,10 @@ void Lane::credit(const Bytes& message) {
   uint64_t bytes = 0;
   if (message.size() != sizeof bytes) return;
   std::memcpy(&bytes, message.data(), sizeof bytes);
-  outstanding_ -= std::min<uint64_t>(bytes, outstanding_);
+  {
+    std::lock_guard lock(mutex_);
+    outstanding_ -= std::min<uint64_t>(bytes, outstanding_);
+  }
   flush();
 }
 

@@ -1,7 +1,7 @@
 #pragma once
 // Lane is one of the two connections to a peer. It contains the queue of frames to send, the flow
-// control in both directions, and parts of incomplete frames. queue() is thread safe; everything
-// else is for the I/O thread.
+// control in both directions, and parts of incomplete frames. queue() and flush() are thread
+// safe; everything else is for the I/O thread.
 
 #include <atomic>
 #include <deque>
@@ -43,9 +43,9 @@ class Lane {
         window_(window),
         frame_bytes_max_(frame_bytes_max) {}
 
-  // Adds a frame to the queue. Thread safe. If `schedule` is set to true, the caller must post a
-  // call of flush().
-  Sent queue(const Frame& frame, bool& schedule);
+  Sent queue(const Frame& frame);
+  // Returns true if the caller must see to a call of flush(), and false if another one has to.
+  bool claim_flush() { return !flush_claimed_.exchange(true); }
   bool up() const { return up_; }
   // Call this before anything is queued. The gauge must outlive the lane.
   void show_queue(metrics::Gauge& gauge) { shown_ = &gauge; }
@@ -74,16 +74,16 @@ class Lane {
   const size_t window_;
   const size_t frame_bytes_max_;
   std::atomic<bool> up_{false};
+  std::atomic<bool> flush_claimed_{false};
 
   std::mutex mutex_;
   std::deque<Queued> queue_;
   size_t queued_bytes_ = 0;
   metrics::Gauge* shown_ = nullptr;
-  bool flush_posted_ = false;
+  std::shared_ptr<Connection> connection_;  // the I/O thread may read it without the lock
+  size_t outstanding_ = 0;                  // bytes that were sent and not handled by the peer yet
 
-  std::shared_ptr<Connection> connection_;
   std::shared_ptr<CreditAccount> account_;
-  size_t outstanding_ = 0;  // bytes that were sent and not handled by the peer yet
   std::string parts_;
 };
 

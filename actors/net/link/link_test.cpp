@@ -19,6 +19,7 @@
 #include "actors/net/link/link_faults.hpp"
 #include "actors/net/link/test_links.hpp"
 #include "actors/runtime/supervision/system.hpp"
+#include "schema/actor/caller_runs.hpp"
 #include "schema/base/metrics/metrics.hpp"
 #include "schema/base/random.hpp"
 
@@ -48,6 +49,58 @@ TEST(Link, a_fault_holds_frames_in_order_until_it_is_cleared) {
   p.b.note("cleared");
   faults->clear("b");
   for (const char* note : {"cleared", "frame a 1", "frame a 2"}) p.b.await(note);
+}
+
+TEST(Link, a_frame_can_wait_for_the_next_one_but_not_forever) {
+  Pair p;
+  p.a.options.silence_max = p.b.options.silence_max = 1h;
+  p.a.options.next_frame_wait_max = 100'000h;
+  p.open();
+  ASSERT_EQ(p.a.links->send_with_next("b", frame("waits")), Sent::queued);
+  (void)p.a.links->send("b", frame("other lane"), LinkClass::bulk);
+  p.b.await("frame a other lane");
+  p.b.note("not yet");
+  (void)p.a.links->send("b", frame("next"), LinkClass::control);
+  for (const char* note : {"not yet", "frame a waits", "frame a next"}) p.b.await(note);
+  for (int i = 0; i < 2; ++i) {
+    ASSERT_EQ(p.b.links->send_with_next("a", frame("alone")), Sent::queued);
+    p.a.await("frame b alone");
+  }
+}
+
+// Runs `job` as the threads of the disk run Raft, so that it writes to the sockets itself.
+void run_as_caller(const std::function<void()>& job) {
+  struct Inline final : CallerRuns::Queue {
+    void run_here(const void* job) override { (*static_cast<const std::function<void()>*>(job))(); }
+    void wake_a_thread() override {}
+  };
+  CallerRuns woken;
+  CallerRuns::defer(std::make_shared<Inline>(), &job);
+  woken.run();
+}
+
+TEST(Link, threads_that_write_to_the_socket_themselves_keep_their_frames_whole_and_in_order) {
+  constexpr size_t frames = 100;
+  const auto payload = [](char sender, size_t i) {
+    return std::string(i % 10 == 0 ? 600'000 + i : 1 + i, sender);
+  };
+  std::map<char, size_t> received;
+  Pair p;
+  p.a.options.silence_max = p.b.options.silence_max = 1h;
+  p.b.on_frame = [&](const NodeName&, Frame frame) {
+    const char sender = frame.payload.view().front();
+    EXPECT_TRUE(frame.payload.view() == payload(sender, received[sender]++));
+    if (received['x'] + received['y'] + received['z'] == 3 * frames) p.b.note("all");
+  };
+  p.open();
+  const auto send_all = [&](char sender) {
+    for (size_t i = 0; i < frames; ++i)
+      EXPECT_EQ(p.a.links->send("b", frame(payload(sender, i)), LinkClass::bulk), Sent::queued);
+  };
+  const std::jthread x(run_as_caller, [&] { send_all('x'); });
+  const std::jthread y(run_as_caller, [&] { send_all('y'); });
+  send_all('z');
+  p.b.await("all");
 }
 
 TEST(Link, a_flood_is_read_slowly_and_loses_nothing) {

@@ -40,9 +40,10 @@ struct LinkOptions {
   std::function<bool(const NodeName& peer)> is_quiet = [](const NodeName&) { return false; };
   Duration silence_max = 3s;    // without a message for this long, the control connection is closed
   Duration handshake_max = 5s;  // for TLS and Hello together
-  Duration reconnect_first = 2ms;  // first delay before a reconnect; it then doubles
-  Duration reconnect_max = 1s;     // longest delay before a reconnect
-  Duration second_waits = 500ms;   // extra delay of the node with the greater name
+  Duration reconnect_first = 2ms;      // first delay before a reconnect; it then doubles
+  Duration reconnect_max = 1s;         // longest delay before a reconnect
+  Duration second_waits = 500ms;       // extra delay of the node with the greater name
+  Duration next_frame_wait_max = 3ms;  // see RealLinks::send_with_next()
   size_t frame_bytes_max = size_t{64} << 20;
   size_t control_queue_bytes_max = size_t{8} << 20;  // data waiting to be sent, for each peer
   size_t bulk_queue_bytes_max = size_t{32} << 20;
@@ -69,6 +70,9 @@ struct LinkOptions {
 class RealLinks : public Links {
  public:
   virtual uint16_t port() const = 0;
+  // Like send() on the control connection, but the frame waits for the next one, so that both share
+  // a packet and a wake-up of the receiver. It waits for at most next_frame_wait_max.
+  [[nodiscard]] virtual Sent send_with_next(const NodeName& peer, Frame frame) = 0;
   // Returns the actors that supervise the links, which also work without them. Call it once.
   //   peer-listener   owns the thread; its death closes all connections
   //   links/PEER      its death closes the connections to that peer

@@ -5,6 +5,7 @@
 
 #include "actors/net/link/frame_codec.hpp"
 #include "actors/net/link/link_measures.hpp"
+#include "schema/actor/caller_runs.hpp"
 
 namespace shoal::link {
 namespace {
@@ -32,6 +33,12 @@ Tcp::endpoint endpoint(const PeerAddress& address) {
   return {asio::ip::make_address(address.host, ignored), address.port};
 }
 
+// All peers use the same multiples of a period, so that the thread wakes up only once.
+asio::steady_timer::time_point next_multiple_of(Duration period) {
+  const auto now = asio::steady_timer::clock_type::now();
+  return now - now.time_since_epoch() % period + period;
+}
+
 }  // namespace
 
 Peer::Peer(PeerContext context, NodeName name)
@@ -42,7 +49,8 @@ Peer::Peer(PeerContext context, NodeName name)
       bulk_(context_.io, context_.options.bulk_queue_bytes_max, context_.options.bulk_window_bytes,
             context_.options.frame_bytes_max),
       ticker_(context_.io),
-      probe_timer_(context_.io) {
+      probe_timer_(context_.io),
+      flush_timer_(context_.io) {
   const auto& options = context_.options;
   if (!options.metrics) return;
   measures_ = std::make_unique<PeerMeasures>(*options.metrics, options.name, name_);
@@ -102,6 +110,7 @@ void Peer::forget() {
   forgotten_ = true;
   ticker_.cancel();
   probe_timer_.cancel();
+  flush_timer_.cancel();
   for (auto lane : {LinkClass::control, LinkClass::bulk}) {
     line(lane).retry.cancel();
     if (auto dialing = line(lane).dialing)
@@ -339,14 +348,37 @@ void Peer::probe_again() {
   });
 }
 
-Sent Peer::send(Frame frame, LinkClass lane) {
-  bool schedule = false;
-  Sent sent = line(lane).lane.queue(frame, schedule);
+Sent Peer::queue(const Frame& frame, LinkClass lane) {
+  const Sent sent = line(lane).lane.queue(frame);
   if (measures_ && sent == Sent::queued) measures_->sent_bytes.add(frame.payload.size());
   if (measures_ && sent != Sent::queued) measures_->not_sent.add();
-  if (schedule) {
+  return sent;
+}
+
+Sent Peer::send(Frame frame, LinkClass lane) {
+  const Sent sent = queue(frame, lane);
+  if (sent != Sent::queued || !line(lane).lane.claim_flush()) return sent;
+  // A thread that runs actors as their caller is not busy, and has few frames to send. Otherwise
+  // the I/O thread sends all frames that have gathered until its turn.
+  if (CallerRuns::is_running() && !context_.io.get_executor().running_in_this_thread())
+    line(lane).lane.flush();
+  else
     asio::post(context_.io, [self = shared_from_this(), lane] { self->line(lane).lane.flush(); });
-  }
+  return sent;
+}
+
+// The timer is not cancelled when the next frame comes, because that would cost a system call.
+Sent Peer::send_with_next(Frame frame) {
+  const Sent sent = queue(frame, LinkClass::control);
+  if (sent != Sent::queued || flush_timer_set_.exchange(true)) return sent;
+  asio::post(context_.io, [self = shared_from_this()] {
+    if (self->forgotten_) return;
+    self->flush_timer_.expires_at(next_multiple_of(self->context_.options.next_frame_wait_max));
+    self->flush_timer_.async_wait([self](boost::system::error_code) {
+      self->flush_timer_set_ = false;
+      self->control_.lane.flush();
+    });
+  });
   return sent;
 }
 
@@ -458,11 +490,8 @@ void Peer::beats_began() {
   if (control_.lane.connection() && !forgotten_) tick_after(beat_every);
 }
 
-// All peers use the same multiples of the period, so that the thread wakes up only once.
 void Peer::tick_after(Duration period) {
-  using Clock = asio::steady_timer::clock_type;
-  auto since_epoch = Clock::now().time_since_epoch();
-  ticker_.expires_at(Clock::time_point(since_epoch - since_epoch % period + period));
+  ticker_.expires_at(next_multiple_of(period));
   ticker_.async_wait([self = shared_from_this()](boost::system::error_code error) {
     if (!error) self->tick();
   });

@@ -1,7 +1,7 @@
 #pragma once
 // Peer holds the state for one other node: its two lanes, its addresses and reconnect timers,
-// evidence of its death, and the requests that wait for its answers. Only send() may be called from
-// another thread than the I/O thread.
+// evidence of its death, and the requests that wait for its answers. Only the functions that send
+// a frame may be called from another thread than the I/O thread.
 //
 // Both nodes of a pair try to connect, because only one of them may know the other's current
 // address. If they do so at the same time, exactly one connection must survive. The node with the
@@ -25,7 +25,7 @@ struct PeerMeasures;
 // The state that all peers share.
 struct PeerContext {
   asio::io_context& io;
-  asio::ssl::context& client_tls;
+  TlsContextPtr client_tls;
   const LinkOptions& options;
   const LinkCallbacks& callbacks;
   const Clock& clock;
@@ -51,6 +51,7 @@ class Peer : public std::enable_shared_from_this<Peer> {
   void beats_began();
 
   Sent send(Frame frame, LinkClass lane);  // thread safe
+  Sent send_with_next(Frame frame);        // thread safe; see RealLinks
   bool up(LinkClass lane) const { return line(lane).lane.up(); }
   void request(Frame frame, LinkClass lane, Duration deadline,
                std::function<void(Result<Frame>)> done);
@@ -100,6 +101,7 @@ class Peer : public std::enable_shared_from_this<Peer> {
   bool wants_evidence() const { return !forgotten_ && !control_.lane.up() && probes_left_; }
   bool is_news(LinkClass lane, const std::string& failure);
   void lost(LinkClass lane, Connection::CloseReason why, const std::string& text);
+  Sent queue(const Frame& frame, LinkClass lane);
   void message(LinkClass lane, Wire type, Bytes body);
   void update_limits();
   void deliver(Frame frame);
@@ -119,6 +121,8 @@ class Peer : public std::enable_shared_from_this<Peer> {
   Line bulk_;
   asio::steady_timer ticker_;
   asio::steady_timer probe_timer_;
+  asio::steady_timer flush_timer_;  // for frames that wait for the next one
+  std::atomic<bool> flush_timer_set_{false};
   int probes_left_ = 0;
   std::unique_ptr<Suspicion> suspicion_;
   bool suspected_ = false;

@@ -1,6 +1,5 @@
 #include <algorithm>
 #include <boost/asio/post.hpp>
-#include <boost/asio/ssl.hpp>
 #include <map>
 #include <mutex>
 
@@ -37,29 +36,16 @@ class PerSecond {
   MonoTime begin_{};
 };
 
-void use_key(asio::ssl::context& tls, const NodeKey& key) {
-  tls.use_certificate(asio::buffer(key.certificate_pem), asio::ssl::context::pem);
-  tls.use_private_key(asio::buffer(key.private_pem), asio::ssl::context::pem);
-  SSL_CTX_set_min_proto_version(tls.native_handle(), TLS1_3_VERSION);
-  SSL_CTX_set_session_cache_mode(tls.native_handle(), SSL_SESS_CACHE_OFF);
-  // TLS proves that the peer has the private key of its certificate. The pin identifies the node.
-  // Everything else in the certificate is ignored, including its dates.
-  tls.set_verify_mode(asio::ssl::verify_peer | asio::ssl::verify_fail_if_no_peer_cert);
-  tls.set_verify_callback([](bool, asio::ssl::verify_context&) { return true; });
-}
-
 class Impl final : public RealLinks {
  public:
   Impl(LinkOptions options, LinkCallbacks callbacks)
       : options_(std::move(options)),
         callbacks_(std::move(callbacks)),
-        server_tls_(asio::ssl::context::tls_server),
-        client_tls_(asio::ssl::context::tls_client),
         acceptor_(io_),
         accept_again_(io_),
         joins_(options_.joins_per_second_max) {}
   ~Impl() override;
-  void open();
+  Status open();
 
   uint16_t port() const override { return port_; }
   std::vector<ActorSpec> actors() override;
@@ -69,6 +55,7 @@ class Impl final : public RealLinks {
   void beats_began() override;
   bool is_up(const NodeName& peer, LinkClass lane) const override;
   Sent send(const NodeName& peer, Frame frame, LinkClass lane) override;
+  Sent send_with_next(const NodeName& peer, Frame frame) override;
   void request(const NodeName& peer, Frame frame, LinkClass lane, Duration deadline,
                std::function<void(Result<Frame>)> done) override;
   void respond(const NodeName& peer, const Frame& request, Result<Bytes> answer,
@@ -119,8 +106,8 @@ class Impl final : public RealLinks {
   asio::io_context& io_ = loop_->context();
   const std::shared_ptr<JobGate> gate_ = std::make_shared<JobGate>(*loop_);
   std::shared_ptr<PeerActors> peer_actors_;  // null until actors() is called
-  asio::ssl::context server_tls_;
-  asio::ssl::context client_tls_;
+  TlsContextPtr server_tls_;
+  TlsContextPtr client_tls_;
   Tcp::acceptor acceptor_;
   asio::steady_timer accept_again_;
   uint16_t port_ = 0;
@@ -137,11 +124,16 @@ class Impl final : public RealLinks {
   bool accepting_ = false;
 };
 
-void Impl::open() {
-  use_key(server_tls_, options_.key);
-  use_key(client_tls_, options_.key);
+// TLS proves that the peer has the private key of its certificate. The pin identifies the node.
+// Everything else in the certificate is ignored, including its dates.
+Status Impl::open() {
+  using http::TlsContext;
+  const tls::KeyPair key{options_.key.certificate_pem, options_.key.private_pem};
+  SHOAL_ASSIGN(server_tls_, TlsContext::mutual(key, TlsContext::Side::server));
+  SHOAL_ASSIGN(client_tls_, TlsContext::mutual(key, TlsContext::Side::client));
   if (!options_.client) listen();
   loop_->run_in_thread("links");
+  return {};
 }
 
 std::vector<ActorSpec> Impl::actors() {
@@ -299,6 +291,11 @@ bool Impl::is_up(const NodeName& name, LinkClass lane) const {
 Sent Impl::send(const NodeName& name, Frame frame, LinkClass lane) {
   auto peer = find(name);
   return peer ? peer->send(std::move(frame), lane) : Sent::refused_down;
+}
+
+Sent Impl::send_with_next(const NodeName& name, Frame frame) {
+  auto peer = find(name);
+  return peer ? peer->send_with_next(std::move(frame)) : Sent::refused_down;
 }
 
 void Impl::request(const NodeName& name, Frame frame, LinkClass lane, Duration deadline,
@@ -528,11 +525,13 @@ void Impl::join(const PeerAddress& peer, const KeyPin& expected, Bytes token, Du
 Result<std::unique_ptr<RealLinks>> make_links(LinkOptions options, LinkCallbacks callbacks) {
   if (options.metrics) link::PeerMeasures::declare(*options.metrics);
   auto links = std::make_unique<link::Impl>(std::move(options), std::move(callbacks));
+  Status opened;
   try {
-    links->open();
+    opened = links->open();
   } catch (const std::exception& error) {
-    return Status(Code::internal, std::string("cannot open links: ") + error.what());
+    opened = {Code::internal, error.what()};
   }
+  if (!opened.ok()) return Status(Code::internal, "cannot open links: " + opened.message());
   return std::unique_ptr<RealLinks>(std::move(links));
 }
 
