@@ -42,6 +42,8 @@ void Transport::send(const raft::Message& message) {
   auto to = cluster_->directory.find(message.to);
   if (!to) return;
   if (message.type == raft::MessageType::snapshot) return send_snapshot(message, *to);
+  if (commit_pacing_.may_wait(message, cluster_->setup.clock->mono()))
+    return void(cluster_->send_with_next(to->name, message));
   const bool entries = message.type == raft::MessageType::append && !message.entries.empty();
   const Sent sent =
       cluster_->send(to->name, entries && to->witness ? PeerMail(entry_tags(*cluster_).add(message))
@@ -91,6 +93,11 @@ void Transport::take_raft(const Member& sender, raft::Message message) {
     return;
   // If the mailbox is full, Raft sends the message again.
   (void)cluster_->setup.raft.send(replica::PeerMessage{std::move(message)});
+}
+
+void Transport::take_transactions(const Member& sender, std::vector<Bytes> transactions) {
+  commit_pacing_.note_write_of(sender.id, cluster_->setup.clock->mono());
+  (void)cluster_->setup.raft.send(replica::Submit{std::move(transactions)});
 }
 
 void Transport::refuse_entries(const NodeName& witness) {

@@ -8,6 +8,7 @@
 
 #include "actors/cluster/rules/snapshot_backoff.hpp"
 #include "actors/cluster/snapshots/snapshot_sender.hpp"
+#include "storage/replica/commit_pacing.hpp"
 #include "storage/replica/heartbeat_repeater.hpp"
 
 namespace shoal::cluster {
@@ -28,6 +29,7 @@ class Transport final : public replica::PeerSender, public std::enable_shared_fr
   // Returns the frame to send to this peer instead of the link's own heartbeat.
   std::optional<Frame> beat(const NodeName& peer) const;
   void take_raft(const Member& sender, raft::Message message);
+  void take_transactions(const Member& sender, std::vector<Bytes> transactions);
   // Saves a part of a snapshot on the thread that reads snapshots. The answer is sent when it is on
   // disk.
   void take_chunk(const NodeName& from, Chunk chunk);
@@ -50,6 +52,7 @@ class Transport final : public replica::PeerSender, public std::enable_shared_fr
 
   ClusterContextPtr cluster_;
   replica::HeartbeatRepeater repeated_heartbeats_;
+  replica::CommitPacing commit_pacing_;
   SnapshotBackoff snapshot_backoff_;  // for incoming snapshots; used on the snapshot thread only
   // Reads snapshots, so that neither links nor applying entries are delayed.
   std::unique_ptr<Executor> reader_;

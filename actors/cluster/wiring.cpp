@@ -200,8 +200,8 @@ struct Inbox {
 
   // These may move from the message.
   void on(const Member& from, raft::Message& m) const { transport->take_raft(from, std::move(m)); }
-  void on(const Member&, Transactions& m) const {
-    (void)cluster->setup.raft.send(replica::Submit{std::move(m.all)});
+  void on(const Member& from, Transactions& m) const {
+    transport->take_transactions(from, std::move(m.all));
   }
   void on(const Member& from, Chunk& m) const { transport->take_chunk(from.name, std::move(m)); }
   void on(const Member&, FeedRequest& m) const { transport->take_feed_request(m); }

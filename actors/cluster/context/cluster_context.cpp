@@ -2,6 +2,7 @@
 
 #include "actors/cluster/rules/peer_messages.hpp"
 #include "actors/cluster/rules/worker_answers.hpp"
+#include "actors/net/link/links.hpp"
 #include "schema/actor/remote.hpp"
 #include "schema/base/log/logging.hpp"
 #include "storage/replica/write_journal.hpp"
@@ -217,6 +218,12 @@ Sent ClusterContext::send(const NodeName& to, const PeerMail& message) const {
   Frame frame = frame_for(message);
   std::shared_lock lock(links_mutex_);
   return links_ ? links_->send(to, std::move(frame), lane_of(message)) : Sent::refused_down;
+}
+
+Sent ClusterContext::send_with_next(const NodeName& to, const PeerMail& message) const {
+  if (std::shared_lock lock(links_mutex_); auto* real = dynamic_cast<RealLinks*>(links_.get()))
+    return real->send_with_next(to, frame_for(message));
+  return send(to, message);
 }
 
 void ClusterContext::request(const NodeName& to, const PeerMail& message, Duration deadline) const {

@@ -88,6 +88,8 @@ struct ClusterContext {
   void receive_disk_report(const NodeName& from, const DiskReport& report);
   // Sends a message without a reply.
   Sent send(const NodeName& to, const PeerMail& message) const;
+  // The same for the control connection, but real links may wait a moment for the next message.
+  Sent send_with_next(const NodeName& to, const PeerMail& message) const;
   // Sends a message whose reply gets the answer, on any thread. It gets `unavailable` as soon as
   // the link is lost, and `timeout` after `deadline`.
   void request(const NodeName& to, const PeerMail& message, Duration deadline) const;

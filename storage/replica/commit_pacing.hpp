@@ -1,0 +1,36 @@
+#pragma once
+// CommitPacing decides whether a leader's message that only announces a commit may wait for the
+// next append. While writes follow each other at once, this saves a packet and a wake-up of each
+// follower for each write. A single write is announced at once, and so is every commit to a
+// follower that may be waiting for the outcome of its own write. A follower that waits for a read
+// needs no rule, because the leader's answer takes the announcement with it.
+//
+// Pure, except for a lock; the time is an input. Thread safe.
+
+#include <map>
+#include <mutex>
+
+#include "schema/base/time.hpp"
+#include "storage/raft/types.hpp"
+
+namespace shoal::replica {
+
+// If an append has followed an announcement within this time, the next one is expected as soon.
+inline constexpr Duration next_append_soon = std::chrono::milliseconds(1);
+// A follower counts as waiting for this long after it has sent a write.
+inline constexpr Duration writer_waits_for = std::chrono::milliseconds(250);
+
+class CommitPacing {
+ public:
+  void note_write_of(MemberId follower, MonoTime now);
+  // Call this for each message that Raft sends.
+  bool may_wait(const raft::Message& message, MonoTime now);
+
+ private:
+  std::mutex mutex_;
+  MonoTime soon_until_ = MonoTime::min();
+  bool back_to_back_ = false;  // the last append came before soon_until_
+  std::map<MemberId, MonoTime> waits_until_;
+};
+
+}  // namespace shoal::replica
