@@ -15,6 +15,7 @@
 #include "node/daemon/real_environment.hpp"
 #include "node/guard/decide.hpp"
 #include "node/guard/watchdog/watchdog.hpp"
+#include "node/heap.hpp"
 #include "node/options/options.hpp"
 #include "node/services/node.hpp"
 #include "schema/base/log/logging.hpp"
@@ -50,7 +51,12 @@ sigset_t block_stop_signals() {
   return signals;
 }
 
+// The main thread has nothing else to do, so it also watches the heap.
 int wait_for_signal(const sigset_t& signals) {
+  constexpr timespec check_heap_every{.tv_sec = 5};
+  while (!allow_huge_pages_if_large())
+    if (const int signal = sigtimedwait(&signals, nullptr, &check_heap_every); signal > 0)
+      return signal;
   int signal = 0;
   while (sigwait(&signals, &signal) != 0) {
   }

@@ -23,6 +23,10 @@ class NodeFlagsTest(group.Group):
         self.assertIn("or pass --runtime process", done.stderr)
         self.assertFalse(os.path.exists(new))
 
+    def test_a_small_heap_gets_no_huge_pages(self):
+        with open(f"/proc/{self.nodes['n1'].process.pid}/status") as status:
+            self.assertIn("THP_enabled:\t0\n", status.read())
+
     def test_external_ips_can_be_denied(self):
         services, node = "/api/v1/namespaces/default/services", self.nodes["n1"]
         spec = {"ports": [{"port": 80}], "externalIPs": ["192.0.2.1", "192.0.2.2"]}
