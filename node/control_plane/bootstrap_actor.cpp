@@ -3,6 +3,7 @@
 #include "actors/cluster/rules/member.hpp"
 #include "actors/controllers/framework/admit.hpp"
 #include "actors/controllers/persistent_volume/local_path.hpp"
+#include "schema/actor/poll_delay.hpp"
 #include "schema/base/log/logging.hpp"
 
 namespace shoal::node {
@@ -27,7 +28,7 @@ void BootstrapActor::on(const Reconcile&) {
   const auto leader = setup_->leadership->leader();
   if (leader == setup_->self && is_due() && write_missing()) return;  // reconciles again afterwards
   if (leader) setup_->done->store(true);
-  send_later(leader ? check_members : check_soon, Reconcile{});
+  send_later(leader ? poll_delay(context().now(), check_members) : check_soon, Reconcile{});
 }
 
 // Pods must stop using the API server of a dead node soon. Everything else may wait.

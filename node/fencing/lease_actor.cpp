@@ -1,6 +1,7 @@
 #include "node/fencing/lease_actor.hpp"
 
 #include "node/guard/page.hpp"
+#include "schema/actor/poll_delay.hpp"
 #include "schema/kinds/core/lease_bound.hpp"
 
 namespace shoal::node {
@@ -24,7 +25,7 @@ std::vector<Uid> LeaseActor::renewable_pods() const {
 }
 
 void LeaseActor::on(const RenewLeases&) {
-  send_later(renew_leases_every, RenewLeases{});
+  send_later(poll_delay(context().now(), renew_leases_every), RenewLeases{});
   if (renewable_pods().empty()) return;
   // Unlike the actor's clock, this one also advances while the machine is suspended.
   const int64_t deadline_ns =

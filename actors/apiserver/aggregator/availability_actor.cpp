@@ -1,6 +1,7 @@
 #include "actors/apiserver/aggregator/availability_actor.hpp"
 
 #include "actors/writes/registry/write.hpp"
+#include "schema/actor/poll_delay.hpp"
 #include "schema/base/json/parse.hpp"
 
 namespace shoal::aggregator {
@@ -23,7 +24,7 @@ void AvailabilityActor::on(const ReadPath& m) {
 }
 
 void AvailabilityActor::on(const CheckServers&) {
-  send_later(check_every, CheckServers{});
+  send_later(poll_delay(context().now(), check_every), CheckServers{});
   const auto view = setup_.aggregator->view();
   const auto services = view.derived<ApiServices>();
   std::erase_if(checks_, [&](const auto& entry) {

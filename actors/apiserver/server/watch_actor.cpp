@@ -6,6 +6,7 @@
 #include "actors/apiserver/server/measures.hpp"
 #include "actors/net/http/exchange.hpp"
 #include "actors/writes/webhook/client/ask_all.hpp"
+#include "schema/actor/poll_delay.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 
 namespace shoal::api {
@@ -42,8 +43,7 @@ void WatchActor::check_later() {
   if (reconciling_ || watches_.empty()) return;
   reconciling_ = true;
   context().later(
-      check_every - context().now().time_since_epoch() % check_every, [this] { check_timeouts(); },
-      "check_timeouts");
+      poll_delay(context().now(), check_every), [this] { check_timeouts(); }, "check_timeouts");
 }
 
 void WatchActor::on(const OpenWatch& m) {

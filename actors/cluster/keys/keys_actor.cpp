@@ -2,6 +2,7 @@
 
 #include "actors/cluster/keys/rotation.hpp"
 #include "actors/runtime/services/skewed_clock.hpp"
+#include "schema/actor/poll_delay.hpp"
 #include "storage/store/resources.hpp"
 
 namespace shoal::keys {
@@ -28,8 +29,7 @@ void KeysActor::on(const CheckKeys&) {
   install();
   auto work = next_work();
   if (work.writes.empty()) {
-    // Actors that poll do so at the same moments, so that the process wakes up only once.
-    send_later(check_every - context().now().time_since_epoch() % check_every, CheckKeys{});
+    send_later(poll_delay(context().now(), check_every), CheckKeys{});
     return;
   }
   setup_->propose(std::move(work),

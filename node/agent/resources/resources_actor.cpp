@@ -7,6 +7,7 @@
 #include "node/agent/resources/machine/machine.hpp"
 #include "node/agent/resources/node_object.hpp"
 #include "node/agent/resources/node_shutdown.hpp"
+#include "schema/actor/poll_delay.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -194,7 +195,8 @@ ResourcesActor::Pods ResourcesActor::pods_to_shut_down() const {
 
 void ResourcesActor::check_shutdown() {
   (void)context().later(
-      check_shutdown_every, [this] { check_shutdown(); }, "check shutdown");
+      poll_delay(context().now(), check_shutdown_every), [this] { check_shutdown(); },
+      "check shutdown");
   const auto began = setup().shutdown->began();
   if (!began) return;
   report_.shutting_down = true;

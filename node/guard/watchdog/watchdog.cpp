@@ -19,6 +19,7 @@
 #include "node/guard/process_id.hpp"
 #include "node/guard/watchdog/work_recorder.hpp"
 #include "node/runtime/process/process_runtime.hpp"
+#include "schema/actor/poll_delay.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/result.hpp"
@@ -190,7 +191,7 @@ Status GuardActor::start() {
 
 void GuardActor::on(const Beat&) {
   page_->beat();
-  send_later(beat_every, Beat{});
+  send_later(poll_delay(context().now(), beat_every), Beat{});
 }
 
 }  // namespace shoal::node
