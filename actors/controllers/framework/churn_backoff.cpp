@@ -66,6 +66,7 @@ void ChurnBackoff::check_pod(const std::string& fact, const std::string& name,
   const bool was_ready = times.known(ready).has_value();
   if (young && pod && is_active(*pod)) {
     ++followed_;
+    young_.insert(name);
     if (!is_ready(*pod)) return;
     times.seen(ready);
     return requeue_at(created + young_pod_age_max);  // to free the memory of these facts

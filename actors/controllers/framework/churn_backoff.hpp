@@ -9,6 +9,7 @@
 // a user deletes or evicts does not count.
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -33,6 +34,8 @@ class ChurnBackoff {
 
   bool may_create(const std::string& place = "");
   void note_created(const core::Pod& pod, const std::string& place = "");
+  // Whether the next reconcile must pass this pod again. The others may be left out.
+  bool follows(const core::Pod& pod) const { return young_.contains(pod.metadata.name); }
 
  private:
   struct Failures {
@@ -52,7 +55,8 @@ class ChurnBackoff {
   Counts counts_;
   std::string prefix_;                        // of all facts
   std::map<std::string, Failures> failures_;  // by place
-  size_t followed_ = 0;                       // young pods
+  std::set<std::string> young_;               // the existing pods that are followed
+  size_t followed_ = 0;                       // these and the new ones
   bool created_ = false, reported_ = false;
 };
 

@@ -37,7 +37,8 @@ std::vector<objects::Typed<T>> KeptOutlines::Table<T>::update(const Scan& scan, 
 
 KeptOutlines::Pods KeptOutlines::pods_of(const objects::View& view, KeptOutlines* kept,
                                          const Uid& owner, const schema::LabelSelector& selector,
-                                         Suffices suffices) {
+                                         Suffices suffices,
+                                         std::vector<store::ObjectPtr>* counted) {
   KeptOutlines none;
   KeptOutlines& last = kept ? *kept : none;
   if (last.owner_ != owner || last.suffices_ != suffices ||
@@ -55,8 +56,14 @@ KeptOutlines::Pods KeptOutlines::pods_of(const objects::View& view, KeptOutlines
     if (selector.matches(pod->metadata.labels) && suffices(*pod)) return pod;
     return view.get<core::Pod>(parts.namespace_, parts.name);
   };
-  return last.pods_.update(
-      [&](const auto& visit) { view.snapshot().by_index("owner", owner, visit); }, read);
+  const auto scan = [&](const auto& visit) {
+    view.snapshot().by_index("owner", owner, [&](const store::ObjectPtr& stored) {
+      if (!counted || !last.settled.contain(stored->revision)) return visit(stored);
+      counted->push_back(stored);
+      return true;
+    });
+  };
+  return last.pods_.update(scan, read);
 }
 
 KeptOutlines::Nodes KeptOutlines::nodes(const objects::View& view, KeptOutlines* kept) {

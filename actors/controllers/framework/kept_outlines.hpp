@@ -6,6 +6,7 @@
 
 #include <vector>
 
+#include "actors/controllers/framework/settled_pods.hpp"
 #include "schema/model/walk/select.hpp"
 #include "storage/objects/outline.hpp"
 
@@ -20,14 +21,17 @@ class KeptOutlines {
 
   // Returns the pods whose controller is `owner`, by name. A pod is an outline
   // (storage/objects/outline.hpp) if the selector matches it and the outline suffices. `kept` may
-  // be null.
+  // be null. With `counted`, the pods in `kept->settled` are added to it instead, undecoded.
   static Pods pods_of(const objects::View& view, KeptOutlines* kept, const Uid& owner,
-                      const schema::LabelSelector& selector, Suffices suffices);
+                      const schema::LabelSelector& selector, Suffices suffices,
+                      std::vector<store::ObjectPtr>* counted = nullptr);
   // Returns the outlines of all nodes, by name.
   static Nodes nodes(const objects::View& view, KeptOutlines* kept);
 
   // The size of the stored forms of all that is kept.
   size_t bytes() const { return pods_.bytes + nodes_.bytes; }
+
+  SettledPods settled;  // maintained by the controller
 
  private:
   template <class T>

@@ -1,5 +1,6 @@
 #include "actors/controllers/replicaset/moves.hpp"
 
+#include "actors/controllers/framework/kept_outlines.hpp"
 #include "actors/controllers/framework/node_census.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/controllers/framework/pod_removal.hpp"
@@ -19,6 +20,11 @@ int32_t count_available(const apps::ReplicaSet& set, const ReplicaSetController:
   return int32_t(std::ranges::count_if(pods, [&](const auto& pod) {
     return available_at(*pod, set.spec.minReadySeconds, *inputs.times) <= inputs.now;
   }));
+}
+
+// The number of available pods that the ReplicaSet needs besides its settled ones.
+int32_t wanted_besides_settled(const ReplicaSetController::Observed& observed) {
+  return observed.set->spec.replicas.value_or(1) - int32_t(observed.settled.size());
 }
 
 void change_move(core::Pod pod, Move move, const Inputs& inputs, objects::Plan& plan) {
@@ -107,11 +113,13 @@ LostPods plan_lost_pods(const ReplicaSetController::Observed& observed,
   std::erase_if(active, is_lost);
   const auto& spec = observed.set->spec;
   StablePods stable(inputs, plan);
-  int32_t lacking = spec.replicas.value_or(1);
+  int32_t lacking = wanted_besides_settled(observed);
   for (const auto& pod : active) {
     if (objects::move_of(*pod) != Move::none) continue;
     const bool available = available_at(*pod, spec.minReadySeconds, *inputs.times) <= inputs.now;
-    if (stable.contain(*pod) && available)
+    // StablePods does not know a pod that earlier reconciles have only counted.
+    const bool is_settled = inputs.kept && inputs.kept->settled.contain(pod.revision);
+    if ((is_settled || stable.contain(*pod)) && available)
       --lacking;
     else
       unproven.push_back(pod);
@@ -138,7 +146,7 @@ LostPods plan_lost_pods(const ReplicaSetController::Observed& observed,
   return counts;
 }
 
-ReplicaSetController::Pods plan_moves(const apps::ReplicaSet& set,
+ReplicaSetController::Pods plan_moves(const ReplicaSetController::Observed& observed,
                                       ReplicaSetController::Pods& active, const Inputs& inputs,
                                       objects::Plan& plan) {
   const auto move_of = [](const auto& pod) { return objects::move_of(*pod); };
@@ -148,7 +156,8 @@ ReplicaSetController::Pods plan_moves(const apps::ReplicaSet& set,
   if (moving.empty()) return {};
   std::erase_if(active, is_moving);
   std::ranges::stable_sort(moving, {}, move_of);  // pods that still get traffic are kept first
-  const int32_t lacking = set.spec.replicas.value_or(1) - count_available(set, active, inputs);
+  const int32_t lacking =
+      wanted_besides_settled(observed) - count_available(*observed.set, active, inputs);
   for (const auto& pod : moving) {
     if (!is_ready(*pod) || std::ssize(stand_ins) >= lacking) {
       finish_move(*pod, inputs, plan);

@@ -17,7 +17,7 @@ LostPods plan_lost_pods(const ReplicaSetController::Observed& observed,
 
 // Takes the moving pods out of `active`, so that they get replacements. Plans the end of those that
 // are no longer needed, and returns the others, which stand in for unavailable pods.
-ReplicaSetController::Pods plan_moves(const apps::ReplicaSet& set,
+ReplicaSetController::Pods plan_moves(const ReplicaSetController::Observed& observed,
                                       ReplicaSetController::Pods& active, const Inputs& inputs,
                                       objects::Plan& plan);
 

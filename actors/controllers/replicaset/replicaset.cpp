@@ -14,6 +14,7 @@
 #include "actors/controllers/replicaset/creation_back_off.hpp"
 #include "actors/controllers/replicaset/deletion_order.hpp"
 #include "actors/controllers/replicaset/moves.hpp"
+#include "storage/objects/key.hpp"
 #include "storage/objects/outline.hpp"
 #include "storage/objects/pod_move.hpp"
 
@@ -49,6 +50,7 @@ void create_pods(const Observed& observed, size_t missing, const Inputs& inputs,
   if (!may_create_pods(inputs, count)) return;
   std::set<std::string> taken;
   for (const auto& pod : observed.owned) taken.insert(pod->metadata.name);
+  for (const auto& pod : observed.settled) taken.emplace(objects::split_key(pod->key).name);
   Random random(inputs.seed);
   const auto owner = controller_reference(*observed.kind, set.metadata);
   for (size_t i = 0; i < count; ++i) {
@@ -104,8 +106,9 @@ apps::ReplicaSetStatus status_of_pods(const Observed& observed, const Pods& pods
                                       const Inputs& inputs) {
   const auto& set = *observed.set;
   apps::ReplicaSetStatus status = set.status;
-  status.replicas = static_cast<int32_t>(pods.size());
-  status.fullyLabeledReplicas = status.readyReplicas = status.availableReplicas = 0;
+  const auto settled = static_cast<int32_t>(observed.settled.size());
+  status.replicas = settled + static_cast<int32_t>(pods.size());
+  status.fullyLabeledReplicas = status.readyReplicas = status.availableReplicas = settled;
   for (const auto& pod : pods) {
     status.fullyLabeledReplicas += has_all_labels(*pod, set.spec.template_.metadata.labels);
     status.readyReplicas += is_ready(*pod);
@@ -118,7 +121,7 @@ apps::ReplicaSetStatus status_of_pods(const Observed& observed, const Pods& pods
           return is_terminating(pod->metadata) && !is_finished(*pod);
         }));
   status.observedGeneration = set.metadata.generation;
-  set_failure(observed, int64_t{wanted(set)} - int64_t(pods.size()), inputs, status);
+  set_failure(observed, int64_t{wanted(set)} - status.replicas, inputs, status);
   return status;
 }
 
@@ -136,6 +139,54 @@ void wait_for_availability(const Observed& observed, const Pods& pods, const Inp
   plan.requeue_after = std::min(plan.requeue_after.value_or(left), left);
 }
 
+// Pods that move are not among those that a smaller ReplicaSet chooses from.
+bool may_have_surplus(const Observed& observed, const schema::LabelSelector& selector) {
+  const auto counts = [](const auto& pod) { return is_active(*pod) && stays_in_place(*pod); };
+  const auto joins = [&](const auto& pod) {
+    return counts(pod) && selector.matches(pod->metadata.labels);
+  };
+  return std::ssize(observed.settled) + std::ranges::count_if(observed.owned, counts) +
+             std::ranges::count_if(observed.unowned, joins) >
+         wanted(*observed.set);
+}
+
+void observe_owned(const objects::View& view, const schema::LabelSelector& selector,
+                   KeptOutlines* kept, Observed& observed) {
+  const auto& set = *observed.set;
+  const auto read = [&](std::vector<store::ObjectPtr>* counted) {
+    return KeptOutlines::pods_of(view, kept, set.metadata.uid, selector, stays_in_place, counted);
+  };
+  if (kept)
+    kept->settled.set_terms({view.snapshot().cluster_epoch().value, set.metadata.uid,
+                             set.spec.selector, set.spec.template_.metadata.labels});
+  // Otherwise FactTimes must follow the readiness of each pod.
+  observed.owned = read(set.spec.minReadySeconds == 0 ? &observed.settled : nullptr);
+  if (observed.settled.empty()) return;
+  // creation_back_off() compares such a pod with all others.
+  const auto was_rejected = [](const auto& pod) {
+    return pod->status.phase == "Failed" && !has_run(*pod);
+  };
+  if (!may_have_surplus(observed, selector) && std::ranges::none_of(observed.owned, was_rejected))
+    return;
+  observed.settled.clear();
+  observed.owned = read(nullptr);
+}
+
+// Notes the pods that only add one to each count of the status.
+void note_pods_in_order(const Observed& observed, const ChurnBackoff& churn, SettledPods& settled) {
+  const auto& set = *observed.set;
+  const auto selector = selector_of(set);
+  std::vector<Revision> in_order;
+  for (const auto& pod : observed.settled) in_order.push_back(pod->revision);
+  for (const auto& pod : observed.owned)
+    if (pod->status.phase == "Running" && is_active(*pod) && is_ready(*pod) &&
+        stays_in_place(*pod) && !churn.follows(*pod) &&
+        controlled_by(pod->metadata, set.metadata.uid) && selector.matches(pod->metadata.labels) &&
+        has_all_labels(*pod, set.spec.template_.metadata.labels))
+      in_order.push_back(pod.revision);
+  settled.set_in_order(std::move(in_order));
+}
+
 }  // namespace
 
 ReplicaSetController::Observed ReplicaSetController::observe(const objects::View& view,
@@ -150,16 +201,15 @@ ReplicaSetController::Observed ReplicaSetController::observe_pods(
   observed.set = std::move(set);
   if (!observed.set) return observed;
   const auto& metadata = observed.set->metadata;
-  observed.owned =
-      KeptOutlines::pods_of(view, kept, metadata.uid, selector_of(*observed.set), stays_in_place);
+  const auto selector = selector_of(*observed.set);
+  observed.unowned = view.by_index<core::Pod>("unowned", metadata.namespace_);
+  observe_owned(view, selector, kept, observed);
   const auto is_lost = [](const auto& pod) {
     return objects::move_of(*pod) == objects::Move::node_lost;
   };
   if (std::ranges::any_of(observed.owned, is_lost))
     observed.most_nodes_are_unhealthy = view.derived<NodeCensus>()->most_are_unhealthy();
-  observed.unowned = view.by_index<core::Pod>("unowned", metadata.namespace_);
-  const auto counts = [](const auto& pod) { return is_active(*pod); };
-  if (std::ranges::count_if(observed.owned, counts) <= wanted(*observed.set)) return observed;
+  if (!may_have_surplus(observed, selector)) return observed;
   std::vector<Uid> siblings{metadata.uid};
   if (const auto* owner = controller_of(metadata)) {
     for (const auto& set : view.owned_by<apps::ReplicaSet>(owner->uid))
@@ -183,10 +233,12 @@ objects::Plan ReplicaSetController::reconcile(Observed observed, const Inputs& i
   follow_readiness(set.spec.minReadySeconds, *inputs.times);
   Pods pods = active(observed.owned);
   const LostPods lost = terminating ? LostPods() : plan_lost_pods(observed, pods, inputs, plan);
-  const Pods stand_ins = terminating ? Pods() : plan_moves(set, pods, inputs, plan);
-  int64_t diff = int64_t{wanted(set)} - int64_t(pods.size());
+  const Pods stand_ins = terminating ? Pods() : plan_moves(observed, pods, inputs, plan);
+  const auto present = int32_t(pods.size() + observed.settled.size());
+  int64_t diff = int64_t{wanted(set)} - present;
   Duration back_off = diff > 0 ? creation_back_off(observed.owned, inputs.now) : Duration::zero();
   ChurnBackoff churn(set.metadata.generation, observed.owned, inputs, plan);
+  if (inputs.kept) note_pods_in_order(observed, churn, inputs.kept->settled);
   if (!terminating && diff > lost.returned && back_off == Duration::zero() && churn.may_create())
     create_pods(observed, size_t(diff - lost.returned), inputs, churn, plan);
   if (!terminating && diff < 0) remove_pods(observed, pods, size_t(-diff), inputs, plan);
@@ -197,7 +249,7 @@ objects::Plan ReplicaSetController::reconcile(Observed observed, const Inputs& i
   next.status = status_of_pods(observed, pods, inputs);
   count_stand_ins(set, stand_ins, inputs, next.status);
   // A lost pod counts as a replica until its replacement exists.
-  if (const int32_t with_lost = int32_t(pods.size()) + lost.kept + lost.returned; diff > 0)
+  if (const int32_t with_lost = present + lost.kept + lost.returned; diff > 0)
     next.status.replicas = std::max(next.status.replicas, std::min(with_lost, wanted(set)));
   if (!(next.status == set.status))
     plan.units.push_back(

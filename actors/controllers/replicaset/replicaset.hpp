@@ -21,7 +21,10 @@ struct ReplicaSetController {
 
   struct Observed {
     objects::Typed<apps::ReplicaSet> set;
-    Pods owned;    // its pods; those that need no update are outlines (objects/outline.hpp)
+    Pods owned;  // its pods; those that need no update are outlines (objects/outline.hpp)
+    // Its pods that are missing from `owned`, because they are available and need nothing
+    // (settled_pods.hpp). Empty if pods may have to be chosen for deletion.
+    std::vector<store::ObjectPtr> settled;
     Pods unowned;  // pods in its namespace without a controller
     // For each node, the number of active pods of all ReplicaSets with the same owner. Pods on
     // nodes with many are deleted first.

@@ -168,6 +168,7 @@ void ControllerActor::lose() {
   looked_ahead_.clear();
   last_.clear();
   times_.clear();
+  workloads_->memory().keep_only({});
   unseen_.clear();
   unswept_.clear();
   proposing_ = {};
@@ -201,7 +202,9 @@ void ControllerActor::watch(const store::Resources& more) {
 
 void ControllerActor::check_everything(const objects::View& view) {
   seen_ = view.revision();
-  for (const auto& name : primaries(view)) {
+  const auto names = primaries(view);
+  if (!external_) workloads_->memory().keep_only(names);  // deletions may have been missed
+  for (const auto& name : names) {
     if (mine(name)) queue_.add(name, context().now());
   }
 }

@@ -32,13 +32,13 @@ constexpr Duration quarantine_recheck = 500ms;
 }  // namespace
 
 WorkloadActor::WorkloadActor(Context& context, std::shared_ptr<const ShardSetup> shard,
-                             ObjectName name, std::shared_ptr<KeptBytes> kept_by_all)
+                             ObjectName name, std::shared_ptr<ShardMemory> memory)
     : Actor(context),
       shard_(std::move(shard)),
       setup_(shard_->setup.get()),
       row_(&shard_->row),
       name_(std::move(name)),
-      kept_by_all_(std::move(kept_by_all)) {}
+      memory_(std::move(memory)) {}
 
 WorkloadActor::~WorkloadActor() {
   drop_outlines();
@@ -115,7 +115,10 @@ void WorkloadActor::reconcile(const objects::View& view, const Reconcile& reques
     inputs.leader_since = inputs.now - (context().now() - request.leader_since);
   reconciliation.times.begin_reconcile(inputs.now, context().now(), request.first_reconcile);
   const MonoTime began = context().now();
+  kept_.settled = memory_->take(name_);
+  kept_.settled.begin_reconcile(began);
   planned->plan = checked_reconcile(*row_, view, name_, inputs);
+  if (!reconciliation.about.uid.empty()) memory_->put(name_, std::exchange(kept_.settled, {}));
   reconciliation.pods = new_pods.asked;
   keep_outlines();
   // A single slow reconcile may only mean that the thread was preempted.
@@ -136,15 +139,15 @@ void WorkloadActor::reconcile(const objects::View& view, const Reconcile& reques
 
 void WorkloadActor::keep_outlines() {
   if (const auto timer = std::exchange(drop_timer_, std::nullopt)) context().cancel(*timer);
-  *kept_by_all_ -= std::exchange(kept_bytes_, kept_.bytes());
+  memory_->kept_bytes -= std::exchange(kept_bytes_, kept_.bytes());
   if (kept_bytes_ == 0) return;
-  if ((*kept_by_all_ += kept_bytes_) > kept_outlines_max_bytes) return drop_outlines();
+  if ((memory_->kept_bytes += kept_bytes_) > kept_outlines_max_bytes) return drop_outlines();
   drop_timer_ = context().later(
       keep_outlines_for, [this] { drop_outlines(); }, "drop outlines");
 }
 
 void WorkloadActor::drop_outlines() {
-  *kept_by_all_ -= std::exchange(kept_bytes_, 0);
+  memory_->kept_bytes -= std::exchange(kept_bytes_, 0);
   kept_ = {};
   drop_timer_.reset();
 }

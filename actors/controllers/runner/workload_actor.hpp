@@ -1,31 +1,26 @@
 #pragma once
 // WorkloadActor reconciles one primary object of a controller on request: it takes the newest view,
 // calls the controller's functions, passes the plan through admission, which may have to wait for
-// webhooks, and replies with the result. It keeps only a cache (kept_outlines.hpp), so it may be
+// webhooks, and replies with the result. It keeps only caches (kept_outlines.hpp), so it may be
 // killed at any time and is stopped when idle. It skips an object that is quarantined for the
 // controller. For an external controller, it asks the program instead of calling functions
 // (consultation.hpp).
 
-#include <atomic>
 #include <memory>
 
 #include "actors/controllers/framework/kept_outlines.hpp"
 #include "actors/controllers/runner/messages.hpp"
+#include "actors/controllers/runner/shard_memory.hpp"
 #include "schema/actor/actor.hpp"
 
 namespace shoal::controllers {
 
 class Consultation;
 
-// The sum of KeptOutlines::bytes() of the workload actors of one shard. An actor that would exceed
-// the limit keeps nothing.
-using KeptBytes = std::atomic<size_t>;
-inline constexpr size_t kept_outlines_max_bytes = 64u << 20;
-
 class WorkloadActor final : public Actor<WorkloadActor, WorkloadMail> {
  public:
   WorkloadActor(Context& context, std::shared_ptr<const ShardSetup> shard, ObjectName name,
-                std::shared_ptr<KeptBytes> kept_by_all);
+                std::shared_ptr<ShardMemory> memory);
   ~WorkloadActor() override;
   void on(const Reconcile& m);
   void on(const ProgramRead& m);
@@ -45,8 +40,8 @@ class WorkloadActor final : public Actor<WorkloadActor, WorkloadMail> {
   Duration last_cost_{};  // of the last reconcile
   MonoTime rests_until_{};
   KeptOutlines kept_;
-  std::shared_ptr<KeptBytes> kept_by_all_;
-  size_t kept_bytes_ = 0;  // this actor's part of that sum
+  std::shared_ptr<ShardMemory> memory_;
+  size_t kept_bytes_ = 0;  // this actor's part of ShardMemory::kept_bytes
   std::optional<TimerId> drop_timer_;
   std::shared_ptr<Consultation> consultation_;
 };

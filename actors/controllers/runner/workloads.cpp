@@ -12,7 +12,7 @@ std::string Workloads::id_of(const ObjectName& name) const {
 
 WorkloadRef Workloads::start(Context& context, const ObjectName& name) {
   auto ref = make_ref<WorkloadActor>();
-  auto spec = worker<WorkloadActor>(id_of(name), ref, shard_, name, kept_bytes_);
+  auto spec = worker<WorkloadActor>(id_of(name), ref, shard_, name, memory_);
   Reply<Done> started([ref, back = context.reentry(), this, name](Result<Done> result) {
     if (result.ok()) return;
     back.post(

@@ -19,6 +19,7 @@ class Workloads {
   void send(Context& context, const ObjectName& name, Reconcile request);
   // Stops the actors that have been idle for some time. If there are too many, stops all idle ones.
   void passivate(MonoTime now, const std::function<bool(const ObjectName&)>& is_busy);
+  ShardMemory& memory() { return *memory_; }
 
  private:
   struct Entry {
@@ -31,7 +32,7 @@ class Workloads {
   std::shared_ptr<const ShardSetup> shard_;
   SupervisorRef supervisor_;
   std::map<ObjectName, Entry> entries_;
-  std::shared_ptr<KeptBytes> kept_bytes_ = std::make_shared<KeptBytes>();
+  std::shared_ptr<ShardMemory> memory_ = std::make_shared<ShardMemory>();
 };
 
 }  // namespace shoal::controllers
