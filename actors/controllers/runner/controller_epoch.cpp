@@ -204,9 +204,8 @@ void ControllerActor::check_everything(const objects::View& view) {
   seen_ = view.revision();
   const auto names = primaries(view);
   if (!external_) workloads_->memory().keep_only(names);  // deletions may have been missed
-  for (const auto& name : names) {
+  for (const auto& name : names)
     if (mine(name)) queue_.add(name, context().now());
-  }
 }
 
 void ControllerActor::read_changes() {
