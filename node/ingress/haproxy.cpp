@@ -21,6 +21,8 @@ constexpr size_t certificate_commands_max = 400;  // for more, a reload is faste
 // However often tenants change their routes, the changes take at most a quarter of the time.
 constexpr Duration reload_pause_min = 250ms, reload_pause_max = 30s;
 constexpr int reload_pause_factor = 3;
+// HAProxy trims its heap for each change of maps, and a request must end its lookups within two.
+constexpr Duration maps_pause_min = 100ms;
 constexpr unsigned haproxy_threads_max = 8;
 
 haproxy::Settings settings_of(const HaproxySetup& setup) {
@@ -146,7 +148,10 @@ bool Haproxy::send_all(const std::vector<std::string>& commands) {
 // `set server` prints what it has changed, and the other commands print only errors.
 bool Haproxy::send(const std::string& request) {
   const auto answer = child_->ask(request, command_timeout);
-  const std::string text = answer.ok() ? *answer : answer.status().message();
+  // HAProxy ends each answer with an empty line, unless it has given up.
+  const std::string text = !answer.ok()      ? answer.status().message()
+                           : answer->empty() ? "the answer is empty"
+                                             : *answer;
   for (const auto part : split_at(text, '\n')) {
     if (part.empty() || (request.starts_with("set server") && part.find("change") != part.npos))
       continue;
@@ -176,12 +181,14 @@ Status Haproxy::change_routes(const objects::View& view, const Wanted& wanted) {
   auto change = routes.change(served, wanted.services);
   change.payers.merge(other_payers(config, wanted));
   const auto& spares = routes.servers().spares();
-  if (!change.payers.empty() && !has_several_namespaces(installed_->namespaces, config))
-    return reload(view, wanted, config, spares);
-  if (const auto payer = pacer_.payer(change.payers, system_clock().mono())) {
-    SHOAL_TRY(reload(view, wanted, config, spares));
-    pacer_.charge(*payer, child_->draining(), system_clock().mono());
-    return {};
+  const bool is_free = !has_several_namespaces(installed_->namespaces, config);
+  const auto payer = pacer_.payer(change.payers, system_clock().mono());
+  Status failure;
+  if (is_free ? !change.payers.empty() : payer.has_value()) {
+    failure = reload(view, wanted, config, spares);
+    if (failure.ok() && !is_free) pacer_.charge(*payer, child_->draining(), system_clock().mono());
+    // If no new process starts, the serving one must still lose routes and close restricted paths.
+    if (failure.ok() || !installed_) return failure;
   }
   must_reload_ = !send_all(change.server_commands) ||
                  !std::ranges::all_of(change.map_requests, [&](auto& each) { return send(each); });
@@ -189,7 +196,8 @@ Status Haproxy::change_routes(const objects::View& view, const Wanted& wanted) {
   installed_->routes = std::move(routes);
   used_services_ = config.services;
   note_installed(served, change);
-  return {};
+  if (!change.map_requests.empty()) next_reload_ = system_clock().mono() + maps_pause_min;
+  return failure;
 }
 
 // Returns the namespaces that need a reload for other reasons than their routes.

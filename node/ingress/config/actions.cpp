@@ -139,7 +139,8 @@ Actions::Actions(const objects::View& view, const Services& services, uint64_t r
   for (const auto& each : {no_match, invalid_match, too_complex, too_many_rules, refused_namespace})
     refusal(each);
   for (const int status : {500, 503}) shared_refusal(status);
-  config_.waiting_action = refusal(must_wait);
+  config_.waiting_action = add(
+      {.lines = std::string(shared_route_line) + refusal_line(must_wait.status, must_wait.reason)});
   config_.shared_lines =
       std::string(shared_route_line) + share_lines_ +
       "  http-request set-var(txn.service) var(txn.target),word(3,|)\n"

@@ -109,6 +109,34 @@ TEST_F(Rendering, charges_a_namespace_for_the_spares_that_it_has_taken_but_not_f
   EXPECT_EQ(next.refilled().count(0), 2 * count);
 }
 
+// A match with lines, for the root of a site.
+std::shared_ptr<const SiteMatch> line_of(const std::string& namespace_, const std::string& key) {
+  SiteMatch match;
+  match.id = match.key = key;
+  match.object.namespace_ = namespace_;
+  match.has_lines = true;
+  return std::make_shared<const SiteMatch>(std::move(match));
+}
+
+TEST_F(Rendering, neither_charges_nor_closes_a_namespace_for_the_matches_of_another_one) {
+  Config config = render();
+  const auto first = line_of("a", "first"), theirs = line_of("victim", "theirs");
+  config.hosts = {{HostKey{"a.test", {}}, 0}, {HostKey{"v.test", {}}, 1}};
+  config.groups = {{"first"}, {"theirs"}};
+  config.sites = {{first}, {theirs}};
+  Routes routes(config, services_, 0);
+  config.sites[0] = {first, theirs};
+  EXPECT_EQ(routes.change(config, services_).payers, std::set<std::string>{""});
+
+  config.groups = {{"first", "theirs"}};
+  routes = Routes(config, services_, 0);
+  config.sites[0] = {line_of("a", "edited"), theirs};
+  const RouteChange change = routes.change(config, services_);
+  EXPECT_EQ(change.payers, std::set<std::string>{"a"});
+  for (const std::string& request : change.map_requests)
+    EXPECT_EQ(request.find(config.waiting_action), request.npos) << request;
+}
+
 TEST_F(Rendering, has_no_spares_without_routes) {
   EXPECT_EQ(Routes(render(), services_, 0).servers().spares().count(0), 0u);
 }

@@ -50,7 +50,7 @@ std::string lookup_lines() {
       "  acl has_lines var(txn.choice),word(1,|) -m int gt 0\n"
       "  acl grpc req.fhdr(content-type,1) -m beg application/grpc\n"
       "{1}{2}"
-      "  http-request return status 503 "
+      "  http-request return status 503 content-type text/plain string 'The routes have changed' "
       "if {{ str(oldest),map_str_int({0}),sub(txn.generation) -m int gt 0 }}\n"
       "  http-request set-var(txn.rank) var(txn.choice),word(1,|),add(0)\n"
       "  http-request set-var(txn.group) var(txn.lines),word(1,|),add(0)\n"

@@ -94,6 +94,7 @@ class SiteFitter {
   // A match that the process lacks keeps its previous version. Without one, it answers 503, so
   // that no other rule gets its requests. The exception is a public addition with lines, because
   // its path may be that of the whole site: it waits, and so do the later additions of its object.
+  // A changed one does the same if it would close the rules of another namespace.
   ServedSite fit(const Site& wanted, const ServedSite& before) {
     LineGroup keys;
     for (const auto& match : wanted)
@@ -102,14 +103,16 @@ class SiteFitter {
     last_position_ = 0;
     std::optional<SiteHistory> history;
     std::set<ClosedObject> incomplete;
+    const size_t above_others = count_above_other_tenants(wanted);
     for (const auto& match : wanted) {
       const bool lacks_backend = note_shortages(*match);
       const bool follows = incomplete.contains(match->object) && !history->served(*match);
       if (!follows && add(match)) continue;
-      if (!follows && !lacks_backend) note_waiting(*match, match->object.namespace_);
+      if (!follows && !lacks_backend) note_waiting(*match, payer_of(*match, wanted));
       if (!history) history.emplace(before, wanted);
       if (const auto previous = history->served(*match); previous && add(previous)) continue;
-      if (match->has_lines && !match->guarded && history->is_addition(*match))
+      if (match->has_lines && !match->guarded &&
+          (history->is_addition(*match) || size_t(&match - wanted.data()) < above_others))
         incomplete.insert(match->object);
       else
         site_.entries.push_back({.match = match, .closed = true});
@@ -118,6 +121,26 @@ class SiteFitter {
   }
 
  private:
+  // The process may have the line of a match, but not together with those of another namespace.
+  // Either namespace can have caused that.
+  std::string payer_of(const SiteMatch& match, const Site& wanted) const {
+    const bool is_mixed = match.has_lines && groups_.first_with_key.contains(match.key) &&
+                          match.object.namespace_ != wanted.front()->object.namespace_;
+    return is_mixed ? "" : match.object.namespace_;
+  }
+
+  // Returns the number of matches that rank above a match of another namespace.
+  static size_t count_above_other_tenants(const Site& wanted) {
+    std::string_view last;
+    for (size_t i = wanted.size(); i > 0; --i) {
+      const std::string_view name = wanted[i - 1]->object.namespace_;
+      if (name.empty()) continue;  // a rule of shoal itself
+      if (!last.empty() && name != last) return i;
+      last = name;
+    }
+    return 0;
+  }
+
   bool add(const std::shared_ptr<const SiteMatch>& match) {
     const size_t position =
         match->has_lines ? groups_.find(site_.group, match->key, last_position_) : 0;
@@ -206,7 +229,8 @@ class MapWriter {
 
   size_t target(const ServedSite::Entry& entry) {
     const auto [known, is_new] = targets_.try_emplace(
-        entry.closed ? config_.waiting_action
+        entry.closed ? fmt::format("{}|{}/{}", config_.waiting_action,
+                                   entry.match->object.namespace_, entry.match->object.name)
                      : *servers_.backend_of(entry.match->actions[0]) + entry.match->values,
         targets_.size() + 1);
     if (is_new) texts_.targets += fmt::format("{} {}\n", known->second, known->first);
