@@ -1,5 +1,7 @@
 #include "actors/controllers/framework/checked_reconcile.hpp"
 
+#include "actors/controllers/framework/slow_start.hpp"
+
 #include "storage/objects/read_check.hpp"
 
 namespace shoal::controllers {
@@ -15,6 +17,7 @@ objects::Plan checked_reconcile(const ControllerRow& row, const objects::View& v
   const objects::ReadCheck reads;
   auto plan = row.reconcile(view, object, inputs);
   if (reads.ok()) return plan;
+  if (inputs.new_pods) inputs.new_pods->asked = 0;  // or it would get one turn after another
   objects::Plan instead;
   report_unreadable(reads.status(), instead);
   return instead;

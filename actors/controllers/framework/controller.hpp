@@ -105,7 +105,7 @@ struct Inputs {
   // The object is reconciled again when something changes that the controller has noted here. Null
   // unless the row has `records_reads`, and in tests of single plans.
   RecordedReads* reads = nullptr;
-  PodAllowance* new_pods = nullptr;  // see allowed_pods(); null: there is no backpressure
+  PodAllowance* new_pods = nullptr;  // see may_create_pods(); null: no backpressure
   // An observe() with a third parameter gets this. It only saves work, and may be null.
   KeptOutlines* kept = nullptr;
 };

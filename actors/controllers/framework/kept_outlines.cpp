@@ -1,6 +1,7 @@
 #include "actors/controllers/framework/kept_outlines.hpp"
 
 #include "actors/controllers/framework/ownership.hpp"
+#include "schema/kinds/common/size_limits.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "storage/objects/key.hpp"
@@ -21,8 +22,9 @@ std::vector<objects::Typed<T>> KeptOutlines::Table<T>::update(const Scan& scan, 
       ++next;
     if (next != before.end() && next->stored == stored)
       entries.push_back(std::move(*next++));
-    else if (auto value = read(stored->key))
-      entries.push_back({stored, std::move(value), store::body_size(*stored)});
+    else if (const auto value = read(stored->key))
+      entries.push_back(
+          {stored, value, store::body_size(*stored) + footprint_of(T::descriptor(), &*value)});
     return true;
   });
   std::vector<objects::Typed<T>> values;

@@ -28,7 +28,7 @@ class KeptOutlines {
   // Returns the outlines of all nodes, by name.
   static Nodes nodes(const objects::View& view, KeptOutlines* kept);
 
-  // The size of the stored forms of all that is kept.
+  // The size of the stored and the decoded forms of all that is kept.
   size_t bytes() const { return pods_.bytes + nodes_.bytes; }
 
   SettledPods settled;  // maintained by the controller

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/controllers/framework/checked_reconcile.hpp"
+#include "actors/controllers/framework/slow_start.hpp"
 #include "actors/controllers/namespace/api_only_namespace.hpp"
 #include "actors/controllers/testing/model.hpp"
 #include "actors/controllers/testing/story.hpp"
@@ -32,7 +33,8 @@ TEST(NamespaceController, a_namespace_with_an_unreadable_object_is_not_empty) {
   const ObjectName name{&objects::View::kind_of<core::Namespace>(), "", "a"};
   model.put(*name.kind, schema::Box::of(doomed));
   FactTimes times;
-  const Inputs inputs{.now = clock.wall(), .times = &times};
+  PodAllowance new_pods{.asked = 500};
+  const Inputs inputs{.now = clock.wall(), .times = &times, .new_pods = &new_pods};
   times.begin_reconcile(inputs.now, clock.mono(), true);
   EXPECT_EQ(checked_reconcile(row<NamespaceController>(), model.view(), name, inputs).units.size(),
             1u);
@@ -41,6 +43,7 @@ TEST(NamespaceController, a_namespace_with_an_unreadable_object_is_not_empty) {
   ASSERT_TRUE(model.commit(std::move(damage)).committed());
   const auto plan = checked_reconcile(row<NamespaceController>(), model.view(), name, inputs);
   EXPECT_TRUE(plan.units.empty());
+  EXPECT_EQ(new_pods.asked, 0u) << "a discarded plan needs no turn";
   EXPECT_TRUE(plan.requeue_after);
   EXPECT_NE(plan.reports.at(0).message.find("/secrets/a/s"), std::string::npos);
 }
