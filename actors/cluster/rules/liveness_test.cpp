@@ -273,9 +273,17 @@ TEST(Stall, no_worker_is_stalled_while_most_workers_are_late) {
   rounds.hanging = {"n2", "n3", "n4"};
   EXPECT_EQ(rounds.run(30'000), "");
   rounds.hanging = {"n2"};
+  EXPECT_EQ(rounds.run(8000), "") << "the last ones get time to catch up";
   const std::string verdicts = rounds.run(5000);
   EXPECT_TRUE(verdicts.starts_with("n2 stalls")) << verdicts;
   EXPECT_EQ(std::ranges::count(verdicts, ';'), 1) << verdicts;
+}
+
+TEST(Stall, workers_that_stand_still_for_a_minute_are_stalled_also_if_they_are_most) {
+  Rounds rounds("1 2e 3e 4e 5e");
+  rounds.run(2000, false);
+  rounds.hanging = {"n2", "n3", "n4"};
+  EXPECT_EQ(std::ranges::count(rounds.run(70'000), ';'), 3);
 }
 
 TEST(Stall, a_member_that_is_not_heard_gets_time_to_catch_up) {

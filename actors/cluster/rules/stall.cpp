@@ -86,15 +86,24 @@ void StallDetector::judge(const Member& member, bool suspected, MonoTime now,
 // for which there is no better place, and so add to that load.
 void StallDetector::spare_workers_if_most_lag(const Members& members, MonoTime now,
                                               StallVerdict& verdict) {
+  // An edge node with an older program gets no feed.
+  const auto has_feed = [](const Member& member) {
+    return member.worker && member.knows_workers && !member.dead && !member.stalled;
+  };
+  // A healthy worker is asked only at worker_keeps_up_lag, so known lags differ by that much.
+  const Duration late_lag = rules_.worker_lag_max - rules_.worker_keeps_up_lag;
   size_t live = 0, late = 0;
   for (const auto& [name, member] : members) {
-    if (!member.worker || member.dead || member.stalled) continue;
+    if (!has_feed(member)) continue;
     ++live;
-    late += lag_of(position_of(name, now), now) >= rules_.worker_keeps_up_lag;
+    late += lag_of(position_of(name, now), now) >= late_lag;
   }
-  if (late < rules_.late_workers_min || 2 * late <= live) return;
+  if (late >= rules_.late_workers_min && 2 * late > live)
+    spared_until_ = now + rules_.worker_lag_max;  // the last ones need time to catch up, too
+  if (now >= spared_until_) return;
   std::erase_if(verdict.stalled, [&](const NodeName& name) {
-    return members.at(name).worker && !members.at(name).stalled;
+    return has_feed(members.at(name)) &&
+           now - position_of(name, now).advanced_at < rules_.spared_standstill_max;
   });
 }
 

@@ -31,7 +31,9 @@ struct StallRules {
   Duration worker_keeps_up_lag = std::chrono::seconds(4);  // also the lag from which it is asked
   Duration worker_ask_gap = std::chrono::milliseconds(500);
   // No worker is declared stalled while more than half of them, and this many, do not keep up.
+  // The exception is one that has not advanced at all for `spared_standstill_max`.
   size_t late_workers_min = 3;
+  Duration spared_standstill_max = std::chrono::minutes(1);
   // A stalled member must keep up for this time before it gets duties again. The time doubles if
   // the member stalls again within `relapse`.
   Duration recovery_first = std::chrono::seconds(3);
@@ -78,6 +80,7 @@ class StallDetector {
   // When each commit index was first seen. Only one sample is older than worker_lag_max.
   std::map<LogIndex, MonoTime> commits_;
   std::map<NodeName, Position> positions_;
+  MonoTime spared_until_{};
 };
 
 }  // namespace shoal::cluster
