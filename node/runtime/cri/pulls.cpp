@@ -154,19 +154,20 @@ Task<Result<Pulls::Archive>> Pulls::download_if_slow(Attempt attempt, Download& 
     co_await pause_for(client_.loop(), gap);
     contested = std::exchange(own.met_rival, has_rival(own)) ? contested + 1 : 0;
   }
-  co_return co_await download_isolated(attempt);
+  co_return co_await download_isolated(attempt, true);
 }
 
-// Namespaces that pull the same public image take turns, because the first import serves them all.
+// Second downloads of one public image take turns, because one import lets all first ones finish.
 // A registry may be slow for one login, so pulls with a login do not wait.
-Task<Result<Pulls::Archive>> Pulls::download_isolated(Attempt attempt) {
+Task<Result<Pulls::Archive>> Pulls::download_isolated(Attempt attempt, bool is_second) {
   SHOAL_CO_ASSIGN(const IsolatedPull plan, co_await plan_isolated(attempt));
   const auto archive = std::make_shared<Archive>();
   const Images::CtrJob job = [plan, archive](const CtrCall& call) -> Status {
     SHOAL_ASSIGN(*archive, pull_to_archive(call, plan));
     return {};
   };
-  const std::string public_name = attempt.login == RegistryLogin() ? plan.pull.name : "";
+  const std::string public_name =
+      is_second && attempt.login == RegistryLogin() ? plan.pull.name : "";
   SHOAL_CO_TRY(
       co_await isolated_.run(attempt.request.pod_namespace,
                              same_image_.run(public_name, images_.run_job("isolated-pulls", job))));

@@ -48,7 +48,7 @@ class Pulls {
   Task<Result<Image>> import_archive(Attempt attempt, Archive archive);
   Task<Result<Image>> download_shared(Attempt attempt);
   Task<Result<Image>> download_by_ctr(CtrPull pull, Archive archive);
-  Task<Result<Archive>> download_isolated(Attempt attempt);
+  Task<Result<Archive>> download_isolated(Attempt attempt, bool is_second = false);
   Task<Result<Archive>> download_if_slow(Attempt attempt, Download& own);
   Task<Result<IsolatedPull>> plan_isolated(Attempt attempt);
   Task<Result<std::string>> isolated_folder();
