@@ -1,3 +1,4 @@
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "actors/cluster/rules/member.hpp"
@@ -64,11 +65,13 @@ TEST_F(NetworkRules, send_pods_to_their_own_api_server_only_if_there_is_no_other
 }
 
 TEST_F(NetworkRules, keep_what_they_know_of_unreadable_objects_and_report_them_every_time) {
-  stage_.run("given\nkind: Service\nmetadata: {name: a}\n"
-             "spec: {clusterIP: 10.96.0.5, ports: [{port: 80}]}");
-  stage_.run("given\nkind: EndpointSlice\naddressType: IPv4\nports: [{port: 8080}]\n"
-             "metadata: {name: a, labels: {kubernetes.io/service-name: a}}\n"
-             "endpoints: [{addresses: [10.244.1.2]}]");
+  stage_.run(
+      "given\nkind: Service\nmetadata: {name: a}\n"
+      "spec: {clusterIP: 10.96.0.5, ports: [{port: 80}]}");
+  stage_.run(
+      "given\nkind: EndpointSlice\naddressType: IPv4\nports: [{port: 8080}]\n"
+      "metadata: {name: a, labels: {kubernetes.io/service-name: a}}\n"
+      "endpoints: [{addresses: [10.244.1.2]}]");
   ASSERT_NE(script(), "");
   for (const auto prefix : {slices_prefix, services_prefix}) {
     log::Transaction damage;
@@ -214,6 +217,31 @@ TEST_F(NetworkRules, limit_the_size_of_a_policy) {
                "}\nspec: {policyTypes: [Ingress], ingress: [{from: [" + repeated(nobody, 9000) +
                "]}]}");
   EXPECT_EQ(too_large("{}"), 1u) << "the policies of a namespace also share a limit";
+}
+
+TEST_F(NetworkRules, admit_no_address_that_has_passed_to_a_pod_of_another_namespace) {
+  const auto given_pod = [&](const std::string& namespace_, int year, const std::string& phase) {
+    stage_.run(fmt::format(
+        "given\nkind: Pod\nspec: {{nodeName: n2}}\nstatus: {{podIP: 10.244.2.7, phase: {}}}\n"
+        "metadata: {{namespace: {}, name: p, creationTimestamp: '{}-01-01T00:00:00Z'}}",
+        phase, namespace_, year));
+  };
+  const auto is_admitted = [&] {
+    Table table("policies");
+    table.put("policies", policy_rules(stage_.world().model().view(), node_).items);
+    return table.take_script().find("10.244.2.7") != std::string::npos;
+  };
+  stage_.run(
+      "given\nkind: NetworkPolicy\nmetadata: {name: a}\n"
+      "spec: {policyTypes: [Ingress], ingress: [{from: [{podSelector: {}}]}]}\n---\n"
+      "kind: Pod\nmetadata: {name: a}\nspec: {nodeName: n1}\nstatus: {podIP: 10.244.1.2}");
+  given_pod("default", 2021, "Running");
+  given_pod("other", 2020, "Running");
+  EXPECT_TRUE(is_admitted());
+  given_pod("other", 2022, "Running");
+  EXPECT_FALSE(is_admitted());
+  given_pod("other", 2022, "Failed");
+  EXPECT_TRUE(is_admitted());
 }
 
 TEST_F(NetworkRules, allow_an_address_only_at_the_sandbox_of_its_pod) {

@@ -7,6 +7,7 @@
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/networking/networking.hpp"
 #include "schema/model/walk/select.hpp"
+#include "storage/objects/outline.hpp"
 #include "storage/objects/quarantine.hpp"
 
 namespace shoal::network {
@@ -36,17 +37,18 @@ schema::LabelSelector parsed(const meta::LabelSelector& selector) {
   return result.ok() ? std::move(*result) : schema::LabelSelector::nothing();
 }
 
-// The status of a pod keeps its address after another pod has got it.
+// The status of a pod keeps its address after another pod has got it, so the newest pod counts.
+void add_by_ip(const std::shared_ptr<const core::Pod>& pod, PodsByIp& out) {
+  const auto ip = parse_ipv4(pod->status.podIP);
+  const auto& phase = pod->status.phase;
+  if (!ip || pod->spec.hostNetwork || phase == "Succeeded" || phase == "Failed") return;
+  auto& holder = out[*ip];
+  if (!holder || holder->metadata.creationTimestamp < pod->metadata.creationTimestamp) holder = pod;
+}
+
 PodsByIp by_ip(const std::vector<objects::Typed<core::Pod>>& pods) {
   PodsByIp out;
-  for (const auto& pod : pods) {
-    const auto ip = parse_ipv4(pod->status.podIP);
-    const auto& phase = pod->status.phase;
-    if (!ip || pod->spec.hostNetwork || phase == "Succeeded" || phase == "Failed") continue;
-    auto& holder = out[*ip];
-    if (!holder || holder->metadata.creationTimestamp < pod->metadata.creationTimestamp)
-      holder = pod.value;
-  }
+  for (const auto& pod : pods) add_by_ip(pod.value, out);
   return out;
 }
 
@@ -283,9 +285,29 @@ class PolicyItems {
     const auto [entry, added] = by_namespace_.try_emplace(namespace_);
     if (!added) return entry->second;
     entry->second = by_ip(view_.list<core::Pod>(namespace_));
+    if (!namespace_.empty())
+      std::erase_if(entry->second,
+                    [&](const auto& each) { return has_lost(*each.second, each.first); });
     if (namespace_.empty() || namespace_ == "kube-system")
       entry->second[node_.dns_ip] = name_server_pod();
     return entry->second;
+  }
+
+  // Returns true if a newer pod of the same node, in any namespace, shows the address. A worker
+  // does not know the nodes of remote pods, but its feed omits such pods.
+  bool has_lost(const core::Pod& pod, uint32_t ip) {
+    if (pod.spec.nodeName.empty()) return false;
+    const auto [entry, added] = outlines_by_node_.try_emplace(pod.spec.nodeName);
+    PodsByIp& holders = entry->second;
+    if (added)
+      view_.each_by_index(objects::pod_outline_kind(), "node", pod.spec.nodeName,
+                          [&](const objects::BoxPtr& box) {
+                            add_by_ip({box, &box->as<core::Pod>()}, holders);
+                            return true;
+                          });
+    const auto holder = holders.find(ip);
+    return holder != holders.end() &&
+           holder->second->metadata.namespace_ != pod.metadata.namespace_;
   }
 
   const objects::View& view_;
@@ -293,7 +315,7 @@ class PolicyItems {
   const PodsByIp local_;
   const objects::Quarantine quarantined_selectors_{view_, "policy-selectors"};
   const objects::Quarantine quarantined_rules_{view_, "policies"};
-  std::map<std::string, PodsByIp> by_namespace_;
+  std::map<std::string, PodsByIp> by_namespace_, outlines_by_node_;
   size_t comparisons_ = 0;  // for the current policy
   struct Used {
     size_t bytes = 0, comparisons = 0;
