@@ -80,7 +80,8 @@ class RuleReader {
                 .namespace_ = rule.namespace_,
                 .object = rule.object,
                 .kind = rule.kind,
-                .uid = rule.uid};
+                .uid = rule.uid,
+                .generation = rule.generation};
     }
     return route;
   }
@@ -95,6 +96,7 @@ class RuleReader {
     rule.object = ingress_.metadata.namespace_ + "/" + ingress_.metadata.name;
     rule.kind = "Ingress";
     rule.uid = ingress_.metadata.uid;
+    rule.generation = ingress_.metadata.generation;
     return rule;
   }
 

@@ -94,6 +94,7 @@ struct Rule {
   std::string namespace_, object;  // of the Ingress or route; `object` is namespace/name
   std::string_view kind;           // of that object
   std::string uid;
+  int64_t generation = 0;
 };
 
 using Route = std::vector<Rule>;

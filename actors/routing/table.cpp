@@ -38,6 +38,7 @@ void Table::add(const objects::View& view, const RouteKind& kind, const Resource
     rule.object = id;
     rule.kind = kind.name;
     rule.uid = object.metadata.uid;
+    rule.generation = object.metadata.generation;
   }
   by_id_[{kind.name, id}] = read;
   const std::shared_ptr<const Route> route(read, &read->rules);

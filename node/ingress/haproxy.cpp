@@ -115,6 +115,11 @@ bool Haproxy::change_at_runtime(const Wanted& wanted) {
   if (!std::exchange(certificates_changed_, false)) return complete;
   complete &= send_all(haproxy::challenge_commands(installed_->challenges, wanted.challenges));
   installed_->challenges = wanted.challenges;
+  return change_certificates(wanted) && complete;
+}
+
+// A certificate that HAProxy rejects also needs a reload, but its namespace has to pay for that.
+bool Haproxy::change_certificates(const Wanted& wanted) {
   auto certificates = wanted.certificates.without(refused_);
   // Only a reload adds or removes the default certificate. other_payers() asks for it.
   if (const auto& before = installed_->certificates; !before.has_default())
@@ -124,14 +129,24 @@ bool Haproxy::change_at_runtime(const Wanted& wanted) {
   const auto changes = haproxy::certificate_commands(installed_->certificates, certificates);
   // No namespace pays for such a reload, so it must not add to many draining processes.
   if (changes.size() > certificate_commands_max && child_->draining().empty()) return false;
-  for (const auto& [request, success] : changes) {
+  std::string rejected;
+  for (const auto& [file, request, success] : changes) {
+    if (file == rejected) continue;
     const auto answer = child_->ask(request + "\n", command_timeout);
-    if (!answer.ok() || answer->find(success) == answer->npos) return false;
+    if (!answer.ok() || answer->empty()) return false;
+    if (answer->find(success) != answer->npos) continue;
+    rejected = file;
+    const auto& owner =
+        (certificates.contains(file) ? certificates : installed_->certificates).at(file).namespace_;
+    log_warning("ingress_certificate_rejected", {{"namespace", owner}});
+    installed_->failed_certificates[file] = owner;
+    // HAProxy has only one transaction, which the certificates of others need.
+    if (!child_->ask("abort ssl cert " + file + "\n", command_timeout).ok()) return false;
   }
   if (!changes.empty())
     child_->remove_files([&](const std::string& name) { return name.ends_with(".pem"); });
   installed_->certificates = std::move(certificates);
-  return complete;
+  return true;
 }
 
 bool Haproxy::send_all(const std::vector<std::string>& commands) {
@@ -204,10 +219,15 @@ Status Haproxy::change_routes(const objects::View& view, const Wanted& wanted) {
 Haproxy::Namespaces Haproxy::other_payers(const haproxy::Config& config,
                                           const Wanted& wanted) const {
   Namespaces payers;
-  if (installed_->program_version != node::program_version(program_)) payers.insert("");
+  if (installed_->program_version != node::program_version(program_))
+    payers.insert(haproxy::cluster_payer);
   const auto before = owner_of_default(installed_->certificates, {});
   const auto after = owner_of_default(wanted.certificates, refused_);
   if (before.has_value() != after.has_value()) payers.insert(before ? *before : *after);
+  // The hosts of a certificate may have passed to another namespace since the failure.
+  for (const auto& [file, owner] : installed_->failed_certificates)
+    payers.insert(wanted.certificates.contains(file) ? wanted.certificates.at(file).namespace_
+                                                     : owner);
   // A namespace that was refused gets another chance when it has changed.
   for (const auto& [name, digest] : installed_->refused_digests)
     if (digest != digest_of(name, config, wanted)) payers.insert(name);

@@ -64,9 +64,12 @@ class Haproxy {
     Namespaces namespaces;  // that had routes when it started
     std::string program_version = {};
     std::map<std::string, std::string> refused_digests = {};  // by namespace
+    // The certificates for which a command has failed, with their namespaces. By file.
+    std::map<std::string, std::string> failed_certificates = {};
   };
 
   bool change_at_runtime(const Wanted& wanted);
+  bool change_certificates(const Wanted& wanted);
   bool send_all(const std::vector<std::string>& commands);
   bool send(const std::string& request);
   Status change_routes(const objects::View& view, const Wanted& wanted);

@@ -14,6 +14,7 @@
 
 #include "actors/controllers/testing/story.hpp"
 #include "actors/net/http/uri.hpp"
+#include "actors/net/tls/authority.hpp"
 #include "node/ingress/access_log.hpp"
 #include "node/runtime/host/files.hpp"
 #include "schema/base/files.hpp"
@@ -494,6 +495,9 @@ TEST_F(RealHaproxy, makes_plain_changes_and_closes_restricted_paths_while_a_relo
   EXPECT_EQ(outcome("/b"), "default/three GET /b");
   for (const char* path : {"/a", "/c"})
     EXPECT_NE(ask("busy.test", path).find("must wait for a reload"), std::string::npos) << path;
+  const auto& refused = IngressMeasures(registry_).requests.with({"default", "guarded", "503"});
+  for (int i = 0; i < 6000 && refused.value() < 2; ++i) std::this_thread::sleep_for(10ms);
+  EXPECT_EQ(refused.value(), 2u) << "the answers count for the object that waits";
   EXPECT_EQ(reloads(), 2u);
 
   ASSERT_NO_FATAL_FAILURE(
@@ -501,6 +505,34 @@ TEST_F(RealHaproxy, makes_plain_changes_and_closes_restricted_paths_while_a_relo
   EXPECT_EQ(outcome("/c"), "403") << "the reload of another namespace includes all changes";
   EXPECT_EQ(IngressMeasures(registry_).delayed_namespaces.value(), 0);
   EXPECT_TRUE(proxy_->delayed_objects().empty());
+}
+
+TEST_F(RealHaproxy, charges_a_namespace_for_a_certificate_that_it_rejects) {
+  const Address https = listen_on(Fd(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)));
+  setup_.addresses[{.secure = true}] = https;
+  ASSERT_NO_FATAL_FAILURE(
+      use_up_reloads(ingress_yaml("default/new", "new.test", {{"/", "one"}}, "limit-rps: '1'")));
+  const WallTime now = system_clock().wall();
+  const auto authority = tls::Authority::create("test", now);
+  const auto one = authority->issue_server("one", {.dns = {"one.test"}}, now, 1h),
+             two = authority->issue_server("two", {.dns = {"two.test"}}, now, 1h);
+  const auto completes_handshake = [&](const std::string& host) {
+    return system(fmt::format("curl -sko /dev/null --noproxy '*' --resolve {0}:{1}:127.0.0.1 "
+                              "https://{0}:{1}/",
+                              host, https.port)
+                      .c_str()) == 0;
+  };
+  wanted_.certificates["a.pem"] = {"default", " one.test", one->certificate_pem + two->key_pem};
+  wanted_.certificates["b.pem"] = {"other", " two.test", two->certificate_pem + two->key_pem};
+  ASSERT_NO_FATAL_FAILURE(update());
+  EXPECT_EQ(reloads(), 2u);
+  EXPECT_FALSE(completes_handshake("one.test"));
+  EXPECT_TRUE(completes_handshake("two.test"));
+
+  wanted_.certificates["a.pem"] = {"heir", " one.test", one->certificate_pem + one->key_pem};
+  ASSERT_NO_FATAL_FAILURE(update());
+  EXPECT_EQ(reloads(), 3u) << "the next owner of the host has a quota of its own";
+  EXPECT_TRUE(completes_handshake("one.test"));
 }
 
 TEST_F(RealHaproxy, lets_no_request_bypass_a_match_that_waits_for_a_reload) {

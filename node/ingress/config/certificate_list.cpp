@@ -95,19 +95,22 @@ std::vector<Command> certificate_commands(const CertificateList& before,
   for (const auto& [file, entry] : after) {
     const auto old = before.find(file);
     if (old != before.end() && old->second.pem == entry.pem) continue;
-    if (old == before.end()) commands.push_back({"new ssl cert " + file, "New empty certificate"});
-    commands.push_back({fmt::format("set ssl cert {} <<\n{}", file, entry.pem), "Transaction"});
-    commands.push_back({"commit ssl cert " + file, "Success!"});
     if (old == before.end())
-      commands.push_back({fmt::format("add ssl crt-list {} <<\n{}{}\n", certificate_list_file, file,
+      commands.push_back({file, "new ssl cert " + file, "New empty certificate"});
+    commands.push_back(
+        {file, fmt::format("set ssl cert {} <<\n{}", file, entry.pem), "Transaction"});
+    commands.push_back({file, "commit ssl cert " + file, "Success!"});
+    if (old == before.end())
+      commands.push_back({file,
+                          fmt::format("add ssl crt-list {} <<\n{}{}\n", certificate_list_file, file,
                                       entry.filters),
                           "Success!"});
   }
   for (const auto& [file, entry] : before) {
     if (after.contains(file)) continue;
     commands.push_back(
-        {fmt::format("del ssl crt-list {} {}", certificate_list_file, file), "deleted"});
-    commands.push_back({"del ssl cert " + file, "deleted"});
+        {file, fmt::format("del ssl crt-list {} {}", certificate_list_file, file), "deleted"});
+    commands.push_back({file, "del ssl cert " + file, "deleted"});
   }
   return commands;
 }

@@ -40,6 +40,7 @@ CertificateList list_certificates(const routing::Hosts& hosts,
 
 // A request to the runtime API, and a text that its answer contains after a success.
 struct Command {
+  std::string file;  // of the certificate
   std::string request, success;
 };
 // Both lists must agree in has_default().

@@ -65,7 +65,8 @@ struct ClosedObject {
 
 // A match of a site with its actions. Either the maps lead to it, or `use_backend` lines do.
 struct SiteMatch {
-  ClosedObject object;  // empty for a refusal that every process has
+  ClosedObject object;     // empty for a refusal that every process has
+  int64_t generation = 0;  // of the object
   // Hashes. `id` covers the object, the requests that the match accepts, its access rules and its
   // Services in other namespaces. `key` also covers the actions.
   std::string id, key;

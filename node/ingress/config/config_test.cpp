@@ -5,6 +5,7 @@
 
 #include "actors/controllers/testing/story.hpp"
 #include "node/ingress/config/certificate_list.hpp"
+#include "node/ingress/config/pacing.hpp"
 #include "node/ingress/config/routes.hpp"
 #include "node/ingress/config/text.hpp"
 #include "schema/base/files.hpp"
@@ -103,7 +104,7 @@ TEST_F(Rendering, charges_a_namespace_for_the_spares_that_it_has_taken_but_not_f
   // A spare is never used again.
   stage_.run("drop ingress modest0/s");
   publish("late", "s");
-  EXPECT_EQ(routes.change(render(), services_).payers, (Names{"", "greedy"}));
+  EXPECT_EQ(routes.change(render(), services_).payers, (Names{cluster_payer, "greedy"}));
   const Spares next = routes.servers().spares().refilled();
   EXPECT_EQ(next.count(0), 4 * count);
   EXPECT_EQ(next.refilled().count(0), 2 * count);
@@ -118,18 +119,13 @@ std::shared_ptr<const SiteMatch> line_of(const std::string& namespace_, const st
   return std::make_shared<const SiteMatch>(std::move(match));
 }
 
-TEST_F(Rendering, neither_charges_nor_closes_a_namespace_for_the_matches_of_another_one) {
+TEST_F(Rendering, closes_no_match_while_that_of_another_namespace_waits) {
   Config config = render();
   const auto first = line_of("a", "first"), theirs = line_of("victim", "theirs");
-  config.hosts = {{HostKey{"a.test", {}}, 0}, {HostKey{"v.test", {}}, 1}};
-  config.groups = {{"first"}, {"theirs"}};
-  config.sites = {{first}, {theirs}};
-  Routes routes(config, services_, 0);
-  config.sites[0] = {first, theirs};
-  EXPECT_EQ(routes.change(config, services_).payers, std::set<std::string>{""});
-
+  config.hosts = {{HostKey{"a.test", {}}, 0}};
   config.groups = {{"first", "theirs"}};
-  routes = Routes(config, services_, 0);
+  config.sites = {{first, theirs}};
+  Routes routes(config, services_, 0);
   config.sites[0] = {line_of("a", "edited"), theirs};
   const RouteChange change = routes.change(config, services_);
   EXPECT_EQ(change.payers, std::set<std::string>{"a"});
@@ -210,12 +206,48 @@ std::string repeated(std::string_view format, int count) {
 
 std::string route_yaml(const std::string& namespace_, const std::string& name,
                        const std::string& listener, const std::string& hosts,
-                       const std::string& matches) {
+                       const std::string& matches, int generation = 1) {
   return fmt::format(
-      "---\nkind: HTTPRoute\nmetadata: {{namespace: {}, name: {}}}\nspec:\n"
+      "---\nkind: HTTPRoute\nmetadata: {{namespace: {}, name: {}, generation: {}}}\nspec:\n"
       "  parentRefs: [{{namespace: default, name: main, sectionName: {}}}]\n"
       "  hostnames: [{}]\n  rules: [{{matches: [{}]}}]\n",
-      namespace_, name, listener, hosts, matches);
+      namespace_, name, generation, listener, hosts, matches);
+}
+
+TEST_F(Rendering, charges_the_namespace_that_has_combined_its_matches_with_those_of_another_one) {
+  given(read_file("../testdata/definitions.yaml"));
+  given(shared_gateway + route_yaml("moved", "r", "z", "", "{method: PUT}"));
+  // The match of "moved" ranks lower in the first case, and higher in the second.
+  for (const auto& [own_hosts, other_hosts] : {routing::Field{"", "h.a.test"}, {"h.a.test", ""}}) {
+    given(route_yaml("still", "r", "a", other_hosts, "{method: POST}") +
+          route_yaml("moved", "r", "z", "", "{method: PUT}"));
+    Routes routes(render(), services_, 0);
+    given(route_yaml("moved", "r", "a", own_hosts, "{method: PUT}", 2) +
+          route_yaml("still", "plain", "a", "h.a.test", "{path: {value: /plain}}"));
+    for (int repeated = 0; repeated < 2; ++repeated)
+      EXPECT_EQ(routes.change(render(), services_).payers, Names{"moved"}) << own_hosts;
+    stage_.run("drop httproute moved/r");
+    stage_.run("drop httproute still/plain");
+    EXPECT_EQ(routes.change(render(), services_).payers, Names());
+    std::string again = route_yaml("moved", "r", "a", own_hosts, "{method: PUT}");
+    given(again.insert(again.find("generation"), "uid: another, "));
+    EXPECT_EQ(routes.change(render(), services_).payers, Names{"moved"}) << own_hosts;
+    stage_.run("drop httproute moved/r");
+  }
+}
+
+TEST_F(Rendering, charges_a_quota_if_a_removal_uncovers_the_matches_of_another_namespace) {
+  given(read_file("../testdata/definitions.yaml"));
+  // The copies of these matches suffice for only eight hosts of one namespace.
+  const std::string methods = repeated("{{path: {{value: /{}}}, method: PUT}}", 500);
+  std::string yaml = shared_gateway + route_yaml("good", "general", "a", "", methods);
+  for (int i = 0; i < 10; ++i)
+    yaml += route_yaml("evil", fmt::format("r{}", i), "a", fmt::format("h{}.a.test", i),
+                       "{method: POST}");
+  given(yaml);
+  Routes routes(render(), services_, 0);
+  stage_.run("drop httproute evil/r0");
+  EXPECT_EQ(routes.change(render(), services_).payers, Names{unknown_payer});
 }
 
 TEST_F(Rendering, does_not_charge_a_namespace_for_the_hosts_of_another_one) {

@@ -3,6 +3,14 @@
 #include <algorithm>
 
 namespace shoal::haproxy {
+namespace {
+
+size_t quota_of(const std::string& payer) {
+  if (payer == cluster_payer) return SIZE_MAX;
+  return payer == unknown_payer ? ReloadPacer::quota_of_unknown : ReloadPacer::quota;
+}
+
+}  // namespace
 
 void ReloadPacer::set_draining(std::set<uint64_t> processes) {
   draining_ = std::move(processes);
@@ -28,11 +36,11 @@ std::optional<std::string> ReloadPacer::payer(const std::set<std::string>& names
   size_t most = 0;
   for (const auto& name : names) {
     const Total own = total_of(&name, now);
-    if (!name.empty() && own.all >= quota && now < own.newest + slow_every) continue;
+    if (own.all >= quota_of(name) && now < everybody.newest + slow_every) continue;
     // A share grows only while it is smaller than what is left.
     if (own.young >= std::min(share_max_, left) && now < everybody.newest + wait_max) continue;
     // A namespace that changes all the time must use up its own quota, and not those of others.
-    const size_t weight = name.empty() ? 0 : own.all + 1;
+    const size_t weight = name == cluster_payer || name == unknown_payer ? 0 : own.all + 1;
     if (!found || weight > most) found = name, most = weight;
   }
   return found;

@@ -68,6 +68,17 @@ TEST_F(Pacing, lets_a_namespace_that_always_changes_neither_end_connections_nor_
   }
 }
 
+TEST_F(Pacing, lets_a_namespace_end_no_connection_through_changes_that_cannot_be_traced) {
+  for (; now_ < MonoTime() + 3 * ReloadPacer::drain_max; now_ += 20s) {
+    reload({unknown_payer});
+    // The namespace saves its own quota until the second day.
+    if (now_ > MonoTime() + ReloadPacer::drain_max) reload({"a"});
+    ASSERT_LE(draining_.size(), ReloadPacer::draining_max * 7 / 8);
+    ASSERT_LE(now_ - replaced_.back(), ReloadPacer::slow_every);
+    ASSERT_EQ(pacer_.payer({unknown_payer, "b"}, now_), "b");
+  }
+}
+
 TEST_F(Pacing, lets_no_group_of_namespaces_end_a_young_process_or_block_changes) {
   std::vector<MonoTime> reloads;
   for (int i = 0; now_ < MonoTime() + 4 * ReloadPacer::drain_min; now_ += 1s, ++i) {

@@ -4,13 +4,18 @@
 
 #include <algorithm>
 
+#include "node/ingress/config/pacing.hpp"
 #include "node/ingress/config/sites.hpp"
 
 namespace shoal::haproxy {
 
-// An index of Config::groups.
+// An index of the lines with which a process has started.
 struct LineGroups {
-  explicit LineGroups(const std::vector<LineGroup>& groups) {
+  explicit LineGroups(const Config& config) {
+    for (const auto& site : config.sites)
+      for (const auto& match : site)
+        if (match->has_lines) generations.try_emplace(match->object, match->generation);
+    const auto& groups = config.groups;
     for (size_t group = 0; group < groups.size(); ++group) {
       by_keys.emplace(groups[group], group);
       for (size_t i = 0; i < groups[group].size(); ++i) {
@@ -39,6 +44,13 @@ struct LineGroups {
     return first->second;
   }
 
+  // Returns true if the object of a match was created or edited after the process had started.
+  bool is_edited(const SiteMatch& match) const {
+    const auto found = generations.find(match.object);
+    return found == generations.end() || found->second != match.generation;
+  }
+
+  std::map<ClosedObject, int64_t> generations;
   std::map<LineGroup, size_t> by_keys;
   std::map<std::string, size_t> first_with_key;
   std::set<std::tuple<size_t, std::string, size_t>> positions;  // group, key, position
@@ -103,12 +115,19 @@ class SiteFitter {
     last_position_ = 0;
     std::optional<SiteHistory> history;
     std::set<ClosedObject> incomplete;
+    bool lacks_combination = false;
     const size_t above_others = count_above_other_tenants(wanted);
     for (const auto& match : wanted) {
       const bool lacks_backend = note_shortages(*match);
       const bool follows = incomplete.contains(match->object) && !history->served(*match);
       if (!follows && add(match)) continue;
-      if (!follows && !lacks_backend) note_waiting(*match, payer_of(*match, wanted));
+      if (!follows && !lacks_backend) {
+        note_waiting(*match);
+        if (match->has_lines && groups_.first_with_key.contains(match->key))
+          lacks_combination = true;
+        else
+          change_.payers.insert(match->object.namespace_);
+      }
       if (!history) history.emplace(before, wanted);
       if (const auto previous = history->served(*match); previous && add(previous)) continue;
       if (match->has_lines && !match->guarded &&
@@ -117,16 +136,19 @@ class SiteFitter {
       else
         site_.entries.push_back({.match = match, .closed = true});
     }
+    if (lacks_combination) change_.payers.merge(payers_of_combination(wanted));
     return std::move(site_);
   }
 
  private:
-  // The process may have the line of a match, but not together with those of another namespace.
-  // Either namespace can have caused that.
-  std::string payer_of(const SiteMatch& match, const Site& wanted) const {
-    const bool is_mixed = match.has_lines && groups_.first_with_key.contains(match.key) &&
-                          match.object.namespace_ != wanted.front()->object.namespace_;
-    return is_mixed ? "" : match.object.namespace_;
+  // The process has the lines of a match, but not together with the others of this site. The match
+  // that waits does not show who has caused that, so the namespaces with edited objects pay.
+  std::set<std::string> payers_of_combination(const Site& wanted) const {
+    std::set<std::string> payers;
+    for (const auto& match : wanted)
+      if (match->has_lines && groups_.is_edited(*match)) payers.insert(match->object.namespace_);
+    if (payers.empty()) payers.insert(unknown_payer);
+    return payers;
   }
 
   // Returns the number of matches that rank above a match of another namespace.
@@ -154,14 +176,14 @@ class SiteFitter {
     bool found = false;
     for (const auto& action : match.actions)
       if (const auto shortage = shortages_.find(action); shortage != shortages_.end()) {
-        note_waiting(match, shortage->second);
+        note_waiting(match);
+        change_.payers.insert(shortage->second);
         found = true;
       }
     return found;
   }
 
-  void note_waiting(const SiteMatch& match, const std::string& payer) {
-    change_.payers.insert(payer);
+  void note_waiting(const SiteMatch& match) {
     change_.waiting.try_emplace(match.object.namespace_, match.object);
   }
 
@@ -286,7 +308,7 @@ ServedHosts fit_hosts(const Config& config, const ServedHosts& before, SiteFitte
 
 Routes::Routes(const Config& config, const Services& services, uint32_t seed, const Spares& spares)
     : servers_(config, services, seed, config.namespaces.empty() ? Spares() : spares.refilled()),
-      groups_(std::make_shared<const LineGroups>(config.groups)) {
+      groups_(std::make_shared<const LineGroups>(config)) {
   RouteChange none;
   hosts_ = fit_hosts(config, {}, {*groups_, servers_, {}, none});
   maps_ = Maps(MapWriter(servers_, config).write(hosts_));

@@ -11,7 +11,7 @@ namespace shoal::haproxy {
 struct RouteChange {
   std::vector<std::string> server_commands;  // come first
   std::vector<std::string> map_requests;     // see Maps::replace()
-  // The namespaces whose changes need a reload; "" if other namespaces have caused the need.
+  // The namespaces whose changes need a reload, and the special payers of pacing.hpp.
   std::set<std::string> payers;
   std::map<std::string, ClosedObject> waiting;  // an object that needs it, by namespace
 };

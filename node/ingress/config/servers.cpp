@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "node/ingress/config/pacing.hpp"
 #include "schema/base/random.hpp"
 
 namespace shoal::haproxy {
@@ -175,7 +176,7 @@ Servers::Shortages Servers::place(const Config& config, const Services& services
     const auto shape = smallest_shape(action, wanted_by(pool, services).size());
     if (move_to(shape)) continue;
     shortages[name] =
-        shape && spares_.is_modest(*shape, action.namespace_) ? "" : action.namespace_;
+        shape && spares_.is_modest(*shape, action.namespace_) ? cluster_payer : action.namespace_;
     // Some of the endpoints are better than none.
     if (!backend_of(name)) move_to(smallest_shape(action, 0));
   }

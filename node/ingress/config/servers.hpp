@@ -23,7 +23,7 @@ class Servers {
               std::vector<std::string>& commands);
 
   // The actions that lack a backend or servers, each with the namespace that pays for the reload.
-  // That is empty if other namespaces have taken the spares.
+  // That is cluster_payer if other namespaces have taken the spares.
   using Shortages = std::map<std::string, std::string>;
   // Gives spares to the shared actions that are new or have outgrown their backends, and adds the
   // commands that fill them.

@@ -336,6 +336,7 @@ class SiteRenderer {
     const auto& actions = actions_of(rule, match, redirects);
     SiteMatch out = path_of(match);
     out.object = object_of(rule);
+    out.generation = rule.generation;
     out.id = short_hash(fmt::format("{} {} {} {}\n{}", rule.kind, rule.object, redirects,
                                     reach_of(rule, match), actions_.access_lines(rule)));
     out.has_lines = actions.size() > 1 || !fits_maps(match);
