@@ -51,6 +51,13 @@ std::string digest_of(const std::string& namespace_, const haproxy::Config& conf
   return config.digest_of(namespace_) + wanted.certificates.digest_of(namespace_);
 }
 
+// HAProxy ends each answer with an empty line, unless it has given up.
+Result<std::string> run_command(const node::Child& child, const std::string& request) {
+  auto answer = child.ask(request, command_timeout);
+  if (answer.ok() && answer->empty()) return Status(Code::unavailable, "the answer is empty");
+  return answer;
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Haproxy>> Haproxy::open(const HaproxySetup& setup) {
@@ -132,8 +139,8 @@ bool Haproxy::change_certificates(const Wanted& wanted) {
   std::string rejected;
   for (const auto& [file, request, success] : changes) {
     if (file == rejected) continue;
-    const auto answer = child_->ask(request + "\n", command_timeout);
-    if (!answer.ok() || answer->empty()) return false;
+    const auto answer = run_command(*child_, request + "\n");
+    if (!answer.ok()) return false;
     if (answer->find(success) != answer->npos) continue;
     rejected = file;
     const auto& owner =
@@ -141,7 +148,7 @@ bool Haproxy::change_certificates(const Wanted& wanted) {
     log_warning("ingress_certificate_rejected", {{"namespace", owner}});
     installed_->failed_certificates[file] = owner;
     // HAProxy has only one transaction, which the certificates of others need.
-    if (!child_->ask("abort ssl cert " + file + "\n", command_timeout).ok()) return false;
+    if (!run_command(*child_, "abort ssl cert " + file + "\n").ok()) return false;
   }
   if (!changes.empty())
     child_->remove_files([&](const std::string& name) { return name.ends_with(".pem"); });
@@ -162,11 +169,8 @@ bool Haproxy::send_all(const std::vector<std::string>& commands) {
 
 // `set server` prints what it has changed, and the other commands print only errors.
 bool Haproxy::send(const std::string& request) {
-  const auto answer = child_->ask(request, command_timeout);
-  // HAProxy ends each answer with an empty line, unless it has given up.
-  const std::string text = !answer.ok()      ? answer.status().message()
-                           : answer->empty() ? "the answer is empty"
-                                             : *answer;
+  const auto answer = run_command(*child_, request);
+  const std::string text = answer.ok() ? *answer : answer.status().message();
   for (const auto part : split_at(text, '\n')) {
     if (part.empty() || (request.starts_with("set server") && part.find("change") != part.npos))
       continue;

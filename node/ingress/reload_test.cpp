@@ -181,5 +181,79 @@ TEST_F(RealHaproxy, lets_no_request_bypass_a_match_that_waits_for_a_reload) {
   EXPECT_EQ(reloads(), 2u);
 }
 
+// Runs no process. It rejects the certificate "broken", and accepts all other commands.
+struct FakeHaproxy : node::Child {
+  Status write_file(const std::string&, std::string_view) override { return {}; }
+  void remove_files(const std::function<bool(const std::string&)>&) override {}
+  std::string serving_version() override { return version; }
+  std::set<uint64_t> draining() const override { return replaced; }
+  Status start(const std::vector<std::string>&, const std::string& next) override {
+    if (!std::exchange(version, next).empty()) replaced.insert(replaced.size());
+    return {};
+  }
+  Status check(const std::vector<std::string>&) override { return {}; }
+  Result<std::string> ask(std::string_view request, Duration) const override {
+    if (unanswered && request.starts_with(*unanswered)) return std::string();
+    if (request.find("broken") != request.npos) return std::string("Can't update it\n\n");
+    const bool is_about_tls = request.find(" ssl ") != request.npos;
+    return std::string(is_about_tls ? "New empty certificate, Transaction, Success!\n\n" : "\n");
+  }
+  void kill() override {}
+  uid_t user_id() const override { return 0; }
+
+  std::string version;
+  std::set<uint64_t> replaced;
+  std::optional<std::string> unanswered;  // requests that begin with this get an empty answer
+};
+
+// The namespace "default" has used up its quota, so only a failed command causes a reload.
+class EmptyAnswer : public RealHaproxy {
+ protected:
+  void SetUp() override {
+    ASSERT_NO_FATAL_FAILURE(RealHaproxy::SetUp());
+    setup_.draining_of_namespace_max = 1;
+    auto child = std::make_unique<FakeHaproxy>();
+    fake_ = child.get();
+    proxy_ = std::make_unique<Haproxy>(setup_, std::move(child));
+    update();
+    apply(ingress_yaml("default/limited", "limited.test", {{"/", "one"}}, "limit-rps: '1'"));
+    ASSERT_EQ(reloads(), 2u);
+  }
+
+  FakeHaproxy* fake_ = nullptr;
+};
+
+TEST_F(EmptyAnswer, to_a_change_of_routes_or_endpoints_causes_a_reload) {
+  const auto change_route_and_endpoint = [&](uint16_t port) {
+    apply(ingress_yaml("default/new", "new.test", {{fmt::format("/{}", port), "one"}}));
+    wanted_.services["other/four"][0].endpoints = {{INADDR_LOOPBACK, port}};
+    proxy_->service_changed("other/four", true);
+    update();
+  };
+  change_route_and_endpoint(1);
+  EXPECT_EQ(reloads(), 2u);
+  fake_->unanswered = "";
+  change_route_and_endpoint(2);
+  EXPECT_EQ(reloads(), 4u);
+}
+
+TEST_F(EmptyAnswer, to_a_certificate_causes_a_reload_that_needs_no_quota) {
+  wanted_.certificates["a.pem"] = {"default", " one.test", "first"};
+  update();
+  EXPECT_EQ(reloads(), 2u);
+  fake_->unanswered = "commit ssl cert";
+  wanted_.certificates["a.pem"].pem = "second";
+  update();
+  EXPECT_EQ(reloads(), 3u);
+}
+
+// An open transaction would make HAProxy reject the certificates of other namespaces.
+TEST_F(EmptyAnswer, to_the_abort_of_a_transaction_causes_a_reload) {
+  fake_->unanswered = "abort ssl cert";
+  wanted_.certificates["a.pem"] = {"default", " one.test", "broken"};
+  update();
+  EXPECT_EQ(reloads(), 3u);
+}
+
 }  // namespace
 }  // namespace shoal::network
