@@ -286,6 +286,35 @@ TEST(Stall, workers_that_stand_still_for_a_minute_are_stalled_also_if_they_are_m
   EXPECT_EQ(std::ranges::count(rounds.run(70'000), ';'), 3);
 }
 
+TEST(Stall, slow_workers_stay_spared_after_frozen_ones_were_declared_stalled) {
+  Rounds rounds("1 2e 3e 4e 5e 6e 7e 8e 9e");
+  rounds.run(2000, false);
+  rounds.hanging = {"n2", "n3"};
+  rounds.slow = {"n4", "n5", "n6"};
+  const std::string verdicts = rounds.run(100'000);
+  EXPECT_EQ(std::ranges::count(verdicts, ';'), 2) << verdicts;
+}
+
+TEST(Stall, workers_do_not_stand_still_while_the_cluster_is_idle) {
+  Rounds rounds("1 2e 3e 4e 5e");
+  rounds.run(2000);
+  rounds.run(70'000, false);
+  rounds.hanging = {"n2", "n3", "n4"};
+  EXPECT_EQ(rounds.run(30'000), "");
+}
+
+TEST(Stall, the_last_worker_gets_time_after_an_overload_in_which_no_replica_has_kept_up) {
+  Rounds rounds("1 2e 3e 4e 5e");
+  rounds.run(2000, false);
+  rounds.hanging = {"n1", "n2", "n3", "n4", "n5"};
+  EXPECT_EQ(rounds.run(20'000), "");
+  rounds.hanging = {"n1", "n2"};
+  EXPECT_EQ(rounds.run(1000), "");
+  rounds.hanging = {"n2"};
+  EXPECT_EQ(rounds.run(7000), "");
+  EXPECT_TRUE(rounds.run(5000).starts_with("n2 stalls"));
+}
+
 TEST(Stall, a_member_that_is_not_heard_gets_time_to_catch_up) {
   Rounds rounds("1 2 3");
   rounds.run(2000, false);

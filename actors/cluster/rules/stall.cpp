@@ -70,6 +70,7 @@ void StallDetector::judge(const Member& member, bool suspected, MonoTime now,
     return;
   }
   const Duration lag = lag_of(position, now);
+  if (member.worker && lag == Duration()) position.advanced_at = now;  // it had nothing to apply
   if (should_ask(member, position, lag, now)) verdict.ask.push_back(member.name);
   const bool stands_still = std::min(lag, now - position.advanced_at) >= rules_.held_state;
   if (member.worker ? lag >= rules_.worker_lag_max : lag >= rules_.lag_max || stands_still)
@@ -88,13 +89,14 @@ void StallDetector::spare_workers_if_most_lag(const Members& members, MonoTime n
                                               StallVerdict& verdict) {
   // An edge node with an older program gets no feed.
   const auto has_feed = [](const Member& member) {
-    return member.worker && member.knows_workers && !member.dead && !member.stalled;
+    return member.worker && member.knows_workers && !member.dead;
   };
   // A healthy worker is asked only at worker_keeps_up_lag, so known lags differ by that much.
   const Duration late_lag = rules_.worker_lag_max - rules_.worker_keeps_up_lag;
   size_t live = 0, late = 0;
   for (const auto& [name, member] : members) {
-    if (!has_feed(member)) continue;
+    // A worker that is declared stalled during an overload still counts as a sign of it.
+    if (!has_feed(member) || (member.stalled && now >= spared_until_)) continue;
     ++live;
     late += lag_of(position_of(name, now), now) >= late_lag;
   }
@@ -102,7 +104,7 @@ void StallDetector::spare_workers_if_most_lag(const Members& members, MonoTime n
     spared_until_ = now + rules_.worker_lag_max;  // the last ones need time to catch up, too
   if (now >= spared_until_) return;
   std::erase_if(verdict.stalled, [&](const NodeName& name) {
-    return has_feed(members.at(name)) &&
+    return has_feed(members.at(name)) && !members.at(name).stalled &&
            now - position_of(name, now).advanced_at < rules_.spared_standstill_max;
   });
 }
@@ -118,7 +120,7 @@ StallVerdict StallDetector::decide(const Members& members, const std::set<NodeNa
   for (const auto& [name, member] : members)
     if (!member.dead && !member.witness) judge(member, suspected.contains(name), now, verdict);
   if (verdict.keeping_up.empty()) verdict.stalled.clear();
-  if (!verdict.stalled.empty()) spare_workers_if_most_lag(members, now, verdict);
+  spare_workers_if_most_lag(members, now, verdict);
   // If no other replica can host the duties, those that keep up need not prove it any longer.
   const bool has_host = std::ranges::any_of(members, [&](const auto& each) {
     const Member& member = each.second;
