@@ -107,10 +107,34 @@ Result<PrivateKey> PrivateKey::derive(std::string_view secret, std::string_view 
   return PrivateKey(std::make_shared<const Impl>(Impl{std::move(key)}));
 }
 
+// OpenSSL does not compare the private numbers of an RSA key with its modulus. With oversized ones,
+// a signature can take minutes.
+static bool has_oversized_numbers(const EVP_PKEY* key) {
+  if (!EVP_PKEY_is_a(key, "RSA") && !EVP_PKEY_is_a(key, "RSA-PSS")) return false;
+  OSSL_PARAM* numbers = nullptr;
+  if (EVP_PKEY_todata(key, EVP_PKEY_KEYPAIR, &numbers) != 1) return true;
+  constexpr size_t slack_bytes = 16;  // the primes may differ a little in size
+  const size_t modulus_bytes = EVP_PKEY_get_size(key);
+  bool found = false;
+  for (const OSSL_PARAM* each = numbers; each->key; ++each) {
+    if (each->data_type != OSSL_PARAM_UNSIGNED_INTEGER) continue;
+    const std::string_view name = each->key;
+    const size_t bytes = name == "e"                  ? 0
+                         : name == "n" || name == "d" ? modulus_bytes
+                                                      : modulus_bytes / 2;
+    found |= each->data_size > bytes + slack_bytes;
+    OPENSSL_cleanse(each->data, each->data_size);
+  }
+  OSSL_PARAM_free(numbers);
+  return found;
+}
+
 Result<PrivateKey> PrivateKey::from_pem(std::string_view pem) {
   BioPtr bio = memory_bio(pem);
   KeyPtr key(PEM_read_bio_PrivateKey(bio.get(), nullptr, no_passphrase, nullptr));
   if (!key) return openssl_error(Code::bad_request, "not a PEM private key");
+  if (has_oversized_numbers(key.get()))
+    return Status(Code::bad_request, "the numbers of the RSA key are too large for its modulus");
   return PrivateKey(std::make_shared<const Impl>(Impl{std::move(key)}));
 }
 

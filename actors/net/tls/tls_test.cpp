@@ -33,6 +33,27 @@ TEST(Authority, a_client_leaf_carries_user_groups_and_dates) {
   EXPECT_FALSE(leaf->verified_by(ca.certificate(), Use::server, now).ok());
 }
 
+TEST(PrivateKey, is_refused_if_a_number_would_make_signatures_slow) {
+  const auto der = [](char tag, const std::string& content) {
+    return std::string{tag, '\x82', char(content.size() >> 8), char(content.size())} + content;
+  };
+  const auto pem_with = [&](const std::vector<size_t>& sizes) {
+    std::string numbers("\x02\x01\x00", 3), lines;
+    for (const size_t size : sizes) numbers += der('\x02', std::string(size, '\x7f'));
+    const std::string text = encode_base64(der('\x30', numbers));
+    for (size_t at = 0; at < text.size(); at += 64) lines += text.substr(at, 64) + "\n";
+    return "-----BEGIN RSA PRIVATE KEY-----\n" + lines + "-----END RSA PRIVATE KEY-----\n";
+  };
+  // RFC 8017: the modulus, two exponents, two primes, their exponents and the coefficient.
+  const std::vector<size_t> usual{256, 3, 256, 128, 128, 128, 128, 128};
+  EXPECT_EQ(PrivateKey::from_pem(pem_with(usual)).status().message(), "");
+  for (size_t i = 1; i < usual.size(); ++i) {
+    auto sizes = usual;
+    sizes[i] += 100;
+    EXPECT_FALSE(PrivateKey::from_pem(pem_with(sizes)).ok()) << i;
+  }
+}
+
 TEST(Authority, a_leaf_is_refused_outside_its_validity_and_by_another_authority) {
   Authority ca = authority();
   auto leaf = Certificate::from_pem(ca.issue_client("alice", {}, now)->certificate_pem);
