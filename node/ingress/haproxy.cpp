@@ -140,8 +140,7 @@ bool Haproxy::change_certificates(const Wanted& wanted) {
   for (const auto& [file, request, success] : changes) {
     if (file == rejected) continue;
     const auto answer = run_command(*child_, request + "\n");
-    if (!answer.ok()) return false;
-    if (answer->find(success) != answer->npos) continue;
+    if (answer.ok() && answer->find(success) != answer->npos) continue;
     rejected = file;
     const auto& owner =
         (certificates.contains(file) ? certificates : installed_->certificates).at(file).namespace_;

@@ -14,25 +14,37 @@ constexpr Duration issued_life = std::chrono::hours(30 * 24),
 constexpr size_t pem_bytes_max = 30'000;       // a command must fit into one buffer of HAProxy
 constexpr size_t public_key_bytes_max = 1100;  // a larger key makes handshakes stall other hosts
 
+Result<std::string> print_chain(std::string_view chain) {
+  constexpr std::string_view begin = "-----BEGIN CERTIFICATE-----",
+                             end = "-----END CERTIFICATE-----";
+  std::string pem;
+  // The parser skips text that only looks like the start of a certificate.
+  for (size_t at = chain.find(begin); at != chain.npos; at = chain.find(begin, at)) {
+    const size_t start = std::exchange(at, chain.find(end, at));
+    if (at == chain.npos) return Status(Code::invalid, "a certificate in tls.crt has no end");
+    at += end.size();
+    SHOAL_ASSIGN(const auto certificate,
+                 tls::Certificate::from_pem(chain.substr(start, at - start)));
+    pem += certificate.to_pem();
+  }
+  return pem;
+}
+
 // Prints the parsed objects again, because any other text could end a command of the runtime API.
 Result<std::string> pem_of(const core::Secret& secret) {
   const auto *chain = secret.data.get("tls.crt"), *key = secret.data.get("tls.key");
   if (!chain || !key) return Status(Code::invalid, "the Secret needs tls.crt and tls.key");
-  if (chain->size() + key->size() > pem_bytes_max)
-    return Status(Code::invalid, "the certificates and the key have more than 30,000 bytes");
+  const Status too_large(Code::invalid, "the certificates and the key have more than 30,000 bytes");
+  if (chain->size() + key->size() > pem_bytes_max) return too_large;
   SHOAL_TRY(http::TlsContext::server({.certificate_pem = *chain, .key_pem = *key}, ""));
-  constexpr std::string_view begin = "-----BEGIN CERTIFICATE-----";
-  std::string pem;
-  for (size_t at = chain->find(begin); at != chain->npos; at = chain->find(begin, at + 1)) {
-    SHOAL_ASSIGN(const auto certificate,
-                 tls::Certificate::from_pem(std::string_view(*chain).substr(at)));
-    pem += certificate.to_pem();
-  }
+  SHOAL_ASSIGN(std::string pem, print_chain(*chain));
   if (pem.empty()) return Status(Code::invalid, "tls.crt has no certificate");
   SHOAL_ASSIGN(const auto parsed_key, tls::PrivateKey::from_pem(*key));
   if (parsed_key.public_key().to_der().size() > public_key_bytes_max)
     return Status(Code::invalid, "the key has more than 8,192 bits");
-  return pem + parsed_key.to_pem();
+  pem += parsed_key.to_pem();
+  if (pem.size() > pem_bytes_max) return too_large;
+  return pem;
 }
 
 Result<std::string> issue_for(const std::vector<std::string>& hosts,

@@ -237,12 +237,15 @@ TEST_F(EmptyAnswer, to_a_change_of_routes_or_endpoints_causes_a_reload) {
   EXPECT_EQ(reloads(), 4u);
 }
 
-TEST_F(EmptyAnswer, to_a_certificate_causes_a_reload_that_needs_no_quota) {
+TEST_F(EmptyAnswer, to_a_certificate_causes_a_reload_within_the_quota_of_its_namespace) {
   wanted_.certificates["a.pem"] = {"default", " one.test", "first"};
   update();
   EXPECT_EQ(reloads(), 2u);
   fake_->unanswered = "commit ssl cert";
   wanted_.certificates["a.pem"].pem = "second";
+  update();
+  EXPECT_EQ(reloads(), 2u);
+  wanted_.certificates["b.pem"] = {"other", " two.test", "third"};
   update();
   EXPECT_EQ(reloads(), 3u);
 }
