@@ -166,11 +166,27 @@ void reserve(Hosts& hosts, const RouteHost& wanted) {
     (*host)->of_route = true;
 }
 
+const Tls* default_tls(const Hosts& hosts) {
+  const auto any = hosts.all.find("");
+  return any == hosts.all.end() || !any->second.tls ? nullptr : &*any->second.tls;
+}
+
+// `added` has one object. Only a Gateway can have the default certificate.
+bool takes_default_certificate(const objects::View& view, const Hosts& added) {
+  const Tls* wanted = default_tls(added);
+  if (!wanted) return false;
+  const auto hosts = Hosts::of(view);
+  const Tls* current = default_tls(*hosts);
+  return current && current->object_namespace != wanted->object_namespace &&
+         added.gateways.begin()->second.since <=
+             hosts->gateways.at(current->object_namespace + "/" + current->object_name).since;
+}
+
 // The oldest listener without a host name has the certificate for unknown names. That of another
 // one applies to the host names of its routes, unless they have a certificate already.
 void add_route_certificates(const objects::View& view, Hosts& hosts) {
-  const auto any = hosts.all.find("");
-  if (any == hosts.all.end() || !any->second.tls) return;
+  const Tls* any = default_tls(hosts);
+  if (!any) return;
   const auto has_tls = [](const auto* entry) { return !entry->first.empty() && entry->second.tls; };
   const objects::Quarantine quarantine(view, hosts_component);
   for (const auto& [kind, route] : list_routes(view)) {
@@ -182,7 +198,7 @@ void add_route_certificates(const objects::View& view, Hosts& hosts) {
       for (const auto& [listener, names] : parent.listeners) {
         const auto& secret = listener->certificate;
         if (!listener->secure || !listener->host.empty() || !listener->is_served() ||
-            uses(*any->second.tls, secret))
+            uses(*any, secret))
           continue;
         for (const auto& name : names)
           if (const auto host = hosts.all.find(name);
@@ -303,8 +319,12 @@ std::vector<const Hosts::Entry*> Hosts::covering(const std::string& name) const 
   std::vector<const Entry*> entries;
   for (const auto& pattern : patterns_of(name)) {
     const auto found = all.find(pattern);
-    if (found != all.end() && (found->second.has_listener() || found->second.of_route ||
-                               pattern.empty() || pattern == name || pattern == wildcard_of(name)))
+    if (found == all.end()) continue;
+    const Host& host = found->second;
+    if (!pattern.empty() && !entries.empty() && host.namespace_ != entries[0]->second.namespace_)
+      continue;
+    if (host.has_listener() || host.of_route || pattern.empty() || pattern == name ||
+        pattern == wildcard_of(name))
       entries.push_back(&*found);
   }
   return entries;
@@ -359,6 +379,7 @@ std::string contested_host(const objects::View& view, std::string_view plural,
   // A move to an older class strengthens all claims of the object, so they count as new.
   if (readable && served_since(view, before) <= served_since(view, after)) old.add(view, before);
   added.add(view, after);
+  if (!default_tls(old) && takes_default_certificate(view, added)) return std::string(any_host);
   std::erase_if(added.all, [&](const auto& each) {
     return each.first.empty() || old.all.contains(each.first);
   });

@@ -49,7 +49,8 @@ struct Hosts {
   void add(const objects::View& view, const schema::Box& object);
 
   // Returns the entries that cover a name, the most specific one first. The wildcard of an Ingress
-  // stands for one label, that of a Gateway or a route for any number.
+  // stands for one label, that of a Gateway or a route for any number. A wildcard does not cover
+  // the older names of another namespace.
   using Entry = std::pair<const std::string, Host>;
   std::vector<const Entry*> covering(const std::string& name) const;
   std::string owner_of(const std::string& name) const;  // empty: the name is free
@@ -69,7 +70,9 @@ std::string wildcard_of(const std::string& host);
 bool may_issue_certificate(const std::string& host);
 
 // Returns a host that this update of an Ingress, a Gateway or a route adds, and that overlaps
-// with one of another namespace. Empty if there is none.
+// with one of another namespace. Empty if there is none, and `any_host` if the update would replace
+// the default certificate of another namespace.
+inline constexpr std::string_view any_host = "*";
 std::string contested_host(const objects::View& view, std::string_view plural,
                            const schema::Box& before, const schema::Box& after);
 

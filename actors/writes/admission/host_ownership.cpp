@@ -38,6 +38,10 @@ Status check_host_ownership(AdmissionRequest& request) {
       routing::contested_host(request.view, kind.plural, *request.old, *request.object);
   // Other ingress controllers may let namespaces share a host.
   if (host.empty() || !request.view.derived<routing::ServingNodes>()->exist) return {};
+  if (host == routing::any_host)
+    return refuse(request,
+                  "an HTTPS listener without a hostname would replace the default certificate of "
+                  "another namespace; give it a hostname, or put it into a new Gateway");
   return refuse(request, "the host " + host + " overlaps with a host of another namespace");
 }
 

@@ -36,12 +36,40 @@ std::vector<CertificateUse> group_hosts(
   return uses;
 }
 
-// HAProxy would prefer an ECDSA certificate for "*.a.b" to an RSA certificate for "x.a.b".
-std::string exceptions_of(const std::vector<std::string>& names) {
-  std::string out;
-  for (size_t i = 0; i < std::min(names.size(), filters_max) && out.size() < filter_bytes_max; ++i)
-    out += " !" + names[i];
-  return out;
+// The names that the certificate of a wildcard must not serve.
+struct Exceptions {
+  std::vector<std::string> foreign;  // of other namespaces
+  // With their own certificates. HAProxy would prefer an ECDSA certificate for "*.a.b" to an RSA
+  // certificate for "x.a.b".
+  std::vector<std::string> own;
+
+  // Returns nothing if there is no room for all foreign names.
+  std::optional<std::string> render() const {
+    std::string out;
+    size_t count = 0;
+    const auto add = [&](const std::string& name) {
+      if (++count > filters_max || out.size() >= filter_bytes_max) return false;
+      out += " !" + name;
+      return true;
+    };
+    if (!std::ranges::all_of(foreign, add)) return std::nullopt;
+    for (const auto& name : own) add(name);
+    return out;
+  }
+};
+
+std::map<std::string, Exceptions> exceptions_by_wildcard(const routing::Hosts& hosts) {
+  std::map<std::string, Exceptions> all;
+  for (const auto& [name, host] : hosts.all) {
+    if (!is_host_or_wildcard(name) || name[0] == '*') continue;
+    const auto wildcard = hosts.all.find(routing::wildcard_of(name));
+    if (wildcard == hosts.all.end()) continue;
+    if (wildcard->second.namespace_ != host.namespace_)
+      all[wildcard->first].foreign.push_back(name);
+    else if (host.tls)
+      all[wildcard->first].own.push_back(name);
+  }
+  return all;
 }
 
 }  // namespace
@@ -49,17 +77,18 @@ std::string exceptions_of(const std::vector<std::string>& names) {
 CertificateList list_certificates(
     const routing::Hosts& hosts, const std::function<bool(const routing::Tls&)>& has_secret,
     const std::function<std::string(const CertificateUse&)>& pem_for) {
-  std::map<std::string, std::vector<std::string>> below;  // by wildcard
-  for (const auto& [name, host] : hosts.all)
-    if (host.tls && is_host_or_wildcard(name) && name[0] != '*')
-      below[routing::wildcard_of(name)].push_back(name);
+  auto exceptions = exceptions_by_wildcard(hosts);
   CertificateList list;
   for (const auto& use : group_hosts(hosts, has_secret)) {
     std::string pem = pem_for(use), filters;
     if (pem.empty()) continue;
     const bool is_default = use.hosts[0].empty();
     for (const auto& name : use.hosts) filters += " " + (is_default ? "default.invalid" : name);
-    if (use.hosts[0].starts_with('*')) filters += exceptions_of(below[use.hosts[0]]);
+    if (use.hosts[0].starts_with('*')) {
+      const auto excluded = exceptions[use.hosts[0]].render();
+      if (!excluded) continue;
+      filters += *excluded;
+    }
     list[is_default ? CertificateList::default_file : short_hash(filters) + ".pem"] = {
         use.namespace_, filters, std::move(pem)};
   }
