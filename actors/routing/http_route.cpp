@@ -224,6 +224,8 @@ HttpRoute read_http_route(const objects::View& view, const json::Value& spec,
     if (!status.ok()) rule = {std::move(rule.matches)};
     if (grpc) use_grpc(rule);
     rule.namespace_ = namespace_;
+    for (const auto& backend : list_at(from, "backendRefs"))
+      rule.has_foreign_backend |= text_at(backend, "namespace", namespace_) != namespace_;
     // The Gateway API prescribes the first words.
     if (!status.ok() && !route.unsupported)
       route.unsupported = {

@@ -81,7 +81,7 @@ class RuleReader {
                 .object = rule.object,
                 .kind = rule.kind,
                 .uid = rule.uid,
-                .generation = rule.generation};
+                .version = rule.version};
     }
     return route;
   }
@@ -96,7 +96,7 @@ class RuleReader {
     rule.object = ingress_.metadata.namespace_ + "/" + ingress_.metadata.name;
     rule.kind = "Ingress";
     rule.uid = ingress_.metadata.uid;
-    rule.generation = ingress_.metadata.generation;
+    rule.version = rule.uid + "/" + std::to_string(ingress_.metadata.generation);
     return rule;
   }
 

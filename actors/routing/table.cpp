@@ -4,8 +4,27 @@
 #include <set>
 
 #include "actors/routing/reuse.hpp"
+#include "schema/base/json/writer.hpp"
 
 namespace shoal::routing {
+namespace {
+
+// Returns Rule::version for each rule of a route.
+std::vector<std::string> rule_versions(const Resource& route, const json::Value& spec) {
+  const auto hash_of = [](const std::string& text) {
+    return "/" + std::to_string(std::hash<std::string>()(text));
+  };
+  std::string attachment;
+  for (const char* field : {"hostnames", "parentRefs"})
+    for (const auto& each : list_at(spec, field)) json::print(each, attachment);
+  const std::string prefix = route.metadata.uid + hash_of(attachment);
+  std::vector<std::string> versions;
+  for (const auto& rule : list_at(spec, "rules"))
+    versions.push_back(prefix + hash_of(json::print(rule)));
+  return versions;
+}
+
+}  // namespace
 
 std::shared_ptr<const Table> Table::of(const objects::View& view) {
   return view.derived<Reused<Table>>()->value;
@@ -30,15 +49,22 @@ Table Table::build(const objects::View& view, const Table* previous) {
 void Table::add(const objects::View& view, const RouteKind& kind, const Resource& object) {
   const auto spec = json::parse_or_null(object.spec.text());
   const auto parents = parents_of(view, *hosts_, spec, object.metadata.namespace_, kind);
+  const auto versions = rule_versions(object, spec);
+  for (const auto& to : list_at(spec, "parentRefs"))
+    if (text_at(to, "namespace", object.metadata.namespace_) != object.metadata.namespace_) {
+      guest_versions_.insert(versions.begin(), versions.end());
+      break;
+    }
   if (parents.empty()) return;
   const auto read = std::make_shared<HttpRoute>(
       read_http_route(view, spec, object.metadata.namespace_, patterns_, kind));
   const std::string id = object.metadata.namespace_ + "/" + object.metadata.name;
-  for (auto& rule : read->rules) {
+  for (size_t i = 0; i < versions.size(); ++i) {
+    Rule& rule = read->rules[i];
     rule.object = id;
     rule.kind = kind.name;
     rule.uid = object.metadata.uid;
-    rule.generation = object.metadata.generation;
+    rule.version = versions[i];
   }
   by_id_[{kind.name, id}] = read;
   const std::shared_ptr<const Route> route(read, &read->rules);

@@ -43,6 +43,9 @@ class Table {
   bool redirects_to_https(const std::string& host) const;
 
   const Hosts& hosts() const { return *hosts_; }
+  // Returns Rule::version for the routes that name a Gateway of another namespace, whether or not
+  // it accepts them.
+  const std::set<std::string>& guest_versions() const { return guest_versions_; }
   // `id` is namespace/name. The route must name a Gateway of shoal as a parent.
   const HttpRoute& route(const RouteKind& kind, const std::string& id) const;
   IngressReport ingress_report(const std::string& id) const;
@@ -59,6 +62,7 @@ class Table {
   std::map<std::tuple<ListenerPort, std::string, std::string>, Routes> routes_;
   std::map<const Listener*, int64_t> attached_;
   std::map<std::pair<std::string_view, std::string>, std::shared_ptr<const HttpRoute>> by_id_;
+  std::set<std::string> guest_versions_;
   IngressRoutes ingresses_;
   Patterns patterns_;
 };

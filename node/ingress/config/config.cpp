@@ -201,6 +201,7 @@ Config render_config(const routing::Table& table, const objects::View& view,
   Config config;
   config.scripts = {{"requests.lua", std::string(requests_lua)},
                     {"access.lua", std::string(access_lua())}};
+  config.guest_versions = table.guest_versions();
   Actions actions(view, services, std::min(connections_max, settings.open_files_max / 2), config);
   auto& out = config.head;
   out = fmt::format(

@@ -65,15 +65,15 @@ struct ClosedObject {
 
 // A match of a site with its actions. Either the maps lead to it, or `use_backend` lines do.
 struct SiteMatch {
-  ClosedObject object;     // empty for a refusal that every process has
-  int64_t generation = 0;  // of the object
-  // Hashes. `id` covers the object, the requests that the match accepts, its access rules and its
-  // Services in other namespaces. `key` also covers the actions.
+  ClosedObject object;  // empty for a refusal that every process has
+  std::string version;  // of its rule
+  // Hashes. `id` covers the object, the requests that the match accepts, and its access rules.
+  // `key` also covers the actions.
   std::string id, key;
   // The path of its requests, or a prefix of it if the maps cannot express the match.
   std::string path;
   bool exact = false, only_grpc = false;
-  bool has_lines = false, guarded = false;
+  bool has_lines = false, guarded = false, has_foreign_backend = false;
   std::vector<std::string> actions;  // only one without lines
   std::string values;                // for a shared action
 };
@@ -100,6 +100,7 @@ struct Config {
   std::set<std::string> services;    // the Services of all rules, also missing ones
   std::set<std::string> namespaces;  // the namespaces that have rules
   std::set<ClosedObject> closed;
+  std::set<std::string> guest_versions;  // see routing::Table
 
   std::string digest_of(const std::string& namespace_) const;  // of its matches and actions
 };

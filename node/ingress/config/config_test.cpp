@@ -206,34 +206,109 @@ std::string repeated(std::string_view format, int count) {
 
 std::string route_yaml(const std::string& namespace_, const std::string& name,
                        const std::string& listener, const std::string& hosts,
-                       const std::string& matches, int generation = 1) {
+                       const std::string& matches) {
   return fmt::format(
-      "---\nkind: HTTPRoute\nmetadata: {{namespace: {}, name: {}, generation: {}}}\nspec:\n"
+      "---\nkind: HTTPRoute\nmetadata: {{namespace: {}, name: {}}}\nspec:\n"
       "  parentRefs: [{{namespace: default, name: main, sectionName: {}}}]\n"
       "  hostnames: [{}]\n  rules: [{{matches: [{}]}}]\n",
-      namespace_, name, generation, listener, hosts, matches);
+      namespace_, name, listener, hosts, matches);
+}
+
+// Adds a plain rule to the result of route_yaml().
+std::string with_plain_rule(std::string yaml) {
+  return yaml.insert(yaml.find("rules: [") + 8, "{matches: [{path: {value: /plain}}]}, ");
 }
 
 TEST_F(Rendering, charges_the_namespace_that_has_combined_its_matches_with_those_of_another_one) {
   given(read_file("../testdata/definitions.yaml"));
-  given(shared_gateway + route_yaml("moved", "r", "z", "", "{method: PUT}"));
+  given(shared_gateway);
   // The match of "moved" ranks lower in the first case, and higher in the second.
   for (const auto& [own_hosts, other_hosts] : {routing::Field{"", "h.a.test"}, {"h.a.test", ""}}) {
-    given(route_yaml("still", "r", "a", other_hosts, "{method: POST}") +
-          route_yaml("moved", "r", "z", "", "{method: PUT}"));
+    const std::string still = route_yaml("still", "r", "a", other_hosts, "{method: POST}");
+    given(route_yaml("moved", "r", "z", "", "{method: PUT}") + still);
     Routes routes(render(), services_, 0);
-    given(route_yaml("moved", "r", "a", own_hosts, "{method: PUT}", 2) +
-          route_yaml("still", "plain", "a", "h.a.test", "{path: {value: /plain}}"));
+    given(route_yaml("moved", "r", "a", own_hosts, "{method: PUT}") + with_plain_rule(still));
     for (int repeated = 0; repeated < 2; ++repeated)
       EXPECT_EQ(routes.change(render(), services_).payers, Names{"moved"}) << own_hosts;
     stage_.run("drop httproute moved/r");
-    stage_.run("drop httproute still/plain");
     EXPECT_EQ(routes.change(render(), services_).payers, Names());
-    std::string again = route_yaml("moved", "r", "a", own_hosts, "{method: PUT}");
-    given(again.insert(again.find("generation"), "uid: another, "));
-    EXPECT_EQ(routes.change(render(), services_).payers, Names{"moved"}) << own_hosts;
-    stage_.run("drop httproute moved/r");
   }
+}
+
+TEST_F(Rendering, closes_no_match_while_that_of_another_namespace_rises_above_it) {
+  given(read_file("../testdata/definitions.yaml"));
+  given(shared_gateway + route_yaml("good", "r", "a", "", "{path: {value: /a}, method: PUT}") +
+        route_yaml("evil", "r", "a", "", "{method: POST}"));
+  Routes routes(render(), services_, 0);
+  given(route_yaml("evil", "r", "a", "h.a.test", "{method: POST}"));
+  const Config config = render();
+  const RouteChange change = routes.change(config, services_);
+  EXPECT_EQ(change.payers, Names{"evil"});
+  EXPECT_FALSE(change.waiting.contains("good"));
+  for (const std::string& request : change.map_requests)
+    EXPECT_EQ(request.find(config.waiting_action), request.npos) << request;
+}
+
+TEST_F(Rendering, charges_for_a_gateway_only_if_it_belongs_to_the_namespace_of_the_route) {
+  given(read_file("../testdata/definitions.yaml"));
+  for (const auto& [owner, payer] :
+       {routing::Field{"guest", unknown_payer}, {"default", "default"}}) {
+    stage_.run("drop gateway default/main");
+    given(route_yaml(owner, "r", "z", "", "{method: PUT}"));
+    Routes routes(render(), services_, 0);
+    given(shared_gateway);
+    EXPECT_EQ(routes.change(render(), services_).payers, Names{payer});
+    stage_.run("drop httproute " + owner + "/r");
+  }
+}
+
+TEST_F(Rendering, neither_charges_nor_closes_a_rule_whose_grant_another_namespace_revokes) {
+  given(read_file("../testdata/definitions.yaml"));
+  services_["partner/web"] = services_["default/web"];
+  const std::string grant = R"(---
+kind: ReferenceGrant
+metadata: {namespace: partner, name: g}
+spec:
+  from: [{group: gateway.networking.k8s.io, kind: HTTPRoute, namespace: default}]
+  to: [{group: "", kind: Service}]
+)";
+  given(shared_gateway + grant + R"(---
+kind: HTTPRoute
+metadata: {name: split}
+spec:
+  parentRefs: [{name: main, sectionName: z}]
+  rules: [{backendRefs: [{name: web, port: 80}, {namespace: partner, name: web, port: 80}]}]
+)");
+  const Config before = render();
+  const auto of_partner = std::ranges::find_if(
+      before.actions, [](const auto& each) { return each.second.service == "partner/web"; });
+  ASSERT_NE(of_partner, before.actions.end());
+  Routes routes(before, services_, 0);
+  stage_.run("drop referencegrant partner/g");
+  const RouteChange revoked = routes.change(render(), services_);
+  EXPECT_EQ(revoked.payers, Names{unknown_payer});
+  EXPECT_TRUE(revoked.map_requests.empty()) << "the previous version of the rule still serves";
+  ASSERT_EQ(revoked.server_commands.size(), 4u);
+  for (const std::string& command : revoked.server_commands)
+    EXPECT_TRUE(command.starts_with("set server " + of_partner->first) &&
+                command.ends_with("maint"))
+        << command;
+  given(grant);
+  const RouteChange granted = routes.change(render(), services_);
+  EXPECT_EQ(granted.payers, Names());
+  EXPECT_EQ(granted.server_commands.size(), 8u);
+}
+
+TEST_F(Rendering, lets_no_namespace_multiply_the_tests_of_another_one) {
+  given(read_file("../testdata/definitions.yaml"));
+  const std::string methods = repeated("{{path: {{value: /{}}}, method: PUT}}", 500);
+  std::string yaml = shared_gateway +
+                     route_yaml("good", "shared", "a", repeated("h{}.a.test", 8), methods) +
+                     route_yaml("good", "private", "z", "", "{method: PUT}");
+  for (int i = 0; i < 8; ++i)
+    yaml += route_yaml("evil", fmt::format("r{}", i), "a", fmt::format("h{}.a.test", i), "{}");
+  given(yaml);
+  EXPECT_EQ(closed_in(render()), "");
 }
 
 TEST_F(Rendering, charges_a_quota_if_a_removal_uncovers_the_matches_of_another_namespace) {
@@ -302,6 +377,22 @@ TEST_F(Rendering, reserves_copies_for_a_namespace_that_comes_after_many_greedy_o
   const std::string paths = map_of(config, "prefixes");
   const size_t end = paths.find("/good/"), begin = paths.rfind('\n', end) + 1;
   EXPECT_NE(paths.find("\n" + paths.substr(begin, end - begin) + "/ 500|"), paths.npos);
+}
+
+TEST_F(Rendering, excludes_the_hosts_of_other_namespaces_from_the_certificate_of_a_wildcard) {
+  const auto given_ingress = [&](const std::string& namespace_, int year, const std::string& spec) {
+    given(
+        fmt::format("kind: Ingress\nspec: {{{}}}\nmetadata: {{namespace: {}, name: a, "
+                    "creationTimestamp: '{}-01-01T00:00:00Z'}}\n",
+                    spec, namespace_, year));
+  };
+  given_ingress("good", 2020, "rules: [{host: z.shop.test}]");
+  given_ingress(
+      "evil", 2021,
+      "tls: [{secretName: s, hosts: ['*.shop.test', " + repeated("a{}.shop.test", 1100) + "]}]");
+  EXPECT_NE(certificates().render().find(" !z.shop.test"), std::string::npos);
+  given_ingress("good", 2020, "rules: [" + repeated("{{host: z{}.shop.test}}", 1100) + "]");
+  EXPECT_EQ(certificates().render().find("*.shop.test"), std::string::npos) << "they do not fit";
 }
 
 TEST_F(Rendering, keeps_a_long_path_out_of_the_maps) {

@@ -9,13 +9,46 @@
 
 namespace shoal::haproxy {
 
-// An index of the lines with which a process has started.
-struct LineGroups {
-  explicit LineGroups(const Config& config) {
+// The versions of the rules that existed when a process started. They tell who has caused a change.
+class KnownRules {
+ public:
+  explicit KnownRules(const Config& config) : guests_(config.guest_versions) {
     for (const auto& site : config.sites)
-      for (const auto& match : site)
-        if (match->has_lines) generations.try_emplace(match->object, match->generation);
-    const auto& groups = config.groups;
+      for (const auto& match : site) served_.insert(match->version);
+  }
+
+  bool is_edited(const SiteMatch& match) const {
+    return !served_.contains(match.version) && !guests_.contains(match.version);
+  }
+
+  // Returns the payer for a line or a backend that the process lacks. The owner of a Gateway or of a
+  // Service can change the effect of the rules of other namespaces.
+  std::string payer_of(const SiteMatch& match) const {
+    const bool is_own =
+        is_edited(match) || (served_.contains(match.version) && !match.has_foreign_backend);
+    return is_own ? match.object.namespace_ : unknown_payer;
+  }
+
+  // The process has the lines of a match, but not together with the others of this site. The match
+  // that waits does not show who has caused that, so the namespaces with edited rules pay.
+  std::set<std::string> payers_of_combination(const Site& site) const {
+    std::set<std::string> edited, all;
+    for (const auto& match : site) {
+      if (!match->has_lines) continue;
+      if (is_edited(*match)) edited.insert(match->object.namespace_);
+      all.insert(guests_.contains(match->version) ? unknown_payer : match->object.namespace_);
+    }
+    if (!edited.empty()) return edited;
+    return all.size() == 1 ? all : std::set<std::string>{unknown_payer};
+  }
+
+ private:
+  std::set<std::string> guests_, served_;
+};
+
+// An index of Config::groups.
+struct LineGroups {
+  explicit LineGroups(const std::vector<LineGroup>& groups) {
     for (size_t group = 0; group < groups.size(); ++group) {
       by_keys.emplace(groups[group], group);
       for (size_t i = 0; i < groups[group].size(); ++i) {
@@ -44,13 +77,6 @@ struct LineGroups {
     return first->second;
   }
 
-  // Returns true if the object of a match was created or edited after the process had started.
-  bool is_edited(const SiteMatch& match) const {
-    const auto found = generations.find(match.object);
-    return found == generations.end() || found->second != match.generation;
-  }
-
-  std::map<ClosedObject, int64_t> generations;
   std::map<LineGroup, size_t> by_keys;
   std::map<std::string, size_t> first_with_key;
   std::set<std::tuple<size_t, std::string, size_t>> positions;  // group, key, position
@@ -99,9 +125,9 @@ class SiteHistory {
 // Decides how a process serves the sites of a Config.
 class SiteFitter {
  public:
-  SiteFitter(const LineGroups& groups, const Servers& servers, const Servers::Shortages& shortages,
-             RouteChange& change)
-      : groups_(groups), servers_(servers), shortages_(shortages), change_(change) {}
+  SiteFitter(const LineGroups& groups, const KnownRules& rules, const Servers& servers,
+             const Servers::Shortages& shortages, RouteChange& change)
+      : groups_(groups), rules_(rules), servers_(servers), shortages_(shortages), change_(change) {}
 
   // A match that the process lacks keeps its previous version. Without one, it answers 503, so
   // that no other rule gets its requests. The exception is a public addition with lines, because
@@ -111,44 +137,57 @@ class SiteFitter {
     LineGroup keys;
     for (const auto& match : wanted)
       if (match->has_lines) keys.push_back(match->key);
-    site_ = {.group = groups_.containing(keys).value_or(before.group)};
+    const auto group = groups_.containing(keys);
+    site_ = {.group = group.value_or(before.group)};
+    const auto ends = group ? std::vector(wanted.size(), SIZE_MAX) : position_ends(wanted);
     last_position_ = 0;
     std::optional<SiteHistory> history;
     std::set<ClosedObject> incomplete;
     bool lacks_combination = false;
     const size_t above_others = count_above_other_tenants(wanted);
     for (const auto& match : wanted) {
+      const size_t index = &match - wanted.data();
       const bool lacks_backend = note_shortages(*match);
       const bool follows = incomplete.contains(match->object) && !history->served(*match);
-      if (!follows && add(match)) continue;
+      if (!follows && add(match, ends[index])) continue;
       if (!follows && !lacks_backend) {
         note_waiting(*match);
         if (match->has_lines && groups_.first_with_key.contains(match->key))
           lacks_combination = true;
         else
-          change_.payers.insert(match->object.namespace_);
+          change_.payers.insert(rules_.payer_of(*match));
       }
       if (!history) history.emplace(before, wanted);
-      if (const auto previous = history->served(*match); previous && add(previous)) continue;
+      if (const auto previous = history->served(*match); previous && add(previous, ends[index])) {
+        outdated_actions_.insert(previous->actions.begin(), previous->actions.end());
+        continue;
+      }
       if (match->has_lines && !match->guarded &&
-          (history->is_addition(*match) || size_t(&match - wanted.data()) < above_others))
+          (history->is_addition(*match) || index < above_others))
         incomplete.insert(match->object);
       else
         site_.entries.push_back({.match = match, .closed = true});
     }
-    if (lacks_combination) change_.payers.merge(payers_of_combination(wanted));
+    if (lacks_combination) change_.payers.merge(rules_.payers_of_combination(wanted));
     return std::move(site_);
   }
 
+  // Returns the actions of the previous versions that fit() has kept.
+  const std::set<std::string>& outdated_actions() const { return outdated_actions_; }
+
  private:
-  // The process has the lines of a match, but not together with the others of this site. The match
-  // that waits does not show who has caused that, so the namespaces with edited objects pay.
-  std::set<std::string> payers_of_combination(const Site& wanted) const {
-    std::set<std::string> payers;
-    for (const auto& match : wanted)
-      if (match->has_lines && groups_.is_edited(*match)) payers.insert(match->object.namespace_);
-    if (payers.empty()) payers.insert(unknown_payer);
-    return payers;
+  // Returns for each match the first position in the group that it may not take. An edited match
+  // that has risen in rank must wait, instead of displacing those that it has passed.
+  std::vector<size_t> position_ends(const Site& wanted) const {
+    std::vector<size_t> ends(wanted.size(), SIZE_MAX);
+    size_t next = SIZE_MAX;
+    for (size_t i = wanted.size(); i-- > 0;) {
+      if (rules_.is_edited(*wanted[i]))
+        ends[i] = next;
+      else if (const size_t position = groups_.find(site_.group, wanted[i]->key, 0))
+        next = position;
+    }
+    return ends;
   }
 
   // Returns the number of matches that rank above a match of another namespace.
@@ -163,10 +202,11 @@ class SiteFitter {
     return 0;
   }
 
-  bool add(const std::shared_ptr<const SiteMatch>& match) {
+  bool add(const std::shared_ptr<const SiteMatch>& match, size_t end) {
     const size_t position =
         match->has_lines ? groups_.find(site_.group, match->key, last_position_) : 0;
     if (match->has_lines ? position == 0 : !servers_.backend_of(match->actions[0])) return false;
+    if (position >= end) return false;
     last_position_ = std::max(last_position_, position);
     site_.entries.push_back({match, position});
     return true;
@@ -177,7 +217,7 @@ class SiteFitter {
     for (const auto& action : match.actions)
       if (const auto shortage = shortages_.find(action); shortage != shortages_.end()) {
         note_waiting(match);
-        change_.payers.insert(shortage->second);
+        change_.payers.insert(shortage->second ? cluster_payer : rules_.payer_of(match));
         found = true;
       }
     return found;
@@ -188,11 +228,13 @@ class SiteFitter {
   }
 
   const LineGroups& groups_;
+  const KnownRules& rules_;
   const Servers& servers_;
   const Servers::Shortages& shortages_;
   RouteChange& change_;
   ServedSite site_;
   size_t last_position_ = 0;
+  std::set<std::string> outdated_actions_;
 };
 
 class MapWriter {
@@ -281,7 +323,7 @@ const ServedSite& previous_site(const ServedHosts& hosts, const HostKey& key) {
   return none;
 }
 
-ServedHosts fit_hosts(const Config& config, const ServedHosts& before, SiteFitter fitter) {
+ServedHosts fit_hosts(const Config& config, const ServedHosts& before, SiteFitter& fitter) {
   ServedHosts hosts;
   // Hosts that had different sites may share a new one, unless some of its matches wait.
   std::map<std::pair<size_t, const ServedSite*>, std::shared_ptr<const ServedSite>> fitted;
@@ -308,9 +350,12 @@ ServedHosts fit_hosts(const Config& config, const ServedHosts& before, SiteFitte
 
 Routes::Routes(const Config& config, const Services& services, uint32_t seed, const Spares& spares)
     : servers_(config, services, seed, config.namespaces.empty() ? Spares() : spares.refilled()),
-      groups_(std::make_shared<const LineGroups>(config)) {
+      groups_(std::make_shared<const LineGroups>(config.groups)),
+      rules_(std::make_shared<const KnownRules>(config)) {
   RouteChange none;
-  hosts_ = fit_hosts(config, {}, {*groups_, servers_, {}, none});
+  const Servers::Shortages no_shortages;
+  SiteFitter fitter(*groups_, *rules_, servers_, no_shortages, none);
+  hosts_ = fit_hosts(config, {}, fitter);
   maps_ = Maps(MapWriter(servers_, config).write(hosts_));
 }
 
@@ -324,7 +369,9 @@ std::map<std::string, std::string> Routes::files(const Config& config) const {
 RouteChange Routes::change(const Config& config, const Services& services) {
   RouteChange change;
   const auto shortages = servers_.place(config, services, change.server_commands);
-  hosts_ = fit_hosts(config, hosts_, {*groups_, servers_, shortages, change});
+  SiteFitter fitter(*groups_, *rules_, servers_, shortages, change);
+  hosts_ = fit_hosts(config, hosts_, fitter);
+  servers_.revoke(config, services, fitter.outdated_actions(), change.server_commands);
   change.map_requests = maps_.replace(MapWriter(servers_, config).write(hosts_));
   return change;
 }

@@ -16,6 +16,7 @@ struct RouteChange {
   std::map<std::string, ClosedObject> waiting;  // an object that needs it, by namespace
 };
 
+class KnownRules;
 struct LineGroups;
 struct ServedSite;
 using ServedHosts = std::map<HostKey, std::shared_ptr<const ServedSite>>;
@@ -36,6 +37,7 @@ class Routes {
  private:
   Servers servers_;
   std::shared_ptr<const LineGroups> groups_;
+  std::shared_ptr<const KnownRules> rules_;
   ServedHosts hosts_;
   Maps maps_;
 };

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "node/ingress/config/pacing.hpp"
 #include "schema/base/random.hpp"
 
 namespace shoal::haproxy {
@@ -79,7 +78,8 @@ Servers::Servers(const Config& config, const Services& services, uint32_t seed, 
   for (const auto& [name, action] : config.actions) {
     backends_[name] = name;
     if (action.service.empty()) continue;
-    auto& pool = pools_[name] = {action.service, action.port, limits.at(action.namespace_)};
+    auto& pool = pools_[name] = {action.namespace_, action.service, action.port,
+                                 limits.at(action.namespace_)};
     for (const auto& address : wanted_by(pool, services)) pool.slots.emplace_back(address);
     const size_t used = std::max<size_t>(pool.slots.size(), 2);
     pool.slots.resize(std::min(used + std::max(used / 2, spare_slots_min), pool.slots_max));
@@ -88,7 +88,7 @@ Servers::Servers(const Config& config, const Services& services, uint32_t seed, 
 
 std::vector<Address> Servers::wanted_by(const Pool& pool, const Services& services) const {
   const auto service = services.find(pool.service);
-  if (service == services.end()) return {};
+  if (service == services.end() || pool.is_revoked) return {};
   const auto port = std::ranges::find(service->second, pool.port, &ServicePort::number);
   if (port == service->second.end() || port->endpoints.empty()) return {};
   // Neighbours by address are often on the same node, and would fail one after another.
@@ -160,10 +160,10 @@ Servers::Shortages Servers::place(const Config& config, const Services& services
     const Action& action = entry.second;
     if (has_enough_servers(name)) continue;
     if (!action.shared) {
-      shortages[name] = action.namespace_;
+      shortages[name] = false;
       continue;
     }
-    Pool pool{action.service, action.port, limits.at(action.namespace_)};
+    Pool pool{action.namespace_, action.service, action.port, limits.at(action.namespace_)};
     const auto move_to = [&](std::optional<size_t> shape) {
       const auto spare = shape ? spares_.take(*shape, action.namespace_) : std::nullopt;
       if (!spare) return false;
@@ -175,12 +175,28 @@ Servers::Shortages Servers::place(const Config& config, const Services& services
     };
     const auto shape = smallest_shape(action, wanted_by(pool, services).size());
     if (move_to(shape)) continue;
-    shortages[name] =
-        shape && spares_.is_modest(*shape, action.namespace_) ? cluster_payer : action.namespace_;
+    shortages[name] = shape && spares_.is_modest(*shape, action.namespace_);
     // Some of the endpoints are better than none.
     if (!backend_of(name)) move_to(smallest_shape(action, 0));
   }
   return shortages;
+}
+
+void Servers::revoke(const Config& config, const Services& services,
+                     const std::set<std::string>& outdated, std::vector<std::string>& commands) {
+  std::set<std::pair<std::string_view, std::string_view>> allowed;
+  for (const auto& [name, action] : config.actions)
+    allowed.emplace(action.namespace_, action.service);
+  for (const auto& [action, backend] : backends_) {
+    const auto found = pools_.find(backend);
+    if (found == pools_.end()) continue;
+    Pool& pool = found->second;
+    const bool is_revoked = (pool.is_revoked || outdated.contains(action)) &&
+                            !pool.service.starts_with(pool.namespace_ + "/") &&
+                            !allowed.contains({pool.namespace_, pool.service});
+    if (std::exchange(pool.is_revoked, is_revoked) != is_revoked)
+      fill(backend, pool, services, commands);
+  }
 }
 
 bool Servers::has_enough_servers(const std::string& action) const {

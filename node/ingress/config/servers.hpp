@@ -22,13 +22,17 @@ class Servers {
   bool update(const Services& services, const std::set<std::string>& changed,
               std::vector<std::string>& commands);
 
-  // The actions that lack a backend or servers, each with the namespace that pays for the reload.
-  // That is cluster_payer if other namespaces have taken the spares.
-  using Shortages = std::map<std::string, std::string>;
+  // The actions that lack a backend or servers. True: other namespaces have taken the spares.
+  using Shortages = std::map<std::string, bool>;
   // Gives spares to the shared actions that are new or have outgrown their backends, and adds the
   // commands that fill them.
   Shortages place(const Config& config, const Services& services,
                   std::vector<std::string>& commands);
+
+  // `outdated` are the actions that serve until a reload, although the Config lacks them. They lose
+  // their endpoints while their namespace has no right to a Service of another one.
+  void revoke(const Config& config, const Services& services, const std::set<std::string>& outdated,
+              std::vector<std::string>& commands);
 
   // Returns null if the process has no backend for the action.
   const std::string* backend_of(const std::string& action) const;
@@ -38,12 +42,13 @@ class Servers {
  private:
   using Slot = std::optional<network::Address>;
   struct Pool {
-    std::string service;
+    std::string namespace_, service;
     int32_t port = 0;
     size_t slots_max = 0;
     // The first is the fallback, which gets requests while all others count as down.
     std::vector<Slot> slots;
     bool is_short = false;  // of slots
+    bool is_revoked = false;
   };
 
   // Returns the fallback and the endpoints, or an empty list.

@@ -77,16 +77,14 @@ std::string equals(const std::string& fetch, const std::string& value) {
   return word(fetch) + " -m bin " + to_hex(value);
 }
 
-// Describes the requests that a match accepts, and the other namespaces that it sends them to.
-std::string reach_of(const routing::Rule& rule, const Match& match) {
+// Describes the requests that a match accepts.
+std::string reach_of(const Match& match) {
   std::string text = fmt::format("{} {} {} {}", int(match.type), word(match.path), match.method,
                                  match.pattern.pcre);
   for (const auto* fields : {&match.headers, &match.query})
     for (const auto& field : *fields)
       text += fmt::format(" {} {} {} {}", fields == &match.query, word(field.name),
                           field.value ? word(*field.value) : "", field.pattern.pcre);
-  for (const auto& backend : rule.backends)
-    if (!backend.service.starts_with(rule.namespace_ + "/")) text += " " + backend.service;
   return text;
 }
 
@@ -254,7 +252,7 @@ class SiteRenderer {
   // The state while one site is rendered.
   struct Draft {
     size_t steps = 0;
-    std::string author;  // the namespace of the most specific route
+    std::string author;  // the namespace whose routes make this site differ from others
     Site matches;
     LineGroup keys;
     std::vector<std::pair<std::string, std::string>> lines;  // an action and its tests
@@ -280,11 +278,30 @@ class SiteRenderer {
     const auto [entry, is_new] =
         site_ids_.try_emplace({redirect, refusal.empty(), std::move(matches)});
     if (is_new)
-      entry->second = add_site(candidates, redirect,
+      entry->second = add_site(candidates, author_of(candidates, over_limit, redirect), redirect,
                                !refusal.empty()                   ? refusal
                                : redirect == Redirect::by_default ? to_https_[0].name
                                                                   : actions_.refusal(no_match));
     return entry->second;
+  }
+
+  // Returns the namespace of the most specific route, unless another site has the same matches of
+  // that namespace. Other tenants could otherwise make it pay for them once for each of its hosts.
+  std::string author_of(const Candidates& candidates,
+                        const std::vector<const routing::Rule*>& over_limit, Redirect redirect) {
+    if (candidates.empty()) return "";
+    const std::string& first = candidates.front().rule->namespace_;
+    const routing::Rule* other = nullptr;
+    std::vector<const Match*> own;
+    for (const auto& [rule, match] : candidates) {
+      if (rule->namespace_ == first)
+        own.push_back(match);
+      else if (!other)
+        other = rule;
+    }
+    if (!over_limit.empty()) other = over_limit.front();
+    const bool is_new = own_matches_.emplace(redirect, std::move(own)).second;
+    return is_new || !other ? first : other->namespace_;
   }
 
   static bool redirects_to_https(const routing::Rule& rule, Redirect redirect) {
@@ -292,9 +309,9 @@ class SiteRenderer {
            rule.redirects_to_https.value_or(redirect == Redirect::by_default);
   }
 
-  size_t add_site(const Candidates& candidates, Redirect redirect, const std::string& otherwise) {
-    Draft site{.steps = steps_for(candidates)};
-    if (!candidates.empty()) site.author = candidates.front().rule->namespace_;
+  size_t add_site(const Candidates& candidates, std::string author, Redirect redirect,
+                  const std::string& otherwise) {
+    Draft site{.steps = steps_for(candidates), .author = std::move(author)};
     for (const auto& [rule, match] : candidates) {
       config_.namespaces.insert(rule->namespace_);
       if (closed_.contains(rule->namespace_))
@@ -336,9 +353,10 @@ class SiteRenderer {
     const auto& actions = actions_of(rule, match, redirects);
     SiteMatch out = path_of(match);
     out.object = object_of(rule);
-    out.generation = rule.generation;
+    out.version = rule.version;
+    out.has_foreign_backend = rule.has_foreign_backend;
     out.id = short_hash(fmt::format("{} {} {} {}\n{}", rule.kind, rule.object, redirects,
-                                    reach_of(rule, match), actions_.access_lines(rule)));
+                                    reach_of(match), actions_.access_lines(rule)));
     out.has_lines = actions.size() > 1 || !fits_maps(match);
     out.guarded = rule.access != nullptr;
     out.values = actions[0].values;
@@ -436,6 +454,7 @@ class SiteRenderer {
   uint16_t https_port_ = 0;
   std::vector<WeightedAction> to_https_;
   std::map<std::tuple<Redirect, bool, std::vector<const Match*>>, size_t> site_ids_;
+  std::set<std::pair<Redirect, std::vector<const Match*>>> own_matches_;  // see author_of()
   std::map<std::string, size_t> acl_ids_;
   std::map<std::string, Usage> usage_;  // by namespace
   MatchBudget budget_;

@@ -33,3 +33,12 @@ spec:
   names: {plural: grpcroutes, kind: GRPCRoute}
   versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]
 status: {acceptedNames: {plural: grpcroutes, kind: GRPCRoute}, conditions: [{type: Established, status: "True"}], storedVersions: [v1]}
+---
+kind: CustomResourceDefinition
+metadata: {name: referencegrants.gateway.networking.k8s.io}
+spec:
+  group: gateway.networking.k8s.io
+  scope: Namespaced
+  names: {plural: referencegrants, kind: ReferenceGrant}
+  versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]
+status: {acceptedNames: {plural: referencegrants, kind: ReferenceGrant}, conditions: [{type: Established, status: "True"}], storedVersions: [v1]}
