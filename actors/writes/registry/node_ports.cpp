@@ -6,6 +6,7 @@
 
 #include "actors/writes/registry/write.hpp"
 #include "schema/base/random.hpp"
+#include "schema/kinds/core/node_port_range.hpp"
 
 namespace shoal::api {
 namespace {
@@ -19,7 +20,12 @@ bool balances(const core::Service& service) {
   return service.spec.type == "LoadBalancer";
 }
 
-bool has_node_ports(const core::Service& service) {
+bool may_have_node_ports(const core::Service& service) {
+  return service.spec.type == "NodePort" || balances(service);
+}
+
+// Otherwise, the Service has only the node ports that it names.
+bool gets_node_ports(const core::Service& service) {
   return service.spec.type == "NodePort" ||
          (balances(service) && service.spec.allocateLoadBalancerNodePorts.value_or(true));
 }
@@ -116,12 +122,13 @@ void drop_ports(const core::Service& old, core::Service& service) {
 Status settle_node_ports(const objects::View& view, AllocationSeed seed, const core::Service* old,
                          core::Service& service, log::Transaction& transaction) {
   Pool from{view, seed ? std::optional(Random(*seed)) : std::nullopt, claim_holder(service), {}};
-  bool wanted = has_node_ports(service);
+  const bool allowed = may_have_node_ports(service), wanted = gets_node_ports(service);
   if (old && wanted) keep_ports(*old, service);
-  if (old && !wanted) drop_ports(*old, service);
+  if (old && !allowed) drop_ports(*old, service);
   std::map<int32_t, int32_t> port_of;  // by node port, which only protocols of one port may share
-  for (size_t i = 0; wanted && i < service.spec.ports.size(); ++i) {
+  for (size_t i = 0; allowed && i < service.spec.ports.size(); ++i) {
     auto& port = service.spec.ports[i];
+    if (!wanted && port.nodePort == 0) continue;
     const std::string field = "spec.ports[" + std::to_string(i) + "].nodePort";
     SHOAL_TRY(give(from, service, field, port.nodePort));
     if (port_of.emplace(port.nodePort, port.port).first->second != port.port && !old)
@@ -134,13 +141,13 @@ Status settle_node_ports(const objects::View& view, AllocationSeed seed, const c
     SHOAL_TRY(give(from, service, "spec.healthCheckNodePort", service.spec.healthCheckNodePort));
   else if (old && service.spec.healthCheckNodePort == old->spec.healthCheckNodePort)
     service.spec.healthCheckNodePort = 0;
-  auto had = old ? ports_of(*old) : std::set<int32_t>();
+  // A Service of type ExternalName can name a port without holding it.
   for (int32_t port : from.given) {
-    if (!had.contains(port))
+    if (view.snapshot().claim_holder(port_pool, std::to_string(port)) != from.holder)
       transaction.preconditions.push_back(
           log::precondition::Claim{std::string(port_pool), std::to_string(port), from.holder});
   }
-  for (int32_t port : had) {
+  for (int32_t port : old ? ports_of(*old) : std::set<int32_t>()) {
     if (!from.given.contains(port))
       transaction.records.push_back(
           log::record::Release{std::string(port_pool), std::to_string(port), from.holder});

@@ -11,9 +11,6 @@
 
 namespace shoal::api {
 
-inline constexpr int32_t node_port_first = 30000;
-inline constexpr int32_t node_port_last = 32767;
-
 // The seed for the choice of free addresses and ports. A dry run has none. As in Kubernetes, it
 // gets values that no Service can have.
 using AllocationSeed = std::optional<uint64_t>;

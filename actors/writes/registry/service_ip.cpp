@@ -138,6 +138,8 @@ void drop_address(const core::Service& old, core::Service& service, log::Transac
   auto& spec = service.spec;
   if (spec.clusterIP == old.spec.clusterIP) spec.clusterIP.clear();
   if (spec.clusterIPs == old.spec.clusterIPs) spec.clusterIPs.clear();
+  // Validation refuses an address that this write has set, but looks only at the list.
+  if (!spec.clusterIP.empty() && spec.clusterIPs.empty()) spec.clusterIPs = {spec.clusterIP};
   if (spec.ipFamilies == old.spec.ipFamilies) spec.ipFamilies.clear();
   if (spec.ipFamilyPolicy == old.spec.ipFamilyPolicy) spec.ipFamilyPolicy.reset();
   if (spec.internalTrafficPolicy == old.spec.internalTrafficPolicy)
@@ -174,7 +176,7 @@ Status settle_service(const objects::View& view, AllocationSeed seed, const core
   if (old) drop_outside(*old, service);
   if (old && named_only) {
     drop_address(*old, service, transaction);
-  } else if (old && !old->spec.clusterIP.empty()) {
+  } else if (old && old->spec.type != "ExternalName" && !old->spec.clusterIP.empty()) {
     SHOAL_TRY(check_addresses(service));
     SHOAL_TRY(settle_families(service));
   } else {

@@ -61,6 +61,18 @@ class ServiceIp : public ::testing::Test {
     SHOAL_TRY(claim_cluster_ip(view(), seed, service, transaction));
     return commit(std::move(transaction)) ? Status() : Status(Code::conflict, "");
   }
+  Status settle(const core::Service* old, core::Service& service) {
+    log::Transaction transaction;
+    SHOAL_TRY(settle_service(view(), 7, old, service, transaction));
+    return commit(std::move(transaction)) ? Status() : Status(Code::conflict, "");
+  }
+  static core::Service with_node_port(std::string name, std::string type, int32_t port) {
+    auto made = service(std::move(name));
+    made.spec.type = std::move(type);
+    made.spec.allocateLoadBalancerNodePorts = false;
+    made.spec.ports.emplace_back().nodePort = port;
+    return made;
+  }
 
  private:
   store::Store store_;
@@ -144,6 +156,41 @@ TEST_F(ServiceIp, headless_and_external_services_have_none) {
   EXPECT_TRUE(transaction.preconditions.empty());
   EXPECT_EQ(headless.spec.clusterIPs, std::vector<std::string>{"None"});
   EXPECT_EQ(outside.spec.clusterIP, "");
+}
+
+TEST_F(ServiceIp, a_detour_through_external_name_takes_no_address) {
+  auto victim = service("victim"), before = service("thief");
+  ASSERT_TRUE(claim(victim).ok() && claim(before).ok());
+  auto named = service("thief", victim.spec.clusterIP);
+  named.spec.type = "ExternalName";
+  ASSERT_TRUE(settle(&before, named).ok());
+  EXPECT_FALSE(named.spec.clusterIPs.empty()) << "validation refuses this field";
+  auto after = service("thief", victim.spec.clusterIP);
+  after.spec.clusterIPs = {victim.spec.clusterIP};
+  EXPECT_NE(settle(&named, after).message().find("already allocated"), std::string::npos);
+}
+
+TEST_F(ServiceIp, a_load_balancer_that_gets_no_node_ports_holds_those_that_it_names) {
+  auto ssh = with_node_port("ssh", "LoadBalancer", 22),
+       none = with_node_port("a", "LoadBalancer", 0),
+       first = with_node_port("first", "LoadBalancer", 30'001),
+       second = with_node_port("second", "LoadBalancer", 30'001);
+  EXPECT_NE(settle(nullptr, ssh).message().find("valid range"), std::string::npos);
+  ASSERT_TRUE(settle(nullptr, none).ok());
+  EXPECT_EQ(none.spec.ports[0].nodePort, 0);
+  ASSERT_TRUE(settle(nullptr, first).ok());
+  auto updated = first;
+  ASSERT_TRUE(settle(&first, updated).ok());
+  EXPECT_EQ(updated.spec.ports[0].nodePort, 30'001);
+  EXPECT_NE(settle(nullptr, second).message().find("already allocated"), std::string::npos);
+}
+
+TEST_F(ServiceIp, a_node_port_is_claimed_when_the_type_begins_to_use_it) {
+  auto before = with_node_port("a", "ExternalName", 30'001),
+       after = with_node_port("a", "NodePort", 30'001),
+       other = with_node_port("b", "NodePort", 30'001);
+  ASSERT_TRUE(settle(nullptr, before).ok() && settle(&before, after).ok());
+  EXPECT_NE(settle(nullptr, other).message().find("already allocated"), std::string::npos);
 }
 
 }  // namespace
