@@ -72,6 +72,18 @@ TEST(Zone, answers_in_both_domains_and_names_addresses_in_the_first) {
   EXPECT_EQ(text_of(zone.resolve("xk8s.corp.example", Type::a)), "forward\n");
 }
 
+// Without the limit, this test would build a billion records and time out.
+TEST(Zone, limits_the_work_for_records_that_repeat) {
+  auto service = std::make_shared<core::Service>();
+  service->metadata.name = service->metadata.namespace_ = "a";
+  network::Slice slice;
+  slice.endpoints.assign(1000, {1, true});
+  for (uint16_t port = 1; port <= 10'000; ++port) slice.ports.push_back({"", "tcp", port});
+  network::IndexedService entry{service};
+  for (int i = 0; i < 100; ++i) entry.slices[std::to_string(i)] = slice;
+  EXPECT_EQ(records_of(entry, {"cluster.local"}).size(), 10'003u);
+}
+
 TEST(Zone, limits_the_records_of_a_service) {
   auto service = std::make_shared<core::Service>();
   service->metadata.name = service->metadata.namespace_ = "a";
