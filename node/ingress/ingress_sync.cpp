@@ -163,11 +163,13 @@ class IngressSync final : public node::Sync {
       const auto& spec = entry->service->spec;
       const bool has_rules = setup_.reaches_cluster_ips && spec.internalTrafficPolicy != "Local" &&
                              has_frontends(*entry);
+      const bool is_served = !has_too_many_backends(*entry);
       for (const auto& port : spec.ports)
         if (port.protocol == "TCP")
-          ports.push_back({port.name, port.port, port.appProtocol == "kubernetes.io/h2c",
-                           has_rules ? parse_ipv4(spec.clusterIP).value() : 0,
-                           backends_of(*entry, port, setup_.node)});
+          ports.push_back(
+              {port.name, port.port, port.appProtocol == "kubernetes.io/h2c",
+               has_rules ? parse_ipv4(spec.clusterIP).value() : 0,
+               is_served ? backends_of(*entry, port, setup_.node) : std::vector<Address>()});
     }
     auto& known = wanted_.services[id];
     proxy_->service_changed(id, haproxy::same_for_config(known, ports));

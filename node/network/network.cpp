@@ -5,6 +5,7 @@
 
 #include "actors/cluster/rules/member.hpp"
 #include "actors/controllers/load_balancer/load_balancer.hpp"
+#include "actors/writes/api_settings/api_settings.hpp"
 #include "node/agent/parts/policy_gate.hpp"
 #include "node/network/current_ranges.hpp"
 #include "node/network/health_ports.hpp"
@@ -74,17 +75,18 @@ class ServiceSync final : public node::Sync {
   Status run(const objects::View& view, bool verify) override {
     if (auto ranges = view.derived<CurrentRanges>(); std::exchange(ranges_, ranges) != ranges)
       rules_.set_ranges(*ranges);
+    rules_.set_api_address(api::api_settings_of(view).address);
     for (const auto& problem : rules_.update(view, *setup_.window))
       report_problem(setup_, writer_, view, problem);
     SHOAL_TRY(apply_table(rules_.table(), verify));
     health_ports_.update(rules_.health_checks());
-    auto& changed = rules_.changed_udp();
+    const UdpTargets changed = rules_.changed_udp();
     if (changed.empty()) return {};
     SHOAL_TRY(delete_udp_flows([&](Address frontend, Address endpoint) {
       const auto found = changed.find(frontend);
       return found != changed.end() && !std::ranges::binary_search(found->second, endpoint);
     }));
-    changed.clear();
+    rules_.clear_changed_udp();
     return {};
   }
 

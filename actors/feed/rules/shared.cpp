@@ -9,6 +9,7 @@
 #include "actors/controllers/load_balancer/load_balancer.hpp"
 #include "actors/dns_settings/dns_settings.hpp"
 #include "actors/feed/rules/reduce.hpp"
+#include "actors/writes/api_settings/api_settings.hpp"
 #include "schema/codec/mail/mail.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/node.hpp"
@@ -34,9 +35,11 @@ ObjectPtr share_whole(const View&, const ObjectPtr& object) {
   return object;
 }
 
-ObjectPtr share_dns_settings(const View&, const ObjectPtr& object) {
+// A worker needs the API address to protect it from Services.
+ObjectPtr share_settings(const View&, const ObjectPtr& object) {
   const auto parts = objects::split_key(object->key);
-  return parts.namespace_ == "kube-system" && parts.name == dns::settings_name ? object : nullptr;
+  const bool is_needed = parts.name == dns::settings_name || parts.name == api::api_settings_name;
+  return parts.namespace_ == "kube-system" && is_needed ? object : nullptr;
 }
 
 ObjectPtr share_public_image(const View&, const ObjectPtr& object) {
@@ -106,7 +109,7 @@ struct Sharing {
   std::string_view prefix;
   ObjectPtr (*form)(const View& view, const ObjectPtr& object);
 };
-constexpr Sharing sharings[] = {{"/configmaps/", share_dns_settings},
+constexpr Sharing sharings[] = {{"/configmaps/", share_settings},
                                 {namespaces_prefix, share_namespace},
                                 {nodes_prefix, share_node},
                                 {"/services/", share_whole},

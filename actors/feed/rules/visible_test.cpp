@@ -139,11 +139,12 @@ TEST_F(Visible, other_nodes_are_reduced_and_credentials_stay_on_the_replicas) {
     stage_.put("coordination.k8s.io/leases/kube-node-lease/" + name);
     stage_.put("storage.k8s.io/volumeattachments/" + name, "spec: {nodeName: " + name + "}");
   }
-  for (const char* name : {"shoal-dns", "shoal-backup-status"})
+  for (const char* name : {"shoal-api", "shoal-dns", "shoal-backup-status"})
     stage_.put(std::string("/configmaps/kube-system/") + name);
   stage_.put_bytes("shoal.dev/jointokens/t", Bytes::copy("token"));
   stage_.put_bytes("shoal.dev/keys/cluster", Bytes::copy("sealed keys"));
   EXPECT_EQ(under(""),
+            "/configmaps/kube-system/shoal-api "
             "/configmaps/kube-system/shoal-dns /nodes/w /nodes/x~ "
             "coordination.k8s.io/leases/kube-node-lease/w shoal.dev/keys/cluster~ "
             "shoal.dev/members/x storage.k8s.io/volumeattachments/w");

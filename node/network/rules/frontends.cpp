@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <sstream>
 
+#include "schema/kinds/core/node_port_range.hpp"
+
 namespace shoal::network {
 namespace {
 
@@ -26,18 +28,15 @@ std::vector<std::string> source_ranges_of(const core::Service& service) {
   return ranges;
 }
 
-size_t combinations_of(const IndexedService& entry) {
-  const auto& spec = entry.service->spec;
-  size_t targets = 1 + source_ranges_of(*entry.service).size();
-  size_t slice_ports = 0;
+size_t combinations_of(const IndexedService& entry, size_t addresses, size_t other_targets,
+                       size_t weight) {
+  size_t targets = other_targets, slice_ports = 0;
   for (const auto& [key, slice] : entry.slices) {
     targets += slice.endpoints.size();
     slice_ports += 1 + slice.ports.size();
   }
-  const size_t addresses =
-      2 + spec.externalIPs.size() + entry.service->status.loadBalancer.ingress.size();
-  if (spec.sessionAffinity == "ClientIP") targets *= affinity_weight;
-  return spec.ports.size() * (addresses * targets + slice_ports / slice_ports_per_combination);
+  return entry.service->spec.ports.size() *
+         (addresses * targets * weight + slice_ports / slice_ports_per_combination);
 }
 
 // The endpoints of one port of a Service.
@@ -140,7 +139,17 @@ void avoid_own_api_server(const IndexedService& entry, const LocalNode& node, Fr
 }  // namespace
 
 bool is_too_large(const IndexedService& entry) {
-  return parse_ipv4(entry.service->spec.clusterIP) && combinations_of(entry) > combinations_max;
+  const auto& spec = entry.service->spec;
+  const size_t addresses =
+      2 + spec.externalIPs.size() + entry.service->status.loadBalancer.ingress.size();
+  return parse_ipv4(spec.clusterIP) &&
+         combinations_of(entry, addresses, 1 + source_ranges_of(*entry.service).size(),
+                         spec.sessionAffinity == "ClientIP" ? affinity_weight : 1) >
+             combinations_max;
+}
+
+bool has_too_many_backends(const IndexedService& entry) {
+  return combinations_of(entry, 1, 0, 1) > combinations_max;
 }
 
 std::vector<Address> backends_of(const IndexedService& entry, const core::ServicePort& port,
@@ -150,7 +159,8 @@ std::vector<Address> backends_of(const IndexedService& entry, const core::Servic
 }
 
 bool has_frontends(const IndexedService& entry) {
-  return parse_ipv4(entry.service->spec.clusterIP) && !is_too_large(entry) &&
+  const auto& spec = entry.service->spec;
+  return spec.type != "ExternalName" && parse_ipv4(spec.clusterIP) && !is_too_large(entry) &&
          !entry.service->metadata.labels.contains("service.kubernetes.io/service-proxy-name");
 }
 
@@ -177,7 +187,9 @@ std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode&
 
     if (spec.externalTrafficPolicy == "Local") frontend.local_backends = candidates.on_this_node();
     frontend.address = {node.ip, static_cast<uint16_t>(port.nodePort)};
-    if (port.nodePort != 0) out.push_back(frontend);
+    // Earlier versions have stored ports outside of the range.
+    if (port.nodePort >= node_port_first && port.nodePort <= node_port_last)
+      out.push_back(frontend);
     add_external(*entry.service, std::move(frontend), out);
   }
   return out;

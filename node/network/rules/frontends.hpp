@@ -31,6 +31,8 @@ bool is_too_large(const IndexedService& entry);
 bool has_frontends(const IndexedService& entry);
 std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode& node);
 
+// Whether backends_of() would take too long for all ports. Also applies to headless Services.
+bool has_too_many_backends(const IndexedService& entry);
 // Returns the endpoints that get new connections to a port, regardless of traffic policies.
 std::vector<Address> backends_of(const IndexedService& entry, const core::ServicePort& port,
                                  const LocalNode& node);

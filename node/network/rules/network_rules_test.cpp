@@ -3,6 +3,7 @@
 
 #include "actors/cluster/rules/member.hpp"
 #include "actors/controllers/testing/story.hpp"
+#include "node/network/rules/address_set.hpp"
 #include "node/network/rules/announcements.hpp"
 #include "node/network/rules/policy_rules.hpp"
 #include "node/network/rules/service_rules.hpp"
@@ -141,6 +142,75 @@ TEST_F(NetworkRules, ignore_external_ips_that_belong_to_the_cluster) {
       << "the range of a node that joins later is protected too";
 }
 
+TEST_F(NetworkRules, ignore_an_external_ip_that_becomes_the_api_address) {
+  stage_.run(
+      "given\nkind: Service\nmetadata: {name: a}\n"
+      "spec: {clusterIP: 10.96.0.5, ports: [{port: 443}], externalIPs: [10.0.0.100]}");
+  script();
+  services_.set_api_address(parse_ipv4("10.0.0.100"));
+  EXPECT_PRED_FORMAT2(testing::IsSubstring,
+                      "delete element ip shoal cluster-services { 10.0.0.100 . tcp . 443 }",
+                      script());
+}
+
+TEST_F(NetworkRules, ignore_addresses_and_node_ports_that_were_never_allocated) {
+  script();
+  stage_.run(
+      "given\nkind: Service\nmetadata: {name: a}\n"
+      "spec: {type: ExternalName, clusterIP: 10.96.0.1, ports: [{port: 443}]}\n---\n"
+      "kind: Service\nmetadata: {name: b}\n"
+      "spec: {type: LoadBalancer, clusterIP: 10.96.0.5, ports: [{port: 80, nodePort: 22}]}");
+  EXPECT_EQ(script(),
+            "add element ip shoal cluster-services { 10.96.0.5 . tcp . 80 : goto refuse }\n");
+}
+
+TEST_F(NetworkRules, keep_the_udp_flows_of_all_services_with_one_address) {
+  const auto given_service = [&](const std::string& name, const std::string& number) {
+    stage_.run(fmt::format(
+        "given\nkind: Service\nmetadata: {{name: {0}}}\nspec: {{clusterIP: 10.96.0.{1}, "
+        "externalIPs: [192.0.2.1], ports: [{{port: 53, protocol: UDP}}]}}\n---\n"
+        "kind: EndpointSlice\naddressType: IPv4\nports: [{{port: 53, protocol: UDP}}]\n"
+        "metadata: {{name: {0}, labels: {{kubernetes.io/service-name: {0}}}}}\n"
+        "endpoints: [{{addresses: [10.244.2.{1}]}}]",
+        name, number));
+  };
+  const auto kept = [&] {
+    services_.clear_changed_udp();
+    script();
+    return services_.changed_udp().at({*parse_ipv4("192.0.2.1"), 53}).size();
+  };
+  given_service("a", "1");
+  EXPECT_EQ(kept(), 1u);
+  given_service("b", "2");
+  EXPECT_EQ(kept(), 2u);
+  stage_.run("drop service default/b");
+  EXPECT_EQ(kept(), 1u);
+  stage_.run("drop service default/a");
+  EXPECT_EQ(kept(), 0u);
+}
+
+TEST(Backends, have_a_limit_also_for_a_headless_service) {
+  auto service = std::make_shared<core::Service>();
+  service->spec.clusterIP = "None";
+  service->spec.ports.resize(200);
+  IndexedService entry{service};
+  entry.slices["a"].endpoints.resize(1000);
+  EXPECT_FALSE(has_too_many_backends(entry));
+  entry.slices["b"].endpoints.resize(1);
+  EXPECT_TRUE(has_too_many_backends(entry));
+}
+
+TEST(AddressSet, merges_ranges_and_applies_exceptions_only_to_their_own) {
+  const auto range = [](const char* text) { return *parse_ipv4_range(text); };
+  AddressSet set;
+  set.add(range("10.0.0.0/24"), {range("10.0.0.0/24")});
+  EXPECT_TRUE(set.empty());
+  set.add(range("0.0.0.0/0"), {range("10.1.0.0/16"), range("10.0.0.0/8"), range("0.0.0.0/8")});
+  set.add(range("10.0.0.0/24"), {range("11.0.0.0/8")});
+  set.add(range("10.2.0.1/32"));
+  EXPECT_EQ(set.render(), "{ 1.0.0.0-10.0.0.255, 10.2.0.1, 11.0.0.0-255.255.255.255 }");
+}
+
 TEST_F(NetworkRules, notice_a_deletion_that_is_no_longer_in_the_history) {
   stage_.run(
       "given\nkind: Service\nmetadata: {name: a}\nspec: {clusterIP: 10.96.0.5, ports: [{port: "
@@ -217,6 +287,26 @@ TEST_F(NetworkRules, limit_the_size_of_a_policy) {
                "}\nspec: {policyTypes: [Ingress], ingress: [{from: [" + repeated(nobody, 9000) +
                "]}]}");
   EXPECT_EQ(too_large("{}"), 1u) << "the policies of a namespace also share a limit";
+}
+
+TEST_F(NetworkRules, limit_the_rules_that_a_packet_of_one_namespace_passes) {
+  stage_.run(
+      "given\nkind: Pod\nmetadata: {name: a}\nspec: {nodeName: n1}\n"
+      "status: {podIP: 10.244.1.2}");
+  std::string peers, ports;
+  for (int i = 1; i <= 9000; ++i) {
+    peers += "{ipBlock: {cidr: 0.0.0.0/0}}, ";
+    ports += fmt::format("{{protocol: UDP, port: {}}}, ", i);
+  }
+  for (const std::string name : {"a", "b", "c", "d"})
+    stage_.run(
+        fmt::format("given\nkind: NetworkPolicy\nmetadata: {{name: {}}}\n"
+                    "spec: {{policyTypes: [Egress], egress: [{{to: [{}], ports: [{}]}}]}}",
+                    name, peers, ports));
+  const auto rules = policy_rules(stage_.world().model().view(), node_);
+  using Names = std::set<std::pair<std::string, std::string>>;
+  EXPECT_EQ(rules.too_large, (Names{{"default", "c"}, {"default", "d"}}));
+  EXPECT_LT(std::ranges::count(script(), '\n'), 18'100) << "two lists of ports, with one jump each";
 }
 
 TEST_F(NetworkRules, admit_no_address_that_has_passed_to_a_pod_of_another_namespace) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "node/network/rules/address_set.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/networking/networking.hpp"
@@ -19,6 +20,9 @@ constexpr size_t policy_rules_max = 1000, policy_bytes_max = 4 << 20;
 constexpr size_t policy_comparisons_max = 5'000'000;
 // All policies of a namespace together get the bytes and comparisons of this many policies.
 constexpr size_t policies_of_namespace = 4;
+// The kernel tests rules one by one for each packet, at the expense of all pods of the node. The
+// policies of a namespace allow nothing further once a packet could pass this many rules.
+constexpr size_t namespace_steps_max = 20'000;
 
 using Peers = std::vector<networking::NetworkPolicyPeer>;
 using Ports = std::vector<networking::NetworkPolicyPort>;
@@ -83,20 +87,20 @@ void append(std::string& list, const std::string& element) {
   list += (list.empty() ? "" : ", ") + element;
 }
 
-// The functions named match_… return the start of a rule, or nothing if no packet can match.
-std::optional<std::string> match_block(const networking::IPBlock& block, const std::string& field) {
-  const auto range = parse_ipv4_range(block.cidr);
-  if (!range) return std::nullopt;
-  std::string excepted;
-  for (const auto& text : block.except) {
-    const auto except = parse_ipv4_range(text);
-    if (!except) return std::nullopt;
-    append(excepted, except->to_string());
+AddressSet blocks_of(const Peers& peers) {
+  AddressSet blocks;
+  for (const auto& peer : peers) {
+    const auto range = peer.ipBlock ? parse_ipv4_range(peer.ipBlock->cidr) : std::nullopt;
+    if (!range) continue;
+    std::vector<Ipv4Range> exceptions;
+    for (const auto& text : peer.ipBlock->except)
+      exceptions.push_back(parse_ipv4_range(text).value_or(*range));
+    blocks.add(*range, std::move(exceptions));
   }
-  return field + " " + range->to_string() + " " +
-         (excepted.empty() ? "" : field + " != { " + excepted + " } ");
+  return blocks;
 }
 
+// Returns the start of a rule, or nothing if no packet can match.
 // The name of a port can stand for a different number in each of the `servers`.
 std::optional<std::string> match_port(const networking::NetworkPolicyPort& port,
                                       const std::function<PodsByIp()>& servers) {
@@ -164,11 +168,14 @@ class PolicyItems {
       if (selected.empty()) continue;
       // A quarantined policy isolates its pods, and allows nothing.
       std::string rule = "continue";
-      if (!quarantined_selectors_.skips(key) && !quarantined_rules_.skips(key)) {
+      if (++used_[policy->metadata.namespace_].steps > namespace_steps_max) {
+        too_large_.emplace(policy->metadata.namespace_, policy->metadata.name);
+      } else if (!quarantined_selectors_.skips(key) && !quarantined_rules_.skips(key)) {
         const WorkMark mark = quarantined_rules_.mark(key);
         rule = "jump " + add_policy(direction, *policy, selected);
       }
-      for (const auto& [ip, pod] : selected) isolated[ip].push_back(rule);
+      for (const auto& [ip, pod] : selected)
+        if (rule != "continue" || isolated[ip].empty()) isolated[ip].push_back(rule);
     }
     for (const auto& [ip, pod] : local_) add_pod(direction, print_ipv4(ip), isolated[ip]);
   }
@@ -213,6 +220,15 @@ class PolicyItems {
       const auto pods = peer_pods(policy.metadata.namespace_, peers);
       const bool any =
           peers.empty() || std::ranges::any_of(peers, [](auto& p) { return bool(p.ipBlock); });
+      std::string list;
+      for (const auto& [ip, pod] : pods) append(list, print_ipv4(ip));
+      std::vector<std::string> matches;
+      if (peers.empty()) matches.emplace_back();
+      if (!list.empty()) matches.push_back(direction.peer + " { " + list + " } ");
+      if (const auto blocks = blocks_of(peers); !blocks.empty())
+        matches.push_back(direction.peer + " " + blocks.render() + " ");
+      earlier.steps += matches.size() * (1 + ports.size());
+      if (earlier.steps > namespace_steps_max) return;
       const auto verdict =
           add_ports(chain + "-ports-" + std::to_string(number - 1), ports, bytes, [&] {
             const PodsByIp& servers = &direction == &ingress ? selected : any ? pods_in("") : pods;
@@ -220,20 +236,14 @@ class PolicyItems {
             for (const auto& [ip, pod] : servers) offered += 1 + port_count(*pod);
             return may_compare(offered) ? servers : PodsByIp();
           });
-      if (peers.empty()) rules.push_back(verdict);
-      std::string list;
-      for (const auto& [ip, pod] : pods) append(list, print_ipv4(ip));
-      bytes += list.size();
-      if (!list.empty()) rules.push_back(direction.peer + " { " + list + " } " + verdict);
-      for (const auto& peer : peers)
-        if (auto match = peer.ipBlock ? match_block(*peer.ipBlock, direction.peer) : std::nullopt)
-          bytes += rules.emplace_back(*match + verdict).size();
+      for (const auto& match : matches) bytes += rules.emplace_back(match + verdict).size();
     };
     if (&direction == &ingress)
       for (const auto& rule : policy.spec.ingress) add(rule.from, rule.ports);
     else
       for (const auto& rule : policy.spec.egress) add(rule.to, rule.ports);
-    if (number > policy_rules_max || bytes > policy_bytes_max || !may_compare(0))
+    if (number > policy_rules_max || bytes > policy_bytes_max || !may_compare(0) ||
+        earlier.steps > namespace_steps_max)
       too_large_.emplace(policy.metadata.namespace_, policy.metadata.name);
     earlier.bytes += bytes - start.bytes;
     earlier.comparisons += comparisons_ - start.comparisons;
@@ -318,7 +328,7 @@ class PolicyItems {
   std::map<std::string, PodsByIp> by_namespace_, outlines_by_node_;
   size_t comparisons_ = 0;  // for the current policy
   struct Used {
-    size_t bytes = 0, comparisons = 0;
+    size_t bytes = 0, comparisons = 0, steps = 0;
   };
   std::map<std::string, Used> used_;  // by namespace
   Items items_;

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "node/network/rules/address_set.hpp"
+
 namespace shoal::network {
 namespace {
 
@@ -194,8 +196,9 @@ class FrontendItems {
 
   void add_firewall() {
     std::vector<std::string> rules;
-    for (const auto& range : *frontend_.allowed_sources)
-      rules.push_back("ip saddr " + range.to_string() + " return");
+    AddressSet sources;
+    for (const auto& range : *frontend_.allowed_sources) sources.add(range);
+    if (!sources.empty()) rules.push_back("ip saddr " + sources.render() + " return");
     rules.push_back("drop");
     const auto chain = "firewall-" + name_of(frontend_.address);
     items_.chain(chain, std::move(rules));
@@ -245,6 +248,10 @@ void ServiceRules::set_ranges(const ClusterRanges& ranges) {
   table_.put("ranges", std::move(items));
 }
 
+void ServiceRules::set_api_address(std::optional<uint32_t> address) {
+  ranges_changed_ |= std::exchange(api_address_, address) != address;
+}
+
 // Any user who may write a Service chooses its external IPs. The address of a load balancer comes
 // from a controller, which may use the addresses of nodes.
 std::optional<uint32_t> ServiceRules::drop_protected(std::vector<Frontend>& frontends) const {
@@ -253,7 +260,7 @@ std::optional<uint32_t> ServiceRules::drop_protected(std::vector<Frontend>& fron
       return (node.pods && contains(*node.pods, ip)) ||
              (node.ip == ip && origin == Frontend::external);
     };
-    return ip == node_.dns_ip || owns({node_.ip, node_.pod_range}) ||
+    return ip == node_.dns_ip || ip == api_address_ || owns({node_.ip, node_.pod_range}) ||
            std::ranges::any_of(ranges_.nodes, owns) ||
            std::ranges::any_of(ranges_.services, [&](auto& range) { return contains(range, ip); });
   };
@@ -286,10 +293,11 @@ std::vector<ServiceProblem> ServiceRules::update(const objects::View& view,
     if (std::ranges::any_of(frontends, [](auto& f) { return f.origin != Frontend::allocated; }))
       with_chosen_addresses_.insert(id);
     if (const auto ip = drop_protected(frontends))
-      problems.push_back({entry->service, "AddressProtected",
-                          "The Service gets no traffic at " + print_ipv4(*ip) +
-                              ", because that address belongs to the nodes, pods or Services of "
-                              "the cluster. Use another address, a node port or a load balancer"});
+      problems.push_back(
+          {entry->service, "AddressProtected",
+           "The Service gets no traffic at " + print_ipv4(*ip) +
+               ", because that address belongs to the API, nodes, pods or Services of "
+               "the cluster. Use another address, a node port or a load balancer"});
     Items items[Frontend::origins];
     for (const auto& frontend : frontends)
       FrontendItems(frontend, items[frontend.origin]).add(node_);
@@ -307,12 +315,31 @@ void ServiceRules::note_udp(const std::string& id, const std::vector<Frontend>& 
   UdpTargets now;
   for (const auto& frontend : frontends)
     if (frontend.protocol == "udp") now[frontend.address] = frontend.serving;
-  if (auto& before = udp_[id]; before != now) {
-    for (const auto& [address, serving] : before) changed_udp_[address].clear();
-    for (const auto& [address, serving] : now) changed_udp_[address] = serving;
-    before = now;
-  }
+  const UdpTargets before = std::exchange(udp_[id], now);
   if (now.empty()) udp_.erase(id);
+  if (before == now) return;
+  for (const auto& [address, serving] : before) {
+    changed_udp_.insert(address);
+    udp_users_[address].erase(id);
+    if (udp_users_[address].empty()) udp_users_.erase(address);
+  }
+  for (const auto& [address, serving] : now) {
+    changed_udp_.insert(address);
+    udp_users_[address].insert(id);
+  }
+}
+
+// A Service whose rules have lost an address to another one must not end the flows of that one.
+UdpTargets ServiceRules::changed_udp() const {
+  UdpTargets targets;
+  for (const Address& address : changed_udp_) {
+    auto& all = targets[address];
+    if (!udp_users_.contains(address)) continue;
+    for (const auto& id : udp_users_.at(address))
+      std::ranges::copy(udp_.at(id).at(address), std::back_inserter(all));
+    std::ranges::sort(all);
+  }
+  return targets;
 }
 
 }  // namespace shoal::network

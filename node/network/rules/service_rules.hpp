@@ -38,12 +38,15 @@ class ServiceRules {
   explicit ServiceRules(LocalNode node);
 
   void set_ranges(const ClusterRanges& ranges);
+  void set_api_address(std::optional<uint32_t> address);
   // Returns the problems of the Services that have changed.
   std::vector<ServiceProblem> update(const objects::View& view, const store::WatchWindow& window);
 
   Table& table() { return table_; }
-  // The frontends that have changed. The caller clears it after it has deleted their other flows.
-  UdpTargets& changed_udp() { return changed_udp_; }
+  // Returns the frontends that have changed. The caller clears them after it has deleted their other
+  // flows.
+  UdpTargets changed_udp() const;
+  void clear_changed_udp() { changed_udp_.clear(); }
   // By Service, for those with a healthCheckNodePort.
   const std::map<std::string, HealthCheck>& health_checks() const { return health_checks_; }
 
@@ -54,12 +57,14 @@ class ServiceRules {
 
   LocalNode node_;
   ClusterRanges ranges_;
+  std::optional<uint32_t> api_address_;
   bool ranges_changed_ = false;
   std::set<std::string> with_chosen_addresses_;  // Services whose rules depend on ranges_
   ServiceIndex index_;
   Table table_{"shoal"};
-  std::map<std::string, UdpTargets> udp_;  // by Service
-  UdpTargets changed_udp_;
+  std::map<std::string, UdpTargets> udp_;               // by Service
+  std::map<Address, std::set<std::string>> udp_users_;  // the Services with each frontend
+  std::set<Address> changed_udp_;
   std::map<std::string, HealthCheck> health_checks_;
 };
 
