@@ -11,8 +11,8 @@ namespace {
 // HAProxy keeps serving while shoald is down, so a certificate lasts much longer than it is used.
 constexpr Duration issued_life = std::chrono::hours(30 * 24),
                    reissue_after = std::chrono::hours(24);
-constexpr size_t pem_bytes_max = 30'000;       // a command must fit into one buffer of HAProxy
-constexpr size_t public_key_bytes_max = 1100;  // a larger key makes handshakes stall other hosts
+constexpr size_t pem_bytes_max = 30'000;      // a command must fit into one buffer of HAProxy
+constexpr size_t public_key_bytes_max = 600;  // a larger key makes handshakes stall other hosts
 
 Result<std::string> print_chain(std::string_view chain) {
   constexpr std::string_view begin = "-----BEGIN CERTIFICATE-----",
@@ -41,7 +41,7 @@ Result<std::string> pem_of(const core::Secret& secret) {
   if (pem.empty()) return Status(Code::invalid, "tls.crt has no certificate");
   SHOAL_ASSIGN(const auto parsed_key, tls::PrivateKey::from_pem(*key));
   if (parsed_key.public_key().to_der().size() > public_key_bytes_max)
-    return Status(Code::invalid, "the key has more than 8,192 bits");
+    return Status(Code::invalid, "the key has more than 4,096 bits");
   pem += parsed_key.to_pem();
   if (pem.size() > pem_bytes_max) return too_large;
   return pem;

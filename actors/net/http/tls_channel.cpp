@@ -35,11 +35,11 @@ int judge_later(int, X509_STORE_CTX*) {
 
 Status use_certificate(SSL_CTX* context, const tls::KeyPair& pair) {
   tls::BioPtr bio = tls::memory_bio(pair.certificate_pem);
-  tls::CertificatePtr leaf(PEM_read_bio_X509_AUX(bio.get(), nullptr, nullptr, nullptr));
+  tls::CertificatePtr leaf(PEM_read_bio_X509_AUX(bio.get(), nullptr, tls::no_passphrase, nullptr));
   if (!leaf || SSL_CTX_use_certificate(context, leaf.get()) != 1) {
     return openssl_error(Code::bad_request, "not a usable certificate");
   }
-  while (X509* more = PEM_read_bio_X509(bio.get(), nullptr, nullptr, nullptr)) {
+  while (X509* more = PEM_read_bio_X509(bio.get(), nullptr, tls::no_passphrase, nullptr)) {
     if (SSL_CTX_add0_chain_cert(context, more) != 1) X509_free(more);
   }
   ERR_clear_error();  // OpenSSL reports the end of the text as an error
@@ -54,7 +54,8 @@ Status use_certificate(SSL_CTX* context, const tls::KeyPair& pair) {
 Status trust(SSL_CTX* context, const std::string& ca_pem, bool announce) {
   tls::BioPtr bio = tls::memory_bio(ca_pem);
   size_t count = 0;
-  while (tls::CertificatePtr ca{PEM_read_bio_X509(bio.get(), nullptr, nullptr, nullptr)}) {
+  while (
+      tls::CertificatePtr ca{PEM_read_bio_X509(bio.get(), nullptr, tls::no_passphrase, nullptr)}) {
     X509_STORE_add_cert(SSL_CTX_get_cert_store(context), ca.get());
     if (announce) SSL_CTX_add_client_CA(context, ca.get());
     ++count;

@@ -32,30 +32,18 @@ struct Curve {
 };
 constexpr Curve curves[] = {{"ES256", "P-256", 32}, {"ES384", "P-384", 48}, {"ES512", "P-521", 66}};
 
-// A block of a PEM file, as OpenSSL returns it.
-struct Block {
-  char* name = nullptr;
-  char* header = nullptr;
-  unsigned char* data = nullptr;
-  long size = 0;
-  ~Block() {
-    OPENSSL_free(name);
-    OPENSSL_free(header);
-    OPENSSL_secure_clear_free(data, static_cast<size_t>(size));
-  }
-};
-
-KeyPtr key_of(const Block& block) {
-  const std::string_view name = block.name;
-  const unsigned char* data = block.data;
-  if (name == PEM_STRING_PUBLIC) return KeyPtr(d2i_PUBKEY(nullptr, &data, block.size));
+KeyPtr key_of(const PemBlock& block) {
+  const std::string_view name = block.label;
+  const auto* data = reinterpret_cast<const unsigned char*>(block.der.data());
+  if (name == PEM_STRING_PUBLIC) return KeyPtr(d2i_PUBKEY(nullptr, &data, std::ssize(block.der)));
   if (name == PEM_STRING_RSA_PUBLIC)
-    return KeyPtr(d2i_PublicKey(EVP_PKEY_RSA, nullptr, &data, block.size));
+    return KeyPtr(d2i_PublicKey(EVP_PKEY_RSA, nullptr, &data, std::ssize(block.der)));
   if (name == PEM_STRING_X509) {
-    const CertificatePtr certificate(d2i_X509(nullptr, &data, block.size));
+    const CertificatePtr certificate(d2i_X509(nullptr, &data, std::ssize(block.der)));
     return KeyPtr(certificate ? X509_get_pubkey(certificate.get()) : nullptr);
   }
-  if (name.ends_with("PRIVATE KEY")) return KeyPtr(d2i_AutoPrivateKey(nullptr, &data, block.size));
+  if (name.ends_with("PRIVATE KEY"))
+    return KeyPtr(d2i_AutoPrivateKey(nullptr, &data, std::ssize(block.der)));
   return nullptr;
 }
 
@@ -80,11 +68,8 @@ Result<std::string> json_web_key(const PublicKey& key) {
 }
 
 Result<std::vector<PublicKey>> read_public_keys(std::string_view pem) {
-  const BioPtr bio = memory_bio(pem);
   std::vector<PublicKey> keys;
-  while (true) {
-    Block block;
-    if (!PEM_read_bio(bio.get(), &block.name, &block.header, &block.data, &block.size)) break;
+  for (const PemBlock& block : pem_blocks(pem)) {
     KeyPtr key = key_of(block);
     if (!key) continue;
     // Only the public part of the key is kept.

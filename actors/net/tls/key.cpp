@@ -4,7 +4,9 @@
 #include <openssl/err.h>
 #include <openssl/evp.h>
 #include <openssl/pem.h>
+#include <openssl/x509.h>
 
+#include <algorithm>
 #include <array>
 
 #include "actors/net/tls/hmac.hpp"
@@ -24,11 +26,6 @@ Status openssl_error(Code code, std::string_view doing) {
   }
   ERR_clear_error();
   return Status(code, std::move(message));
-}
-
-// Prevents OpenSSL from asking for a passphrase on the terminal.
-static int no_passphrase(char*, int, int, void*) {
-  return 0;
 }
 
 static const EVP_MD* digest_of(Hash hash) {
@@ -129,10 +126,33 @@ static bool has_oversized_numbers(const EVP_PKEY* key) {
   return found;
 }
 
+// OpenSSL computes the public half of other keys than RSA while it decodes them, with numbers of any
+// size. So these may be only as large as a key on a named curve.
+static KeyPtr decode_private_key(const PemBlock& block) {
+  constexpr size_t other_bytes_max = 300;
+  const auto* start = reinterpret_cast<const unsigned char*>(block.der.data());
+  const auto* at = start;
+  const std::unique_ptr<PKCS8_PRIV_KEY_INFO, Freer<PKCS8_PRIV_KEY_INFO_free>> wrapped(
+      d2i_PKCS8_PRIV_KEY_INFO(nullptr, &at, std::ssize(block.der)));
+  int type = block.label == "RSA PRIVATE KEY" ? EVP_PKEY_RSA : EVP_PKEY_EC;
+  const ASN1_OBJECT* algorithm = nullptr;
+  if (wrapped && PKCS8_pkey_get0(&algorithm, nullptr, nullptr, nullptr, wrapped.get()))
+    type = OBJ_obj2nid(algorithm);
+  if (type != EVP_PKEY_RSA && type != EVP_PKEY_RSA_PSS && block.der.size() > other_bytes_max)
+    return nullptr;
+  return KeyPtr(wrapped ? EVP_PKCS82PKEY(wrapped.get())
+                        : d2i_PrivateKey(type, nullptr, &start, std::ssize(block.der)));
+}
+
 Result<PrivateKey> PrivateKey::from_pem(std::string_view pem) {
-  BioPtr bio = memory_bio(pem);
-  KeyPtr key(PEM_read_bio_PrivateKey(bio.get(), nullptr, no_passphrase, nullptr));
-  if (!key) return openssl_error(Code::bad_request, "not a PEM private key");
+  const auto blocks = pem_blocks(pem);
+  const auto block = std::ranges::find_if(
+      blocks, [](const PemBlock& each) { return each.label.ends_with("PRIVATE KEY"); });
+  KeyPtr key = block == blocks.end() ? nullptr : decode_private_key(*block);
+  if (!key)
+    return openssl_error(Code::bad_request,
+                         "not a PEM private key without a passphrase, for RSA or a named curve");
+  ERR_clear_error();
   if (has_oversized_numbers(key.get()))
     return Status(Code::bad_request, "the numbers of the RSA key are too large for its modulus");
   return PrivateKey(std::make_shared<const Impl>(Impl{std::move(key)}));

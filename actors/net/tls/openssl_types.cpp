@@ -2,7 +2,9 @@
 
 #include <openssl/bio.h>
 #include <openssl/crypto.h>
+#include <openssl/err.h>
 #include <openssl/evp.h>
+#include <openssl/pem.h>
 #include <openssl/x509.h>
 
 namespace shoal::tls {
@@ -35,6 +37,25 @@ void Release::operator()(X509_REQ* request) const {
 }
 void Release::operator()(X509_EXTENSION* extension) const {
   X509_EXTENSION_free(extension);
+}
+
+std::vector<PemBlock> pem_blocks(std::string_view text) {
+  const BioPtr bio = memory_bio(text);
+  std::vector<PemBlock> blocks;
+  char *label = nullptr, *header = nullptr;
+  unsigned char* data = nullptr;
+  for (long size = 0; PEM_read_bio(bio.get(), &label, &header, &data, &size);) {
+    blocks.push_back({label, std::string(data, data + size)});
+    OPENSSL_free(label);
+    OPENSSL_free(header);
+    OPENSSL_clear_free(data, size);
+  }
+  ERR_clear_error();  // OpenSSL reports the end of the text as an error
+  return blocks;
+}
+
+int no_passphrase(char*, int, int, void*) {
+  return -1;  // 0 would be an empty passphrase
 }
 
 BioPtr memory_bio(std::string_view text) {

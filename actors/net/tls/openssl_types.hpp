@@ -54,6 +54,15 @@ struct Certificate::Impl {
   CertificatePtr certificate;
 };
 
+// One block of a PEM text, with its decoded content.
+struct PemBlock {
+  std::string label, der;
+};
+std::vector<PemBlock> pem_blocks(std::string_view text);  // up to the first invalid one
+// Pass this to each PEM_read function. Otherwise, OpenSSL asks on the terminal if a block claims to
+// be encrypted.
+int no_passphrase(char*, int, int, void*);
+
 BioPtr memory_bio(std::string_view text);  // reads from the text, which must outlive the BIO
 std::string bio_text(bio_st* bio);
 

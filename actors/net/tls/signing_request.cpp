@@ -21,7 +21,7 @@ using GeneralNamesPtr = std::unique_ptr<GENERAL_NAMES, Freer<GENERAL_NAMES_free>
 
 SigningRequestPtr read_request(std::string_view pem) {
   BioPtr bio = memory_bio(pem);
-  return SigningRequestPtr(PEM_read_bio_X509_REQ(bio.get(), nullptr, nullptr, nullptr));
+  return SigningRequestPtr(PEM_read_bio_X509_REQ(bio.get(), nullptr, no_passphrase, nullptr));
 }
 
 Result<SigningRequest> parse_signing_request(std::string_view pem) {

@@ -33,16 +33,47 @@ TEST(Authority, a_client_leaf_carries_user_groups_and_dates) {
   EXPECT_FALSE(leaf->verified_by(ca.certificate(), Use::server, now).ok());
 }
 
+std::string der(char tag, const std::string& content) {
+  return std::string{tag, '\x82', char(content.size() >> 8), char(content.size())} + content;
+}
+
+std::string der_number(size_t bytes) {
+  return der('\x02', std::string(bytes, '\x7f'));
+}
+
+std::string pem_of(const std::string& label, const std::string& content) {
+  const std::string text = encode_base64(der('\x30', content));
+  std::string lines;
+  for (size_t at = 0; at < text.size(); at += 64) lines += text.substr(at, 64) + "\n";
+  return "-----BEGIN " + label + "-----\n" + lines + "-----END " + label + "-----\n";
+}
+
+const std::string version_0("\x02\x01\x00", 3);
+
+// OpenSSL would need minutes for each of these keys, so the test would time out.
+TEST(PrivateKey, is_refused_before_a_long_computation) {
+  const std::string dsa_id = der('\x06', "\x2a\x86\x48\xce\x38\x04\x01");
+  const std::string group = der('\x30', der_number(20'000) + der_number(32) + der_number(2000));
+  const std::string dsa = version_0 + der('\x30', dsa_id + group) + der('\x04', der_number(20'000));
+  for (const char* label : {"PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY"})
+    EXPECT_FALSE(PrivateKey::from_pem(pem_of(label, dsa)).ok()) << label;
+  // RFC 8018: PBES2 with 2,139,062,143 rounds of PBKDF2, and AES-128.
+  const std::string pkcs5 = "\x2a\x86\x48\x86\xf7\x0d\x01\x05",
+                    block = der('\x04', std::string(16, 'x'));
+  const std::string rounds =
+      der('\x30', der('\x06', pkcs5 + "\x0c") + der('\x30', block + der_number(4)));
+  const std::string cipher =
+      der('\x30', der('\x06', "\x60\x86\x48\x01\x65\x03\x04\x01\x02") + block);
+  const std::string scheme =
+      der('\x30', der('\x06', pkcs5 + "\x0d") + der('\x30', rounds + cipher));
+  EXPECT_FALSE(PrivateKey::from_pem(pem_of("ENCRYPTED PRIVATE KEY", scheme + block)).ok());
+}
+
 TEST(PrivateKey, is_refused_if_a_number_would_make_signatures_slow) {
-  const auto der = [](char tag, const std::string& content) {
-    return std::string{tag, '\x82', char(content.size() >> 8), char(content.size())} + content;
-  };
-  const auto pem_with = [&](const std::vector<size_t>& sizes) {
-    std::string numbers("\x02\x01\x00", 3), lines;
-    for (const size_t size : sizes) numbers += der('\x02', std::string(size, '\x7f'));
-    const std::string text = encode_base64(der('\x30', numbers));
-    for (size_t at = 0; at < text.size(); at += 64) lines += text.substr(at, 64) + "\n";
-    return "-----BEGIN RSA PRIVATE KEY-----\n" + lines + "-----END RSA PRIVATE KEY-----\n";
+  const auto pem_with = [](const std::vector<size_t>& sizes) {
+    std::string numbers = version_0;
+    for (const size_t size : sizes) numbers += der_number(size);
+    return pem_of("RSA PRIVATE KEY", numbers);
   };
   // RFC 8017: the modulus, two exponents, two primes, their exponents and the coefficient.
   const std::vector<size_t> usual{256, 3, 256, 128, 128, 128, 128, 128};
