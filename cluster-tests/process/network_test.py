@@ -263,7 +263,7 @@ class Network(WithPods, NameServerChecks):
         handle = until("the table", table).splitlines()[0]
         self.cluster.shoal("kill", "n2/machine/services")
         until("the table is replaced", lambda: table().splitlines()[:1] not in ([], [handle]))
-        self.assertRegex(table(), rf"set clients-{ip}-tcp[^}}]* {self.ips['c']} timeout 2h5")
+        self.assertRegex(table(), rf"set clients-{ip}-[^}}]* {self.ips['c']} timeout 2h5")
 
     def test_objects_over_the_limits_get_events(self):
         ports = [{"name": f"p{port}", "port": port} for port in range(1, 1000)]

@@ -104,7 +104,9 @@ std::optional<std::vector<Ipv4Range>> allowed_sources_of(const core::Service& se
   return ranges;
 }
 
-void add_external(const core::Service& service, Frontend frontend, std::vector<Frontend>& out) {
+void add_external(const core::Service& service,
+                  const std::optional<std::vector<Ipv4Range>>& sources, Frontend frontend,
+                  std::vector<Frontend>& out) {
   frontend.origin = Frontend::external;
   auto add = [&](const std::string& text) {
     const auto ip = parse_ipv4(text);
@@ -115,7 +117,7 @@ void add_external(const core::Service& service, Frontend frontend, std::vector<F
   };
   for (const auto& ip : service.spec.externalIPs) add(ip);
   frontend.origin = Frontend::load_balancer;
-  frontend.allowed_sources = allowed_sources_of(service);
+  frontend.allowed_sources = sources;
   for (const auto& ingress : service.status.loadBalancer.ingress)
     if (ingress.ipMode != "Proxy") add(ingress.ip);
 }
@@ -168,6 +170,7 @@ std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode&
   if (!has_frontends(entry)) return {};
   const auto& spec = entry.service->spec;
   const auto cluster_ip = parse_ipv4(spec.clusterIP);
+  const auto sources = allowed_sources_of(*entry.service);
   std::vector<Frontend> out;
   for (const auto& port : spec.ports) {
     const Candidates candidates(entry, port, node);
@@ -190,7 +193,7 @@ std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode&
     // Earlier versions have stored ports outside of the range.
     if (port.nodePort >= node_port_first && port.nodePort <= node_port_last)
       out.push_back(frontend);
-    add_external(*entry.service, std::move(frontend), out);
+    add_external(*entry.service, sources, std::move(frontend), out);
   }
   return out;
 }

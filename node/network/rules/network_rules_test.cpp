@@ -164,7 +164,7 @@ TEST_F(NetworkRules, ignore_addresses_and_node_ports_that_were_never_allocated) 
             "add element ip shoal cluster-services { 10.96.0.5 . tcp . 80 : goto refuse }\n");
 }
 
-TEST_F(NetworkRules, keep_the_udp_flows_of_all_services_with_one_address) {
+TEST_F(NetworkRules, keep_the_udp_flows_of_the_service_that_has_won_an_address) {
   const auto given_service = [&](const std::string& name, const std::string& number) {
     stage_.run(fmt::format(
         "given\nkind: Service\nmetadata: {{name: {0}}}\nspec: {{clusterIP: 10.96.0.{1}, "
@@ -177,16 +177,36 @@ TEST_F(NetworkRules, keep_the_udp_flows_of_all_services_with_one_address) {
   const auto kept = [&] {
     services_.clear_changed_udp();
     script();
-    return services_.changed_udp().at({*parse_ipv4("192.0.2.1"), 53}).size();
+    std::string text;
+    const UdpTargets changed = services_.changed_udp();
+    for (const auto& each : changed.at({*parse_ipv4("192.0.2.1"), 53})) text += print_ipv4(each.ip);
+    return text;
   };
-  given_service("a", "1");
-  EXPECT_EQ(kept(), 1u);
   given_service("b", "2");
-  EXPECT_EQ(kept(), 2u);
-  stage_.run("drop service default/b");
-  EXPECT_EQ(kept(), 1u);
-  stage_.run("drop service default/a");
-  EXPECT_EQ(kept(), 0u);
+  EXPECT_EQ(kept(), "10.244.2.2");
+  given_service("c", "3");
+  EXPECT_EQ(kept(), "10.244.2.2");
+  given_service("a", "1");
+  EXPECT_EQ(kept(), "10.244.2.1");
+  for (const char* name : {"a", "b", "c"}) stage_.run(std::string("drop service default/") + name);
+  EXPECT_EQ(kept(), "");
+}
+
+TEST_F(NetworkRules, share_the_sets_of_a_service_among_its_ports) {
+  script();
+  stage_.run(
+      "given\nkind: Service\nmetadata: {name: a}\n"
+      "spec: {type: LoadBalancer, clusterIP: 10.96.0.5, sessionAffinity: ClientIP,\n"
+      "  loadBalancerSourceRanges: [10.0.0.0/8], ports: [{name: a, port: 1}, {name: b, port: 2}]}\n"
+      "status: {loadBalancer: {ingress: [{ip: 192.0.2.1}]}}\n---\n"
+      "kind: EndpointSlice\naddressType: IPv4\nports: [{name: a, port: 1}, {name: b, port: 2}]\n"
+      "metadata: {name: a, labels: {kubernetes.io/service-name: a}}\n"
+      "endpoints: [{addresses: [10.244.2.2]}]");
+  const std::string changes = script();
+  for (const char* once : {"add set ip shoal clients-", "add chain ip shoal firewall-"}) {
+    EXPECT_NE(changes.find(once), changes.npos) << once;
+    EXPECT_EQ(changes.find(once), changes.rfind(once)) << once;
+  }
 }
 
 TEST(Backends, have_a_limit_also_for_a_headless_service) {
@@ -279,6 +299,10 @@ TEST_F(NetworkRules, limit_the_size_of_a_policy) {
   EXPECT_EQ(too_large("{ports: [" + repeated("{port: web}", 2000) + "]}"), 1u);
   EXPECT_LT(script().size(), 5u << 20);
   const std::string nobody = "{podSelector: {matchLabels: {a: b}}}";
+  too_large("{from: [" + nobody + "], ports: [" + repeated("{port: web}", 100) + "]}");
+  EXPECT_EQ(script().find("dport"), std::string::npos) << "a rule without peers needs no sets";
+  EXPECT_EQ(too_large("{ports: [" + repeated("{port: unknown}", 2000) + "]}"), 1u)
+      << "too many sets";
   EXPECT_EQ(too_large("{from: [" + repeated(nobody, 1000) + "]}"), 0u);
   const std::string many = "{from: [" + repeated(nobody, 6000) + "]}";
   EXPECT_EQ(too_large(many + ", " + many), 1u) << "too many comparisons, although nothing matches";

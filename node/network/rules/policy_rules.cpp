@@ -23,6 +23,8 @@ constexpr size_t policies_of_namespace = 4;
 // The kernel tests rules one by one for each packet, at the expense of all pods of the node. The
 // policies of a namespace allow nothing further once a packet could pass this many rules.
 constexpr size_t namespace_steps_max = 20'000;
+// The time to load a table grows with the square of its sets, so each counts as this many rules.
+constexpr size_t steps_per_set = 10;
 
 using Peers = std::vector<networking::NetworkPolicyPeer>;
 using Ports = std::vector<networking::NetworkPolicyPort>;
@@ -227,7 +229,12 @@ class PolicyItems {
       if (!list.empty()) matches.push_back(direction.peer + " { " + list + " } ");
       if (const auto blocks = blocks_of(peers); !blocks.empty())
         matches.push_back(direction.peer + " " + blocks.render() + " ");
-      earlier.steps += matches.size() * (1 + ports.size());
+      if (matches.empty()) return;
+      const size_t sets =
+          (peers.empty() ? 0 : matches.size()) + std::ranges::count_if(ports, [](const auto& each) {
+            return each.port && each.port->is_text();
+          });
+      earlier.steps += matches.size() * (1 + ports.size()) + sets * steps_per_set;
       if (earlier.steps > namespace_steps_max) return;
       const auto verdict =
           add_ports(chain + "-ports-" + std::to_string(number - 1), ports, bytes, [&] {

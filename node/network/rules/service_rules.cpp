@@ -172,14 +172,16 @@ class FrontendItems {
   }
 
   // The kernel records the clients of each backend in a set. `when_full` serves clients that do
-  // not fit into it.
+  // not fit into it. The time to load a table grows with the square of its sets, so all ports of a
+  // Service share these sets, and also that of the firewall.
   std::string stick(std::string_view scope, const std::vector<Address>& backends,
                     const std::string& when_full) {
     auto rules = first_rules(scope);
     std::vector<std::string> for_new_clients;
     size_t left = backends.size();
     for (const auto& backend : backends) {
-      const auto set = "clients-" + name_of(frontend_.cluster_address) + "-" + name_of(backend);
+      const auto set = fmt::format("clients-{}-{}", print_ipv4(frontend_.cluster_address.ip),
+                                   print_ipv4(backend.ip));
       items_.set(set, "type ipv4_addr; flags dynamic,timeout");
       const auto send = fmt::format(
           "update @{} {{ ip saddr timeout {}s }} meta l4proto {} dnat to {}:{}", set,
@@ -200,7 +202,7 @@ class FrontendItems {
     for (const auto& range : *frontend_.allowed_sources) sources.add(range);
     if (!sources.empty()) rules.push_back("ip saddr " + sources.render() + " return");
     rules.push_back("drop");
-    const auto chain = "firewall-" + name_of(frontend_.address);
+    const auto chain = "firewall-" + print_ipv4(frontend_.cluster_address.ip);
     items_.chain(chain, std::move(rules));
     items_.element("firewalls", key_, "jump " + chain);
   }
@@ -312,32 +314,31 @@ std::vector<ServiceProblem> ServiceRules::update(const objects::View& view,
 }
 
 void ServiceRules::note_udp(const std::string& id, const std::vector<Frontend>& frontends) {
-  UdpTargets now;
+  UdpFrontends now;
   for (const auto& frontend : frontends)
-    if (frontend.protocol == "udp") now[frontend.address] = frontend.serving;
-  const UdpTargets before = std::exchange(udp_[id], now);
+    if (frontend.protocol == "udp") now[{frontend.address, frontend.origin}] = frontend.serving;
+  const UdpFrontends before = std::exchange(udp_[id], now);
   if (now.empty()) udp_.erase(id);
   if (before == now) return;
-  for (const auto& [address, serving] : before) {
-    changed_udp_.insert(address);
-    udp_users_[address].erase(id);
-    if (udp_users_[address].empty()) udp_users_.erase(address);
+  for (const auto& [key, serving] : before) {
+    changed_udp_.insert(key.first);
+    udp_users_.erase({key.first, key.second, id});
   }
-  for (const auto& [address, serving] : now) {
-    changed_udp_.insert(address);
-    udp_users_[address].insert(id);
+  for (const auto& [key, serving] : now) {
+    changed_udp_.insert(key.first);
+    udp_users_.emplace(key.first, key.second, id);
   }
 }
 
-// A Service whose rules have lost an address to another one must not end the flows of that one.
+// If several Services have one frontend, only the flows of the one that gets its traffic stay.
 UdpTargets ServiceRules::changed_udp() const {
   UdpTargets targets;
   for (const Address& address : changed_udp_) {
-    auto& all = targets[address];
-    if (!udp_users_.contains(address)) continue;
-    for (const auto& id : udp_users_.at(address))
-      std::ranges::copy(udp_.at(id).at(address), std::back_inserter(all));
-    std::ranges::sort(all);
+    auto& serving = targets[address];
+    const auto first = udp_users_.lower_bound({address, Frontend::allocated, ""});
+    if (first == udp_users_.end()) continue;
+    if (const auto& [found, origin, id] = *first; found == address)
+      serving = udp_.at(id).at({address, origin});
   }
   return targets;
 }

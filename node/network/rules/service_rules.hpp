@@ -62,8 +62,10 @@ class ServiceRules {
   std::set<std::string> with_chosen_addresses_;  // Services whose rules depend on ranges_
   ServiceIndex index_;
   Table table_{"shoal"};
-  std::map<std::string, UdpTargets> udp_;               // by Service
-  std::map<Address, std::set<std::string>> udp_users_;  // the Services with each frontend
+  using UdpFrontends = std::map<std::pair<Address, Frontend::Origin>, std::vector<Address>>;
+  std::map<std::string, UdpFrontends> udp_;  // by Service
+  std::set<std::tuple<Address, Frontend::Origin, std::string>>
+      udp_users_;  // in order of precedence
   std::set<Address> changed_udp_;
   std::map<std::string, HealthCheck> health_checks_;
 };
