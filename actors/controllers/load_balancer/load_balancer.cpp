@@ -131,14 +131,27 @@ LoadBalancerController::Observed LoadBalancerController::observe(const View& vie
   const auto ip = found == all->by_service.end() ? "" : print_ipv4(found->second);
   if (!ip.empty()) observed.assigned = view.get<IPAddress>("", ip);
   observed.service = view.get<core::Service>(object.namespace_, object.name);
-  if (observed.service) observed.wanted = choose_address(view, *observed.service, ip);
+  if (!observed.service) return observed;
+  observed.wanted = choose_address(view, *observed.service, ip);
+  for (const auto& shown : observed.service->status.loadBalancer.ingress)
+    if (const auto address = view.get<IPAddress>("", shown.ip))
+      observed.shows_lost_address |= shown.ip != ip && is_load_balancer_address(*address);
   return observed;
 }
 
 objects::Plan LoadBalancerController::reconcile(const Observed& observed, const Inputs&) {
-  const auto& [service, assigned, wanted] = observed;
-  if (!wanted.ok()) return {.reports = {{true, "AllocationFailed", wanted.status().message()}}};
-  if (!assigned && wanted->empty()) return {};  // another controller may own the status
+  const auto& [service, assigned, wanted, shows_lost_address] = observed;
+  // Otherwise, another controller may own the status.
+  const bool has_address = wanted.ok() && (assigned || !wanted->empty());
+  objects::Plan plan;
+  if (!wanted.ok()) plan.reports = {{true, "AllocationFailed", wanted.status().message()}};
+  if (!has_address && shows_lost_address) {
+    auto next = *service;
+    next.status.loadBalancer.ingress.clear();
+    plan.units.push_back({.why = "remove the address of another Service"});
+    plan.units.back().operations.push_back(objects::update_status_of(std::move(next)));
+  }
+  if (!has_address) return plan;
   objects::Unit unit{.why = wanted->empty() ? "release the address" : "assign " + *wanted};
   if (!assigned || assigned->metadata.name != *wanted) {
     if (assigned) unit.operations.push_back(objects::remove_of(*assigned));
@@ -154,7 +167,6 @@ objects::Plan LoadBalancerController::reconcile(const Observed& observed, const 
     if (next.status != service->status)
       unit.operations.push_back(objects::update_status_of(std::move(next)));
   }
-  objects::Plan plan;
   if (!unit.operations.empty()) plan.units.push_back(std::move(unit));
   return plan;
 }

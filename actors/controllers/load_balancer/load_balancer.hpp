@@ -27,8 +27,10 @@ struct LoadBalancerController {
   struct Observed {
     objects::Typed<core::Service> service;
     objects::Typed<networking::IPAddress> assigned;
-    // The address that the Service should have; empty: none. After an error, nothing changes.
+    // The address that the Service should have; empty: none. After an error, it keeps its own.
     Result<std::string> wanted = std::string();
+    // The status has the address of another Service. A race with a release can leave it there.
+    bool shows_lost_address = false;
   };
   static Observed observe(const objects::View& view, const ObjectName& object);
   static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);
