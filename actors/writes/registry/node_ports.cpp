@@ -62,6 +62,9 @@ struct Pool {
     auto other = view.snapshot().claim_holder(port_pool, std::to_string(port));
     return other.empty() || other == holder;
   }
+  bool can_give(int32_t port) const {
+    return port >= node_port_first && port <= node_port_last && is_free(port);
+  }
   // Returns a free port, or 0 if there is none. The search starts at a random port, so that API
   // servers rarely choose the same one at the same time.
   int32_t choose() {
@@ -125,9 +128,12 @@ Status settle_node_ports(const objects::View& view, AllocationSeed seed, const c
   const bool allowed = may_have_node_ports(service), wanted = gets_node_ports(service);
   if (old && wanted) keep_ports(*old, service);
   if (old && !allowed) drop_ports(*old, service);
+  const auto had = old ? ports_of(*old) : std::set<int32_t>();
   std::map<int32_t, int32_t> port_of;  // by node port, which only protocols of one port may share
   for (size_t i = 0; allowed && i < service.spec.ports.size(); ++i) {
     auto& port = service.spec.ports[i];
+    // Earlier versions have stored such ports without a claim, which must not block all updates.
+    if (!wanted && had.contains(port.nodePort) && !from.can_give(port.nodePort)) port.nodePort = 0;
     if (!wanted && port.nodePort == 0) continue;
     const std::string field = "spec.ports[" + std::to_string(i) + "].nodePort";
     SHOAL_TRY(give(from, service, field, port.nodePort));
@@ -147,7 +153,7 @@ Status settle_node_ports(const objects::View& view, AllocationSeed seed, const c
       transaction.preconditions.push_back(
           log::precondition::Claim{std::string(port_pool), std::to_string(port), from.holder});
   }
-  for (int32_t port : old ? ports_of(*old) : std::set<int32_t>()) {
+  for (int32_t port : had) {
     if (!from.given.contains(port))
       transaction.records.push_back(
           log::record::Release{std::string(port_pool), std::to_string(port), from.holder});
