@@ -99,10 +99,15 @@ set(SHOAL_OPTIMIZED_TESTS cluster_test controller_table_test raft_test recovery_
 # Code that serves no requests is compiled with -O1, which takes a fifth less time: helpers of tests, tools, and the
 # parts of a node that start it.
 set(SHOAL_COLD_FOLDERS "^(tools|cluster-tests|schema/compiler|node/(api|control_plane|daemon|hosting|identity|options|services|state|streams))(/|$)|/testing$")
+# From version 13 on, -O2 implies this option on x86, and g++ ignores a header that was precompiled with another value.
+if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13 AND CMAKE_CXX_COMPILER_ID STREQUAL GNU
+   AND CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
+  set(SHOAL_AS_PRECOMPILED -munroll-only-small-loops)
+endif()
 function(shoal_optimize NAME)
   file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
   if(folder MATCHES "${SHOAL_COLD_FOLDERS}")
-    target_compile_options(${NAME} PRIVATE $<$<CONFIG:Release>:-O1>)
+    target_compile_options(${NAME} PRIVATE "$<$<CONFIG:Release>:-O1;${SHOAL_AS_PRECOMPILED}>")
   endif()
 endfunction()
 
