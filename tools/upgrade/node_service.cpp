@@ -66,23 +66,31 @@ Status check_pods(ClusterControl& cluster, const DrainRequest& request) {
 
 bool is_only_on(const json::Value& volume, const std::string& node) {
   const auto& terms = array_at(volume, {"spec", "nodeAffinity", "required", "nodeSelectorTerms"});
-  if (terms.size() != 1) return false;
-  for (const char* list : {"matchExpressions", "matchFields"})
-    for (const auto& rule : array_at(terms.front(), {list}))
-      if (text_at(rule, {"operator"}) == "In" && array_at(rule, {"values"}) == json::Array{node})
-        return true;
-  return false;
+  return !terms.empty() && std::ranges::all_of(terms, [&](const json::Value& term) {
+    for (const char* list : {"matchExpressions", "matchFields"})
+      for (const auto& rule : array_at(term, {list}))
+        if (text_at(rule, {"operator"}) == "In" && array_at(rule, {"values"}) == json::Array{node})
+          return true;
+    return false;
+  });
 }
 
+// The policy Retain keeps the data of a volume that has no claim.
 Status check_volumes(ClusterControl& cluster, const DrainRequest& request) {
   SHOAL_ASSIGN(const auto list, cluster.send("GET", "/api/v1/persistentvolumes"));
-  std::vector<std::string> claims;
-  for (const auto& volume : array_at(list, {"items"}))
-    if (text_at(volume, {"status", "phase"}) == "Bound" && is_only_on(volume, request.node))
-      claims.push_back(text_at(volume, {"spec", "claimRef", "namespace"}) + "/" +
-                       text_at(volume, {"spec", "claimRef", "name"}));
-  if (claims.empty() || request.force) return {};
-  return refusal("only " + request.node + " has the data of these claims: " + some_of(claims));
+  std::vector<std::string> kept;
+  for (const auto& volume : array_at(list, {"items"})) {
+    if (!is_only_on(volume, request.node)) continue;
+    const std::string name = text_at(volume, {"metadata", "name"});
+    if (text_at(volume, {"status", "phase"}) == "Bound")
+      kept.push_back(fmt::format("{} (claim {}/{})", name,
+                                 text_at(volume, {"spec", "claimRef", "namespace"}),
+                                 text_at(volume, {"spec", "claimRef", "name"})));
+    else if (text_at(volume, {"spec", "persistentVolumeReclaimPolicy"}) == "Retain")
+      kept.push_back(name + " (retained)");
+  }
+  if (kept.empty() || request.force) return {};
+  return refusal("only " + request.node + " has the data of these volumes: " + some_of(kept));
 }
 
 // A refusal leaves the node as it was.
@@ -203,6 +211,8 @@ Result<size_t> remove_node(ClusterControl& cluster, const DrainRequest& request,
     SHOAL_ASSIGN(evicted, end_membership(cluster, request, state));
   } else if (const auto node = cluster.send("GET", node_path(request.node)); !node.ok()) {
     return node.status().code() == Code::not_found ? no_such_node(request.node) : node.status();
+  } else {
+    SHOAL_TRY(check_volumes(cluster, request));
   }
   // A witness has no Node, so a repeated command would not find it any more.
   SHOAL_TRY(

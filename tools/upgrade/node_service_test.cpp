@@ -182,6 +182,41 @@ TEST(Removal, the_only_voter_needs_a_learner_that_can_take_its_vote) {
   EXPECT_EQ(api.run("remove", "a").code(), majority_needed);
 }
 
+// Each of `nodes` becomes one term of the volume's affinity.
+void add_volume(FakeApi& api, const char* phase, const char* policy, std::string_view nodes) {
+  std::vector<std::string> terms;
+  for (const auto node : split_at(nodes, ' '))
+    terms.push_back(
+        fmt::format(R"({{"matchFields":[{{"operator":"In","values":["{}"]}}]}})", node));
+  api.objects["/api/v1/persistentvolumes/disk"] = *json::parse(fmt::format(
+      R"({{"metadata":{{"name":"disk"}},"status":{{"phase":"{}"}},
+           "spec":{{"persistentVolumeReclaimPolicy":"{}",
+                    "nodeAffinity":{{"required":{{"nodeSelectorTerms":[{}]}}}}}}}})",
+      phase, policy, fmt::join(terms, ",")));
+}
+
+TEST(Removal, needs_force_if_only_the_node_has_a_volume_that_is_bound_or_retained) {
+  const std::tuple<const char*, const char*, const char*, bool> cases[] = {
+      {"Bound", "Delete", "c", true},     {"Released", "Retain", "c", true},
+      {"Available", "Retain", "c", true}, {"Failed", "Retain", "c", true},
+      {"Bound", "Delete", "c c", true},   {"Released", "Delete", "c", false},
+      {"Released", "Retain", "b", false}, {"Bound", "Retain", "c b", false}};
+  for (const auto& [phase, policy, nodes, refuses] : cases)
+    for (const bool is_member : {true, false}) {
+      SCOPED_TRACE(fmt::format("{} {} on {}, member: {}", phase, policy, nodes, is_member));
+      FakeApi api("a b c");
+      if (!is_member) api.members.erase("c");
+      add_volume(api, phase, policy, nodes);
+      bool erased = false;
+      const auto erase = [&] { return erased = true, Status(); };
+      const std::string error = remove_node(api, {.node = "c"}, erase).status().message();
+      EXPECT_EQ(erased, !refuses);
+      if (!refuses) continue;
+      EXPECT_NE(error.find("these volumes: disk"), std::string::npos) << error;
+      EXPECT_TRUE(remove_node(api, {.node = "c", .force = true}, erase).ok() && erased);
+    }
+}
+
 TEST(Removal, leaves_no_object_of_the_member) {
   for (const char* members : {"a b c", "a b cw"}) {
     FakeApi api(members);
