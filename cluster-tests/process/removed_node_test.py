@@ -45,6 +45,7 @@ class RemovedNode(group.Group):
         self.start("n3")  # with its old key and disk
         self.assertEqual(USAGE, node.process.wait(PATIENCE_S))
         self.assertIn("n3 is no longer a member", node.log.read_text())
+        self.assertIn("n3 is no longer a member", (node.data / "removed").read_text())
         self.write("n1", "beside")
         self.assertEqual(sorted(self.ids()), ["n1", "n2"])
         self.assertEqual(self.statuses()["n1"]["term"], term)
@@ -70,6 +71,7 @@ class RemovedNode(group.Group):
         for name in ("e", "w"):
             self.assertEqual(USAGE, self.nodes[name].process.wait(PATIENCE_S))
             self.assertIn(f"{name} is no longer a member", self.nodes[name].log.read_text())
+            self.assertTrue((self.nodes[name].data / "removed").exists())
         self.assertIn("e is no longer a member", self.nodes["e"].refused(*self.flags["e"])[1])
 
     def test_a_reinstalled_machine_logs_the_command_to_run_and_then_joins(self):

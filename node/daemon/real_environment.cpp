@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <ctime>
 
+#include "actors/cluster/identity/removal_note.hpp"
 #include "actors/runtime/services/blocking_pool.hpp"
 #include "node/daemon/data_directory.hpp"
 #include "node/guard/watchdog/watchdog.hpp"
@@ -54,6 +55,7 @@ SystemOptions RealEnvironment::system_options() {
 
 Result<std::unique_ptr<State>> RealEnvironment::open_state(metrics::Registry& metrics) {
   SHOAL_TRY(make_private_directory(options_.data_dir));
+  unlink(cluster::removal_note_of(options_.data_dir).c_str());
   return open_data_directory(options_, metrics, disk_);
 }
 
@@ -68,7 +70,7 @@ void RealEnvironment::set_links(cluster::ClusterSetup& setup) {
   setup.listen_port = options_.listen_peer.port;
   setup.seed = {"", options_.join.host, options_.join.port};
   setup.identity_dir = options_.data_dir + "/identity";
-  setup.end_membership = exit_former_member;
+  setup.end_membership = std::bind_front(exit_former_member, options_.data_dir);
   if (options_.witness) {
     setup.on_feature_level = std::bind_front(follow_feature_level, std::cref(options_));
     return;

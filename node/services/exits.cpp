@@ -2,6 +2,7 @@
 
 #include <cstdlib>
 
+#include "actors/cluster/identity/removal_note.hpp"
 #include "actors/net/tls/pem_file.hpp"
 #include "node/guard/decide.hpp"
 #include "schema/base/log/logging.hpp"
@@ -36,7 +37,8 @@ void exit_to_change_role(bool worker) {
   exit_with(code_role_changed);
 }
 
-void exit_former_member(const Status& why) {
+void exit_former_member(const std::string& data_dir, const Status& why) {
+  cluster::keep_removal_note(data_dir, why);
   log_error("membership_ended", {{"reason", why.message()}});
   exit_with(guard::do_not_restart);
 }

@@ -18,8 +18,8 @@ inline constexpr const char* rebuild_file = "/rebuild";
 [[noreturn]] void exit_to_change_role(bool worker);
 
 // The guard does not restart the process after these.
-// The node was removed, or the cluster was recovered without it.
-[[noreturn]] void exit_former_member(const Status& why);
+// The node was removed, or the cluster was recovered without it. It leaves a removal note.
+[[noreturn]] void exit_former_member(const std::string& data_dir, const Status& why);
 // This program does not support the cluster's feature level.
 [[noreturn]] void exit_unknown_level(const Status& why);
 

@@ -4,6 +4,7 @@
 
 #include "actors/cluster/feed_protocol/mirror.hpp"
 #include "actors/cluster/identity/cluster_epoch.hpp"
+#include "actors/cluster/identity/removal_note.hpp"
 #include "actors/feed/feed_actor.hpp"
 #include "actors/runtime/services/skewed_clock.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
@@ -69,10 +70,13 @@ Status check_cluster_epoch(Parts& node) {
   State& state = *node.state;
   const ClusterEpoch epoch = cluster::cluster_epoch_of(state.disk().log(), state.store());
   const std::string data_key = node.keys ? node.keys->data_key() : "";  // a worker has none
-  SHOAL_ASSIGN(auto late_check,
-               cluster::check_cluster_epoch(state.identity(), data_key, state.self(), epoch,
-                                            exit_former_member));
-  node.add(std::move(late_check));
+  const std::string& data_dir = node.options.data_dir;
+  auto late_check = cluster::check_cluster_epoch(state.identity(), data_key, state.self(), epoch,
+                                                 std::bind_front(exit_former_member, data_dir));
+  if (late_check.status().code() == Code::gone)
+    cluster::keep_removal_note(data_dir, late_check.status());
+  SHOAL_TRY(late_check.status());
+  node.add(std::move(*late_check));
   return {};
 }
 

@@ -5,11 +5,10 @@
 
 #include <cstdio>
 
-#include "actors/cluster/identity/identity.hpp"
 #include "schema/base/text.hpp"
 #include "tools/cli/cluster_access.hpp"
-#include "tools/cli/cluster_control.hpp"
 #include "tools/cli/command.hpp"
+#include "tools/cli/departure.hpp"
 #include "tools/cli/node_entry.hpp"
 #include "tools/install/own_machine.hpp"
 #include "tools/remote/subprocess.hpp"
@@ -29,30 +28,25 @@ Status confirm(const install::OwnMachine& machine) {
   return {Code::conflict, "nothing was changed"};
 }
 
-// Returns whether the cluster has removed the node. Fails only if the cluster needs this node.
-Result<bool> leave_cluster(const install::OwnMachine& machine, bool insists) {
-  const auto own = client_of(machine.data_dir());
-  if (!own.ok() || own->node.empty() || !cluster::knows_others(machine.data_dir(), own->node))
-    return false;
-  say("leaving the cluster");
-  const auto left = remote::run_program({"shoal", "node", "remove", own->node, "--force",
-                                         "--timeout=20s", "--config", install::config_file},
-                                        {.timeout = leave_timeout});
-  if (left.ok() && left->exit_code == 0) return true;
-  const std::string complaint = left.ok() ? left->complaint() : left.status().message();
-  std::string_view why = split_at(complaint, '\n').back();
-  if (constexpr std::string_view prefix = "shoal: "; why.starts_with(prefix))
-    why.remove_prefix(prefix.size());
-  if (left.ok() && left->exit_code == exit_majority_needed && !insists)
-    return Status(Code::conflict,
-                  fmt::format("{}\nRepair or remove the other voter first. To erase this node "
-                              "anyway, add --yes",
-                              why));
-  say(
-      fmt::format("warning: if the cluster still lists this node, run `shoal node remove {}` "
-                  "there. Leaving has failed: {}",
-                  own->node, why));
-  return false;
+Departure departure_of(const install::OwnMachine& machine, bool insists) {
+  const auto ask = [&machine, insists]() -> Status {
+    if (!insists && isatty(STDIN_FILENO)) SHOAL_TRY(confirm(machine));
+    explain_interruption();
+    return {};
+  };
+  const auto run_shoal = [](std::vector<std::string> words) {
+    words.insert(words.begin(), "shoal");
+    words.insert(words.end(), {"--config", install::config_file});
+    return remote::run_program(words, {.timeout = leave_timeout});
+  };
+  const std::string mark = std::string(install::setup_folder) + "/resetting";
+  return {.data_dir = machine.data_dir(),
+          .volumes_dir = machine.volumes_dir(),
+          .resumed = access(mark.c_str(), F_OK) == 0,
+          .insists = insists,
+          .confirm = ask,
+          .run_shoal = run_shoal,
+          .say = say};
 }
 
 Status run_reset(const Arguments& arguments) {
@@ -65,9 +59,7 @@ Status run_reset(const Arguments& arguments) {
   bool left = false;
   if (had_node) {
     SHOAL_TRY(machine->check_erasable());
-    if (!arguments.has("yes") && isatty(STDIN_FILENO)) SHOAL_TRY(confirm(*machine));
-    explain_interruption();
-    SHOAL_ASSIGN(left, leave_cluster(*machine, arguments.has("yes")));
+    SHOAL_ASSIGN(left, depart(departure_of(*machine, arguments.has("yes"))));
     SHOAL_TRY(machine->erase());
   }
   print(arguments.json()
@@ -83,11 +75,12 @@ Command reset_command() {
       "reset",
       "[--yes] [-o json]",
       "Erases the node of this machine",
-      "Run it as root. The node leaves its cluster if it can. Then the command removes its pods,\n"
+      "Run it as root. The node leaves its cluster. Then the command removes its pods,\n"
       "images, volumes, data, backups, logs, routes and firewall rules, and restores the settings\n"
       "that `shoal init` or `shoal join` has changed. The package stays installed.\n"
+      "It refuses if a replica or a witness cannot leave, because the cluster may need its data.\n"
       "On a terminal, it asks first. After an interruption, repeat it.\n",
-      {{"yes,y", "", "do not ask"}, output_option()},
+      {{"yes,y", "", "do not ask, and erase the node even if it cannot leave"}, output_option()},
       run_reset};
 }
 

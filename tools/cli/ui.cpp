@@ -10,6 +10,7 @@
 #include "actors/net/http/server.hpp"
 #include "actors/net/tls/token.hpp"
 #include "schema/base/json/writer.hpp"
+#include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/cli/ui_chaos.hpp"
 #include "tools/cli/ui_routes.hpp"

@@ -1,0 +1,24 @@
+#pragma once
+// The first step of `shoal reset`: the node leaves its cluster, so that its data may be erased.
+
+#include <functional>
+
+#include "tools/remote/subprocess.hpp"
+
+namespace shoal::cli {
+
+struct Departure {
+  std::string data_dir, volumes_dir;
+  bool resumed = false;  // an earlier reset has begun to erase the node
+  bool insists = false;  // --yes
+  // Called once, before anything changes. Without `insists`, no warning follows it.
+  std::function<Status()> confirm;
+  // Runs `shoal` with these words for the node of this machine.
+  std::function<Result<remote::Finished>(std::vector<std::string> words)> run_shoal;
+  std::function<void(const std::string& line)> say;
+};
+
+// Returns whether the node has left in this call. After an error, it must not be erased.
+Result<bool> depart(const Departure& departure);
+
+}  // namespace shoal::cli
