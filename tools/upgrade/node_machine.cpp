@@ -120,11 +120,10 @@ class SshMachine final : public NodeMachine {
     return {};
   }
 
-  Status install_uploaded() override { return install(uploaded_); }
+  Status install_uploaded(bool broken) override { return install(uploaded_, broken); }
 
   Status install_saved(bool broken) override {
-    if (broken) SHOAL_TRY(run(stop_script));
-    return install(std::string(remote::package_folder) + "/shoal-previous.deb");
+    return install(std::string(remote::package_folder) + "/shoal-previous.deb", broken);
   }
 
   Result<ServiceState> service() override {
@@ -165,8 +164,8 @@ class SshMachine final : public NodeMachine {
     return last;
   }
 
-  Status install(const std::string& path) {
-    SHOAL_TRY(check_claim());
+  Status install(const std::string& path, bool broken) {
+    SHOAL_TRY(broken ? run(stop_script).status() : check_claim());
     SHOAL_TRY(remote::install_package(*machine_, path));
     return run(start_script).status();
   }

@@ -49,7 +49,7 @@ class NodeMachine {
   virtual Status save_installed() = 0;  // deletes uploads
   virtual Status upload(const remote::Package& package) = 0;
   // These two start the node with the package. `broken`: shoald may not stop when it is asked to.
-  virtual Status install_uploaded() = 0;
+  virtual Status install_uploaded(bool broken) = 0;
   virtual Status install_saved(bool broken) = 0;
   virtual Result<ServiceState> service() = 0;
   virtual std::string last_log_lines() = 0;

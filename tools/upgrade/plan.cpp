@@ -102,11 +102,21 @@ Status check_restart(const ClusterState& state, const std::string& node,
               fmt::format("{0} {1}; repair it, remove it with `shoal node remove {0}`, or leave it "
                           "out with --skip {0}",
                           each.name, each.trouble)};
-  return check_majority_for_restart(state, node);
+  return excused.contains(node) ? check_majority_for_repair(state, node)
+                                : check_majority_for_restart(state, node);
 }
 
 Status check_majority_for_restart(const ClusterState& state, const std::string& node) {
   return state.has_one_voter() ? Status() : state.check_majority_without(node);
+}
+
+bool is_out_of_order(const ClusterState& state, const std::string& node) {
+  const NodeState* found = state.find(node);
+  return found && (found->stalled || (!found->connected && !found->follows));
+}
+
+Status check_majority_for_repair(const ClusterState& state, const std::string& node) {
+  return is_out_of_order(state, node) ? Status() : check_majority_for_restart(state, node);
 }
 
 Result<std::vector<Target>> plan_upgrade(ClusterControl& cluster, const Request& request) {
@@ -115,27 +125,36 @@ Result<std::vector<Target>> plan_upgrade(ClusterControl& cluster, const Request&
     if (!state.find(name)) return Status(Code::bad_request, "--skip: there is no node " + name);
   SHOAL_ASSIGN(auto targets, open_targets(cluster, request, state));
   std::set<std::string> excused = request.skipped;
-  for (const auto& target : targets) {
+  for (auto& target : targets) {
     SHOAL_TRY(check_machine(target.found, request.package));
-    if (target.found.progress.stage == Progress::installing) excused.insert(target.name());
+    const Progress::Stage stage = target.found.progress.stage;
+    target.relapsed = stage == Progress::installed && !state.find(target.name())->trouble.empty();
+    if (stage == Progress::installing || target.relapsed) excused.insert(target.name());
   }
   // Workers come last, because they need replicas that know their requests.
   std::ranges::stable_sort(targets, {}, [&](const Target& target) {
-    return std::tuple(!excused.contains(target.name()), state.find(target.name())->worker,
+    const bool first = excused.contains(target.name());
+    return std::tuple(!first, state.find(target.name())->worker,
+                      !(first && is_out_of_order(state, target.name())),
+                      target.found.progress.stage != Progress::installing,
                       target.name() == state.leader);
   });
   std::vector<const Target*> pending;
-  for (const auto& target : targets)
-    if (!has_package(target.found, request.package)) pending.push_back(&target);
+  for (const auto& target : targets) {
+    if (!has_package(target.found, request.package))
+      pending.push_back(&target);
+    else if (target.relapsed)
+      return targets;  // the rollout waits for this node, and goes back if it stays unhealthy
+  }
   if (pending.empty()) return targets;
-  // The others can be restarted only after an interrupted installation is repaired.
+  // The others can be restarted only after the first node is repaired.
   if (excused.contains(pending.front()->name())) pending.resize(1);
   SHOAL_TRY(cluster.poll(first_health_wait, [&]() -> Status {
     SHOAL_ASSIGN(state, cluster.state());
     excused.merge(outdated_workers(state, targets, request.package));
     SHOAL_TRY(check_restart(state, pending.front()->name(), excused));
-    for (const Target* target : pending)
-      SHOAL_TRY(check_majority_for_restart(state, target->name()));
+    for (size_t i = 1; i < pending.size(); ++i)
+      SHOAL_TRY(check_majority_for_restart(state, pending[i]->name()));
     return {};
   }));
   return targets;

@@ -22,12 +22,14 @@ struct Request {
 struct Target {
   std::unique_ptr<NodeMachine> machine;
   Survey found;  // when the command began; its progress is kept up to date
+  // An unfinished upgrade had seen its node healthy, but it was not when the command began.
+  bool relapsed = false;
   const std::string& name() const { return found.node; }
 };
 
-// Returns the nodes in the order of their upgrade. A node whose installation was interrupted comes
-// first, because it may be down. The leader comes last of the replicas, so that the cluster elects
-// only once. The workers follow.
+// Returns the nodes in the order of their upgrade. A node that has relapsed or whose installation
+// was interrupted comes first, because it may be down. The leader comes last of the replicas, so
+// that the cluster elects only once. The workers follow.
 Result<std::vector<Target>> plan_upgrade(ClusterControl& cluster, const Request& request);
 
 // Whether the node runs this very package and was seen healthy with it.
@@ -45,6 +47,10 @@ Status check_restart(const ClusterState& state, const std::string& node,
                      const std::set<std::string>& excused);
 // A cluster with one voter cannot keep its majority, and is only interrupted.
 Status check_majority_for_restart(const ClusterState& state, const std::string& node);
+// Whether the node is down or stalled.
+bool is_out_of_order(const ClusterState& state, const std::string& node);
+// A node that is out of order may always be restarted, or two such voters would block each other.
+Status check_majority_for_repair(const ClusterState& state, const std::string& node);
 
 // Returns `status` with a prefix for its message.
 Status about(const std::string& subject, const Status& status);

@@ -18,6 +18,7 @@ constexpr Duration extra_time_back = std::chrono::minutes(10);
 // A planned restart cannot be renewed during an installation, so it must outlast a slow one.
 constexpr std::chrono::seconds plan_life = cluster::planned_restart_max;
 constexpr Duration plan_renewal_gap = std::chrono::seconds(30);
+constexpr Duration election_time_max = std::chrono::seconds(30);
 
 // A command that has been replaced by another one needs no advice.
 Status with_advice(const Status& status, const std::string& advice) {
@@ -33,6 +34,21 @@ bool is_transient(const Status& status) {
 
 bool is_installing(const Target& target) {
   return target.found.progress.stage == Progress::installing;
+}
+
+bool is_installed(const Target& target) {
+  return target.found.progress.stage == Progress::installed;
+}
+
+bool has_trouble(const ClusterState& state, const Target& target) {
+  const NodeState* node = state.find(target.name());
+  return node && !node->trouble.empty();
+}
+
+// Whether the machine says that its node follows no leader.
+bool is_silent(const Target& target) {
+  const auto service = target.machine->service();
+  return service.ok() && !service->answers;
 }
 
 // Keeps the restart of one node planned, so that its pods stay in their Services.
@@ -85,15 +101,19 @@ class Rollout {
     SHOAL_TRY(with_advice(prepare(), "This command has restarted no node."));
     for (auto& target : targets_) {
       if (is_done(target)) continue;
-      SHOAL_TRY(with_advice(begin_restart(target), std::string(repeat_advice)));
+      if (const Status begun = begin_restart(target); !begun.ok()) return stop_or_go_back(begun);
       cluster_.report(fmt::format("{}: installing {}", target.name(), request_.package.version));
-      const Status installed = insist(target, [&] { return target.machine->install_uploaded(); });
+      const Status installed =
+          insist(target, [&] { return target.machine->install_uploaded(target.relapsed); });
       const Status status = installed.ok() ? await_health(target) : installed;
       if (status.code() == Code::gone) return status;
       if (!status.ok()) return go_back(target, status, installed.ok());
-      SHOAL_TRY(with_advice(end_restart(target, Progress::installed), std::string(repeat_advice)));
       target.found.version = request_.package.version;
+      if (const Status ended = end_restart(target, Progress::installed); !ended.ok())
+        return stop_or_go_back(ended, &target);
     }
+    if (const Status healthy = await_upgraded_nodes(); !healthy.ok())
+      return stop_or_go_back(healthy);
     SHOAL_TRY(
         with_advice(finish(Progress::finished, !request_.keep_hold), std::string(repeat_advice)));
     const auto state = cluster_.state();
@@ -106,6 +126,18 @@ class Rollout {
       "The upgrade is unfinished, and the feature level is held. Repeat the command to continue.";
 
   bool is_done(const Target& target) const { return has_package(target.found, request_.package); }
+
+  bool is_upgraded(const Target& target) const { return is_installed(target) && is_done(target); }
+  bool must_go_back(const Target& target) const {
+    return is_installing(target) || is_upgraded(target);
+  }
+
+  // Fails only if the API is out of reach for longer than an election.
+  Result<ClusterState> settled_state() {
+    Result<ClusterState> state = ClusterState();
+    (void)cluster_.poll(election_time_max, [&] { return (state = cluster_.state()).status(); });
+    return state;
+  }
 
   Duration patience() const {
     return request_.timeout + (going_back_ ? extra_time_back : Duration());
@@ -137,12 +169,17 @@ class Rollout {
         SHOAL_ASSIGN(target.found, target.machine->survey());
         return {};
       }));
-    std::ranges::stable_partition(targets_, is_installing);
+    for (auto& target : targets_) target.relapsed &= is_installed(target);
+    std::ranges::stable_partition(
+        targets_, [](const Target& target) { return is_installing(target) || target.relapsed; });
     return {};
   }
 
   Status record(Target& target, Progress::Stage stage) {
-    target.found.progress = {stage, request_.package.sha256, holds_level_};
+    return record(target, Progress{stage, request_.package.sha256, holds_level_});
+  }
+  Status record(Target& target, Progress progress) {
+    target.found.progress = std::move(progress);
     return insist(target, [&] { return target.machine->record(target.found.progress); });
   }
 
@@ -153,8 +190,8 @@ class Rollout {
     for (auto& target : targets_) {
       if (is_done(target)) continue;
       cluster_.report(target.name() + ": saving the installed package, and copying the new one");
-      // The files of an interrupted installation must not replace the saved package.
-      if (!is_installing(target))
+      // The files of an interrupted or failed installation must not replace the saved package.
+      if (!is_installing(target) && !target.relapsed)
         SHOAL_TRY(insist(target, [&] { return target.machine->save_installed(); }));
       SHOAL_TRY(insist(target, [&] { return target.machine->upload(request_.package); }));
     }
@@ -164,9 +201,14 @@ class Rollout {
       return {};
     }));
     holds_level_ |= !state.level_held;
-    for (auto& target : targets_)
-      if (!is_done(target) && !is_installing(target)) SHOAL_TRY(record(target, Progress::prepared));
-    if (state.has_one_voter())
+    for (auto& target : targets_) {
+      if (is_done(target) || is_installing(target)) continue;
+      // The stage `installed` of another package stays, because it excuses the node's trouble.
+      const Progress kept{Progress::installed, target.found.progress.digest, holds_level_};
+      SHOAL_TRY(is_installed(target) ? record(target, kept) : record(target, Progress::prepared));
+    }
+    has_one_voter_ = state.has_one_voter();
+    if (has_one_voter_)
       cluster_.report("the cluster has one voter, so its API pauses while " + state.leader +
                       " restarts");
     cluster_.report(fmt::format("holding the feature level at {}", state.level));
@@ -178,16 +220,17 @@ class Rollout {
   Status begin_restart(Target& target) {
     std::set<std::string> excused = request_.skipped;
     for (const auto& each : targets_)
-      if (is_installing(each)) excused.insert(each.name());
+      if (is_installing(each) || (is_installed(each) && !is_done(each)))
+        excused.insert(each.name());
     const auto check = [&](const ClusterState& state) {
       excused.merge(outdated_workers(state, targets_, request_.package));
-      return going_back_ ? check_majority_for_restart(state, target.name())
+      return going_back_ ? check_majority_for_repair(state, target.name())
                          : check_restart(state, target.name(), excused);
     };
-    const Progress::Stage before = target.found.progress.stage;
+    const Progress before = target.found.progress;
     return begin_absence(cluster_, patience(), check, [&](bool marked) -> Status {
       if (!marked) SHOAL_TRY(insist([&] { return plan_.end(target.name()); }));
-      SHOAL_TRY(record(target, marked ? Progress::installing : before));
+      SHOAL_TRY(marked ? record(target, Progress::installing) : record(target, before));
       return marked ? insist([&] { return plan_.begin(target.name()); }) : Status();
     });
   }
@@ -232,10 +275,37 @@ class Rollout {
     }
   }
 
+  // After the release of the feature level, the previous package may refuse to start.
+  Status await_upgraded_nodes() {
+    if (std::ranges::none_of(targets_, is_installed)) return {};
+    return cluster_.poll(patience(), [&]() -> Status {
+      SHOAL_ASSIGN(const auto state, cluster_.state());
+      for (const auto& target : targets_)
+        if (state.level_held && is_upgraded(target) && has_trouble(state, target))
+          return {Code::timeout, target.name() + " " + state.find(target.name())->trouble};
+      return {};
+    });
+  }
+
+  // The new package is the suspect if a node that has passed its health check is unhealthy now.
+  // `newest` has passed it too, but that may not be recorded yet.
+  Status stop_or_go_back(const Status& obstacle, const Target* newest = nullptr) {
+    if (obstacle.code() == Code::gone) return obstacle;
+    const auto state = settled_state();
+    for (auto& target : targets_) {
+      if (!is_upgraded(target) && &target != newest) continue;
+      if (!(state.ok() ? has_trouble(*state, target) : is_silent(target))) continue;
+      const auto trouble = state.ok() ? state->find(target.name())->trouble : "does not answer";
+      const Status failure(Code::unavailable, fmt::format("{}: the node was healthy, but now it {}",
+                                                          target.name(), trouble));
+      return go_back(target, failure, true);
+    }
+    return with_advice(obstacle, std::string(repeat_advice));
+  }
+
   // apt and systemd have time limits of their own, which a slow machine can exceed.
   Status restore(Target& target, bool broken) {
     cluster_.report(target.name() + ": going back to the previous package");
-    if (!is_installing(target)) SHOAL_TRY(begin_restart(target));
     for (int attempt = 1;; ++attempt) {
       Status status = insist(target, [&] { return target.machine->install_saved(broken); });
       if (status.ok()) status = await_health(target);
@@ -246,15 +316,58 @@ class Rollout {
     }
   }
 
+  // Without the API, no node can be marked or seen healthy, and several nodes may be missing for a
+  // majority. Nodes that follow no leader go back together. Returns whether there are any.
+  Result<bool> revive_silent_nodes() {
+    std::vector<Target*> silent;
+    for (auto& target : targets_)
+      if (must_go_back(target) && is_silent(target)) silent.push_back(&target);
+    for (Target* target : silent) {
+      cluster_.report(target->name() + ": follows no leader; installing the previous package");
+      SHOAL_TRY(record(*target, Progress::installing));
+      // restore() installs it again, so this attempt may fail.
+      const Status status = insist(*target, [&] { return target->machine->install_saved(true); });
+      if (status.code() == Code::gone) return status;
+    }
+    return !silent.empty();
+  }
+
+  // Unhealthy nodes come first, because the restart of the others needs their votes. Otherwise the
+  // order is the reverse of the upgrade.
+  Target* next_to_restore(const Result<ClusterState>& state) {
+    const auto urgency = [&](const Target& target) {
+      return std::tuple(state.ok() && is_out_of_order(*state, target.name()), is_installing(target),
+                        state.ok() && has_trouble(*state, target));
+    };
+    Target* next = nullptr;
+    for (auto& target : targets_)
+      if (must_go_back(target) && (!next || urgency(target) >= urgency(*next))) next = &target;
+    return next;
+  }
+
+  // The restart of `begun` has been checked and planned. That holds until another node restarts.
+  Status restore_all(Target* begun, bool broken) {
+    // The API of a cluster with one voter always fails with that voter.
+    if (!(begun && has_one_voter_) && !settled_state().ok()) {
+      SHOAL_ASSIGN(const bool revived, revive_silent_nodes());
+      if (revived) begun = nullptr;
+    }
+    for (;; begun = nullptr) {
+      const auto state = cluster_.state();
+      Target* target = next_to_restore(state);
+      if (!target) return {};
+      if (target != begun) SHOAL_TRY(begin_restart(*target));
+      SHOAL_TRY(
+          restore(*target, target == begun ? broken : state.ok() && has_trouble(*state, *target)));
+    }
+  }
+
   Status go_back(Target& failed, const Status& failure, bool broken) {
     going_back_ = true;
     cluster_.report(failure.message());
     if (const auto log = failed.machine->last_log_lines(); !log.empty())
       cluster_.report("the end of its log:\n" + log);
-    Status status = restore(failed, broken);
-    for (auto target = targets_.rbegin(); status.ok() && target != targets_.rend(); ++target)
-      if (target->found.progress.stage == Progress::installed && is_done(*target))
-        status = restore(*target, false);
+    Status status = restore_all(is_installing(failed) ? &failed : nullptr, broken);
     const bool stays_held = status.ok() && holds_level_ && !await_previous_levels();
     if (status.ok()) status = finish(Progress::none, !stays_held);
     if (!status.ok())
@@ -270,8 +383,7 @@ class Rollout {
   std::string advice_after_going_back_halfway() const {
     std::vector<std::string> left;
     for (const auto& target : targets_)
-      if (is_installing(target) || target.found.progress.stage == Progress::installed)
-        left.push_back(target.name());
+      if (must_go_back(target)) left.push_back(target.name());
     return fmt::format(
         "The feature level is held. These nodes have not gone back: {}. Repair the cause, and "
         "repeat the command: it tries the new package again, and goes back if that fails. To only "
@@ -305,6 +417,7 @@ class Rollout {
   std::vector<Target> targets_;
   RestartPlan plan_;
   bool going_back_ = false;
+  bool has_one_voter_ = false;
   bool holds_level_ = false;  // otherwise an administrator holds it, and it stays held
 };
 

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <array>
 #include <map>
 
 namespace shoal::upgrade {
@@ -17,10 +18,15 @@ struct World final : ClusterControl {
     std::string fails_with = "";  // its node does not work with this version
     std::string owner = "";
     bool off = false, planned = false, in_maintenance = false, worker = false;
+    bool stalled = false, unready = false;  // until the next installation
     MonoTime planned_until{}, starts_until{};
     uint64_t free_bytes = 1 << 30;
   };
-  bool works(const Host& host) const {
+  bool works(const Host& host) const { return runs(host) && !host.stalled; }
+  bool has_leader() const {
+    return runs(hosts.at("a")) + runs(hosts.at("b")) + runs(hosts.at("c")) > 1;
+  }
+  bool runs(const Host& host) const {
     if (host.worker && host.version != hosts.at("a").version) return false;
     return !host.off && host.version != host.fails_with && time >= host.starts_until;
   }
@@ -40,23 +46,27 @@ struct World final : ClusterControl {
     Status upload(const remote::Package& package) override {
       return change(uploaded, package.version);
     }
-    Status install_uploaded() override { return install(uploaded); }
-    Status install_saved(bool) override { return install(host.saved); }
+    Status install_uploaded(bool broken) override { return install(uploaded, broken); }
+    Status install_saved(bool broken) override { return install(host.saved, broken); }
     Result<ServiceState> service() override {
       SHOAL_TRY(step());
-      return ServiceState{"1", false, world.works(host)};
+      return ServiceState{"1", false, world.works(host) && world.has_leader()};
     }
     std::string last_log_lines() override { return ""; }
     Status reset() override { return {}; }
 
-    Status install(const std::string& version) {
+    Status install(const std::string& version, bool broken) {
       SHOAL_TRY(step());
       world.time += world.install_time;
-      EXPECT_TRUE(world.held && host.planned && world.time < host.planned_until) << name;
+      const bool planned = host.planned && world.time < host.planned_until;
+      EXPECT_TRUE(world.held && (planned || (world.has_relapsed && !world.state().ok()))) << name;
+      const bool repairs = world.has_relapsed && (!world.works(host) || !world.has_leader());
       for (const auto& [other, each] : world.hosts)
-        EXPECT_TRUE(other == name || each.worker || world.works(each)) << other;
+        EXPECT_TRUE(other == name || each.worker || world.works(each) || repairs) << other;
+      if (host.stalled && broken) world.forced_stops += name;
       if (version == "1" && world.failing_installs_of_old-- > 0) return {Code::internal, "dpkg"};
       host.version = version;
+      host.stalled = host.unready = false;
       if (version == "1") host.starts_until = world.time + world.old_start_time;
       world.installs += name + version + " ";
       return {};
@@ -87,22 +97,28 @@ struct World final : ClusterControl {
   }
   Result<std::string> id() override { return std::string("id"); }
   Result<ClusterState> state() override {
+    if (!has_leader() || (!api_node.empty() && !works(hosts.at(api_node))))
+      return Status(Code::unavailable, "no API");
     ClusterState state{.leader = "a", .level = 1, .level_held = held};
     state.voter_groups.push_back({"a", "b", "c"});
     for (const auto& [name, host] : hosts)
       state.nodes.push_back({.name = name,
                              .ssh = name,
-                             .connected = works(host),
+                             .connected = runs(host),
                              .worker = host.worker,
-                             .follows = works(host),
+                             .follows = runs(host),
+                             .stalled = host.stalled,
                              .highest_level = host.version == "1" ? 1u : 2u,
-                             .trouble = works(host) ? "" : "does not answer",
+                             .trouble = !works(host)   ? "does not answer"
+                                        : host.unready ? "is not Ready"
+                                                       : "",
                              .in_maintenance = host.in_maintenance,
                              .restarting = host.planned});
     return state;
   }
   Result<json::Value> send(const std::string&, const std::string& target,
                            const std::string& body) override {
+    SHOAL_TRY(state().status());
     Host& host = hosts.at(target.substr(target.size() - 1));
     SHOAL_TRY(change(host.planned, !body.ends_with("null}}}")));
     if (host.planned && std::exchange(last_plan, body) != body)
@@ -117,12 +133,16 @@ struct World final : ClusterControl {
     for (const auto& [name, host] : hosts)
       EXPECT_TRUE(!host.planned || time < host.planned_until) << name;
   }
-  void report(const std::string&) override {}
+  void report(const std::string& line) override {
+    if (has_relapsed || line != relapse_at) return;
+    has_relapsed = true;
+    relapse(*this);
+  }
 
   // Returns "ok", or the last line of the error.
   std::string apply(const std::string& version) {
     Request own = request;
-    own.run_id = std::to_string(++runs);
+    own.run_id = std::to_string(++commands);
     own.package = {.version = version, .architecture = "amd64", .sha256 = "digest" + version};
     own.connect = [this](const std::string& name) -> Result<std::unique_ptr<NodeMachine>> {
       if (hosts.at(name).off) return Status(Code::unavailable, "no route");
@@ -142,11 +162,15 @@ struct World final : ClusterControl {
   std::map<std::string, Host> hosts = {{"a", {}}, {"b", {}}, {"c", {}}};
   Request request;
   bool held = false;
-  int steps_left = -1, runs = 0, failing_installs_of_old = 0;
+  int steps_left = -1, commands = 0, failing_installs_of_old = 0;
   std::function<void()> interrupt = [] { throw Interruption(); };
   Duration install_time{}, old_start_time{};
   MonoTime time{}, unreachable_until{};
-  std::string installs, error, last_plan;
+  std::string installs, forced_stops, error, last_plan;
+  std::string api_node;    // if set, the API fails with this node
+  std::string relapse_at;  // the report at which `relapse` is called
+  std::function<void(World&)> relapse;
+  bool has_relapsed = false;
 };
 
 constexpr const char* went_back =
@@ -173,6 +197,121 @@ TEST(Rollout, all_nodes_go_back_if_one_fails) {
   EXPECT_EQ(world.apply("2"), went_back);
   EXPECT_EQ(world.installs, "b2 c2 a2 a1 c1 b1 ");
   EXPECT_EQ(world.summary(), "111");
+}
+
+// Returns a relapse of these nodes. A capital letter stalls, and a small one goes down.
+std::function<void(World&)> relapse_of(std::string nodes) {
+  return [nodes](World& world) {
+    for (const char letter : nodes) {
+      World::Host& host = world.hosts.at(std::string(1, char(std::tolower(letter))));
+      if (std::isupper(letter))
+        host.stalled = true;
+      else
+        host.fails_with = "2";
+    }
+  };
+}
+
+TEST(Rollout, all_nodes_go_back_if_some_fail_after_their_health_check) {
+  const std::array<const char*, 3> cases[] = {
+      {"b: healthy", "b", "b2 b1 "},
+      {"c: healthy", "b", "b2 c2 b1 c1 "},
+      {"c: healthy", "B", "b2 c2 b1 c1 "},
+      {"c: healthy", "BC", "b2 c2 c1 b1 "},
+      {"a: healthy", "b", "b2 c2 a2 b1 a1 c1 "},
+      // Without a leader, the nodes go back together, and then once more with a health check.
+      {"c: healthy", "bc", "b2 c2 b1 c1 c1 b1 "},
+      {"a: healthy", "abc", "b2 c2 a2 b1 c1 a1 a1 c1 b1 "}};
+  for (const auto& [at, nodes, installs] : cases) {
+    SCOPED_TRACE(std::string(nodes) + " after " + at);
+    World world;
+    world.relapse_at = at;
+    world.relapse = relapse_of(nodes);
+    EXPECT_EQ(world.apply("2"), went_back) << world.error;
+    EXPECT_EQ(world.installs, installs);
+    EXPECT_EQ(world.summary(), "111");
+  }
+}
+
+TEST(Rollout, a_node_that_fails_with_the_api_goes_back) {
+  for (const char* at : {"b: healthy", "c: healthy", "a: healthy"}) {
+    World world;
+    world.relapse_at = at;
+    world.relapse = [](World& its) { its.api_node = "b", its.hosts["b"].stalled = true; };
+    EXPECT_EQ(world.apply("2"), went_back) << world.error;
+    EXPECT_EQ(world.summary(), "111") << at;
+  }
+}
+
+TEST(Rollout, a_node_that_is_down_goes_back_before_one_that_still_votes) {
+  World world;
+  world.relapse_at = "a: installing 2";
+  world.relapse = [](World& its) { its.steps_left = 1; };  // after the installation
+  world.interrupt = [&] { world.hosts["a"].unready = world.hosts["b"].stalled = true; };
+  EXPECT_EQ(world.apply("2"), went_back) << world.error;
+  EXPECT_EQ(world.installs, "b2 c2 a2 b1 a1 c1 ");
+}
+
+TEST(Rollout, a_node_that_votes_does_not_go_back_while_the_majority_needs_it) {
+  World world;
+  world.relapse_at = "b: healthy";
+  world.relapse = [](World& its) { its.hosts["b"].unready = its.hosts["c"].stalled = true; };
+  EXPECT_NE(world.apply("2").find("have not gone back: b."), std::string::npos) << world.error;
+  EXPECT_EQ(world.installs, "b2 ");
+}
+
+TEST(Rollout, the_trouble_of_a_node_with_the_old_package_only_stops_the_work) {
+  World world;
+  world.relapse_at = "b: healthy";
+  world.relapse = relapse_of("A");
+  EXPECT_TRUE(world.apply("2").ends_with("Repeat the command to continue."));
+  EXPECT_EQ(world.summary(), "121 held");
+}
+
+// Interrupts an upgrade to 2 when b and c have it, and then lets some nodes fail.
+void abandon_upgrade(World& world, const char* failing) {
+  world.relapse_at = "c: healthy";
+  world.relapse = [](World& its) { its.steps_left = 2; };
+  EXPECT_THROW(world.apply("2"), Interruption);
+  EXPECT_EQ(world.hosts["c"].progress.stage, Progress::installed);
+  relapse_of(failing)(world);
+  world.installs = "";
+}
+
+TEST(Rollout, another_package_repairs_the_failed_nodes_of_an_unfinished_upgrade_first) {
+  World world;
+  abandon_upgrade(world, "C");
+  EXPECT_EQ(world.apply("1"), "ok") << world.error;
+  EXPECT_EQ(world.installs, "c1 b1 a1 ");
+  EXPECT_EQ(world.forced_stops, "c");
+  EXPECT_EQ(world.hosts["c"].saved, "1");
+}
+
+TEST(Rollout, the_repair_of_an_unfinished_upgrade_can_be_interrupted_at_any_step) {
+  for (const char* failing : {"c", "C", "BC"})
+    for (const std::string version : {"1", "2"})
+      for (int steps = 0, interrupted = true; interrupted; ++steps) {
+        SCOPED_TRACE(failing + (" " + version) + " " + std::to_string(steps));
+        World world;
+        abandon_upgrade(world, failing);
+        world.steps_left = steps;
+        try {
+          EXPECT_EQ(world.apply(version), version == "1" ? "ok" : went_back) << world.error;
+          interrupted = false;
+        } catch (const Interruption&) {
+          EXPECT_EQ(world.apply("1"), "ok") << world.error;
+        }
+        EXPECT_EQ(world.summary(), "111");
+      }
+}
+
+TEST(Rollout, no_node_goes_back_after_the_feature_level_was_released) {
+  World world;
+  ASSERT_EQ(world.apply("2"), "ok");
+  for (auto& [name, host] : world.hosts) host.progress.stage = Progress::installed;
+  world.hosts["b"].stalled = true;
+  EXPECT_EQ(world.apply("2"), "ok");
+  EXPECT_EQ(world.summary(), "222");
 }
 
 TEST(Rollout, nodes_of_a_finished_upgrade_do_not_go_back) {
