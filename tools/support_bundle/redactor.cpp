@@ -12,11 +12,20 @@
 namespace shoal::support {
 namespace {
 
+// After these words, the errors of hooks, of runc and of the shim quote a container's command,
+// output or environment. The quotation can contain anything, so its end is unknown.
+const std::string& quotation_start() {
+  static const std::string pattern =
+      R"re((lifecycle hook \(|(?:exec:|cannot run|invalid environment variable) \\*"))re";
+  return pattern;
+}
+
 // The first group of each pattern stays.
 std::span<const RE2> credential_patterns() {
   static const RE2 patterns[] = {
       {R"((?s)()-----BEGIN [A-Z ]*PRIVATE KEY-----.*?(?:-----END [A-Z ]*PRIVATE KEY-----|$))",
        RE2::Latin1},
+      {quotation_start() + ".*", RE2::Latin1},  // up to the end of the line
       {R"(()shoal-join-[\w.:-]+)", RE2::Latin1},
       {R"(()eyJ[\w-]+\.[\w-]+\.[\w-]*)", RE2::Latin1},
       {R"((?i)(\b(?:bearer|basic) )[\w.~+/=-]{12,})", RE2::Latin1},
@@ -53,6 +62,21 @@ bool may_hold_credentials(std::string_view parent, std::string_view key) {
 bool quotes_a_container(const json::Value& event) {
   return is_one_of(json::at(event, "reason").text_or_empty(),
                    {"Unhealthy", "ProbeWarning", "FailedPostStartHook", "FailedPreStopHook"});
+}
+
+// With other reasons, the message of a waiting container may quote its commands and their output.
+bool is_harmless_wait(const json::Value& waiting) {
+  return is_one_of(
+      json::at(waiting, "reason").text_or_empty(),
+      {"ContainerCreating", "PodInitializing", "CrashLoopBackOff", "CreateContainerConfigError",
+       "ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull", "InvalidImageName"});
+}
+
+// In an object, a quotation can have several lines.
+std::string without_quotation(std::string text) {
+  static const RE2 quotation("(?s)" + quotation_start() + ".*", RE2::Latin1);
+  RE2::Replace(&text, quotation, "\\1" + std::string(redacted));
+  return text;
 }
 
 }  // namespace
@@ -94,9 +118,12 @@ void Redactor::member(std::string_view parent, std::string_view key, json::Value
     for (auto& element : value.elements()) member(parent, key, element);
   } else if (value.is_object()) {
     value.erase("managedFields");
+    if (key == "waiting" && value.find("message") && !is_harmless_wait(value))
+      value.set("message", redacted);
     for (auto& each : value.members()) member(key, each.key, each.value);
   } else if (value.is_text()) {
-    value = may_hold_credentials(parent, key) ? std::string(redacted) : text(value.text());
+    value = may_hold_credentials(parent, key) ? std::string(redacted)
+                                              : text(without_quotation(value.text()));
   }
 }
 

@@ -33,6 +33,35 @@ TEST(Redactor, removes_the_fields_in_which_users_put_credentials) {
             R"({"reason":"Unhealthy","message":"<redacted>"})");
 }
 
+TEST(Redactor, keeps_the_message_of_a_waiting_container_only_for_harmless_reasons) {
+  const auto state = [](const std::string& reason, const std::string& message) {
+    return R"({"waiting":{"reason":")" + reason + R"(","message":")" + message + R"("}})";
+  };
+  for (const char* reason : {"PostStartHookError", "RunContainerError", "AFutureReason"})
+    EXPECT_EQ(redact_object(state(reason, "mysql -phush")), state(reason, "<redacted>"));
+  for (const char* reason : {"ImagePullBackOff", "CrashLoopBackOff", "ContainerCreating"})
+    EXPECT_EQ(redact_object(state(reason, "kept")), state(reason, "kept"));
+}
+
+TEST(Redactor, cuts_errors_where_they_begin_to_quote_a_container) {
+  for (const std::string error :
+       {R"(Exec lifecycle hook ([mysql -phush]) for Container \"a\" failed - error: a\nhush)",
+        R"(HTTP lifecycle hook (/hush) for Container \"a\" failed)",
+        R"(process: exec: \"mysql\n-phush\": stat mysql\n-phush: no such file)",
+        R"(cannot run \"mysql -phush\": No such file)",
+        R"(invalid environment variable \"A=hush\": contains nul)"}) {
+    const std::string quoted = "\"kept: " + error + "\"";
+    for (const std::string& text :
+         {redact_object(R"({"reason":"Failed","message":)" + quoted + "}"),
+          redact_object(R"({"annotations":{"shoal.dev/last-rollback":)" + quoted + "}}"),
+          Redactor().text("event=container_start_failed error=" + quoted)}) {
+      EXPECT_EQ(text.find("hush"), std::string::npos) << text;
+      EXPECT_NE(text.find("kept"), std::string::npos) << text;
+    }
+    EXPECT_TRUE(Redactor().text(quoted + "\nnext line").ends_with("\nnext line"));
+  }
+}
+
 TEST(Redactor, removes_texts_that_look_like_credentials) {
   const std::pair<const char*, const char*> cases[] = {
       {"a -----BEGIN EC PRIVATE KEY-----\nx\n-----END EC PRIVATE KEY----- b", "a <redacted> b"},

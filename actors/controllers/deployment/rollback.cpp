@@ -38,6 +38,8 @@ std::string why_not_ready(const core::Pod& pod) {
   for (const auto* list : {&pod.status.initContainerStatuses, &pod.status.containerStatuses}) {
     for (const auto& container : *list) {
       const auto& waiting = container.state.waiting;
+      // This message quotes the command and the output of the hook, which may hold secrets.
+      if (waiting && waiting->reason == "PostStartHookError") return "is in " + waiting->reason;
       if (waiting && !waiting->message.empty())
         return "is in " + waiting->reason + ": " + waiting->message;
     }
