@@ -14,6 +14,7 @@
 #include "actors/apiserver/rest/reviews.hpp"
 #include "actors/apiserver/rest/token_calls.hpp"
 #include "actors/apiserver/rest/warnings.hpp"
+#include "actors/writes/admission/host_ownership.hpp"
 #include "actors/writes/registry/metadata_rules.hpp"
 #include "actors/writes/registry/scale.hpp"
 #include "actors/writes/registry/write_steps.hpp"
@@ -272,6 +273,8 @@ WriteDecision WriteStep::decide(const objects::View& view, WriteContext context)
     const Status failure = conversion_failure(context);
     return failure.ok() ? std::move(decision) : status_answer(failure, call_.response_format);
   }
+  const bool updates = call_.target.verb == Verb::update || call_.target.verb == Verb::patch;
+  if (updates && !current_ && has_hosts(*call_.kind)) return NeedsCurrentView{};
   const objects::ReadCheck reads;
   auto planned = plan_one(view, context);
   if (!reads.ok()) return status_answer(reads.status(), call_.response_format);
