@@ -69,14 +69,17 @@ void Table::add(const objects::View& view, const RouteKind& kind, const Resource
   by_id_[{kind.name, id}] = read;
   const std::shared_ptr<const Route> route(read, &read->rules);
   std::set<const Listener*> seen;
+  std::set<std::pair<const Routes*, std::string_view>> added;  // with the Gateway's namespace
   for (const auto& parent : parents) {
     for (const auto& [listener, names] : parent.listeners) {
       if (!seen.insert(listener).second) continue;
       attached_[listener] += read->supported_rules > 0 || !read->unsupported;
       if (!listener->is_served()) continue;
-      for (const auto& name : names)
-        routes_[{{listener->secure, listener->port}, listener->host, name}].emplace_back(
-            parent.gateway->namespace_, route);
+      for (const auto& name : names) {
+        Routes& routes = routes_[{{listener->secure, listener->port}, listener->host, name}];
+        if (added.emplace(&routes, parent.gateway->namespace_).second)
+          routes.emplace_back(parent.gateway->namespace_, route);
+      }
     }
   }
 }
@@ -152,7 +155,13 @@ std::set<std::string> Table::distinct_hosts() const {
     if (name.starts_with("*.")) all.insert("*." + name);
   };
   for (const auto& [name, host] : hosts_->all) add(name);
-  for (const auto& [key, routes] : routes_) add(std::get<2>(key));
+  // A name that its listener does not serve makes no difference, but the rules that serve it would
+  // be charged for another host. The names on listeners without a host name are among those above.
+  for (const auto& [key, routes] : routes_) {
+    const auto& [port, listener, name] = key;
+    const auto* entry = listener.empty() ? nullptr : serving_entry(port, name);
+    if (entry && entry->first == listener) add(name);
+  }
   return all;
 }
 

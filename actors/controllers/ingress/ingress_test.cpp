@@ -94,13 +94,23 @@ std::string conditions(const objects::View& view, const std::vector<std::string>
   return out;
 }
 
+// "sites" prints the hosts that the table tells apart, with their numbers of matches at port 80.
+std::string sites(const objects::View& view, const std::vector<std::string>&) {
+  const auto table = routing::Table::of(view);
+  std::string out;
+  for (const auto& host : table->distinct_hosts())
+    out += "\"" + host + "\": " + std::to_string(table->candidates({}, host).size()) + "\n";
+  return out;
+}
+
 TEST(Ingress, does_what_the_stories_say) {
   std::vector<ControllerRow> rows{row<IngressController>(), row<GatewayController>()};
-  EXPECT_EQ(
-      testing::failed_stories(
-          "testdata", rows,
-          {{"requests", requests}, {"conditions", conditions}, {"certificates", certificates}}),
-      "");
+  EXPECT_EQ(testing::failed_stories("testdata", rows,
+                                    {{"requests", requests},
+                                     {"conditions", conditions},
+                                     {"certificates", certificates},
+                                     {"sites", sites}}),
+            "");
 }
 
 TEST(IngressRoutes, prefer_the_most_specific_host_and_path) {
