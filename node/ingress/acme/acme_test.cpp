@@ -82,6 +82,26 @@ TEST_F(Acme, never_writes_to_another_namespace) {
   EXPECT_FALSE(wanted_certificates(hosts).begin()->second.problem.ok());
 }
 
+TEST_F(Acme, reports_the_hosts_beyond_the_limit_of_a_namespace_once) {
+  routing::Hosts hosts;
+  for (int i = 0; i < 3000; ++i)
+    hosts.all[std::to_string(i) + ".test"].tls = {"e", std::to_string(i), true, true, "e"};
+  std::vector<std::string> problems;
+  const auto all = wanted_certificates(hosts);
+  for (const auto& [id, wanted] : all)
+    if (!wanted.problem.ok()) problems.push_back(wanted.problem.message());
+  EXPECT_EQ(all.size(), 2500u + 1);
+  ASSERT_EQ(problems.size(), 1u);
+  EXPECT_NE(problems[0].find("more than 2500 hosts"), std::string::npos);
+}
+
+TEST_F(Acme, does_not_take_an_invalid_host_for_the_secret_of_another_namespace) {
+  routing::Hosts hosts;
+  hosts.all["a.test"].tls = {"victim", "tls", true, false, "victim"};
+  hosts.all["victim/tls"].tls = {"thief", "tls", true, false, "thief"};
+  EXPECT_EQ(wanted_certificates(hosts).size(), 2u);
+}
+
 TEST_F(Acme, fails_at_most_five_orders_in_the_first_hour) {
   Duration pause{}, waited{};
   for (int i = 0; i < 5; ++i) waited += pause = next_backoff(pause, true);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/routing/acme_hosts.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/operation.hpp"
 
@@ -11,7 +12,6 @@ namespace {
 constexpr const char* own_name = "shoal-acme";
 // Marks the Secrets of the issuer. Its value is the directory, followed by the hosts.
 constexpr const char* order_annotation = "shoal.dev/acme-order";
-constexpr size_t hosts_max = 50;
 
 std::string value_in(const auto& map, std::string_view key) {
   const auto* value = map.get(key);
@@ -72,25 +72,16 @@ objects::Plan plan_account(const tls::PrivateKey& key) {
 
 std::map<std::string, Wanted> wanted_certificates(const routing::Hosts& hosts) {
   std::map<std::string, Wanted> all;
-  for (const auto& [name, host] : hosts.all) {
-    if (!host.tls || !host.tls->acme) continue;
-    const auto& tls = *host.tls;
-    std::string problem;
-    if (name.starts_with('*') || !routing::may_issue_certificate(name))
-      problem = "'" + name + "' is not a public host name without a wildcard";
-    // A ReferenceGrant allows a Gateway to read a Secret, not to write it.
-    if (tls.secret.empty() || tls.secret_namespace != tls.object_namespace)
-      problem = "the host " + name + " needs the name of a Secret in the same namespace";
-    auto& wanted = all[problem.empty() ? tls.secret_namespace + "/" + tls.secret : name];
+  for (auto& [id, each] : routing::acme_hosts(hosts)) {
+    const auto& tls = *each.tls;
+    auto& wanted = all[id];
     wanted.namespace_ = tls.object_namespace;
     wanted.secret = tls.secret;
-    wanted.hosts.push_back(name);
+    wanted.hosts = std::move(each.names);
     wanted.object = {tls.of_ingress ? "networking.k8s.io/v1" : "gateway.networking.k8s.io/v1",
                      tls.of_ingress ? "Ingress" : "Gateway", tls.object_namespace, tls.object_name,
                      tls.object_uid};
-    if (wanted.hosts.size() > hosts_max)
-      problem = "more than " + std::to_string(hosts_max) + " hosts share the Secret";
-    if (!problem.empty()) wanted.problem = {Code::invalid, problem};
+    if (!each.problem.empty()) wanted.problem = {Code::invalid, each.problem};
   }
   return all;
 }

@@ -12,6 +12,7 @@ namespace {
 
 constexpr size_t hosts_per_entry_max = 100, entries_per_namespace_max = 1000;
 constexpr size_t filter_bytes_max = 30'000, filters_max = 1000;  // of one line or command
+constexpr size_t challenge_deletions_max = 100;                  // each searches the whole map
 
 // A wildcard gets an entry of its own, which has room for its exceptions.
 std::vector<CertificateUse> group_hosts(
@@ -155,9 +156,19 @@ std::vector<std::string> challenge_commands(std::string_view before, std::string
     if (!new_lines.contains(line))
       commands.push_back(
           fmt::format("del map {} {}", challenges_file, line.substr(0, line.find(' '))));
-  for (const auto line : new_lines)
-    if (!old_lines.contains(line))
-      commands.push_back(fmt::format("add map {} {}", challenges_file, line));
+  if (commands.size() <= challenge_deletions_max) {
+    for (const auto line : new_lines)
+      if (!old_lines.contains(line))
+        commands.push_back(fmt::format("add map {} {}", challenges_file, line));
+    return commands;
+  }
+  commands.clear();
+  for (const auto& [filled, cleared] : {std::pair{challenges_copy_file, challenges_file},
+                                        std::pair{challenges_file, challenges_copy_file}}) {
+    for (const auto line : new_lines)
+      commands.push_back(fmt::format("add map {} {}", filled, line));
+    commands.push_back(fmt::format("clear map {}", cleared));
+  }
   return commands;
 }
 

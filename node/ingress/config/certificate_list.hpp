@@ -46,7 +46,11 @@ struct Command {
 // Both lists must agree in has_default().
 std::vector<Command> certificate_commands(const CertificateList& before,
                                           const CertificateList& after);
-// The arguments are contents of challenges_file.
+
+// Empty, except while commands replace the content of challenges_file.
+inline constexpr const char* challenges_copy_file = "challenges-copy.map";
+// The arguments are contents of challenges_file. HAProxy needs linear time for the commands, and
+// keeps answering for the hosts that are in both.
 std::vector<std::string> challenge_commands(std::string_view before, std::string_view after);
 
 }  // namespace shoal::haproxy

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "actors/routing/acme_hosts.hpp"
 #include "node/ingress/config/access.hpp"
 #include "node/ingress/config/maps.hpp"
 #include "node/ingress/config/sites.hpp"
@@ -100,9 +101,15 @@ constexpr std::string_view checking_lines =
     "  http-request set-var(txn.host) 'req.fhdr(host),lower,regsub(\"\\.?(:[0-9]*)?$\",)'\n"
     "  http-request set-var(txn.scheme) ssl_fc,iif(https,http)\n"
     "  acl challenge path -m reg '^/\\.well-known/acme-challenge/[A-Za-z0-9_-]+$'\n"
+    "  acl has_account var(txn.account) -m found\n"
+    // challenge_commands() may empty one of the maps between two lookups.
+    "  http-request set-var(txn.account) var(txn.host),map_str(challenges.map) if challenge\n"
+    "  http-request set-var(txn.account) var(txn.host),map_str(challenges-copy.map) "
+    "if challenge !has_account\n"
+    "  http-request set-var(txn.account) var(txn.host),map_str(challenges.map) "
+    "if challenge !has_account\n"
     "  http-request return status 200 content-type text/plain lf-string "
-    "'%[path,word(3,/)].%[var(txn.host),map_str(challenges.map)]' "
-    "if challenge { var(txn.host),map_str(challenges.map) -m found }\n";
+    "'%[path,word(3,/)].%[var(txn.account)]' if has_account\n";
 
 // Backends trust these headers, so clients must not set them, nor have the next proxy remove them
 // through Connection. After an upgrade to HTTP/2, requests would bypass the rules.
@@ -222,9 +229,10 @@ Config render_config(const routing::Table& table, const objects::View& view,
 std::string render_challenges(const routing::Hosts& hosts, const std::string& thumbprint) {
   std::string out;
   if (thumbprint.empty()) return out;
-  for (const auto& [name, host] : hosts.all)
-    if (host.tls && host.tls->acme && is_host_or_wildcard(name) && name[0] != '*')
-      out += name + " " + thumbprint + "\n";
+  for (const auto& [id, certificate] : routing::acme_hosts(hosts))
+    for (const auto& name : certificate.names)
+      if (certificate.problem.empty() && is_host_or_wildcard(name))
+        out += name + " " + thumbprint + "\n";
   return out;
 }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "node/ingress/config/certificate_list.hpp"
 #include "node/ingress/config/pacing.hpp"
 #include "node/ingress/config/sites.hpp"
 
@@ -362,6 +363,7 @@ Routes::Routes(const Config& config, const Services& services, uint32_t seed, co
 std::map<std::string, std::string> Routes::files(const Config& config) const {
   auto files = maps_.files();
   files.insert(config.scripts.begin(), config.scripts.end());
+  files[challenges_copy_file] = "";
   files[config_file] = config.head + servers_.render(config);
   return files;
 }

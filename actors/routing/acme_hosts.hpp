@@ -1,0 +1,19 @@
+#pragma once
+// The hosts that ask for certificates from the ACME server. The issuer orders them, and the proxy
+// answers challenges only for them. Pure.
+
+#include "actors/routing/hosts.hpp"
+
+namespace shoal::routing {
+
+// One certificate for all hosts that name the same Secret.
+struct AcmeHosts {
+  const Tls* tls = nullptr;        // of the last host; points into the Hosts
+  std::vector<std::string> names;  // sorted
+  std::string problem;             // why the certificate cannot be ordered
+};
+// The keys identify the certificates. Each namespace gets up to 2,500 hosts, in the order of their
+// names. One more entry with a problem stands for the rest.
+std::map<std::string, AcmeHosts> acme_hosts(const Hosts& hosts);
+
+}  // namespace shoal::routing
