@@ -1,5 +1,6 @@
 #include "node/ingress/acme/issuer.hpp"
 
+#include <deque>
 #include <future>
 
 #include "actors/net/client/proxy.hpp"
@@ -15,7 +16,7 @@ namespace shoal::acme {
 namespace {
 
 constexpr const char* shard = "ingress-0";
-constexpr size_t concurrent_orders_max = 8;
+constexpr size_t concurrent_orders_max = 8, concurrent_orders_of_namespace_max = 2;
 // All namespaces share the rate limits of one account.
 constexpr size_t hourly_orders_of_namespace_max = 50;
 constexpr size_t answer_bytes_max = 256 * 1024;
@@ -50,7 +51,7 @@ class Issuer final : public node::Sync {
  public:
   explicit Issuer(node::WriterSetup setup) : setup_(std::move(setup)) {}
 
-  bool in_progress() const override { return orders_ > 0 || has_written_; }
+  bool in_progress() const override { return !orders_.empty() || has_written_; }
 
   Status run(const objects::View& view, bool) override {
     now_ = setup_.clock->mono();
@@ -66,11 +67,13 @@ class Issuer final : public node::Sync {
     std::erase_if(recent_orders_, [&](const auto& each) {
       return std::chrono::abs(true_clock_of(*setup_.clock).wall() - each.second) > 1h;
     });
-    orders_ = 0;
-    for (const auto& [id, job] : jobs_) orders_ += job.order.has_value();
+    orders_.clear();
+    for (const auto& [id, job] : jobs_)
+      if (job.order) orders_.insert(all.at(id).namespace_);
     const auto read = read_config(view);
     const Config config = read.ok() ? *read : Config();
     const objects::Quarantine quarantine(view, "acme");
+    waiting_.clear();
     for (const auto& [id, wanted] : all) {
       const std::string key = key_of_requester(wanted);
       if (quarantine.skips(key)) continue;
@@ -80,10 +83,39 @@ class Issuer final : public node::Sync {
       const Status status = advance(view, wanted, read.ok() ? wanted.problem : read.status(), job);
       if (!status.ok()) fail(view, wanted, status, job);
     }
+    begin_orders(view, quarantine);
     return is_host ? store_limits(view) : Status();
   }
 
  private:
+  // The smallest one gets the next order: the namespace with the fewest orders in progress, and of
+  // those the one whose last order is the oldest.
+  using Turn = std::tuple<size_t, WallTime, std::string>;
+
+  Turn turn_of(const std::string& namespace_) const {
+    const auto [first, end] = recent_orders_.equal_range(namespace_);
+    return {orders_.count(namespace_), first == end ? WallTime() : std::prev(end)->second,
+            namespace_};
+  }
+
+  void begin_orders(const objects::View& view, const objects::Quarantine& quarantine) {
+    std::set<Turn> turns;
+    for (const auto& [namespace_, jobs] : waiting_) turns.insert(turn_of(namespace_));
+    while (!turns.empty() && orders_.size() < concurrent_orders_max) {
+      const auto [running, last_order, namespace_] = *turns.begin();
+      turns.erase(turns.begin());
+      if (running >= concurrent_orders_of_namespace_max) return;
+      auto& jobs = waiting_.at(namespace_);
+      const auto [wanted, job] = jobs.front();
+      jobs.pop_front();
+      const std::string key = key_of_requester(*wanted);
+      const WorkMark mark = quarantine.mark(key);
+      if (const Status status = begin_if_due(view, *wanted, *job); !status.ok())
+        fail(view, *wanted, status, *job);
+      if (!jobs.empty()) turns.insert(turn_of(namespace_));
+    }
+  }
+
   Status store_limits(const objects::View& view) {
     if (now_ - limits_written_ < write_again_after) return {};
     std::map<std::string, Pause> pauses;
@@ -120,8 +152,12 @@ class Issuer final : public node::Sync {
     if (now_ < job.not_before) return {};
     SHOAL_TRY(problem);
     if (job.order) return continue_order(job);
-    if (true_clock_of(*setup_.clock).wall() < job.renew_at || orders_ >= concurrent_orders_max)
-      return {};
+    if (true_clock_of(*setup_.clock).wall() >= job.renew_at)
+      waiting_[wanted.namespace_].emplace_back(&wanted, &job);
+    return {};
+  }
+
+  Status begin_if_due(const objects::View& view, const Wanted& wanted, Job& job) {
     SHOAL_ASSIGN(job.renew_at, renewal_time(view, wanted, job.config));
     return true_clock_of(*setup_.clock).wall() < job.renew_at ? Status()
                                                               : begin_order(view, wanted, job);
@@ -141,7 +177,7 @@ class Issuer final : public node::Sync {
     job.order.emplace(Account{job.config.directory, job.config.email, *account_key}, job.hosts,
                       key);
     job.deadline = now_ + order_timeout;
-    ++orders_;
+    orders_.insert(wanted.namespace_);
     recent_orders_.emplace(wanted.namespace_, true_clock_of(*setup_.clock).wall());
     return {};
   }
@@ -229,7 +265,9 @@ class Issuer final : public node::Sync {
   // Of the current run.
   MonoTime now_{};
   ShardEpoch epoch_;
-  size_t orders_ = 0;
+  std::multiset<std::string> orders_;  // the namespace of each order in progress
+  // By namespace: the jobs that may need an order.
+  std::map<std::string, std::deque<std::pair<const Wanted*, Job*>>> waiting_;
   bool has_written_ = false;
 };
 
