@@ -22,8 +22,8 @@ class KnownRules {
     return !served_.contains(match.version) && !guests_.contains(match.version);
   }
 
-  // Returns the payer for a line or a backend that the process lacks. The owner of a Gateway or of a
-  // Service can change the effect of the rules of other namespaces.
+  // Returns the payer for a line or a backend that the process lacks. The owner of a Gateway or of
+  // a Service can change the effect of the rules of other namespaces.
   std::string payer_of(const SiteMatch& match) const {
     const bool is_own =
         is_edited(match) || (served_.contains(match.version) && !match.has_foreign_backend);
