@@ -25,6 +25,33 @@ std::string escaped(char c) {
   return "\\x" + to_hex(std::string_view(&c, 1));
 }
 
+// Returns the position after the class that begins at `start`. No bracket in it is escaped.
+size_t end_of_class(std::string_view pcre, size_t start) {
+  const size_t first = start + (pcre.substr(start).starts_with("[^") ? 2 : 1);
+  for (size_t i = first; i < pcre.size(); ++i) {
+    if (pcre[i] == ']' && i > first) return i + 1;
+    if (!pcre.substr(i).starts_with("[:")) continue;
+    const size_t end = pcre.find_first_not_of("^abcdefghijklmnopqrstuvwxyz", i + 2);
+    if (end != pcre.npos && pcre.substr(end).starts_with(":]")) i = end + 1;  // such as [:alpha:]
+  }
+  return pcre.size();
+}
+
+// The JIT of PCRE2 counts steps only at quantifiers, so no limit would stop (a|.)(b|.)(c|.)...
+// It does not count the copies that it makes of ((a){2}){2} either. An optional group that fails
+// adds a step to each alternative that leaves a choice open, and to each such copy.
+std::string with_counted_steps(std::string_view pcre) {
+  std::string out;
+  for (size_t i = 0, end = 0; i < pcre.size(); i = end) {
+    end = pcre[i] == '[' ? end_of_class(pcre, i) : i + 1;
+    const bool is_copied =
+        pcre.substr(i).starts_with("){") && pcre.find_first_of("0123456789", i) == i + 2;
+    if (pcre[i] == '|' || is_copied) out += "(?:(?!))?";
+    out += pcre.substr(i, end - i);
+  }
+  return out;
+}
+
 // Returns an empty string if the text has an escape that the two libraries treat differently, or
 // that is slow to parse: Unicode classes, quotations, and \1 to \7.
 std::string for_pcre(std::string_view text) {
@@ -40,7 +67,7 @@ std::string for_pcre(std::string_view text) {
     else
       out += c;
   }
-  return "\\A(?s:" + out + ")\\z";
+  return "\\A(?s:" + with_counted_steps(out) + ")\\z";
 }
 
 bool pcre_compiles(const std::string& text) {

@@ -15,7 +15,7 @@ inline constexpr std::string_view pattern_operators = "\\.[]()|^$+*?{";
 // A regular expression that must match a whole text. Thread safe.
 struct Pattern {
   // The same expression for PCRE2, which is known to compile it. It is anchored, and consists of
-  // printable ASCII without spaces, quotes and "#".
+  // printable ASCII without spaces, quotes and "#". PCRE2 counts a step for each choice in it.
   std::string pcre;
   bool backtracks = false;  // otherwise, it only compares the start of the text
   std::function<bool(std::string_view)> matches;

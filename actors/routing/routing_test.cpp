@@ -64,6 +64,8 @@ TEST(Patterns, have_a_form_for_pcre2_without_special_characters) {
   PatternCompiler compiler(all, "a");
   EXPECT_EQ(compiler.compile("/a b\\.'#\"\n\\d")->pcre,
             R"(\A(?s:/a\x20b\x2e\x27\x23\x22\x0a\d)\z)");
+  EXPECT_EQ(compiler.compile("(a|[^]|[:^alpha:]|){2}]){2}")->pcre,
+            R"(\A(?s:(a(?:(?!))?|[^]|[:^alpha:]|){2}](?:(?!))?){2})\z)");
   EXPECT_EQ(starting_with("/a.b", true).pcre, R"(\A(?i)/a\x2eb)");
   // RE2 accepts the first three, and PCRE2 the others.
   for (const auto* text : {"^*", "[:alpha:]", "\\Qa", "(a)\\1", "(*ACCEPT)", "a)|(b"})
