@@ -107,12 +107,12 @@ class SupervisedChild final : public Child {
     return status;
   }
 
-  Status check(const std::vector<std::string>& command) override {
+  Status check(const std::vector<std::string>& command, Duration timeout) override {
     const auto process = spawn(command, ++last_serial_);
     unlink(control_path(last_serial_).c_str());
     close_unserved_sockets();
     SHOAL_TRY(process);
-    const auto end = process->wait(start_timeout);
+    const auto end = process->wait(timeout);
     return end == "exit code 0" ? Status() : failed(*process, command, end);
   }
 

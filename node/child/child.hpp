@@ -92,8 +92,8 @@ class Child {
   // the message then has its last output. Fails with `unavailable` if a port is taken, or if
   // processes keep dying soon after their start. `command[0]` is a path; `version` is one word.
   virtual Status start(const std::vector<std::string>& command, const std::string& version) = 0;
-  // Runs a command like start(), and waits up to 30 s for exit code 0.
-  virtual Status check(const std::vector<std::string>& command) = 0;
+  // Runs a command like start(), and waits for exit code 0.
+  virtual Status check(const std::vector<std::string>& command, Duration timeout) = 0;
 
   // Connects to descriptor 3 of the serving process, sends the request, shuts down the sending
   // side, and returns all that the process writes until it closes the connection (at most 16 MiB).

@@ -111,8 +111,9 @@ TEST_F(Children, keep_serving_if_their_successor_fails) {
             "/usr/bin/python3 has ended with exit code 1: bad line 7");
   EXPECT_EQ(child_->serving_version(), "a");
   EXPECT_EQ(value_of("6 * 7"), "42");
-  EXPECT_TRUE(child_->check({"/bin/true"}).ok());
-  EXPECT_EQ(child_->check({"/bin/false"}).code(), Code::invalid);
+  EXPECT_TRUE(child_->check({"/bin/true"}, 30s).ok());
+  EXPECT_EQ(child_->check({"/bin/false"}, 30s).code(), Code::invalid);
+  EXPECT_EQ(child_->check({"/bin/sleep", "20"}, 10ms).code(), Code::timeout);
 }
 
 TEST_F(Children, report_their_death_and_refuse_clients_if_they_cannot_start) {

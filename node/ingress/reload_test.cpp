@@ -183,15 +183,25 @@ TEST_F(RealHaproxy, lets_no_request_bypass_a_match_that_waits_for_a_reload) {
 
 // Runs no process. It rejects the certificate "broken", and accepts all other commands.
 struct FakeHaproxy : node::Child {
-  Status write_file(const std::string&, std::string_view) override { return {}; }
+  Status write_file(const std::string& name, std::string_view content) override {
+    if (name == "targets-0.map") is_slow = !slow.empty() && content.find(slow) != content.npos;
+    return {};
+  }
   void remove_files(const std::function<bool(const std::string&)>&) override {}
   std::string serving_version() override { return version; }
   std::set<uint64_t> draining() const override { return replaced; }
   Status start(const std::vector<std::string>&, const std::string& next) override {
+    if (is_slow) return wait_in_vain(30s);
     if (!std::exchange(version, next).empty()) replaced.insert(replaced.size());
     return {};
   }
-  Status check(const std::vector<std::string>&) override { return {}; }
+  Status check(const std::vector<std::string>&, Duration timeout) override {
+    return is_slow ? wait_in_vain(timeout) : Status();
+  }
+  Status wait_in_vain(Duration timeout) {
+    waited += timeout;
+    return {Code::timeout, "it was not ready in time"};
+  }
   Result<std::string> ask(std::string_view request, Duration) const override {
     if (unanswered && request.starts_with(*unanswered)) return std::string();
     if (request.find("broken") != request.npos) return std::string("Can't update it\n\n");
@@ -204,7 +214,31 @@ struct FakeHaproxy : node::Child {
   std::string version;
   std::set<uint64_t> replaced;
   std::optional<std::string> unanswered;  // requests that begin with this get an empty answer
+  std::string slow;                       // with the routes of this object, it is never ready
+  bool is_slow = false;
+  Duration waited{};
 };
+
+TEST_F(RealHaproxy, closes_only_the_namespace_with_which_a_start_times_out) {
+  auto child = std::make_unique<FakeHaproxy>();
+  FakeHaproxy& fake = *child;
+  fake.slow = "other/web";
+  proxy_ = std::make_unique<Haproxy>(setup_, std::move(child));
+  const auto limited = [](const std::string& rate) {
+    return ingress_yaml("default/limited", "limited.test", {{"/", "one"}}, "limit-rps: " + rate);
+  };
+  ASSERT_NO_FATAL_FAILURE(update());
+  ASSERT_EQ(proxy_->closed_objects().size(), 1u);
+  EXPECT_EQ(proxy_->closed_objects().begin()->namespace_, "other");
+  fake.waited = {};
+  ASSERT_NO_FATAL_FAILURE(apply(limited("'1'")));
+  EXPECT_EQ(reloads(), 2u);
+  EXPECT_EQ(proxy_->closed_objects().size(), 1u);
+  EXPECT_LE(fake.waited, 30s) << "only one check, and no start";
+  fake.slow.clear();
+  ASSERT_NO_FATAL_FAILURE(apply(limited("'2'")));
+  EXPECT_TRUE(proxy_->closed_objects().empty());
+}
 
 // The namespace "default" has used up its quota, so only a failed command causes a reload.
 class EmptyAnswer : public RealHaproxy {
