@@ -46,6 +46,69 @@ TEST_F(RealHaproxy, refuses_ambiguous_requests_and_costly_expressions) {
     EXPECT_EQ(outcome_of(ask("a.gateway.test", "/" + std::string(size, 'x') + "y")), "500") << size;
 }
 
+std::string path_expression(const std::string& text) {
+  return "path: {type: RegularExpression, value: '" + text + "'}";
+}
+
+// PCRE2 does not count the alternatives that fail. HAProxy ends itself if a request takes 2 s.
+TEST_F(RealHaproxy, survives_expressions_that_scan_the_path_many_times_in_each_step) {
+  std::string scans = "[a-z]*b";
+  for (int i = 0; i < 100; ++i) scans += "|[a-z]*b";
+  std::vector<routing::Field> rules;
+  for (int i = 0; i < 9; ++i)
+    rules.emplace_back(path_expression(fmt::format("/.*?(?:{}){}", scans, i)), "one");
+  ASSERT_NO_FATAL_FAILURE(apply(route_yaml("HTTPRoute", "slow", "s.gateway.test", rules)));
+  EXPECT_EQ(outcome_of(ask("s.gateway.test", "/" + std::string(4000, 'a'))), "500");
+}
+
+TEST_F(RealHaproxy, survives_an_expression_that_backtracks_without_a_quantifier) {
+  std::string choices = "/[]|[:digit:]|]";
+  for (int i = 0; i < 50; ++i) choices += fmt::format("([a{}]|.)", i);
+  ASSERT_NO_FATAL_FAILURE(apply(
+      route_yaml("HTTPRoute", "slow", "s.gateway.test", {{path_expression(choices), "one"}})));
+  EXPECT_EQ(outcome_of(ask("s.gateway.test", "/1" + std::string(60, 'a'))), "500");
+  for (const char* start : {"/|", "/]", "/(", "/!"})  // the class stays as it is
+    check("s.gateway.test", start + std::string(50, 'a'));
+}
+
+TEST_F(RealHaproxy, serves_long_paths_with_dozens_of_ordinary_expressions) {
+  std::vector<routing::Field> rules;
+  for (int i = 0; i < 20; ++i) {
+    rules.emplace_back(path_expression(fmt::format("/api/v[0-9]+/s{}/[^/]+(/.*)?", i)), "one");
+    rules.emplace_back(path_expression(fmt::format(".*\\.(jpg|png){}", i)), "two");
+    rules.emplace_back(path_expression(fmt::format("/files/.*/[0-9]+-{}", i)), "three");
+  }
+  ASSERT_NO_FATAL_FAILURE(apply(route_yaml("HTTPRoute", "many", "m.gateway.test", rules)));
+  for (const size_t size : {1, 240, 241, 242, 1500})
+    for (const char* form : {"/api/v1/s19/{}/a/b", "/{}.png19", "/{}"})
+      check("m.gateway.test", fmt::format(fmt::runtime(form), std::string(size, 'x')));
+  check("m.gateway.test", "/files/" + std::string(240, 'x') + "/1-19");
+}
+
+TEST_F(RealHaproxy, renders_the_access_rules_of_an_ingress_only_once) {
+  std::string rules = "{host: big.test}";
+  for (int i = 0; i < 5000; ++i) rules += ", {host: big.test}";
+  const auto cpu_time_for = [&](int count) {
+    std::string ranges = "::1";
+    for (int i = 1; i < count; ++i) ranges += fmt::format(",{0}:{0}:{0}:{0}:{0}:{0}::", 1000 + i);
+    stage_.run(fmt::format(
+        "given\nkind: Ingress\nmetadata: {{name: big, annotations: {{{0}/allowlist-source-range: "
+        "'{1}', {0}/denylist-source-range: '{1}'}}}}\nspec: {{rules: [{2}], "
+        "defaultBackend: {{service: {{name: one, port: {{number: 80}}}}}}}}\n",
+        "ingress.kubernetes.io", ranges, rules));
+    const auto view = stage_.world().model().view();
+    const auto table = routing::Table::of(view);
+    const auto began = std::clock();
+    const auto config =
+        haproxy::render_config(*table, view, {setup_.addresses}, wanted_.services, {}, false);
+    EXPECT_TRUE(config.closed.empty());
+    EXPECT_TRUE(config.hosts.contains({"big.test"}));
+    return std::clock() - began;
+  };
+  const auto small = cpu_time_for(1);
+  EXPECT_LT(cpu_time_for(1024), 5 * small + CLOCKS_PER_SEC / 10);
+}
+
 TEST_F(RealHaproxy, passes_only_trustworthy_headers) {
   ASSERT_NO_FATAL_FAILURE(update());
   const auto response = ask(
@@ -57,6 +120,23 @@ TEST_F(RealHaproxy, passes_only_trustworthy_headers) {
             "host: b.gateway.test\r\nown_header: 1\r\nx-forwarded-for: 127.0.0.1\r\n"
             "x-forwarded-host: b.gateway.test\r\nx-forwarded-proto: http");
   EXPECT_EQ(between(response, "\r\nteam: ", "\r\n"), hostile_text);
+}
+
+TEST_F(RealHaproxy, removes_many_challenges_without_a_reload) {
+  const auto answers = [&](const std::string& host) {
+    return ask(host, "/.well-known/acme-challenge/a").ends_with("\r\n\r\na.thumb");
+  };
+  for (const std::string kept : {"first.test", "second.test"}) {
+    for (int i = 0; i < 200; ++i) wanted_.challenges += "h" + std::to_string(i) + ".test thumb\n";
+    ASSERT_NO_FATAL_FAILURE(update());
+    EXPECT_TRUE(answers("h7.test"));
+    wanted_.challenges = kept + " thumb\n";
+    ASSERT_NO_FATAL_FAILURE(update());
+    EXPECT_FALSE(answers("h7.test"));
+    EXPECT_TRUE(answers(kept));
+  }
+  EXPECT_FALSE(answers("first.test"));
+  EXPECT_EQ(reloads(), 1u);
 }
 
 TEST_F(RealHaproxy, changes_endpoints_and_challenges_without_a_reload) {

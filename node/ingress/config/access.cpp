@@ -58,9 +58,8 @@ void add_limits(const routing::Access& access, AccessConfig& out) {
   }
   if (refusals.empty()) return;
   const auto table = "limit_" + short_hash(access.ingress + " " + stored);
-  out.sections.push_back(
-      fmt::format("backend {}\n  stick-table type ipv6 size {} expire {}s store {}\n", table,
-                  tracked_clients_max, 2 * seconds, stored));
+  out.sections[fmt::format("backend {}\n  stick-table type ipv6 size {} expire {}s store {}\n",
+                           table, tracked_clients_max, 2 * seconds, stored)] = {};
   out.rules += "  http-request track-sc0 src table " + table + "\n" + refusals + counting;
 }
 
@@ -99,21 +98,32 @@ std::string login_lines(const routing::Access& access, const std::string& users_
                      by_address ? " unless allowed_source" : "");
 }
 
-// HAProxy checks the hashes that crypt(3) knows, and Lua those that only htpasswd has.
+// The cost of bcrypt is one digit, and the other schemes have at most their default rounds.
+Duration time_to_hash(std::string_view hash) {
+  if (hash.starts_with("$2")) return 1ms * (1 << (hash[5] - '4'));
+  return hash.starts_with("$1$") ? 200us : 2ms;
+}
+
+// HAProxy checks the hashes that crypt(3) knows, and Lua those that only htpasswd has. HAProxy also
+// computes each hash of a userlist when it starts, and has no other way to call crypt(3).
 void add_passwords(const routing::Access& access, const std::vector<routing::User>& users,
                    AccessConfig& out) {
   std::string listed, for_lua;
-  for (const auto& [name, hash] : users)
-    if (hash.starts_with("$apr1$") || hash.starts_with("{SHA}"))
+  Duration hashing{};
+  for (const auto& [name, hash] : users) {
+    if (hash.starts_with("$apr1$") || hash.starts_with("{SHA}")) {
       for_lua +=
           fmt::format("  http-request set-var(txn.hash) {} if {{ http_auth_user -m str -- {} }}\n",
                       word("str(" + hash + ")"), word(name));
-    else
+    } else {
       listed += fmt::format("  user {} password {}\n", word(name), word(hash));
+      hashing += time_to_hash(hash);
+    }
+  }
   if (!for_lua.empty()) out.rules += for_lua + "  acl has_password lua.has_password -m bool\n";
   if (!listed.empty()) {
     const auto list = "users_" + short_hash(listed);
-    out.sections.push_back("userlist " + list + "\n" + listed);
+    out.sections["userlist " + list + "\n" + listed] = hashing;
     out.rules += "  acl has_password http_auth(" + list + ")\n";
   }
   out.rules += login_lines(access, short_hash(listed + for_lua));
@@ -121,11 +131,7 @@ void add_passwords(const routing::Access& access, const std::vector<routing::Use
 
 }  // namespace
 
-AccessConfig render_access(const routing::Access& access, const objects::View& view) {
-  std::vector<routing::User> users;
-  if (access.basic_auth)
-    if (auto read = routing::read_users(view, *access.basic_auth); read.ok())
-      users = std::move(*read);
+AccessConfig render_access(const routing::Access& access, const std::vector<routing::User>& users) {
   if (access.closed || (access.basic_auth && users.empty())) return {closed_route()};
   AccessConfig out{source_acl("denied_source", access.denied) +
                    source_acl("allowed_source", access.allowed)};

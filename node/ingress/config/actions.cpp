@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "node/ingress/config/access.hpp"
 #include "node/ingress/config/text.hpp"
 #include "schema/base/text.hpp"
 
@@ -12,6 +11,9 @@ namespace shoal::haproxy {
 namespace {
 
 constexpr size_t actions_per_namespace_max = 1000, bytes_per_namespace_max = 4 << 20;
+// Each change of any namespace renders all rules, and each reload hashes all passwords.
+constexpr size_t rendered_bytes_per_namespace_max = 32 << 20;
+constexpr Duration hashing_per_namespace_max = 1024ms;
 constexpr int64_t timeout_ms_max = 2'000'000'000;  // HAProxy counts in 31 bits
 constexpr std::string_view no_backend = "The route has no valid backend";
 constexpr Refusal too_many_rules{503, "The namespace of this route has too many rules"},
@@ -136,8 +138,8 @@ ClosedObject object_of(const routing::Rule& rule) {
 Actions::Actions(const objects::View& view, const Services& services, uint64_t requests_max,
                  Config& config)
     : view_(view), services_(services), share_lines_(share_lines(requests_max)), config_(config) {
-  for (const auto& each : {no_match, invalid_match, too_complex, too_many_rules, refused_namespace})
-    refusal(each);
+  for (const auto& each : {no_match, invalid_match, too_complex, refused_namespace}) refusal(each);
+  too_many_rules_ = refusal(too_many_rules);
   for (const int status : {500, 503}) shared_refusal(status);
   config_.waiting_action = add(
       {.lines = std::string(shared_route_line) + refusal_line(must_wait.status, must_wait.reason)});
@@ -187,31 +189,59 @@ std::string Actions::shared_refusal(int status) {
 
 std::vector<WeightedAction> Actions::render(const routing::Rule& rule,
                                             const routing::Match& match) {
+  const auto is_exhausted = [&usage = usage_[rule.namespace_]] {
+    return usage.rendered_bytes > rendered_bytes_per_namespace_max;
+  };
+  if (is_exhausted() || !access_of(rule).fits) return {{over_limit(rule)}};
   const auto of_rule = [&](Action action) {
     action.namespace_ = rule.namespace_;
-    action.lines = set_text("route", rule.object) + share_lines_ + access_lines(rule) +
-                   action.lines + header_lines("http-after-response", rule.response);
-    return add(std::move(action), &rule);
+    action.lines += header_lines("http-after-response", rule.response);
+    return add(std::move(action), &rule, set_text("route", rule.object) + share_lines_,
+               &access_of(rule));
   };
   if (rule.url.redirect_status != 0) return {{of_rule({.lines = redirect_lines(rule.url, match)})}};
   std::vector<WeightedAction> all;
-  for (const auto& backend : rule.backends)
-    if (backend.weight > 0)
-      all.push_back({of_rule(forwarding(rule, match, backend)), backend.weight});
+  for (const auto& backend : rule.backends) {
+    if (backend.weight == 0) continue;
+    if (is_exhausted()) return {{over_limit(rule)}};
+    all.push_back({of_rule(forwarding(rule, match, backend)), backend.weight});
+  }
   if (all.empty())
     all.push_back({of_rule({.lines = refusal_line(rule.status_without_backend, no_backend)})});
   return all;
 }
 
-const std::string& Actions::access_lines(const routing::Rule& rule) {
+Actions::RenderedAccess& Actions::access_of(const routing::Rule& rule) {
   const auto [entry, is_new] = access_.try_emplace(rule.access.get());
-  if (is_new && rule.access) {
-    auto rendered = render_access(*rule.access, view_);
-    entry->second = std::move(rendered.rules);
-    for (const auto& section : rendered.sections)
-      if (sections_.insert(section).second) usage_[rule.namespace_].bytes += section.size();
+  RenderedAccess& access = entry->second;
+  if (!is_new || !rule.access) return access;
+  access.config = render_access(*rule.access, users_of(*rule.access));
+  access.hash = short_hash(access.config.rules);
+  Usage& usage = usage_[rule.namespace_];
+  usage.rendered_bytes += access.config.rules.size();
+  Duration hashing = usage.hashing;
+  for (const auto& [section, time] : access.config.sections) {
+    usage.rendered_bytes += section.size();
+    if (!sections_.contains(section)) hashing += time;
   }
+  access.fits = hashing <= hashing_per_namespace_max;
+  if (access.fits) usage.hashing = hashing;
+  return access;
+}
+
+const std::vector<routing::User>& Actions::users_of(const routing::Access& access) {
+  const auto auth = access.basic_auth.value_or(routing::BasicAuth());
+  const auto [entry, is_new] =
+      users_.try_emplace({auth.secret_namespace, auth.secret, auth.key_for_each_user});
+  if (is_new && access.basic_auth)
+    if (auto read = routing::read_users(view_, auth); read.ok()) entry->second = std::move(*read);
   return entry->second;
+}
+
+std::string Actions::access_hash(const routing::Rule& rule) const {
+  if (!rule.access) return "";
+  const auto found = access_.find(rule.access.get());
+  return found == access_.end() ? "beyond a limit" : found->second.hash;
 }
 
 Action Actions::forwarding(const routing::Rule& rule, const routing::Match& match,
@@ -238,17 +268,25 @@ Action Actions::forwarding(const routing::Rule& rule, const routing::Match& matc
   return action;
 }
 
-std::string Actions::add(Action action, const routing::Rule* rule) {
-  const std::string name =
-      short_hash(fmt::format("{} {} {} {}\n{}", action.namespace_, action.service, action.port,
-                             action.server_options, action.lines));
+std::string Actions::add(Action action, const routing::Rule* rule, const std::string& start,
+                         RenderedAccess* access) {
+  const std::string text =
+      fmt::format("{} {} {} {}\n{}{}{}", action.namespace_, action.service, action.port,
+                  action.server_options, start, access ? access->hash : "", action.lines);
+  const std::string name = short_hash(text);
+  Usage& usage = usage_[action.namespace_];
+  if (!action.shared) usage.rendered_bytes += text.size();
   if (config_.actions.contains(name)) return name;
+  const std::string_view guard = access ? std::string_view(access->config.rules) : "";
   if (rule) {
-    auto& usage = usage_[action.namespace_];
-    usage.bytes += action.lines.size();
+    usage.bytes += start.size() + guard.size() + action.lines.size();
     if (++usage.actions > actions_per_namespace_max || usage.bytes > bytes_per_namespace_max)
       return over_limit(*rule);
   }
+  if (access)
+    for (const auto& [section, time] : std::exchange(access->config.sections, {}))
+      if (sections_.insert(section).second) usage.bytes += section.size();
+  action.lines.insert(0, guard).insert(0, start);
   config_.actions.emplace(name, std::move(action));
   return name;
 }
@@ -264,7 +302,7 @@ std::string Actions::redirect_to_https(uint16_t port) {
 
 std::string Actions::over_limit(const routing::Rule& rule) {
   config_.closed.insert(object_of(rule));
-  return refusal(too_many_rules);
+  return too_many_rules_;
 }
 
 std::string Actions::refused(const routing::Rule& rule) {

@@ -5,6 +5,7 @@
 // The actions of plain rules are shared: their lines do not name the rule, but read its values from
 // txn.target, which is BACKEND|OBJECT|SERVICE:PORT|1. The last part is 0 without a ClusterIP.
 
+#include "node/ingress/config/access.hpp"
 #include "node/ingress/config/config.hpp"
 
 namespace shoal::haproxy {
@@ -41,12 +42,20 @@ class Actions {
   std::string over_limit(const routing::Rule& rule);
   std::string refused(const routing::Rule& rule);
 
-  const std::string& access_lines(const routing::Rule& rule);
+  // Call this after of(). Empty only for a public rule.
+  std::string access_hash(const routing::Rule& rule) const;
   const std::set<std::string>& sections() const { return sections_; }
 
  private:
   struct Usage {
     size_t actions = 0, bytes = 0;
+    size_t rendered_bytes = 0;  // also counts the texts that were dropped because they are equal
+    Duration hashing{};         // see AccessConfig::sections
+  };
+  struct RenderedAccess {
+    AccessConfig config;  // its sections move to sections_ with the first action
+    std::string hash;
+    bool fits = true;  // the namespace can afford its password hashes
   };
 
   std::vector<WeightedAction> render(const routing::Rule& rule, const routing::Match& match);
@@ -54,14 +63,21 @@ class Actions {
   std::string shared_refusal(int status);
   Action forwarding(const routing::Rule& rule, const routing::Match& match,
                     const routing::Backend& backend);
-  std::string add(Action action, const routing::Rule* rule = nullptr);
+  RenderedAccess& access_of(const routing::Rule& rule);
+  const std::vector<routing::User>& users_of(const routing::Access& access);
+  // The lines of `access` come before those of the action, and `start` before both.
+  std::string add(Action action, const routing::Rule* rule = nullptr, const std::string& start = "",
+                  RenderedAccess* access = nullptr);
 
   const objects::View& view_;
   const Services& services_;
   const std::string share_lines_;
   Config& config_;
   std::map<const routing::Match*, std::vector<WeightedAction>> by_match_;
-  std::map<const routing::Access*, std::string> access_;
+  std::string too_many_rules_;  // the name of that refusal
+  std::map<const routing::Access*, RenderedAccess> access_;
+  // By the namespace, the name and the format of the Secret.
+  std::map<std::tuple<std::string, std::string, bool>, std::vector<routing::User>> users_;
   std::map<std::string, Usage> usage_;  // by namespace
   std::set<std::string> sections_;
 };

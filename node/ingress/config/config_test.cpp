@@ -8,6 +8,7 @@
 #include "node/ingress/config/pacing.hpp"
 #include "node/ingress/config/routes.hpp"
 #include "node/ingress/config/text.hpp"
+#include "schema/base/base64.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/golden/golden.hpp"
 
@@ -377,6 +378,76 @@ TEST_F(Rendering, reserves_copies_for_a_namespace_that_comes_after_many_greedy_o
   const std::string paths = map_of(config, "prefixes");
   const size_t end = paths.find("/good/"), begin = paths.rfind('\n', end) + 1;
   EXPECT_NE(paths.find("\n" + paths.substr(begin, end - begin) + "/ 500|"), paths.npos);
+}
+
+TEST_F(Rendering, counts_a_long_path_as_several_matches) {
+  given(read_file("../testdata/definitions.yaml"));
+  const std::string paths = repeated("{{path: {{value: /{:0>1000}}}}}", 100);
+  given(shared_gateway + route_yaml("evil", "long", "a", repeated("h{}.a.test", 400), paths));
+  EXPECT_EQ(closed_in(render()), "HTTPRoute evil/long ");
+}
+
+TEST_F(Rendering, charges_the_work_for_equal_actions) {
+  given(read_file("../testdata/definitions.yaml"));
+  std::string yaml = route_yaml("evil", "r", "z", "", repeated("{{path: {{value: /{}}}}}", 64));
+  yaml.insert(yaml.find("matches:"),
+              fmt::format("backendRefs: [{}], filters: [{{type: ResponseHeaderModifier, "
+                          "responseHeaderModifier: {{add: [{}]}}}}], ",
+                          repeated("{{name: web, port: 80}}", 16),
+                          repeated("{{name: h, value: v{:0>4000}}}", 16)));
+  given(shared_gateway + yaml);
+  EXPECT_EQ(closed_in(render()), "HTTPRoute evil/r ");
+}
+
+TEST_F(Rendering, limits_the_work_of_each_namespace_for_one_request) {
+  given(read_file("../testdata/definitions.yaml"));
+  const std::string paths =
+      repeated("{{path: {{type: RegularExpression, value: '/{}/[a-z]+'}}}}", 128);
+  const std::string parameters = repeated("{{queryParams: [{{name: p{}, value: v}}]}}", 1900);
+  std::string yaml = shared_gateway + route_yaml("good", "r", "z", "", paths);
+  given(yaml);
+  const std::string alone = render().head;
+  for (const char* name : {"r0", "r1", "r2", "r3"})
+    yaml += route_yaml("evil", name, "z", "", paths);
+  given(yaml + route_yaml("curious", "r", "z", "", parameters));
+  const Config config = render();
+  EXPECT_EQ(closed_in(config),
+            "HTTPRoute curious/r HTTPRoute evil/r1 HTTPRoute evil/r2 HTTPRoute evil/r3 ");
+  EXPECT_NE(config.head.find(alone.substr(alone.find("(*LIMIT_MATCH="), 60)), alone.npos)
+      << "the expressions of good keep their steps";
+}
+
+size_t occurrences(const std::string& text, std::string_view part) {
+  size_t count = 0;
+  for (size_t at = 0; (at = text.find(part, at)) != text.npos; ++at) ++count;
+  return count;
+}
+
+TEST_F(Rendering, limits_the_hashes_that_a_namespace_adds_to_a_start) {
+  const auto protect = [&](const std::string& namespace_, const std::string& name, int cost,
+                           int users, const std::string& more = "") {
+    std::string file;
+    for (int i = 0; i < users; ++i) file += fmt::format("{}{}:$2y$0{}${:0>53}\n", name, i, cost, i);
+    given(fmt::format("kind: Secret\nmetadata: {{namespace: {}, name: {}}}\ndata: {{auth: {}}}\n",
+                      namespace_, name, encode_base64(file)));
+    for (const char* suffix : {"", "-twin"})
+      publish(namespace_, name + suffix, "ingress.kubernetes.io/auth-secret: " + name + more);
+  };
+  protect("evil", "first", 8, 40);
+  protect("evil", "second", 8, 40);
+  protect("evil", "third", 8, 256, ", ingress.kubernetes.io/force-ssl-redirect: 'true'");
+  protect("good", "usual", 5, 256);
+  const Config config = render();
+  EXPECT_EQ(closed_in(config),
+            "Ingress evil/second Ingress evil/second-twin Ingress evil/third "
+            "Ingress evil/third-twin ");
+  EXPECT_EQ(occurrences(config.head, "\n  user "), 40u + 256u);
+}
+
+TEST_F(Rendering, has_no_sections_for_closed_rules) {
+  for (int i = 0; i < 1010; ++i)
+    publish("big", fmt::format("s{}", i), "ingress.kubernetes.io/limit-rps: '1'");
+  EXPECT_EQ(occurrences(render().head, "\nbackend limit_"), 1000u);
 }
 
 TEST_F(Rendering, excludes_the_hosts_of_other_namespaces_from_the_certificate_of_a_wildcard) {

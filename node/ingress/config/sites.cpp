@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "node/ingress/config/request_work.hpp"
 #include "node/ingress/config/text.hpp"
 #include "schema/base/text.hpp"
 
@@ -15,9 +16,6 @@ using Candidates = std::vector<routing::Table::Found>;
 
 constexpr size_t tests_per_match_max = 44;  // a line has at most 64 words
 constexpr size_t group_size_max = 16'000;   // the mask of a site must fit into a line of a map
-// PCRE2 backtracks. The expressions of a site share a number of steps for each request.
-constexpr size_t steps_per_site = 100'000, steps_min = 200, steps_max = 10'000;
-constexpr size_t subject_bytes_max = 4096;
 // HAProxy reads the rest of a long line of a map as another entry, which could name another site.
 constexpr size_t path_bytes_max = 4096;
 // Those of an HTTP token, except for the quote. They have no meaning in an argument of a fetch.
@@ -59,16 +57,6 @@ bool can_render(const Match& match) {
   const auto is_token = [](const auto& field) { return is_plain(field.name, name_characters); };
   return std::ranges::all_of(match.headers, is_token) &&
          std::ranges::all_of(match.query, is_token) && tests_of(match) <= tests_per_match_max;
-}
-
-size_t steps_for(const Candidates& candidates) {
-  size_t count = 1;
-  for (const auto& [rule, match] : candidates) {
-    count += match->pattern.backtracks;
-    for (const auto* fields : {&match->headers, &match->query})
-      for (const auto& field : *fields) count += field.pattern.backtracks;
-  }
-  return std::clamp(steps_per_site / count, steps_min, steps_max);
 }
 
 std::string equals(const std::string& fetch, const std::string& value) {
@@ -126,7 +114,8 @@ class Allowance {
   std::map<std::string, size_t> copies_by_author_;
 };
 
-// A match counts for each of its hosts and ports.
+// A match counts for each of its hosts and ports, and again for each so many bytes of its path.
+constexpr size_t path_bytes_per_match = 64;
 constexpr Allowance::Limits match_limits{500'000, 250'000, 1'000'000};
 constexpr Allowance::Limits test_limits{4000, 4000, 64'000};
 constexpr Allowance::Limits test_byte_limits{4 << 20, 2 << 20, 8 << 20};
@@ -205,7 +194,9 @@ class MatchBudget {
     for (const routing::Route* route : layer.routes()) {
       const auto [size, is_unknown] = sizes_.try_emplace(route, 0);
       if (is_unknown)
-        for (const auto& rule : *route) size->second += rule.matches.size();
+        for (const auto& rule : *route)
+          for (const auto& match : rule.matches)
+            size->second += 1 + match.path.size() / path_bytes_per_match;
       if (size->second == 0) continue;
       Part& part = entry->second[route->front().namespace_];
       part.matches += size->second;
@@ -249,13 +240,24 @@ class SiteRenderer {
   }
 
  private:
+  struct Work {
+    size_t runs = 0, spent = 0;  // see request_work.hpp
+  };
   // The state while one site is rendered.
   struct Draft {
-    size_t steps = 0;
     std::string author;  // the namespace whose routes make this site differ from others
     Site matches;
     LineGroup keys;
     std::vector<std::pair<std::string, std::string>> lines;  // an action and its tests
+    std::map<std::string_view, Work> work;                   // by namespace
+  };
+  // All sites share these results, because they take time in proportion to the size of the match.
+  struct Described {
+    std::shared_ptr<const SiteMatch> match;
+    const std::vector<WeightedAction>* actions = nullptr;
+    size_t work = 0;
+    bool can_render = false;
+    std::map<size_t, Conditions> conditions = {};  // by the share of its expressions
   };
   struct Usage {
     explicit Usage(size_t authors)
@@ -311,7 +313,9 @@ class SiteRenderer {
 
   size_t add_site(const Candidates& candidates, std::string author, Redirect redirect,
                   const std::string& otherwise) {
-    Draft site{.steps = steps_for(candidates), .author = std::move(author)};
+    Draft site{.author = std::move(author)};
+    for (const auto& [rule, match] : candidates)
+      site.work[rule->namespace_].runs += runs_of(*rule, *match);
     for (const auto& [rule, match] : candidates) {
       config_.namespaces.insert(rule->namespace_);
       if (closed_.contains(rule->namespace_))
@@ -344,19 +348,14 @@ class SiteRenderer {
     site.matches.push_back(known);
   }
 
-  const std::vector<WeightedAction>& actions_of(const routing::Rule& rule, const Match& match,
-                                                bool redirects) {
-    return redirects ? to_https_ : actions_.of(rule, match, fits_maps(match));
-  }
-
-  SiteMatch describe(const routing::Rule& rule, const Match& match, bool redirects) {
-    const auto& actions = actions_of(rule, match, redirects);
+  Described describe(const routing::Rule& rule, const Match& match, bool redirects) {
+    const auto& actions = redirects ? to_https_ : actions_.of(rule, match, fits_maps(match));
     SiteMatch out = path_of(match);
     out.object = object_of(rule);
     out.version = rule.version;
     out.has_foreign_backend = rule.has_foreign_backend;
     out.id = short_hash(fmt::format("{} {} {} {}\n{}", rule.kind, rule.object, redirects,
-                                    reach_of(match), actions_.access_lines(rule)));
+                                    reach_of(match), redirects ? "" : actions_.access_hash(rule)));
     out.has_lines = actions.size() > 1 || !fits_maps(match);
     out.guarded = rule.access != nullptr;
     out.values = actions[0].values;
@@ -366,30 +365,37 @@ class SiteRenderer {
       parts += fmt::format(" {} {}", each.name, each.weight);
     }
     out.key = short_hash(parts);
-    return out;
+    return {std::make_shared<const SiteMatch>(std::move(out)), &actions, work_of(rule, match),
+            can_render(match)};
   }
 
   void add_match(Draft& site, const routing::Rule& rule, const Match& match, bool redirects) {
-    auto& described = matches_[{&match, redirects}];
-    if (!described) described = std::make_shared<const SiteMatch>(describe(rule, match, redirects));
-    if (!described->has_lines) return site.matches.push_back(described);
-    if (!can_render(match)) return close(site, match, actions_.refusal(invalid_match));
-    const auto& actions = actions_of(rule, match, redirects);
+    Described& described = matches_[{&match, redirects}];
+    if (!described.match) described = describe(rule, match, redirects);
+    if (!described.match->has_lines) return site.matches.push_back(described.match);
+    if (!described.can_render) return close(site, match, actions_.refusal(invalid_match));
+    const auto& actions = *described.actions;
+    Work& work = site.work[rule.namespace_];
     auto& usage = usage_.try_emplace(rule.namespace_, budget_.authors()).first->second;
     const bool is_copy = !with_lines_.insert(&match).second && site.author != rule.namespace_;
     const std::string& payer = is_copy ? site.author : rule.namespace_;
     const std::string* author = is_copy ? &payer : nullptr;
     if (site.keys.size() == group_size_max || usage.out_of_bytes.contains(payer) ||
+        work.spent + described.work > test_work_max ||
         !usage.tests.spend(author, actions.size() * tests_of(match)))
       return close(site, match, actions_.over_limit(rule));
-    // A copy needs new lines if other routes of its site change the steps of its expressions.
+    work.spent += described.work;
+    // A copy needs new lines if its namespace has other expressions in this site.
     const size_t bytes_before = acl_lines_.size();
-    const Conditions conditions = conditions_of(match, site.steps);
+    const size_t share = runs_of(rule, match) > 0 ? backtracking_work_max / work.runs : 0;
+    const auto [known, is_new] = described.conditions.try_emplace(share);
+    if (is_new) known->second = conditions_of(match, share);
+    const Conditions& conditions = known->second;
     if (!usage.bytes.spend(author, acl_lines_.size() - bytes_before))
       usage.out_of_bytes.insert(payer);
     const auto in_mask = acl(fmt::format("var(txn.mask),bytes({},1) -m str 1", site.keys.size()));
-    site.keys.push_back(described->key);
-    site.matches.push_back(described);
+    site.keys.push_back(described.match->key);
+    site.matches.push_back(described.match);
     const auto start = fmt::format(" {{ var(txn.rank) -m int ge {} }}{}{}", site.keys.size(),
                                    conditions.certain, in_mask);
     uint64_t left = 0;
@@ -403,18 +409,19 @@ class SiteRenderer {
       site.lines.emplace_back(actions_.refusal(too_complex), start + conditions.not_refuted);
   }
 
-  Conditions conditions_of(const Match& match, size_t steps) {
+  Conditions conditions_of(const Match& match, size_t share) {
     Conditions out;
     const auto add_pattern = [&](const std::string& fetch, const routing::Pattern& pattern) {
-      const auto test = [&](const std::string& pcre) {
-        return acl(fmt::format("{} -m reg {}", word(fetch), word(pcre)));
-      };
-      if (!pattern.backtracks) return void(out.certain += test(pattern.pcre));
+      const std::string test = word(fetch) + " -m reg";
+      if (!pattern.backtracks) return void(out.certain += acl(test + " " + word(pattern.pcre)));
       // Both tests fail if the text is too long, or if PCRE2 gives up.
-      const auto limits =
-          fmt::format("(*LIMIT_MATCH={})^(?!(?s:.){{{}}})", steps, subject_bytes_max + 1);
-      out.matched += test(limits + "(?:" + pattern.pcre + ")");
-      out.not_refuted += " !" + test(limits + "(?!" + pattern.pcre + ")").substr(1);
+      std::string matches = test, differs = test;
+      for (const auto& limits : limits_for(pattern, share)) {
+        matches += " " + word(limits + "(?:" + pattern.pcre + ")");
+        differs += " " + word(limits + "(?!" + pattern.pcre + ")");
+      }
+      out.matched += acl(matches);
+      out.not_refuted += " !" + acl(differs).substr(1);
     };
     if (match.pattern)
       add_pattern("var(txn.path)", match.pattern);
@@ -460,7 +467,7 @@ class SiteRenderer {
   MatchBudget budget_;
   std::set<const Match*> with_lines_;
   // By the match and whether it redirects to HTTPS, or by the match and its refusal.
-  std::map<std::pair<const Match*, bool>, std::shared_ptr<const SiteMatch>> matches_;
+  std::map<std::pair<const Match*, bool>, Described> matches_;
   std::map<std::pair<const Match*, std::string>, std::shared_ptr<const SiteMatch>> closed_matches_;
   std::set<LineGroup> groups_;
   std::vector<std::string> lines_by_group_;
