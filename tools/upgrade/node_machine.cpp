@@ -73,7 +73,7 @@ Progress parse_progress(std::string_view line) {
   std::istringstream words{std::string(line)};
   std::string stage;
   Progress progress;
-  words >> stage >> progress.digest >> progress.holds_level;
+  words >> stage >> progress.digest >> progress.holds_level >> progress.level;
   const auto found = std::ranges::find(stage_names, stage);
   if (found == std::end(stage_names)) return {};
   progress.stage = static_cast<Progress::Stage>(found - stage_names);
@@ -104,8 +104,8 @@ class SshMachine final : public NodeMachine {
   }
 
   Status record(const Progress& progress) override {
-    const auto line = fmt::format("{} {} {:d}\n", stage_names[progress.stage], progress.digest,
-                                  progress.holds_level);
+    const auto line = fmt::format("{} {} {:d} {}\n", stage_names[progress.stage], progress.digest,
+                                  progress.holds_level, progress.level);
     return run(record_script, {.input = line}).status();
   }
 

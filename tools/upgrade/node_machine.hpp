@@ -21,6 +21,7 @@ struct Progress {
   } stage = none;
   std::string digest;        // of the new package
   bool holds_level = false;  // the upgrade has held the feature level, and must release it
+  uint32_t level = 0;        // the saved package has run at this feature level; 0: unknown
 };
 
 struct Survey {

@@ -80,6 +80,22 @@ bool has_package(const Survey& machine, const remote::Package& package) {
           machine.progress.stage >= Progress::installed);
 }
 
+bool can_go_back(const Progress& progress, const ClusterState& state) {
+  return state.level_held && state.level <= progress.level;
+}
+
+bool is_released(const Progress& progress, const ClusterState& state) {
+  return progress.stage == Progress::installed && !can_go_back(progress, state);
+}
+
+ClusterState without_own_marks(ClusterState state, const std::vector<Target>& targets) {
+  for (auto& node : state.nodes)
+    for (const auto& target : targets)
+      if (target.name() == node.name && target.found.progress.stage == Progress::installing)
+        node.restarting = false;
+  return state;
+}
+
 std::set<std::string> outdated_workers(const ClusterState& state,
                                        const std::vector<Target>& targets,
                                        const remote::Package& package) {
@@ -110,13 +126,19 @@ Status check_majority_for_restart(const ClusterState& state, const std::string& 
   return state.has_one_voter() ? Status() : state.check_majority_without(node);
 }
 
-bool is_out_of_order(const ClusterState& state, const std::string& node) {
+Damage damage_of(const ClusterState& state, const std::string& node) {
   const NodeState* found = state.find(node);
-  return found && (found->stalled || (!found->connected && !found->follows));
+  if (!found) return Damage::none;
+  if (!found->follows && (found->stalled || !found->connected)) return Damage::without_vote;
+  return found->stalled ? Damage::stalled : Damage::none;
 }
 
-Status check_majority_for_repair(const ClusterState& state, const std::string& node) {
-  return is_out_of_order(state, node) ? Status() : check_majority_for_restart(state, node);
+Status check_majority_for_repair(ClusterState state, const std::string& node) {
+  const Damage damage = damage_of(state, node);
+  if (damage == Damage::without_vote) return {};
+  if (damage == Damage::stalled)
+    for (auto& each : state.nodes) each.stalled = false;
+  return check_majority_for_restart(state, node);
 }
 
 Result<std::vector<Target>> plan_upgrade(ClusterControl& cluster, const Request& request) {
@@ -127,7 +149,8 @@ Result<std::vector<Target>> plan_upgrade(ClusterControl& cluster, const Request&
   std::set<std::string> excused = request.skipped;
   for (auto& target : targets) {
     SHOAL_TRY(check_machine(target.found, request.package));
-    const Progress::Stage stage = target.found.progress.stage;
+    Progress::Stage& stage = target.found.progress.stage;
+    if (is_released(target.found.progress, state)) stage = Progress::finished;
     target.relapsed = stage == Progress::installed && !state.find(target.name())->trouble.empty();
     if (stage == Progress::installing || target.relapsed) excused.insert(target.name());
   }
@@ -135,7 +158,7 @@ Result<std::vector<Target>> plan_upgrade(ClusterControl& cluster, const Request&
   std::ranges::stable_sort(targets, {}, [&](const Target& target) {
     const bool first = excused.contains(target.name());
     return std::tuple(!first, state.find(target.name())->worker,
-                      !(first && is_out_of_order(state, target.name())),
+                      first ? -int(damage_of(state, target.name())) : 0,
                       target.found.progress.stage != Progress::installing,
                       target.name() == state.leader);
   });
@@ -151,6 +174,7 @@ Result<std::vector<Target>> plan_upgrade(ClusterControl& cluster, const Request&
   if (excused.contains(pending.front()->name())) pending.resize(1);
   SHOAL_TRY(cluster.poll(first_health_wait, [&]() -> Status {
     SHOAL_ASSIGN(state, cluster.state());
+    state = without_own_marks(std::move(state), targets);
     excused.merge(outdated_workers(state, targets, request.package));
     SHOAL_TRY(check_restart(state, pending.front()->name(), excused));
     for (size_t i = 1; i < pending.size(); ++i)

@@ -35,6 +35,16 @@ Result<std::vector<Target>> plan_upgrade(ClusterControl& cluster, const Request&
 // Whether the node runs this very package and was seen healthy with it.
 bool has_package(const Survey& machine, const remote::Package& package);
 
+// Whether the saved package is sure to know the cluster's feature level.
+bool can_go_back(const Progress& progress, const ClusterState& state);
+// Whether the stage is still `installed`, although the upgrade has ended with the release of the
+// level. It then counts as `finished`.
+bool is_released(const Progress& progress, const ClusterState& state);
+
+// Removes the marks of the nodes whose stage is `installing`. Only this command restarts them, one
+// at a time, so the marks must not block it.
+ClusterState without_own_marks(ClusterState state, const std::vector<Target>& targets);
+
 // Returns the workers that still have the old package, once the upgrade has begun. Newer replicas
 // may not serve them, so their trouble must not stop the upgrade that repairs it.
 std::set<std::string> outdated_workers(const ClusterState& state,
@@ -47,10 +57,12 @@ Status check_restart(const ClusterState& state, const std::string& node,
                      const std::set<std::string>& excused);
 // A cluster with one voter cannot keep its majority, and is only interrupted.
 Status check_majority_for_restart(const ClusterState& state, const std::string& node);
-// Whether the node is down or stalled.
-bool is_out_of_order(const ClusterState& state, const std::string& node);
-// A node that is out of order may always be restarted, or two such voters would block each other.
-Status check_majority_for_repair(const ClusterState& state, const std::string& node);
+// Nodes are repaired in the reverse of this order, so that each restart has the most votes left.
+enum class Damage : uint8_t { none, stalled, without_vote };
+Damage damage_of(const ClusterState& state, const std::string& node);
+// A node without a vote may always be restarted. For a stalled one, other stalled voters count as
+// present, or two of them would block each other.
+Status check_majority_for_repair(ClusterState state, const std::string& node);
 
 // Returns `status` with a prefix for its message.
 Status about(const std::string& subject, const Status& status);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "actors/cluster/rules/planned_restart.hpp"
 #include "tools/upgrade/absence.hpp"
@@ -107,10 +108,10 @@ class Rollout {
           insist(target, [&] { return target.machine->install_uploaded(target.relapsed); });
       const Status status = installed.ok() ? await_health(target) : installed;
       if (status.code() == Code::gone) return status;
-      if (!status.ok()) return go_back(target, status, installed.ok());
+      if (!status.ok()) return go_back(target, status, &target, installed.ok());
       target.found.version = request_.package.version;
       if (const Status ended = end_restart(target, Progress::installed); !ended.ok())
-        return stop_or_go_back(ended, &target);
+        return stop_or_go_back(ended);
     }
     if (const Status healthy = await_upgraded_nodes(); !healthy.ok())
       return stop_or_go_back(healthy);
@@ -124,6 +125,9 @@ class Rollout {
  private:
   static constexpr std::string_view repeat_advice =
       "The upgrade is unfinished, and the feature level is held. Repeat the command to continue.";
+  static constexpr std::string_view level_advice =
+      "The previous package might refuse to start. Repair the node and repeat the command, or give "
+      "it another package. `shoal upgrade status` shows the level.";
 
   bool is_done(const Target& target) const { return has_package(target.found, request_.package); }
 
@@ -132,11 +136,22 @@ class Rollout {
     return is_installing(target) || is_upgraded(target);
   }
 
+  Status check_way_back() const {
+    for (const auto& target : targets_)
+      if (must_go_back(target) && !can_go_back(target.found.progress, seen_))
+        return {Code::conflict, "the feature level was released after the upgrade had begun"};
+    return {};
+  }
+
+  // Updates `seen_`.
+  Status look() {
+    SHOAL_ASSIGN(auto state, cluster_.state());
+    seen_ = without_own_marks(std::move(state), targets_);
+    return {};
+  }
   // Fails only if the API is out of reach for longer than an election.
-  Result<ClusterState> settled_state() {
-    Result<ClusterState> state = ClusterState();
-    (void)cluster_.poll(election_time_max, [&] { return (state = cluster_.state()).status(); });
-    return state;
+  Status look_patiently() {
+    return cluster_.poll(election_time_max, [&] { return look(); });
   }
 
   Duration patience() const {
@@ -169,18 +184,29 @@ class Rollout {
         SHOAL_ASSIGN(target.found, target.machine->survey());
         return {};
       }));
-    for (auto& target : targets_) target.relapsed &= is_installed(target);
+    SHOAL_TRY(insist([&] { return look(); }));
+    for (auto& target : targets_) {
+      if (is_released(target.found.progress, seen_))
+        SHOAL_TRY(record(target, Progress{Progress::finished, target.found.progress.digest}));
+      target.relapsed &= is_installed(target);
+    }
     std::ranges::stable_partition(
         targets_, [](const Target& target) { return is_installing(target) || target.relapsed; });
     return {};
   }
 
   Status record(Target& target, Progress::Stage stage) {
-    return record(target, Progress{stage, request_.package.sha256, holds_level_});
+    return record(target, Progress{stage, request_.package.sha256, holds_level_,
+                                   target.found.progress.level});
   }
   Status record(Target& target, Progress progress) {
     target.found.progress = std::move(progress);
     return insist(target, [&] { return target.machine->record(target.found.progress); });
+  }
+
+  // The files of an interrupted or failed installation must not replace the saved package.
+  bool needs_saving(const Target& target) const {
+    return !is_done(target) && !is_installing(target) && !target.relapsed;
   }
 
   // All machines get both packages first, so that a full disk stops the upgrade before it begins.
@@ -190,29 +216,28 @@ class Rollout {
     for (auto& target : targets_) {
       if (is_done(target)) continue;
       cluster_.report(target.name() + ": saving the installed package, and copying the new one");
-      // The files of an interrupted or failed installation must not replace the saved package.
-      if (!is_installing(target) && !target.relapsed)
+      if (needs_saving(target))
         SHOAL_TRY(insist(target, [&] { return target.machine->save_installed(); }));
       SHOAL_TRY(insist(target, [&] { return target.machine->upload(request_.package); }));
     }
-    ClusterState state;
-    SHOAL_TRY(insist([&]() -> Status {
-      SHOAL_ASSIGN(state, cluster_.state());
-      return {};
-    }));
-    holds_level_ |= !state.level_held;
+    SHOAL_TRY(insist([&] { return look(); }));
+    holds_level_ |= !seen_.level_held;
     for (auto& target : targets_) {
       if (is_done(target) || is_installing(target)) continue;
       // The stage `installed` of another package stays, because it excuses the node's trouble.
-      const Progress kept{Progress::installed, target.found.progress.digest, holds_level_};
+      Progress kept = target.found.progress;
+      kept.holds_level = holds_level_;
       SHOAL_TRY(is_installed(target) ? record(target, kept) : record(target, Progress::prepared));
     }
-    has_one_voter_ = state.has_one_voter();
-    if (has_one_voter_)
-      cluster_.report("the cluster has one voter, so its API pauses while " + state.leader +
+    if (seen_.has_one_voter())
+      cluster_.report("the cluster has one voter, so its API pauses while " + seen_.leader +
                       " restarts");
-    cluster_.report(fmt::format("holding the feature level at {}", state.level));
-    return insist([&] { return cluster_.hold_level(true); });
+    cluster_.report(fmt::format("holding the feature level at {}", seen_.level));
+    SHOAL_TRY(insist([&] { return cluster_.hold_level(true); }));
+    SHOAL_TRY(insist([&] { return look(); }));  // the level may have risen just before the hold
+    for (auto& target : targets_)
+      if (needs_saving(target)) target.found.progress.level = seen_.level;
+    return {};
   }
 
   // Only a node whose stage is `installing` has a mark, so a repeated command begins with it. Going
@@ -223,9 +248,10 @@ class Rollout {
       if (is_installing(each) || (is_installed(each) && !is_done(each)))
         excused.insert(each.name());
     const auto check = [&](const ClusterState& state) {
-      excused.merge(outdated_workers(state, targets_, request_.package));
-      return going_back_ ? check_majority_for_repair(state, target.name())
-                         : check_restart(state, target.name(), excused);
+      seen_ = without_own_marks(state, targets_);
+      excused.merge(outdated_workers(seen_, targets_, request_.package));
+      return going_back_ ? check_majority_for_repair(seen_, target.name())
+                         : check_restart(seen_, target.name(), excused);
     };
     const Progress before = target.found.progress;
     return begin_absence(cluster_, patience(), check, [&](bool marked) -> Status {
@@ -243,9 +269,9 @@ class Rollout {
 
   // Returns "" if the cluster regards the node as healthy.
   std::string trouble_of(const Target& target) {
-    const auto state = cluster_.state();
-    if (!state.ok()) return "is not known to work (" + state.status().message() + ")";
-    const NodeState* node = state->find(target.name());
+    if (const Status looked = look(); !looked.ok())
+      return "is not known to work (" + looked.message() + ")";
+    const NodeState* node = seen_.find(target.name());
     return node ? node->trouble : "is no longer a member";
   }
 
@@ -279,28 +305,47 @@ class Rollout {
   Status await_upgraded_nodes() {
     if (std::ranges::none_of(targets_, is_installed)) return {};
     return cluster_.poll(patience(), [&]() -> Status {
-      SHOAL_ASSIGN(const auto state, cluster_.state());
+      SHOAL_TRY(look());
       for (const auto& target : targets_)
-        if (state.level_held && is_upgraded(target) && has_trouble(state, target))
-          return {Code::timeout, target.name() + " " + state.find(target.name())->trouble};
+        if (seen_.level_held && is_upgraded(target) && has_trouble(seen_, target))
+          return {Code::timeout, target.name() + " " + seen_.find(target.name())->trouble};
       return {};
     });
   }
 
-  // The new package is the suspect if a node that has passed its health check is unhealthy now.
-  // `newest` has passed it too, but that may not be recorded yet.
-  Status stop_or_go_back(const Status& obstacle, const Target* newest = nullptr) {
-    if (obstacle.code() == Code::gone) return obstacle;
-    const auto state = settled_state();
-    for (auto& target : targets_) {
-      if (!is_upgraded(target) && &target != newest) continue;
-      if (!(state.ok() ? has_trouble(*state, target) : is_silent(target))) continue;
-      const auto trouble = state.ok() ? state->find(target.name())->trouble : "does not answer";
-      const Status failure(Code::unavailable, fmt::format("{}: the node was healthy, but now it {}",
-                                                          target.name(), trouble));
-      return go_back(target, failure, true);
+  // Returns an upgraded node that is unhealthy at every look for the time of the timeout, while its
+  // machine answers, or null. An outage or a reboot thus does not count against the new package.
+  Result<Target*> find_relapsed_node() {
+    std::vector<Target*> suspects;
+    for (auto& target : targets_)
+      if (is_upgraded(target)) suspects.push_back(&target);
+    SHOAL_TRY(look_patiently());
+    for (const MonoTime deadline = cluster_.now() + request_.timeout;; cluster_.pause()) {
+      for (Target* target : std::exchange(suspects, {})) {
+        if (!has_trouble(seen_, *target)) continue;
+        const Status reached = target->machine->service().status();
+        if (reached.code() == Code::gone) return reached;
+        if (reached.ok()) suspects.push_back(target);
+      }
+      if (suspects.empty()) return static_cast<Target*>(nullptr);
+      if (cluster_.now() >= deadline) return suspects.front();
+      SHOAL_TRY(look_patiently());
     }
-    return with_advice(obstacle, std::string(repeat_advice));
+  }
+
+  // Without the API, it only stops, because it cannot know which restart the majority survives.
+  Status stop_or_go_back(const Status& obstacle) {
+    if (obstacle.code() == Code::gone) return obstacle;
+    const auto found = find_relapsed_node();
+    if (found.status().code() == Code::gone) return found.status();
+    if (!found.ok() || !*found)
+      return with_advice(obstacle,
+                         std::string(repeat_advice) + (found.ok() ? "" : advice_without_api()));
+    Target& failed = **found;
+    const Status failure(Code::unavailable,
+                         fmt::format("{}: the node was healthy, but now it {}", failed.name(),
+                                     seen_.find(failed.name())->trouble));
+    return go_back(failed, failure);
   }
 
   // apt and systemd have time limits of their own, which a slow machine can exceed.
@@ -316,28 +361,12 @@ class Rollout {
     }
   }
 
-  // Without the API, no node can be marked or seen healthy, and several nodes may be missing for a
-  // majority. Nodes that follow no leader go back together. Returns whether there are any.
-  Result<bool> revive_silent_nodes() {
-    std::vector<Target*> silent;
-    for (auto& target : targets_)
-      if (must_go_back(target) && is_silent(target)) silent.push_back(&target);
-    for (Target* target : silent) {
-      cluster_.report(target->name() + ": follows no leader; installing the previous package");
-      SHOAL_TRY(record(*target, Progress::installing));
-      // restore() installs it again, so this attempt may fail.
-      const Status status = insist(*target, [&] { return target->machine->install_saved(true); });
-      if (status.code() == Code::gone) return status;
-    }
-    return !silent.empty();
-  }
-
   // Unhealthy nodes come first, because the restart of the others needs their votes. Otherwise the
   // order is the reverse of the upgrade.
-  Target* next_to_restore(const Result<ClusterState>& state) {
+  Target* next_to_restore() {
     const auto urgency = [&](const Target& target) {
-      return std::tuple(state.ok() && is_out_of_order(*state, target.name()), is_installing(target),
-                        state.ok() && has_trouble(*state, target));
+      return std::tuple(damage_of(seen_, target.name()), is_installing(target),
+                        has_trouble(seen_, target));
     };
     Target* next = nullptr;
     for (auto& target : targets_)
@@ -345,29 +374,41 @@ class Rollout {
     return next;
   }
 
-  // The restart of `begun` has been checked and planned. That holds until another node restarts.
+  // `marked` has just got the new package, but another voter may have failed since. It needs no API
+  // if it follows no leader, because no working majority includes it then.
+  Status await_second_restart(const Target& marked) {
+    if (seen_.has_one_voter()) return {};
+    return cluster_.poll(patience(), [&]() -> Status {
+      plan_.renew();
+      const Status looked = look();
+      if (looked.ok()) return check_majority_for_repair(seen_, marked.name());
+      if (!is_silent(marked)) return looked;
+      cluster_.report(looked.message() + "." + advice_without_api());
+      return {};
+    });
+  }
+
+  // The restart of `begun` is still planned. That holds until another node restarts.
   Status restore_all(Target* begun, bool broken) {
-    // The API of a cluster with one voter always fails with that voter.
-    if (!(begun && has_one_voter_) && !settled_state().ok()) {
-      SHOAL_ASSIGN(const bool revived, revive_silent_nodes());
-      if (revived) begun = nullptr;
-    }
     for (;; begun = nullptr) {
-      const auto state = cluster_.state();
-      Target* target = next_to_restore(state);
+      // The API of a cluster with one voter always fails with that voter.
+      const Status looked = begun && seen_.has_one_voter() ? look() : look_patiently();
+      Target* target = begun && !looked.ok() ? begun : next_to_restore();
       if (!target) return {};
-      if (target != begun) SHOAL_TRY(begin_restart(*target));
-      SHOAL_TRY(
-          restore(*target, target == begun ? broken : state.ok() && has_trouble(*state, *target)));
+      SHOAL_TRY(check_way_back());
+      SHOAL_TRY(target == begun ? await_second_restart(*target) : begin_restart(*target));
+      SHOAL_TRY(check_way_back());  // the wait may have been long
+      SHOAL_TRY(restore(*target, target == begun ? broken : has_trouble(seen_, *target)));
     }
   }
 
-  Status go_back(Target& failed, const Status& failure, bool broken) {
+  Status go_back(Target& failed, const Status& failure, Target* begun = nullptr,
+                 bool broken = false) {
     going_back_ = true;
     cluster_.report(failure.message());
     if (const auto log = failed.machine->last_log_lines(); !log.empty())
       cluster_.report("the end of its log:\n" + log);
-    Status status = restore_all(is_installing(failed) ? &failed : nullptr, broken);
+    Status status = restore_all(begun, broken);
     const bool stays_held = status.ok() && holds_level_ && !await_previous_levels();
     if (status.ok()) status = finish(Progress::none, !stays_held);
     if (!status.ok())
@@ -380,15 +421,32 @@ class Rollout {
                        "All nodes that it had changed run their previous packages again.");
   }
 
-  std::string advice_after_going_back_halfway() const {
-    std::vector<std::string> left;
+  std::string changed_nodes() const {
+    std::vector<std::string> names;
     for (const auto& target : targets_)
-      if (must_go_back(target)) left.push_back(target.name());
+      if (must_go_back(target)) names.push_back(target.name());
+    return fmt::format("{}", fmt::join(names, ", "));
+  }
+
+  // The text begins with a space, unless it is empty.
+  std::string advice_without_api() const {
+    if (changed_nodes().empty() || !check_way_back().ok()) return "";
+    return fmt::format(
+        " If the API stays down because shoald fails on the changed nodes ({}), run `dpkg "
+        "--install {}/shoal-previous.deb; systemctl reset-failed shoal; systemctl restart shoal` "
+        "where it fails. Then give this command the previous package.",
+        changed_nodes(), remote::package_folder);
+  }
+
+  std::string advice_after_going_back_halfway() {
+    const bool has_api = look().ok();
+    if (!check_way_back().ok()) return std::string(level_advice);
+    const std::string left = changed_nodes();
     return fmt::format(
         "The feature level is held. These nodes have not gone back: {}. Repair the cause, and "
         "repeat the command: it tries the new package again, and goes back if that fails. To only "
-        "go back, give it the previous package, which these machines keep in {}.",
-        left.empty() ? "none" : fmt::format("{}", fmt::join(left, ", ")), remote::package_folder);
+        "go back, give it the previous package, which these machines keep in {}.{}",
+        left.empty() ? "none" : left, remote::package_folder, has_api ? "" : advice_without_api());
   }
 
   // A node that is back may not have reported its levels yet. A higher level would lock it out.
@@ -416,8 +474,8 @@ class Rollout {
   const Request& request_;
   std::vector<Target> targets_;
   RestartPlan plan_;
+  ClusterState seen_;  // at the last look that has succeeded
   bool going_back_ = false;
-  bool has_one_voter_ = false;
   bool holds_level_ = false;  // otherwise an administrator holds it, and it stays held
 };
 

@@ -1,8 +1,8 @@
 #pragma once
 // Installs a package on one node after another (docs/how-to/upgrades.md). If a node does not become
-// healthy, or does not stay so until the end, all nodes get their previous packages back. It may be
-// interrupted at any moment: the next call continues from the Progress that the machines have
-// recorded.
+// healthy, or does not stay so until the end, all nodes get their previous packages back, unless
+// that endangers the majority or the feature level is no longer held. It may be interrupted at any
+// moment: the next call continues from the Progress that the machines have recorded.
 
 #include "tools/upgrade/plan.hpp"
 

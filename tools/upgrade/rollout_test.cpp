@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <array>
 #include <map>
 
@@ -50,6 +51,7 @@ struct World final : ClusterControl {
     Status install_saved(bool broken) override { return install(host.saved, broken); }
     Result<ServiceState> service() override {
       SHOAL_TRY(step());
+      if (host.off) return Status(Code::unavailable, "no route");
       return ServiceState{"1", false, world.works(host) && world.has_leader()};
     }
     std::string last_log_lines() override { return ""; }
@@ -59,10 +61,15 @@ struct World final : ClusterControl {
       SHOAL_TRY(step());
       world.time += world.install_time;
       const bool planned = host.planned && world.time < host.planned_until;
-      EXPECT_TRUE(world.held && (planned || (world.has_relapsed && !world.state().ok()))) << name;
+      EXPECT_TRUE(world.held && planned) << name;
+      EXPECT_TRUE(version != "1" || world.level == 1) << name;
       const bool repairs = world.has_relapsed && (!world.works(host) || !world.has_leader());
-      for (const auto& [other, each] : world.hosts)
-        EXPECT_TRUE(other == name || each.worker || world.works(each) || repairs) << other;
+      for (const auto& [other, each] : world.hosts) {
+        if (other == name || each.worker) continue;
+        EXPECT_TRUE(world.works(each) || repairs) << other;
+        EXPECT_TRUE(world.runs(each) || !world.runs(host) || !world.has_leader())
+            << "the majority needs " << name;
+      }
       if (host.stalled && broken) world.forced_stops += name;
       if (version == "1" && world.failing_installs_of_old-- > 0) return {Code::internal, "dpkg"};
       host.version = version;
@@ -99,7 +106,7 @@ struct World final : ClusterControl {
   Result<ClusterState> state() override {
     if (!has_leader() || (!api_node.empty() && !works(hosts.at(api_node))))
       return Status(Code::unavailable, "no API");
-    ClusterState state{.leader = "a", .level = 1, .level_held = held};
+    ClusterState state{.leader = "a", .level = level, .level_held = held};
     state.voter_groups.push_back({"a", "b", "c"});
     for (const auto& [name, host] : hosts)
       state.nodes.push_back({.name = name,
@@ -125,11 +132,17 @@ struct World final : ClusterControl {
       host.planned_until = time + 1s * std::stoi(body.substr(body.rfind(":\"") + 2));
     return json::Value();
   }
-  Status hold_level(bool wanted) override { return change(held, wanted); }
+  Status hold_level(bool wanted) override {
+    SHOAL_TRY(change(held, wanted));
+    if (!held && std::ranges::none_of(hosts, [](auto& each) { return each.second.version == "1"; }))
+      level = 2;
+    return {};
+  }
   Status remove_member(const std::string&, bool, const std::string&) override { return {}; }
   MonoTime now() override { return time; }
   void pause() override {
     time += 1s;
+    each_second();
     for (const auto& [name, host] : hosts)
       EXPECT_TRUE(!host.planned || time < host.planned_until) << name;
   }
@@ -162,6 +175,8 @@ struct World final : ClusterControl {
   std::map<std::string, Host> hosts = {{"a", {}}, {"b", {}}, {"c", {}}};
   Request request;
   bool held = false;
+  uint32_t level = 1;
+  std::function<void()> each_second = [] {};
   int steps_left = -1, commands = 0, failing_installs_of_old = 0;
   std::function<void()> interrupt = [] { throw Interruption(); };
   Duration install_time{}, old_start_time{};
@@ -218,10 +233,8 @@ TEST(Rollout, all_nodes_go_back_if_some_fail_after_their_health_check) {
       {"c: healthy", "b", "b2 c2 b1 c1 "},
       {"c: healthy", "B", "b2 c2 b1 c1 "},
       {"c: healthy", "BC", "b2 c2 c1 b1 "},
-      {"a: healthy", "b", "b2 c2 a2 b1 a1 c1 "},
-      // Without a leader, the nodes go back together, and then once more with a health check.
-      {"c: healthy", "bc", "b2 c2 b1 c1 c1 b1 "},
-      {"a: healthy", "abc", "b2 c2 a2 b1 c1 a1 a1 c1 b1 "}};
+      {"c: healthy", "bC", "b2 c2 b1 c1 "},  // the restart of b needs the vote of c
+      {"a: healthy", "b", "b2 c2 a2 b1 a1 c1 "}};
   for (const auto& [at, nodes, installs] : cases) {
     SCOPED_TRACE(std::string(nodes) + " after " + at);
     World world;
@@ -233,17 +246,79 @@ TEST(Rollout, all_nodes_go_back_if_some_fail_after_their_health_check) {
   }
 }
 
-TEST(Rollout, a_node_that_fails_with_the_api_goes_back) {
-  for (const char* at : {"b: healthy", "c: healthy", "a: healthy"}) {
+TEST(Rollout, without_the_api_it_restarts_no_node_and_its_advice_works) {
+  const std::function<void(World&)> relapses[] = {
+      relapse_of("bc"), [](World& its) { its.api_node = "b", its.hosts["b"].stalled = true; }};
+  for (const auto& relapse : relapses)
+    for (const std::string at : {"c: healthy", "a: healthy"}) {
+      World world;
+      world.relapse_at = at;
+      world.relapse = relapse;
+      EXPECT_NE(world.apply("2").find("dpkg --install"), std::string::npos) << world.error;
+      EXPECT_EQ(world.installs, at[0] == 'c' ? "b2 c2 " : "b2 c2 a2 ");
+      for (auto& [name, host] : world.hosts)
+        if (!world.works(host)) host.version = host.saved, host.stalled = false;
+      EXPECT_EQ(world.apply("1"), "ok") << world.error;
+      EXPECT_EQ(world.summary(), "111");
+    }
+}
+
+TEST(Rollout, the_newest_node_goes_back_without_the_api_if_it_follows_no_leader) {
+  World world;
+  world.relapse_at = "c: installing 2";
+  world.relapse = [](World& its) { its.steps_left = 1; };  // after the installation
+  world.interrupt = [&] { relapse_of("bc")(world); };
+  EXPECT_EQ(world.apply("2"), went_back) << world.error;
+  EXPECT_EQ(world.installs, "b2 c2 c1 b1 ");
+}
+
+TEST(Rollout, the_newest_node_does_not_go_back_while_the_majority_needs_it) {
+  for (const char* api_node : {"", "a"}) {
     World world;
-    world.relapse_at = at;
-    world.relapse = [](World& its) { its.api_node = "b", its.hosts["b"].stalled = true; };
-    EXPECT_EQ(world.apply("2"), went_back) << world.error;
-    EXPECT_EQ(world.summary(), "111") << at;
+    world.api_node = api_node;
+    world.relapse_at = "b: installing 2";
+    world.relapse = [](World& its) { its.steps_left = 1; };
+    world.interrupt = [&] { world.hosts["b"].unready = world.hosts["a"].off = true; };
+    EXPECT_NE(world.apply("2").find("have not gone back: b."), std::string::npos) << world.error;
+    EXPECT_EQ(world.installs, "b2 ");
   }
 }
 
-TEST(Rollout, a_node_that_is_down_goes_back_before_one_that_still_votes) {
+TEST(Rollout, a_stalled_voter_does_not_go_back_while_the_majority_needs_it) {
+  World world;
+  world.relapse_at = "b: healthy";
+  world.relapse = [](World& its) { its.hosts["b"].stalled = its.hosts["c"].off = true; };
+  EXPECT_NE(world.apply("2").find("have not gone back: b."), std::string::npos) << world.error;
+  EXPECT_EQ(world.installs, "b2 ");
+}
+
+TEST(Rollout, only_the_lasting_trouble_of_one_node_on_a_running_machine_makes_it_go_back) {
+  using Trouble = void (*)(World&, int64_t second);
+  const Trouble troubles[] = {
+      [](World& its, int64_t) { its.hosts["b"].off = true; },
+      [](World& its, int64_t second) { its.hosts["b"].unready = second < 200; },
+      [](World& its, int64_t second) {
+        its.hosts["b"].unready = second % 20 < 10;
+        its.hosts["c"].unready = second % 20 >= 10;
+      },
+      [](World& its, int64_t second) {  // an outage, after which b is the last to return
+        its.hosts["a"].off = its.hosts["c"].off = second < 130;
+        its.hosts["b"].unready = second < 135;
+      }};
+  for (const Trouble& trouble : troubles) {
+    SCOPED_TRACE(&trouble - troubles);
+    World world;
+    world.relapse_at = "c: healthy";
+    world.relapse = [&](World&) {
+      world.each_second = [&, start = world.time] { trouble(world, (world.time - start) / 1s); };
+      world.each_second();
+    };
+    EXPECT_TRUE(world.apply("2").ends_with("Repeat the command to continue.")) << world.error;
+    EXPECT_EQ(world.installs, "b2 c2 ");
+  }
+}
+
+TEST(Rollout, a_stalled_node_goes_back_first_although_the_newest_one_is_marked) {
   World world;
   world.relapse_at = "a: installing 2";
   world.relapse = [](World& its) { its.steps_left = 1; };  // after the installation
@@ -312,6 +387,48 @@ TEST(Rollout, no_node_goes_back_after_the_feature_level_was_released) {
   world.hosts["b"].stalled = true;
   EXPECT_EQ(world.apply("2"), "ok");
   EXPECT_EQ(world.summary(), "222");
+}
+
+// Interrupts an upgrade to 2 when all nodes have it, and lets the level rise. `steps` is 0 to leave
+// a at the stage `installing`, and 2 to leave it `installed`.
+void finalize_abandoned_upgrade(World& world, int steps) {
+  world.relapse_at = "a: healthy";
+  world.relapse = [steps](World& its) { its.steps_left = steps; };
+  EXPECT_THROW(world.apply("2"), Interruption);
+  ASSERT_TRUE(world.hold_level(false).ok());
+  ASSERT_EQ(world.level, 2u);
+  world.installs = "";
+}
+
+TEST(Rollout, the_next_upgrade_does_not_go_back_behind_a_level_that_has_risen) {
+  for (const bool held_again : {false, true}) {
+    World world;
+    finalize_abandoned_upgrade(world, 2);
+    world.held = held_again;
+    world.hosts["b"].unready = true;
+    world.each_second = [&] { world.hosts["b"].unready = false; };
+    world.hosts["a"].fails_with = "3";
+    EXPECT_EQ(world.apply("3"), went_back) << world.error;
+    EXPECT_EQ(world.summary(), held_again ? "222 held" : "222");
+  }
+}
+
+TEST(Rollout, an_interrupted_installation_does_not_go_back_behind_a_level_that_has_risen) {
+  World world;
+  finalize_abandoned_upgrade(world, 0);
+  world.hosts["a"].fails_with = "3";
+  EXPECT_TRUE(world.apply("3").starts_with("The previous package might refuse")) << world.error;
+  EXPECT_EQ(world.installs, "a3 ");
+  EXPECT_EQ(world.apply("4"), "ok") << world.error;
+  EXPECT_EQ(world.summary(), "444");
+}
+
+TEST(Rollout, it_only_stops_if_the_level_is_released_meanwhile) {
+  World world;
+  world.relapse_at = "c: healthy";
+  world.relapse = [](World& its) { its.held = false, its.hosts["b"].stalled = true; };
+  EXPECT_TRUE(world.apply("2").starts_with("The previous package might refuse")) << world.error;
+  EXPECT_EQ(world.installs, "b2 c2 ");
 }
 
 TEST(Rollout, nodes_of_a_finished_upgrade_do_not_go_back) {
