@@ -267,7 +267,7 @@ class InitJoinReset(BareMachines):
         self.fleet.shoal("create", "root@b", "root@a", "--add")
         self.assert_cluster()
 
-        self.b.attempt("shoal reset & until [ -e /var/lib/shoal-setup/resetting ]; do sleep 0.01; done; kill -9 $!")
+        self.b.attempt("shoal reset --yes & until [ -e /var/lib/shoal-setup/resetting ]; do sleep 0.01; done; kill -9 $!")
         self.assert_fails(self.b.attempt("shoal init"), "`shoal reset` was interrupted")
         for machine in (*self.machines, self.a):
             machine.run("shoal reset --yes")

@@ -28,6 +28,7 @@ struct DepartureTest : ::testing::Test {
       return leaving;
     };
     write("data/VERSION", "");
+    write("data/identity/node.key", "");
     write("data/identity/address", "a 10.0.0.1 7443\n");
     set_members("a b c");
   }
@@ -86,6 +87,8 @@ TEST_F(DepartureTest, a_damaged_list_of_members_does_not_count_as_empty) {
   write("data/identity/members", "damaged");
   EXPECT_EQ(run(), "ask leave refused");
   EXPECT_NE(error.find("there is no leader"), std::string::npos) << error;
+  EXPECT_NE(error.find("`shoal node remove a` on another node, then `shoal reset --yes`"),
+            std::string::npos);
 }
 
 TEST_F(DepartureTest, a_node_that_has_left_or_was_removed_is_erased) {
@@ -105,25 +108,48 @@ TEST_F(DepartureTest, a_worker_and_a_resumed_reset_get_their_warning_before_the_
   EXPECT_EQ(run(), "warn ask erase");
 }
 
-TEST_F(DepartureTest, the_only_replica_is_erased_only_if_it_has_no_workers) {
+TEST_F(DepartureTest, the_only_replica_is_erased_only_if_it_says_that_it_has_no_workers) {
   set_members("a");
+  for (const bool has_list : {true, false}) {
+    SCOPED_TRACE(has_list);
+    if (!has_list) std::filesystem::remove(folder + "/data/identity/members");
+    departure.insists = false;
+    status = remote::Finished{1};
+    EXPECT_EQ(run(), "refused");
+    EXPECT_NE(error.find("--yes is right"), std::string::npos) << error;
+    status = remote::Finished{0, R"({"nodes":[{}]})"};
+    EXPECT_EQ(run(), "ask erase");
+    status = remote::Finished{0, R"({"nodes":[{},{}]})"};
+    EXPECT_EQ(run(), "refused");
+    departure.insists = true;
+    EXPECT_EQ(run(), "ask erase");
+  }
+}
+
+TEST_F(DepartureTest, a_node_that_has_never_entered_a_cluster_is_erased) {
+  std::filesystem::remove(folder + "/data/VERSION");
+  std::filesystem::remove(folder + "/data/identity/members");
   EXPECT_EQ(run(), "ask erase");
-  write("data-cluster", "e at 10.0.0.2:7443\n");
+}
+
+TEST_F(DepartureTest, a_node_whose_identity_is_not_mounted_is_erased_only_with_yes) {
+  std::filesystem::remove_all(folder + "/data/identity");
+  std::filesystem::create_symlink(folder + "/disk/identity", folder + "/data/identity");
   EXPECT_EQ(run(), "refused");
-  status = remote::Finished{0, R"({"nodes":[{}]})"};
-  EXPECT_EQ(run(), "ask erase");
-  status = remote::Finished{0, R"({"nodes":[{},{}]})"};
-  EXPECT_EQ(run(), "refused");
+  EXPECT_NE(error.find("mount it"), std::string::npos) << error;
   departure.insists = true;
+  EXPECT_EQ(run(), "warn ask erase");
+  departure.insists = false;
+  departure.resumed = true;  // a reset deletes the identity before the data
   EXPECT_EQ(run(), "ask erase");
 }
 
 TEST_F(DepartureTest, volumes_are_named_before_the_question_and_a_no_changes_nothing) {
-  for (char last = 'a'; last <= 'k'; ++last)
+  for (char last = 'a'; last <= 'f'; ++last)
     write(std::string("volumes/pvc-") + last + "/file", "");
   answer = {Code::conflict, "no"};
   EXPECT_EQ(run(), "warn ask refused");
-  EXPECT_TRUE(warnings.ends_with("pvc-i, pvc-j and 1 more")) << warnings;
+  EXPECT_TRUE(warnings.ends_with("pvc-d, pvc-e and 1 more")) << warnings;
 }
 
 }  // namespace

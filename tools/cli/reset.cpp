@@ -42,7 +42,7 @@ Departure departure_of(const install::OwnMachine& machine, bool insists) {
   const std::string mark = std::string(install::setup_folder) + "/resetting";
   return {.data_dir = machine.data_dir(),
           .volumes_dir = machine.volumes_dir(),
-          .resumed = access(mark.c_str(), F_OK) == 0,
+          .resumed = install::exists(mark),
           .insists = insists,
           .confirm = ask,
           .run_shoal = run_shoal,
@@ -78,9 +78,9 @@ Command reset_command() {
       "Run it as root. The node leaves its cluster. Then the command removes its pods,\n"
       "images, volumes, data, backups, logs, routes and firewall rules, and restores the settings\n"
       "that `shoal init` or `shoal join` has changed. The package stays installed.\n"
-      "It refuses if a replica or a witness cannot leave, because the cluster may need its data.\n"
+      "It refuses if the cluster may need the node's data, for example if a replica cannot leave.\n"
       "On a terminal, it asks first. After an interruption, repeat it.\n",
-      {{"yes,y", "", "do not ask, and erase the node even if it cannot leave"}, output_option()},
+      {{"yes,y", "", "do not ask, and erase the node even if it may be needed"}, output_option()},
       run_reset};
 }
 

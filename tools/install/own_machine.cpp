@@ -21,10 +21,6 @@ constexpr const char* config_folder = "/etc/shoal";
 constexpr const char* token_file = "/etc/shoal/join-token";
 constexpr Duration lock_patience = std::chrono::minutes(10);
 
-bool exists(const std::string& path) {
-  return access(path.c_str(), F_OK) == 0;
-}
-
 Result<Survey> survey_of(const Entry& entry) {
   SHOAL_ASSIGN(const auto text,
                remote::output_of({"sh", "-c", survey_script(entry.api_address, false)}));
@@ -64,6 +60,10 @@ Status add_name_and_address(const Survey& survey, const Entry& entry, Settings& 
 }
 
 }  // namespace
+
+bool exists(const std::string& path) {
+  return access(path.c_str(), F_OK) == 0;
+}
 
 Status check_own_folders(const Settings& settings) {
   for (const char* name : {"data-dir", "identity-dir", "kubelet-dir", "pod-logs-dir"}) {

@@ -25,6 +25,9 @@ struct Entry {
   bool skip_checks = false;
 };
 
+// A link counts only if its target exists.
+bool exists(const std::string& path);
+
 // Fails if a folder that `shoal reset` would empty has files that are not a node's.
 Status check_own_folders(const Settings& settings);
 

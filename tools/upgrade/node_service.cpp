@@ -21,12 +21,6 @@ struct DrainedPod {
   std::string path() const { return namespace_ + "/" + name; }
 };
 
-std::string some_of(std::vector<std::string> names) {
-  const size_t more = names.size() - std::min(names.size(), names_shown_max);
-  names.resize(names.size() - more);
-  return fmt::format("{}{}", fmt::join(names, ", "), more ? fmt::format(" and {} more", more) : "");
-}
-
 Status refusal(const std::string& why, Code code = Code::conflict) {
   return {code, why + "\nNothing was changed. To go on anyway, add --force."};
 }
@@ -171,6 +165,12 @@ Result<size_t> end_membership(ClusterControl& cluster, const DrainRequest& reque
 }
 
 }  // namespace
+
+std::string some_of(std::vector<std::string> names) {
+  const size_t more = names.size() - std::min(names.size(), names_shown_max);
+  names.resize(names.size() - more);
+  return fmt::format("{}{}", fmt::join(names, ", "), more ? fmt::format(" and {} more", more) : "");
+}
 
 Result<size_t> begin_maintenance(ClusterControl& cluster, const DrainRequest& request) {
   SHOAL_ASSIGN(const auto state, cluster.state());

@@ -13,6 +13,9 @@ struct DrainRequest {
   bool force = false;  // accept the losses that the checks would name
 };
 
+// Lists the first names for a message: "a, b, c, d, e and 2 more".
+std::string some_of(std::vector<std::string> names);
+
 // Keeps new pods away, and evicts all pods but those of DaemonSets and static pods. Returns their
 // number.
 Result<size_t> begin_maintenance(ClusterControl& cluster, const DrainRequest& request);
