@@ -322,6 +322,11 @@ std::optional<Answer> WriteStep::conclude(const std::vector<Result<store::Outcom
       continue;
     }
     if (worth_a_retry(outcome->refusal) && tries_ < write_tries_max) return std::nullopt;
+    // Clients retry a conflict, but not the refusal that stands for an exceeded quota.
+    if (outcome->refusal == store::Refusal::counter && has_hosts(*call_.kind) &&
+        call_.target.verb != Verb::create)
+      return status_answer({Code::conflict, "routes or Gateways keep changing; try again"},
+                           call_.response_format);
     return status_answer(store::to_status(*outcome), call_.response_format);
   }
   return answer_planned(last);

@@ -110,6 +110,25 @@ TEST(WriteStep, after_a_refusal_the_next_plan_may_answer) {
   EXPECT_EQ(decide(step, log.view(), context), "404");
 }
 
+TEST(WriteStep, an_update_of_hosts_needs_a_current_view_and_ends_as_a_conflict) {
+  Log log;
+  const std::string ingresses = "/apis/networking.k8s.io/v1/namespaces/default/ingresses";
+  const auto with_host = [](const std::string& host) {
+    return R"({"metadata":{"name":"a"},"spec":{"rules":[{"host":")" + host + R"("}]}})";
+  };
+  ASSERT_EQ(log.write(call("POST", ingresses, with_host("a.test"))).status, 201);
+  WriteStep step(call("PUT", ingresses + "/a", with_host("b.test")));
+  const auto context = log.context();
+  EXPECT_EQ(decide(step, log.view(), context), "needs a current view");
+  step.views_are_current();
+  std::optional<Answer> answer;
+  while (!answer) {
+    ASSERT_EQ(decide(step, log.view(), context), "proposes");
+    answer = step.finish({store::Outcome{store::Refusal::counter}});
+  }
+  EXPECT_EQ(answer->status, 409);
+}
+
 TEST(WriteStep, a_collection_of_more_than_one_batch_is_deleted_whole) {
   Log log;
   const size_t count = delete_batch_max * 9 + 1;  // more batches than a write has tries
