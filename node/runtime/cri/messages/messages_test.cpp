@@ -197,6 +197,9 @@ TEST(CriPulls, get_the_registry_settings_of_containerd) {
           "tls": {"insecure_skip_verify": true}, "auth": {"auth": "YTpiOmM="}}}}})"}}};
   EXPECT_EQ(read_hosts_file(status, "r.test"),
             "skip_verify = true\n[host]\n[host.\"https://m.test/v2\"]\nca = '/ca'\n");
+  EXPECT_TRUE(
+      read_hosts_file(status, "localhost:5000").ends_with("[host.\"http://localhost:5000\"]\n"));
+  EXPECT_EQ(read_hosts_file({.info = {{"config", "{}"}}}, "localhost:5000"), "");
   EXPECT_EQ(read_login(status, "r.test"), (RegistryLogin{"a", "b:c"}));
   EXPECT_EQ(read_login(status, "r.test:1"), RegistryLogin());
   EXPECT_EQ(read_hosts_folder(status), "");

@@ -240,6 +240,12 @@ std::string read_hosts_file(const v1::StatusResponse& verbose_status, const std:
     hosts += "[host.\"" + url + "\"]\n" + tls_lines(config, rest.substr(0, rest.find('/')));
   }
   const std::string own = tls_lines(config, registry);
+  // CRI reaches a registry on this machine without TLS, unless it has a folder of hosts files. The
+  // fallback of ctr from TLS to plain HTTP does not work in Debian's version 1.7.
+  const std::string_view name = std::string_view(registry).substr(0, registry.find(':'));
+  if ((name == "localhost" || name == "127.0.0.1") && own.empty() &&
+      read_hosts_folder(verbose_status).empty())
+    hosts += "[host.\"http://" + registry + "\"]\n";
   return own.empty() ? hosts : own + "[host]\n" + hosts;  // containerd 1.6 needs the table
 }
 
