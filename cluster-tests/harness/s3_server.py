@@ -103,7 +103,7 @@ class TlsBucket(http.server.ThreadingHTTPServer):
         subprocess.run(["openssl", *words.split()], cwd=self.folder, check=True, capture_output=True)
 
     def present(self, name="IP:127.0.0.1", days=2):
-        """Replaces the certificate. With days=-1, it has expired."""
+        """Replaces the certificate. With days=0, it has expired."""
         (self.folder / "s3.ext").write_text(f"subjectAltName={name}")
         self.openssl(f"x509 -req -in s3.csr -CA s3-ca.pem -CAkey s3.key -extfile s3.ext -days {days} -out s3.pem")
         tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)

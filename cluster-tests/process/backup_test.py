@@ -96,7 +96,7 @@ class Nodes(Backups):
         server = TlsBucket(self.folder)
         self.addCleanup(server.stop)
         url, at = f"s3://{BUCKET}", ("--s3-endpoint", server.endpoint, "--s3-ca", server.ca)
-        for certificate, options, reason in (({}, at[:2], "issuer"), ({"name": "DNS:other"}, at, "subject name"), ({"days": -1}, at, "expired")):
+        for certificate, options, reason in (({}, at[:2], "issuer"), ({"name": "DNS:other"}, at, "subject name"), ({"days": 0}, at, "expired")):
             server.present(**certificate)
             self.assertRegex(shoal("backup", "list", url, *options).stderr, reason + ".*--s3-ca")
         server.present()
