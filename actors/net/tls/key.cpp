@@ -126,8 +126,8 @@ static bool has_oversized_numbers(const EVP_PKEY* key) {
   return found;
 }
 
-// OpenSSL computes the public half of other keys than RSA while it decodes them, with numbers of any
-// size. So these may be only as large as a key on a named curve.
+// OpenSSL computes the public half of other keys than RSA while it decodes them, with numbers of
+// any size. So these may be only as large as a key on a named curve.
 static KeyPtr decode_private_key(const PemBlock& block) {
   constexpr size_t other_bytes_max = 300;
   const auto* start = reinterpret_cast<const unsigned char*>(block.der.data());

@@ -43,8 +43,8 @@ class ServiceRules {
   std::vector<ServiceProblem> update(const objects::View& view, const store::WatchWindow& window);
 
   Table& table() { return table_; }
-  // Returns the frontends that have changed. The caller clears them after it has deleted their other
-  // flows.
+  // Returns the frontends that have changed. The caller clears them after it has deleted their
+  // other flows.
   UdpTargets changed_udp() const;
   void clear_changed_udp() { changed_udp_.clear(); }
   // By Service, for those with a healthCheckNodePort.
