@@ -85,6 +85,27 @@ TEST_F(RealHaproxy, serves_long_paths_with_dozens_of_ordinary_expressions) {
   check("m.gateway.test", "/files/" + std::string(240, 'x') + "/1-19");
 }
 
+TEST_F(RealHaproxy, serves_2000_bytes_with_20_expressions_that_need_a_step_for_each_byte) {
+  std::vector<routing::Field> rules;
+  for (int i = 0; i < 5; ++i) {
+    rules.emplace_back(path_expression(fmt::format("/v[0-9]+/(.*)/edit{}", i)), "one");
+    rules.emplace_back(path_expression(fmt::format("/[^/]+/.*\\.(js|css){}", i)), "two");
+    rules.emplace_back(path_expression(fmt::format(".*/[0-9]+{}", i)), "three");
+    rules.emplace_back(fmt::format("headers: [{{name: cookie, type: RegularExpression, "
+                                   "value: '.*session{}=[a-z0-9]+.*'}}]",
+                                   i),
+                       "one");
+  }
+  ASSERT_NO_FATAL_FAILURE(apply(route_yaml("HTTPRoute", "many", "m.gateway.test", rules)));
+  for (const size_t size : {300, 1100, 1990}) {
+    const std::string filler(size, 'x');
+    for (const char* form : {"/v1/{}/edit4", "/v1/edit0/{}", "/v1/{}.css4", "/v1/{}/14", "/v1/{}"})
+      check("m.gateway.test", fmt::format(fmt::runtime(form), filler));
+    for (const char* form : {"session4=a; {}", "{}session4=a", "session0=;{}"})
+      check("m.gateway.test", "/", {"cookie", fmt::format(fmt::runtime(form), filler)});
+  }
+}
+
 TEST_F(RealHaproxy, renders_the_access_rules_of_an_ingress_only_once) {
   std::string rules = "{host: big.test}";
   for (int i = 0; i < 5000; ++i) rules += ", {host: big.test}";

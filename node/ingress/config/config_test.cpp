@@ -403,16 +403,16 @@ TEST_F(Rendering, limits_the_work_of_each_namespace_for_one_request) {
   given(read_file("../testdata/definitions.yaml"));
   const std::string paths =
       repeated("{{path: {{type: RegularExpression, value: '/{}/[a-z]+'}}}}", 128);
-  const std::string parameters = repeated("{{queryParams: [{{name: p{}, value: v}}]}}", 1900);
+  const std::string costly =
+      repeated("{{path: {{type: RegularExpression, value: '/{}/(a+|b+|c+|d+|e+|f+)x'}}}}", 128);
   std::string yaml = shared_gateway + route_yaml("good", "r", "z", "", paths);
   given(yaml);
   const std::string alone = render().head;
   for (const char* name : {"r0", "r1", "r2", "r3"})
-    yaml += route_yaml("evil", name, "z", "", paths);
-  given(yaml + route_yaml("curious", "r", "z", "", parameters));
+    yaml += route_yaml("evil", name, "z", "", costly) + route_yaml("large", name, "z", "", paths);
+  given(yaml);
   const Config config = render();
-  EXPECT_EQ(closed_in(config),
-            "HTTPRoute curious/r HTTPRoute evil/r1 HTTPRoute evil/r2 HTTPRoute evil/r3 ");
+  EXPECT_EQ(closed_in(config), "HTTPRoute evil/r1 HTTPRoute evil/r2 HTTPRoute evil/r3 ");
   EXPECT_NE(config.head.find(alone.substr(alone.find("(*LIMIT_MATCH="), 60)), alone.npos)
       << "the expressions of good keep their steps";
 }

@@ -3,11 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bit>
+#include <charconv>
 #include <utility>
 
 namespace shoal::haproxy {
 namespace {
 
+constexpr size_t namespace_work_max = 150'000'000;
 // HAProxy copies the path for each test, and searches all headers or calls Lua for a field.
 constexpr size_t path_work = 4000, field_work = 20'000;
 constexpr size_t steps_min = 10, steps_max = 10'000;
@@ -22,71 +25,108 @@ bool clears_flags(std::string_view pcre) {
   return false;
 }
 
+// Returns the largest count of the quantifier that begins with "{", or `limit` if that is lower.
+size_t repetitions_max(std::string_view quantifier, size_t limit) {
+  const size_t comma = quantifier.find_first_not_of("0123456789", 1);
+  quantifier.remove_prefix(comma != quantifier.npos && quantifier[comma] == ',' ? comma + 1 : 1);
+  size_t count = limit;
+  std::from_chars(quantifier.data(), quantifier.data() + quantifier.size(), count);
+  return std::min(count, limit);
+}
+
 // PCRE2 counts a step only when a repetition has matched. So each alternative with a repetition can
-// scan the whole text within one step. The exception is a dot that matches all
-// bytes: PCRE2 jumps to the end, and counts each byte that it gives back.
-size_t scans_per_step(std::string_view pcre) {
+// scan the whole text within one step. The exception is a dot that matches all bytes: PCRE2 jumps
+// to the end, and counts each byte that it gives back.
+size_t scanned_bytes_per_step(std::string_view pcre, size_t subject_bytes) {
   const bool dots_jump = !clears_flags(pcre);
-  size_t scans = 0;
-  bool is_counted = false;
+  size_t in_earlier = 0, in_alternative = 0;
   for (size_t i = 1; i < pcre.size(); ++i) {
-    const bool repeats = pcre[i] == '*' || pcre[i] == '+';
     if (pcre[i] == '|')
-      is_counted = false;
-    else if (pcre[i] == '{' || (repeats && !(dots_jump && pcre[i - 1] == '.')))
-      scans += !std::exchange(is_counted, true);
+      in_earlier += std::exchange(in_alternative, 0);
+    else if (pcre[i] == '{')
+      in_alternative += repetitions_max(pcre.substr(i), subject_bytes - in_alternative);
+    else if ((pcre[i] == '*' || pcre[i] == '+') && !(dots_jump && pcre[i - 1] == '.'))
+      in_alternative = subject_bytes;
   }
-  return scans;
+  return in_earlier + in_alternative;
 }
 
+// The slowest scans that we have measured take 0.7 ns for a byte.
 size_t step_work(const routing::Pattern& pattern, size_t subject_bytes) {
-  return 2 * pattern.pcre.size() + scans_per_step(pattern.pcre) * subject_bytes;
+  return 2 * pattern.pcre.size() + scanned_bytes_per_step(pattern.pcre, subject_bytes) * 3 / 4;
 }
 
-// A match has a line for each backend. Another one tests the negations of its expressions.
-size_t lines_of(const routing::Rule& rule, size_t expressions) {
-  return std::max<size_t>(rule.backends.size(), 1) + (expressions > 0);
-}
-
-size_t expressions_of(const routing::Match& match) {
-  size_t count = match.pattern.backtracks;
-  for (const auto* fields : {&match.headers, &match.query})
-    for (const auto& field : *fields) count += field.pattern.backtracks;
-  return count;
+// A lazy repetition, or a repeated dot before other text, needs a step for each byte. Most other
+// expressions need only a few steps.
+size_t shares_of(const routing::Pattern& pattern) {
+  if (!pattern.backtracks) return 0;
+  std::string_view text = pattern.pcre;
+  text = text.substr(0, text.find_last_not_of(".*+?)$", text.rfind("\\z") - 1));
+  for (const char* costly : {".*", ".+", "*?", "+?"})
+    if (text.find(costly) != text.npos) return 8;
+  return 1;
 }
 
 }  // namespace
 
-size_t work_of(const routing::Rule& rule, const routing::Match& match) {
-  const auto of_pattern = [](const routing::Pattern& pattern) {
-    return pattern.backtracks ? steps_min * step_work(pattern, subject_bytes_max)
-                              : pattern.pcre.size();
+MatchWork work_of(const routing::Rule& rule, const routing::Match& match) {
+  MatchWork line{.tests = path_work};
+  const auto add = [&](const routing::Pattern& pattern) {
+    line.tests += pattern.backtracks ? steps_min * step_work(pattern, subject_bytes_max)
+                                     : pattern.pcre.size();
+    line.shares += shares_of(pattern);
   };
-  size_t work = path_work + of_pattern(match.pattern);
+  add(match.pattern);
   for (const auto* fields : {&match.headers, &match.query})
-    for (const auto& field : *fields)
-      work += field_work + (field.pattern ? field_work + of_pattern(field.pattern) : 0);
-  return work * lines_of(rule, expressions_of(match));
+    for (const auto& field : *fields) {
+      line.tests += field.pattern ? 2 * field_work : field_work;
+      add(field.pattern);
+    }
+  // A match has a line for each backend. Another one tests the negations of its expressions.
+  const size_t lines = std::max<size_t>(rule.backends.size(), 1) + (line.shares > 0);
+  return {line.tests * lines, line.shares * lines};
 }
 
-size_t runs_of(const routing::Rule& rule, const routing::Match& match) {
-  const size_t expressions = expressions_of(match);
-  return expressions * lines_of(rule, expressions);
+SiteWork::SiteWork(const std::vector<Claim>& claims) : budget_(namespace_work_max) {
+  for (const auto& [rule, match, work] : claims) {
+    Account& account = accounts_[rule->namespace_];
+    const bool fits = account.spent + work.tests <= budget_ / 2;
+    grants_.emplace(match, fits ? Grant::lines : Grant::nothing);
+    if (fits) account = {account.spent + work.tests, account.shares + work.shares};
+  }
 }
 
-// A step takes less time in a short text, which therefore gets more of them.
+SiteWork::Grant SiteWork::take(const routing::Match& match) {
+  return grants_.extract(grants_.lower_bound(&match)).mapped();
+}
+
+// The result has five significant bits, so that similar sites can use the same ACLs.
+size_t SiteWork::share_of(const std::string& namespace_) const {
+  const Account& account = accounts_.at(namespace_);
+  const size_t share = (budget_ - account.spent) / std::max<size_t>(account.shares, 1);
+  return share - share % std::max<size_t>(std::bit_floor(share) / 16, 1);
+}
+
+// A step takes less time in a short text, which therefore gets more of them. The middle range ends
+// with the longest text in which the expression still gets a step for each byte.
 std::vector<std::string> limits_for(const routing::Pattern& pattern, size_t share) {
+  const size_t work = share * shares_of(pattern);
   const auto steps = [&](size_t bytes) {
-    return std::min(steps_min + share / step_work(pattern, bytes), steps_max);
+    return std::min(steps_min + work / step_work(pattern, bytes), steps_max);
   };
-  const auto limits = [&](size_t bytes_min, size_t bytes_max) {
-    return fmt::format("(*LIMIT_MATCH={})^(?=(?s:.{{{},{}}}+)\\z)", steps(bytes_max), bytes_min,
-                       bytes_max);
-  };
-  if (steps(short_subject_bytes_max) == steps(subject_bytes_max))
-    return {limits(0, subject_bytes_max)};
-  return {limits(0, short_subject_bytes_max),
-          limits(short_subject_bytes_max + 1, subject_bytes_max)};
+  size_t middle = short_subject_bytes_max;
+  for (size_t stride = subject_bytes_max / 2; stride >= 32; stride /= 2)
+    if (middle + stride <= subject_bytes_max && steps(middle + stride) > middle + stride + 32)
+      middle += stride;
+  std::vector<std::string> all;
+  size_t begin = 0;
+  for (const size_t end : {short_subject_bytes_max, middle, subject_bytes_max}) {
+    if (end < begin || (end < subject_bytes_max && steps(end) == steps(subject_bytes_max)))
+      continue;
+    all.push_back(fmt::format("(*LIMIT_MATCH={})^(?=(?s:.{{{},{}}}+)\\z)", steps(end), begin, end));
+    begin = end + 1;
+  }
+  return all;
 }
 
 }  // namespace shoal::haproxy

@@ -3,18 +3,46 @@
 // tenants share its threads. A unit of work takes at most about a nanosecond, whatever the request
 // is. Pure. Not for other modules.
 
+#include <map>
+
 #include "actors/routing/route.hpp"
 
 namespace shoal::haproxy {
 
-// Each namespace has both amounts in each site. The first is for the results of work_of(). The
-// second buys further steps of backtracking, and all runs of its expressions get equal shares.
-inline constexpr size_t test_work_max = 20'000'000, backtracking_work_max = 25'000'000;
+struct MatchWork {
+  size_t tests = 0;   // the work for its lines if its expressions get only a few steps
+  size_t shares = 0;  // its expressions get so many shares of the work for further steps
+};
+MatchWork work_of(const routing::Rule& rule, const routing::Match& match);
 
-// Returns the work for the lines of a match if its expressions get no share.
-size_t work_of(const routing::Rule& rule, const routing::Match& match);
-// Returns how often these lines can run an expression that backtracks.
-size_t runs_of(const routing::Rule& rule, const routing::Match& match);
+// Divides the work of one site. A namespace may spend half of its budget on tests. All that it does
+// not spend buys further steps for its expressions.
+class SiteWork {
+ public:
+  struct Claim {
+    const routing::Rule* rule;
+    const routing::Match* match;
+    MatchWork work;
+  };
+  enum class Grant : uint8_t { nothing, lines };
+
+  // Takes the matches that need lines. The earlier claims of a namespace are served first.
+  explicit SiteWork(const std::vector<Claim>& claims);
+
+  // Call this at most once for each claim.
+  Grant take(const routing::Match& match);
+  // Returns the work of one share. The namespace must have a claim.
+  size_t share_of(const std::string& namespace_) const;
+
+ private:
+  struct Account {
+    size_t spent = 0, shares = 0;
+  };
+
+  size_t budget_;                                 // of each namespace
+  std::map<std::string_view, Account> accounts_;  // by namespace
+  std::multimap<const routing::Match*, Grant> grants_;
+};
 
 // Returns beginnings for an expression that backtracks. Each limits its steps, and accepts another
 // range of lengths. A text of more than 4,096 bytes passes none of them.

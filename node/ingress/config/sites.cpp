@@ -126,7 +126,8 @@ class MatchBudget {
  public:
   struct Selection {
     Candidates candidates;
-    std::vector<const routing::Rule*> closed;  // one of each namespace that is left out
+    std::vector<const routing::Route*> routes;  // of the candidates; in each layer, oldest first
+    std::vector<const routing::Rule*> closed;   // one of each namespace that is left out
   };
 
   // Call this for all hosts before the first select().
@@ -155,6 +156,7 @@ class MatchBudget {
       std::vector<const routing::Route*> routes;
       for (const auto& [position, route] : ordered) routes.push_back(route);
       routing::Table::append_matches(routes, out.candidates);
+      out.routes.insert(out.routes.end(), routes.begin(), routes.end());
       if (!out.closed.empty()) break;
     }
     return out;
@@ -240,22 +242,19 @@ class SiteRenderer {
   }
 
  private:
-  struct Work {
-    size_t runs = 0, spent = 0;  // see request_work.hpp
-  };
   // The state while one site is rendered.
   struct Draft {
     std::string author;  // the namespace whose routes make this site differ from others
-    Site matches;
-    LineGroup keys;
-    std::vector<std::pair<std::string, std::string>> lines;  // an action and its tests
-    std::map<std::string_view, Work> work;                   // by namespace
+    SiteWork work;
+    Site matches = {};
+    LineGroup keys = {};
+    std::vector<std::pair<std::string, std::string>> lines = {};  // an action and its tests
   };
   // All sites share these results, because they take time in proportion to the size of the match.
   struct Described {
     std::shared_ptr<const SiteMatch> match;
     const std::vector<WeightedAction>* actions = nullptr;
-    size_t work = 0;
+    MatchWork work;
     bool can_render = false;
     std::map<size_t, Conditions> conditions = {};  // by the share of its expressions
   };
@@ -268,7 +267,7 @@ class SiteRenderer {
   enum class Redirect : uint8_t { impossible, by_rule, by_default };
 
   size_t site_of(routing::ListenerPort port, const std::string& host) {
-    const auto [candidates, over_limit] = budget_.select(table_.layers(port, host));
+    const auto [candidates, routes, over_limit] = budget_.select(table_.layers(port, host));
     std::string refusal;
     for (const auto* rule : over_limit) refusal = actions_.over_limit(*rule);
     const Redirect redirect = port != routing::ListenerPort{.secure = false} || https_port_ == 0
@@ -280,10 +279,12 @@ class SiteRenderer {
     const auto [entry, is_new] =
         site_ids_.try_emplace({redirect, refusal.empty(), std::move(matches)});
     if (is_new)
-      entry->second = add_site(candidates, author_of(candidates, over_limit, redirect), redirect,
-                               !refusal.empty()                   ? refusal
-                               : redirect == Redirect::by_default ? to_https_[0].name
-                                                                  : actions_.refusal(no_match));
+      entry->second = add_site(
+          candidates, {author_of(candidates, over_limit, redirect), divide_work(routes, redirect)},
+          redirect,
+          !refusal.empty()                   ? refusal
+          : redirect == Redirect::by_default ? to_https_[0].name
+                                             : actions_.refusal(no_match));
     return entry->second;
   }
 
@@ -311,11 +312,25 @@ class SiteRenderer {
            rule.redirects_to_https.value_or(redirect == Redirect::by_default);
   }
 
-  size_t add_site(const Candidates& candidates, std::string author, Redirect redirect,
+  // Older routes come first, so that a new one does not take their work.
+  SiteWork divide_work(const std::vector<const routing::Route*>& routes, Redirect redirect) {
+    std::vector<SiteWork::Claim> claims;
+    for (const auto* route : routes) {
+      if (closed_.contains(route->front().namespace_)) continue;
+      for (const auto& rule : *route)
+        for (const auto& match : rule.matches) {
+          const bool redirects = redirects_to_https(rule, redirect);
+          Described& described = matches_[{&match, redirects}];
+          if (!described.match) described = describe(rule, match, redirects);
+          if (described.match->has_lines && described.can_render)
+            claims.push_back({&rule, &match, described.work});
+        }
+    }
+    return SiteWork(claims);
+  }
+
+  size_t add_site(const Candidates& candidates, Draft site, Redirect redirect,
                   const std::string& otherwise) {
-    Draft site{.author = std::move(author)};
-    for (const auto& [rule, match] : candidates)
-      site.work[rule->namespace_].runs += runs_of(*rule, *match);
     for (const auto& [rule, match] : candidates) {
       config_.namespaces.insert(rule->namespace_);
       if (closed_.contains(rule->namespace_))
@@ -370,24 +385,21 @@ class SiteRenderer {
   }
 
   void add_match(Draft& site, const routing::Rule& rule, const Match& match, bool redirects) {
-    Described& described = matches_[{&match, redirects}];
-    if (!described.match) described = describe(rule, match, redirects);
+    Described& described = matches_.at({&match, redirects});
     if (!described.match->has_lines) return site.matches.push_back(described.match);
     if (!described.can_render) return close(site, match, actions_.refusal(invalid_match));
     const auto& actions = *described.actions;
-    Work& work = site.work[rule.namespace_];
     auto& usage = usage_.try_emplace(rule.namespace_, budget_.authors()).first->second;
     const bool is_copy = !with_lines_.insert(&match).second && site.author != rule.namespace_;
     const std::string& payer = is_copy ? site.author : rule.namespace_;
     const std::string* author = is_copy ? &payer : nullptr;
     if (site.keys.size() == group_size_max || usage.out_of_bytes.contains(payer) ||
-        work.spent + described.work > test_work_max ||
+        site.work.take(match) == SiteWork::Grant::nothing ||
         !usage.tests.spend(author, actions.size() * tests_of(match)))
       return close(site, match, actions_.over_limit(rule));
-    work.spent += described.work;
     // A copy needs new lines if its namespace has other expressions in this site.
     const size_t bytes_before = acl_lines_.size();
-    const size_t share = runs_of(rule, match) > 0 ? backtracking_work_max / work.runs : 0;
+    const size_t share = described.work.shares > 0 ? site.work.share_of(rule.namespace_) : 0;
     const auto [known, is_new] = described.conditions.try_emplace(share);
     if (is_new) known->second = conditions_of(match, share);
     const Conditions& conditions = known->second;
