@@ -14,7 +14,7 @@
 namespace shoal::network {
 namespace {
 
-constexpr Duration command_timeout = 5s, health_timeout = 2s;
+constexpr Duration command_timeout = 5s, health_timeout = 2s, check_timeout = 30s;
 constexpr int unanswered_max = 3;
 constexpr size_t commands_per_line = 100;
 constexpr size_t certificate_commands_max = 400;  // for more, a reload is faster
@@ -23,10 +23,6 @@ constexpr Duration reload_pause_min = 250ms, reload_pause_max = 30s;
 constexpr int reload_pause_factor = 3;
 // HAProxy trims its heap for each change of maps, and a request must end its lookups within two.
 constexpr Duration maps_pause_min = 100ms;
-// A namespace is refused if it adds this much to a start. Within its limits, it adds a few seconds.
-constexpr Duration namespace_start_max = 10s;
-// A search for such namespaces blocks all changes. The next attempt to reload continues it.
-constexpr Duration check_timeout = 30s, search_max = std::chrono::minutes(3);
 constexpr unsigned haproxy_threads_max = 8;
 
 haproxy::Settings settings_of(const HaproxySetup& setup) {
@@ -53,10 +49,6 @@ std::optional<std::string> owner_of_default(const haproxy::CertificateList& list
 std::string digest_of(const std::string& namespace_, const haproxy::Config& config,
                       const Haproxy::Wanted& wanted) {
   return config.digest_of(namespace_) + wanted.certificates.digest_of(namespace_);
-}
-
-bool is_fault_of_files(const Status& status) {
-  return status.code() == Code::invalid || status.code() == Code::timeout;
 }
 
 // HAProxy ends each answer with an empty line, unless it has given up.
@@ -247,26 +239,20 @@ Haproxy::Namespaces Haproxy::other_payers(const haproxy::Config& config,
 
 Status Haproxy::reload(const objects::View& view, const Wanted& wanted,
                        const haproxy::Config& config, const haproxy::Spares& spares) {
-  Namespaces all = config.namespaces;
-  for (const auto& [file, entry] : wanted.certificates) all.insert(entry.namespace_);
-  // A check of the known suspects takes less time than a start that fails because of them.
-  std::erase_if(suspected_, [&](const std::string& name) { return !all.contains(name); });
-  auto refused_before = std::exchange(refused_, find_refused(view, wanted, all, suspected_));
+  auto refused_before = std::exchange(refused_, {});
   std::optional<haproxy::Config> without_refused;
-  const auto attempt = [&] {
-    if (!refused_.empty()) without_refused = render(view, wanted, refused_);
-    return start(without_refused ? *without_refused : config, wanted, spares);
-  };
-  Status status = attempt();
-  if (is_fault_of_files(status)) {
-    Namespaces others = all;
-    for (const auto& name : refused_) others.erase(name);
-    if (auto found = find_refused(view, wanted, all, others); !found.empty()) {
-      refused_.merge(found);
-      status = attempt();
+  Status status = start(config, wanted, spares);
+  // A timeout is no reason to refuse a namespace, because a busy machine can cause it.
+  if (status.code() == Code::invalid) {
+    Namespaces suspects = config.namespaces;
+    for (const auto& [file, entry] : wanted.certificates) suspects.insert(entry.namespace_);
+    if (auto found = find_refused(view, wanted, std::move(suspects));
+        found.ok() && !found->empty()) {
+      refused_ = std::move(*found);
+      without_refused = render(view, wanted, refused_);
+      status = start(*without_refused, wanted, spares);
     }
   }
-  suspected_ = refused_;
   if (!status.ok()) {
     refused_ = std::move(refused_before);
     return status;
@@ -328,29 +314,24 @@ Status Haproxy::start(const haproxy::Config& config, const Wanted& wanted,
   return {};
 }
 
-// Checks halves of the suspects, with all other namespaces closed. Returns those that it has found
-// to be at fault when it is done, has run out of time, or cannot go on.
-Haproxy::Namespaces Haproxy::find_refused(const objects::View& view, const Wanted& wanted,
-                                          const Namespaces& all, const Namespaces& suspects) {
+// Checks halves of the suspects, with all others closed. Fails if no namespace is to blame.
+Result<Haproxy::Namespaces> Haproxy::find_refused(const objects::View& view, const Wanted& wanted,
+                                                  Namespaces suspects) {
   using Group = std::vector<std::string>;
-  const auto check = [&](const Group& open, Duration timeout) -> Status {
-    Namespaces closed = all;
+  const auto check = [&](const Group& open) -> Status {
+    Namespaces closed = suspects;
     for (const auto& name : open) closed.erase(name);
     SHOAL_TRY(write_files(render(view, wanted, closed), wanted, closed, {}));
-    return child_->check({program_, "-c", "-f", haproxy::config_file}, timeout);
+    return child_->check({program_, "-c", "-f", haproxy::config_file}, check_timeout);
   };
-  const auto began = system_clock().mono();
-  if (suspects.empty() || !check({}, check_timeout).ok()) return {};
-  // The hosts and paths of closed namespaces take time, too, and so does a busy machine.
-  const Duration timeout = namespace_start_max + 2 * (system_clock().mono() - began);
+  SHOAL_TRY(check({}));
   Namespaces refused;
-  for (std::vector<Group> groups{Group(suspects.begin(), suspects.end())};
-       !groups.empty() && system_clock().mono() < began + search_max;) {
+  for (std::vector<Group> groups{Group(suspects.begin(), suspects.end())}; !groups.empty();) {
     const Group group = std::move(groups.back());
     groups.pop_back();
-    const Status status = check(group, timeout);
+    const Status status = check(group);
     if (status.ok()) continue;
-    if (!is_fault_of_files(status)) break;
+    if (status.code() != Code::invalid || group.empty()) return status;
     if (group.size() == 1) {
       log_error("ingress_routes_closed", {{"namespace", group[0]}, {"reason", status.message()}});
       refused.insert(group[0]);

@@ -82,8 +82,8 @@ class Haproxy {
   Result<Installed> write_files(const haproxy::Config& config, const Wanted& wanted,
                                 const Namespaces& closed, const haproxy::Spares& spares);
   Status start(const haproxy::Config& config, const Wanted& wanted, const haproxy::Spares& spares);
-  Namespaces find_refused(const objects::View& view, const Wanted& wanted, const Namespaces& all,
-                          const Namespaces& suspects);
+  Result<Namespaces> find_refused(const objects::View& view, const Wanted& wanted,
+                                  Namespaces suspects);
 
   const std::string program_;
   const haproxy::Settings settings_;
@@ -93,7 +93,6 @@ class Haproxy {
   std::optional<Installed> installed_;
   std::set<std::string> used_services_, changed_services_;
   Namespaces refused_, over_limit_;
-  Namespaces suspected_;  // were refused in the last attempt to reload, even if that has failed
   haproxy::ReloadPacer pacer_;
   Namespaces delayed_payers_;  // see RouteChange::payers
   std::set<haproxy::ClosedObject> closed_, delayed_objects_;

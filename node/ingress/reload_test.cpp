@@ -183,24 +183,18 @@ TEST_F(RealHaproxy, lets_no_request_bypass_a_match_that_waits_for_a_reload) {
 
 // Runs no process. It rejects the certificate "broken", and accepts all other commands.
 struct FakeHaproxy : node::Child {
-  Status write_file(const std::string& name, std::string_view content) override {
-    if (name == "targets-0.map") is_slow = !slow.empty() && content.find(slow) != content.npos;
-    return {};
-  }
+  Status write_file(const std::string&, std::string_view) override { return {}; }
   void remove_files(const std::function<bool(const std::string&)>&) override {}
   std::string serving_version() override { return version; }
   std::set<uint64_t> draining() const override { return replaced; }
   Status start(const std::vector<std::string>&, const std::string& next) override {
-    if (is_slow) return wait_in_vain(30s);
+    if (is_slow) return {Code::timeout, "it was not ready in time"};
     if (!std::exchange(version, next).empty()) replaced.insert(replaced.size());
     return {};
   }
-  Status check(const std::vector<std::string>&, Duration timeout) override {
-    return is_slow ? wait_in_vain(timeout) : Status();
-  }
-  Status wait_in_vain(Duration timeout) {
-    waited += timeout;
-    return {Code::timeout, "it was not ready in time"};
+  Status check(const std::vector<std::string>&, Duration) override {
+    ++checks;
+    return {};
   }
   Result<std::string> ask(std::string_view request, Duration) const override {
     if (unanswered && request.starts_with(*unanswered)) return std::string();
@@ -214,29 +208,22 @@ struct FakeHaproxy : node::Child {
   std::string version;
   std::set<uint64_t> replaced;
   std::optional<std::string> unanswered;  // requests that begin with this get an empty answer
-  std::string slow;                       // with the routes of this object, it is never ready
   bool is_slow = false;
-  Duration waited{};
+  int checks = 0;
 };
 
-TEST_F(RealHaproxy, closes_only_the_namespace_with_which_a_start_times_out) {
+TEST_F(RealHaproxy, suspects_no_namespace_if_a_start_times_out) {
   auto child = std::make_unique<FakeHaproxy>();
   FakeHaproxy& fake = *child;
-  fake.slow = "other/web";
+  fake.is_slow = true;
   proxy_ = std::make_unique<Haproxy>(setup_, std::move(child));
-  const auto limited = [](const std::string& rate) {
-    return ingress_yaml("default/limited", "limited.test", {{"/", "one"}}, "limit-rps: " + rate);
-  };
+  const auto view = stage_.world().model().view();
+  wanted_.table = routing::Table::of(view);
+  EXPECT_EQ(proxy_->update(view, wanted_).code(), Code::timeout);
+  EXPECT_EQ(fake.checks, 0) << "each would delay the changes of endpoints";
+  fake.is_slow = false;
   ASSERT_NO_FATAL_FAILURE(update());
-  ASSERT_EQ(proxy_->closed_objects().size(), 1u);
-  EXPECT_EQ(proxy_->closed_objects().begin()->namespace_, "other");
-  fake.waited = {};
-  ASSERT_NO_FATAL_FAILURE(apply(limited("'1'")));
-  EXPECT_EQ(reloads(), 2u);
-  EXPECT_EQ(proxy_->closed_objects().size(), 1u);
-  EXPECT_LE(fake.waited, 30s) << "only one check, and no start";
-  fake.slow.clear();
-  ASSERT_NO_FATAL_FAILURE(apply(limited("'2'")));
+  EXPECT_EQ(reloads(), 1u);
   EXPECT_TRUE(proxy_->closed_objects().empty());
 }
 
