@@ -96,18 +96,20 @@ endforeach()
 # Most tests run for less time than it takes to optimize them. These compute for long, and get -O1.
 set(SHOAL_OPTIMIZED_TESTS cluster_test controller_table_test raft_test recovery_test replica_test sim_test store_test)
 
+# From version 13 on, -O2 implies two options on x86, and g++ ignores a header that was precompiled with other values.
+set(SHOAL_O1 $<$<CONFIG:Release>:-O1>)
+if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13 AND CMAKE_CXX_COMPILER_ID STREQUAL GNU
+   AND CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
+  list(APPEND SHOAL_O1 $<$<CONFIG:Release>:-munroll-only-small-loops> $<$<CONFIG:Release>:-mvzeroupper>)
+endif()
+
 # Code that serves no requests is compiled with -O1, which takes a fifth less time: helpers of tests, tools, and the
 # parts of a node that start it.
 set(SHOAL_COLD_FOLDERS "^(tools|cluster-tests|schema/compiler|node/(api|control_plane|daemon|hosting|identity|options|services|state|streams))(/|$)|/testing$")
-# From version 13 on, -O2 implies this option on x86, and g++ ignores a header that was precompiled with another value.
-if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13 AND CMAKE_CXX_COMPILER_ID STREQUAL GNU
-   AND CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
-  set(SHOAL_AS_PRECOMPILED -munroll-only-small-loops)
-endif()
 function(shoal_optimize NAME)
   file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
   if(folder MATCHES "${SHOAL_COLD_FOLDERS}")
-    target_compile_options(${NAME} PRIVATE "$<$<CONFIG:Release>:-O1;${SHOAL_AS_PRECOMPILED}>")
+    target_compile_options(${NAME} PRIVATE ${SHOAL_O1})
   endif()
 endfunction()
 
@@ -338,6 +340,6 @@ function(shoal_protobuf VARIABLE)
     COMMAND capnp compile -I. -o- ${schemas} | $<TARGET_FILE:capnpc-shoal> --out=${PROJECT_BINARY_DIR}/generated
     DEPENDS ${inputs} ${PROJECT_SOURCE_DIR}/schema/api.capnp capnpc-shoal
     WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} COMMENT "capnpc-shoal ${schemas}" VERBATIM)
-  set_source_files_properties(${tables} PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>)
+  set_source_files_properties(${tables} PROPERTIES COMPILE_OPTIONS "${SHOAL_O1}")
   set(${VARIABLE} ${headers} ${tables} PARENT_SCOPE)
 endfunction()

@@ -21,7 +21,7 @@ function(shoal_kinds VARIABLE)
   add_custom_target(kinds_generated DEPENDS ${made})
   shoal_kinds_batches(batches "${schemas}")
   # Tables and lifetimes of plain structs: -O2 costs a quarter more build time here and buys nothing.
-  set_source_files_properties(${batches} PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>)
+  set_source_files_properties(${batches} PROPERTIES COMPILE_OPTIONS "${SHOAL_O1}")
   set(${VARIABLE} ${batches} PARENT_SCOPE)
 endfunction()
 
