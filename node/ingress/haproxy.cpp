@@ -279,8 +279,8 @@ void Haproxy::note_installed(const haproxy::Config& config, const haproxy::Route
   closed_ = config.closed;
   const Namespaces before = std::exchange(over_limit_, {});
   for (const auto& object : closed_)
-    if (!object.refused && over_limit_.insert(object.namespace_).second &&
-        !before.contains(object.namespace_))
+    if (object.cause != haproxy::ClosedObject::Cause::refused &&
+        over_limit_.insert(object.namespace_).second && !before.contains(object.namespace_))
       log_error("ingress_routes_closed",
                 {{"namespace", object.namespace_}, {"reason", "it has too many rules"}});
   measures_.closed_namespaces.set(int64_t(refused_.size() + over_limit_.size()));

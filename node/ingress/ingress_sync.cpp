@@ -45,14 +45,26 @@ controllers::About about_closed(const haproxy::ClosedObject& object) {
           object.kind, object.namespace_, object.name, object.uid};
 }
 
+const char* advice_for(haproxy::ClosedObject::Cause cause) {
+  using enum haproxy::ClosedObject::Cause;
+  if (cause == refused)
+    return "All requests get status 503, because HAProxy has refused a route or a certificate "
+           "of this namespace. Undo the last change, or ask an administrator for the log "
+           "event ingress_routes_closed";
+  if (cause == passwords)
+    return "Requests get status 503, because HAProxy would need too long for the password hashes "
+           "of this namespace when it starts. Use fewer users, a lower bcrypt cost, or $apr1$ "
+           "hashes (htpasswd -m), which do not count";
+  if (cause == request_work)
+    return "Some requests get status 503, because the regular expressions and other tests of this "
+           "namespace could take too long for one request. Use fewer or simpler expressions, "
+           "replace some with prefixes, or spread them over hosts of this namespace";
+  return "Some requests get status 503, because the namespace or the listener has too many "
+         "rules. Remove hosts, paths or backends, or move some to another namespace";
+}
+
 objects::Report why_closed(const haproxy::ClosedObject& object) {
-  return {true, "RouteClosed",
-          object.refused
-              ? "All requests get status 503, because HAProxy has refused a route or a certificate "
-                "of this namespace. Undo the last change, or ask an administrator for the log "
-                "event ingress_routes_closed"
-              : "Some requests get status 503, because the namespace or the listener has too many "
-                "rules. Remove hosts, paths or backends, or move some to another namespace"};
+  return {true, "RouteClosed", advice_for(object.cause)};
 }
 
 objects::Report why_delayed() {

@@ -85,7 +85,8 @@ TEST_F(RealHaproxy, closes_only_the_namespace_that_it_refuses) {
   EXPECT_EQ(IngressMeasures(registry_).closed_namespaces.value(), 1);
   ASSERT_EQ(proxy_->closed_objects().size(), 1u);
   const auto& closed = *proxy_->closed_objects().begin();
-  EXPECT_TRUE(closed.refused && closed.namespace_ == "other" && closed.name == "web");
+  EXPECT_EQ(closed.cause, haproxy::ClosedObject::Cause::refused);
+  EXPECT_TRUE(closed.namespace_ == "other" && closed.name == "web");
   ASSERT_NO_FATAL_FAILURE(apply(ingress_yaml("default/new", "new.test", {{"/", "one"}})));
   EXPECT_EQ(outcome_of(ask("other.test", "/a")), "503");
   EXPECT_EQ(reloads(), 1u);

@@ -58,8 +58,9 @@ void add_limits(const routing::Access& access, AccessConfig& out) {
   }
   if (refusals.empty()) return;
   const auto table = "limit_" + short_hash(access.ingress + " " + stored);
-  out.sections[fmt::format("backend {}\n  stick-table type ipv6 size {} expire {}s store {}\n",
-                           table, tracked_clients_max, 2 * seconds, stored)] = {};
+  out.sections.push_back(
+      fmt::format("backend {}\n  stick-table type ipv6 size {} expire {}s store {}\n", table,
+                  tracked_clients_max, 2 * seconds, stored));
   out.rules += "  http-request track-sc0 src table " + table + "\n" + refusals + counting;
 }
 
@@ -98,10 +99,8 @@ std::string login_lines(const routing::Access& access, const std::string& users_
                      by_address ? " unless allowed_source" : "");
 }
 
-// The cost of bcrypt is one digit, and the other schemes have at most their default rounds.
-Duration time_to_hash(std::string_view hash) {
-  if (hash.starts_with("$2")) return 1ms * (1 << (hash[5] - '4'));
-  return hash.starts_with("$1$") ? 200us : 2ms;
+bool is_for_lua(std::string_view hash) {
+  return hash.starts_with("$apr1$") || hash.starts_with("{SHA}");
 }
 
 // HAProxy checks the hashes that crypt(3) knows, and Lua those that only htpasswd has. HAProxy also
@@ -109,21 +108,17 @@ Duration time_to_hash(std::string_view hash) {
 void add_passwords(const routing::Access& access, const std::vector<routing::User>& users,
                    AccessConfig& out) {
   std::string listed, for_lua;
-  Duration hashing{};
-  for (const auto& [name, hash] : users) {
-    if (hash.starts_with("$apr1$") || hash.starts_with("{SHA}")) {
+  for (const auto& [name, hash] : users)
+    if (is_for_lua(hash))
       for_lua +=
           fmt::format("  http-request set-var(txn.hash) {} if {{ http_auth_user -m str -- {} }}\n",
                       word("str(" + hash + ")"), word(name));
-    } else {
+    else
       listed += fmt::format("  user {} password {}\n", word(name), word(hash));
-      hashing += time_to_hash(hash);
-    }
-  }
   if (!for_lua.empty()) out.rules += for_lua + "  acl has_password lua.has_password -m bool\n";
   if (!listed.empty()) {
     const auto list = "users_" + short_hash(listed);
-    out.sections["userlist " + list + "\n" + listed] = hashing;
+    out.sections.push_back("userlist " + list + "\n" + listed);
     out.rules += "  acl has_password http_auth(" + list + ")\n";
   }
   out.rules += login_lines(access, short_hash(listed + for_lua));
@@ -142,6 +137,17 @@ AccessConfig render_access(const routing::Access& access, const std::vector<rout
   add_limits(access, out);
   if (access.basic_auth) add_passwords(access, users, out);
   return out;
+}
+
+// The cost of bcrypt is one digit, and the other schemes have at most their default rounds.
+Duration hashing_at_start(const std::vector<routing::User>& users) {
+  Duration sum{};
+  for (const auto& [name, hash] : users)
+    if (hash.starts_with("$2"))
+      sum += 1ms * (1 << (hash[5] - '4'));
+    else if (!is_for_lua(hash))
+      sum += hash.starts_with("$1$") ? 200us : 2ms;
+  return sum;
 }
 
 // The expression needs no limit here, because it has just matched the same path within one.

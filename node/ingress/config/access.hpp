@@ -1,8 +1,6 @@
 #pragma once
 // Renders the features that only annotations of an Ingress have. Pure.
 
-#include <map>
-
 #include "actors/routing/route.hpp"
 
 namespace shoal::haproxy {
@@ -13,13 +11,15 @@ struct AccessConfig {
   // already tracks the namespace; the lines use sc0 for the client and sc2 for the table `logins`
   // or `guessers`.
   std::string rules;
-  // Whole sections, such as stick tables. Equal texts are written once. Each has the approximate
-  // time that HAProxy spends on its password hashes when it starts.
-  std::map<std::string, Duration> sections;
+  // Whole sections, such as stick tables. Equal texts are written once.
+  std::vector<std::string> sections;
 };
 
 // `users` are those of Access::basic_auth. If that has none, the rule is closed.
 AccessConfig render_access(const routing::Access& access, const std::vector<routing::User>& users);
+
+// Returns the approximate time that HAProxy spends on the hashes of these users when it starts.
+Duration hashing_at_start(const std::vector<routing::User>& users);
 
 // For UrlChange::with_groups: returns lines that store the new path, encoded and without the query
 // of the request, in the variable txn.new_path.

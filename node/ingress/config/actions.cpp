@@ -11,9 +11,8 @@ namespace shoal::haproxy {
 namespace {
 
 constexpr size_t actions_per_namespace_max = 1000, bytes_per_namespace_max = 4 << 20;
-// Each change of any namespace renders all rules, and each reload hashes all passwords.
+// Each change of any namespace renders all rules.
 constexpr size_t rendered_bytes_per_namespace_max = 32 << 20;
-constexpr Duration hashing_per_namespace_max = 1024ms;
 constexpr int64_t timeout_ms_max = 2'000'000'000;  // HAProxy counts in 31 bits
 constexpr std::string_view no_backend = "The route has no valid backend";
 constexpr Refusal too_many_rules{503, "The namespace of this route has too many rules"},
@@ -135,9 +134,12 @@ ClosedObject object_of(const routing::Rule& rule) {
           rule.uid};
 }
 
-Actions::Actions(const objects::View& view, const Services& services, uint64_t requests_max,
+Actions::Actions(const PasswordFiles& passwords, const Services& services, uint64_t requests_max,
                  Config& config)
-    : view_(view), services_(services), share_lines_(share_lines(requests_max)), config_(config) {
+    : passwords_(passwords),
+      services_(services),
+      share_lines_(share_lines(requests_max)),
+      config_(config) {
   for (const auto& each : {no_match, invalid_match, too_complex, refused_namespace}) refusal(each);
   too_many_rules_ = refusal(too_many_rules);
   for (const int status : {500, 503}) shared_refusal(status);
@@ -192,7 +194,8 @@ std::vector<WeightedAction> Actions::render(const routing::Rule& rule,
   const auto is_exhausted = [&usage = usage_[rule.namespace_]] {
     return usage.rendered_bytes > rendered_bytes_per_namespace_max;
   };
-  if (is_exhausted() || !access_of(rule).fits) return {{over_limit(rule)}};
+  if (is_exhausted()) return {{over_limit(rule)}};
+  if (const auto cause = access_of(rule).exceeded) return {{over_limit(rule, *cause)}};
   const auto of_rule = [&](Action action) {
     action.namespace_ = rule.namespace_;
     action.lines += header_lines("http-after-response", rule.response);
@@ -215,27 +218,17 @@ Actions::RenderedAccess& Actions::access_of(const routing::Rule& rule) {
   const auto [entry, is_new] = access_.try_emplace(rule.access.get());
   RenderedAccess& access = entry->second;
   if (!is_new || !rule.access) return access;
-  access.config = render_access(*rule.access, users_of(*rule.access));
-  access.hash = short_hash(access.config.rules);
+  const PasswordFiles::File none{.fits = true};
+  const auto* file = rule.access->basic_auth ? passwords_.find(*rule.access->basic_auth) : &none;
+  if (file && file->fits)
+    access.config = render_access(*rule.access, file->users);
+  else
+    access.exceeded = file ? ClosedObject::Cause::passwords : ClosedObject::Cause::rules;
+  access.hash = access.exceeded ? "beyond a limit" : short_hash(access.config.rules);
   Usage& usage = usage_[rule.namespace_];
   usage.rendered_bytes += access.config.rules.size();
-  Duration hashing = usage.hashing;
-  for (const auto& [section, time] : access.config.sections) {
-    usage.rendered_bytes += section.size();
-    if (!sections_.contains(section)) hashing += time;
-  }
-  access.fits = hashing <= hashing_per_namespace_max;
-  if (access.fits) usage.hashing = hashing;
+  for (const auto& section : access.config.sections) usage.rendered_bytes += section.size();
   return access;
-}
-
-const std::vector<routing::User>& Actions::users_of(const routing::Access& access) {
-  const auto auth = access.basic_auth.value_or(routing::BasicAuth());
-  const auto [entry, is_new] =
-      users_.try_emplace({auth.secret_namespace, auth.secret, auth.key_for_each_user});
-  if (is_new && access.basic_auth)
-    if (auto read = routing::read_users(view_, auth); read.ok()) entry->second = std::move(*read);
-  return entry->second;
 }
 
 std::string Actions::access_hash(const routing::Rule& rule) const {
@@ -284,7 +277,7 @@ std::string Actions::add(Action action, const routing::Rule* rule, const std::st
       return over_limit(*rule);
   }
   if (access)
-    for (const auto& [section, time] : std::exchange(access->config.sections, {}))
+    for (const auto& section : std::exchange(access->config.sections, {}))
       if (sections_.insert(section).second) usage.bytes += section.size();
   action.lines.insert(0, guard).insert(0, start);
   config_.actions.emplace(name, std::move(action));
@@ -300,15 +293,15 @@ std::string Actions::redirect_to_https(uint16_t port) {
       {.lines = redirect_lines({.redirect_status = 308, .scheme = "https", .port = port}, {})});
 }
 
-std::string Actions::over_limit(const routing::Rule& rule) {
-  config_.closed.insert(object_of(rule));
+std::string Actions::over_limit(const routing::Rule& rule, ClosedObject::Cause cause) {
+  ClosedObject object = object_of(rule);
+  object.cause = cause;
+  config_.closed.insert(std::move(object));
   return too_many_rules_;
 }
 
 std::string Actions::refused(const routing::Rule& rule) {
-  ClosedObject object = object_of(rule);
-  object.refused = true;
-  config_.closed.insert(std::move(object));
+  over_limit(rule, ClosedObject::Cause::refused);
   return refusal(refused_namespace);
 }
 

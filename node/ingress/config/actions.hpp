@@ -7,6 +7,7 @@
 
 #include "node/ingress/config/access.hpp"
 #include "node/ingress/config/config.hpp"
+#include "node/ingress/config/password_files.hpp"
 
 namespace shoal::haproxy {
 
@@ -28,7 +29,7 @@ class Actions {
  public:
   // All arguments must outlive the object. Adds all refusals, so that a change of the maps can
   // begin to use any of them.
-  Actions(const objects::View& view, const Services& services, uint64_t requests_max,
+  Actions(const PasswordFiles& passwords, const Services& services, uint64_t requests_max,
           Config& config);
 
   // Returns at least one action, each with a weight above 0. Only a match that `fits_maps` can get
@@ -39,7 +40,8 @@ class Actions {
   std::string refusal(const Refusal& refusal);
   std::string redirect_to_https(uint16_t port);
   // These two replace the actions of a rule, and add its object to Config::closed.
-  std::string over_limit(const routing::Rule& rule);
+  std::string over_limit(const routing::Rule& rule,
+                         ClosedObject::Cause cause = ClosedObject::Cause::rules);
   std::string refused(const routing::Rule& rule);
 
   // Call this after of(). Empty only for a public rule.
@@ -50,12 +52,11 @@ class Actions {
   struct Usage {
     size_t actions = 0, bytes = 0;
     size_t rendered_bytes = 0;  // also counts the texts that were dropped because they are equal
-    Duration hashing{};         // see AccessConfig::sections
   };
   struct RenderedAccess {
     AccessConfig config;  // its sections move to sections_ with the first action
     std::string hash;
-    bool fits = true;  // the namespace can afford its password hashes
+    std::optional<ClosedObject::Cause> exceeded;  // if its password file is beyond a limit
   };
 
   std::vector<WeightedAction> render(const routing::Rule& rule, const routing::Match& match);
@@ -64,20 +65,17 @@ class Actions {
   Action forwarding(const routing::Rule& rule, const routing::Match& match,
                     const routing::Backend& backend);
   RenderedAccess& access_of(const routing::Rule& rule);
-  const std::vector<routing::User>& users_of(const routing::Access& access);
   // The lines of `access` come before those of the action, and `start` before both.
   std::string add(Action action, const routing::Rule* rule = nullptr, const std::string& start = "",
                   RenderedAccess* access = nullptr);
 
-  const objects::View& view_;
+  const PasswordFiles& passwords_;
   const Services& services_;
   const std::string share_lines_;
   Config& config_;
   std::map<const routing::Match*, std::vector<WeightedAction>> by_match_;
   std::string too_many_rules_;  // the name of that refusal
   std::map<const routing::Access*, RenderedAccess> access_;
-  // By the namespace, the name and the format of the Secret.
-  std::map<std::tuple<std::string, std::string, bool>, std::vector<routing::User>> users_;
   std::map<std::string, Usage> usage_;  // by namespace
   std::set<std::string> sections_;
 };

@@ -209,7 +209,9 @@ Config render_config(const routing::Table& table, const objects::View& view,
   config.scripts = {{"requests.lua", std::string(requests_lua)},
                     {"access.lua", std::string(access_lua())}};
   config.guest_versions = table.guest_versions();
-  Actions actions(view, services, std::min(connections_max, settings.open_files_max / 2), config);
+  const PasswordFiles passwords(table, view);
+  Actions actions(passwords, services, std::min(connections_max, settings.open_files_max / 2),
+                  config);
   auto& out = config.head;
   out = fmt::format(
       global_section, fmt::arg("control_fd", settings.control_fd),

@@ -59,7 +59,8 @@ inline constexpr RequestKind request_kinds[] = {
 // An Ingress or a route of which some rules answer 503, although the object itself is valid.
 struct ClosedObject {
   std::string namespace_, name, kind, uid;
-  bool refused = false;  // HAProxy has refused the namespace; otherwise, a limit is exceeded
+  // HAProxy has refused the namespace, or one of the other three limits is exceeded.
+  enum class Cause : uint8_t { rules, request_work, passwords, refused } cause = Cause::rules;
   auto operator<=>(const ClosedObject&) const = default;
 };
 

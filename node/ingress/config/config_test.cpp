@@ -34,13 +34,14 @@ class Rendering : public ::testing::Test {
   }
   // Publishes NAME.NAMESPACE.test with a Service of its own.
   void publish(const std::string& namespace_, const std::string& name,
-               const std::string& annotations = "") {
+               const std::string& annotations = "", int year = 2020) {
     services_[namespace_ + "/" + name] = services_["default/web"];
     given(
-        fmt::format("kind: Ingress\nmetadata: {{namespace: {0}, name: {1}, annotations: {{{2}}}}}\n"
+        fmt::format("kind: Ingress\nmetadata: {{namespace: {0}, name: {1}, annotations: {{{2}}}, "
+                    "creationTimestamp: '{3}-01-01T00:00:00Z'}}\n"
                     "spec: {{rules: [{{host: {1}.{0}.test}}], "
                     "defaultBackend: {{service: {{name: {1}, port: {{number: 80}}}}}}}}\n",
-                    namespace_, name, annotations));
+                    namespace_, name, annotations, year));
   }
   CertificateList certificates() {
     return list_certificates(
@@ -423,16 +424,38 @@ size_t occurrences(const std::string& text, std::string_view part) {
   return count;
 }
 
-TEST_F(Rendering, limits_the_hashes_that_a_namespace_adds_to_a_start) {
-  const auto protect = [&](const std::string& namespace_, const std::string& name, int cost,
-                           int users, const std::string& more = "") {
+class Passwords : public Rendering {
+ protected:
+  // Publishes two Ingresses with one Secret.
+  void protect(const std::string& namespace_, const std::string& name, int cost, int users,
+               const std::string& more = "", int year = 2020) {
     std::string file;
-    for (int i = 0; i < users; ++i) file += fmt::format("{}{}:$2y$0{}${:0>53}\n", name, i, cost, i);
+    for (int i = 0; i < users; ++i)
+      file += fmt::format("{}{}{}:$2y$0{}${:0>53}\n", namespace_, name, i, cost, i);
     given(fmt::format("kind: Secret\nmetadata: {{namespace: {}, name: {}}}\ndata: {{auth: {}}}\n",
                       namespace_, name, encode_base64(file)));
     for (const char* suffix : {"", "-twin"})
-      publish(namespace_, name + suffix, "ingress.kubernetes.io/auth-secret: " + name + more);
-  };
+      publish(namespace_, name + suffix, "ingress.kubernetes.io/auth-secret: " + name + more, year);
+  }
+};
+
+TEST_F(Passwords, of_a_new_ingress_do_not_close_an_older_one) {
+  protect("team", "old", 8, 40);
+  protect("team", "new", 8, 40, "", 2021);
+  const Config config = render();
+  ASSERT_EQ(closed_in(config), "Ingress team/new Ingress team/new-twin ");
+  EXPECT_EQ(config.closed.begin()->cause, ClosedObject::Cause::passwords);
+}
+
+TEST_F(Passwords, of_all_namespaces_have_a_limit_that_spares_a_modest_one) {
+  for (int i = 0; i < 12; ++i) protect(fmt::format("evil{}", i), "s", 8, 64);
+  protect("modest", "s", 5, 256, "", 2021);
+  const Config config = render();
+  EXPECT_EQ(occurrences(config.head, "\n  user 'modest"), 256u);
+  EXPECT_EQ(occurrences(config.head, "\n  user 'evil"), 9u * 64);
+}
+
+TEST_F(Passwords, of_one_namespace_add_a_limited_time_to_a_start) {
   protect("evil", "first", 8, 40);
   protect("evil", "second", 8, 40);
   protect("evil", "third", 8, 256, ", ingress.kubernetes.io/force-ssl-redirect: 'true'");
