@@ -25,12 +25,14 @@ std::string escaped(char c) {
   return "\\x" + to_hex(std::string_view(&c, 1));
 }
 
-// Returns the position after the class that begins at `start`. No bracket in it is escaped.
+// Returns the position after the class that begins at `start`.
 size_t end_of_class(std::string_view pcre, size_t start) {
   const size_t first = start + (pcre.substr(start).starts_with("[^") ? 2 : 1);
   for (size_t i = first; i < pcre.size(); ++i) {
     if (pcre[i] == ']' && i > first) return i + 1;
-    if (!pcre.substr(i).starts_with("[:")) continue;
+    const bool is_named = pcre.substr(i).starts_with("[:");
+    i += pcre[i] == '\\';
+    if (!is_named) continue;
     const size_t end = pcre.find_first_not_of("^abcdefghijklmnopqrstuvwxyz", i + 2);
     if (end != pcre.npos && pcre.substr(end).starts_with(":]")) i = end + 1;  // such as [:alpha:]
   }
@@ -70,6 +72,20 @@ std::string for_pcre(std::string_view text) {
   return "\\A(?s:" + with_counted_steps(out) + ")\\z";
 }
 
+std::string literal_start(std::string_view text) {
+  if (text.starts_with('^')) text.remove_prefix(1);
+  size_t end = std::min(text.find_first_of(pattern_operators), text.size());
+  if (end > 0 && text.find_first_of("*?{", end) == end) --end;  // it is optional
+  int depth = 0;
+  for (size_t i = 0; i < text.size();) {
+    depth += (text[i] == '(') - (text[i] == ')');
+    // An alternative may begin with anything, and an enclosing group may be optional.
+    if (depth < 0 || (text[i] == '|' && depth == 0)) return "";
+    i = text[i] == '[' ? end_of_class(text, i) : i + (text[i] == '\\' ? 2 : 1);
+  }
+  return std::string(text.substr(0, end));
+}
+
 bool pcre_compiles(const std::string& text) {
   const std::unique_ptr<pcre2_compile_context, void (*)(pcre2_compile_context*)> context(
       pcre2_compile_context_create(nullptr), pcre2_compile_context_free);
@@ -95,9 +111,12 @@ Pattern compile_for_both(const std::string& text) {
   options.set_dot_nl(true);
   const auto regex = std::make_shared<const RE2>(text, options);
   if (!regex->ok() || !pcre_compiles(pcre)) return {};
-  return {std::move(pcre), true, [regex](std::string_view given) {
-            return RE2::FullMatch({given.data(), given.size()}, *regex);
-          }};
+  const auto matches = [regex](std::string_view given) {
+    return RE2::FullMatch({given.data(), given.size()}, *regex);
+  };
+  const bool ignores_case = text.starts_with("(?i:") && text.ends_with(").*");  // as of an Ingress
+  return {std::move(pcre), true, matches,
+          literal_start(ignores_case ? text.substr(4, text.size() - 7) : text), ignores_case};
 }
 
 }  // namespace
@@ -122,19 +141,12 @@ Pattern starting_with(std::string_view text, bool ignore_case) {
           [start, ignore_case](std::string_view given) {
             given = given.substr(0, start.size());
             return ignore_case ? to_lower(given) == to_lower(start) : given == start;
-          }};
+          },
+          start, ignore_case};
 }
 
-Pattern possible_paths(std::string text, bool ignore_case) {
-  if (text.starts_with('^')) text.erase(0, 1);
-  size_t end = std::min(text.find_first_of(pattern_operators), text.size());
-  if (end > 0 && std::string_view("*?{").find(text[end]) != text.npos) --end;  // it is optional
-  int depth = 0;
-  for (size_t i = 0; i < text.size(); i += text[i] == '\\' ? 2 : 1) {
-    depth += (text[i] == '(') - (text[i] == ')');
-    if (text[i] == '|' && depth <= 0) end = 0;  // an alternative may begin with anything
-  }
-  return starting_with(text.substr(0, end), ignore_case);
+Pattern possible_paths(std::string_view text, bool ignore_case) {
+  return starting_with(literal_start(text), ignore_case);
 }
 
 std::string quoted_for_pattern(std::string_view text) {

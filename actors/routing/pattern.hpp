@@ -19,6 +19,8 @@ struct Pattern {
   std::string pcre;
   bool backtracks = false;  // otherwise, it only compares the start of the text
   std::function<bool(std::string_view)> matches;
+  std::string start = {};     // each text that it matches begins with this
+  bool ignores_case = false;  // in `start`
 
   explicit operator bool() const { return !pcre.empty(); }
 };
@@ -46,7 +48,7 @@ Pattern starting_with(std::string_view text, bool ignore_case = false);
 
 // Stands in for an expression that cannot be compiled. It accepts every path that begins with the
 // literal start of the expression: "/admin/" for "/admin/(?!login).*".
-Pattern possible_paths(std::string text, bool ignore_case = false);
+Pattern possible_paths(std::string_view text, bool ignore_case = false);
 
 // Returns an expression that matches exactly this text.
 std::string quoted_for_pattern(std::string_view text);

@@ -72,5 +72,15 @@ TEST(Patterns, have_a_form_for_pcre2_without_special_characters) {
     EXPECT_FALSE(compiler.compile(text).ok()) << text;
 }
 
+TEST(Patterns, know_the_start_of_all_texts_that_they_match) {
+  Patterns all;
+  PatternCompiler compiler(all, "a");
+  const std::pair<const char*, const char*> cases[] = {
+      {"^/a/(b|c)", "/a/"}, {"/ab?", "/a"},       {"/a|/b", ""},          {"/a[(]|/b", ""},
+      {"/a[\\](]|/b", ""},  {"(?i:/a+).*", "/a"}, {"(?i:/a)?(/b).*", ""}, {"(?i:/a|/b).*", ""}};
+  for (const auto& [text, start] : cases) EXPECT_EQ(compiler.compile(text)->start, start) << text;
+  EXPECT_TRUE(compiler.compile("(?i:/a+).*")->ignores_case);
+}
+
 }  // namespace
 }  // namespace shoal::routing

@@ -106,6 +106,28 @@ TEST_F(RealHaproxy, serves_2000_bytes_with_20_expressions_that_need_a_step_for_e
   }
 }
 
+TEST_F(RealHaproxy, closes_only_the_literal_start_of_an_expression_that_is_too_costly) {
+  std::string costly = "(a+";
+  for (int i = 0; i < 1300; ++i) costly += "|a+";
+  costly += ")";
+  const auto outcome = [&](const char* host, const char* path) {
+    return outcome_of(ask(host, path));
+  };
+  ASSERT_NO_FATAL_FAILURE(
+      apply(route_yaml("HTTPRoute", "big", "c.gateway.test",
+                       {{path_expression("/v" + costly), "two"}, {"", "one"}}) +
+            "---\n" +
+            ingress_yaml("default/big", "c.test", {{"/v/" + costly, "two"}, {"/", "one"}},
+                         "use-regex: 'true'", "ImplementationSpecific")));
+  ASSERT_EQ(proxy_->closed_objects().size(), 2u);
+  for (const auto& object : proxy_->closed_objects())
+    EXPECT_EQ(object.cause, haproxy::ClosedObject::Cause::request_work);
+  EXPECT_EQ(outcome("c.gateway.test", "/va"), "503");
+  EXPECT_EQ(outcome("c.gateway.test", "/Va"), "default/one GET /Va");
+  EXPECT_EQ(outcome("c.test", "/V/a"), "503");
+  EXPECT_EQ(outcome("c.test", "/va"), "default/one GET /va");
+}
+
 TEST_F(RealHaproxy, renders_the_access_rules_of_an_ingress_only_once) {
   std::string rules = "{host: big.test}";
   for (int i = 0; i < 5000; ++i) rules += ", {host: big.test}";

@@ -88,11 +88,22 @@ MatchWork work_of(const routing::Rule& rule, const routing::Match& match) {
 }
 
 SiteWork::SiteWork(const std::vector<Claim>& claims) : budget_(namespace_work_max) {
-  for (const auto& [rule, match, work] : claims) {
-    Account& account = accounts_[rule->namespace_];
-    const bool fits = account.spent + work.tests <= budget_ / 2;
-    grants_.emplace(match, fits ? Grant::lines : Grant::nothing);
-    if (fits) account = {account.spent + work.tests, account.shares + work.shares};
+  std::vector<const Claim*> refused;
+  for (const Claim& claim : claims) {
+    Account& account = accounts_[claim.rule->namespace_];
+    if (account.spent + claim.work.tests > budget_ / 2) {
+      refused.push_back(&claim);
+      continue;
+    }
+    account = {account.spent + claim.work.tests, account.shares + claim.work.shares};
+    grants_.emplace(claim.match, Grant::lines);
+  }
+  for (const Claim* claim : refused) {
+    size_t& spent = accounts_[claim->rule->namespace_].spent;
+    const size_t start_bytes = claim->match->pattern.start.size();
+    const bool fits = start_bytes > 1 && spent + path_work + start_bytes <= budget_;
+    if (fits) spent += path_work + start_bytes;
+    grants_.emplace(claim->match, fits ? Grant::refusal : Grant::nothing);
   }
 }
 

@@ -24,7 +24,8 @@ class SiteWork {
     const routing::Match* match;
     MatchWork work;
   };
-  enum class Grant : uint8_t { nothing, lines };
+  // `refusal` is one line that tests only the literal start of the expression for the path.
+  enum class Grant : uint8_t { nothing, refusal, lines };
 
   // Takes the matches that need lines. The earlier claims of a namespace are served first.
   explicit SiteWork(const std::vector<Claim>& claims);

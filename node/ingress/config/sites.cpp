@@ -40,7 +40,11 @@ bool fits_maps(const Match& match) {
 
 // The path of the result covers at least the requests that the match accepts.
 SiteMatch path_of(const Match& match) {
-  if (match.pattern || !is_plain_path(match.path)) return {};
+  if (const auto& pattern = match.pattern) {
+    const std::string folder = pattern.start.substr(0, pattern.start.rfind('/'));
+    return {.path = !pattern.ignores_case && is_plain_path(folder) ? folder : ""};
+  }
+  if (!is_plain_path(match.path)) return {};
   return {.path = match.path,
           .exact = match.type == Match::Type::exact,
           .only_grpc = tests_only_for_grpc(match.headers)};
@@ -258,6 +262,12 @@ class SiteRenderer {
     bool can_render = false;
     std::map<size_t, Conditions> conditions = {};  // by the share of its expressions
   };
+  // Refuses the paths that begin like the expression of a match, which maps often cannot express.
+  struct StandIn {
+    Match match;
+    std::vector<WeightedAction> actions;
+    Described described;
+  };
   struct Usage {
     explicit Usage(size_t authors)
         : tests(test_limits, authors), bytes(test_byte_limits, authors) {}
@@ -388,13 +398,31 @@ class SiteRenderer {
     Described& described = matches_.at({&match, redirects});
     if (!described.match->has_lines) return site.matches.push_back(described.match);
     if (!described.can_render) return close(site, match, actions_.refusal(invalid_match));
+    const auto grant = site.work.take(match);
+    if (grant == SiteWork::Grant::lines) return add_lines(site, rule, match, described);
+    const std::string refusal = actions_.over_limit(rule, ClosedObject::Cause::request_work);
+    if (grant == SiteWork::Grant::nothing) return close(site, match, refusal);
+    StandIn& stand_in = stand_ins_[&described];
+    if (!stand_in.described.match) {
+      SiteMatch closed = *described.match;
+      closed.actions = {refusal};
+      closed.key = short_hash(closed.id + refusal + " for its start");
+      stand_in.match.pattern =
+          routing::starting_with(match.pattern.start, match.pattern.ignores_case);
+      stand_in.actions = {{refusal}};
+      stand_in.described.match = std::make_shared<const SiteMatch>(std::move(closed));
+      stand_in.described.actions = &stand_in.actions;
+    }
+    add_lines(site, rule, stand_in.match, stand_in.described);
+  }
+
+  void add_lines(Draft& site, const routing::Rule& rule, const Match& match, Described& described) {
     const auto& actions = *described.actions;
     auto& usage = usage_.try_emplace(rule.namespace_, budget_.authors()).first->second;
     const bool is_copy = !with_lines_.insert(&match).second && site.author != rule.namespace_;
     const std::string& payer = is_copy ? site.author : rule.namespace_;
     const std::string* author = is_copy ? &payer : nullptr;
     if (site.keys.size() == group_size_max || usage.out_of_bytes.contains(payer) ||
-        site.work.take(match) == SiteWork::Grant::nothing ||
         !usage.tests.spend(author, actions.size() * tests_of(match)))
       return close(site, match, actions_.over_limit(rule));
     // A copy needs new lines if its namespace has other expressions in this site.
@@ -481,6 +509,7 @@ class SiteRenderer {
   // By the match and whether it redirects to HTTPS, or by the match and its refusal.
   std::map<std::pair<const Match*, bool>, Described> matches_;
   std::map<std::pair<const Match*, std::string>, std::shared_ptr<const SiteMatch>> closed_matches_;
+  std::map<const Described*, StandIn> stand_ins_;
   std::set<LineGroup> groups_;
   std::vector<std::string> lines_by_group_;
   std::string acl_lines_;
