@@ -7,10 +7,13 @@
 #include <charconv>
 #include <utility>
 
+#include "node/ingress/config/fair_limit.hpp"
+
 namespace shoal::haproxy {
 namespace {
 
-constexpr size_t namespace_work_max = 150'000'000;
+// HAProxy ends itself if a request takes 2 s.
+constexpr size_t namespace_work_max = 150'000'000, site_work_max = 500'000'000;
 // HAProxy copies the path for each test, and searches all headers or calls Lua for a field.
 constexpr size_t path_work = 4000, field_work = 20'000;
 constexpr size_t steps_min = 10, steps_max = 10'000;
@@ -67,6 +70,15 @@ size_t shares_of(const routing::Pattern& pattern) {
   return 1;
 }
 
+size_t budget_for(const std::vector<SiteWork::Claim>& claims) {
+  std::map<std::string_view, size_t> wanted;  // by namespace
+  for (const auto& [rule, match, work] : claims)
+    wanted[rule->namespace_] += work.shares > 0 ? namespace_work_max : 2 * work.tests;
+  std::vector<size_t> demands;
+  for (const auto& [name, work] : wanted) demands.push_back(std::min(work, namespace_work_max));
+  return std::min(fair_limit(std::move(demands), site_work_max), namespace_work_max);
+}
+
 }  // namespace
 
 MatchWork work_of(const routing::Rule& rule, const routing::Match& match) {
@@ -87,7 +99,7 @@ MatchWork work_of(const routing::Rule& rule, const routing::Match& match) {
   return {line.tests * lines, line.shares * lines};
 }
 
-SiteWork::SiteWork(const std::vector<Claim>& claims) : budget_(namespace_work_max) {
+SiteWork::SiteWork(const std::vector<Claim>& claims) : budget_(budget_for(claims)) {
   std::vector<const Claim*> refused;
   for (const Claim& claim : claims) {
     Account& account = accounts_[claim.rule->namespace_];

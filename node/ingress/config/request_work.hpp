@@ -15,8 +15,8 @@ struct MatchWork {
 };
 MatchWork work_of(const routing::Rule& rule, const routing::Match& match);
 
-// Divides the work of one site. A namespace may spend half of its budget on tests. All that it does
-// not spend buys further steps for its expressions.
+// Divides the work of one site fairly among its namespaces. Each may spend half of its budget on
+// tests. All that it does not spend buys further steps for its expressions.
 class SiteWork {
  public:
   struct Claim {
