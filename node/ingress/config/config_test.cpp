@@ -18,9 +18,9 @@ namespace {
 class Rendering : public ::testing::Test {
  protected:
   void given(const std::string& yaml) { ASSERT_EQ(stage_.run("given\n" + yaml), ""); }
-  Config render() {
+  Config render(routing::ListenerPort second_port = {true}) {
     const auto view = stage_.world().model().view();
-    const Settings settings{{{{false}, {0, 80}}, {{true}, {0, 443}}}, 3, 4};
+    const Settings settings{{{{false}, {0, 80}}, {second_port, {0, 443}}}, 3, 4};
     return render_config(*routing::Table::of(view), view, settings, services_, {}, false);
   }
   static std::string closed_in(const Config& config) {
@@ -336,6 +336,18 @@ TEST_F(Rendering, does_not_charge_a_namespace_for_the_hosts_of_another_one) {
     yaml += route_yaml("evil", fmt::format("r{}", i), "a", fmt::format("h{}.a.test", i), "{}");
   given(yaml);
   EXPECT_EQ(closed_in(render()), "HTTPRoute good/general ") << "only for the hosts of evil";
+}
+
+TEST_F(Rendering, does_not_charge_the_owner_of_a_gateway_for_hosts_that_a_guest_names_at_one_port) {
+  given(read_file("../testdata/definitions.yaml"));
+  const std::string paths = repeated("{{path: {{value: /{}}}}}", 1000);
+  given(shared_gateway +
+        std::string("  - {name: b, protocol: HTTP, port: 8080, hostname: '*.a.test'}\n") +
+        route_yaml("default", "general", "b", "", paths) +
+        route_yaml("default", "own", "z", "z.test", "{}") +
+        route_yaml("guest", "r", "a", repeated("h{}.a.test", 600), "{}"));
+  EXPECT_EQ(closed_in(render({false, 8080})), "HTTPRoute default/general ")
+      << "only for the hosts of the guest";
 }
 
 TEST_F(Rendering, closes_only_the_tenant_that_has_too_many_matches) {

@@ -135,20 +135,23 @@ class MatchBudget {
   };
 
   // Call this for all hosts before the first select().
-  void note_authors(const std::vector<routing::Table::Layer>& layers) {
+  void note_authors(const std::string& host, const std::vector<routing::Table::Layer>& layers) {
     for (const auto& layer : layers) {
       authors_.insert(layer.owner);
       if (!layer.names_host) continue;
-      for (const auto& [namespace_, part] : parts_of(layer)) authors_.insert(namespace_);
+      for (const auto& [namespace_, part] : parts_of(layer)) {
+        authors_.insert(namespace_);
+        named_by_[host].insert(namespace_);
+      }
     }
   }
   size_t authors() const { return authors_.size(); }
 
   // A host gets all matches of a namespace, or none. The requests for a route that is left out must
   // not reach routes with a wider host name, so these are left out too.
-  Selection select(const std::vector<routing::Table::Layer>& layers) {
+  Selection select(const std::string& host, const std::vector<routing::Table::Layer>& layers) {
     Selection out;
-    const std::set<std::string> refused = charge(layers);
+    const std::set<std::string> refused = charge(host, layers);
     for (const auto& layer : layers) {
       std::map<size_t, const routing::Route*> ordered;
       for (const auto& [namespace_, part] : parts_of(layer)) {
@@ -175,7 +178,8 @@ class MatchBudget {
   using Parts = std::map<std::string, Part>;
 
   // Returns the namespaces that cannot afford this host.
-  std::set<std::string> charge(const std::vector<routing::Table::Layer>& layers) {
+  std::set<std::string> charge(const std::string& host,
+                               const std::vector<routing::Table::Layer>& layers) {
     std::map<std::string, size_t> matches;
     std::set<std::string> authors, refused;
     for (const auto& layer : layers)
@@ -183,6 +187,8 @@ class MatchBudget {
         matches[namespace_] += part.matches;
         if (layer.names_host) authors.insert(namespace_);
       }
+    if (const auto named = named_by_.find(host); authors.empty() && named != named_by_.end())
+      authors = named->second;
     if (authors.empty() && !layers.empty()) authors.insert(layers.front().owner);
     for (const auto& [namespace_, count] : matches) {
       const std::string* author = authors.contains(namespace_) ? nullptr : &*authors.begin();
@@ -215,6 +221,7 @@ class MatchBudget {
   std::map<const routing::Route*, size_t> sizes_;
   std::map<std::string, Allowance> allowances_;  // by namespace
   std::set<std::string> authors_;
+  std::map<std::string, std::set<std::string>> named_by_;  // namespaces by host, at any port
 };
 
 class SiteRenderer {
@@ -228,7 +235,7 @@ class SiteRenderer {
   }
 
   void note_host(routing::ListenerPort port, const std::string& host) {
-    budget_.note_authors(table_.layers(port, host));
+    budget_.note_authors(host, table_.layers(port, host));
   }
 
   void add_host(routing::ListenerPort port, const std::string& host) {
@@ -277,7 +284,7 @@ class SiteRenderer {
   enum class Redirect : uint8_t { impossible, by_rule, by_default };
 
   size_t site_of(routing::ListenerPort port, const std::string& host) {
-    const auto [candidates, routes, over_limit] = budget_.select(table_.layers(port, host));
+    const auto [candidates, routes, over_limit] = budget_.select(host, table_.layers(port, host));
     std::string refusal;
     for (const auto* rule : over_limit) refusal = actions_.over_limit(*rule);
     const Redirect redirect = port != routing::ListenerPort{.secure = false} || https_port_ == 0
