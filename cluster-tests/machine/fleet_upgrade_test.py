@@ -202,6 +202,7 @@ class Worker(WithApplication):
         fleet, worker = self.fleet, self.fleet.spare
         worker.power_on()
         fleet.create(worker.destination, "--workers", 1)
+        fleet.create(worker.destination)  # a member keeps its role
         self.assertEqual("", worker.run("find /var/lib/shoal -name ca.key -o -name data.key -o -name admin.kubeconfig"))
         replicas = [each.name for each in fleet.machines]
         fleet.kubectl("cordon", *replicas)

@@ -162,13 +162,7 @@ Result<std::string> reachable_member(const std::string& text) {
                             member, std::strerror(error == EINPROGRESS ? ETIMEDOUT : error)));
 }
 
-Status run_join(const Arguments& arguments) {
-  if (arguments.words().size() != 1 || arguments.has("token") == arguments.has("token-file"))
-    return {Code::bad_request,
-            "name a member, and give --token or --token-file; `shoal init` on "
-            "any node prints the whole line"};
-  install::Entry entry;
-  SHOAL_ASSIGN(entry.settings, settings_of(arguments));
+Status read_join_token(const Arguments& arguments, install::Entry& entry) {
   entry.token = arguments.get("token");
   if (arguments.has("token-file")) {
     SHOAL_ASSIGN(entry.token, read_file_or_input(arguments.get("token-file")));
@@ -177,8 +171,22 @@ Status run_join(const Arguments& arguments) {
   if (!token.ok()) return {Code::bad_request, token.status().message()};
   entry.token = cluster::print_token(*token);
   entry.cluster = token->cluster;
+  return {};
+}
+
+Status run_join(const Arguments& arguments) {
+  const Status incomplete(Code::bad_request,
+                          "name a member, and give --token or --token-file; `shoal init` on "
+                          "any node prints the whole line");
+  const int tokens = arguments.has("token") + arguments.has("token-file");
+  if (arguments.words().size() != 1 || tokens > 1) return incomplete;
+  install::Entry entry;
+  SHOAL_ASSIGN(entry.settings, settings_of(arguments));
+  if (tokens == 1) SHOAL_TRY(read_join_token(arguments, entry));
   explain_interruption();
   SHOAL_ASSIGN(auto machine, install::OwnMachine::lock(say));
+  if (tokens == 0) entry.cluster = machine->cluster();
+  if (entry.cluster.empty()) return incomplete;
   SHOAL_ASSIGN(entry.join_address, reachable_member(arguments.words().front()));
   SHOAL_ASSIGN(const bool worker, enter(*machine, entry, arguments, {}));
   SHOAL_ASSIGN(const auto name, own_name());
@@ -224,6 +232,7 @@ Command join_command() {
       "Run it as root on a machine with the package. `shoal init` on any node prints the whole\n"
       "line, with the settings that all nodes must share. The command checks the machine, starts\n"
       "the service, and waits until the node is ready. After any failure, repeat it.\n"
+      "A machine that is a node already needs no token.\n"
       "With a token of `shoal token create --role worker`, the machine becomes a worker.\n\n"
       "  shoal join 10.0.0.1:7443 --token shoal-join-1.0d089c44...\n",
       with_node_options(with_own_options(

@@ -1,6 +1,7 @@
 #include "tools/install/creation.hpp"
 
 #include <fmt/format.h>
+#include <netdb.h>
 
 #include <algorithm>
 #include <atomic>
@@ -20,6 +21,8 @@ constexpr size_t parallel_machines_max = 8;
 constexpr size_t doctor_peers_max = 8;
 constexpr Duration step_timeout = std::chrono::minutes(15);  // includes waiting for an earlier run
 constexpr Duration votes_patience = std::chrono::minutes(1);
+constexpr Duration status_patience = std::chrono::seconds(30);
+constexpr int exit_of_bad_usage = 2;
 constexpr std::string_view unchanged = "No machine was changed";
 constexpr std::string_view repeatable =
     "Correct this and repeat the command; it keeps what is done";
@@ -42,6 +45,37 @@ std::string error_of(const remote::Finished& finished) {
   text = text.substr(0, text.find("\nshoal: usage: "));
   const size_t last = text.rfind("\n" + std::string(prefix));
   return text.substr(last == text.npos ? 1 : last + 1 + prefix.size());
+}
+
+// Asks the resolver of the workstation, because the machine could lie about its addresses.
+std::vector<uint32_t> resolved_addresses(const remote::Machine& machine) {
+  const auto host = machine.host();
+  addrinfo hints = {}, *found = nullptr;
+  hints.ai_family = AF_INET;
+  if (!host.ok() || getaddrinfo(host->c_str(), nullptr, &hints, &found) != 0) return {};
+  std::vector<uint32_t> addresses;
+  for (const addrinfo* each = found; each; each = each->ai_next)
+    addresses.push_back(ntohl(reinterpret_cast<sockaddr_in*>(each->ai_addr)->sin_addr.s_addr));
+  freeaddrinfo(found);
+  return addresses;
+}
+
+Result<std::vector<ListedMember>> list_members(remote::Machine& first) {
+  std::vector<ListedMember> members;
+  SHOAL_TRY(retry(status_patience, [&]() -> Status {
+    SHOAL_ASSIGN(const auto status, first.attempt("shoal status -o json"));
+    const json::Value tree = json::parse_or_null(status.out);
+    for (const auto& node : json::list_at(tree, "nodes")) {
+      std::string api = json::text_at(node, "api");
+      api.erase(0, api.rfind('/') + 1);
+      members.push_back({json::text_at(node, "name"),
+                         parse_ipv4(api.substr(0, api.find(':'))).value_or(0),
+                         json::text_at(node, "role") == "Worker"});
+    }
+    if (!members.empty()) return {};
+    return {Code::unavailable, "cannot list the members of the cluster: " + status.complaint()};
+  }));
+  return members;
 }
 
 class Creation {
@@ -193,6 +227,18 @@ class Creation {
     return is_new(0) ? add_free_ranges(networks, settings_) : Status();
   }
 
+  Result<std::string> run_shoal(size_t i, const std::vector<std::string>& words,
+                                const std::string& input) {
+    const auto finished =
+        machines_[i]->attempt(shell_line(words), {.timeout = step_timeout, .input = input});
+    if (!finished.ok())
+      return Status(finished.status().code(), about(i, finished.status().message()));
+    if (finished->exit_code == 0) return finished->out;
+    const Status failed(Code::internal, about(i, error_of(*finished)));
+    if (finished->exit_code != exit_of_bad_usage || !is_configured(i)) return failed;
+    return followed_by(failed, "If the node has an older version, run `shoal upgrade apply` first");
+  }
+
   // Runs `shoal init` or `shoal join`, and returns its JSON.
   Result<json::Value> start_node(size_t i, std::vector<std::string> words, Settings settings,
                                  const std::string& input) {
@@ -203,14 +249,10 @@ class Creation {
     for (const auto& setting : settings) words.push_back("--set=" + setting.to_string());
     if (request_.skip_checks) words.push_back("--skip-checks");
     words.insert(words.end(), {"--reached-as=" + request_.destinations[i], "-o", "json"});
-    const auto finished =
-        machines_[i]->attempt(shell_line(words), {.timeout = step_timeout, .input = input});
-    if (!finished.ok())
-      return Status(finished.status().code(), about(i, finished.status().message()));
-    if (finished->exit_code != 0) return Status(Code::internal, about(i, error_of(*finished)));
+    SHOAL_ASSIGN(const auto printed, run_shoal(i, words, input));
     cluster_.nodes.push_back({surveys_[i].name(), addresses_[i], request_.destinations[i]});
     say_(about(i, fmt::format("the node {} is ready at {}", surveys_[i].name(), addresses_[i])));
-    return json::parse(finished->out);
+    return json::parse(printed);
   }
 
   Status start_nodes() {
@@ -219,35 +261,52 @@ class Creation {
     init.insert(init.end(), request_.init_words.begin(), request_.init_words.end());
     SHOAL_ASSIGN(const auto founded, start_node(0, init, settings_, request_.init_input));
     cluster_.id = json::text_at(founded, "cluster");
+    json::Value for_workers;
+    const Status joined = join_nodes(founded, for_workers);
+    for (const auto& id : {json::text_at(founded, "tokenId"), json::text_at(for_workers, "id")})
+      if (!id.empty()) (void)machines_.front()->run(shell_line({"shoal", "token", "revoke", id}));
+    return joined;
+  }
+
+  Result<std::vector<TokenRole>> choose_tokens() {
+    std::vector<TokenRole> roles(machines_.size(), TokenRole::none);
+    if (std::all_of(surveys_.begin() + 1, surveys_.end(),
+                    [](auto& each) { return !each.cluster.empty(); }))
+      return roles;
+    SHOAL_ASSIGN(const auto members, list_members(*machines_.front()));
+    SHOAL_TRY(in_parallel([&](size_t i) -> Status {
+      if (i == 0) return {};
+      SHOAL_ASSIGN(roles[i], choose_token(surveys_[i], i >= machines_.size() - request_.workers,
+                                          members, resolved_addresses(*machines_[i])));
+      return {};
+    }));
+    return roles;
+  }
+
+  // `founded` has a token for nodes. `for_workers` receives another token when one is needed.
+  Status join_nodes(const json::Value& founded, json::Value& for_workers) {
     Settings shared;
     for (const auto& text : json::list_at(founded, "settings")) {
       SHOAL_ASSIGN(shared.emplace_back(), parse_setting(text.text_or_empty()));
     }
-    const size_t replicas = machines_.size() - request_.workers;
-    SHOAL_TRY(join_nodes(1, replicas, founded, json::text_at(founded, "tokenId"), shared));
-    if (request_.workers == 0) return {};
-    SHOAL_ASSIGN(const auto made,
-                 machines_.front()->run("shoal token create --role worker --ttl 1h -o json"));
-    SHOAL_ASSIGN(const auto token, json::parse(made));
-    return join_nodes(replicas, machines_.size(), token, json::text_at(token, "id"), shared);
-  }
-
-  // `invitation` has a token and the address of a member. The token is revoked afterwards.
-  Status join_nodes(size_t first, size_t end, const json::Value& invitation,
-                    const std::string& token_id, const Settings& shared) {
-    const std::vector<std::string> join = {"shoal", "join", json::text_at(invitation, "join"),
-                                           "--token-file=-"};
-    Status status;
-    for (size_t i = first; i < end && status.ok(); ++i) {
-      if (is_new(i)) say_(about(i, "joining"));
-      const auto joined =
-          start_node(i, join, is_new(i) ? shared : Settings(), json::text_at(invitation, "token"));
-      status = joined.status();
-      if (joined.ok() && json::at(*joined, "worker") == json::Value(true))
-        cluster_.nodes.back().worker = true;
+    SHOAL_ASSIGN(const auto roles, choose_tokens());
+    for (size_t i = 1; i < machines_.size(); ++i) {
+      if (roles[i] == TokenRole::worker && for_workers.is_null()) {
+        SHOAL_ASSIGN(const auto made,
+                     machines_.front()->run("shoal token create --role worker --ttl 1h -o json"));
+        SHOAL_ASSIGN(for_workers, json::parse(made));
+      }
+      std::vector<std::string> join = {"shoal", "join", json::text_at(founded, "join")};
+      std::string token;
+      if (roles[i] != TokenRole::none) {
+        say_(about(i, "joining"));
+        join.push_back("--token-file=-");
+        token = json::text_at(roles[i] == TokenRole::node ? founded : for_workers, "token");
+      }
+      SHOAL_ASSIGN(const auto joined, start_node(i, join, is_new(i) ? shared : Settings(), token));
+      cluster_.nodes.back().worker = json::at(joined, "worker") == json::Value(true);
     }
-    (void)machines_.front()->run(shell_line({"shoal", "token", "revoke", token_id}));
-    return status;
+    return {};
   }
 
   // Until then, the loss of the first machine would stop the cluster.

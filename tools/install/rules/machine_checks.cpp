@@ -178,6 +178,27 @@ Status check_own_machine(const Survey& machine) {
   return refusal_of(problems);
 }
 
+Result<TokenRole> choose_token(const Survey& machine, bool as_worker,
+                               std::span<const ListedMember> members,
+                               std::span<const uint32_t> resolved) {
+  if (!machine.cluster.empty()) return TokenRole::none;
+  if (as_worker) return TokenRole::worker;
+  TokenRole role = TokenRole::node;
+  for (const auto& member : members) {
+    const bool has_name = member.name == machine.name();
+    if (has_name ? member.says_worker : std::ranges::count(resolved, member.address) > 0)
+      return Status(
+          Code::conflict,
+          fmt::format("it reports that it is no node, but it has the {0} of the member {1}, so it "
+                      "gets no keys. If it is a worker, name it last and count it in --workers. If "
+                      "that member is gone for good, run `shoal node remove {1}`",
+                      has_name ? "name" : "address", member.name));
+    // Its join was interrupted. With any token, a member's key gets the role of its record.
+    if (has_name) role = TokenRole::worker;
+  }
+  return role;
+}
+
 Status check_package_fits(Surveys machines, const std::string& architecture, uint64_t bytes) {
   Problems problems;
   for (const auto& machine : machines) {

@@ -20,6 +20,19 @@ Status check_machines(Surveys machines, bool add);
 // The part of that which concerns a machine with the package, for `shoal init` and `shoal join`.
 Status check_own_machine(const Survey& machine);
 
+// A node as `shoal status` of the first machine shows it.
+struct ListedMember {
+  std::string name;
+  uint32_t address = 0;
+  bool says_worker = false;  // each node reports its own role, so false proves nothing
+};
+enum class TokenRole { none, worker, node };
+// Chooses the join token of a machine. A token for nodes opens all keys, so no member gets one,
+// whatever its survey says. `resolved` are the addresses of the name that ssh has connected to.
+Result<TokenRole> choose_token(const Survey& machine, bool as_worker,
+                               std::span<const ListedMember> members,
+                               std::span<const uint32_t> resolved);
+
 // Checks the machines that are no nodes yet. `bytes` are those of the file and of its contents.
 Status check_package_fits(Surveys machines, const std::string& architecture, uint64_t bytes);
 

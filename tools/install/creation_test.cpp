@@ -1,0 +1,119 @@
+#include "tools/install/creation.hpp"
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <fstream>
+
+#include "schema/base/files.hpp"
+#include "schema/base/text.hpp"
+
+namespace shoal::install {
+namespace {
+
+// Plays all machines, and notes in the file `steps` which token each one gets.
+constexpr std::string_view fake_ssh = R"sh(#!/bin/sh
+cd "${0%/*}"
+for word; do host=$last; last=$word; done
+case $last in
+  *'exec cat'*) echo shoal-output: 0; exec cat > /dev/null ;;
+  *os-release*) cat $host ;;
+  *'shoal doctor'*) echo '{"findings":[]}' ;;
+  *'shoal init'*) echo '{"join":"10.0.0.97:7443","token":"node","tokenId":"1"}' ;;
+  *'shoal status'*) cat status ;;
+  *'token create --role worker'*) echo '{"token":"worker","id":"2"}' ;;
+  *'token revoke'*) printf 'revoke ' >> steps ;;
+  *'shoal join'*) printf '%s ' "$host=$(cat)" >> steps; echo '{"worker":true}' ;;
+  *'shoal kubeconfig'*) printf done >> steps; exit 1 ;;
+  ?) printf 'hostname 10.0.0.%d\n' "'$last" ;;
+esac
+)sh";
+
+// The machine a has the address 10.0.0.97, and so on.
+struct CreationTest : ::testing::Test {
+  void SetUp() override {
+    ASSERT_TRUE(mkdtemp(folder.data()));
+    write("ssh", fake_ssh);
+    write("files/DEBIAN/control",
+          "Package: shoal\nVersion: 1\nArchitecture: all\nMaintainer: m\nDescription: d\n");
+    const auto built = remote::output_of(
+        {"sh", "-ec", "cd $0; chmod -R 755 ssh files; dpkg-deb -Znone -b files shoal.deb", folder});
+    ASSERT_TRUE(built.ok()) << built.status().message();
+    setenv("PATH", (folder + ":" + path).c_str(), 1);
+    request.package = folder + "/shoal.deb";
+    request.kubeconfig = folder + "/kubeconfig";
+    for (const char name : std::string("abcde")) set_machine(name, "");
+  }
+  void TearDown() override {
+    setenv("PATH", path.c_str(), 1);
+    std::filesystem::remove_all(folder);
+  }
+
+  void write(const std::string& name, std::string_view text) {
+    const std::filesystem::path file = folder + "/" + name;
+    std::filesystem::create_directories(file.parent_path());
+    std::ofstream(file) << text;
+  }
+  void set_machine(char name, const std::string& facts) {
+    write({name}, fmt::format("{}\nhost={}\naddress=10.0.0.{}/24\ndistribution=debian\nrelease=12\n"
+                              "architecture=all\nsystemd=yes\nfree-data=9000000\ninstalled=1\n",
+                              facts, name, int(name)));
+  }
+  // Each word is the name of a member, followed by its role.
+  void set_cluster(std::string_view words) {
+    std::string nodes;
+    for (const auto word : split_at(words, ' ')) {
+      set_machine(word[0], fmt::format("cluster=1\nadvertise=10.0.0.{}", int(word[0])));
+      nodes += fmt::format(R"(,{{"name":"{}","api":"https://10.0.0.{}:6443","role":"{}"}})",
+                           word[0], int(word[0]), word.substr(1));
+    }
+    write("status", R"({"nodes":[)" + nodes.substr(1) + "]}");
+  }
+  std::string create(std::string_view names, size_t workers = 0) {
+    write("steps", "");
+    request.destinations.clear();
+    for (const char name : names) request.destinations.push_back({name});
+    request.workers = workers;
+    error = create_cluster(request, [](const std::string&) {}).status().message();
+    return read_file(folder + "/steps");
+  }
+  bool error_has(std::string_view text) const { return error.find(text) != error.npos; }
+
+  const std::string path = getenv("PATH");
+  std::string folder = ::testing::TempDir() + "creation-XXXXXX";
+  CreateRequest request;
+  std::string error;
+};
+
+TEST_F(CreationTest, only_new_machines_get_a_token) {
+  set_cluster("aLeader");
+  set_machine('a', "");
+  EXPECT_EQ(create("abc", 1), "b=node c=worker revoke revoke done") << error;
+  set_cluster("aLeader bVoter cWorker");
+  EXPECT_EQ(create("abc"), "b= c= revoke done") << error;
+  EXPECT_EQ(create("abcde", 1), "b= c= d=node e=worker revoke revoke done") << error;
+}
+
+TEST_F(CreationTest, a_worker_that_denies_its_membership_gets_no_token_for_nodes) {
+  request.add = true;
+  set_cluster("aLeader cWorker");
+  for (const char* lie : {"key=yes", "name=other"}) {
+    set_machine('c', lie);
+    EXPECT_EQ(create("abc"), "revoke ") << lie;
+    EXPECT_TRUE(error_has("shoal node remove c")) << error;
+  }
+  set_cluster("aLeader cVoter");  // each node reports its own role
+  set_machine('c', "key=yes");
+  EXPECT_EQ(create("ac"), "c=worker revoke revoke done") << error;
+}
+
+TEST_F(CreationTest, an_interrupted_join_is_repeated) {
+  set_cluster("aLeader bUnknown cWorker");
+  set_machine('b', "key=yes");
+  set_machine('c', "key=yes");
+  EXPECT_EQ(create("abc", 1), "b=worker c=worker revoke revoke done") << error;
+}
+
+}  // namespace
+}  // namespace shoal::install
