@@ -246,6 +246,14 @@ class InitJoinReset(BareMachines):
             self.b.run(line)
         self.assertEqual(len(json.loads(self.a.run("shoal status -o json"))["nodes"]), 2)
 
+    def test_a_node_whose_data_is_not_mounted(self):
+        self.fleet.shoal("create", "root@a", "root@b")
+        self.b.run("systemctl stop shoal; mv /var/lib/shoal /var/lib/unmounted")
+        self.assert_fails(self.b.attempt("shoal reset"), "mount it")
+        self.b.run("mv -T /var/lib/unmounted /var/lib/shoal")
+        self.fleet.shoal("create", "root@a", "root@b")
+        self.assert_cluster("ab")
+
     def test_reset_leaves_no_trace(self):
         self.install(*self.machines)
         self.a.run("mkdir /srv/foreign; echo kept > /srv/foreign/file")

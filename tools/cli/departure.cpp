@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <set>
 
+#include "actors/cluster/identity/cluster_note.hpp"
 #include "actors/cluster/identity/removal_note.hpp"
 #include "actors/cluster/rules/member.hpp"
 #include "schema/base/files.hpp"
@@ -25,6 +26,7 @@ enum class Standing {
   last_replica,  // all other members are workers
   maybe_alone,   // it knows no other replica, and does not say whether it has workers
   unidentified,  // it has entered a cluster, but its identity is missing
+  without_data,  // it has entered a cluster, but its data directory is missing
   in_group,      // a replica or a witness beside others, as far as its files say
 };
 
@@ -40,8 +42,13 @@ Standing standing_of_only_replica(const Departure& departure) {
 
 Standing standing_of(const Departure& departure, const std::string& node) {
   const std::string& data = departure.data_dir;
-  if (exists(cluster::removal_note_of(data)) || !exists(data + "/VERSION"))
-    return Standing::unneeded;
+  if (exists(cluster::removal_note_of(data))) return Standing::unneeded;
+  if (!exists(data + "/VERSION")) {
+    const bool has_entered = exists(departure.member_mark) ||
+                             exists(cluster::cluster_note_of(data)) ||
+                             exists(departure.identity_dir + "/cluster");
+    return has_entered && !departure.resumed ? Standing::without_data : Standing::unneeded;
+  }
   if (!exists(data + "/identity/node.key") && !departure.resumed) return Standing::unidentified;
   // A node that has created or recovered a cluster writes this file later.
   const std::string file = data + "/identity/members";
@@ -67,6 +74,11 @@ std::string objection_to(Standing standing, const std::string& data_dir) {
       return fmt::format(
           "{0} belongs to a cluster, but {0}/identity/node.key is missing, so the node's role is "
           "unknown. If the disk of --identity-dir is not mounted, mount it.",
+          data_dir);
+    case Standing::without_data:
+      return fmt::format(
+          "this machine has entered a cluster, but {}/VERSION is missing, so the node's role is "
+          "unknown. If the disk of the data directory is not mounted, mount it.",
           data_dir);
     default:
       return "";
@@ -131,7 +143,8 @@ Result<bool> depart(const Departure& departure) {
   const std::string objection = objection_to(standing, departure.data_dir);
   if (!objection.empty() && !departure.insists) return refusal_to_erase(objection);
   warn_of_volumes(departure);
-  if (standing == Standing::unlisted || standing == Standing::unidentified)
+  if (standing == Standing::unlisted || standing == Standing::unidentified ||
+      standing == Standing::without_data)
     departure.say(warning_of_listing(node));
   SHOAL_TRY(departure.confirm());
   if (standing != Standing::in_group) return false;

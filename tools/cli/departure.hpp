@@ -8,9 +8,10 @@
 namespace shoal::cli {
 
 struct Departure {
-  std::string data_dir, volumes_dir;
-  bool resumed = false;  // an earlier reset has begun to erase the node
-  bool insists = false;  // --yes
+  std::string data_dir, volumes_dir, identity_dir;
+  std::string member_mark;  // a file outside the data directory, see install::member_mark
+  bool resumed = false;     // an earlier reset has begun to erase the node
+  bool insists = false;     // --yes
   // Called once, before anything changes. Without `insists`, no warning follows it.
   std::function<Status()> confirm;
   // Runs `shoal` with these words for the node of this machine.

@@ -17,6 +17,8 @@ struct DepartureTest : ::testing::Test {
   void SetUp() override {
     ASSERT_TRUE(mkdtemp(folder.data()));
     departure = {.data_dir = folder + "/data", .volumes_dir = folder + "/volumes"};
+    departure.identity_dir = folder + "/keys";
+    departure.member_mark = folder + "/member";
     departure.confirm = [this] { return steps += "ask ", answer; };
     departure.say = [this](const std::string& line) {
       if (line.starts_with("warning")) steps += "warn ", warnings += line;
@@ -130,6 +132,23 @@ TEST_F(DepartureTest, a_node_that_has_never_entered_a_cluster_is_erased) {
   std::filesystem::remove(folder + "/data/VERSION");
   std::filesystem::remove(folder + "/data/identity/members");
   EXPECT_EQ(run(), "ask erase");
+}
+
+TEST_F(DepartureTest, a_node_whose_data_is_not_mounted_is_erased_only_with_yes) {
+  std::filesystem::remove_all(folder + "/data");
+  for (const std::string trace : {"member", "data-cluster", "keys/cluster"}) {
+    SCOPED_TRACE(trace);
+    write(trace, "");
+    departure.insists = departure.resumed = false;
+    EXPECT_EQ(run(), "refused");
+    EXPECT_NE(error.find("mount it"), std::string::npos) << error;
+    departure.insists = true;
+    EXPECT_EQ(run(), "warn ask erase");
+    departure.insists = false;
+    departure.resumed = true;  // a reset deletes the data before the marks
+    EXPECT_EQ(run(), "ask erase");
+    std::filesystem::remove(folder + "/" + trace);
+  }
 }
 
 TEST_F(DepartureTest, a_node_whose_identity_is_not_mounted_is_erased_only_with_yes) {

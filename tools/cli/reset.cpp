@@ -42,6 +42,9 @@ Departure departure_of(const install::OwnMachine& machine, bool insists) {
   const std::string mark = std::string(install::setup_folder) + "/resetting";
   return {.data_dir = machine.data_dir(),
           .volumes_dir = machine.volumes_dir(),
+          .identity_dir = install::value_of(machine.settings(), "identity-dir",
+                                            machine.data_dir() + "/identity"),
+          .member_mark = install::member_mark,
           .resumed = install::exists(mark),
           .insists = insists,
           .confirm = ask,

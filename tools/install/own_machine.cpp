@@ -211,7 +211,10 @@ Status OwnMachine::enter(const Entry& entry, const std::function<Status()>& is_r
   const Status written =
       after == read_file(config_file) ? Status() : write_config(config_file, after);
   unlink(token_file);
-  return started.ok() ? written : started;
+  const Status marked =
+      cluster().empty() ? Status() : local::write_private_file(member_mark, cluster() + "\n");
+  SHOAL_TRY(started);
+  return written.ok() ? marked : written;
 }
 
 Status OwnMachine::check_erasable() const {

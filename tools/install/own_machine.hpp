@@ -14,6 +14,8 @@ namespace shoal::install {
 inline constexpr const char* config_file = "/etc/shoal/shoald.conf";
 // Holds what `shoal reset` restores.
 inline constexpr const char* setup_folder = "/var/lib/shoal-setup";
+// Says that the machine has entered a cluster, also while the disk of its data is not mounted.
+inline constexpr const char* member_mark = "/var/lib/shoal-setup/member";
 
 // How a machine becomes a node.
 struct Entry {
