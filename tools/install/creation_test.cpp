@@ -5,9 +5,11 @@
 
 #include <filesystem>
 #include <fstream>
+#include <regex>
 
 #include "schema/base/files.hpp"
 #include "schema/base/text.hpp"
+#include "tools/install/rules/survey.hpp"
 
 namespace shoal::install {
 namespace {
@@ -59,6 +61,15 @@ struct CreationTest : ::testing::Test {
     write({name}, fmt::format("{}\nhost={}\naddress=10.0.0.{}/24\ndistribution=debian\nrelease=12\n"
                               "architecture=all\nsystemd=yes\nfree-data=9000000\ninstalled=1\n",
                               facts, name, int(name)));
+  }
+  // Runs the real script on the files of the folder, as if shoald were down.
+  void survey_files_of_a() {
+    write("shoal", "#!/bin/false\n");
+    std::filesystem::permissions(folder + "/shoal", std::filesystem::perms::owner_all);
+    const std::string script = std::regex_replace(
+        survey_script(std::nullopt, false), std::regex("/(etc|var/lib)/shoal"), folder + "$&");
+    set_machine('a', "");
+    write("a", read_file(folder + "/a") + *remote::output_of({"sh", "-c", script}));
   }
   // Each word is the name of a member, followed by its role.
   void set_cluster(std::string_view words) {
@@ -113,6 +124,27 @@ TEST_F(CreationTest, an_interrupted_join_is_repeated) {
   set_machine('b', "key=yes");
   set_machine('c', "key=yes");
   EXPECT_EQ(create("abc", 1), "b=worker c=worker revoke revoke done") << error;
+}
+
+TEST_F(CreationTest, add_founds_no_cluster) {
+  set_cluster("aLeader");
+  set_machine('a', "");
+  request.add = true;
+  EXPECT_EQ(create("ab"), "");
+  EXPECT_TRUE(error_has("a: it is no node")) << error;
+}
+
+TEST_F(CreationTest, a_node_without_its_data_founds_no_cluster) {
+  for (const std::string trace : {"var/lib/shoal-setup/member", "var/lib/shoal-cluster"}) {
+    write(trace, "");
+    survey_files_of_a();
+    EXPECT_EQ(create("a"), "");
+    EXPECT_TRUE(error_has("mount it") && error_has(trace)) << error;
+    std::filesystem::remove(folder + "/" + trace);
+  }
+  write("var/lib/shoal-setup/complete", "");  // an interrupted `shoal init` leaves this
+  survey_files_of_a();
+  EXPECT_EQ(create("a"), "revoke done") << error;
 }
 
 }  // namespace

@@ -191,6 +191,10 @@ Status OwnMachine::start(const Settings& added, const Entry& entry,
 }
 
 Status OwnMachine::enter(const Entry& entry, const std::function<Status()>& is_ready) {
+  if (cluster().empty() && entry.join_address.empty()) {
+    SHOAL_ASSIGN(const auto founder, survey_of({}));
+    SHOAL_TRY(check_founder(founder));
+  }
   // An interrupted command may have left a shoald that still tries to enter a cluster.
   if (cluster().empty()) SHOAL_TRY(systemctl({"disable", "--now", "shoal"}));
   SHOAL_ASSIGN(const auto survey, survey_of(entry));

@@ -168,8 +168,25 @@ Status check_machines(Surveys machines, bool add) {
     check_name(machines.first(i), machines[i], problems);
     check_cluster(machines.front(), machines[i], problems);
   }
+  const Survey& first = machines.front();
+  if (const Status founder = check_founder(first); !founder.ok())
+    problems.push_back(founder.message());
+  else if (add && first.cluster.empty())
+    problems.push_back(about(first,
+                             "it is no node, so --add has no cluster to add to. Name a node first, "
+                             "or omit --add to create a new cluster"));
   if (!add) check_intent(machines, problems);
   return refusal_of(problems);
+}
+
+Status check_founder(const Survey& machine) {
+  if (machine.member_trace.empty() || machine.is_half_reset) return {};
+  return {Code::conflict,
+          about(machine,
+                "it has entered a cluster, but its data directory is empty. If a disk is "
+                "not mounted, mount it. If the data is lost, join through another node, or "
+                "restore a backup. To create a new cluster, delete " +
+                    machine.member_trace)};
 }
 
 Status check_own_machine(const Survey& machine) {

@@ -14,11 +14,13 @@ using Surveys = std::span<const Survey>;  // the first machine has the cluster, 
 // Returns an error with these lines, or ok if there are none.
 Status refusal_of(const std::vector<std::string>& problems);
 
-// Checks the systems, the names and the clusters. With `add`, new machines may join a cluster that
-// has other members than these.
+// Checks the systems, the names and the clusters. With `add`, the first machine must be a node, and
+// its cluster may have other members than these.
 Status check_machines(Surveys machines, bool add);
 // The part of that which concerns a machine with the package, for `shoal init` and `shoal join`.
 Status check_own_machine(const Survey& machine);
+// Another part, for `shoal init`: a node whose data is missing must not found a second cluster.
+Status check_founder(const Survey& machine);
 
 // A node as `shoal status` of the first machine shows it.
 struct ListedMember {

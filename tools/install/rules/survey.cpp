@@ -40,6 +40,10 @@ if [ -e "$data/VERSION" ]; then
     cut -d '"' -f 4 | sed 's/^/member=/' | grep . ||
     tr , '\n' < "$data-cluster" | sed 's/^ *\([^ ]*\).*/member=\1/'
   timeout 10 shoal kubeconfig --ttl 1m | sed -n 's|^ *server: https://\(.*\):.*|api=\1|p'
+else
+  for file in /var/lib/shoal-setup/member "${data%/}-cluster"; do
+    [ -e "$file" ] && echo "trace=$file"
+  done
 fi
 if [ -n "$probed" ]; then
   ip neighbour flush to "$probed"
@@ -92,6 +96,7 @@ Survey parse_survey(std::string_view output) {
   survey.api_host = text("api");
   survey.has_node_key = !text("key").empty();
   survey.is_half_reset = !text("resetting").empty();
+  survey.member_trace = text("trace");
   for (const auto& [name, value] : lines) {
     if (name == "address") add_address(value, survey);
     if (name == "member" && std::ranges::count(survey.members, value) == 0)

@@ -35,6 +35,7 @@ struct Survey {
   std::vector<std::string> members;  // as far as the node knows them
   bool has_node_key = false;         // it has at least tried to enter a cluster
   bool is_half_reset = false;
+  std::string member_trace;  // a file that shows that it was a node, if it has no data now
 
   std::string name() const;  // that its node has or would get
 };
