@@ -93,6 +93,9 @@ class Create(BareMachines):
         self.fleet.spare.power_on()
         words = [self.b.destination, self.fleet.spare.destination]
         self.assert_fails(self.fleet.try_shoal("create", *words), "belongs to another cluster", "--add")
+        self.b.run("systemctl stop shoal")
+        self.assert_fails(self.fleet.try_shoal("create", *words), "belongs to another cluster", "No machine was changed")
+        self.b.run("systemctl start shoal")
         self.assert_fails(self.fleet.try_shoal("create", *words, "--add", "--package", self.fleet.repackage("99")),
                           "the cluster runs version")
         # A workstation without the file gets the package from the node.

@@ -274,6 +274,10 @@ class Creation {
                     [](auto& each) { return !each.cluster.empty(); }))
       return roles;
     SHOAL_ASSIGN(const auto members, list_members(*machines_.front()));
+    // If the first node was down during the survey, its files have not named all members.
+    surveys_.front().members.clear();
+    for (const auto& member : members) surveys_.front().members.push_back(member.name);
+    if (!request_.add) SHOAL_TRY(check_intent(surveys_));
     SHOAL_TRY(in_parallel([&](size_t i) -> Status {
       if (i == 0) return {};
       SHOAL_ASSIGN(roles[i], choose_token(surveys_[i], i >= machines_.size() - request_.workers,

@@ -7,6 +7,7 @@
 #include <fstream>
 #include <regex>
 
+#include "actors/cluster/rules/member.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/text.hpp"
 #include "tools/install/rules/survey.hpp"
@@ -145,6 +146,32 @@ TEST_F(CreationTest, a_node_without_its_data_founds_no_cluster) {
   write("var/lib/shoal-setup/complete", "");  // an interrupted `shoal init` leaves this
   survey_files_of_a();
   EXPECT_EQ(create("a"), "revoke done") << error;
+}
+
+TEST_F(CreationTest, a_node_that_is_down_gets_new_machines_only_if_all_members_are_named) {
+  set_cluster("aLeader");
+  write("var/lib/shoal/VERSION", "");
+  write("var/lib/shoal/identity/cluster", "1");
+  survey_files_of_a();  // it has just founded or restored its cluster
+  EXPECT_EQ(create("ab"), "b=node revoke done") << error;
+
+  set_cluster("aLeader cVoter");
+  cluster::Members members;
+  for (const std::string name : {"a", "c"})
+    members[name] = {.name = name, .id = MemberId{1}, .pin = std::string(cluster::pin_bytes, 'p')};
+  write("var/lib/shoal/identity/members", cluster::encode(members).view());
+  survey_files_of_a();
+  EXPECT_EQ(create("ab"), "");
+  EXPECT_TRUE(error_has("also has the node c") && error_has("No machine was changed")) << error;
+  EXPECT_EQ(create("abc"), "b=node c= revoke done") << error;
+}
+
+TEST_F(CreationTest, members_that_the_survey_has_missed_also_need_add) {
+  set_cluster("aLeader cWorker");
+  EXPECT_EQ(create("ab"), "revoke ");
+  EXPECT_TRUE(error_has("also has the node c")) << error;
+  request.add = true;
+  EXPECT_EQ(create("ab"), "b=node revoke done") << error;
 }
 
 }  // namespace

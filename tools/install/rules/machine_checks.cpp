@@ -80,20 +80,6 @@ void check_cluster(const Survey& first, const Survey& machine, Problems& problem
   }
 }
 
-// A mistake in the first name must not add machines to somebody's cluster.
-void check_intent(Surveys machines, Problems& problems) {
-  const Survey& first = machines.front();
-  if (std::ranges::none_of(machines, [](const Survey& each) { return each.cluster.empty(); }))
-    return;
-  for (const auto& member : first.members)
-    if (std::ranges::count(machines, member, &Survey::name) == 0)
-      return problems.push_back(about(
-          first, fmt::format("it belongs to another cluster ({:.8}), which also has the node {}. "
-                             "To add the new machines to it, use --add. To erase its node, run "
-                             "`shoal reset` there",
-                             first.cluster, member)));
-}
-
 bool contains(const Ipv4Range& range, uint32_t ip) {
   return ip - range.base < range.size();
 }
@@ -175,8 +161,24 @@ Status check_machines(Surveys machines, bool add) {
     problems.push_back(about(first,
                              "it is no node, so --add has no cluster to add to. Name a node first, "
                              "or omit --add to create a new cluster"));
-  if (!add) check_intent(machines, problems);
+  if (const Status intent = check_intent(machines); !add && !intent.ok())
+    problems.push_back(intent.message());
   return refusal_of(problems);
+}
+
+Status check_intent(Surveys machines) {
+  const Survey& first = machines.front();
+  if (std::ranges::none_of(machines, [](const Survey& each) { return each.cluster.empty(); }))
+    return {};
+  for (const auto& member : first.members)
+    if (std::ranges::count(machines, member, &Survey::name) == 0)
+      return {Code::conflict,
+              about(first, fmt::format(
+                               "it belongs to another cluster ({:.8}), which also has the node {}. "
+                               "To add the new machines to it, use --add. To erase its node, run "
+                               "`shoal reset` there",
+                               first.cluster, member))};
+  return {};
 }
 
 Status check_founder(const Survey& machine) {

@@ -21,6 +21,8 @@ Status check_machines(Surveys machines, bool add);
 Status check_own_machine(const Survey& machine);
 // Another part, for `shoal init`: a node whose data is missing must not found a second cluster.
 Status check_founder(const Survey& machine);
+// The part that `add` omits: a mistake in the first name must not add machines to another cluster.
+Status check_intent(Surveys machines);
 
 // A node as `shoal status` of the first machine shows it.
 struct ListedMember {

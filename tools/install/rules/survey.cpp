@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "actors/cluster/rules/member.hpp"
+#include "schema/base/base64.hpp"
 #include "schema/base/text.hpp"
 #include "tools/install/rules/settings.hpp"
 
@@ -37,8 +39,10 @@ echo "advertise=$(setting advertise)"
 if [ -e "$data/VERSION" ]; then
   echo "cluster=$(cat "$data/identity/cluster" || echo unknown)"
   timeout 10 shoal status -o json | grep -o '{"name":"[^"]*","api"' |
-    cut -d '"' -f 4 | sed 's/^/member=/' | grep . ||
+    cut -d '"' -f 4 | sed 's/^/member=/' | grep . || {
     tr , '\n' < "$data-cluster" | sed 's/^ *\([^ ]*\).*/member=\1/'
+    echo "saved-members=$(base64 -w 0 "$data/identity/members")"
+  }
   timeout 10 shoal kubeconfig --ttl 1m | sed -n 's|^ *server: https://\(.*\):.*|api=\1|p'
 else
   for file in /var/lib/shoal-setup/member "${data%/}-cluster"; do
@@ -61,6 +65,18 @@ uint64_t bytes_of_kib(const std::string& text) {
 void add_address(const std::string& text, Survey& survey) {
   const auto ip = parse_ipv4(text.substr(0, text.find('/')));
   if (ip) survey.addresses.push_back({*ip, parse_ipv4_range(text).value_or(Ipv4Range{*ip, 32})});
+}
+
+void add_member(const std::string& name, Survey& survey) {
+  if (std::ranges::count(survey.members, name) == 0) survey.members.push_back(name);
+}
+
+// `text` is the file identity/members, which omits the workers.
+void add_saved_members(const std::string& text, Survey& survey) {
+  const auto bytes = decode_base64(text);
+  if (!bytes.ok() || bytes->empty()) return;
+  if (const auto members = cluster::decode_members(Bytes::copy(*bytes)); members.ok())
+    for (const auto& [name, member] : *members) add_member(name, survey);
 }
 
 }  // namespace
@@ -99,8 +115,8 @@ Survey parse_survey(std::string_view output) {
   survey.member_trace = text("trace");
   for (const auto& [name, value] : lines) {
     if (name == "address") add_address(value, survey);
-    if (name == "member" && std::ranges::count(survey.members, value) == 0)
-      survey.members.push_back(value);
+    if (name == "member") add_member(value, survey);
+    if (name == "saved-members") add_saved_members(value, survey);
   }
   return survey;
 }
