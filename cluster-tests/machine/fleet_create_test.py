@@ -81,6 +81,9 @@ class Create(BareMachines):
         self.assert_cluster()
         self.assertEqual(self.fleet.kubeconfig.stat().st_mode & 0o777, 0o600)
         self.assertIn("admin@example.com", self.fleet.kubectl("-nkube-system", "get", "cm", "shoal-acme", "-oyaml"))
+        self.assert_fails(self.fleet.try_shoal("create", "root@a", "--api-address", "10.88.0.101"),
+                          "shoal-api already", "No machine was changed")
+        self.assert_fails(self.a.attempt("shoal init --acme-email other@example.com"), "shoal-acme already")
         self.fleet.kubectl("-nkube-system", "delete", "cm", "shoal-acme")
         self.fleet.shoal("deploy", self.fleet.busybox_archive("app:1", PAGE), "--host", "app.example.com", "--port", 8080)
         self.assertEqual(subprocess.check_output(["curl", "-fsSk", "https://app.example.com"]), b"hello\n")

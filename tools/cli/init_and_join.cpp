@@ -11,6 +11,7 @@
 #include "tools/cli/command.hpp"
 #include "tools/cli/node_entry.hpp"
 #include "tools/install/own_machine.hpp"
+#include "tools/install/rules/machine_checks.hpp"
 #include "tools/remote/ssh.hpp"
 
 namespace shoal::cli {
@@ -50,18 +51,53 @@ Status check_ready(bool& worker) {
   return {Code::unavailable, "it has not reported its state"};
 }
 
+install::Settings data_of_config_map(const std::string& text) {
+  const json::Value map = json::parse_or_null(text);
+  install::Settings data;
+  if (const json::Value& found = json::at(map, "data"); found.is_object())
+    for (const auto& [key, value] : found.members())
+      data.push_back({key, std::string(value.text_or_empty())});
+  return data;
+}
+
+struct AbsentMap {
+  std::string path, content;
+};
+
+// Returns `conflict` if the cluster has one of the ConfigMaps with other values.
+Result<std::vector<AbsentMap>> absent_maps(ApiSession& session, const ClusterWishes& wishes) {
+  std::vector<AbsentMap> absent;
+  for (const auto& [name, wanted] :
+       {std::pair("shoal-acme", wishes.acme_config), {"shoal-api", wishes.api_config}}) {
+    if (wanted.empty()) continue;
+    const std::string path = std::string("/api/v1/namespaces/kube-system/configmaps/") + name;
+    const auto found = session.send("GET", path);
+    if (found.status().code() != Code::not_found) SHOAL_TRY(found);
+    const auto present = data_of_config_map(found.ok() ? *found : "");
+    SHOAL_TRY(install::check_config_map(name, present, data_of_config_map(wanted)));
+    if (present.empty()) absent.push_back({path, wanted});
+  }
+  return absent;
+}
+
+// Succeeds if the node does not answer, because write_objects() checks again.
+Status check_wishes(const ClusterWishes& wishes) {
+  auto session = ApiSession::open(of_own_node());
+  if (!session.ok()) return {};
+  session->set_timeout(request_timeout);
+  const Status status = absent_maps(*session, wishes).status();
+  return status.code() == Code::conflict ? status : Status();
+}
+
 Status write_objects(const Arguments& arguments, const ClusterWishes& wishes) {
   SHOAL_ASSIGN(const auto name, own_name());
   SHOAL_ASSIGN(auto session, ApiSession::open(of_own_node()));
+  SHOAL_ASSIGN(const auto absent, absent_maps(session, wishes));
   if (arguments.has("reached-as"))
     SHOAL_TRY(session.send("PATCH", "/api/v1/nodes/" + name,
                            fmt::format(R"({{"metadata":{{"annotations":{{"shoal.dev/ssh":{}}}}}}})",
                                        local::json_quoted(arguments.get("reached-as")))));
-  const std::string maps = "/api/v1/namespaces/kube-system/configmaps/";
-  if (!wishes.acme_config.empty())
-    SHOAL_TRY(session.apply(maps + "shoal-acme", wishes.acme_config, "shoal-init"));
-  if (!wishes.api_config.empty())
-    SHOAL_TRY(session.apply(maps + "shoal-api", wishes.api_config, "shoal-init"));
+  for (const auto& [path, content] : absent) SHOAL_TRY(session.apply(path, content, "shoal-init"));
   return {};
 }
 
@@ -126,6 +162,7 @@ Status run_init(const Arguments& arguments) {
   if (seconds < 1 || seconds > cluster::join_token_life_max / std::chrono::seconds(1))
     return {Code::bad_request, "--token-ttl must be between 1s and 365d"};
   SHOAL_ASSIGN(const auto wishes, cluster_wishes_of(arguments));
+  if (arguments.has("check-only")) return check_wishes(wishes);
   install::Entry entry;
   SHOAL_ASSIGN(entry.settings, settings_of(arguments));
   entry.settings.insert(entry.settings.end(), wishes.settings.begin(), wishes.settings.end());
@@ -220,7 +257,8 @@ Command init_command() {
       "On a machine that is a node already, it creates no cluster, and prints a new line.\n\n"
       "  shoal init --api-address 10.0.0.100\n",
       with_new_cluster_options(with_own_options(
-          {{"token-ttl", "DURATION", "how long the `shoal join` line works", "24h"}})),
+          {{"token-ttl", "DURATION", "how long the `shoal join` line works", "24h"},
+           {"check-only", "", "only compare the API address and ACME with the running cluster"}})),
       run_init};
 }
 

@@ -92,6 +92,7 @@ class Creation {
     SHOAL_TRY(connect());
     SHOAL_TRY(survey());
     SHOAL_TRY(check_machines(surveys_, request_.add));
+    SHOAL_TRY(check_cluster_options());
     // A minimal system gets the program `ip` with the package.
     if (std::ranges::none_of(surveys_, [](auto& each) { return each.addresses.empty(); }))
       SHOAL_TRY(plan_network());
@@ -163,6 +164,13 @@ class Creation {
       surveys_[i].ssh_address = parse_ipv4(machines_[i]->address()).value_or(0);
       return {};
     });
+  }
+
+  Status check_cluster_options() {
+    if (!is_configured(0) || request_.init_words.empty()) return {};
+    std::vector<std::string> init = {"shoal", "init", "--check-only"};
+    init.insert(init.end(), request_.init_words.begin(), request_.init_words.end());
+    return run_shoal(0, init, request_.init_input).status();
   }
 
   Status plan_network() {

@@ -23,6 +23,7 @@ case $last in
   *'exec cat'*) echo shoal-output: 0; exec cat > /dev/null ;;
   *os-release*) cat $host ;;
   *'shoal doctor'*) echo '{"findings":[]}' ;;
+  *--check-only*) ! grep shoal: refusal >&2 ;;
   *'shoal init'*) echo '{"join":"10.0.0.97:7443","token":"node","tokenId":"1"}' ;;
   *'shoal status'*) cat status ;;
   *'token create --role worker'*) echo '{"token":"worker","id":"2"}' ;;
@@ -172,6 +173,15 @@ TEST_F(CreationTest, members_that_the_survey_has_missed_also_need_add) {
   EXPECT_TRUE(error_has("also has the node c")) << error;
   request.add = true;
   EXPECT_EQ(create("ab"), "b=node revoke done") << error;
+}
+
+TEST_F(CreationTest, other_settings_of_the_cluster_are_refused_before_any_change) {
+  set_cluster("aLeader");
+  request.init_words = {"--api-address=other.example.com"};
+  EXPECT_EQ(create("ab"), "b=node revoke done") << error;
+  write("refusal", "shoal: another address");
+  EXPECT_EQ(create("ab"), "");
+  EXPECT_EQ(error, "a: another address\nNo machine was changed");
 }
 
 }  // namespace

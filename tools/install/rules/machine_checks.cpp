@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "schema/base/text.hpp"
 #include "schema/model/walk/names.hpp"
 
 namespace shoal::install {
@@ -78,6 +79,16 @@ void check_cluster(const Survey& first, const Survey& machine, Problems& problem
                     "there to erase its node",
                     machine.cluster, first.destination, first.cluster));
   }
+}
+
+// The key `names` of shoal-api holds a list.
+bool provides(const Setting& present, const Setting& wanted) {
+  if (present.name != wanted.name) return false;
+  if (present.name != "names") return trim(present.value) == trim(wanted.value);
+  std::string names = to_lower(present.value);
+  std::ranges::replace_if(
+      names, [](char c) { return c == ',' || c < ' '; }, ' ');
+  return (" " + names + " ").find(" " + wanted.value + " ") != names.npos;
 }
 
 bool contains(const Ipv4Range& range, uint32_t ip) {
@@ -195,6 +206,19 @@ Status check_own_machine(const Survey& machine) {
   Problems problems;
   check_state(machine, problems);
   return refusal_of(problems);
+}
+
+Status check_config_map(const std::string& name, const Settings& present, const Settings& wanted) {
+  if (present.empty()) return {};
+  for (const auto& setting : wanted)
+    if (std::ranges::none_of(present, [&](const Setting& each) { return provides(each, setting); }))
+      return {
+          Code::conflict,
+          fmt::format("the cluster has the ConfigMap {0} already, and its key {1} is '{2:.80}', "
+                      "not '{3:.80}'. Omit the option, or change the value with `kubectl -n "
+                      "kube-system edit configmap {0}`",
+                      name, setting.name, value_of(present, setting.name), setting.value)};
+  return {};
 }
 
 Result<TokenRole> choose_token(const Survey& machine, bool as_worker,

@@ -5,6 +5,7 @@
 #include <span>
 
 #include "schema/base/result.hpp"
+#include "tools/install/rules/settings.hpp"
 #include "tools/install/rules/survey.hpp"
 
 namespace shoal::install {
@@ -23,6 +24,9 @@ Status check_own_machine(const Survey& machine);
 Status check_founder(const Survey& machine);
 // The part that `add` omits: a mistake in the first name must not add machines to another cluster.
 Status check_intent(Surveys machines);
+
+// Compares the data of a ConfigMap in kube-system. Unless it is empty, it must have these values.
+Status check_config_map(const std::string& name, const Settings& present, const Settings& wanted);
 
 // A node as `shoal status` of the first machine shows it.
 struct ListedMember {

@@ -87,6 +87,19 @@ TEST(Settings, ANodeRefusesOtherValues) {
   EXPECT_FALSE(check_unchanged(present, {{"vxlan", "true"}}).ok());
 }
 
+TEST(Settings, AClusterRefusesOtherValues) {
+  const auto accepts = [](const Settings& present, const Settings& wanted) {
+    return check_config_map("shoal-api", present, wanted).ok();
+  };
+  const Settings present = {{"address", "10.0.0.1\n"}, {"names", "a.example, B.example"}};
+  EXPECT_TRUE(accepts({}, present));
+  EXPECT_TRUE(accepts(present, {{"address", "10.0.0.1"}}));
+  EXPECT_TRUE(accepts(present, {{"names", "b.example"}}));
+  EXPECT_FALSE(accepts(present, {{"address", "10.0.0.2"}}));
+  EXPECT_FALSE(accepts(present, {{"names", "example"}}));
+  EXPECT_FALSE(accepts({present[1]}, {present[0]}));
+}
+
 TEST(ContainerdConfig, FindsTheSystemdDriver) {
   EXPECT_TRUE(uses_systemd_cgroups("[x]\n  SystemdCgroup = true\n"));
   EXPECT_FALSE(uses_systemd_cgroups("SystemdCgroup = false\n# SystemdCgroup = true\n"));
