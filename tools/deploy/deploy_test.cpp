@@ -75,7 +75,8 @@ TEST_F(Deploy, advises_the_api_address_for_the_dns_record) {
 }
 
 TEST_F(Deploy, keeps_the_number_of_replicas) {
-  answer("/deployments/app", "{" + own_ + R"(, "spec": {"replicas": 7}})");
+  answer("/deployments/app", "{" + own_ + R"(, "spec": {"replicas": 7,
+      "template": {"spec": {"containers": [{"image": "app:1"}]}}}})");
   ASSERT_TRUE(survey(api(), app_, {.replicas = true}).ok());
   EXPECT_EQ(app_.replicas, 2);
   ASSERT_TRUE(survey(api(), app_, {}).ok());
@@ -101,6 +102,27 @@ TEST_F(Deploy, knows_an_application_by_its_host) {
   EXPECT_EQ(app_.name, "first");
   ASSERT_TRUE(survey(api(), app_, {}).ok());
   EXPECT_EQ(app_.name, "second-example-com");
+}
+
+TEST_F(Deploy, another_image_does_not_take_a_name_if_only_one_of_them_has_a_host) {
+  const auto code = [&](const char* image, const char* host, Chosen chosen = {}) {
+    app_.image = image, app_.host = host;
+    return survey(api(), app_, chosen).code();
+  };
+  answer("/deployments/app", "{" + own_ + R"(, "spec": {"template": {"spec": {"containers":
+      [{"name": "app", "image": "r.example/one/app:1"}]}}}})");
+  EXPECT_EQ(code("r.example/two/app:1", "app.example.com"), Code::already_exists);
+  EXPECT_EQ(code("r.example/two/app:1", "app.example.com", {.name = true}), Code::ok);
+  EXPECT_EQ(code("r.example/one/app:2", "app.example.com"), Code::ok);
+  EXPECT_EQ(code("r.example/two/app:1", ""), Code::ok);
+  answer("/ingresses/app", "{" + own_ + "}");
+  EXPECT_EQ(code("r.example/two/app:1", ""), Code::already_exists);
+  EXPECT_EQ(code("r.example/one/app:2", ""), Code::ok);
+  EXPECT_EQ(code("r.example/two/app:1", "app.example.com"), Code::ok);
+  answers_.erase("/deployments/app");  // the Ingress would still lead to the new pods
+  EXPECT_EQ(code("r.example/two/app:1", ""), Code::already_exists);
+  answers_.insert_or_assign("/ingresses/app", Status(Code::forbidden, "no"));
+  EXPECT_EQ(code("r.example/two/app:1", ""), Code::ok);
 }
 
 TEST_F(Deploy, gives_up_early_only_if_its_own_pods_keep_failing) {

@@ -40,6 +40,31 @@ void choose_name(const json::Value& ingresses, Application& application) {
   if (is_taken) application.name = application_name({.path = application.host});
 }
 
+bool runs_repository(const json::Value& deployment, const std::string& image) {
+  const auto wanted = oci::parse_name(image);
+  for (const auto& each : oci::list_of(value_at(deployment, "spec.template.spec"), "containers")) {
+    const auto present = oci::parse_name(value_at(each, "image").text_or_empty());
+    if (wanted.ok() && present.ok() && oci::repository_fit(*wanted, *present) == oci::Fit::exact)
+      return true;
+  }
+  return false;
+}
+
+// Unrelated images can have the same name, and an internal program must not become public.
+Status check_exposure(const ClusterApi& api, const Application& application) {
+  SHOAL_ASSIGN(const json::Value deployment, get_object(api, deployment_path(application)));
+  if (runs_repository(deployment, application.image)) return {};
+  const auto ingress = get_object(api, ingress_path(application));
+  if (deployment.is_null() && ingress.status().code() == Code::forbidden) return {};
+  SHOAL_TRY(ingress);
+  const bool is_public = !ingress->is_null();
+  if (is_public != application.host.empty() || (!is_public && deployment.is_null())) return {};
+  return {Code::already_exists,
+          fmt::format("the application {0} exists {1} a host, and does not run this image. Choose "
+                      "another name with --app, or replace it with --app {0}",
+                      application.name, is_public ? "with" : "without")};
+}
+
 // Ingresses of one namespace can share a host if their paths differ.
 bool takes_host(const json::Value& ingress, const Application& application) {
   const bool is_near = value_at(ingress, "metadata.namespace") == application.namespace_;
@@ -106,6 +131,7 @@ Status survey(const ClusterApi& api, Application& application, Chosen chosen) {
     SHOAL_ASSIGN(const json::Value existing, get_object(api, object.path));
     if (!existing.is_null()) SHOAL_TRY(check_existing(existing, application, chosen));
   }
+  if (!chosen.name) SHOAL_TRY(check_exposure(api, application));
   return check_host(ingresses, application);
 }
 
