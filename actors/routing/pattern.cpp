@@ -40,15 +40,16 @@ size_t end_of_class(std::string_view pcre, size_t start) {
 }
 
 // The JIT of PCRE2 counts steps only at quantifiers, so no limit would stop (a|.)(b|.)(c|.)...
-// It does not count the copies that it makes of ((a){2}){2} either. An optional group that fails
-// adds a step to each alternative that leaves a choice open, and to each such copy.
+// It counts neither the copies that it makes of ((a){2}){2} nor the rounds of (ab)*. An optional
+// group that fails adds a step to each alternative that leaves a choice open, and to each of these.
 std::string with_counted_steps(std::string_view pcre) {
   std::string out;
   for (size_t i = 0, end = 0; i < pcre.size(); i = end) {
     end = pcre[i] == '[' ? end_of_class(pcre, i) : i + 1;
     const bool is_copied =
         pcre.substr(i).starts_with("){") && pcre.find_first_of("0123456789", i) == i + 2;
-    if (pcre[i] == '|' || is_copied) out += "(?:(?!))?";
+    const bool is_looped = pcre.substr(i).starts_with(")*") || pcre.substr(i).starts_with(")+");
+    if (pcre[i] == '|' || is_copied || is_looped) out += "(?:(?!))?";
     out += pcre.substr(i, end - i);
   }
   return out;
@@ -86,7 +87,8 @@ std::string literal_start(std::string_view text) {
   return std::string(text.substr(0, end));
 }
 
-bool pcre_compiles(const std::string& text) {
+// Returns SIZE_MAX if PCRE2 refuses the expression.
+size_t compiled_bytes_of(const std::string& text) {
   const std::unique_ptr<pcre2_compile_context, void (*)(pcre2_compile_context*)> context(
       pcre2_compile_context_create(nullptr), pcre2_compile_context_free);
   pcre2_set_parens_nest_limit(context.get(), pcre_depth_max);
@@ -94,11 +96,11 @@ bool pcre_compiles(const std::string& text) {
   PCRE2_SIZE offset = 0;
   pcre2_code* code = pcre2_compile(reinterpret_cast<PCRE2_SPTR>(text.data()), text.size(), 0,
                                    &error, &offset, context.get());
-  if (!code) return false;
+  if (!code) return SIZE_MAX;
   size_t bytes = 0;
   pcre2_pattern_info(code, PCRE2_INFO_SIZE, &bytes);
   pcre2_code_free(code);
-  return bytes <= pcre_bytes_max;
+  return bytes;
 }
 
 Pattern compile_for_both(const std::string& text) {
@@ -110,13 +112,15 @@ Pattern compile_for_both(const std::string& text) {
   options.set_encoding(RE2::Options::EncodingLatin1);
   options.set_dot_nl(true);
   const auto regex = std::make_shared<const RE2>(text, options);
-  if (!regex->ok() || !pcre_compiles(pcre)) return {};
+  const size_t bytes = regex->ok() ? compiled_bytes_of(pcre) : SIZE_MAX;
+  if (bytes > pcre_bytes_max) return {};
   const auto matches = [regex](std::string_view given) {
     return RE2::FullMatch({given.data(), given.size()}, *regex);
   };
   const bool ignores_case = text.starts_with("(?i:") && text.ends_with(").*");  // as of an Ingress
-  return {std::move(pcre), true, matches,
-          literal_start(ignores_case ? text.substr(4, text.size() - 7) : text), ignores_case};
+  return {std::move(pcre), true,
+          matches,         literal_start(ignores_case ? text.substr(4, text.size() - 7) : text),
+          ignores_case,    bytes};
 }
 
 }  // namespace

@@ -21,6 +21,7 @@ struct Pattern {
   std::function<bool(std::string_view)> matches;
   std::string start = {};     // each text that it matches begins with this
   bool ignores_case = false;  // in `start`
+  size_t compiled_bytes = 0;  // in PCRE2, if it backtracks
 
   explicit operator bool() const { return !pcre.empty(); }
 };

@@ -71,6 +71,15 @@ TEST_F(RealHaproxy, survives_an_expression_that_backtracks_without_a_quantifier)
     check("s.gateway.test", start + std::string(50, 'a'));
 }
 
+TEST_F(RealHaproxy, counts_each_round_of_a_repeated_group_as_a_step) {
+  std::string group = "a";
+  for (int i = 0; i < 2000; ++i) group += "\\B";
+  std::vector<routing::Field> rules(100, {path_expression("/(?:" + group + ")*a"), "one"});
+  ASSERT_NO_FATAL_FAILURE(apply(route_yaml("HTTPRoute", "slow", "s.gateway.test", rules)));
+  check("s.gateway.test", "/aaaa");
+  EXPECT_EQ(outcome_of(ask("s.gateway.test", "/" + std::string(3900, 'a'))), "500");
+}
+
 TEST_F(RealHaproxy, serves_long_paths_with_dozens_of_ordinary_expressions) {
   std::vector<routing::Field> rules;
   for (int i = 0; i < 20; ++i) {

@@ -296,6 +296,8 @@ std::string Actions::redirect_to_https(uint16_t port) {
 std::string Actions::over_limit(const routing::Rule& rule, ClosedObject::Cause cause) {
   ClosedObject object = object_of(rule);
   object.cause = cause;
+  if (cause == ClosedObject::Cause::request_work || cause == ClosedObject::Cause::passwords)
+    config_.limited_versions.insert(rule.version);
   config_.closed.insert(std::move(object));
   return too_many_rules_;
 }

@@ -74,7 +74,8 @@ struct SiteMatch {
   // The path of its requests, or a prefix of it if the maps cannot express the match.
   std::string path;
   bool exact = false, only_grpc = false;
-  bool has_lines = false, guarded = false, has_foreign_backend = false;
+  bool has_lines = false, guarded = false;
+  bool depends_on_others = false;    // through their Services, or through a limit that they share
   std::vector<std::string> actions;  // only one without lines
   std::string values;                // for a shared action
 };
@@ -101,7 +102,8 @@ struct Config {
   std::set<std::string> services;    // the Services of all rules, also missing ones
   std::set<std::string> namespaces;  // the namespaces that have rules
   std::set<ClosedObject> closed;
-  std::set<std::string> guest_versions;  // see routing::Table
+  std::set<std::string> guest_versions;    // see routing::Table
+  std::set<std::string> limited_versions;  // of rules beyond a limit that namespaces share
 
   std::string digest_of(const std::string& namespace_) const;  // of its matches and actions
 };

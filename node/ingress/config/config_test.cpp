@@ -350,6 +350,53 @@ TEST_F(Rendering, does_not_charge_the_owner_of_a_gateway_for_hosts_that_a_guest_
       << "only for the hosts of the guest";
 }
 
+TEST_F(Rendering, does_not_charge_a_guest_for_the_host_of_a_listener_that_it_names) {
+  given(read_file("../testdata/definitions.yaml"));
+  const std::string paths = repeated("{{path: {{value: /{}}}}}", 1000);
+  given(shared_gateway +
+        std::string("  - {name: b, protocol: HTTP, port: 8080, hostname: '*.a.test'}\n"
+                    "  - {name: own, protocol: HTTP, port: 8080, hostname: z.a.test}\n") +
+        route_yaml("default", "general", "b", "", paths) +
+        route_yaml("default", "own", "own", "", paths) +
+        route_yaml("guest", "r", "a", "z.a.test, " + repeated("h{}.a.test", 300), "{}"));
+  EXPECT_EQ(closed_in(render({false, 8080})), "HTTPRoute default/general ");
+}
+
+constexpr const char* expression_match = "{{path: {{type: RegularExpression, value: '{}'}}}}";
+
+TEST_F(Rendering, counts_the_compiled_size_of_expressions) {
+  given(read_file("../testdata/definitions.yaml"));
+  const auto closed_with = [&](int count) {
+    std::string matches;
+    for (int i = 0; i < count; ++i)
+      matches += fmt::format(expression_match, "/(((((((((a){2}){2}){2}){2}){2}){2}){2}){2}){2}b*" +
+                                                   std::to_string(i)) +
+                 ", ";
+    given(shared_gateway + route_yaml("evil", "r", "z", "", matches));
+    return closed_in(render());
+  };
+  EXPECT_EQ(closed_with(20), "");
+  EXPECT_EQ(closed_with(128), "HTTPRoute evil/r ");
+}
+
+TEST_F(Rendering, charges_no_namespace_whose_share_of_a_site_another_one_changes) {
+  given(read_file("../testdata/definitions.yaml"));
+  const std::string simple = fmt::format(expression_match, "/x[0-9]+");
+  std::string costly = "/v(a+";
+  for (int i = 0; i < 1100; ++i) costly += "|a+";
+  given(shared_gateway +
+        route_yaml("good", "r", "z", "", fmt::format(expression_match, costly + ")")) +
+        route_yaml("second", "r", "z", "", simple) + route_yaml("third", "r", "z", "", simple));
+  ASSERT_EQ(closed_in(render()), "");
+  Routes wide(render(), services_, 0);
+  given(route_yaml("evil", "r", "z", "", simple));
+  ASSERT_EQ(closed_in(render()), "HTTPRoute good/r ");
+  EXPECT_EQ(wide.change(render(), services_).payers, (Names{"evil", unknown_payer}));
+  Routes narrow(render(), services_, 0);
+  stage_.run("drop httproute evil/r");
+  EXPECT_EQ(narrow.change(render(), services_).payers, Names{unknown_payer});
+}
+
 TEST_F(Rendering, closes_only_the_tenant_that_has_too_many_matches) {
   given(read_file("../testdata/definitions.yaml"));
   const std::string paths = repeated("{{path: {{value: /{}}}}}", 1000);

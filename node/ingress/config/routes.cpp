@@ -13,20 +13,23 @@ namespace shoal::haproxy {
 // The versions of the rules that existed when a process started. They tell who has caused a change.
 class KnownRules {
  public:
-  explicit KnownRules(const Config& config) : guests_(config.guest_versions) {
+  explicit KnownRules(const Config& config)
+      : guests_(config.guest_versions), limited_(config.limited_versions) {
     for (const auto& site : config.sites)
       for (const auto& match : site) served_.insert(match->version);
   }
 
   bool is_edited(const SiteMatch& match) const {
-    return !served_.contains(match.version) && !guests_.contains(match.version);
+    return !served_.contains(match.version) && !guests_.contains(match.version) &&
+           !limited_.contains(match.version);
   }
 
   // Returns the payer for a line or a backend that the process lacks. The owner of a Gateway or of
-  // a Service can change the effect of the rules of other namespaces.
+  // a Service can change the effect of the rules of other namespaces, and so can a shared limit.
   std::string payer_of(const SiteMatch& match) const {
     const bool is_own =
-        is_edited(match) || (served_.contains(match.version) && !match.has_foreign_backend);
+        is_edited(match) || (served_.contains(match.version) && !match.depends_on_others &&
+                             !limited_.contains(match.version));
     return is_own ? match.object.namespace_ : unknown_payer;
   }
 
@@ -44,7 +47,7 @@ class KnownRules {
   }
 
  private:
-  std::set<std::string> guests_, served_;
+  std::set<std::string> guests_, limited_, served_;
 };
 
 // An index of Config::groups.

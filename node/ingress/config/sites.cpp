@@ -85,6 +85,7 @@ struct Conditions {
   std::string certain;
   // For expressions that backtrack: all have matched, or none has been found not to match.
   std::string matched, not_refuted;
+  size_t compiled_bytes = 0;  // of these expressions, which can be far more than their text
 };
 
 // Limits the matches or the tests of one namespace. A route with a wildcard or without a host name
@@ -134,14 +135,16 @@ class MatchBudget {
     std::vector<const routing::Rule*> closed;   // one of each namespace that is left out
   };
 
-  // Call this for all hosts before the first select().
-  void note_authors(const std::string& host, const std::vector<routing::Table::Layer>& layers) {
+  // Call this for all hosts before the first select(). A host that `has_listener` was added by the
+  // owner of that listener, whichever routes name it.
+  void note_authors(const std::string& host, const std::vector<routing::Table::Layer>& layers,
+                    bool has_listener) {
     for (const auto& layer : layers) {
       authors_.insert(layer.owner);
       if (!layer.names_host) continue;
       for (const auto& [namespace_, part] : parts_of(layer)) {
         authors_.insert(namespace_);
-        named_by_[host].insert(namespace_);
+        if (!has_listener) named_by_[host].insert(namespace_);
       }
     }
   }
@@ -235,7 +238,10 @@ class SiteRenderer {
   }
 
   void note_host(routing::ListenerPort port, const std::string& host) {
-    budget_.note_authors(host, table_.layers(port, host));
+    const auto& all = table_.hosts().all;
+    const auto entry = all.find(host.substr(host.starts_with("*.*.") ? 2 : 0));
+    budget_.note_authors(host, table_.layers(port, host),
+                         entry != all.end() && entry->second.has_listener());
   }
 
   void add_host(routing::ListenerPort port, const std::string& host) {
@@ -385,7 +391,8 @@ class SiteRenderer {
     SiteMatch out = path_of(match);
     out.object = object_of(rule);
     out.version = rule.version;
-    out.has_foreign_backend = rule.has_foreign_backend;
+    out.depends_on_others =
+        rule.has_foreign_backend || config_.limited_versions.contains(rule.version);
     out.id = short_hash(fmt::format("{} {} {} {}\n{}", rule.kind, rule.object, redirects,
                                     reach_of(match), redirects ? "" : actions_.access_hash(rule)));
     out.has_lines = actions.size() > 1 || !fits_maps(match);
@@ -412,6 +419,7 @@ class SiteRenderer {
     StandIn& stand_in = stand_ins_[&described];
     if (!stand_in.described.match) {
       SiteMatch closed = *described.match;
+      closed.depends_on_others = true;
       closed.actions = {refusal};
       closed.key = short_hash(closed.id + refusal + " for its start");
       stand_in.match.pattern =
@@ -438,7 +446,9 @@ class SiteRenderer {
     const auto [known, is_new] = described.conditions.try_emplace(share);
     if (is_new) known->second = conditions_of(match, share);
     const Conditions& conditions = known->second;
-    if (!usage.bytes.spend(author, acl_lines_.size() - bytes_before))
+    const size_t new_bytes = acl_lines_.size() - bytes_before;
+    if (!usage.bytes.spend(author,
+                           new_bytes + (is_new && new_bytes > 0 ? conditions.compiled_bytes : 0)))
       usage.out_of_bytes.insert(payer);
     const auto in_mask = acl(fmt::format("var(txn.mask),bytes({},1) -m str 1", site.keys.size()));
     site.keys.push_back(described.match->key);
@@ -466,6 +476,7 @@ class SiteRenderer {
       for (const auto& limits : limits_for(pattern, share)) {
         matches += " " + word(limits + "(?:" + pattern.pcre + ")");
         differs += " " + word(limits + "(?!" + pattern.pcre + ")");
+        out.compiled_bytes += 2 * pattern.compiled_bytes;
       }
       out.matched += acl(matches);
       out.not_refuted += " !" + acl(differs).substr(1);
