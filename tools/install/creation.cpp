@@ -244,7 +244,9 @@ class Creation {
     if (finished->exit_code == 0) return finished->out;
     const Status failed(Code::internal, about(i, error_of(*finished)));
     if (finished->exit_code != exit_of_bad_usage || !is_configured(i)) return failed;
-    return followed_by(failed, "If the node has an older version, run `shoal upgrade apply` first");
+    return followed_by(failed,
+                       "If the node has an older version, run `shoal upgrade apply` first. To get "
+                       "only a kubeconfig, name one node and no options");
   }
 
   // Runs `shoal init` or `shoal join`, and returns its JSON.

@@ -215,7 +215,7 @@ Status check_config_map(const std::string& name, const Settings& present, const 
       return {
           Code::conflict,
           fmt::format("the cluster has the ConfigMap {0} already, and its key {1} is '{2:.80}', "
-                      "not '{3:.80}'. Omit the option, or change the value with `kubectl -n "
+                      "not '{3:.80}'. Omit the option. To change the value, then run `kubectl -n "
                       "kube-system edit configmap {0}`",
                       name, setting.name, value_of(present, setting.name), setting.value)};
   return {};
