@@ -12,7 +12,7 @@ printf '#!/bin/sh\n[ "$1" != -q ]\n' > /run/bin/systemctl; printf '#!/bin/sh\n' 
 program=(setpriv --reuid 902 bash -c 'exec -a "containerd-shim -namespace k8s.io" sleep 600')
 "${program[@]}" & own=$!
 unshare --pid --fork "${program[@]}" & parent=$!
-until [ "$(pgrep -c -x sleep)" = 2 ]; do read -rt 0.01 <> <(:) || true; done
+until [ "$(pgrep -c -f '^containerd-shim')" = 2 ]; do read -rt 0.01 <> <(:) || true; done
 contained=$(pgrep -P $parent)
 (eval "$1")
 # A process that got SIGKILL reports that signal, whatever follows it.
