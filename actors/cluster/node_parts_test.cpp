@@ -55,6 +55,7 @@ void TestNode::make_disk(std::unique_ptr<log::LogStore> log, const Identity& ide
     cluster->applied(applied);
     auto all = std::make_shared<const std::vector<store::TransactionOutcome>>(applied.outcomes);
     proposer.send_unbounded(replica::Outcomes{all});
+    gate.advance(applied.index, applied.revision);
   };
   parts.on_replaced = [this] { cluster->replaced(); };
   auto made = replica::Disk::create(std::move(parts));
@@ -81,6 +82,7 @@ void TestNode::make_cluster(Identity identity) {
   setup.spread_after = 100ms;
   setup.disk = disk.get();
   setup.raft = raft;
+  if (machine_.catches_up) setup.catch_up = {raft, gate, system_clock()};
   setup.proposer = proposer;
   setup.leadership = &leadership;
   setup.shards = machine_.shards;

@@ -21,6 +21,7 @@
 #include "storage/engine/fault/faulty_disk.hpp"
 #include "storage/engine/memory_engine.hpp"
 #include "storage/log/directory/version_file.hpp"
+#include "storage/replica/applied_gate.hpp"
 #include "storage/store/held_body.hpp"
 
 namespace shoal::cluster {
@@ -71,6 +72,7 @@ struct TestMachine {
   uint16_t port = 0;   // the port of its last start
   log::Levels levels;  // the feature levels of the program at its next start
   std::string zone;
+  bool catches_up = false;  // otherwise, its next node takes its own state for current
   size_t flush_due = store::flush_due_bytes;
   std::atomic<uint64_t> free_mib{800};  // free space on its disk of 1000 MiB
   const std::shared_ptr<HostedShards> shards = std::make_shared<HostedShards>(
@@ -192,6 +194,7 @@ class TestNode {
 
   Status entered;
   std::promise<Status> fault;  // a fault of its disk, which would end a real process
+  replica::AppliedGate gate;
   std::unique_ptr<Executor> log_executor = make_thread_executor("log");
   std::unique_ptr<Executor> apply_executor = make_thread_executor("apply");
   std::unique_ptr<replica::Disk> disk;

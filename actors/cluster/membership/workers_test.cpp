@@ -171,6 +171,7 @@ TEST_F(JoinedWorker, is_the_last_one_while_a_replica_can_go_back_to_an_older_pro
   ASSERT_TRUE(eventually([&] { return propose(hold_level()).ok(); }));
   three_.nodes.erase("n1");  // the hold is then only in its log
   ASSERT_TRUE(log::write_version(directory, {identity_.secrets.cluster, 1}).ok());
+  three_.m1.catches_up = true;
   three_.nodes["n1"] = std::make_unique<TestNode>(three_.m1);
   ASSERT_TRUE(eventually([&] {
     const Members members = members_of(node().disk->store().snapshot());
