@@ -2,6 +2,7 @@
 
 #include "actors/net/http/tls_channel.hpp"
 #include "actors/net/tls/authority.hpp"
+#include "actors/net/tls/openssl_types.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/kinds/core/core.hpp"
 
@@ -13,18 +14,33 @@ constexpr Duration issued_life = std::chrono::hours(30 * 24),
                    reissue_after = std::chrono::hours(24);
 constexpr size_t pem_bytes_max = 30'000;      // a command must fit into one buffer of HAProxy
 constexpr size_t public_key_bytes_max = 600;  // a larger key makes handshakes stall other hosts
+constexpr size_t chain_length_max = 10;
 
+// The identifier of an EC key is followed by that of its curve (RFC 5480), or by all its numbers.
+bool has_unnamed_curve(std::string_view der) {
+  constexpr std::string_view ec_key = "\x2a\x86\x48\xce\x3d\x02\x01";
+  for (size_t at = der.find(ec_key); at != der.npos; at = der.find(ec_key, at + 1))
+    if (!der.substr(at + ec_key.size()).starts_with('\x06')) return true;
+  return false;
+}
+
+// HAProxy decodes the chain for each of up to 1,000 entries, whenever it starts.
 Result<std::string> print_chain(std::string_view chain) {
   constexpr std::string_view begin = "-----BEGIN CERTIFICATE-----",
                              end = "-----END CERTIFICATE-----";
   std::string pem;
+  size_t count = 0;
   // The parser skips text that only looks like the start of a certificate.
   for (size_t at = chain.find(begin); at != chain.npos; at = chain.find(begin, at)) {
+    if (++count > chain_length_max)
+      return Status(Code::invalid, "tls.crt has more than 10 certificates");
     const size_t start = std::exchange(at, chain.find(end, at));
     if (at == chain.npos) return Status(Code::invalid, "a certificate in tls.crt has no end");
     at += end.size();
-    SHOAL_ASSIGN(const auto certificate,
-                 tls::Certificate::from_pem(chain.substr(start, at - start)));
+    const auto blocks = tls::pem_blocks(chain.substr(start, at - start));
+    if (blocks.empty() || has_unnamed_curve(blocks.back().der))
+      return Status(Code::invalid, "a certificate in tls.crt is damaged, or has an unnamed curve");
+    SHOAL_ASSIGN(const auto certificate, tls::Certificate::from_der(blocks.back().der));
     pem += certificate.to_pem();
   }
   return pem;
@@ -36,9 +52,9 @@ Result<std::string> pem_of(const core::Secret& secret) {
   if (!chain || !key) return Status(Code::invalid, "the Secret needs tls.crt and tls.key");
   const Status too_large(Code::invalid, "the certificates and the key have more than 30,000 bytes");
   if (chain->size() + key->size() > pem_bytes_max) return too_large;
-  SHOAL_TRY(http::TlsContext::server({.certificate_pem = *chain, .key_pem = *key}, ""));
   SHOAL_ASSIGN(std::string pem, print_chain(*chain));
   if (pem.empty()) return Status(Code::invalid, "tls.crt has no certificate");
+  SHOAL_TRY(http::TlsContext::server({.certificate_pem = pem, .key_pem = *key}, ""));
   SHOAL_ASSIGN(const auto parsed_key, tls::PrivateKey::from_pem(*key));
   if (parsed_key.public_key().to_der().size() > public_key_bytes_max)
     return Status(Code::invalid, "the key has more than 4,096 bits");

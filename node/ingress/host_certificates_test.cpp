@@ -10,25 +10,56 @@
 namespace shoal::network {
 namespace {
 
-TEST(HostCertificates, contain_each_certificate_of_a_secret_once) {
-  const WallTime now = system_clock().wall();
-  const auto authority = tls::Authority::create("test", now);
-  const auto pair = authority->issue_server("a", {.dns = {"a.test"}}, now, 1h);
-  const std::string issuer = authority->certificate().to_pem();
+class SecretOfAHost : public ::testing::Test {
+ protected:
+  // Returns the text that HAProxy gets, which is empty for an invalid Secret.
+  std::string served_for(const std::string& chain) {
+    controllers::testing::Stage stage{std::span<const controllers::ControllerRow>()};
+    EXPECT_EQ(stage.run(fmt::format("given\nkind: Ingress\nmetadata: {{name: a}}\n"
+                                    "spec: {{tls: [{{hosts: [a.test], secretName: a}}]}}\n---\n"
+                                    "kind: Secret\nmetadata: {{name: a}}\n"
+                                    "data: {{tls.crt: '{}', tls.key: '{}'}}\n",
+                                    encode_base64(chain), encode_base64(leaf_.key_pem))),
+              "");
+    const auto view = stage.world().model().view();
+    const auto list = HostCertificates().list(view, *routing::Hosts::of(view), std::nullopt, now_);
+    return list.empty() ? "" : list.begin()->second.pem;
+  }
+
+  const WallTime now_ = system_clock().wall();
+  const tls::Authority authority_ = *tls::Authority::create("test", now_);
+  const tls::KeyPair leaf_ = *authority_.issue_server("a", {.dns = {"a.test"}}, now_, 1h);
+  const std::string issuer_ = authority_.certificate().to_pem();
+};
+
+TEST_F(SecretOfAHost, gives_each_certificate_once) {
   std::string chain;
   for (int i = 0; i < 100; ++i) chain += "-----BEGIN CERTIFICATE-----x\n";
-  chain += pair->certificate_pem + "a comment\n" + issuer;
-  controllers::testing::Stage stage{std::span<const controllers::ControllerRow>()};
-  ASSERT_EQ(stage.run(fmt::format("given\nkind: Ingress\nmetadata: {{name: a}}\n"
-                                  "spec: {{tls: [{{hosts: [a.test], secretName: a}}]}}\n---\n"
-                                  "kind: Secret\nmetadata: {{name: a}}\n"
-                                  "data: {{tls.crt: '{}', tls.key: '{}'}}\n",
-                                  encode_base64(chain), encode_base64(pair->key_pem))),
-            "");
-  const auto view = stage.world().model().view();
-  const auto list = HostCertificates().list(view, *routing::Hosts::of(view), std::nullopt, now);
-  ASSERT_EQ(list.size(), 1u);
-  EXPECT_EQ(list.begin()->second.pem, pair->certificate_pem + issuer + pair->key_pem);
+  EXPECT_EQ(served_for(chain + leaf_.certificate_pem + "a comment\n" + issuer_),
+            leaf_.certificate_pem + issuer_ + leaf_.key_pem);
+}
+
+TEST_F(SecretOfAHost, has_at_most_ten_certificates) {
+  std::string chain = leaf_.certificate_pem;
+  for (int i = 1; i < 10; ++i) chain += issuer_;
+  EXPECT_EQ(served_for(chain), chain + leaf_.key_pem);
+  EXPECT_EQ(served_for(chain + issuer_), "");
+}
+
+TEST_F(SecretOfAHost, has_no_certificate_with_an_unnamed_curve) {
+  const auto chain_with = [&](const std::string& encoding) {
+    const std::string command =
+        "openssl req -x509 -subj /CN=a -nodes -keyout /dev/null -newkey ec -pkeyopt "
+        "ec_paramgen_curve:P-256 2>/dev/null -pkeyopt ec_param_enc:" +
+        encoding;
+    FILE* output = popen(command.c_str(), "r");
+    std::string text(4096, '\0');
+    text.resize(fread(text.data(), 1, text.size(), output));
+    EXPECT_EQ(pclose(output), 0) << command;
+    return leaf_.certificate_pem + text;
+  };
+  EXPECT_NE(served_for(chain_with("named_curve")), "");
+  EXPECT_EQ(served_for(chain_with("explicit")), "");
 }
 
 }  // namespace
