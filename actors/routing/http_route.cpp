@@ -107,6 +107,10 @@ Status read_header_changes(const json::Value& from, HeaderChanges& changes) {
       changes.add.emplace_back(name, value);
     }
   }
+  // The definitions of the Gateway API have this limit only for names in `set` and `add`.
+  constexpr size_t name_bytes_max = 256;
+  for (const auto& name : changes.remove)
+    if (name.size() > name_bytes_max) return unsupported("a header name of more than 256 bytes");
   return {};
 }
 

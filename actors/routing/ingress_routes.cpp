@@ -9,6 +9,8 @@
 namespace shoal::routing {
 namespace {
 
+constexpr size_t namespace_bytes_max = 128 << 20, plain_rule_bytes = 1024;
+
 using networking::Ingress;
 
 constexpr size_t messages_max = 16;  // each becomes an Event
@@ -74,21 +76,46 @@ class RuleReader {
     }
     for (auto& rule : route) {
       if (host.closed) rule.access = host.closed;
-      if (rule.access && rule.access->closed)
-        rule = {.matches = std::move(rule.matches),
-                .access = rule.access,
-                .namespace_ = rule.namespace_,
-                .object = rule.object,
-                .kind = rule.kind,
-                .uid = rule.uid,
-                .version = rule.version};
+      if (rule.access && rule.access->closed) rule = without_actions(std::move(rule));
     }
     return route;
+  }
+
+  // Estimates the memory for the result of read(). Each rule has a copy of these annotations.
+  size_t bytes_for(const networking::HTTPIngressRuleValue* paths) const {
+    const Rule& rule = annotations_.rule;
+    size_t bytes = plain_rule_bytes + annotations_.app_root.size() +
+                   annotations_.rewrite_target.size() + rule.url.host.size() +
+                   rule.url.location.size() + rule.url.path.value_or("").size();
+    for (const auto& [name, value] : rule.request.add) bytes += name.size() + value.size();
+    return bytes * ((paths ? paths->paths.size() : 0) + ingress_.spec.defaultBackend.has_value() +
+                    !annotations_.app_root.empty());
+  }
+
+  // Returns a route that refuses all requests, and reports that.
+  std::shared_ptr<const Route> over_limit() {
+    if (over_limit_) return over_limit_;
+    report.closed.push_back(
+        "All requests for some hosts get status 503, because the Ingresses of this namespace have "
+        "too many paths. Remove some, or move them to another namespace");
+    Rule rule = rule_for({Match::Type::prefix});
+    rule.access = closed_access(ingress_.metadata);
+    return over_limit_ = std::make_shared<const Route>(Route{without_actions(std::move(rule))});
   }
 
   IngressReport report;
 
  private:
+  static Rule without_actions(Rule rule) {
+    return {.matches = std::move(rule.matches),
+            .access = rule.access,
+            .namespace_ = rule.namespace_,
+            .object = rule.object,
+            .kind = rule.kind,
+            .uid = rule.uid,
+            .version = rule.version};
+  }
+
   Rule rule_for(Match match) const {
     Rule rule = annotations_.rule;
     rule.matches = {std::move(match)};
@@ -151,14 +178,25 @@ class RuleReader {
   const Ingress& ingress_;
   const Annotations& annotations_;
   PatternCompiler patterns_;
+  std::shared_ptr<const Route> over_limit_;
+};
+
+// The memory for the rules of one namespace. Older Ingresses come first.
+struct MemoryBudget {
+  size_t spent = 0;
+  std::map<std::string, std::shared_ptr<const Route>> closed_hosts;
 };
 
 void add_routes(const Ingress& ingress, const Hosts& hosts, const Settings& settings,
-                RuleReader& reader, std::map<std::string, Routes>& by_host) {
+                RuleReader& reader, MemoryBudget& budget, std::map<std::string, Routes>& by_host) {
   const auto& namespace_ = ingress.metadata.namespace_;
   const auto add = [&](const std::string& name, const networking::HTTPIngressRuleValue* paths) {
     const auto host = hosts.all.find(name);
     if (host == hosts.all.end() || (!name.empty() && host->second.namespace_ != namespace_)) return;
+    const size_t bytes = reader.bytes_for(paths);
+    if (budget.spent + bytes > namespace_bytes_max)
+      return void(budget.closed_hosts.try_emplace(name, reader.over_limit()));
+    budget.spent += bytes;
     const auto found = settings.find({namespace_, name});
     Route route = reader.read(paths, found == settings.end() ? HostSettings() : found->second);
     if (!route.empty())
@@ -166,6 +204,15 @@ void add_routes(const Ingress& ingress, const Hosts& hosts, const Settings& sett
   };
   if (ingress.spec.rules.empty()) add("", nullptr);
   for (const auto& rule : ingress.spec.rules) add(rule.host, rule.http ? &*rule.http : nullptr);
+}
+
+// The other rules of such a host would get the requests for the restricted paths that are missing.
+void close_hosts(const std::string& namespace_, const MemoryBudget& budget,
+                 std::map<std::string, Routes>& by_host) {
+  for (const auto& [name, route] : budget.closed_hosts) {
+    std::erase_if(by_host[name], [&](const auto& each) { return each.first == namespace_; });
+    by_host[name].emplace_back(namespace_, route);
+  }
 }
 
 }  // namespace
@@ -189,6 +236,7 @@ IngressRoutes read_ingress_routes(const objects::View& view, const Hosts& hosts,
     }
   }
   IngressRoutes out;
+  std::map<std::string, MemoryBudget> budgets;  // by namespace
   for (const auto& [ingress, annotations] : readable) {
     const std::string key = routing_key("ingresses", ingress->metadata);
     const WorkMark mark = quarantine.mark(key);
@@ -198,12 +246,14 @@ IngressRoutes read_ingress_routes(const objects::View& view, const Hosts& hosts,
     if (annotations.canary)
       report = {{"A canary Ingress gets no requests; use the weights of an HTTPRoute instead"}};
     else
-      add_routes(*ingress, hosts, settings, reader, out.by_host);
+      add_routes(*ingress, hosts, settings, reader, budgets[ingress->metadata.namespace_],
+                 out.by_host);
     for (auto* messages : {&report.ignored, &report.closed})
       messages->resize(std::min(messages->size(), messages_max));
     if (!report.ignored.empty() || !report.closed.empty() || report.basic_auth)
       out.reports[ingress->metadata.namespace_ + "/" + ingress->metadata.name] = std::move(report);
   }
+  for (const auto& [namespace_, budget] : budgets) close_hosts(namespace_, budget, out.by_host);
   return out;
 }
 

@@ -9,6 +9,16 @@
 namespace shoal::routing {
 namespace {
 
+// A route has one for each of its listeners and host names. Each takes up to 500 bytes.
+constexpr size_t namespace_attachments_max = 250'000;
+
+size_t count_attachments(const std::vector<Parent>& parents) {
+  size_t count = 0;
+  for (const auto& parent : parents)
+    for (const auto& [listener, names] : parent.listeners) count += names.size();
+  return count;
+}
+
 // Returns Rule::version for each rule of a route.
 std::vector<std::string> rule_versions(const Resource& route, const json::Value& spec) {
   const auto hash_of = [](const std::string& text) {
@@ -67,6 +77,16 @@ void Table::add(const objects::View& view, const RouteKind& kind, const Resource
     rule.version = versions[i];
   }
   by_id_[{kind.name, id}] = read;
+  const size_t count = count_attachments(parents);
+  size_t& attachments = attachments_[object.metadata.namespace_];
+  if (attachments + count > namespace_attachments_max) {
+    read->supported_rules = 0;
+    read->unsupported = {"UnsupportedValue",
+                         "The routes of this namespace have too many combinations of listeners and "
+                         "host names; name a sectionName, or move some to another namespace"};
+    return;
+  }
+  attachments += count;
   const std::shared_ptr<const Route> route(read, &read->rules);
   std::set<const Listener*> seen;
   std::set<std::pair<const Routes*, std::string_view>> added;  // with the Gateway's namespace

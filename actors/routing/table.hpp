@@ -62,6 +62,7 @@ class Table {
   std::map<std::tuple<ListenerPort, std::string, std::string>, Routes> routes_;
   std::map<const Listener*, int64_t> attached_;
   std::map<std::pair<std::string_view, std::string>, std::shared_ptr<const HttpRoute>> by_id_;
+  std::map<std::string, size_t> attachments_;  // by the namespace of the routes
   std::set<std::string> guest_versions_;
   IngressRoutes ingresses_;
   Patterns patterns_;

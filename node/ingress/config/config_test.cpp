@@ -7,7 +7,6 @@
 #include "node/ingress/config/certificate_list.hpp"
 #include "node/ingress/config/pacing.hpp"
 #include "node/ingress/config/routes.hpp"
-#include "node/ingress/config/text.hpp"
 #include "schema/base/base64.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/golden/golden.hpp"
@@ -548,6 +547,43 @@ TEST_F(Rendering, excludes_the_hosts_of_other_namespaces_from_the_certificate_of
   EXPECT_EQ(certificates().render().find("*.shop.test"), std::string::npos) << "they do not fit";
 }
 
+TEST_F(Rendering, closes_the_hosts_of_ingresses_that_would_take_too_much_memory) {
+  publish("evil", "small");
+  publish("good", "small");
+  given(fmt::format(
+      "kind: Ingress\nmetadata: {{namespace: evil, name: too-big, annotations: "
+      "{{nginx.ingress.kubernetes.io/app-root: /{}}}}}\nspec: {{rules: [{}, {{host: "
+      "small.evil.test}}], defaultBackend: {{service: {{name: small, port: {{number: 80}}}}}}}}\n",
+      std::string(1000, 'a'), repeated("{{host: big.test}}", 40'000)));
+  const auto table = routing::Table::of(stage_.world().model().view());
+  for (const char* host : {"big.test", "small.evil.test"}) {
+    const auto found = table->candidates({}, host);
+    ASSERT_EQ(found.size(), 1u) << host;
+    EXPECT_TRUE(found[0].rule->access && found[0].rule->access->closed) << host;
+  }
+  EXPECT_FALSE(table->candidates({}, "small.good.test").at(0).rule->access);
+  EXPECT_EQ(table->ingress_report("evil/too-big").closed.size(), 1u);
+}
+
+TEST_F(Rendering, refuses_routes_with_too_many_attachments_or_a_long_header_name) {
+  given(read_file("../testdata/definitions.yaml"));
+  std::string gateway = shared_gateway;
+  for (int i = 0; i < 501; ++i)
+    gateway += fmt::format("  - {{name: l{0}, protocol: HTTP, port: 9{0:03}}}\n", i);
+  given(gateway +
+        "---\nkind: HTTPRoute\nmetadata: {name: many}\nspec: {parentRefs: [{name: main}], "
+        "rules: [{}], hostnames: [" +
+        repeated("h{}.test", 500) + "]}\n" +
+        "---\nkind: HTTPRoute\nmetadata: {name: long}\nspec: {parentRefs: [{name: main}], rules: "
+        "[{filters: [{type: RequestHeaderModifier, requestHeaderModifier: {remove: [" +
+        std::string(257, 'a') + "]}}]}]}\n" + route_yaml("default", "small", "z", "", "{}"));
+  const auto table = routing::Table::of(stage_.world().model().view());
+  for (const std::string name : {"many", "long", "small"})
+    EXPECT_EQ(table->route(routing::http_routes, "default/" + name).supported_rules,
+              name == "small")
+        << name;
+}
+
 TEST_F(Rendering, keeps_a_long_path_out_of_the_maps) {
   std::string yaml = one_ingress;
   given(yaml.insert(yaml.find("/app") + 1, 50'000, 'a'));
@@ -555,18 +591,6 @@ TEST_F(Rendering, keeps_a_long_path_out_of_the_maps) {
   EXPECT_LT(map_of(config, "prefixes").size(), 1000u);
   EXPECT_NE(config.head.find("var(txn.path),bytes(0,4096)"), config.head.npos);
   EXPECT_LT(config.head.size(), 20'000u);
-}
-
-TEST(Words, are_hosts_only_with_a_wildcard_at_their_start) {
-  for (const char* good : {"a.test", "*.a.test"}) EXPECT_TRUE(is_host_or_wildcard(good)) << good;
-  for (const char* bad : {"*", "*.", "a.*.test", "a.test 1", "a\nb", "!a.test", "A.test"})
-    EXPECT_FALSE(is_host_or_wildcard(bad)) << bad;
-  EXPECT_FALSE(is_host_or_wildcard(std::string(256, 'a')));
-}
-
-TEST(Words, cannot_end_their_line_or_their_quotes) {
-  EXPECT_EQ(word("a'\n\xff$b #"), R"('a'\x27''\x0a''\xff'$b #')");
-  EXPECT_EQ(in_format("%[src]"), "%%[src]");
 }
 
 }  // namespace
