@@ -1,6 +1,7 @@
 // Sends requests through the real HAProxy. reload_test.cpp has the tests of reloads.
 
 #include "node/ingress/access_log.hpp"
+#include "node/ingress/config/request_work.hpp"
 #include "node/ingress/haproxy_fixture.hpp"
 #include "schema/base/random.hpp"
 
@@ -59,6 +60,36 @@ TEST_F(RealHaproxy, survives_expressions_that_scan_the_path_many_times_in_each_s
     rules.emplace_back(path_expression(fmt::format("/.*?(?:{}){}", scans, i)), "one");
   ASSERT_NO_FATAL_FAILURE(apply(route_yaml("HTTPRoute", "slow", "s.gateway.test", rules)));
   EXPECT_EQ(outcome_of(ask("s.gateway.test", "/" + std::string(4000, 'a'))), "500");
+}
+
+TEST_F(RealHaproxy, refuses_a_flood_of_slow_requests_only_for_their_namespace) {
+  // An overloaded machine may give HAProxy less than that share, so the test forgives no debt.
+  std::string script(haproxy::request_time_lua());
+  std::ofstream(setup_.data_dir + "/time.lua") << script.replace(script.find("0.25"), 4, "0");
+  chmod((setup_.data_dir + "/time.lua").c_str(), 0644);
+  wrap_program("exec $0 -db -f <(sed 's|time.lua|" + setup_.data_dir + "/&|' haproxy.cfg)");
+  std::string group = "a";  // takes about 20 ms on the path below
+  for (int i = 0; i < 2000; ++i) group += "\\B";
+  ASSERT_NO_FATAL_FAILURE(apply(route_yaml("HTTPRoute", "slow", "s.gateway.test",
+                                           {{path_expression("/(?:" + group + ")*a"), "missing"}}) +
+                                "---\n" +
+                                ingress_yaml("other/fast", "fast.test", {{"/[a-z]+", "four"}},
+                                             "use-regex: 'true'", "ImplementationSpecific")));
+  uint32_t sent = 0;
+  const auto is_refused_soon = [&](uint32_t addresses) {
+    for (int i = 0; i < 20'000; ++i) {
+      client_ = INADDR_LOOPBACK + 1 + ++sent % addresses;
+      // HAProxy caches the result for each path.
+      const auto path = fmt::format("/{:a<3900}{}", "", sent);
+      if (outcome_of(ask("s.gateway.test", path)) == "503") return true;
+    }
+    return false;
+  };
+  ASSERT_TRUE(is_refused_soon(1));
+  client_ = INADDR_LOOPBACK;
+  check("s.gateway.test", "/b");
+  ASSERT_TRUE(is_refused_soon(50'000));
+  check("fast.test", "/a");
 }
 
 TEST_F(RealHaproxy, survives_an_expression_that_backtracks_without_a_quantifier) {

@@ -23,7 +23,8 @@ struct Refusal {
 };
 inline constexpr Refusal no_match{404, "No Ingress or route matches this request"},
     invalid_match{500, "The route has an invalid match"},
-    too_complex{500, "The request is too complex for a regular expression"};
+    too_complex{500, "The request is too complex for a regular expression"},
+    too_slow{503, "Slow requests have used up the time for the rules of this host"};
 
 class Actions {
  public:

@@ -7,6 +7,7 @@
 #include "actors/routing/acme_hosts.hpp"
 #include "node/ingress/config/access.hpp"
 #include "node/ingress/config/maps.hpp"
+#include "node/ingress/config/request_work.hpp"
 #include "node/ingress/config/sites.hpp"
 #include "node/ingress/config/text.hpp"
 
@@ -29,6 +30,7 @@ constexpr std::string_view global_section = R"(global
   ssl-load-extra-files none
   lua-load-per-thread requests.lua
   lua-load-per-thread access.lua
+  lua-load-per-thread time.lua
 )";
 
 constexpr std::string_view defaults_section = R"(
@@ -133,7 +135,7 @@ constexpr std::string_view choosing_lines =
     "!{ req.hdr(accept) -i -m beg text/event-stream }\n"
     "  use_backend %[var(txn.target),word(1,|),concat(,txn.kind)] if { var(txn.rank) -m int 0 }\n";
 constexpr std::string_view last_line =
-    "  use_backend %[var(txn.target),word(1,|),concat(,txn.kind)]\n";
+    "  use_backend %[var(txn.target),word(1,|),concat(,txn.kind),lua.end_lines]\n";
 
 constexpr std::string_view requests_lua = R"lua(local function decoded(text)
   local function byte_of(hex) return string.char(tonumber(hex, 16)) end
@@ -207,7 +209,8 @@ Config render_config(const routing::Table& table, const objects::View& view,
                      const std::set<std::string>& closed, bool has_default_certificate) {
   Config config;
   config.scripts = {{"requests.lua", std::string(requests_lua)},
-                    {"access.lua", std::string(access_lua())}};
+                    {"access.lua", std::string(access_lua())},
+                    {"time.lua", std::string(request_time_lua())}};
   config.guest_versions = table.guest_versions();
   const PasswordFiles passwords(table, view);
   Actions actions(passwords, services, std::min(connections_max, settings.open_files_max / 2),

@@ -130,6 +130,50 @@ size_t SiteWork::share_of(const std::string& namespace_) const {
   return share - share % std::max<size_t>(std::bit_floor(share) / 16, 1);
 }
 
+// The clock counts the CPU time of all threads, so only slow requests count. Their clients are
+// refused first; a flood from one address then does not close the hosts for the others.
+std::string_view request_time_lua() {
+  return R"lua(local slow_seconds, request_seconds_max, share_of_thread = 0.005, 0.2, 0.25
+local debt_of_slow_clients_max, debt_max, clients_max = 0.5, 1, 1000
+local accounts, key, client, began = {}
+
+local function now()
+  local time = core.now()
+  return time.sec + time.usec / 1e6
+end
+
+core.register_converters("begin_lines", function(address, name)
+  local account = accounts[name]
+  if account then
+    local time = now()
+    account.debt = account.debt - math.max(time - account.time, 0) * share_of_thread
+    account.time = time
+    if account.debt <= 0 then
+      accounts[name] = nil
+    elseif account.debt > (account.clients[address] and debt_of_slow_clients_max or debt_max) then
+      return "refuse"
+    end
+  end
+  key, client, began = name, address, os.clock()
+  return "go"
+end)
+
+core.register_converters("end_lines", function(text)
+  local spent = began and os.clock() - began or 0
+  began = nil
+  if spent < slow_seconds then return text end
+  local account = accounts[key] or {debt = 0, time = now(), clients = {}, count = 0}
+  accounts[key] = account
+  account.debt = account.debt + math.min(spent, request_seconds_max)
+  if not account.clients[client] then
+    if account.count == clients_max then account.clients, account.count = {}, 0 end
+    account.clients[client], account.count = true, account.count + 1
+  end
+  return text
+end)
+)lua";
+}
+
 // A step takes less time in a short text, which therefore gets more of them. The middle range ends
 // with the longest text in which the expression still gets a step for each byte.
 std::vector<std::string> limits_for(const routing::Pattern& pattern, size_t share) {

@@ -371,8 +371,18 @@ class SiteRenderer {
     const auto group = acl(fmt::format("var(txn.group) -m int {}", config_.groups.size()));
     config_.groups.push_back(site.keys);
     auto& out = lines_by_group_.emplace_back();
+    // All sites of a namespace share one account, but not with the sites that have others' lines.
+    std::set<std::string_view> owners;
+    for (const auto& match : site.matches)
+      if (match->has_lines) owners.insert(match->object.namespace_);
+    std::string names;
+    for (const auto name : owners) names.append(name).append(" ");
+    out = fmt::format(
+        "  use_backend {}%[var(txn.kind)] if{} {{ src,lua.begin_lines({}) -m str refuse }}\n",
+        actions_.refusal(too_slow), group, short_hash(names));
     for (const auto& [action, tests] : site.lines)
-      out += fmt::format("  use_backend {}%[var(txn.kind)] if{}{}\n", action, group, tests);
+      out += fmt::format("  use_backend {}%[var(txn.kind),lua.end_lines] if{}{}\n", action, group,
+                         tests);
   }
 
   // Refuses at least the requests that the match accepts, so that no other rule gets them.
