@@ -60,13 +60,15 @@ void add_service(const network::IndexedService& entry, const std::string& domain
 
 }  // namespace
 
-std::set<Record> records_of(const network::IndexedService& entry, const Domains& domains) {
+std::set<Record> records_of(const network::IndexedService& entry, const Domains& domains,
+                            bool* reached_limit) {
   Records records;
   // An address has one name, which is in the first domain.
   for (auto domain = domains.rbegin(); domain != domains.rend(); ++domain) {
     std::erase_if(records.all, [](const Record& record) { return record.type == Type::ptr; });
     add_service(entry, *domain, records);
   }
+  if (reached_limit) *reached_limit = records.is_full();
   return std::move(records.all);
 }
 

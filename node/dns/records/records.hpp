@@ -9,6 +9,8 @@ namespace shoal::dns {
 // A Service that has this many records gets no further SRV records.
 inline constexpr size_t service_records_max = 100'000;
 
-std::set<Record> records_of(const network::IndexedService& entry, const Domains& domains);
+// `reached_limit` may be null. Repeated SRV records count against the limit, too.
+std::set<Record> records_of(const network::IndexedService& entry, const Domains& domains,
+                            bool* reached_limit = nullptr);
 
 }  // namespace shoal::dns

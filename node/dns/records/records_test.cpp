@@ -81,7 +81,9 @@ TEST(Zone, limits_the_work_for_records_that_repeat) {
   for (uint16_t port = 1; port <= 10'000; ++port) slice.ports.push_back({"", "tcp", port});
   network::IndexedService entry{service};
   for (int i = 0; i < 100; ++i) entry.slices[std::to_string(i)] = slice;
-  EXPECT_EQ(records_of(entry, {"cluster.local"}).size(), 10'003u);
+  bool reached_limit = false;
+  EXPECT_EQ(records_of(entry, {"cluster.local"}, &reached_limit).size(), 10'003u);
+  EXPECT_TRUE(reached_limit);
 }
 
 TEST(Zone, limits_the_records_of_a_service) {

@@ -193,10 +193,10 @@ class DnsSync final : public node::Sync {
     const WorkMark mark = index_.mark(id);
     const auto* entry = index_.find(id);
     if (!entry) return {};
-    auto records = records_of(*entry, domains());
+    bool reached_limit = false;
+    auto records = records_of(*entry, domains(), &reached_limit);
     // All nodes see the problem, but only one reports it.
-    if (records.size() >= service_records_max &&
-        view.snapshot().shard_host("load-balancer-0") == setup_.writer.node) {
+    if (reached_limit && view.snapshot().shard_host("load-balancer-0") == setup_.writer.node) {
       const auto& metadata = entry->service->metadata;
       writer_.report(
           view, {"v1", "Service", metadata.namespace_, metadata.name, metadata.uid},
