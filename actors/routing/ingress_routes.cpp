@@ -26,6 +26,27 @@ std::shared_ptr<const Access> closed_access(const meta::ObjectMeta& ingress) {
   return std::make_shared<const Access>(Access{ingress.namespace_ + "/" + ingress.name, true});
 }
 
+Rule rule_of(const meta::ObjectMeta& ingress, Rule rule, Match match) {
+  rule.matches = {std::move(match)};
+  rule.namespace_ = ingress.namespace_;
+  rule.object = ingress.namespace_ + "/" + ingress.name;
+  rule.kind = "Ingress";
+  rule.uid = ingress.uid;
+  rule.version = rule.uid + "/" + std::to_string(ingress.generation);
+  return rule;
+}
+
+// Returns a route that refuses all requests.
+std::shared_ptr<const Route> closed_route(const meta::ObjectMeta& ingress) {
+  return std::make_shared<const Route>(
+      Route{rule_of(ingress, {.access = closed_access(ingress)}, {Match::Type::prefix})});
+}
+
+bool may_serve(const Hosts& hosts, const std::string& namespace_, const std::string& name) {
+  const auto host = hosts.all.find(name);
+  return host != hosts.all.end() && (name.empty() || host->second.namespace_ == namespace_);
+}
+
 // ingress-nginx does not rewrite a path that equals the target.
 bool rewrites(const Annotations& annotations, const std::string& path) {
   return !annotations.rewrite_target.empty() && annotations.rewrite_target != path;
@@ -98,9 +119,7 @@ class RuleReader {
     report.closed.push_back(
         "All requests for some hosts get status 503, because the Ingresses of this namespace have "
         "too many paths. Remove some, or move them to another namespace");
-    Rule rule = rule_for({Match::Type::prefix});
-    rule.access = closed_access(ingress_.metadata);
-    return over_limit_ = std::make_shared<const Route>(Route{without_actions(std::move(rule))});
+    return over_limit_ = closed_route(ingress_.metadata);
   }
 
   IngressReport report;
@@ -117,14 +136,7 @@ class RuleReader {
   }
 
   Rule rule_for(Match match) const {
-    Rule rule = annotations_.rule;
-    rule.matches = {std::move(match)};
-    rule.namespace_ = ingress_.metadata.namespace_;
-    rule.object = ingress_.metadata.namespace_ + "/" + ingress_.metadata.name;
-    rule.kind = "Ingress";
-    rule.uid = ingress_.metadata.uid;
-    rule.version = rule.uid + "/" + std::to_string(ingress_.metadata.generation);
-    return rule;
+    return rule_of(ingress_.metadata, annotations_.rule, std::move(match));
   }
 
   Rule plain_rule(const networking::HTTPIngressPath& from) const {
@@ -181,22 +193,21 @@ class RuleReader {
   std::shared_ptr<const Route> over_limit_;
 };
 
-// The memory for the rules of one namespace. Older Ingresses come first.
-struct MemoryBudget {
-  size_t spent = 0;
+struct NamespaceRules {
+  size_t bytes = 0;  // older Ingresses count first
+  // The hosts that lack some of their rules, each with the route that replaces all others.
   std::map<std::string, std::shared_ptr<const Route>> closed_hosts;
 };
 
 void add_routes(const Ingress& ingress, const Hosts& hosts, const Settings& settings,
-                RuleReader& reader, MemoryBudget& budget, std::map<std::string, Routes>& by_host) {
+                RuleReader& reader, NamespaceRules& rules, std::map<std::string, Routes>& by_host) {
   const auto& namespace_ = ingress.metadata.namespace_;
   const auto add = [&](const std::string& name, const networking::HTTPIngressRuleValue* paths) {
-    const auto host = hosts.all.find(name);
-    if (host == hosts.all.end() || (!name.empty() && host->second.namespace_ != namespace_)) return;
+    if (!may_serve(hosts, namespace_, name)) return;
     const size_t bytes = reader.bytes_for(paths);
-    if (budget.spent + bytes > namespace_bytes_max)
-      return void(budget.closed_hosts.try_emplace(name, reader.over_limit()));
-    budget.spent += bytes;
+    if (rules.bytes + bytes > namespace_bytes_max)
+      return void(rules.closed_hosts.try_emplace(name, reader.over_limit()));
+    rules.bytes += bytes;
     const auto found = settings.find({namespace_, name});
     Route route = reader.read(paths, found == settings.end() ? HostSettings() : found->second);
     if (!route.empty())
@@ -207,11 +218,11 @@ void add_routes(const Ingress& ingress, const Hosts& hosts, const Settings& sett
 }
 
 // The other rules of such a host would get the requests for the restricted paths that are missing.
-void close_hosts(const std::string& namespace_, const MemoryBudget& budget,
-                 std::map<std::string, Routes>& by_host) {
-  for (const auto& [name, route] : budget.closed_hosts) {
-    std::erase_if(by_host[name], [&](const auto& each) { return each.first == namespace_; });
-    by_host[name].emplace_back(namespace_, route);
+void close_hosts(const std::string& namespace_, const NamespaceRules& rules, IngressRoutes& out) {
+  for (const auto& [name, route] : rules.closed_hosts) {
+    std::erase_if(out.by_host[name], [&](const auto& each) { return each.first == namespace_; });
+    out.by_host[name].emplace_back(namespace_, route);
+    out.closed_by_host[name].insert(namespace_);
   }
 }
 
@@ -222,6 +233,7 @@ IngressRoutes read_ingress_routes(const objects::View& view, const Hosts& hosts,
   const objects::Quarantine quarantine(view, routes_component);
   std::vector<std::pair<const Ingress*, Annotations>> readable;
   Settings settings;
+  std::map<std::string, NamespaceRules> namespaces;
   for (const auto& box : hosts.ingresses_by_age) {
     const auto& ingress = box->as<Ingress>();
     const std::string key = routing_key("ingresses", ingress.metadata);
@@ -230,13 +242,14 @@ IngressRoutes read_ingress_routes(const objects::View& view, const Hosts& hosts,
       readable.emplace_back(&ingress, read_annotations(ingress.metadata));
       add_settings(ingress, readable.back().second, settings);
     } else if (has_controller_annotations(ingress.metadata)) {
-      // Without its rules, a public Ingress of the same host would get the restricted paths.
+      const auto& namespace_ = ingress.metadata.namespace_;
+      const auto route = closed_route(ingress.metadata);
       for (const auto& rule : ingress.spec.rules)
-        settings[{ingress.metadata.namespace_, rule.host}].closed = closed_access(ingress.metadata);
+        if (may_serve(hosts, namespace_, rule.host))
+          namespaces[namespace_].closed_hosts.try_emplace(rule.host, route);
     }
   }
   IngressRoutes out;
-  std::map<std::string, MemoryBudget> budgets;  // by namespace
   for (const auto& [ingress, annotations] : readable) {
     const std::string key = routing_key("ingresses", ingress->metadata);
     const WorkMark mark = quarantine.mark(key);
@@ -246,14 +259,14 @@ IngressRoutes read_ingress_routes(const objects::View& view, const Hosts& hosts,
     if (annotations.canary)
       report = {{"A canary Ingress gets no requests; use the weights of an HTTPRoute instead"}};
     else
-      add_routes(*ingress, hosts, settings, reader, budgets[ingress->metadata.namespace_],
+      add_routes(*ingress, hosts, settings, reader, namespaces[ingress->metadata.namespace_],
                  out.by_host);
     for (auto* messages : {&report.ignored, &report.closed})
       messages->resize(std::min(messages->size(), messages_max));
     if (!report.ignored.empty() || !report.closed.empty() || report.basic_auth)
       out.reports[ingress->metadata.namespace_ + "/" + ingress->metadata.name] = std::move(report);
   }
-  for (const auto& [namespace_, budget] : budgets) close_hosts(namespace_, budget, out.by_host);
+  for (const auto& [namespace_, rules] : namespaces) close_hosts(namespace_, rules, out);
   return out;
 }
 

@@ -16,6 +16,9 @@ struct IngressReport {
 
 struct IngressRoutes {
   std::map<std::string, Routes> by_host;
+  // The namespaces that lack some of their Ingress rules for a host. Their routes, and those of
+  // their Gateways, must not get its requests either.
+  std::map<std::string, std::set<std::string>> closed_by_host;
   std::map<std::string, IngressReport> reports;  // by namespace/name; only those with content
 };
 

@@ -129,9 +129,14 @@ std::vector<const Route*> Table::Layer::routes() const {
   std::vector<const Route*> all;
   for (const Routes* source : {attached, ingresses}) {
     if (!source) continue;
-    // A host must not lead to another namespace, which would get its cookies.
-    for (const auto& [namespace_, route] : *source)
-      if (owner.empty() || namespace_ == owner) all.push_back(route.get());
+    for (const auto& [namespace_, route] : *source) {
+      // A host must not lead to another namespace, which would get its cookies.
+      if ((!owner.empty() && namespace_ != owner) || route->empty()) continue;
+      if (source == attached && closed &&
+          (closed->contains(namespace_) || closed->contains(route->front().namespace_)))
+        continue;
+      all.push_back(route.get());
+    }
   }
   return all;
 }
@@ -155,6 +160,7 @@ std::vector<Table::Layer> Table::layers(ListenerPort port, const std::string& na
   const auto& key = entry->first;
   const bool listens = entry->second.listeners.contains(port);
   const auto ingresses = ingresses_.by_host.find(key);
+  const auto closed = ingresses_.closed_by_host.find(key);
   const bool has_ingress = port.is_standard() && ingresses != ingresses_.by_host.end();
   // Routes with a more specific host name come first, whatever their paths are.
   for (const auto& pattern : patterns) {
@@ -163,6 +169,8 @@ std::vector<Table::Layer> Table::layers(ListenerPort port, const std::string& na
       layer.attached = &found->second;
     if (has_ingress && pattern == key && (!key.starts_with('*') || key == wildcard_of(name)))
       layer.ingresses = &ingresses->second;
+    if (layer.ingresses && closed != ingresses_.closed_by_host.end())
+      layer.closed = &closed->second;
     if (layer.attached || layer.ingresses) all.push_back(std::move(layer));
   }
   return all;

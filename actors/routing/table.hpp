@@ -26,7 +26,8 @@ class Table {
   struct Layer {
     const Routes* attached = nullptr;
     const Routes* ingresses = nullptr;
-    std::string owner;        // of the host
+    const std::set<std::string>* closed = nullptr;  // see IngressRoutes::closed_by_host
+    std::string owner;                              // of the host
     bool names_host = false;  // otherwise, the host inherits the routes from a wider name
     std::vector<const Route*> routes() const;
   };
