@@ -177,9 +177,7 @@ void AgentActor::kill_orphan(const Uid& uid) {
       return (void)context().later(
           retry_after, [this, uid] { kill_orphan(uid); }, "kill");
     parts_->table->release_address(uid);
-    if (setup().files)
-      setup().files->post(
-          [folder = pod_folder(setup().pods_dir, uid)] { remove_pod_folder(folder); });
+    if (setup().files) remove_folder(uid);
     orphans_.erase(uid);
     if (orphans_.empty()) finish_adoption(epoch_);
   });
@@ -208,12 +206,16 @@ void AgentActor::remove_stale_folders() {
       return true;
     });
     for (const Uid& uid : *stale)
-      if (!parts_->table->find_uid(uid) && !may_be_static(uid))
-        setup().files->post(
-            [folder = pod_folder(setup().pods_dir, uid)] { remove_pod_folder(folder); });
+      if (!parts_->table->find_uid(uid) && !may_be_static(uid)) remove_folder(uid);
   });
   setup().files->post(
-      [answer, pods_dir = setup().pods_dir] { answer.answer(pods_with_files(pods_dir)); });
+      "", "", [answer, pods_dir = setup().pods_dir] { answer.answer(pods_with_files(pods_dir)); });
+}
+
+// A large folder must not delay the jobs of the node itself, which have the group "".
+void AgentActor::remove_folder(const Uid& uid) {
+  setup().files->post("unknown namespaces", uid,
+                      [folder = pod_folder(setup().pods_dir, uid)] { remove_pod_folder(folder); });
 }
 
 void AgentActor::relist() {

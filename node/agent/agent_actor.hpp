@@ -47,6 +47,7 @@ class AgentActor final : public Actor<AgentActor, AgentMail> {
   void adopted(NodeEpoch epoch, std::vector<runtime::SandboxStatus> all, MonoTime asked);
   bool stop_orphan(const RuntimeStatusPtr& orphan, size_t namesakes);
   void kill_orphan(const Uid& uid);
+  void remove_folder(const Uid& uid);
   void finish_adoption(NodeEpoch epoch);
   void remove_stale_folders();
   void allocate(const core::Pod& pod);

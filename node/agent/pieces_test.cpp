@@ -45,11 +45,21 @@ const char* const lines =
     "garbage\n"
     "2026-11-23T18:40:02.000000000Z stdout F three\n";
 
+// Each entry is a chunk. Returns the text up to the end of `file`.
+std::string read_log(LogText& log, std::string_view file, size_t offset = 0) {
+  std::string out;
+  while (offset < file.size() && !log.is_complete()) {
+    const size_t size = file.find('\n', offset) + 1 - offset;
+    log.feed(offset, file.substr(offset, size), out);
+    offset += size;
+  }
+  return out;
+}
+
 std::string text(LogOptions options) {
   LogText log(options);
-  std::string out;
-  log.feed(lines, out);
-  log.caught_up(out);
+  std::string out = read_log(log, lines);
+  if (const auto offset = log.caught_up()) out += read_log(log, lines, *offset);
   return out;
 }
 
@@ -63,19 +73,31 @@ TEST(LogText, joins_partial_entries_and_skips_malformed_lines) {
 TEST(LogText, tail_since_and_limit) {
   EXPECT_EQ(text({.tail_lines = 2}), "two\nthree\n");
   EXPECT_EQ(text({.tail_lines = 0}), "");
+  EXPECT_EQ(text({.tail_lines = 9}), "one\ntwo\nthree\n");
   EXPECT_EQ(text({.limit_bytes = 6}), "one\ntw");
   auto since = wall_from_unix_ns(1'795'459'202'000'000'000);  // 18:40:02
   EXPECT_EQ(text({.since = since}), "three\n");
 }
 
-TEST(LogText, a_follower_gets_the_tail_and_then_everything) {
-  LogText log({.follow = true, .tail_lines = 1});
-  std::string out;
-  log.feed(lines, out);
-  EXPECT_EQ(out, "");
-  log.caught_up(out);
-  log.feed("2026-11-23T18:40:03.000000000Z stdout F four\n", out);
-  EXPECT_EQ(out, "three\nfour\n");
+TEST(LogText, only_a_follower_gets_the_lines_after_the_tail) {
+  const std::string longer = std::string(lines) + "2026-11-23T18:40:03.000000000Z stdout F four\n";
+  for (const bool follow : {false, true}) {
+    LogText log({.follow = follow, .tail_lines = 1});
+    std::string out;
+    log.feed(0, lines, out);
+    EXPECT_EQ(out, "");
+    ASSERT_EQ(log.caught_up(), 0u);
+    EXPECT_EQ(read_log(log, longer), follow ? "three\nfour\n" : "three\n");
+    EXPECT_EQ(log.is_complete(), !follow);
+    EXPECT_FALSE(log.caught_up());
+  }
+}
+
+TEST(LogText, reads_only_the_chunks_of_the_tail_again) {
+  const std::string_view file = lines;
+  LogText log({.tail_lines = 2});
+  EXPECT_EQ(read_log(log, file), "");
+  EXPECT_EQ(log.caught_up(), file.find('\n') + 1);
 }
 
 TEST(NodeObject, extended_resources_stay_and_become_allocatable) {

@@ -39,8 +39,8 @@ class RealPods : public testing::Test {
     setup->replica = &replica_;
     setup->writer = replica::fake_proposer(std::bind_front(&Replica::propose, &replica_));
     setup->runtime = runtime::runtime_of(*runtime);
-    setup->files = make_serial_executor(*pool_, "files");
-    setup->changing_groups = make_serial_executor(*pool_, "fsgroup");
+    setup->files = make_grouped_executor(*pool_, "files");
+    setup->changing_groups = make_grouped_executor(*pool_, "fsgroup");
     setup->facts = measure_node(dir_);
     setup->facts.internal_ip = "127.0.0.1";
     setup->pods_dir = dir_ + "/pods";
@@ -49,7 +49,7 @@ class RealPods : public testing::Test {
     setup->catch_up = catch_up_;
     setup->machine =
         std::make_shared<Machine>(Machine{{.hard = {}}, setup->pods_dir, setup->cgroup_parent});
-    setup->measuring = setup->counting_files = setup->files;
+    setup->measuring = setup->counting_files = make_serial_executor(*pool_, "measuring");
     runtime_ = setup->runtime.ref;
     SystemOptions system;
     system.clock = &system_clock();

@@ -204,8 +204,8 @@ Result<std::vector<ActorSpec>> open_containers(const Options& options, agent::Ag
   if (!setup.runtime.capabilities.images)
     setup.host_ports =
         std::make_shared<agent::HostPorts>(own_network ? "0.0.0.0" : setup.facts.internal_ip);
-  setup.files = make_serial_executor(*setup.pool, "pod-files");
-  setup.changing_groups = make_serial_executor(*setup.pool, "changing-groups");
+  setup.files = make_grouped_executor(*setup.pool, "pod-files");
+  setup.changing_groups = make_grouped_executor(*setup.pool, "changing-groups");
   setup.generating_keys = make_serial_executor(*setup.pool, "pod-keys");
   setup.cgroup_parent = machine_of(options).pods_cgroup;
   SHOAL_TRY(manage_resources(options, setup));

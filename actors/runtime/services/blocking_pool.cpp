@@ -180,32 +180,46 @@ void ThreadPool::work(std::list<std::thread>::iterator self) {
   if (earlier.joinable()) earlier.join();
 }
 
-class SerialExecutor final : public Executor {
+class GroupQueues final : public GroupedExecutor {
  public:
-  SerialExecutor(BlockingPool& pool, std::string kind) : pool_(pool), kind_(std::move(kind)) {}
-  ~SerialExecutor() override {
+  GroupQueues(BlockingPool& pool, std::string kind) : pool_(pool), kind_(std::move(kind)) {}
+  ~GroupQueues() override {
     std::unique_lock lock(mutex_);
-    idle_.wait(lock, [this] { return !draining_; });
+    idle_.wait(lock, [this] { return queues_.empty(); });
   }
-  void post(std::function<void()> job) override {
+  void post(const std::string& group, const std::string& key, std::function<void()> job) override {
     std::lock_guard lock(mutex_);
-    jobs_.push_back({std::move(job)});
-    if (std::exchange(draining_, true)) return;
-    const Status posted = pool_.post({kind_}, [this] { drain(); });
-    SHOAL_CHECK(posted.ok(), "an executor has at most one job in the pool");
+    Key& known = keys_[key];
+    if (known.jobs++ == 0) known.queue = queue_of(group);
+    known.queue->second.push_back({key, {std::move(job)}});
   }
 
  private:
-  void drain() {
+  using Queues = std::map<std::string, std::deque<std::pair<std::string, PostedJob>>>;
+  struct Key {
+    size_t jobs = 0;  // that have not finished
+    Queues::iterator queue;
+  };
+
+  Queues::iterator queue_of(const std::string& group) {
+    const auto [queue, is_new] = queues_.try_emplace(group);
+    if (!is_new || pool_.post({kind_}, [this, queue = queue] { drain(queue); }).ok()) return queue;
+    queues_.erase(queue);
+    SHOAL_CHECK(!queues_.empty(), "only the groups of an executor can fill the pool with its kind");
+    return queues_.begin();
+  }
+
+  void drain(Queues::iterator queue) {
     std::unique_lock lock(mutex_);
-    while (!jobs_.empty()) {
-      PostedJob job = std::move(jobs_.front());
-      jobs_.pop_front();
+    while (!queue->second.empty()) {
+      auto [key, job] = std::move(queue->second.front());
+      queue->second.pop_front();
       lock.unlock();
       job.run();
       lock.lock();
+      if (--keys_.at(key).jobs == 0) keys_.erase(key);
     }
-    draining_ = false;
+    queues_.erase(queue);
     idle_.notify_all();
   }
 
@@ -213,8 +227,17 @@ class SerialExecutor final : public Executor {
   const std::string kind_;
   std::mutex mutex_;
   std::condition_variable idle_;
-  std::deque<PostedJob> jobs_;
-  bool draining_ = false;
+  Queues queues_;  // by group; each has one job in the pool
+  std::map<std::string, Key> keys_;
+};
+
+class SerialExecutor final : public Executor {
+ public:
+  SerialExecutor(BlockingPool& pool, std::string kind) : queues_(pool, std::move(kind)) {}
+  void post(std::function<void()> job) override { queues_.post("", "", std::move(job)); }
+
+ private:
+  GroupQueues queues_;
 };
 
 }  // namespace
@@ -225,6 +248,10 @@ std::unique_ptr<BlockingPool> make_blocking_pool(size_t threads_max) {
 
 std::unique_ptr<Executor> make_serial_executor(BlockingPool& pool, std::string kind) {
   return std::make_unique<SerialExecutor>(pool, std::move(kind));
+}
+
+std::unique_ptr<GroupedExecutor> make_grouped_executor(BlockingPool& pool, std::string kind) {
+  return std::make_unique<GroupQueues>(pool, std::move(kind));
 }
 
 }  // namespace shoal

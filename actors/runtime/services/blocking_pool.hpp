@@ -11,6 +11,7 @@
 
 #include "schema/actor/blocking.hpp"
 #include "schema/base/executor.hpp"
+#include "schema/base/grouped_executor.hpp"
 
 namespace shoal {
 
@@ -23,5 +24,7 @@ std::unique_ptr<BlockingPool> make_blocking_pool(size_t threads_max);
 // its users must limit their number. Its destructor waits for all jobs. If a job throws an
 // exception, the actor that posted it dies.
 std::unique_ptr<Executor> make_serial_executor(BlockingPool& pool, std::string kind);
+// The same, but each group that has jobs takes one of the threads for this kind.
+std::unique_ptr<GroupedExecutor> make_grouped_executor(BlockingPool& pool, std::string kind);
 
 }  // namespace shoal

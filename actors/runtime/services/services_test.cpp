@@ -94,6 +94,34 @@ TEST(BlockingPool, jobs_of_one_key_or_one_executor_run_in_order) {
   EXPECT_EQ(serial, expected);
 }
 
+TEST(BlockingPool, a_group_waits_for_another_one_only_for_a_job_with_its_key) {
+  Signal resume(0), finished(0);
+  std::string order;
+  auto pool = make_blocking_pool(16);
+  auto executor = make_grouped_executor(*pool, "files");
+  executor->post("slow", "pod", [&] { resume.acquire(), order += "1"; });
+  executor->post("", "pod", [&] { order += "2"; });
+  executor->post("slow", "another pod", [&] { order += "3"; });
+  executor->post("fast", "third pod", [&] { finished.release(); });
+  EXPECT_TRUE(finished.try_acquire_for(patience));
+  resume.release();
+  executor.reset();
+  EXPECT_EQ(order, "123");
+}
+
+TEST(BlockingPool, an_executor_takes_more_groups_than_the_pool) {
+  Signal resume(0);
+  size_t ran = 0;
+  auto pool = make_blocking_pool(1);
+  auto executor = make_grouped_executor(*pool, "files");
+  executor->post("", "", [&] { resume.acquire(); });
+  for (size_t i = 0; i < blocking_jobs_waiting_max + 10; ++i)
+    executor->post(std::to_string(i), std::to_string(i), [&] { ++ran; });
+  resume.release();
+  executor.reset();
+  EXPECT_EQ(ran, blocking_jobs_waiting_max + 10);
+}
+
 TEST(BlockingPool, an_exception_ends_the_actor_that_posted_the_job) {
   Signal restarted(0);
   auto system = run_with_threads({starting_with([&](Context& context) {

@@ -267,6 +267,9 @@ TEST(Volumes, errors_name_the_missing_source_but_never_its_content) {
             failed + "path leaves the volume: ../a");
   EXPECT_EQ(files("configMap: {name: map, items: [{key: A, path: ./..data}]}"),
             failed + "path is reserved: ./..data");
+  for (const auto& path : {std::string(256, 'a'), std::string(64, 'a') + std::string(4090, '/')})
+    EXPECT_EQ(files("configMap: {name: map, items: [{key: A, path: " + path + "}]}"),
+              failed + "path is too long: " + std::string(64, 'a') + "...");
   EXPECT_EQ(files("projected: {sources: [{serviceAccountToken: {path: t, audience: none}}]}"),
             failed + "failed to fetch token: no account");
 }

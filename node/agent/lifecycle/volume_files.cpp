@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "node/agent/lifecycle/variables.hpp"
+#include "schema/base/text.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -43,7 +44,12 @@ std::optional<uint32_t> common_user(const core::PodSpec& spec) {
 
 using Pieces = api::StringMap<std::string>;
 
-constexpr size_t path_bytes_max = 4096;  // of Linux
+constexpr size_t path_bytes_max = 4096, name_bytes_max = 255;  // of Linux
+
+bool is_too_long(std::string_view path) {
+  const auto is_long = [](std::string_view name) { return name.size() > name_bytes_max; };
+  return path.size() > path_bytes_max || std::ranges::any_of(split_at(path, '/'), is_long);
+}
 
 // The total size of the pod's volumes so far. Each volume may repeat the same ConfigMap.
 struct PodFiles {
@@ -134,6 +140,8 @@ class FilesOf {
   }
   Status put(const std::string& path, std::string content, std::optional<int32_t> mode,
              std::optional<uint32_t> owner = std::nullopt) {
+    if (is_too_long(path))
+      return {Code::invalid, "path is too long: " + path.substr(0, 64) + "..."};
     const auto inner = inner_path(path);
     if (!inner) return {Code::invalid, "path leaves the volume: " + path};
     if (inner->empty() || inner->starts_with(".."))

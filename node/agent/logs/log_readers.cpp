@@ -67,6 +67,10 @@ bool may_grow(const objects::View& view, const ReadLog& ask, const LogPlace& pla
          status->restartCount == static_cast<int32_t>(place.key.attempt);
 }
 
+Status too_many_readers() {
+  return {Code::unavailable, "too many readers of logs on this node"};
+}
+
 enum class Handover : uint8_t { complete, reader_busy, reader_gone };
 
 }  // namespace
@@ -77,6 +81,7 @@ struct LogReaders::Session {
   ReadLog ask;
   LogPlace place;
   LogText text;
+  uint64_t number;  // in shares_
   uint64_t offset = 0;
   std::string text_out{};   // read, and not handed over yet
   size_t handed_over = 0;   // bytes of text_out
@@ -106,11 +111,11 @@ Handover LogReaders::Session::deliver() {
 void LogReaders::add(const ReadLog& ask) {
   auto place = find_log(setup_, setup_.view(), ask);
   if (!place.ok()) return ask.done.answer(place.status());
-  if (readers_ >= log_readers_max)
-    return ask.done.answer(Status(Code::unavailable, "too many readers of logs on this node"));
-  ++readers_;
-  auto session = std::make_shared<Session>(Session{ask, std::move(*place), LogText(ask.options)});
-  read(session);
+  const auto admitted = shares_.admit(ask.namespace_, log_readers_max);
+  if (!admitted) return ask.done.answer(too_many_readers());
+  if (admitted->evicted) evicted_.insert(*admitted->evicted);
+  read(std::make_shared<Session>(
+      Session{ask, std::move(*place), LogText(ask.options), admitted->session}));
 }
 
 void LogReaders::read(const std::shared_ptr<Session>& session) {
@@ -119,9 +124,11 @@ void LogReaders::read(const std::shared_ptr<Session>& session) {
         d, [this, session] { read(session); }, "read_log");
   };
   auto end = [this, session](Result<Done> result) {
-    --readers_;
+    shares_.release(session->number);
+    evicted_.erase(session->number);
     session->ask.done.answer(std::move(result));
   };
+  if (evicted_.contains(session->number)) return end(too_many_readers());
   Handover delivered = session->deliver();
   if (delivered == Handover::reader_busy) return again(log_reader_gap);
   if (delivered == Handover::reader_gone || session->over) return end(Done{});
@@ -130,16 +137,17 @@ void LogReaders::read(const std::shared_ptr<Session>& session) {
   auto answer = reply_here<runtime::LogChunk>(
       context_, read_timeout, [this, session, end](const Result<runtime::LogChunk>& chunk) {
         if (!chunk.ok()) return end(chunk.status());
-        session->offset = chunk->next_offset;
+        session->text.feed(std::exchange(session->offset, chunk->next_offset), chunk->bytes,
+                           session->text_out);
         session->file = chunk->file;
-        session->text.feed(chunk->bytes, session->text_out);
-        if (chunk->at_end) {
-          session->text.caught_up(session->text_out);
+        if (const auto tail = chunk->at_end ? session->text.caught_up() : std::nullopt) {
+          session->offset = *tail;
+        } else if (chunk->at_end) {
           session->over = !session->ask.options.follow || session->last_round;
           session->last_round = !may_grow(setup_.view(), session->ask, session->place);
           session->pause = log_follow_gap;
         }
-        session->over = session->over || session->text.limit_reached();
+        session->over = session->over || session->text.is_complete();
         read(session);
       });
   ask(setup_.runtime.ref, runtime::ReadLogChunk{session->place.key, session->place.path,

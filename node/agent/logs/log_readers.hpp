@@ -3,6 +3,7 @@
 // schema/messages/agent.capnp. Each reader has one read in progress at a time, which starts the
 // next.
 
+#include "actors/net/client/session_shares.hpp"
 #include "node/agent/logs/log_text.hpp"
 #include "node/agent/parts/setup.hpp"
 #include "schema/actor/actor.hpp"
@@ -25,7 +26,8 @@ class LogReaders {
 
   Context& context_;
   const AgentSetup& setup_;
-  size_t readers_ = 0;
+  http::SessionShares shares_;  // of the namespaces
+  std::set<uint64_t> evicted_;  // readers that must end
 };
 
 }  // namespace shoal::agent

@@ -12,31 +12,35 @@
 
 namespace shoal::agent {
 
-// Size limit of the lines kept for `tail_lines`.
-inline constexpr size_t tail_bytes_max = 16u << 20;
-
+// With `tail_lines`, the log is read twice: the first pass counts its lines, and the second one
+// begins with the chunk that has the first wanted line. So no text is kept in memory.
 class LogText {
  public:
   explicit LogText(LogOptions options) : options_(options) {}
-  // `bytes` contains complete lines of the file. Appends the text that can be shown now to `out`.
-  void feed(std::string_view bytes, std::string& out);
-  // Call this at the end of the existing log. Appends the lines for `tail_lines`; later lines are
-  // shown immediately.
-  void caught_up(std::string& out);
-  bool limit_reached() const {
-    return options_.limit_bytes && runtime_status_ >= *options_.limit_bytes;
-  }
+  // `bytes` contains complete lines of the file, from `offset` on. Appends the text that can be
+  // shown now to `out`.
+  void feed(uint64_t offset, std::string_view bytes, std::string& out);
+  // Call this at the end of the existing log. Returns an offset if the caller must go back to it.
+  std::optional<uint64_t> caught_up();
+  // Returns true if no further text would be shown.
+  bool is_complete() const;
 
  private:
+  struct Chunk {
+    uint64_t offset = 0, lines_before = 0;
+    bool mid_line = false;
+  };
+
   void line(std::string_view line, std::string& out);
-  void show(std::string_view text, std::string& out);
+  uint64_t lines_before_tail() const;
 
   LogOptions options_;
-  bool tailing_ = true;
-  bool mid_line_ = false;  // the last entry was an incomplete line
-  std::deque<std::string> tail_;
-  size_t tail_bytes_ = 0;
-  uint64_t runtime_status_ = 0;
+  bool counting_ = options_.tail_lines.has_value();
+  bool mid_line_ = false;                               // the last entry was an incomplete line
+  uint64_t lines_ = 0;                                  // that have begun
+  std::deque<Chunk> chunks_;                            // in which the lines of the tail begin
+  uint64_t first_shown_ = 0, last_shown_ = UINT64_MAX;  // the first line has the number 1
+  uint64_t bytes_left_ = options_.limit_bytes.value_or(UINT64_MAX);
 };
 
 }  // namespace shoal::agent

@@ -13,6 +13,7 @@
 #include "node/runtime/mailbox/runtime_ref.hpp"
 #include "node/writes/token_source.hpp"
 #include "schema/base/executor.hpp"
+#include "schema/base/grouped_executor.hpp"
 #include "schema/model/values/quantity.hpp"
 #include "storage/objects/local_replica.hpp"
 #include "storage/objects/plan.hpp"
@@ -39,7 +40,7 @@ inline constexpr Duration status_write_gap = 200ms;
 // check reconcile_burst times without waiting.
 inline constexpr Duration reconcile_gap = 20ms;
 inline constexpr int reconcile_burst = 16;
-inline constexpr size_t log_readers_max = 64;  // simultaneous readers for each node
+inline constexpr size_t log_readers_max = 128;  // simultaneous readers for each node
 inline constexpr size_t pods_per_node_max = 4096;
 
 // The resources and properties of a node, as measured by the caller.
@@ -90,11 +91,11 @@ struct AgentSetup {
   EventRecorder record_event;
   std::shared_ptr<PodMeasures> measures;  // null without a metrics registry
   BlockingPool* pool = nullptr;           // runs the following executors; null for simulated nodes
-  // Runs file operations for volumes. Null: no volumes are written, and mounts have no source
-  // (simulated runtime).
-  std::shared_ptr<Executor> files;
+  // Runs file operations for volumes. The group is the pod's namespace, if that is known, and the
+  // key is its uid. Null: no volumes are written, and mounts have no source (simulated runtime).
+  std::shared_ptr<GroupedExecutor> files;
   // Applies fsGroup to persistent volumes, which can take minutes. Required with `files`.
-  std::shared_ptr<Executor> changing_groups;
+  std::shared_ptr<GroupedExecutor> changing_groups;
   // Null for simulated nodes, which are never under pressure. It requires two more executors:
   // counting files can take minutes, and must delay neither volumes nor quick measurements.
   std::shared_ptr<const Machine> machine;

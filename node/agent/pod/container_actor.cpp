@@ -93,14 +93,16 @@ void ContainerActor::launch() {
   if (!setup().files || planned->spec.mounts.empty())
     return ask(setup().runtime.ref,
                runtime::StartContainer{uid, {planned, &planned->spec}, Reply<std::string>(answer)});
-  setup().files->post([=, ref = setup().runtime.ref, pin = container_->node->runs_images,
-                       folder = pod_folder(setup().pods_dir, uid)] {
-    auto spec = std::make_shared<runtime::ContainerSpec>(planned->spec);
-    Status status = check_persistent_folders(planned->volumes);
-    if (status.ok()) status = prepare_sub_paths(*spec, folder, pin);
-    if (!status.ok()) return report(StartStep::mounts, status);
-    ask(ref, runtime::StartContainer{uid, std::move(spec), Reply<std::string>(answer)});
-  });
+  setup().files->post(
+      container_->pod->namespace_, uid,
+      [=, ref = setup().runtime.ref, pin = container_->node->runs_images,
+       folder = pod_folder(setup().pods_dir, uid)] {
+        auto spec = std::make_shared<runtime::ContainerSpec>(planned->spec);
+        Status status = check_persistent_folders(planned->volumes);
+        if (status.ok()) status = prepare_sub_paths(*spec, folder, pin);
+        if (!status.ok()) return report(StartStep::mounts, status);
+        ask(ref, runtime::StartContainer{uid, std::move(spec), Reply<std::string>(answer)});
+      });
 }
 
 void ContainerActor::launched(const LaunchPtr& planned, StartStep step,

@@ -215,7 +215,9 @@ void PodActor::start_what_may_start(const PodActions& actions, const core::Pod& 
 void PodActor::report_gone() {
   const AgentSetup& setup = pod_.setup();
   if (setup.measures) setup.measures->forget(pod_.name.uid);
-  if (setup.files) setup.files->post([folder = pod_.folder()] { remove_pod_folder(folder); });
+  if (setup.files)
+    setup.files->post(pod_.name.namespace_, pod_.name.uid,
+                      [folder = pod_.folder()] { remove_pod_folder(folder); });
   pod_.node.agent.send_unbounded(PodGone{pod_.name.id(), pod_.name.uid});
 }
 

@@ -14,7 +14,8 @@ void PodLimits::enforce(const PodPtr& pod) {
   if (!pod_.setup().cgroup_parent.empty()) limit_sandbox(*pod);
   if (!pod_.setup().machine) return;
   if (pod_.runtime_status && !std::exchange(rank_recorded_, true))
-    pod_.setup().files->post([machine = pod_.setup().machine, pod] { machine->record_rank(*pod); });
+    pod_.setup().files->post(pod_.name.namespace_, pod_.name.uid,
+                             [machine = pod_.setup().machine, pod] { machine->record_rank(*pod); });
   const bool ended = is_terminal(pod->status.phase);
   if (const auto evicted = pod_.node.resources->evicted(pod_.name.uid); evicted && !ended) {
     if (!pod_.memory.eviction) begin_eviction(evicted->eviction);
@@ -23,12 +24,13 @@ void PodLimits::enforce(const PodPtr& pod) {
   if (!ended && !pod_.memory.eviction) return check_storage(pod);
   if (pod_.memory.eviction && pod_.memory.eviction->for_shutdown()) return;
   if (pod_.may_have_sandbox() || std::exchange(released_, true)) return;
-  pod_.setup().files->post([pod, resources = pod_.node.resources,
-                            logs = pod_.memory.eviction || pod->status.reason == "Evicted",
-                            folder = pod_.folder()] {
-    release_storage(folder, logs);
-    resources->mark_released(pod->metadata.uid);
-  });
+  pod_.setup().files->post(
+      pod_.name.namespace_, pod_.name.uid,
+      [pod, resources = pod_.node.resources,
+       logs = pod_.memory.eviction || pod->status.reason == "Evicted", folder = pod_.folder()] {
+        release_storage(folder, logs);
+        resources->mark_released(pod->metadata.uid);
+      });
 }
 
 void PodLimits::begin_eviction(const Eviction& eviction) {

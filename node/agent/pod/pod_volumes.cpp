@@ -104,15 +104,17 @@ void PodVolumes::send(std::vector<VolumePlan> plans) {
       },
       "volumes");
   wanted_ = std::make_shared<bool>();
-  pod_.setup().files->post([plans = std::move(plans), done, wanted = std::weak_ptr(wanted_),
-                            executor = pod_.setup().changing_groups, tmpfs = pod_.node.runs_images,
-                            folder = pod_.folder()]() mutable {
+  auto write = [plans = std::move(plans), done, wanted = std::weak_ptr(wanted_), name = pod_.name,
+                executor = pod_.setup().changing_groups, tmpfs = pod_.node.runs_images,
+                folder = pod_.folder()]() mutable {
     const auto changes = split_off_group_changes(plans);
     Status status = tmpfs ? mount_memory_volumes(plans, folder) : Status();
     if (status.ok()) status = write_volumes(plans, folder);
     if (!status.ok() || changes.empty()) return done(status);
-    executor->post([changes, wanted, done] { done(change_groups(changes, wanted)); });
-  });
+    executor->post(name.namespace_, name.uid,
+                   [changes, wanted, done] { done(change_groups(changes, wanted)); });
+  };
+  pod_.setup().files->post(pod_.name.namespace_, pod_.name.uid, std::move(write));
 }
 
 void PodVolumes::written(const Status& status) {

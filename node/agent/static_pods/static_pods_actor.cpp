@@ -37,7 +37,7 @@ void StaticPodsActor::scan() {
       warn("InvalidStaticPod", pods().folder() + ": " + manifests.status().message());
     on(StaticPodsChanged{});
   };
-  setup().files->post([scanned, back = context().reentry(), folder = pods().folder()] {
+  setup().files->post("", "", [scanned, back = context().reentry(), folder = pods().folder()] {
     back.post([scanned, manifests = read_manifests(folder)] { scanned(manifests); }, "scanned");
   });
 }

@@ -21,12 +21,13 @@ std::string path_of(const Fd& fd) {
   return "/proc/self/fd/" + std::to_string(fd.get());
 }
 
-Fd open_beneath(const Fd& folder, const std::string& path) {
-  open_how how{.flags = O_PATH | O_CLOEXEC, .resolve = RESOLVE_BENEATH | RESOLVE_NO_MAGICLINKS};
+Fd open_beneath(const Fd& folder, const std::string& path, uint64_t links = RESOLVE_NO_MAGICLINKS) {
+  open_how how{.flags = O_PATH | O_CLOEXEC, .resolve = RESOLVE_BENEATH | links};
   return Fd(int(syscall(SYS_openat2, folder.get(), path.c_str(), &how, sizeof how)));
 }
 
-// Missing folders get the mode of the volume.
+// Missing folders get the mode of the volume. Only a link is resolved from the root of the volume
+// again, and the kernel follows at most 40 in one path.
 Fd open_sub_path(const runtime::Mount& mount) {
   const auto root = mount.host_path.substr(0, mount.host_path.size() - mount.sub_path.size());
   const Fd volume(open(root.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
@@ -36,7 +37,9 @@ Fd open_sub_path(const runtime::Mount& mount) {
   Fd at = open_beneath(volume, walked);
   for (const auto& part : std::filesystem::path(mount.sub_path).relative_path()) {
     const bool created = mkdirat(at.get(), part.c_str(), 0700) == 0;
-    at = open_beneath(volume, walked /= part);
+    walked /= part;
+    at = open_beneath(at, part, RESOLVE_NO_SYMLINKS);
+    if (!at) at = open_beneath(volume, walked);
     if (!at || (created && chmod(path_of(at).c_str(), facts.st_mode & 07777) != 0)) return {};
   }
   return at;

@@ -9,6 +9,7 @@
 
 #include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/persistent_folder.hpp"
+#include "node/agent/volumes/remove_tree.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -198,6 +199,30 @@ TEST_F(Volumes, the_folder_is_deleted_without_following_links) {
   remove_pod_folder(dir_ + "/pod");
   EXPECT_FALSE(fs::exists(dir_ + "/pod"));
   EXPECT_TRUE(fs::exists(dir_ + "/outside/file"));
+}
+
+TEST_F(Volumes, a_sub_path_follows_links_only_within_its_volume) {
+  fs::create_directories(dir_ + "/v/a/b");
+  fs::create_directory_symlink("../../a", dir_ + "/v/a/b/up");
+  fs::create_directory_symlink("../../..", dir_ + "/v/a/b/out");
+  const auto prepare = [&](const std::string& path) {
+    runtime::ContainerSpec spec;
+    spec.mounts = {{.host_path = dir_ + "/v" + path, .sub_path = path}};
+    return prepare_sub_paths(spec, dir_, false).message();
+  };
+  EXPECT_EQ(prepare("/a/b/up/new"), "");
+  EXPECT_TRUE(fs::exists(dir_ + "/v/a/new"));
+  EXPECT_TRUE(prepare("/a/b/up/b/out/new").ends_with("it leads out of the volume"));
+  EXPECT_FALSE(fs::exists(dir_ + "/new"));
+}
+
+TEST_F(Volumes, a_deep_folder_is_deleted_in_steps) {
+  std::string path = dir_;
+  for (int i = 0; i < 100; ++i) fs::create_directories((path += "/d") + "/beside");
+  int calls = 1;
+  while (!remove_tree(dir_, [] { return true; })) ASSERT_LT(++calls, 1000);
+  EXPECT_GE(calls, 50);
+  EXPECT_FALSE(fs::exists(dir_));
 }
 
 }  // namespace

@@ -69,7 +69,7 @@ Result<LogChunk> read_log_chunk(const std::string& path, uint64_t offset,
       return read_newest(std::make_shared<OpenLog>(OpenLog{std::move(growing), begin}), offset);
   }
   if (!full_log_files(path).empty()) return LogChunk{{}, offset, true};  // it is being rotated
-  if (held) return read_newest(held, offset);
+  if (held) return read_newest(held, std::max(offset, held->begin));
   return Status(Code::not_found, "there is no log at " + path);
 }
 

@@ -1,15 +1,21 @@
 #include "node/agent/volumes/claims/volume_folders.hpp"
 
-#include <filesystem>
+#include <unistd.h>
+
 #include <set>
 
 #include "actors/controllers/framework/admit.hpp"
 #include "actors/controllers/persistent_volume/local_path.hpp"
 #include "node/agent/volumes/persistent_folder.hpp"
+#include "node/agent/volumes/remove_tree.hpp"
+#include "node/runtime/host/files.hpp"
 #include "storage/objects/quarantine.hpp"
 
 namespace shoal::node {
 namespace {
+
+// The deletions of a run share this time, so that a large volume does not delay the others.
+constexpr Duration deleting_time = std::chrono::milliseconds(500);
 
 bool awaits_creation(const core::PersistentVolume& volume) {
   return controllers::local_folder_of(volume) && !controllers::has_folder(volume) &&
@@ -35,6 +41,7 @@ class VolumeFolders final : public Sync {
   Status run(const objects::View& view, bool verify) override {
     if (verify) proposed_.clear();  // a proposal may have been lost
     Status first;
+    const Duration time_for_each = deleting_time / (std::exchange(unfinished_, 0) + 1);
     const auto pending = view.derived<VolumesWithWork>();
     const objects::Quarantine quarantine(view, "volumes");
     for (const auto& volume : pending->all) {
@@ -45,12 +52,14 @@ class VolumeFolders final : public Sync {
       if (!folder || !setup_.is_here(folder->node) || !proposed_.insert(volume.revision).second)
         continue;
       const auto path = setup_.volumes_dir + "/" + folder->name;
-      const Status status =
-          awaits_creation(*volume) ? create(view, *volume, path) : remove(view, *volume, path);
+      const Status status = awaits_creation(*volume) ? create(view, *volume, path)
+                                                     : remove(view, volume, path, time_for_each);
       if (first.ok()) first = status;
     }
     return first;
   }
+
+  bool in_progress() const override { return unfinished_ > 0; }
 
  private:
   Status create(const objects::View& view, const core::PersistentVolume& volume,
@@ -62,12 +71,17 @@ class VolumeFolders final : public Sync {
     return propose(view, controllers::finish_creation(volume));
   }
 
-  Status remove(const objects::View& view, const core::PersistentVolume& volume,
-                const std::string& path) {
-    std::error_code error;
-    std::filesystem::remove_all(path, error);
-    if (error) return {Code::unavailable, "cannot delete " + path + ": " + error.message()};
-    return propose(view, controllers::finish_deletion(volume));
+  Status remove(const objects::View& view, const objects::Typed<core::PersistentVolume>& volume,
+                const std::string& path, Duration time) {
+    const MonoTime end = setup_.clock->mono() + time;
+    if (!agent::remove_tree(path, [&] { return setup_.clock->mono() >= end; })) {
+      proposed_.erase(volume.revision);
+      ++unfinished_;
+      return {};
+    }
+    if (rmdir(path.c_str()) != 0 && errno != ENOENT)
+      return {Code::unavailable, shim::with_errno("cannot delete " + path)};
+    return propose(view, controllers::finish_deletion(*volume));
   }
 
   Status propose(const objects::View& view, const objects::Plan& plan) {
@@ -89,6 +103,7 @@ class VolumeFolders final : public Sync {
 
   const VolumeFoldersSetup setup_;
   std::set<Revision> proposed_;
+  int unfinished_ = 0;  // deletions
 };
 
 }  // namespace
