@@ -7,6 +7,8 @@
 #include <array>
 #include <memory>
 
+#include "schema/pkix/costly_curve.hpp"
+
 namespace shoal {
 namespace {
 
@@ -18,6 +20,7 @@ struct FreedBy {
 // Returns null unless `der` is exactly one structure.
 template <class T, auto Decode, auto Free>
 std::unique_ptr<T, FreedBy<Free>> decode_der(std::string_view der) {
+  if (has_costly_curve(der)) return nullptr;
   const auto* next = reinterpret_cast<const unsigned char*>(der.data());
   const auto* end = next + der.size();
   std::unique_ptr<T, FreedBy<Free>> decoded(Decode(nullptr, &next, static_cast<long>(der.size())));

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <condition_variable>
+#include <fstream>
 #include <future>
 #include <thread>
 
@@ -12,6 +13,7 @@
 #include "actors/net/http/listener.hpp"
 #include "actors/net/http/websocket.hpp"
 #include "actors/net/testing/test_server.hpp"
+#include "actors/net/tls/foreign_certificates.hpp"
 #include "actors/runtime/services/io_loop.hpp"
 #include "actors/runtime/supervision/system.hpp"
 
@@ -193,6 +195,25 @@ TEST(Server, a_certificate_of_an_unknown_authority_gives_no_identity) {
   options.certificate = *stranger.issue_client("root", {"system:masters"}, system_clock().wall());
   Client client(options);
   EXPECT_EQ(get(client, "/")->status, 401);
+}
+
+TEST(Server, ends_a_handshake_before_it_decodes_a_costly_chain) {
+  TestServer test(echo);
+  const auto pair = *test.authority.issue_client("alice", {}, system_clock().wall());
+  const auto answers_with = [&](const std::string& chain) {
+    const std::string file = testing::TempDir() + "shoal-chain-" + std::to_string(getpid());
+    std::ofstream(file) << pair.key_pem << pair.certificate_pem << chain;
+    const int status = system(("curl -sko /dev/null --noproxy '*' --cert " + file +
+                               " https://127.0.0.1:" + std::to_string(test.server->port()))
+                                  .c_str());
+    std::remove(file.c_str());
+    return status == 0;
+  };
+  std::string chain = tls::foreign_certificate(tls::named_curve_key).certificate_pem;
+  EXPECT_TRUE(answers_with(chain));
+  EXPECT_FALSE(answers_with(tls::foreign_certificate(tls::unnamed_curve_key).certificate_pem));
+  while (chain.size() < 50'000) chain += chain;
+  EXPECT_FALSE(answers_with(chain));
 }
 
 TEST(Client, refuses_a_server_of_another_authority_and_of_another_name) {

@@ -26,6 +26,8 @@ TlsContext::~TlsContext() = default;
 
 namespace {
 
+constexpr long peer_chain_bytes_max = 32 << 10;  // each certificate takes 0.3 ms to decode
+
 // Accepts every certificate during the handshake; it is checked afterwards. This way a server can
 // answer with status 401, as Kubernetes does, and a client can report the reason instead of a TLS
 // alert.
@@ -34,13 +36,15 @@ int judge_later(int, X509_STORE_CTX*) {
 }
 
 Status use_certificate(SSL_CTX* context, const tls::KeyPair& pair) {
-  tls::BioPtr bio = tls::memory_bio(pair.certificate_pem);
+  tls::BioPtr bio = tls::pem_bio(pair.certificate_pem);
   tls::CertificatePtr leaf(PEM_read_bio_X509_AUX(bio.get(), nullptr, tls::no_passphrase, nullptr));
   if (!leaf || SSL_CTX_use_certificate(context, leaf.get()) != 1) {
     return openssl_error(Code::bad_request, "not a usable certificate");
   }
   while (X509* more = PEM_read_bio_X509(bio.get(), nullptr, tls::no_passphrase, nullptr)) {
-    if (SSL_CTX_add0_chain_cert(context, more) != 1) X509_free(more);
+    if (SSL_CTX_add0_chain_cert(context, more) == 1) continue;
+    X509_free(more);
+    return openssl_error(Code::bad_request, "a certificate of the chain is too weak");
   }
   ERR_clear_error();  // OpenSSL reports the end of the text as an error
   SHOAL_ASSIGN(tls::PrivateKey key, tls::PrivateKey::from_pem(pair.key_pem));
@@ -96,6 +100,9 @@ std::unique_ptr<TlsContext::Impl> new_context(bool is_server) {
   SSL_CTX_set_ciphersuites(context,
                            "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:"
                            "TLS_CHACHA20_POLY1305_SHA256");
+  // The peer chooses the numbers for Diffie-Hellman and DSA, and so the time that they take.
+  SSL_CTX_set_cipher_list(context, "DEFAULT:!kDHE:!aDSS");
+  SSL_CTX_set_max_cert_list(context, peer_chain_bytes_max);
   SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS);
   SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION |
                                    SSL_OP_CIPHER_SERVER_PREFERENCE | SSL_OP_NO_TICKET);

@@ -57,7 +57,7 @@ std::string name_entry(X509_NAME* name, int nid) {
 }
 
 Result<Certificate> Certificate::from_pem(std::string_view pem) {
-  BioPtr bio = memory_bio(pem);
+  BioPtr bio = pem_bio(pem);
   CertificatePtr certificate(PEM_read_bio_X509(bio.get(), nullptr, no_passphrase, nullptr));
   if (!certificate) return openssl_error(Code::bad_request, "not a PEM certificate");
   if (!X509_get0_pubkey(certificate.get())) {
@@ -141,7 +141,7 @@ std::string Certificate::fingerprint() const {
 
 std::vector<std::string> fingerprints_in(std::string_view pem) {
   std::vector<std::string> all;
-  const BioPtr bio = memory_bio(pem);
+  const BioPtr bio = pem_bio(pem);
   while (CertificatePtr one{PEM_read_bio_X509(bio.get(), nullptr, no_passphrase, nullptr)})
     all.push_back(Certificate(std::make_shared<Certificate::Impl>(std::move(one))).fingerprint());
   ERR_clear_error();  // OpenSSL reports the end of the text as an error

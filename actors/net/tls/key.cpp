@@ -13,6 +13,7 @@
 #include "actors/net/tls/openssl_types.hpp"
 #include "actors/net/tls/token.hpp"
 #include "schema/base/sha256.hpp"
+#include "schema/pkix/costly_curve.hpp"
 
 namespace shoal::tls {
 
@@ -40,16 +41,15 @@ static const EVP_MD* digest_of(Hash hash) {
 }
 
 Result<PublicKey> PublicKey::from_pem(std::string_view pem) {
-  BioPtr bio = memory_bio(pem);
-  KeyPtr key(PEM_read_bio_PUBKEY(bio.get(), nullptr, no_passphrase, nullptr));
-  if (!key) return openssl_error(Code::bad_request, "not a PEM public key");
-  return PublicKey(std::make_shared<const Impl>(Impl{std::move(key)}));
+  for (const auto& block : pem_blocks(pem))
+    if (block.label == "PUBLIC KEY") return from_der(block.der);
+  return Status(Code::bad_request, "not a PEM public key");
 }
 
 Result<PublicKey> PublicKey::from_der(std::string_view spki_der) {
   auto bytes = reinterpret_cast<const unsigned char*>(spki_der.data());
   const unsigned char* end = bytes + spki_der.size();
-  KeyPtr key(d2i_PUBKEY(nullptr, &bytes, static_cast<long>(spki_der.size())));
+  KeyPtr key(has_costly_curve(spki_der) ? nullptr : d2i_PUBKEY(nullptr, &bytes, end - bytes));
   if (!key || bytes != end) return openssl_error(Code::bad_request, "not a DER public key");
   return PublicKey(std::make_shared<const Impl>(Impl{std::move(key)}));
 }
@@ -136,9 +136,13 @@ static KeyPtr decode_private_key(const PemBlock& block) {
       d2i_PKCS8_PRIV_KEY_INFO(nullptr, &at, std::ssize(block.der)));
   int type = block.label == "RSA PRIVATE KEY" ? EVP_PKEY_RSA : EVP_PKEY_EC;
   const ASN1_OBJECT* algorithm = nullptr;
-  if (wrapped && PKCS8_pkey_get0(&algorithm, nullptr, nullptr, nullptr, wrapped.get()))
+  const unsigned char* inner = start;  // BER may have split it, and it can have its own curve
+  int inner_size = 0;
+  if (wrapped && PKCS8_pkey_get0(&algorithm, &inner, &inner_size, nullptr, wrapped.get()))
     type = OBJ_obj2nid(algorithm);
   if (type != EVP_PKEY_RSA && type != EVP_PKEY_RSA_PSS && block.der.size() > other_bytes_max)
+    return nullptr;
+  if (has_costly_curve(block.der) || has_costly_curve(std::string(inner, inner + inner_size)))
     return nullptr;
   return KeyPtr(wrapped ? EVP_PKCS82PKEY(wrapped.get())
                         : d2i_PrivateKey(type, nullptr, &start, std::ssize(block.der)));

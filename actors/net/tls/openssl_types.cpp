@@ -7,6 +7,8 @@
 #include <openssl/pem.h>
 #include <openssl/x509.h>
 
+#include "schema/pkix/costly_curve.hpp"
+
 namespace shoal::tls {
 namespace {
 
@@ -52,6 +54,12 @@ std::vector<PemBlock> pem_blocks(std::string_view text) {
   }
   ERR_clear_error();  // OpenSSL reports the end of the text as an error
   return blocks;
+}
+
+BioPtr pem_bio(std::string_view text) {
+  for (const auto& block : pem_blocks(text))
+    if (has_costly_curve(block.der)) return memory_bio("");
+  return memory_bio(text);
 }
 
 int no_passphrase(char*, int, int, void*) {

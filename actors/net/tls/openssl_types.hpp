@@ -59,6 +59,8 @@ struct PemBlock {
   std::string label, der;
 };
 std::vector<PemBlock> pem_blocks(std::string_view text);  // up to the first invalid one
+// Like memory_bio(), for a PEM_read function. It is empty if a block has a costly curve.
+BioPtr pem_bio(std::string_view text);
 // Pass this to each PEM_read function. Otherwise, OpenSSL asks on the terminal if a block claims to
 // be encrypted.
 int no_passphrase(char*, int, int, void*);

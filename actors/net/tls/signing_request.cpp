@@ -20,7 +20,7 @@ using GeneralNamesPtr = std::unique_ptr<GENERAL_NAMES, Freer<GENERAL_NAMES_free>
 }  // namespace
 
 SigningRequestPtr read_request(std::string_view pem) {
-  BioPtr bio = memory_bio(pem);
+  BioPtr bio = pem_bio(pem);
   return SigningRequestPtr(PEM_read_bio_X509_REQ(bio.get(), nullptr, no_passphrase, nullptr));
 }
 

@@ -4,9 +4,12 @@
 #include <fstream>
 
 #include "actors/net/tls/authority.hpp"
+#include "actors/net/tls/foreign_certificates.hpp"
+#include "actors/net/tls/openssl_types.hpp"
 #include "actors/net/tls/pem_file.hpp"
 #include "actors/net/tls/token.hpp"
 #include "schema/base/base64.hpp"
+#include "schema/pkix/x509.hpp"
 
 namespace shoal::tls {
 namespace {
@@ -67,6 +70,22 @@ TEST(PrivateKey, is_refused_before_a_long_computation) {
   const std::string scheme =
       der('\x30', der('\x06', pkcs5 + "\x0d") + der('\x30', rounds + cipher));
   EXPECT_FALSE(PrivateKey::from_pem(pem_of("ENCRYPTED PRIVATE KEY", scheme + block)).ok());
+}
+
+TEST(Parsing, refuses_curves_on_which_decoding_can_take_long) {
+  for (const char* key : {named_curve_key, unnamed_curve_key, p224_key}) {
+    SCOPED_TRACE(key);
+    const bool is_cheap = key == named_curve_key;
+    const KeyPair pair = foreign_certificate(key);
+    const std::string certificate = pem_blocks(pair.certificate_pem).at(0).der;
+    EXPECT_EQ(Certificate::from_pem(pair.certificate_pem).ok(), is_cheap);
+    EXPECT_EQ(Certificate::from_der(certificate).ok(), is_cheap);
+    EXPECT_EQ(is_authority_certificate(certificate).has_value(), is_cheap);
+    EXPECT_EQ(PrivateKey::from_pem(pair.key_pem).ok(), is_cheap);
+    const std::string request = foreign_certificate(key, true).certificate_pem;
+    EXPECT_EQ(parse_signing_request(request).ok(), is_cheap);
+    EXPECT_EQ(decode_signing_request(pem_blocks(request).at(0).der).ok(), is_cheap);
+  }
 }
 
 TEST(PrivateKey, is_refused_if_a_number_would_make_signatures_slow) {

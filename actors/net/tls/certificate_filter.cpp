@@ -1,0 +1,14 @@
+// During a handshake, libssl decodes all certificates of the peer before any callback can refuse
+// them. This definition takes the place of libcrypto's, in shoal's programs and in HAProxy
+// (docs/decisions/0052-costly-curves.md). It needs only the C library.
+
+#include <dlfcn.h>
+#include <openssl/x509.h>
+
+#include "schema/pkix/costly_curve.hpp"
+
+extern "C" X509* d2i_X509(X509** target, const unsigned char** der, long size) {
+  if (size > 0 && shoal::has_costly_curve({reinterpret_cast<const char*>(*der), size_t(size)}))
+    return nullptr;
+  return reinterpret_cast<decltype(&d2i_X509)>(dlsym(RTLD_NEXT, "d2i_X509"))(target, der, size);
+}
