@@ -215,7 +215,14 @@ class SupervisedChild final : public Child {
     const Fd pipe = output_->open_pipe();
     std::vector<int> descriptors{pipe.get(), pipe.get(), control.get()};
     for (const auto& each : sockets_) descriptors.push_back(each.get());
-    return spawn_child(command, account_, files_, descriptors);
+    if (spec_.preload.empty()) return spawn_child(command, account_, files_, descriptors);
+    SHOAL_ASSIGN(const Fd library, file_in_memory(spec_.preload));
+    descriptors.push_back(library.get());
+    // Only the program gets the variable, and not setpriv, which runs as root.
+    std::vector<std::string> words{
+        "/usr/bin/env", "LD_PRELOAD=/proc/self/fd/" + std::to_string(descriptors.size())};
+    words.insert(words.end(), command.begin(), command.end());
+    return spawn_child(words, account_, files_, descriptors);
   }
 
   Status failed(const ChildProcess& process, const std::vector<std::string>& command,
