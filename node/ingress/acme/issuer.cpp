@@ -19,6 +19,7 @@ constexpr const char* shard = "ingress-0";
 constexpr size_t concurrent_orders_max = 8, concurrent_orders_of_namespace_max = 2;
 // All namespaces share the rate limits of one account.
 constexpr size_t hourly_orders_of_namespace_max = 50;
+constexpr int checks_of_namespace_max = 20;  // of Secrets in one run
 constexpr size_t answer_bytes_max = 256 * 1024;
 constexpr Duration order_timeout = 10min, write_again_after = 3s;
 
@@ -51,7 +52,7 @@ class Issuer final : public node::Sync {
  public:
   explicit Issuer(node::WriterSetup setup) : setup_(std::move(setup)) {}
 
-  bool in_progress() const override { return !orders_.empty() || has_written_; }
+  bool in_progress() const override { return !orders_.empty() || has_written_ || has_deferred_; }
 
   Status run(const objects::View& view, bool) override {
     now_ = setup_.clock->mono();
@@ -59,7 +60,7 @@ class Issuer final : public node::Sync {
     const auto previous_epoch = std::exchange(epoch_, view.snapshot().shard_epoch(shard));
     writer_.fence({shard, epoch_});
     if (previous_epoch != epoch_) recent_orders_ = read_order_times(view);
-    has_written_ = false;
+    has_written_ = has_deferred_ = false;
     std::map<std::string, Wanted> all;
     const bool is_host = view.snapshot().shard_host(shard) == setup_.node;
     if (is_host) all = wanted_certificates(*routing::Hosts::of(view));
@@ -100,6 +101,7 @@ class Issuer final : public node::Sync {
 
   void begin_orders(const objects::View& view, const objects::Quarantine& quarantine) {
     std::set<Turn> turns;
+    std::map<std::string, int> checks;
     for (const auto& [namespace_, jobs] : waiting_) turns.insert(turn_of(namespace_));
     while (!turns.empty() && orders_.size() < concurrent_orders_max) {
       const auto [running, last_order, namespace_] = *turns.begin();
@@ -112,7 +114,11 @@ class Issuer final : public node::Sync {
       const WorkMark mark = quarantine.mark(key);
       if (const Status status = begin_if_due(view, *wanted, *job); !status.ok())
         fail(view, *wanted, status, *job);
-      if (!jobs.empty()) turns.insert(turn_of(namespace_));
+      if (jobs.empty()) continue;
+      if (++checks[namespace_] < checks_of_namespace_max)
+        turns.insert(turn_of(namespace_));
+      else
+        has_deferred_ = true;
     }
   }
 
@@ -268,7 +274,7 @@ class Issuer final : public node::Sync {
   std::multiset<std::string> orders_;  // the namespace of each order in progress
   // By namespace: the jobs that may need an order.
   std::map<std::string, std::deque<std::pair<const Wanted*, Job*>>> waiting_;
-  bool has_written_ = false;
+  bool has_written_ = false, has_deferred_ = false;
 };
 
 }  // namespace

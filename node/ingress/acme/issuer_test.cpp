@@ -5,6 +5,7 @@
 
 #include "actors/controllers/testing/story.hpp"
 #include "node/ingress/acme/pauses.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal::acme {
 namespace {
@@ -75,6 +76,19 @@ TEST_F(OrderSlots, go_to_the_namespace_whose_last_order_is_the_oldest) {
   want("u", 1);
   want("v", 1);
   EXPECT_EQ(begun(), "abcdefuv");
+}
+
+TEST_F(OrderSlots, are_not_delayed_by_the_checks_of_many_secrets) {
+  want("e", 30);
+  want("v", 1);
+  OrderTimes times;
+  for (int i = 0; i < 50; ++i) times.emplace("e", now() - 10min);
+  store(plan_order_times(model_.view(), times));
+  size_t refused = 0;
+  const LogListener listener(
+      [&](std::string_view line) { refused += line.find("too many orders") != line.npos; });
+  EXPECT_EQ(begun(), "v");
+  EXPECT_EQ(refused, 20u);
 }
 
 }  // namespace
