@@ -12,6 +12,9 @@
 #include "schema/base/text.hpp"
 
 namespace shoal::network {
+
+std::span<const std::string_view> preload_library();  // from the folder "preload"
+
 namespace {
 
 constexpr Duration command_timeout = 5s, health_timeout = 2s, check_timeout = 30s;
@@ -43,7 +46,7 @@ std::optional<std::string> owner_of_default(const haproxy::CertificateList& list
                                             const std::set<std::string>& closed) {
   if (!list.has_default() || closed.contains(list.at(list.default_file).namespace_))
     return std::nullopt;
-  return list.at(list.default_file).namespace_;
+  return list.at(list.default_file).user;
 }
 
 std::string digest_of(const std::string& namespace_, const haproxy::Config& config,
@@ -70,6 +73,7 @@ Result<std::unique_ptr<Haproxy>> Haproxy::open(const HaproxySetup& setup) {
   node::ChildSpec spec{.name = "ingress",
                        .data_dir = setup.data_dir,
                        .user = node::ingress_user,
+                       .preload = preload_library()[0],
                        .ready_request = "show version\n",
                        .drain_signal = SIGUSR1,
                        .drain_max = haproxy::ReloadPacer::drain_max,
@@ -103,7 +107,7 @@ Status Haproxy::update(const objects::View& view, const Wanted& wanted) {
   const auto began = system_clock().mono();
   pacer_.set_draining(child_->draining());
   if (pacer_.payer(delayed_payers_, began)) may_differ_ = true;
-  if (!waits() || (installed_ && began < next_reload_)) return {};
+  if (!(may_differ_ || must_reload_) || (installed_ && began < next_reload_)) return {};
   const Status status = change_routes(view, wanted);
   if (status.ok()) may_differ_ = must_reload_ = false;
   // Without a reload, only the time for rendering counts.
@@ -133,6 +137,7 @@ bool Haproxy::change_certificates(const Wanted& wanted) {
     certificates.erase(before.default_file);
   else
     certificates.try_emplace(before.default_file, before.at(before.default_file));
+  certificates_changed_ = haproxy::defer_changes(installed_->certificates, certificates);
   const auto changes = haproxy::certificate_commands(installed_->certificates, certificates);
   // No namespace pays for such a reload, so it must not add to many draining processes.
   if (changes.size() > certificate_commands_max && child_->draining().empty()) return false;

@@ -46,7 +46,7 @@ class Haproxy {
   Status update(const objects::View& view, const Wanted& wanted);
   // Whether a change has to wait for the pause after the previous one. Call update() again soon.
   // A change that the ReloadPacer delays does not count; a later update() makes it.
-  bool waits() const { return may_differ_ || must_reload_; }
+  bool waits() const { return may_differ_ || must_reload_ || certificates_changed_; }
   // Kills a process that has not answered three calls in a row. Call this every few seconds.
   void check_health();
   const std::set<haproxy::ClosedObject>& closed_objects() const { return closed_; }

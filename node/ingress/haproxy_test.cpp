@@ -1,5 +1,6 @@
 // Sends requests through the real HAProxy. reload_test.cpp has the tests of reloads.
 
+#include "actors/net/tls/foreign_certificates.hpp"
 #include "node/ingress/access_log.hpp"
 #include "node/ingress/config/request_work.hpp"
 #include "node/ingress/haproxy_fixture.hpp"
@@ -62,34 +63,146 @@ TEST_F(RealHaproxy, survives_expressions_that_scan_the_path_many_times_in_each_s
   EXPECT_EQ(outcome_of(ask("s.gateway.test", "/" + std::string(4000, 'a'))), "500");
 }
 
-TEST_F(RealHaproxy, refuses_a_flood_of_slow_requests_only_for_their_namespace) {
-  // An overloaded machine may give HAProxy less than that share, so the test forgives no debt.
-  std::string script(haproxy::request_time_lua());
-  std::ofstream(setup_.data_dir + "/time.lua") << script.replace(script.find("0.25"), 4, "0");
-  chmod((setup_.data_dir + "/time.lua").c_str(), 0644);
-  wrap_program("exec $0 -db -f <(sed 's|time.lua|" + setup_.data_dir + "/&|' haproxy.cfg)");
-  std::string group = "a";  // takes about 20 ms on the path below
-  for (int i = 0; i < 2000; ++i) group += "\\B";
-  ASSERT_NO_FATAL_FAILURE(apply(route_yaml("HTTPRoute", "slow", "s.gateway.test",
-                                           {{path_expression("/(?:" + group + ")*a"), "missing"}}) +
-                                "---\n" +
-                                ingress_yaml("other/fast", "fast.test", {{"/[a-z]+", "four"}},
-                                             "use-regex: 'true'", "ImplementationSpecific")));
-  uint32_t sent = 0;
-  const auto is_refused_soon = [&](uint32_t addresses) {
-    for (int i = 0; i < 20'000; ++i) {
-      client_ = INADDR_LOOPBACK + 1 + ++sent % addresses;
-      // HAProxy caches the result for each path.
-      const auto path = fmt::format("/{:a<3900}{}", "", sent);
-      if (outcome_of(ask("s.gateway.test", path)) == "503") return true;
+class SlowRequests : public RealHaproxy {
+ protected:
+  // An overloaded machine may give HAProxy less than its share, so the tests forgive no debt. A
+  // fast machine may need less than 5 ms.
+  void change_script(const std::string& start = "") {
+    std::string script(haproxy::request_time_lua());
+    for (const auto& [from, to] : {routing::Field{"0.25", "0"}, {"0.005", "0.001"}})
+      script.replace(script.find(from), from.size(), to);
+    std::ofstream(setup_.data_dir + "/time.lua") << start << script;
+    chmod((setup_.data_dir + "/time.lua").c_str(), 0644);
+    wrap_program("exec $0 -db -f <(sed 's|time.lua|" + setup_.data_dir + "/&|' haproxy.cfg)");
+  }
+
+  // Takes about 20 ms for path('a', 3900).
+  static std::string slow_route(const std::string& hosts) {
+    std::string group = "a";
+    for (int i = 0; i < 2000; ++i) group += "\\B";
+    return route_yaml("HTTPRoute", "slow", hosts,
+                      {{path_expression("/(?:" + group + ")*a"), "missing"}});
+  }
+
+  // HAProxy caches the result for each path.
+  std::string path(char letter, size_t size) {
+    return "/" + std::string(size, letter) + std::to_string(++sent_);
+  }
+
+  // Afterwards, requests come from an address that has not taken part.
+  bool flood_is_refused(uint32_t addresses, size_t path_size, const std::string& query = "") {
+    std::string outcome;
+    for (int i = 0; i < 20'000 && outcome != "503"; ++i) {
+      client_ = INADDR_LOOPBACK + 1 + sent_ % addresses;
+      outcome = outcome_of(ask("s.gateway.test", path('a', path_size) + query));
     }
-    return false;
+    client_ = INADDR_LOOPBACK;
+    return outcome == "503";
+  }
+
+  const std::string fast_ingress = ingress_yaml("other/fast", "fast.test", {{"/[a-z]+", "four"}},
+                                                "use-regex: 'true'", "ImplementationSpecific");
+  uint32_t sent_ = 0;
+};
+
+TEST_F(SlowRequests, close_only_the_rules_of_their_namespace_and_only_for_similar_requests) {
+  change_script();
+  ASSERT_NO_FATAL_FAILURE(apply(slow_route("s.gateway.test") + "---\n" + fast_ingress));
+  ASSERT_TRUE(flood_is_refused(1, 3900));
+  check("s.gateway.test", path('b', 3900));
+  ASSERT_TRUE(flood_is_refused(50'000, 3900));
+  EXPECT_EQ(outcome_of(ask("s.gateway.test", path('b', 3900))), "503");
+  check("s.gateway.test", path('b', 1500));
+  check("fast.test", path('a', 3900));
+  EXPECT_TRUE(flood_is_refused(50'000, 1500)) << "shorter requests are slow, too";
+}
+
+TEST_F(SlowRequests, with_long_queries_do_not_close_a_host) {
+  change_script();
+  ASSERT_NO_FATAL_FAILURE(apply(route_yaml("HTTPRoute", "query", "s.gateway.test",
+                                           {{"queryParams: [{name: q, value: a}]", "one"}})));
+  std::string pairs;
+  for (int i = 0; i < 15'000; ++i) pairs += "&%";
+  // HAProxy keeps the parameters of the last query.
+  for (std::string outcome; outcome != "503" && sent_ < 20'000;) {
+    client_ = INADDR_LOOPBACK + ++sent_;
+    outcome = outcome_of(ask("s.gateway.test", fmt::format("/?{}{}", sent_, pairs)));
+  }
+  ASSERT_LT(sent_, 20'000u);
+  check("s.gateway.test", "/?&&=x&q=a", {"cookie", std::string(4000, 'c')});
+}
+
+TEST_F(SlowRequests, for_a_shared_host_do_not_close_a_private_one_that_uses_its_lines) {
+  change_script();
+  std::string guest = slow_route("s.gateway.test");
+  guest.replace(guest.find("name: main"), 0, "namespace: default, ");
+  guest.replace(guest.find("name: slow"), 0, "namespace: other, ");
+  const std::vector<routing::Field> rules{{"method: GET", "one"}};
+  ASSERT_NO_FATAL_FAILURE(apply(
+      "kind: Gateway\nmetadata: {name: main}\nspec: {gatewayClassName: shoal, listeners: [{name: "
+      "http, protocol: HTTP, port: 80, hostname: '*.gateway.test', allowedRoutes: {namespaces: "
+      "{from: All}}}]}\n---\n" +
+      guest + "---\n" + route_yaml("HTTPRoute", "own", "s.gateway.test", rules)));
+  ASSERT_NO_FATAL_FAILURE(
+      apply(route_yaml("HTTPRoute", "own", "s.gateway.test, p.gateway.test", rules)));
+  ASSERT_EQ(reloads(), 1u);
+  ASSERT_TRUE(flood_is_refused(50'000, 3900));
+  check("p.gateway.test", path('a', 3900));
+}
+
+TEST_F(SlowRequests, do_not_include_the_time_of_other_threads) {
+  change_script(
+      "local clock, others = os.clock, 0\n"
+      "function os.clock() others = others + 1 return clock() + others end\n");
+  ASSERT_NO_FATAL_FAILURE(apply(fast_ingress));
+  for (int i = 0; i < 100; ++i) check("fast.test", path('a', 1));
+}
+
+// Serves requests with the key and the chain in a file, until its input ends.
+constexpr const char* tls_backend = R"(
+import socket, ssl, sys, threading
+context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+context.load_cert_chain(sys.argv[1])
+def serve(listener):
+    while True:
+        try:
+            with context.wrap_socket(listener.accept()[0], server_side=True) as link:
+                link.recv(4096)
+                link.sendall(b"HTTP/1.1 204 OK\r\n\r\n")
+        except OSError:
+            pass
+threading.Thread(target=serve, args=[socket.socket(fileno=int(sys.argv[2]))], daemon=True).start()
+sys.stdin.read()
+)";
+
+TEST_F(RealHaproxy, ends_a_handshake_before_it_decodes_a_costly_chain_of_a_backend) {
+  ASSERT_NO_FATAL_FAILURE(
+      apply(ingress_yaml("default/tls", "tls.test", {{"/", "one"}}, "backend-protocol: HTTPS")));
+  const auto leaf = tls::foreign_certificate(tls::named_curve_key);
+  const auto outcome_with = [&](const std::string& chain) {
+    const std::string file = setup_.data_dir + "/backend.pem";
+    std::ofstream(file) << leaf.key_pem << leaf.certificate_pem << chain;
+    const Fd listener(socket(AF_INET, SOCK_STREAM, 0));
+    wanted_.services["default/one"][0].endpoints = {listen_on(listener)};
+    FILE* backend = popen(
+        fmt::format("python3 -c '{}' {} {}", tls_backend, file, listener.get()).c_str(), "we");
+    // The timeout for connections includes the handshake, so wait until the backend answers.
+    EXPECT_EQ(system(fmt::format("curl -sk --noproxy '*' https://127.0.0.1:{}",
+                                 wanted_.services["default/one"][0].endpoints[0].port)
+                         .c_str()),
+              0);
+    proxy_.reset();
+    update();
+    const std::string outcome = outcome_of(ask("tls.test", "/"));
+    EXPECT_EQ(pclose(backend), 0);
+    return outcome;
   };
-  ASSERT_TRUE(is_refused_soon(1));
-  client_ = INADDR_LOOPBACK;
-  check("s.gateway.test", "/b");
-  ASSERT_TRUE(is_refused_soon(50'000));
-  check("fast.test", "/a");
+  std::string chain = leaf.certificate_pem;
+  for (int i = 0; outcome_with(chain) != "204"; ++i)
+    ASSERT_LT(i, 20);  // a busy machine is too slow
+  EXPECT_EQ(outcome_with(tls::foreign_certificate(tls::unnamed_curve_key).certificate_pem), "503");
+  while (chain.size() < 25'000) chain += chain;
+  EXPECT_EQ(outcome_with(chain), "503");
 }
 
 TEST_F(RealHaproxy, survives_an_expression_that_backtracks_without_a_quantifier) {

@@ -5,6 +5,7 @@
 #include "actors/net/tls/openssl_types.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/kinds/core/core.hpp"
+#include "schema/pkix/costly_curve.hpp"
 
 namespace shoal::network {
 namespace {
@@ -15,14 +16,7 @@ constexpr Duration issued_life = std::chrono::hours(30 * 24),
 constexpr size_t pem_bytes_max = 30'000;      // a command must fit into one buffer of HAProxy
 constexpr size_t public_key_bytes_max = 600;  // a larger key makes handshakes stall other hosts
 constexpr size_t chain_length_max = 10;
-
-// The identifier of an EC key is followed by that of its curve (RFC 5480), or by all its numbers.
-bool has_unnamed_curve(std::string_view der) {
-  constexpr std::string_view ec_key = "\x2a\x86\x48\xce\x3d\x02\x01";
-  for (size_t at = der.find(ec_key); at != der.npos; at = der.find(ec_key, at + 1))
-    if (!der.substr(at + ec_key.size()).starts_with('\x06')) return true;
-  return false;
-}
+constexpr int changes_of_namespace_max = 20;  // in one call
 
 // HAProxy decodes the chain for each of up to 1,000 entries, whenever it starts.
 Result<std::string> print_chain(std::string_view chain) {
@@ -38,8 +32,9 @@ Result<std::string> print_chain(std::string_view chain) {
     if (at == chain.npos) return Status(Code::invalid, "a certificate in tls.crt has no end");
     at += end.size();
     const auto blocks = tls::pem_blocks(chain.substr(start, at - start));
-    if (blocks.empty() || has_unnamed_curve(blocks.back().der))
-      return Status(Code::invalid, "a certificate in tls.crt is damaged, or has an unnamed curve");
+    if (blocks.empty() || has_costly_curve(blocks.back().der))
+      return Status(Code::invalid,
+                    "a certificate in tls.crt is damaged, or on an unnamed curve or P-224");
     SHOAL_ASSIGN(const auto certificate, tls::Certificate::from_der(blocks.back().der));
     pem += certificate.to_pem();
   }
@@ -90,6 +85,15 @@ haproxy::CertificateList HostCertificates::list(const objects::View& view,
   if (std::exchange(authority_, signer_text) != signer_text)
     for (auto& [key, entry] : entries_) entry.issued = {};
   auto before = std::exchange(entries_, {});
+  // The first list replaces the certificates of a running HAProxy, so it must be complete.
+  const bool is_first = !std::exchange(has_listed_, true);
+  std::map<std::string, int> changes;
+  is_complete_ = true;
+  const auto may_change = [&](const haproxy::CertificateUse& use) {
+    const bool may = is_first || ++changes[use.namespace_] <= changes_of_namespace_max;
+    is_complete_ &= may;
+    return may;
+  };
   const objects::Quarantine quarantine(view, "ingress");
   const auto has_secret = [&](const routing::Tls& tls) {
     return !tls.secret.empty() && !quarantine.skips(key_of_secret(tls)) &&
@@ -109,9 +113,11 @@ haproxy::CertificateList HostCertificates::list(const objects::View& view,
     if (!use.issued) {
       const WorkMark mark = quarantine.mark(key);
       const auto secret = view.get<core::Secret>(use.tls->secret_namespace, use.tls->secret);
-      if (std::exchange(entry.revision, secret.revision) != secret.revision)
-        replace(pem_of(*secret));
-    } else if (authority && std::chrono::abs(now - entry.issued) > reissue_after) {
+      if (entry.revision == secret.revision || !may_change(use)) return entry.pem;
+      entry.revision = secret.revision;
+      replace(pem_of(*secret));
+    } else if (authority && std::chrono::abs(now - entry.issued) > reissue_after &&
+               may_change(use)) {
       entry.issued = now;
       replace(issue_for(use.hosts, signer, now));
     }

@@ -5,6 +5,7 @@
 
 #include "actors/controllers/testing/story.hpp"
 #include "actors/net/tls/authority.hpp"
+#include "actors/net/tls/foreign_certificates.hpp"
 #include "schema/base/base64.hpp"
 
 namespace shoal::network {
@@ -46,20 +47,40 @@ TEST_F(SecretOfAHost, has_at_most_ten_certificates) {
   EXPECT_EQ(served_for(chain + issuer_), "");
 }
 
-TEST_F(SecretOfAHost, has_no_certificate_with_an_unnamed_curve) {
-  const auto chain_with = [&](const std::string& encoding) {
-    const std::string command =
-        "openssl req -x509 -subj /CN=a -nodes -keyout /dev/null -newkey ec -pkeyopt "
-        "ec_paramgen_curve:P-256 2>/dev/null -pkeyopt ec_param_enc:" +
-        encoding;
-    FILE* output = popen(command.c_str(), "r");
-    std::string text(4096, '\0');
-    text.resize(fread(text.data(), 1, text.size(), output));
-    EXPECT_EQ(pclose(output), 0) << command;
-    return leaf_.certificate_pem + text;
+TEST_F(SecretOfAHost, has_no_certificate_with_an_unnamed_curve_or_a_weak_key) {
+  for (const char* key : {tls::named_curve_key, tls::unnamed_curve_key, "rsa:512"})
+    EXPECT_EQ(
+        served_for(leaf_.certificate_pem + tls::foreign_certificate(key).certificate_pem).empty(),
+        key != tls::named_curve_key)
+        << key;
+}
+
+TEST_F(SecretOfAHost, waits_if_many_of_its_namespace_change_at_once) {
+  controllers::testing::Stage stage{std::span<const controllers::ControllerRow>()};
+  const auto publish = [&](const std::string& namespace_, int first, int end) {
+    for (int i = first; i < end; ++i)
+      ASSERT_EQ(
+          stage.run(fmt::format(
+              "given\nkind: Ingress\nmetadata: {{namespace: {0}, name: s{1}}}\n"
+              "spec: {{tls: [{{hosts: [h{1}.{0}.test], secretName: s{1}}}]}}\n---\n"
+              "kind: Secret\nmetadata: {{namespace: {0}, name: s{1}}}\n"
+              "data: {{tls.crt: '{2}', tls.key: '{3}'}}\n",
+              namespace_, i, encode_base64(leaf_.certificate_pem), encode_base64(leaf_.key_pem))),
+          "");
   };
-  EXPECT_NE(served_for(chain_with("named_curve")), "");
-  EXPECT_EQ(served_for(chain_with("explicit")), "");
+  HostCertificates certificates;
+  const auto listed = [&] {
+    const auto view = stage.world().model().view();
+    return certificates.list(view, *routing::Hosts::of(view), std::nullopt, now_).size();
+  };
+  publish("large", 0, 30);
+  EXPECT_EQ(listed(), 30u) << "the first list is complete";
+  publish("large", 30, 60);
+  publish("small", 0, 1);
+  EXPECT_EQ(listed(), 30u + 20 + 1);
+  EXPECT_FALSE(certificates.is_complete());
+  EXPECT_EQ(listed(), 61u);
+  EXPECT_TRUE(certificates.is_complete());
 }
 
 }  // namespace

@@ -92,7 +92,7 @@ class IngressSync final : public node::Sync {
     read_routes(view);
     if (verify) proxy_->check_health();
     const Status updated = proxy_->update(view, wanted_);
-    in_progress_ = updated.ok() && proxy_->waits();
+    in_progress_ = updated.ok() && (proxy_->waits() || !certificates_.is_complete());
     report_closed_routes(view);
     report_delays(view);
     // The cluster knows only that shoald is silent there. The pods may still answer.
@@ -135,7 +135,7 @@ class IngressSync final : public node::Sync {
     const auto table = routing::Table::of(view);
     const Revision secrets = std::max(last_change_of(view, "/secrets/"),
                                       last_change_of(view, objects::quarantines_prefix));
-    if (table == wanted_.table && secrets == secrets_read_ &&
+    if (table == wanted_.table && secrets == secrets_read_ && certificates_.is_complete() &&
         std::chrono::abs(now() - refreshed_) < refresh_every)
       return;
     secrets_read_ = secrets;

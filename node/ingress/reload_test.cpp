@@ -154,6 +154,27 @@ TEST_F(RealHaproxy, charges_a_namespace_for_a_certificate_that_it_rejects) {
   EXPECT_TRUE(completes_handshake("one.test"));
 }
 
+TEST_F(RealHaproxy, changes_many_certificates_of_a_namespace_in_steps_and_without_a_reload) {
+  setup_.addresses[{.secure = true}] =
+      listen_on(Fd(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)));
+  ASSERT_NO_FATAL_FAILURE(update());
+  const WallTime now = system_clock().wall();
+  const auto pair = tls::Authority::create("test", now)->issue_server("a", {.dns = {"a"}}, now, 1h);
+  for (int i = 0; i < 110; ++i)
+    wanted_.certificates[fmt::format("{}.pem", i)] = {
+        "default", fmt::format(" h{}.test", i), pair->certificate_pem + pair->key_pem, "default"};
+  proxy_->routes_changed();
+  int steps = 0;
+  for (; proxy_->waits(); ++steps, std::this_thread::sleep_for(10ms))
+    ASSERT_EQ(proxy_->update(stage_.world().model().view(), wanted_).message(), "");
+  EXPECT_GE(steps, 6);
+  EXPECT_EQ(reloads(), 1u);
+  const auto command = fmt::format(
+      "curl -sko /dev/null --noproxy '*' --resolve h99.test:{0}:127.0.0.1 https://h99.test:{0}/",
+      setup_.addresses[{.secure = true}].port);
+  EXPECT_EQ(system(command.c_str()), 0);
+}
+
 TEST_F(RealHaproxy, lets_no_request_bypass_a_match_that_waits_for_a_reload) {
   const auto route = [](const std::string& name, const std::vector<routing::Field>& rules) {
     return route_yaml("HTTPRoute", name, "w.gateway.test", rules);

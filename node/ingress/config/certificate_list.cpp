@@ -12,7 +12,8 @@ namespace {
 
 constexpr size_t hosts_per_entry_max = 100, entries_per_namespace_max = 1000;
 constexpr size_t filter_bytes_max = 30'000, filters_max = 1000;  // of one line or command
-constexpr size_t challenge_deletions_max = 100;                  // each searches the whole map
+constexpr int changes_of_user_max = 20;
+constexpr size_t challenge_deletions_max = 100;  // each searches the whole map
 
 // A wildcard gets an entry of its own, which has room for its exceptions.
 std::vector<CertificateUse> group_hosts(
@@ -91,7 +92,8 @@ CertificateList list_certificates(
       filters += *excluded;
     }
     list[is_default ? CertificateList::default_file : short_hash(filters) + ".pem"] = {
-        use.namespace_, filters, std::move(pem)};
+        use.issued ? use.namespace_ : use.tls->secret_namespace, filters, std::move(pem),
+        use.namespace_};
   }
   return list;
 }
@@ -116,6 +118,24 @@ std::string CertificateList::digest_of(const std::string& namespace_) const {
   for (const auto& [file, entry] : *this)
     if (entry.namespace_ == namespace_) parts += file + short_hash(entry.pem);
   return short_hash(parts);
+}
+
+// A new entry may replace one that is deleted at once, so new entries get their turns first.
+bool defer_changes(const CertificateList& before, CertificateList& wanted) {
+  std::map<std::string, int> changes;
+  const auto must_wait = [&](const CertificateEntry& entry) {
+    return ++changes[entry.user] > changes_of_user_max;
+  };
+  bool deferred = std::erase_if(wanted, [&](const auto& each) {
+                    return !before.contains(each.first) && must_wait(each.second);
+                  }) > 0;
+  for (auto& [file, entry] : wanted) {
+    const auto old = before.find(file);
+    if (old == before.end() || old->second.pem == entry.pem || !must_wait(entry)) continue;
+    entry = old->second;
+    deferred = true;
+  }
+  return deferred;
 }
 
 // New entries come first, so that a host is never without a certificate in between.

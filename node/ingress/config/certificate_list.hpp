@@ -17,9 +17,10 @@ struct CertificateUse {
 };
 
 struct CertificateEntry {
-  std::string namespace_;
-  std::string filters;  // the names that it serves, as in a crt-list
-  std::string pem;      // the chain and the key, without empty lines
+  std::string namespace_;  // that has written the certificate, and is to blame for a bad one
+  std::string filters;     // the names that it serves, as in a crt-list
+  std::string pem;         // the chain and the key, without empty lines
+  std::string user = {};   // the namespace of the Ingress or Gateway
 };
 
 // By the name of the file, which changes with the filters.
@@ -37,6 +38,10 @@ struct CertificateList : std::map<std::string, CertificateEntry> {
 CertificateList list_certificates(const routing::Hosts& hosts,
                                   const std::function<bool(const routing::Tls&)>& has_secret,
                                   const std::function<std::string(const CertificateUse&)>& pem_for);
+
+// Limits the new and changed entries in `wanted` to a few for each user, so that the commands for
+// them do not delay other changes. The others stay as in `before`. Returns true if there are any.
+bool defer_changes(const CertificateList& before, CertificateList& wanted);
 
 // A request to the runtime API, and a text that its answer contains after a success.
 struct Command {

@@ -17,6 +17,7 @@ namespace {
 constexpr uint64_t connections_max = 50'000;
 
 // A connection that is idle needs no second descriptor, so `maxconn` exceeds half of the limit.
+// With Diffie-Hellman or DSA, a backend could choose numbers that stall a thread.
 constexpr std::string_view global_section = R"(global
   stats socket fd@{control_fd} level admin
   log fd@1 len 4000 format raw local0 info
@@ -27,6 +28,7 @@ constexpr std::string_view global_section = R"(global
   tune.maxrewrite 8192
   tune.http.maxhdr 256
   ssl-default-bind-options ssl-min-ver TLSv1.2
+  ssl-default-server-ciphers DEFAULT:!kDHE:!aDSS
   ssl-load-extra-files none
   lua-load-per-thread requests.lua
   lua-load-per-thread access.lua
@@ -128,18 +130,21 @@ constexpr std::string_view header_lines_of_all =
     "  http-request add-header x-forwarded-proto %[var(txn.scheme)]\n";
 
 // An idle event stream is not of the first kind, for which one lost keepalive probe is the end.
-// txn.rank is 0 if no `use_backend` line of a site ranks higher than the target from the maps.
+// txn.work is the input for request_time_lua().
 constexpr std::string_view choosing_lines =
     "  http-request set-var(txn.kind) str(-any)\n"
     "  http-request set-var(txn.kind) str(-get) if METH_GET !upgrade "
     "!{ req.hdr(accept) -i -m beg text/event-stream }\n"
-    "  use_backend %[var(txn.target),word(1,|),concat(,txn.kind)] if { var(txn.rank) -m int 0 }\n";
-constexpr std::string_view last_line =
-    "  use_backend %[var(txn.target),word(1,|),concat(,txn.kind),lua.end_lines]\n";
+    "  http-request set-var(txn.bytes) pathq,length if has_lines\n"
+    "  http-request set-var-fmt(txn.work) "
+    "%[var(txn.lines),word(3,|)]|%[src]|%[req.hdrs,length,add(txn.bytes)] if has_lines\n";
 
-constexpr std::string_view requests_lua = R"lua(local function decoded(text)
-  local function byte_of(hex) return string.char(tonumber(hex, 16)) end
-  return (text:gsub("%+", " "):gsub("%%(%x%x)", byte_of))
+constexpr std::string_view requests_lua = R"lua(local function byte_of(hex)
+  return string.char(tonumber(hex, 16))
+end
+
+local function decoded(text)
+  return text:find("%", 1, true) and text:gsub("%%(%x%x)", byte_of) or text
 end
 
 -- Returns the first value of a query parameter, or nothing. Many rules may ask about one query.
@@ -147,8 +152,7 @@ local last_query, values
 core.register_converters("parameter", function(query, name)
   if query ~= last_query then
     last_query, values = nil, {}
-    for pair in query:gmatch("[^&]+") do
-      local key, value = pair:match("^([^=]*)=?(.*)$")
+    for key, value in query:gsub("%+", " "):gmatch("%f[^&\0]([^&=]*)=?([^&]*)") do
       key = decoded(key)
       values[key] = values[key] or decoded(value)
     end
@@ -226,7 +230,7 @@ Config render_config(const routing::Table& table, const objects::View& view,
       .append(header_lines_of_all)
       .append(lookup_lines())
       .append(choosing_lines);
-  out.append(render_sites(table, settings, closed, actions, config)).append(last_line);
+  out.append(render_sites(table, settings, closed, actions, config));
   for (const auto& section : actions.sections()) out += "\n" + section;
   return config;
 }

@@ -130,41 +130,56 @@ size_t SiteWork::share_of(const std::string& namespace_) const {
   return share - share % std::max<size_t>(std::bit_floor(share) / 16, 1);
 }
 
-// The clock counts the CPU time of all threads, so only slow requests count. Their clients are
-// refused first; a flood from one address then does not close the hosts for the others.
+// Any client can send a long request that is slow. So a flood closes the rules first for the
+// clients that have taken part, and only for requests that are about as long as the last slow one.
+// If a shorter one is slow too, it halves that length.
 std::string_view request_time_lua() {
   return R"lua(local slow_seconds, request_seconds_max, share_of_thread = 0.005, 0.2, 0.25
 local debt_of_slow_clients_max, debt_max, clients_max = 0.5, 1, 1000
-local accounts, key, client, began = {}
+local accounts, schedstat, key, client, size, began = {}
 
 local function now()
   local time = core.now()
   return time.sec + time.usec / 1e6
 end
 
-core.register_converters("begin_lines", function(address, name)
-  local account = accounts[name]
+-- os.clock() counts all threads, but it also makes Linux bring the time of this one up to date.
+local function thread_seconds()
+  local of_process = os.clock()
+  if not schedstat then
+    schedstat = io.open("/proc/thread-self/schedstat")
+    if not schedstat then return of_process end
+    schedstat:setvbuf("no")
+  end
+  schedstat:seek("set")
+  return schedstat:read(20):match("%d+") / 1e9
+end
+
+core.register_converters("begin_lines", function(request)
+  key, client, size = request:match("(.*)|(.*)|(.*)")
+  local account = accounts[key]
   if account then
     local time = now()
     account.debt = account.debt - math.max(time - account.time, 0) * share_of_thread
     account.time = time
     if account.debt <= 0 then
-      accounts[name] = nil
-    elseif account.debt > (account.clients[address] and debt_of_slow_clients_max or debt_max) then
+      accounts[key] = nil
+    elseif size * 2 >= account.size and
+        account.debt > (account.clients[client] and debt_of_slow_clients_max or debt_max) then
       return "refuse"
     end
   end
-  key, client, began = name, address, os.clock()
+  began = thread_seconds()
   return "go"
 end)
 
 core.register_converters("end_lines", function(text)
-  local spent = began and os.clock() - began or 0
+  local spent = began and thread_seconds() - began or 0
   began = nil
   if spent < slow_seconds then return text end
   local account = accounts[key] or {debt = 0, time = now(), clients = {}, count = 0}
   accounts[key] = account
-  account.debt = account.debt + math.min(spent, request_seconds_max)
+  account.debt, account.size = account.debt + math.min(spent, request_seconds_max), tonumber(size)
   if not account.clients[client] then
     if account.count == clients_max then account.clients, account.count = {}, 0 end
     account.clients[client], account.count = true, account.count + 1

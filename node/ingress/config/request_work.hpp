@@ -47,8 +47,8 @@ class SiteWork {
 
 // The limits above apply to one request. This script also limits the share of a thread that a flood
 // of slow requests can take. It defines two converters, which must run in one pass over the lines:
-//   src,lua.begin_lines(KEY)   gives "refuse" if the groups with this key have had their share
-//   TEXT,lua.end_lines         counts the time since then, and gives the text
+//   ACCOUNT|CLIENT|BYTES,lua.begin_lines   gives "refuse" if the account has had its share
+//   TEXT,lua.end_lines                     charges the time since then, and gives the text
 std::string_view request_time_lua();
 
 // Returns beginnings for an expression that backtracks. Each limits its steps, and accepts another

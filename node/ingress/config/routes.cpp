@@ -1,12 +1,14 @@
 #include "node/ingress/config/routes.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
 #include "node/ingress/config/certificate_list.hpp"
 #include "node/ingress/config/pacing.hpp"
 #include "node/ingress/config/sites.hpp"
+#include "node/ingress/config/text.hpp"
 
 namespace shoal::haproxy {
 
@@ -278,20 +280,24 @@ class MapWriter {
 
   std::string add_site(const ServedSite& site, bool for_grpc) {
     const size_t id = ++sites_;
-    std::set<std::string_view> exact, prefixes;
+    std::set<std::string_view> exact, prefixes, owners_of_lines;
     std::string mask;
     for (const auto& entry : site.entries) {
       const SiteMatch& match = *entry.match;
       if (entry.position != 0) {
         mask.resize(entry.position - 1, '0');
         mask += '1';
+        owners_of_lines.insert(match.object.namespace_);
       } else if ((for_grpc || !match.only_grpc) && !is_covered(match.path, prefixes) &&
                  (match.exact ? exact : prefixes).insert(match.path).second) {
         (match.exact ? texts_.exact : texts_.prefixes) += fmt::format(
             "{}{}{} {}|{}\n", id, match.path, match.exact ? "" : "/", mask.size(), target(entry));
       }
     }
-    if (!mask.empty()) texts_.lines += fmt::format("{} {}|{}\n", id, site.group, mask);
+    // All sites of a namespace share one account, but not with the sites that have others' lines.
+    if (!mask.empty())
+      texts_.lines += fmt::format("{} {}|{}|{}\n", id, site.group, mask,
+                                  short_hash(fmt::format("{}", fmt::join(owners_of_lines, " "))));
     return std::to_string(id);
   }
 

@@ -14,6 +14,7 @@ namespace {
 using routing::Match;
 using Candidates = std::vector<routing::Table::Found>;
 
+constexpr std::string_view target_backend = "var(txn.target),word(1,|),concat(,txn.kind)";
 constexpr size_t tests_per_match_max = 44;  // a line has at most 64 words
 constexpr size_t group_size_max = 16'000;   // the mask of a site must fit into a line of a map
 // HAProxy reads the rest of a long line of a map as another entry, which could name another site.
@@ -254,6 +255,9 @@ class SiteRenderer {
   std::string finish() {
     // A request passes the lines of the groups before its own, so large groups come last.
     std::ranges::stable_sort(lines_by_group_, {}, [](const std::string& s) { return s.size(); });
+    // The rank is 0 if no line of the site ranks higher than the target from the maps.
+    acl_lines_ +=
+        fmt::format("  use_backend %[{}] if {{ var(txn.rank) -m int 0 }}\n", target_backend);
     for (const auto& lines : lines_by_group_) acl_lines_ += lines;
     return std::move(acl_lines_);
   }
@@ -370,19 +374,14 @@ class SiteRenderer {
   void add_group(const Draft& site) {
     const auto group = acl(fmt::format("var(txn.group) -m int {}", config_.groups.size()));
     config_.groups.push_back(site.keys);
-    auto& out = lines_by_group_.emplace_back();
-    // All sites of a namespace share one account, but not with the sites that have others' lines.
-    std::set<std::string_view> owners;
-    for (const auto& match : site.matches)
-      if (match->has_lines) owners.insert(match->object.namespace_);
-    std::string names;
-    for (const auto name : owners) names.append(name).append(" ");
-    out = fmt::format(
-        "  use_backend {}%[var(txn.kind)] if{} {{ src,lua.begin_lines({}) -m str refuse }}\n",
-        actions_.refusal(too_slow), group, short_hash(names));
+    auto& out = lines_by_group_.emplace_back(fmt::format(
+        "  use_backend {}%[var(txn.kind)] if{} {{ var(txn.work),lua.begin_lines -m str refuse }}\n",
+        actions_.refusal(too_slow), group));
     for (const auto& [action, tests] : site.lines)
       out += fmt::format("  use_backend {}%[var(txn.kind),lua.end_lines] if{}{}\n", action, group,
                          tests);
+    // Otherwise, the request would pass the later groups, and its account would pay for them.
+    out += fmt::format("  use_backend %[{},lua.end_lines] if{}\n", target_backend, group);
   }
 
   // Refuses at least the requests that the match accepts, so that no other rule gets them.
@@ -463,8 +462,9 @@ class SiteRenderer {
     const auto in_mask = acl(fmt::format("var(txn.mask),bytes({},1) -m str 1", site.keys.size()));
     site.keys.push_back(described.match->key);
     site.matches.push_back(described.match);
+    // The mask comes before the tests, because another site may use only a part of this group.
     const auto start = fmt::format(" {{ var(txn.rank) -m int ge {} }}{}{}", site.keys.size(),
-                                   conditions.certain, in_mask);
+                                   in_mask, conditions.certain);
     uint64_t left = 0;
     for (const auto& each : actions) left += each.weight;
     for (const auto& each : actions) {
