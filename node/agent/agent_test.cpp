@@ -502,7 +502,13 @@ TEST(Logs, one_namespace_cannot_take_all_readers) {
   w.pass(1s);
   w.create("web");
   ASSERT_TRUE(w.replica
-                  .create<core::Pod>("kube-public",
+                  .create<core::ServiceAccount>(
+                      "kube-system",
+                      "{metadata: {name: default}, automountServiceAccountToken: false}",
+                      w.clock.wall())
+                  .ok());
+  ASSERT_TRUE(w.replica
+                  .create<core::Pod>("kube-system",
                                      "{metadata: {name: web}, spec: {nodeName: sim-1, "
                                      "containers: [{name: app, image: any}]}}",
                                      w.clock.wall())
@@ -522,7 +528,7 @@ TEST(Logs, one_namespace_cannot_take_all_readers) {
     return *refused;
   };
   EXPECT_EQ(refused_of("default", log_readers_max), log_readers_max / 4);
-  EXPECT_EQ(refused_of("kube-public", 32), 0u);
+  EXPECT_EQ(refused_of("kube-system", 32), 0u);
 }
 
 TEST(WritePermits, hold_back_the_status_of_all_nodes_and_outlast_killed_agents) {
