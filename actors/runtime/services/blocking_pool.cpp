@@ -203,10 +203,14 @@ class GroupQueues final : public GroupedExecutor {
 
   Queues::iterator queue_of(const std::string& group) {
     const auto [queue, is_new] = queues_.try_emplace(group);
-    if (!is_new || pool_.post({kind_}, [this, queue = queue] { drain(queue); }).ok()) return queue;
+    if (!is_new || schedule(queue)) return queue;
     queues_.erase(queue);
     SHOAL_CHECK(!queues_.empty(), "only the groups of an executor can fill the pool with its kind");
     return queues_.begin();
+  }
+
+  bool schedule(Queues::iterator queue) {
+    return pool_.post({kind_}, [this, queue] { drain(queue); }).ok();
   }
 
   void drain(Queues::iterator queue) {
@@ -218,6 +222,8 @@ class GroupQueues final : public GroupedExecutor {
       job.run();
       lock.lock();
       if (--keys_.at(key).jobs == 0) keys_.erase(key);
+      // There may be more groups than threads, so the groups take turns.
+      if (!queue->second.empty() && queues_.size() > 1 && schedule(queue)) return;
     }
     queues_.erase(queue);
     idle_.notify_all();

@@ -109,6 +109,19 @@ TEST(BlockingPool, a_group_waits_for_another_one_only_for_a_job_with_its_key) {
   EXPECT_EQ(order, "123");
 }
 
+TEST(BlockingPool, groups_take_turns_if_there_are_too_few_threads) {
+  Signal resume(0);
+  std::string order;
+  auto pool = make_blocking_pool(1);
+  auto executor = make_grouped_executor(*pool, "files");
+  executor->post("a", "a", [&] { resume.acquire(); });
+  for (const char* group : {"a", "a", "b", "b"})
+    executor->post(group, group, [&, group] { order += group; });
+  resume.release();
+  executor.reset();
+  EXPECT_EQ(order, "baba");
+}
+
 TEST(BlockingPool, an_executor_takes_more_groups_than_the_pool) {
   Signal resume(0);
   size_t ran = 0;
