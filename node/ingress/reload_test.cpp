@@ -1,6 +1,7 @@
 // Checks which changes reload HAProxy, and which routes it serves while a reload waits for a quota.
 
 #include "actors/net/tls/authority.hpp"
+#include "actors/net/tls/foreign_certificates.hpp"
 #include "node/ingress/haproxy_fixture.hpp"
 
 namespace shoal::network {
@@ -173,6 +174,16 @@ TEST_F(RealHaproxy, changes_many_certificates_of_a_namespace_in_steps_and_withou
       "curl -sko /dev/null --noproxy '*' --resolve h99.test:{0}:127.0.0.1 https://h99.test:{0}/",
       setup_.addresses[{.secure = true}].port);
   EXPECT_EQ(system(command.c_str()), 0);
+}
+
+TEST_F(RealHaproxy, refuses_a_costly_key_exchange) {
+  const auto address = listen_on(Fd(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)));
+  setup_.addresses[{.secure = true}] = address;
+  const auto pair = tls::foreign_certificate(tls::named_curve_key);
+  wanted_.certificates["a.pem"] = {"default", " a", pair.certificate_pem + pair.key_pem};
+  ASSERT_NO_FATAL_FAILURE(update());
+  EXPECT_EQ(tls::chosen_group(address.port, "1_2", "P-384:P-256:X25519"), "X25519");
+  EXPECT_EQ(tls::chosen_group(address.port, "1_3", "ffdhe8192"), "");
 }
 
 TEST_F(RealHaproxy, lets_no_request_bypass_a_match_that_waits_for_a_reload) {

@@ -216,6 +216,12 @@ TEST(Server, ends_a_handshake_before_it_decodes_a_costly_chain) {
   EXPECT_FALSE(answers_with(chain));
 }
 
+TEST(Server, refuses_a_costly_key_exchange) {
+  TestServer test(echo);
+  EXPECT_EQ(tls::chosen_group(test.server->port(), "1_2", "P-384:P-256:X25519"), "X25519");
+  EXPECT_EQ(tls::chosen_group(test.server->port(), "1_3", "ffdhe8192"), "");
+}
+
 TEST(Client, refuses_a_server_of_another_authority_and_of_another_name) {
   TestServer test(echo);
   ClientOptions options = test.client_options();

@@ -8,6 +8,7 @@
 
 #include <cstring>
 
+#include "actors/net/tls/key_exchange.hpp"
 #include "actors/net/tls/openssl_types.hpp"
 
 namespace shoal::http {
@@ -102,6 +103,7 @@ std::unique_ptr<TlsContext::Impl> new_context(bool is_server) {
                            "TLS_CHACHA20_POLY1305_SHA256");
   // The peer chooses the numbers for Diffie-Hellman and DSA, and so the time that they take.
   SSL_CTX_set_cipher_list(context, "DEFAULT:!kDHE:!aDSS");
+  SSL_CTX_set1_groups_list(context, tls::key_exchange_groups(OPENSSL_VERSION_NUMBER));
   SSL_CTX_set_max_cert_list(context, peer_chain_bytes_max);
   SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS);
   SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION |

@@ -1,5 +1,5 @@
 #pragma once
-// For tests: certificates of kinds that shoal does not issue. The program openssl makes them.
+// For tests: certificates and handshakes that shoal does not make. The program openssl makes them.
 
 #include <cstdio>
 #include <string>
@@ -24,6 +24,19 @@ inline KeyPair foreign_certificate(const std::string& key, bool is_request = fal
   SHOAL_CHECK(pclose(output) == 0, "openssl makes a certificate");
   const size_t start = text.find("-----BEGIN CERTIFICATE");
   return {.certificate_pem = text.substr(start), .key_pem = text.substr(0, start)};
+}
+
+// Returns the group that the server at a local port chooses in TLS 1.2 or 1.3, or nothing.
+inline std::string chosen_group(uint16_t port, const std::string& version,
+                                const std::string& offered, const std::string& host = "a") {
+  const std::string command = "openssl s_client -connect 127.0.0.1:" + std::to_string(port) +
+                              " -servername " + host + " -tls" + version + " -groups " + offered +
+                              " </dev/null 2>/dev/null | sed -n 's/,.*//; s/.* Temp Key: //p'";
+  FILE* output = popen(command.c_str(), "r");
+  std::string text(100, '\0');
+  text.resize(fread(text.data(), 1, text.size(), output));
+  pclose(output);
+  return text.substr(0, text.find('\n'));
 }
 
 }  // namespace shoal::tls

@@ -1,5 +1,5 @@
 # The library that HAProxy loads first. shoald contains it, so that no installation can lack it.
-add_library(haproxy_preload MODULE short_chains.cpp ${PROJECT_SOURCE_DIR}/actors/net/tls/certificate_filter.cpp)
+add_library(haproxy_preload MODULE handshake_limits.cpp ${PROJECT_SOURCE_DIR}/actors/net/tls/certificate_filter.cpp)
 target_compile_options(haproxy_preload PRIVATE -fno-exceptions -fno-sanitize=all)
 target_link_options(haproxy_preload PRIVATE -s -Wl,--as-needed -fno-sanitize=all)
 set_target_properties(haproxy_preload PROPERTIES PREFIX "")
