@@ -99,7 +99,7 @@ haproxy::CertificateList HostCertificates::list(const objects::View& view,
     return !tls.secret.empty() && !quarantine.skips(key_of_secret(tls)) &&
            view.get<core::Secret>(tls.secret_namespace, tls.secret);
   };
-  return haproxy::list_certificates(hosts, has_secret, [&](const haproxy::CertificateUse& use) {
+  const auto pem_for = [&](const haproxy::CertificateUse& use) -> std::optional<std::string> {
     std::string key = use.issued ? "" : key_of_secret(*use.tls);
     if (use.issued)
       for (const auto& name : use.hosts) key += name + " ";
@@ -110,19 +110,24 @@ haproxy::CertificateList HostCertificates::list(const objects::View& view,
       log_error("ingress_certificate_failed",
                 {{"host", use.hosts[0]}, {"error", pem.status().message()}});
     };
+    const auto unchanged = [&] {
+      return entry.pem.empty() ? std::nullopt : std::optional(entry.pem);
+    };
     if (!use.issued) {
       const WorkMark mark = quarantine.mark(key);
       const auto secret = view.get<core::Secret>(use.tls->secret_namespace, use.tls->secret);
-      if (entry.revision == secret.revision || !may_change(use)) return entry.pem;
+      if (entry.revision == secret.revision) return entry.pem;
+      if (!may_change(use)) return unchanged();
       entry.revision = secret.revision;
       replace(pem_of(*secret));
-    } else if (authority && std::chrono::abs(now - entry.issued) > reissue_after &&
-               may_change(use)) {
+    } else if (authority && std::chrono::abs(now - entry.issued) > reissue_after) {
+      if (!may_change(use)) return unchanged();
       entry.issued = now;
       replace(issue_for(use.hosts, signer, now));
     }
     return entry.pem;
-  });
+  };
+  return listed_ = haproxy::list_certificates(hosts, has_secret, pem_for, listed_);
 }
 
 }  // namespace shoal::network

@@ -26,6 +26,7 @@ class HostCertificates {
 
   std::string authority_;                 // that has issued the entries
   std::map<std::string, Entry> entries_;  // by the key of the Secret, or by the hosts
+  haproxy::CertificateList listed_;
   bool has_listed_ = false, is_complete_ = true;
 };
 

@@ -57,16 +57,17 @@ TEST_F(SecretOfAHost, has_no_certificate_with_an_unnamed_curve_or_a_weak_key) {
 
 TEST_F(SecretOfAHost, waits_if_many_of_its_namespace_change_at_once) {
   controllers::testing::Stage stage{std::span<const controllers::ControllerRow>()};
-  const auto publish = [&](const std::string& namespace_, int first, int end) {
+  const auto publish = [&](const std::string& namespace_, int first, int end,
+                           const std::string& prefix = "s") {
     for (int i = first; i < end; ++i)
-      ASSERT_EQ(
-          stage.run(fmt::format(
-              "given\nkind: Ingress\nmetadata: {{namespace: {0}, name: s{1}}}\n"
-              "spec: {{tls: [{{hosts: [h{1}.{0}.test], secretName: s{1}}}]}}\n---\n"
-              "kind: Secret\nmetadata: {{namespace: {0}, name: s{1}}}\n"
-              "data: {{tls.crt: '{2}', tls.key: '{3}'}}\n",
-              namespace_, i, encode_base64(leaf_.certificate_pem), encode_base64(leaf_.key_pem))),
-          "");
+      ASSERT_EQ(stage.run(fmt::format(
+                    "given\nkind: Ingress\nmetadata: {{namespace: {0}, name: s{1}}}\n"
+                    "spec: {{tls: [{{hosts: [h{1}.{0}.test], secretName: {4}{1}}}]}}\n---\n"
+                    "kind: Secret\nmetadata: {{namespace: {0}, name: {4}{1}}}\n"
+                    "data: {{tls.crt: '{2}', tls.key: '{3}'}}\n",
+                    namespace_, i, encode_base64(leaf_.certificate_pem),
+                    encode_base64(leaf_.key_pem), prefix)),
+                "");
   };
   HostCertificates certificates;
   const auto listed = [&] {
@@ -81,6 +82,24 @@ TEST_F(SecretOfAHost, waits_if_many_of_its_namespace_change_at_once) {
   EXPECT_FALSE(certificates.is_complete());
   EXPECT_EQ(listed(), 61u);
   EXPECT_TRUE(certificates.is_complete());
+  publish("large", 0, 60, "renamed");
+  EXPECT_EQ(listed(), 61u) << "hosts keep their certificates while they wait";
+  EXPECT_FALSE(certificates.is_complete());
+}
+
+TEST(DeferredCertificates, leave_their_hosts_the_old_ones_unless_these_have_other_hosts) {
+  haproxy::CertificateList before, wanted;
+  for (int i = 10; i < 40; ++i) {
+    before[fmt::format("old{}", i)] = {"a", fmt::format(" h{}", i), "pem", "a"};
+    wanted[fmt::format("new{}", i)] = {"a", fmt::format(" h{0} added{0}", i), "pem", "a"};
+  }
+  before["old38"].filters += " released";
+  before["old39"].namespace_ = "revoked";
+  EXPECT_TRUE(haproxy::defer_changes(before, wanted));
+  for (int i = 10; i < 40; ++i) {
+    EXPECT_EQ(wanted.contains(fmt::format("new{}", i)), i < 30) << i;
+    EXPECT_EQ(wanted.contains(fmt::format("old{}", i)), i >= 30 && i < 38) << i;
+  }
 }
 
 }  // namespace

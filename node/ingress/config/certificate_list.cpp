@@ -74,16 +74,47 @@ std::map<std::string, Exceptions> exceptions_by_wildcard(const routing::Hosts& h
   return all;
 }
 
+// Each host comes with both namespaces of its entry.
+std::vector<std::string> uses_of(const CertificateEntry& entry) {
+  std::vector<std::string> uses;
+  for (const auto filter : split_at(entry.filters, ' '))
+    if (!filter.empty() && filter[0] != '!')
+      uses.push_back(fmt::format("{} {} {}", filter, entry.user, entry.namespace_));
+  return uses;
+}
+
+// Adds the entries of `before` that serve hosts whose new entries are waiting. An entry must not
+// stay if one of its hosts is gone, because another namespace may have taken that.
+void keep_until_replaced(const CertificateList& before, const CertificateList& waiting,
+                         CertificateList& ready) {
+  if (waiting.empty()) return;
+  std::map<std::string, bool> is_served;
+  for (const auto* list : {&waiting, &std::as_const(ready)})
+    for (const auto& [file, entry] : *list)
+      for (const auto& use : uses_of(entry)) is_served[use] = list == &ready;
+  std::map<std::string, size_t> kept;
+  for (const auto& [file, entry] : before) {
+    const auto uses = uses_of(entry);
+    if (!std::ranges::all_of(uses, [&](const auto& use) { return is_served.contains(use); }) ||
+        std::ranges::all_of(uses, [&](const auto& use) { return is_served[use]; }) ||
+        ++kept[entry.user] > entries_per_namespace_max)
+      continue;
+    ready.emplace(file, entry);
+    for (const auto& use : uses) is_served[use] = true;
+  }
+}
+
 }  // namespace
 
-CertificateList list_certificates(
-    const routing::Hosts& hosts, const std::function<bool(const routing::Tls&)>& has_secret,
-    const std::function<std::string(const CertificateUse&)>& pem_for) {
+CertificateList list_certificates(const routing::Hosts& hosts,
+                                  const std::function<bool(const routing::Tls&)>& has_secret,
+                                  const PemFor& pem_for, const CertificateList& before) {
   auto exceptions = exceptions_by_wildcard(hosts);
-  CertificateList list;
+  CertificateList list, waiting;
   for (const auto& use : group_hosts(hosts, has_secret)) {
-    std::string pem = pem_for(use), filters;
-    if (pem.empty()) continue;
+    const auto pem = pem_for(use);
+    if (pem && pem->empty()) continue;
+    std::string filters;
     const bool is_default = use.hosts[0].empty();
     for (const auto& name : use.hosts) filters += " " + (is_default ? "default.invalid" : name);
     if (use.hosts[0].starts_with('*')) {
@@ -91,10 +122,11 @@ CertificateList list_certificates(
       if (!excluded) continue;
       filters += *excluded;
     }
-    list[is_default ? CertificateList::default_file : short_hash(filters) + ".pem"] = {
-        use.issued ? use.namespace_ : use.tls->secret_namespace, filters, std::move(pem),
-        use.namespace_};
+    const auto file = is_default ? CertificateList::default_file : short_hash(filters) + ".pem";
+    (pem ? list : waiting)[file] = {use.issued ? use.namespace_ : use.tls->secret_namespace,
+                                    filters, pem.value_or(""), use.namespace_};
   }
+  keep_until_replaced(before, waiting, list);
   return list;
 }
 
@@ -120,22 +152,18 @@ std::string CertificateList::digest_of(const std::string& namespace_) const {
   return short_hash(parts);
 }
 
-// A new entry may replace one that is deleted at once, so new entries get their turns first.
 bool defer_changes(const CertificateList& before, CertificateList& wanted) {
   std::map<std::string, int> changes;
-  const auto must_wait = [&](const CertificateEntry& entry) {
-    return ++changes[entry.user] > changes_of_user_max;
-  };
-  bool deferred = std::erase_if(wanted, [&](const auto& each) {
-                    return !before.contains(each.first) && must_wait(each.second);
-                  }) > 0;
-  for (auto& [file, entry] : wanted) {
+  CertificateList waiting;
+  for (const auto& [file, entry] : wanted) {
     const auto old = before.find(file);
-    if (old == before.end() || old->second.pem == entry.pem || !must_wait(entry)) continue;
-    entry = old->second;
-    deferred = true;
+    if (file != wanted.default_file && (old == before.end() || old->second.pem != entry.pem) &&
+        ++changes[entry.user] > changes_of_user_max)
+      waiting.emplace(file, entry);
   }
-  return deferred;
+  for (const auto& [file, entry] : waiting) wanted.erase(file);
+  keep_until_replaced(before, waiting, wanted);
+  return !waiting.empty();
 }
 
 // New entries come first, so that a host is never without a certificate in between.

@@ -33,14 +33,18 @@ struct CertificateList : std::map<std::string, CertificateEntry> {
   std::string digest_of(const std::string& namespace_) const;
 };
 
-// `has_secret` tells whether the Secret of a host exists. `pem_for` returns an empty text if there
-// is no usable certificate. Each namespace gets at most 1,000 entries.
+// Returns an empty text if there is no usable certificate, and nothing if it does not know yet.
+using PemFor = std::function<std::optional<std::string>(const CertificateUse&)>;
+
+// `has_secret` tells whether the Secret of a host exists. Each namespace gets at most 1,000
+// entries. Hosts whose certificates are not known yet keep their entries of `before`.
 CertificateList list_certificates(const routing::Hosts& hosts,
                                   const std::function<bool(const routing::Tls&)>& has_secret,
-                                  const std::function<std::string(const CertificateUse&)>& pem_for);
+                                  const PemFor& pem_for, const CertificateList& before = {});
 
 // Limits the new and changed entries in `wanted` to a few for each user, so that the commands for
-// them do not delay other changes. The others stay as in `before`. Returns true if there are any.
+// them do not delay other changes. The hosts of the others keep their entries of `before`. Returns
+// true if there are any.
 bool defer_changes(const CertificateList& before, CertificateList& wanted);
 
 // A request to the runtime API, and a text that its answer contains after a success.
