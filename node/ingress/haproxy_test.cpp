@@ -66,14 +66,15 @@ TEST_F(RealHaproxy, survives_expressions_that_scan_the_path_many_times_in_each_s
 class SlowRequests : public RealHaproxy {
  protected:
   // An overloaded machine may give HAProxy less than its share, so the tests forgive no debt. A
-  // fast machine may need less than 5 ms.
+  // fast machine may need less than 5 ms. Each thread keeps its own accounts, so they use one.
   void change_script(const std::string& start = "") {
     std::string script(haproxy::request_time_lua());
     for (const auto& [from, to] : {routing::Field{"0.25", "0"}, {"0.005", "0.001"}})
       script.replace(script.find(from), from.size(), to);
     std::ofstream(setup_.data_dir + "/time.lua") << start << script;
     chmod((setup_.data_dir + "/time.lua").c_str(), 0644);
-    wrap_program("exec $0 -db -f <(sed 's|time.lua|" + setup_.data_dir + "/&|' haproxy.cfg)");
+    wrap_program("exec $0 -db -f <(sed 's/nbthread .*/nbthread 1/; s|time.lua|" + setup_.data_dir +
+                 "/&|' haproxy.cfg)");
   }
 
   // Takes about 20 ms for path('a', 3900).
