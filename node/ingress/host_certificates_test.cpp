@@ -87,6 +87,17 @@ TEST_F(SecretOfAHost, waits_if_many_of_its_namespace_change_at_once) {
   EXPECT_FALSE(certificates.is_complete());
 }
 
+TEST(DeferredCertificates, leave_no_wildcard_with_old_exceptions) {
+  haproxy::CertificateList before, wanted{{{"a", {"a", " host", "pem", "a"}}}};
+  for (int i = 10; i < 31; ++i) {
+    before[fmt::format("old{}", i)] = {"a", fmt::format(" *.h{}", i), "pem", "a"};
+    wanted[fmt::format("new{}", i)] = {"a", fmt::format(" *.h{0} !x.h{0}", i), "pem", "a"};
+  }
+  EXPECT_TRUE(haproxy::defer_changes(before, wanted));
+  EXPECT_EQ(wanted.size(), 20u);
+  EXPECT_TRUE(wanted.contains("new29")) << "wildcards come first";
+}
+
 TEST(DeferredCertificates, leave_their_hosts_the_old_ones_unless_these_have_other_hosts) {
   haproxy::CertificateList before, wanted;
   for (int i = 10; i < 40; ++i) {

@@ -74,11 +74,15 @@ std::map<std::string, Exceptions> exceptions_by_wildcard(const routing::Hosts& h
   return all;
 }
 
-// Each host comes with both namespaces of its entry.
+bool is_wildcard(const CertificateEntry& entry) {
+  return entry.filters.starts_with(" *");
+}
+
+// Each host comes with both namespaces of its entry, and a wildcard also with its exceptions.
 std::vector<std::string> uses_of(const CertificateEntry& entry) {
   std::vector<std::string> uses;
-  for (const auto filter : split_at(entry.filters, ' '))
-    if (!filter.empty() && filter[0] != '!')
+  for (const auto filter : split_at(entry.filters, is_wildcard(entry) ? '\n' : ' '))
+    if (!filter.empty())
       uses.push_back(fmt::format("{} {} {}", filter, entry.user, entry.namespace_));
   return uses;
 }
@@ -152,15 +156,18 @@ std::string CertificateList::digest_of(const std::string& namespace_) const {
   return short_hash(parts);
 }
 
+// Wildcards get their turns first, because their old entries cannot stay if the exceptions change.
 bool defer_changes(const CertificateList& before, CertificateList& wanted) {
   std::map<std::string, int> changes;
   CertificateList waiting;
-  for (const auto& [file, entry] : wanted) {
-    const auto old = before.find(file);
-    if (file != wanted.default_file && (old == before.end() || old->second.pem != entry.pem) &&
-        ++changes[entry.user] > changes_of_user_max)
-      waiting.emplace(file, entry);
-  }
+  for (const bool wildcards : {true, false})
+    for (const auto& [file, entry] : wanted) {
+      if (is_wildcard(entry) != wildcards) continue;
+      const auto old = before.find(file);
+      if (file != wanted.default_file && (old == before.end() || old->second.pem != entry.pem) &&
+          ++changes[entry.user] > changes_of_user_max)
+        waiting.emplace(file, entry);
+    }
   for (const auto& [file, entry] : waiting) wanted.erase(file);
   keep_until_replaced(before, waiting, wanted);
   return !waiting.empty();
