@@ -57,6 +57,8 @@ TEST(Ranges, conflict_with_networks_but_not_with_pods_or_wider_routes) {
   EXPECT_NE(problems({range("10.244.1.0/24"), router, 1}), "");
   EXPECT_EQ(problems({range("10.244.1.0/24"), peer, 1}), "");
   EXPECT_EQ(problems({range("10.244.1.7/32"), 0, 2}), "");
+  EXPECT_EQ(problems({range("10.244.1.7/32"), 0, 3}), "") << "an interface that has just appeared";
+  EXPECT_NE(problems({range("10.244.1.7/32"), 0, 0}), "") << "a route over several interfaces";
   EXPECT_EQ(problems({range("10.0.0.0/8"), router, 1}), "");
 }
 

@@ -53,6 +53,8 @@ std::vector<UsedNetwork> used_networks(std::span<const network::Card> cards,
            card.name});
   }
   for (const auto& route : routes) {
+    // The interface of a pod or of the probe may be newer than the list of cards.
+    if (route.card != 0 && !names.contains(route.card)) continue;
     const std::string& card = names[route.card];
     add({route.destination,
          fmt::format("the route to {} through {}", route.destination.to_string(), card), card,
