@@ -83,7 +83,7 @@ void prepare_machine(Options& options) {
     if (auto skipped = skip_fsync(); !skipped.ok())
       log_warning("fsync_not_skipped", {{"reason", skipped.message()}});
   if (options.witness) return;
-  stop_pod_that_fills_disk(options);
+  make_room_to_start(options);
   give_up_taken_kubelet_port(options);
 }
 

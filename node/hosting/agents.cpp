@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <climits>
 #include <cstdio>
 #include <set>
 
@@ -18,6 +19,7 @@
 #include "node/agent/resources/machine/machine.hpp"
 #include "node/agent/resources/node_shutdown.hpp"
 #include "node/fencing/lease_actor.hpp"
+#include "node/guard/memory_folder.hpp"
 #include "node/hosting/pod_folders.hpp"
 #include "node/network/kernel/machine.hpp"
 #include "node/runtime/cri/cri_runtime.hpp"
@@ -109,9 +111,12 @@ Result<std::shared_ptr<runtime::Driver>> open_driver(const Options& options,
 
 // Without root, cgroups cannot be created, so pods have no limits.
 agent::Machine machine_of(const Options& options) {
-  return {options.resources, pods_folder(options),
+  return {options.resources,
+          pods_folder(options),
           geteuid() == 0 ? "/" + options.cgroup_root + "/kubepods" : "",
-          options.containers.cgroup_driver};
+          options.containers.cgroup_driver,
+          options.data_dir,
+          options.runtime == RuntimeChoice::cri ? cri_folder(options) : ""};
 }
 
 // The cgroup of all pods may use what is not reserved. The scheduler also leaves room for the hard
@@ -141,7 +146,6 @@ Status manage_resources(const Options& options, agent::AgentSetup& setup) {
   machine.pods_limits = agent::cgroup_limits(facts.cpu - facts.reserved_cpu, {},
                                              facts.memory - Quantity::bytes(reserved.memory_bytes));
   machine.pods_limits.pids_limit = pids - reserved.pids;
-  if (options.runtime == RuntimeChoice::cri) machine.reserve_folder = cri_folder(options);
   setup.machine = std::make_shared<const agent::Machine>(std::move(machine));
   setup.measuring = make_serial_executor(*setup.pool, "measuring");
   setup.counting_files = make_serial_executor(*setup.pool, "counting-files");
@@ -186,10 +190,15 @@ Status settle_runtime(Options& options) {
                              instead};
 }
 
-void stop_pod_that_fills_disk(const Options& options) {
+void make_room_to_start(const Options& options) {
   if (options.runtime == RuntimeChoice::simulated) return;
-  if (const auto pod = machine_of(options).evict_from_full_disk())
-    log_warning("evicted_from_full_disk", {{"pod", *pod}});
+  const agent::Machine machine = machine_of(options);
+  if (!machine.is_disk_full()) return;
+  char memory_folder[PATH_MAX];
+  guard::make_memory_folder((options.data_dir + "/guard").c_str(), memory_folder,
+                            sizeof memory_folder);
+  for (const Uid& pod : machine.make_room_to_start(memory_folder))
+    log_warning("evicted_from_full_disk", {{"pod", pod}});
 }
 
 Result<std::vector<ActorSpec>> open_containers(const Options& options, agent::AgentSetup& setup) {

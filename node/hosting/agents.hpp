@@ -37,7 +37,7 @@ struct AgentsSetup {
 Status settle_runtime(Options& options);
 
 // Call this before the replica is opened, which fails while a pod keeps the disk full.
-void stop_pod_that_fills_disk(const Options& options);
+void make_room_to_start(const Options& options);
 
 // Opens the runtime that the options select, and adds it to `setup` with everything else that real
 // containers need. Returns the actors that belong to it. The error says what the runtime needs on

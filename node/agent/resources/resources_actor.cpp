@@ -19,7 +19,9 @@ constexpr Duration image_call_timeout = 30s;
 constexpr Duration pod_stats_timeout = 5s;  // afterwards, pods are ranked without the runtime
 constexpr Duration release_timeout = 30s;   // after the grace period of an evicted pod
 constexpr Duration reserve_delay = 2s;      // likewise
-constexpr Duration layers_wait_max = 15s;   // containerd measures layers every 10 seconds
+// containerd measures layers every 10 seconds, and deletes them some seconds after their container.
+constexpr Duration postponement_max = 15s;
+constexpr Duration postponement_while_receding_max = 120s;
 
 }  // namespace
 
@@ -47,10 +49,11 @@ ResourcesActor::Pods ResourcesActor::active_pods() const {
 void ResourcesActor::list_images() {
   using runtime::ImageList;
   auto answer = reply_here<ImageList>(image_call_timeout, [this](Result<ImageList> list) {
+    if (list.ok()) image_folder_ = list->folder;
     (void)context().later(
-        list_images_every, [this] { list_images(); }, "list images");
+        image_folder_ ? list_images_every : measure_node_every, [this] { list_images(); },
+        "list images");
     if (!list.ok()) return;
-    image_folder_ = list->folder;
     report_.images = node_images(std::move(*list));
     publish();
   });
@@ -67,8 +70,12 @@ void ResourcesActor::on(const MeasureNode&) {
   // Only a measurement that begins after the victim is gone can justify another eviction.
   if (victim_) {
     const auto state = parts_->resources->evicted(victim_->uid);
-    if (!state || state->released || context().now() > victim_->killed + release_timeout)
+    const bool overdue =
+        adopted_at_ && context().now() > std::max(victim_->killed, *adopted_at_) + release_timeout;
+    if (!state || state->released || overdue) {
       victim_.reset(), shortage_.reset();
+      follows_victim_ = true;
+    }
   }
   await_victim();
   setup().measuring->post([this, back = context().reentry(), machine = setup().machine,
@@ -89,14 +96,19 @@ void ResourcesActor::measured(const Levels& levels, const Status& cgroups) {
   report_.pressures = history_.conditions();
   publish();
   manage_reserve();
-  if (!shortage_) uncertain_since_.reset();
-  if (!shortage_) return void(images_removed_ = false);
+  if (parts_->table->adopted() && !adopted_at_) adopted_at_ = context().now();
+  if (!shortage_) {
+    images_removed_ = follows_victim_ = false;
+    return postponed_since_.reset();
+  }
   const Signal signal = shortage_->signal;
   if (!was_short)
     warn("EvictionThresholdMet", std::string("Attempting to reclaim ") + resource_of(signal));
   // A hard threshold ends the grace period that a soft one has granted.
   if (victim_ && shortage_->grace_max < victim_->grace) victim_.reset();
-  if (!victim_ && reclaiming_.insert(signal).second) reclaim(signal);
+  // Only pods with an actor are ranked, and they get their actors just after the adoption.
+  const bool sees_all_pods = adopted_at_ && context().now() >= *adopted_at_ + measure_node_every;
+  if (!victim_ && sees_all_pods && reclaiming_.insert(signal).second) reclaim(signal);
 }
 
 // Pods that were evicted for their own limits, or before a restart, also make room.
@@ -113,14 +125,14 @@ void ResourcesActor::manage_reserve() {
     has_reserve_ = false;
     setup().measuring->post([machine] { machine->release_reserve(); });
   } else if (!shortage_ && !std::exchange(has_reserve_, true)) {
-    setup().measuring->post([machine] { machine->keep_reserve(); });
+    setup().measuring->post([machine] { machine->keep_reserves(); });
   }
 }
 
 // Unused images are removed first. The next measurement shows whether that was enough.
 void ResourcesActor::reclaim(Signal signal) {
-  const bool images_help =
-      signal >= Signal::image_bytes || (is_disk(signal) && !shortage_->separate_image_disk);
+  const bool images_help = signal >= Signal::image_bytes ||
+                           (is_disk(signal) && shortage_->images == ImageLocation::same_disk);
   if (!images_help || std::exchange(images_removed_, true)) return collect_stats(signal);
   auto done = reply_here<Done>(image_call_timeout,
                                [this, signal](const Result<Done>&) { reclaiming_.erase(signal); });
@@ -147,8 +159,12 @@ void ResourcesActor::collect_stats(Signal signal) {
 void ResourcesActor::measure_pods(Signal signal, std::vector<PodUsage> pods) {
   Executor& executor = is_disk(signal) ? *setup().counting_files : *setup().measuring;
   executor.post([=, this, back = context().reentry(), machine = setup().machine]() mutable {
-    for (PodUsage& pod : pods)
-      is_disk(signal) ? machine->measure_files(pod) : machine->measure_cgroup(pod);
+    for (PodUsage& pod : pods) {
+      if (is_disk(signal))
+        machine->measure_files(pod), machine->measure_unreported_files(pod);
+      else
+        machine->measure_cgroup(pod);
+    }
     back.post([this, signal, pods] { evict_one(signal, pods); }, "evict");
   });
 }
@@ -163,17 +179,29 @@ void ResourcesActor::evict_one(Signal signal, std::vector<PodUsage> pods) {
   });
   const PodUsage* chosen = choose_victim(*shortage_, pods);
   const PodRef actor = chosen ? parts_->table->find_uid(chosen->pod->metadata.uid) : PodRef();
-  if (!actor) return;
-  if (is_uncertain(*shortage_, pods, *chosen)) {
-    if (!uncertain_since_) uncertain_since_ = context().now();
-    if (context().now() < *uncertain_since_ + layers_wait_max) return;
-  }
-  uncertain_since_.reset();
+  if (!actor || postpone_eviction(pods, *chosen)) return;
+  postponed_since_.reset();
   parts_->resources->evict(chosen->pod->metadata.uid, eviction_for(*shortage_, *chosen));
   if (setup().measures) setup().measures->evictions.with({name_of(shortage_->signal)}).add();
   images_removed_ = false;
   await_victim();
   (void)actor.send(ReconcilePod{});
+}
+
+// An eviction cannot be undone, so it waits for a while if it may be needless or hit the wrong pod.
+// Returns true if it must wait for the next measurement.
+bool ResourcesActor::postpone_eviction(const std::vector<PodUsage>& pods, const PodUsage& chosen) {
+  const bool uncertain = is_uncertain(*shortage_, pods, chosen);
+  // A runtime that does not answer cannot stop the pod either, so this wait costs nothing.
+  if ((uncertain || follows_victim_) && std::ranges::all_of(pods, &PodUsage::stats_failed)) {
+    postponed_since_.reset();
+    return true;
+  }
+  if (!uncertain && !(follows_victim_ && is_disk(shortage_->signal))) return false;
+  if (!postponed_since_) postponed_since_ = context().now();
+  return context().now() <
+         *postponed_since_ +
+             (shortage_->receding ? postponement_while_receding_max : postponement_max);
 }
 
 // After a restart of shoald, its replica lacks recent pods until it has caught up with the leader.

@@ -34,6 +34,7 @@ class ResourcesActor final : public Actor<ResourcesActor, ResourcesMail> {
   void collect_stats(Signal signal);
   void measure_pods(Signal signal, std::vector<PodUsage> pods);
   void evict_one(Signal signal, std::vector<PodUsage> pods);
+  bool postpone_eviction(const std::vector<PodUsage>& pods, const PodUsage& chosen);
   bool knows_pods() const;
   Pods pods_to_shut_down() const;
   void check_shutdown();
@@ -43,13 +44,16 @@ class ResourcesActor final : public Actor<ResourcesActor, ResourcesMail> {
   std::shared_ptr<const NodeParts> parts_;
   PressureHistory history_;
   NodeReport report_;
-  std::string image_folder_, cgroup_error_;
+  std::optional<std::string> image_folder_;  // nothing until the runtime has answered
+  std::string cgroup_error_;
   std::optional<Shortage> shortage_;  // according to the last measurement
   std::set<Signal> reclaiming_;       // images are being removed, or pods measured, for these
   bool images_removed_ = false;       // since the last eviction for the current shortage
   bool has_reserve_ = false;
   std::optional<Victim> victim_;
-  std::optional<MonoTime> uncertain_since_;  // the choice of a victim waits for sizes of layers
+  std::optional<MonoTime> adopted_at_;  // when this actor first saw that the pods were adopted
+  bool follows_victim_ = false;         // the current shortage has outlasted an eviction
+  std::optional<MonoTime> postponed_since_;
 };
 
 }  // namespace shoal::agent

@@ -326,7 +326,7 @@ Task<Result<std::vector<ContainerStats>>> Pods::stats(Uid uid) {
     const v1::ContainerStatusRequest which{each.id};
     const auto status = co_await client_.call(method::container_status, which);
     each.layer_outdated =
-        status.ok() && each.layer_measured <= read_container(*status).status.exit.finished;
+        !status.ok() || each.layer_measured <= read_container(*status).status.exit.finished;
   }
   co_return std::move(all);
 }

@@ -20,7 +20,8 @@ namespace {
 //   hard THRESHOLD, soft THRESHOLD
 //   at SECONDS SIGNAL<AVAILABLE...                a measurement; every capacity is 1000
 //   shutdown SECONDS                              the pods that stop so long after it began
-//   separate-image-disk, rank, admit, cgroups
+//   outdated NAME, silent NAME                    the pod's layers are outdated, or its stats failed
+//   separate-image-disk, unknown-image-disk, rank, doubt, admit, cgroups
 class Story {
  public:
   std::string run(const golden::Block& block) {
@@ -32,7 +33,11 @@ class Story {
       if ((verb == "hard" || verb == "soft") && words >> word) {
         EXPECT_TRUE(parse_threshold(word, verb == "hard" ? policy_.hard : policy_.soft).ok());
       }
-      if (verb == "separate-image-disk") separate_ = true;
+      if (verb == "separate-image-disk") images_ = ImageLocation::other_disk;
+      if (verb == "unknown-image-disk") images_ = ImageLocation::unknown;
+      if (verb == "outdated" && words >> word) usage_of(word).layers_outdated = true;
+      if (verb == "silent" && words >> word) usage_of(word).stats_failed = true;
+      if (verb == "doubt") doubt();
       if (verb == "at") observe(words);
       if (verb == "rank") rank();
       if (verb == "shutdown") shut_down(words);
@@ -67,11 +72,13 @@ class Story {
     words >> seconds;
     Thresholds given;
     for (std::string word; words >> word;) ASSERT_TRUE(parse_threshold(word, given).ok());
-    Levels levels{.separate_image_disk = separate_};
+    Levels levels{.images = images_};
     for (const auto& [signal, available] : given) levels.of[signal] = {available.amount, 1000};
     shortage_ = history_.observe(policy_, levels, MonoTime(seconds * 1s));
-    out_ += fmt::format("{} s: [{}], reclaim {}\n", seconds, fmt::join(history_.conditions(), " "),
-                        shortage_ ? resource_of(shortage_->signal) : "nothing");
+    out_ +=
+        fmt::format("{} s: [{}], reclaim {}{}\n", seconds, fmt::join(history_.conditions(), " "),
+                    shortage_ ? resource_of(shortage_->signal) : "nothing",
+                    shortage_ && shortage_->receding ? ", receding" : "");
   }
 
   void rank() {
@@ -82,6 +89,17 @@ class Story {
       if (left.size() == pods_.size()) out_ += "  \"" + eviction.message + "\"\n";
       left.erase(left.begin() + (victim - left.data()));
     }
+  }
+
+  PodUsage& usage_of(const std::string& name) {
+    return *std::ranges::find(pods_, name,
+                              [](const PodUsage& each) { return each.pod->metadata.name; });
+  }
+
+  void doubt() {
+    const PodUsage& victim = *choose_victim(shortage_.value(), pods_);
+    out_ += fmt::format("{} is {}\n", victim.pod->metadata.name,
+                        is_uncertain(*shortage_, pods_, victim) ? "uncertain" : "certain");
   }
 
   void shut_down(std::istream& words) {
@@ -106,7 +124,7 @@ class Story {
 
   ResourcePolicy policy_;
   PressureHistory history_;
-  bool separate_ = false;
+  ImageLocation images_ = ImageLocation::same_disk;
   std::optional<Shortage> shortage_;
   std::vector<PodUsage> pods_;
   std::string out_;

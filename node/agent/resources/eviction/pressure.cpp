@@ -1,6 +1,22 @@
 #include "node/agent/resources/eviction/pressure.hpp"
 
+#include <utility>
+
 namespace shoal::agent {
+namespace {
+
+// A deletion may go through many empty files before it frees any bytes.
+bool is_receding(Signal signal, const Levels& before, const Levels& now) {
+  constexpr int64_t many_files = 1000;
+  const auto gain = [&](Signal of) {
+    const bool known = before.of.contains(of) && now.of.contains(of);
+    return known ? now.of.at(of).available - before.of.at(of).available : 0;
+  };
+  const Signal inodes = signal >= Signal::image_bytes ? Signal::image_inodes : Signal::node_inodes;
+  return is_disk(signal) && (gain(signal) > 0 || gain(inodes) >= many_files);
+}
+
+}  // namespace
 
 const char* condition_of(Signal signal) {
   if (is_disk(signal)) return "DiskPressure";
@@ -16,6 +32,7 @@ const char* resource_of(Signal signal) {
 std::optional<Shortage> PressureHistory::observe(const ResourcePolicy& policy, const Levels& levels,
                                                  MonoTime now) {
   std::erase_if(last_met_, [&](const auto& met) { return now - met.second >= policy.transition; });
+  const Levels before = std::exchange(previous_, levels);
   const auto met = [&](const Thresholds& thresholds) {
     std::map<Signal, Shortage> found;
     for (const auto& [signal, threshold] : thresholds) {
@@ -25,7 +42,8 @@ std::optional<Shortage> PressureHistory::observe(const ResourcePolicy& policy, c
       if (available >= threshold.of(capacity)) continue;
       last_met_[condition_of(signal)] = now;
       found[signal] = {signal, threshold.of(capacity), available};
-      found[signal].separate_image_disk = levels.separate_image_disk;
+      found[signal].images = levels.images;
+      found[signal].receding = is_receding(signal, before, levels);
     }
     return found;
   };

@@ -8,12 +8,20 @@
 
 namespace shoal::agent {
 
+// Says where images and writable layers are, relative to the disk with logs and emptyDir volumes.
+enum class ImageLocation {
+  same_disk,
+  other_disk,
+  none,     // the runtime has no image folder that the node can see
+  unknown,  // the runtime has not answered yet
+};
+
 struct Level {
   int64_t available = 0, capacity = 0;
 };
 struct Levels {
   std::map<Signal, Level> of;  // lacks what could not be measured
-  bool separate_image_disk = false;
+  ImageLocation images = ImageLocation::same_disk;
 };
 
 using Pressures = std::set<std::string>;  // types of Node conditions, such as MemoryPressure
@@ -28,7 +36,8 @@ struct Shortage {
   Signal signal = Signal::memory;
   int64_t threshold = 0, available = 0;
   Duration grace_max = 1s;
-  bool separate_image_disk = false;
+  ImageLocation images = ImageLocation::same_disk;
+  bool receding = false;  // the disk has gained room since the previous measurement
 };
 
 // Records how long each threshold has been met.
@@ -40,6 +49,7 @@ class PressureHistory {
   Pressures conditions() const;
 
  private:
+  Levels previous_;
   std::map<Signal, MonoTime> soft_since_;
   std::map<std::string, MonoTime> last_met_;
 };

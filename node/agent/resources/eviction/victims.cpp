@@ -14,7 +14,6 @@ namespace shoal::agent {
 namespace {
 
 constexpr const char* storage = "ephemeral-storage";
-constexpr int32_t system_priority_min = 2'000'000'000;
 
 template <class Usage>
 Usage usage_in(const std::map<std::string, Usage>& all, const std::string& name) {
@@ -27,13 +26,14 @@ int64_t used_by(const PodUsage& usage, const Shortage& shortage) {
   if (!is_disk(signal)) return signal == Signal::memory ? usage.memory_bytes : usage.pids;
   const bool bytes = signal == Signal::node_bytes || signal == Signal::image_bytes;
   const auto unit = bytes ? &DiskUsage::bytes : &DiskUsage::inodes;
-  int64_t in_layers = usage.stopped_layers.*unit, on_node = usage.runtime_files.*unit;
+  int64_t in_layers = usage.other_layer_files.*unit,
+          on_node = usage.runtime_files.*unit + usage.deleted_files.*unit;
   for (const auto& [name, each] : usage.containers)
     in_layers += each.layer.*unit, on_node += each.logs.*unit;
   for (const auto& volume : usage.pod->spec.volumes)
     if (volume.emptyDir && volume.emptyDir->medium.empty())
       on_node += usage_in(usage.volumes, volume.name).*unit;
-  if (!shortage.separate_image_disk) return in_layers + on_node;
+  if (shortage.images != ImageLocation::other_disk) return in_layers + on_node;
   return signal >= Signal::image_bytes ? in_layers : on_node;
 }
 
@@ -96,10 +96,13 @@ const PodUsage* choose_victim(const Shortage& shortage, const std::vector<PodUsa
 bool is_uncertain(const Shortage& shortage, const std::vector<PodUsage>& pods,
                   const PodUsage& chosen) {
   constexpr int64_t huge = int64_t{1} << 60;
+  if (!is_disk(shortage.signal)) return false;
+  const bool is_enough = shortage.available + used_by(chosen, shortage) >= shortage.threshold;
+  if (!is_enough || shortage.receding || shortage.images == ImageLocation::unknown) return true;
   return std::ranges::any_of(pods, [&](const PodUsage& other) {
-    if (&other == &chosen || !other.layers_outdated) return false;
+    if (&other == &chosen || !(other.layers_outdated || other.stats_failed)) return false;
     PodUsage worst = other;
-    worst.stopped_layers = {huge, huge};
+    worst.other_layer_files = {huge, huge};
     return rank_of(worst, shortage) < rank_of(chosen, shortage);
   });
 }
@@ -135,7 +138,8 @@ std::optional<Eviction> exceeded_storage_limit(const PodUsage& usage) {
     if (exceeds(usage_in(usage.volumes, volume.name).bytes, size_limit(volume)))
       return Eviction{fmt::format("Usage of EmptyDir volume \"{}\" exceeds the limit \"{}\". ",
                                   volume.name, size_limit(volume).to_string())};
-  const int64_t total = used_by(usage, {Signal::node_bytes}) - usage.stopped_layers.bytes;
+  const int64_t total = used_by(usage, {Signal::node_bytes}) - usage.other_layer_files.bytes -
+                        usage.deleted_files.bytes;
   if (const auto limit = pod_limit(spec, storage); exceeds(total, limit))
     return Eviction{"Pod ephemeral local storage usage exceeds the total limit of containers " +
                     limit.to_string() + ". "};

@@ -9,8 +9,11 @@
 
 namespace shoal::agent {
 
+inline constexpr int32_t system_priority_min = 2'000'000'000;
+
 struct DiskUsage {
   int64_t bytes = 0, inodes = 0;
+  void operator+=(const DiskUsage& other) { bytes += other.bytes, inodes += other.inodes; }
 };
 struct VolumeUsage {
   DiskUsage used;
@@ -26,9 +29,12 @@ struct PodUsage {
   int64_t memory_bytes = 0, pids = 0;  // of the pod's cgroup
   std::map<std::string, ContainerUsage> containers;
   std::map<std::string, DiskUsage> volumes;  // its emptyDir volumes
-  DiskUsage runtime_files;   // /etc/hosts and termination messages, which containers can write to
-  DiskUsage stopped_layers;  // count for the ranking, but not for limits
-  bool layers_outdated = false;  // a container has stopped since its layer was measured
+  DiskUsage runtime_files;  // /etc/hosts and termination messages, which containers can write to
+  // The next two count for the ranking, but not for limits.
+  DiskUsage other_layer_files;   // of containers that are not listed above, or deleted but held
+  DiskUsage deleted_files;       // that a process holds, on the disk with logs and emptyDir volumes
+  bool layers_outdated = false;  // the layer of a stopped container may be larger than measured
+  bool stats_failed = false;     // the runtime has not reported the pod's containers
 };
 
 // Static pods and pods with a system priority are neither evicted nor refused under pressure.
@@ -41,7 +47,8 @@ EvictionRank eviction_rank(int32_t priority, int64_t spare);
 
 // Returns the pod to evict first, or null if all are critical.
 const PodUsage* choose_victim(const Shortage& shortage, const std::vector<PodUsage>& pods);
-// Returns true if another pod could come before `chosen` once its layers have been measured again.
+// Returns true if a later measurement could spare `chosen`: another pod may come first once its
+// layers are known, or files that belong to no running pod may be about to vanish. Only for disks.
 bool is_uncertain(const Shortage& shortage, const std::vector<PodUsage>& pods,
                   const PodUsage& chosen);
 Eviction eviction_for(const Shortage& shortage, const PodUsage& victim);

@@ -1,19 +1,17 @@
 #include "node/agent/resources/machine/machine.hpp"
 
-#include <dirent.h>
-#include <fcntl.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <cstring>
 #include <filesystem>
 #include <fstream>
 
 #include "node/agent/lifecycle/qos.hpp"
 #include "node/agent/lifecycle/runtime_specs.hpp"
 #include "node/agent/lifecycle/static_pod.hpp"
+#include "node/agent/resources/machine/disk_usage.hpp"
 #include "node/agent/volumes/remove_tree.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
 #include "node/disk_reserve/disk_reserve.hpp"
@@ -28,6 +26,9 @@ using Cause = Eviction::Cause;
 
 constexpr const char* eviction_file = "/evicted";
 constexpr const char* rank_file = "rank";
+constexpr const char* starts_file = "starts-on-full-disk";
+constexpr int starts_until_reserve = 3, starts_until_last_resort = 6;
+constexpr Duration restart_gap_max = 1min;  // after a longer time, the count of starts begins again
 
 int64_t number_after(const std::string& text, std::string_view label) {
   const size_t at = text.find(label);
@@ -44,59 +45,6 @@ dev_t add_disk(const std::string& folder, Signal bytes, Signal inodes, Levels& l
                         int64_t(disk.f_blocks * disk.f_frsize)};
   if (disk.f_files > 0) levels.of[inodes] = {int64_t(disk.f_favail), int64_t(disk.f_files)};
   return file.st_dev;
-}
-
-// A pod can change its files during the walk, so no path is resolved twice. The walk follows no
-// symbolic links and stays on one file system. Hard links count once.
-struct DiskWalk {
-  static constexpr int depth_max = 256;
-  // Deeper folders could hide anything, so they count as more than any limit or request.
-  static constexpr int64_t unmeasurable = int64_t{1} << 46;
-  DiskUsage usage;
-  std::optional<dev_t> device;
-  std::set<ino_t> linked;
-
-  void add(int parent, const char* name, int depth) {
-    struct stat file;
-    if (fstatat(parent, name, &file, AT_SYMLINK_NOFOLLOW) != 0) return;
-    if (!device) device = file.st_dev;
-    const bool is_folder = S_ISDIR(file.st_mode);
-    if (is_folder ? file.st_dev != device : file.st_nlink > 1 && !linked.insert(file.st_ino).second)
-      return;
-    usage.bytes += file.st_blocks * 512;
-    ++usage.inodes;
-    if (!is_folder) return;
-    if (depth == depth_max) return void(usage = {unmeasurable, unmeasurable});
-    shim::Fd fd(openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
-    DIR* folder = fd ? fdopendir(fd.get()) : nullptr;
-    if (!folder) return;
-    fd.release();
-    while (const dirent* entry = readdir(folder))
-      if (std::strcmp(entry->d_name, ".") != 0 && std::strcmp(entry->d_name, "..") != 0)
-        add(dirfd(folder), entry->d_name, depth + 1);
-    closedir(folder);
-  }
-};
-
-DiskUsage usage_below(const std::string& folder, std::optional<dev_t> only_on = {}) {
-  DiskWalk walk{.device = only_on};
-  walk.add(AT_FDCWD, folder.c_str(), 0);
-  return walk.usage;
-}
-
-// Returns the folders of the writable layers that containerd has mounted, by container id.
-std::map<std::string, std::string> mounted_layers() {
-  constexpr std::string_view option = ",upperdir=";
-  std::map<std::string, std::string> layers;
-  std::ifstream mounts("/proc/self/mounts");
-  for (std::string source, target, rest;
-       mounts >> source >> target && std::getline(mounts, rest);) {
-    const size_t at = rest.find(option), begin = at + option.size();
-    if (at != rest.npos && target.ends_with("/rootfs"))
-      layers.emplace(std::filesystem::path(target).parent_path().filename(),
-                     rest.substr(begin, rest.find_first_of(", ", begin) - begin));
-  }
-  return layers;
 }
 
 // containerd's own figure may be too old to show that a pod has just filled the disk.
@@ -123,6 +71,59 @@ PodUsage containers_in_cgroups(const Machine& machine, const Uid& uid) {
   return usage;
 }
 
+std::vector<pid_t> processes_of(const Machine& machine, const Uid& pod) {
+  std::vector<pid_t> all;
+  for (const std::string& cgroup : machine.container_cgroups(pod)) {
+    std::ifstream list(machine.layout.pids + cgroup + "/cgroup.procs");
+    for (pid_t pid = 0; list >> pid;) all.push_back(pid);
+  }
+  return all;
+}
+
+// The disk with the folders of the pods.
+struct PodDisk {
+  dev_t device;
+  int64_t threshold;  // the hard one, in bytes
+  bool is_full;
+};
+
+PodDisk pod_disk_of(const Machine& machine) {
+  Levels disk;
+  const dev_t device = add_disk(machine.pods_dir, Signal::node_bytes, Signal::node_inodes, disk);
+  const auto [available, capacity] = disk.of[Signal::node_bytes];
+  const int64_t threshold = Thresholds(machine.policy.hard)[Signal::node_bytes].of(capacity);
+  return {device, threshold, available < std::min<int64_t>(threshold, node::disk_reserve_bytes)};
+}
+
+struct Candidate {
+  Uid uid;
+  int64_t bytes = 0;
+  int32_t priority = 0;
+};
+
+// Ranks the pods without their objects and without the runtime. Static pods are left out.
+std::multimap<EvictionRank, Candidate> rank_pods_on(const Machine& machine, dev_t device) {
+  std::multimap<EvictionRank, Candidate> ranked;
+  if (machine.pods_cgroup.empty()) return ranked;
+  for (const Uid& uid : shim::subfolders(machine.pods_dir)) {
+    if (is_static_uid(uid)) continue;
+    const std::string folder = pod_folder(machine.pods_dir, uid);
+    PodUsage usage = containers_in_cgroups(machine, uid);
+    measure_layers(usage, device);
+    DiskUsage layers;
+    for (const auto& [cgroup, container] : usage.containers) layers += container.layer;
+    const DeletedFiles deleted = deleted_files_of(processes_of(machine, uid), device);
+    if (layers.inodes > 0) layers += deleted.in_layers;  // otherwise, they are on another disk
+    Candidate pod{uid, layers.bytes + deleted.on_device.bytes};
+    for (const char* part : {empty_dir_volumes, "logs/.", "cri"})
+      pod.bytes += usage_below(folder + "/" + part, device).bytes;
+    int64_t request = 0;
+    std::ifstream(folder + "/" + rank_file) >> pod.priority >> request;
+    ranked.emplace(eviction_rank(pod.priority, request - pod.bytes), pod);
+  }
+  return ranked;
+}
+
 // Stopping the pod is not enough, because another one may be filling the disk.
 void kill_and_delete_files(const Machine& machine, const Uid& pod) {
   const auto layers = mounted_layers();
@@ -143,6 +144,25 @@ void kill_and_delete_files(const Machine& machine, const Uid& pod) {
        at.increment(error))
     if (std::error_code ignored; at->path().filename() != "config")
       std::filesystem::resize_file(at->path(), 0, ignored);
+}
+
+// Returns the number of starts that have followed each other closely, including this one.
+int count_start(const std::string& memory_folder) {
+  const Duration now = std::chrono::steady_clock::now().time_since_epoch();
+  int starts = 0;
+  Duration::rep last = 0;
+  std::ifstream(memory_folder + "/" + starts_file) >> starts >> last;
+  starts = std::chrono::abs(now - Duration(last)) <= restart_gap_max ? starts + 1 : 1;
+  shim::write_record(memory_folder, starts_file,
+                     std::to_string(starts) + " " + std::to_string(now.count()) + "\n", false);
+  return starts;
+}
+
+void evict_at_once(const Machine& machine, const Uid& pod) {
+  const Eviction eviction{.cause = Cause::node_pressure};
+  machine.record_eviction(pod, eviction);
+  kill_and_delete_files(machine, pod);
+  machine.record_eviction(pod, eviction);  // in case the disk had no room for the record
 }
 
 }  // namespace
@@ -166,7 +186,7 @@ std::optional<VolumeUsage> measure_volume(const std::string& path) {
   return volume;
 }
 
-Levels Machine::levels(const std::string& image_folder) const {
+Levels Machine::levels(const std::optional<std::string>& image_folder) const {
   Levels all;
   shim::CgroupUsage pods;
   if (!pods_cgroup.empty()) pods = cgroup_usage(layout, cgroup_folder(driver, pods_cgroup));
@@ -183,8 +203,13 @@ Levels Machine::levels(const std::string& image_folder) const {
                 threads = number_after(shim::read_file("/proc/loadavg"), "/");
   add(Signal::pids, {pids - threads, pids}, pods_limits.pids_limit, pods.pids);
   const dev_t node = add_disk(pods_dir, Signal::node_bytes, Signal::node_inodes, all);
-  const dev_t images = add_disk(image_folder, Signal::image_bytes, Signal::image_inodes, all);
-  all.separate_image_disk = node != images;
+  if (!image_folder)
+    all.images = ImageLocation::unknown;
+  else if (const dev_t images =
+               add_disk(*image_folder, Signal::image_bytes, Signal::image_inodes, all))
+    all.images = images == node ? ImageLocation::same_disk : ImageLocation::other_disk;
+  else
+    all.images = ImageLocation::none;
   return all;
 }
 
@@ -230,37 +255,33 @@ void Machine::record_rank(const core::Pod& pod) const {
                      std::to_string(priority) + " " + std::to_string(request) + "\n", false);
 }
 
-std::optional<Uid> Machine::evict_from_full_disk() const {
-  Levels disk;
-  const dev_t device = add_disk(pods_dir, Signal::node_bytes, Signal::node_inodes, disk);
-  const auto [available, capacity] = disk.of[Signal::node_bytes];
-  const int64_t threshold = Thresholds(policy.hard)[Signal::node_bytes].of(capacity);
-  if (pods_cgroup.empty() || available >= std::min<int64_t>(threshold, node::disk_reserve_bytes))
-    return {};
-  std::map<EvictionRank, Uid> candidates;
-  for (const Uid& pod : shim::subfolders(pods_dir)) {
-    if (is_static_uid(pod)) continue;
-    PodUsage usage = containers_in_cgroups(*this, pod);
-    measure_layers(usage, device);
-    int64_t bytes = 0;
-    for (const char* part : {empty_dir_volumes, "logs/.", "cri"})
-      bytes += usage_below(pod_folder(pods_dir, pod) + "/" + part, device).bytes;
-    for (const auto& [cgroup, container] : usage.containers) bytes += container.layer.bytes;
-    int32_t priority = 0;
-    int64_t request = 0;
-    std::ifstream(pod_folder(pods_dir, pod) + "/" + rank_file) >> priority >> request;
-    if (bytes > threshold) candidates.emplace(eviction_rank(priority, request - bytes), pod);
-  }
-  if (candidates.empty()) return {};
-  const Uid victim = candidates.begin()->second;
-  const Eviction eviction{.cause = Cause::node_pressure};
-  record_eviction(victim, eviction);
-  kill_and_delete_files(*this, victim);
-  record_eviction(victim, eviction);  // in case the disk had no room for the record
-  return victim;
+bool Machine::is_disk_full() const {
+  return pod_disk_of(*this).is_full;
 }
 
-void Machine::keep_reserve() const {
+std::vector<Uid> Machine::make_room_to_start(const std::string& memory_folder) const {
+  const PodDisk disk = pod_disk_of(*this);
+  if (!disk.is_full) return {};
+  const auto ranked = rank_pods_on(*this, disk.device);
+  for (const auto& [rank, pod] : ranked) {
+    if (pod.bytes <= disk.threshold) continue;
+    evict_at_once(*this, pod.uid);
+    return {pod.uid};
+  }
+  const int starts = count_start(memory_folder);
+  if (starts >= starts_until_reserve) release_reserve();
+  std::vector<Uid> victims;
+  for (const auto& [rank, pod] : ranked) {
+    if (starts < starts_until_last_resort || !is_disk_full()) break;
+    if (pod.priority >= system_priority_min || processes_of(*this, pod.uid).empty()) continue;
+    evict_at_once(*this, pod.uid);
+    victims.push_back(pod.uid);
+  }
+  return victims;
+}
+
+void Machine::keep_reserves() const {
+  if (!data_dir.empty()) node::keep_disk_reserve(data_dir);
   if (!reserve_folder.empty() && shim::make_folders(reserve_folder, 0700))
     node::keep_disk_reserve(reserve_folder);
 }
@@ -311,12 +332,29 @@ void Machine::measure_files(PodUsage& usage) const {
   add_logs(spec.initContainers), add_logs(spec.containers), add_logs(spec.ephemeralContainers);
 }
 
+void Machine::measure_unreported_files(PodUsage& usage) const {
+  const Uid& uid = usage.pod->metadata.uid;
+  PodUsage unreported = containers_in_cgroups(*this, uid);
+  for (const auto& reported : usage.containers)
+    std::erase_if(unreported.containers,
+                  [&](const auto& each) { return each.second.id == reported.second.id; });
+  measure_layers(unreported);
+  for (const auto& [cgroup, container] : unreported.containers)
+    usage.other_layer_files += container.layer;
+  const DeletedFiles deleted =
+      deleted_files_of(processes_of(*this, uid), pod_disk_of(*this).device);
+  usage.other_layer_files += deleted.in_layers;
+  usage.deleted_files += deleted.on_device;
+}
+
 void add_stats(PodUsage& usage, const Result<std::vector<runtime::ContainerStats>>& stats) {
-  if (!stats.ok()) return;
+  if (!stats.ok()) {
+    usage.stats_failed = stats.status().code() != Code::not_found;  // no sandbox, no layers
+    return;
+  }
   for (const runtime::ContainerStats& each : *stats) {
     if (!each.running) {
-      usage.stopped_layers.bytes += int64_t(each.layer_bytes);
-      usage.stopped_layers.inodes += int64_t(each.layer_inodes);
+      usage.other_layer_files += {int64_t(each.layer_bytes), int64_t(each.layer_inodes)};
       usage.layers_outdated |= each.layer_outdated;
       continue;
     }

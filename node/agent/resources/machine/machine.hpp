@@ -19,37 +19,47 @@ struct Machine {
   std::string pods_dir;
   std::string pods_cgroup;  // "/shoal/kubepods"; empty: no cgroups
   runtime::CgroupDriver driver = {};
-  runtime::Resources pods_limits = {};  // of that cgroup: the capacity minus what is reserved
+  std::string data_dir = {};            // contains the reserve of shoald; empty: none
   std::string reserve_folder = {};      // empty: the runtime needs no disk space to remove a pod
+  runtime::Resources pods_limits = {};  // of pods_cgroup: the capacity minus what is reserved
   shim::CgroupLayout layout = shim::host_cgroups();
 
   // Memory and PIDs are the smaller of what the machine and the cgroup of all pods have left.
-  Levels levels(const std::string& image_folder) const;
+  // `image_folder` is nothing until the runtime has named it, and empty if it has no images.
+  Levels levels(const std::optional<std::string>& image_folder) const;
   // Applies pods_limits, and gives each QoS class the CPU weight of its pods.
   Status configure_cgroups(const std::vector<std::shared_ptr<const core::Pod>>& pods) const;
 
   // A file in the pod's folder lets an eviction continue after a restart, if it can be created.
   void record_eviction(const Uid& pod, const Eviction& eviction) const;
   std::map<Uid, Eviction> recorded_evictions() const;
-  // Saves the priority and the storage request in the pod's folder, for evict_from_full_disk().
+  // Saves the priority and the storage request in the pod's folder, for make_room_to_start().
   void record_rank(const core::Pod& pod) const;
-  // For a disk that is too full to open the replica. Chooses one of the pods that alone use more
-  // than the hard threshold, kills it, deletes its files and records its eviction.
-  std::optional<Uid> evict_from_full_disk() const;
 
-  void keep_reserve() const;
-  void release_reserve() const;  // only if the disk is full
+  bool is_disk_full() const;  // shoald may be unable to run
+  // Call this before the replica is opened. If the disk is full, it chooses one of the pods that
+  // alone use more than the hard threshold, kills it, deletes its files and records its eviction.
+  // If there is none and shoald keeps restarting, it releases the runtime's reserve. After further
+  // restarts, it evicts pods that are not critical until the disk has room, because a process can
+  // hold space that nothing shows. It counts the restarts in `memory_folder`, on another disk.
+  // Returns the evicted pods.
+  std::vector<Uid> make_room_to_start(const std::string& memory_folder) const;
+
+  void keep_reserves() const;    // that of the runtime, and that of shoald if a start has used it
+  void release_reserve() const;  // that of the runtime, and only if the disk is full
 
   // Returns the cgroups below that of the pod, relative to the root of each hierarchy.
   std::vector<std::string> container_cgroups(const Uid& pod) const;
   // Returns /proc/PID/net/dev of a process of the pod, or an empty text.
   std::string network_counters(const Uid& pod) const;
   void measure_cgroup(PodUsage& usage) const;
-  void measure_files(
-      PodUsage& usage) const;  // visits every file in logs, layers and emptyDir volumes
+  // Visits every file in logs, emptyDir volumes and the layers of the containers in `usage`.
+  void measure_files(PodUsage& usage) const;
+  // Adds the layers of running containers that `usage` lacks, and deleted files that it holds.
+  void measure_unreported_files(PodUsage& usage) const;
 };
 
-// Adds the figures of the runtime, if it has any.
+// Adds the figures of the runtime. If it has none, notes whether it has failed.
 void add_stats(PodUsage& usage, const Result<std::vector<runtime::ContainerStats>>& stats);
 
 }  // namespace shoal::agent
