@@ -15,13 +15,14 @@ namespace {
 constexpr Duration measure_node_every = 1s;
 constexpr Duration check_shutdown_every = 250ms;
 constexpr Duration list_images_every = 10s;
+constexpr Duration keep_reserves_every = 60s;  // they are created only if the disk has enough room
 constexpr Duration image_call_timeout = 30s;
 constexpr Duration pod_stats_timeout = 5s;  // afterwards, pods are ranked without the runtime
 constexpr Duration release_timeout = 30s;   // after the grace period of an evicted pod
 constexpr Duration reserve_delay = 2s;      // likewise
 // containerd measures layers every 10 seconds, and deletes them some seconds after their container.
-constexpr Duration postponement_max = 15s;
-constexpr Duration postponement_while_receding_max = 120s;
+constexpr Duration postponement = 15s;
+constexpr Duration postponement_max = 120s;  // while the disk gains room, or the runtime is silent
 
 }  // namespace
 
@@ -73,7 +74,7 @@ void ResourcesActor::on(const MeasureNode&) {
     const bool overdue =
         adopted_at_ && context().now() > std::max(victim_->killed, *adopted_at_) + release_timeout;
     if (!state || state->released || overdue) {
-      victim_.reset(), shortage_.reset();
+      victim_.reset(), shortage_.reset(), postponed_.reset();
       follows_victim_ = true;
     }
   }
@@ -99,7 +100,7 @@ void ResourcesActor::measured(const Levels& levels, const Status& cgroups) {
   if (parts_->table->adopted() && !adopted_at_) adopted_at_ = context().now();
   if (!shortage_) {
     images_removed_ = follows_victim_ = false;
-    return postponed_since_.reset();
+    return postponed_.reset();
   }
   const Signal signal = shortage_->signal;
   if (!was_short)
@@ -121,10 +122,12 @@ void ResourcesActor::await_victim() {
 // The reserve is released only when the victim can no longer fill the space.
 void ResourcesActor::manage_reserve() {
   const auto machine = setup().machine;
+  if (shortage_ || victim_) reserves_kept_.reset();
   if (victim_ && context().now() > victim_->killed + reserve_delay) {
-    has_reserve_ = false;
     setup().measuring->post([machine] { machine->release_reserve(); });
-  } else if (!shortage_ && !std::exchange(has_reserve_, true)) {
+  } else if (!shortage_ &&
+             (!reserves_kept_ || context().now() > *reserves_kept_ + keep_reserves_every)) {
+    reserves_kept_ = context().now();
     setup().measuring->post([machine] { machine->keep_reserves(); });
   }
 }
@@ -180,7 +183,7 @@ void ResourcesActor::evict_one(Signal signal, std::vector<PodUsage> pods) {
   const PodUsage* chosen = choose_victim(*shortage_, pods);
   const PodRef actor = chosen ? parts_->table->find_uid(chosen->pod->metadata.uid) : PodRef();
   if (!actor || postpone_eviction(pods, *chosen)) return;
-  postponed_since_.reset();
+  postponed_.reset();
   parts_->resources->evict(chosen->pod->metadata.uid, eviction_for(*shortage_, *chosen));
   if (setup().measures) setup().measures->evictions.with({name_of(shortage_->signal)}).add();
   images_removed_ = false;
@@ -191,17 +194,13 @@ void ResourcesActor::evict_one(Signal signal, std::vector<PodUsage> pods) {
 // An eviction cannot be undone, so it waits for a while if it may be needless or hit the wrong pod.
 // Returns true if it must wait for the next measurement.
 bool ResourcesActor::postpone_eviction(const std::vector<PodUsage>& pods, const PodUsage& chosen) {
-  const bool uncertain = is_uncertain(*shortage_, pods, chosen);
-  // A runtime that does not answer cannot stop the pod either, so this wait costs nothing.
-  if ((uncertain || follows_victim_) && std::ranges::all_of(pods, &PodUsage::stats_failed)) {
-    postponed_since_.reset();
-    return true;
-  }
-  if (!uncertain && !(follows_victim_ && is_disk(shortage_->signal))) return false;
-  if (!postponed_since_) postponed_since_ = context().now();
-  return context().now() <
-         *postponed_since_ +
-             (shortage_->receding ? postponement_while_receding_max : postponement_max);
+  if (!is_disk(shortage_->signal)) return false;
+  if (!follows_victim_ && !is_uncertain(*shortage_, pods, chosen)) return false;
+  const MonoTime now = context().now();
+  if (!postponed_) postponed_ = {now, now + postponement};
+  // A runtime that does not report a pod is unlikely to stop it.
+  if (shortage_->receding || chosen.stats_failed) postponed_->until = now + postponement;
+  return now < std::min(postponed_->until, postponed_->since + postponement_max);
 }
 
 // After a restart of shoald, its replica lacks recent pods until it has caught up with the leader.

@@ -23,6 +23,9 @@ class ResourcesActor final : public Actor<ResourcesActor, ResourcesMail> {
     MonoTime killed;  // the end of its grace period
     Duration grace;
   };
+  struct Postponement {
+    MonoTime since, until;
+  };
 
   Pods active_pods() const;
   void list_images();
@@ -46,14 +49,14 @@ class ResourcesActor final : public Actor<ResourcesActor, ResourcesMail> {
   NodeReport report_;
   std::optional<std::string> image_folder_;  // nothing until the runtime has answered
   std::string cgroup_error_;
-  std::optional<Shortage> shortage_;  // according to the last measurement
-  std::set<Signal> reclaiming_;       // images are being removed, or pods measured, for these
-  bool images_removed_ = false;       // since the last eviction for the current shortage
-  bool has_reserve_ = false;
+  std::optional<Shortage> shortage_;       // according to the last measurement
+  std::set<Signal> reclaiming_;            // images are being removed, or pods measured, for these
+  bool images_removed_ = false;            // since the last eviction for the current shortage
+  std::optional<MonoTime> reserves_kept_;  // when they were last created, after the last shortage
   std::optional<Victim> victim_;
   std::optional<MonoTime> adopted_at_;  // when this actor first saw that the pods were adopted
   bool follows_victim_ = false;         // the current shortage has outlasted an eviction
-  std::optional<MonoTime> postponed_since_;
+  std::optional<Postponement> postponed_;
 };
 
 }  // namespace shoal::agent

@@ -20,7 +20,7 @@ namespace {
 //   hard THRESHOLD, soft THRESHOLD
 //   at SECONDS SIGNAL<AVAILABLE...                a measurement; every capacity is 1000
 //   shutdown SECONDS                              the pods that stop so long after it began
-//   outdated NAME, silent NAME                    the pod's layers are outdated, or its stats failed
+//   outdated NAME, silent NAME                    its layers are outdated, or its stats have failed
 //   separate-image-disk, unknown-image-disk, rank, doubt, admit, cgroups
 class Story {
  public:
