@@ -41,15 +41,21 @@ api::Attributes get_of(std::string_view key) {
   return wanted;
 }
 
-std::vector<Uid> existing_family(const store::Snapshot& snapshot, const Uid& root) {
-  std::vector<Uid> family{root};
-  std::set<Uid> seen{root};
-  for (size_t next = 0; next < family.size() && family.size() < family_max; ++next)
-    snapshot.by_index("owner", Uid(family[next]), [&](const store::ObjectPtr& object) {
-      if (seen.insert(object->uid).second) family.push_back(object->uid);
-      return family.size() < family_max;
+std::vector<Uid> existing_family(const store::Snapshot& snapshot, const store::ObjectPtr& root) {
+  std::vector<store::ObjectPtr> family{root};
+  std::set<Uid> seen{root->uid};
+  std::vector<Uid> uids;
+  for (size_t next = 0; next < family.size(); ++next) {
+    const store::ObjectPtr owner = family[next];
+    uids.push_back(owner->uid);
+    const auto namespace_ = objects::split_key(owner->key).namespace_;
+    snapshot.dependents(namespace_, owner->uid, [&](const store::ObjectPtr& object) {
+      if (family.size() >= family_max) return false;
+      if (seen.insert(object->uid).second) family.push_back(object);
+      return true;
     });
-  return family;
+  }
+  return uids;
 }
 
 }  // namespace
@@ -75,7 +81,7 @@ Result<Subject> find_subject(const objects::View& view, const api::Caller& calle
   SHOAL_TRY(api::Authorizer(view).check(caller, get_of(subject.key)));
   const auto stored = view.snapshot().get(subject.key);
   if (!stored) return subject;
-  subject.family = existing_family(view.snapshot(), stored->uid);
+  subject.family = existing_family(view.snapshot(), stored);
   subject.created = stored->created;
   if (const auto object = view.get(*kind, parts[1], name.substr(prefix)))
     subject.created_at = WallTime(

@@ -34,9 +34,9 @@ void describe_write(const log::Write& write, const Versions& versions, Record& r
   record.key = write.key;
   record.uid = write.uid;
   for (const auto& index : write.indexes)
-    if (index.index == "owner" && index.value.size() <= owner_bytes_max &&
+    if (index.index == store::owner_index && store::owner_uid(index).size() <= owner_bytes_max &&
         record.owners.size() < owners_max)
-      record.owners.push_back(index.value);
+      record.owners.emplace_back(store::owner_uid(index));
   const auto version = std::ranges::lower_bound(versions, std::string_view(write.key), {},
                                                 &Versions::value_type::first);
   const bool known = version != versions.end() && version->first == write.key;

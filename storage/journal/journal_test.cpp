@@ -21,7 +21,7 @@ TEST(Drafts, describe_each_write_but_not_events_and_leases) {
                         put("/pods/a/old"),
                         {.key = "/pods/a/gone"}};
   transaction.writes[1].indexes = {
-      {"node", "n1"}, {"owner", std::string(1000, 'u')}, {"owner", "uid-of-set"}};
+      {"node", "n1"}, {"owned-by", std::string(1000, 'u') + "/a"}, {"owned-by", "uid-of-set/a"}};
   transaction.preconditions = {log::precondition::AtRevision{"/pods/a/old", {7}},
                                log::precondition::Absent{"/pods/a/new"}};
   const Cause cause{{Trigger::change, {5}}, std::string(1000, 'x')};

@@ -16,7 +16,7 @@ enum ObjectFlag : uint32_t {
 };
 
 // A secondary key, which the store can index without decoding the body, for example {"node", "n1"}
-// or {"owner", uid}.
+// or an owner_key().
 struct IndexKey {
   std::string index;
   std::string value;

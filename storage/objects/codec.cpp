@@ -16,6 +16,7 @@
 #include "storage/objects/read_check.hpp"
 #include "storage/objects/versions.hpp"
 #include "storage/store/held_body.hpp"
+#include "storage/store/key.hpp"
 
 namespace shoal::objects {
 namespace {
@@ -29,7 +30,7 @@ std::vector<store::IndexKey> index_keys(const schema::Kind& kind, const meta::Ob
   std::vector<store::IndexKey> keys;
   bool controlled = false;
   for (const auto& owner : metadata.ownerReferences) {
-    keys.push_back({"owner", owner.uid});
+    keys.push_back(store::owner_key(owner.uid, metadata.namespace_));
     controlled |= owner.controller.value_or(false);
   }
   if (kind.adoptable && !controlled) keys.push_back({"unowned", metadata.namespace_});

@@ -26,7 +26,7 @@ struct Encoded {
   std::vector<store::IndexKey> indexes;
   Bytes body;
 };
-// Clears metadata.resourceVersion of its copy. Index keys: the UID of each owner ("owner"), the
+// Clears metadata.resourceVersion of its copy. Index keys: store::owner_key() for each owner, the
 // namespace of adoptable objects that no controller owns ("unowned"), and the indexes that the
 // kind's schema lists. Flag: a namespace that is being deleted. Secrets are sealed with `keys`.
 Encoded encode(const schema::Kind& kind, const schema::Box& value, const Keyring* keys = nullptr);

@@ -62,7 +62,7 @@ TEST(Codec, the_resource_version_comes_from_the_store_and_not_from_the_body) {
 TEST(Codec, a_pod_is_found_by_its_owner_and_its_node) {
   auto keys = encode(pods(), schema::Box::of(a_pod())).indexes;
   EXPECT_EQ(keys, (std::vector<store::IndexKey>{
-                      {"owner", "uid-of-web"}, {"unowned", "default"}, {"node", "n2"}}));
+                      {"owned-by", "uid-of-web/default"}, {"unowned", "default"}, {"node", "n2"}}));
 }
 
 TEST(Codec, an_object_that_follows_its_configuration_is_found_by_its_namespace) {

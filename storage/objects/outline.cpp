@@ -106,10 +106,10 @@ Typed<core::Node> get_node_outline(const View& view, std::string_view name) {
   return outline_in<core::Node>(view.get(node_outline_kind(), "", name));
 }
 
-std::vector<Typed<core::Pod>> owned_pod_outlines(const View& view, std::string_view owner_uid,
+std::vector<Typed<core::Pod>> owned_pod_outlines(const View& view, Owner owner,
                                                  const OutlineTest& suffices) {
   std::vector<Typed<core::Pod>> pods;
-  view.each_by_index(pod_outline_kind(), "owner", owner_uid, [&](const BoxPtr& box) {
+  view.each_owned_by(pod_outline_kind(), owner, [&](const BoxPtr& box) {
     if (auto pod = outline_in<core::Pod>(box); suffices(*pod))
       pods.push_back(std::move(pod));
     else

@@ -35,7 +35,7 @@ Typed<core::Node> get_node_outline(const View& view, std::string_view name);
 using OutlineTest = std::function<bool(const core::Pod& outline)>;
 
 // Like View::owned_by(), but returns only the outline of pods for which it `suffices`.
-std::vector<Typed<core::Pod>> owned_pod_outlines(const View& view, std::string_view owner_uid,
+std::vector<Typed<core::Pod>> owned_pod_outlines(const View& view, Owner owner,
                                                  const OutlineTest& suffices);
 // Visits the pods of a namespace until `visit` returns false.
 void each_pod_outline(const View& view, std::string_view namespace_, const OutlineTest& visit);

@@ -3,11 +3,14 @@
 #include <algorithm>
 #include <charconv>
 
+#include "schema/kinds/common/meta.hpp"
 #include "schema/kinds/kinds.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/store/resources.hpp"
 
 namespace shoal::objects {
+
+Owner::Owner(const meta::ObjectMeta& metadata) : Owner(metadata.namespace_, metadata.uid) {}
 
 const schema::Kind& View::kind_of(const schema::Struct& type) {
   for (const schema::Kind& kind : shoal::kinds()) {
@@ -57,6 +60,16 @@ void View::each_by_index(const schema::Kind& kind, std::string_view index, std::
                          const std::function<bool(const BoxPtr&)>& visit) const {
   std::string prefix = prefix_of(kind, {});
   snapshot_.by_index(index, value, [&](const store::ObjectPtr& object) {
+    if (!std::string_view(object->key).starts_with(prefix)) return true;
+    BoxPtr box = cache_->get(kind, object);
+    return !box || visit(box);
+  });
+}
+
+void View::each_owned_by(const schema::Kind& kind, Owner owner,
+                         const std::function<bool(const BoxPtr&)>& visit) const {
+  const std::string prefix = prefix_of(kind, {});
+  snapshot_.dependents(owner.namespace_, owner.uid, [&](const store::ObjectPtr& object) {
     if (!std::string_view(object->key).starts_with(prefix)) return true;
     BoxPtr box = cache_->get(kind, object);
     return !box || visit(box);

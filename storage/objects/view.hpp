@@ -15,6 +15,10 @@
 #include "schema/model/descriptor/box.hpp"
 #include "storage/store/snapshot.hpp"
 
+namespace shoal::meta {
+struct ObjectMeta;
+}
+
 namespace shoal::objects {
 
 class Keyring;
@@ -65,6 +69,15 @@ struct Typed {
   const T* operator->() const { return value.get(); }
 };
 
+// Names an object whose dependents are looked up. A uid is not enough: it is no secret, and a tenant
+// can write it into the owner references of its own objects. Refers to the memory of its arguments.
+struct Owner {
+  Owner(const meta::ObjectMeta& metadata);
+  Owner(std::string_view in, std::string_view with_uid) : namespace_(in), uid(with_uid) {}
+  std::string_view namespace_;  // empty: cluster-scoped, with dependents in any namespace
+  std::string_view uid;
+};
+
 class View {
  public:
   View(store::Snapshot snapshot, std::shared_ptr<Cache> cache)
@@ -87,8 +100,11 @@ class View {
   // in all namespaces.
   void each(const schema::Kind& kind, std::string_view namespace_,
             const std::function<bool(const BoxPtr&)>& visit) const;
-  // Visits the objects of a kind that have an index key: each_by_index(pods, "owner", uid, …).
+  // Visits the objects of a kind that have an index key: each_by_index(pods, "node", name, …).
   void each_by_index(const schema::Kind& kind, std::string_view index, std::string_view value,
+                     const std::function<bool(const BoxPtr&)>& visit) const;
+  // Visits the objects of a kind that `owner` owns, see Snapshot::dependents().
+  void each_owned_by(const schema::Kind& kind, Owner owner,
                      const std::function<bool(const BoxPtr&)>& visit) const;
 
   template <class T>
@@ -113,10 +129,14 @@ class View {
     });
     return out;
   }
-  // Returns the objects whose ownerReferences contain `uid`.
   template <class T>
-  std::vector<Typed<T>> owned_by(std::string_view uid) const {
-    return by_index<T>("owner", uid);
+  std::vector<Typed<T>> owned_by(Owner owner) const {
+    std::vector<Typed<T>> out;
+    each_owned_by(kind_of<T>(), owner, [&](const BoxPtr& box) {
+      out.push_back(typed<T>(box));
+      return true;
+    });
+    return out;
   }
 
   // Returns a value that is computed from all objects of some resources, and computed again only

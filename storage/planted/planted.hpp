@@ -29,6 +29,7 @@ enum class Bug : uint8_t {
   verdict_after_own_pause,
   duties_kept_with_hung_disk,
   pods_evicted_at_once,
+  owner_in_any_namespace,
 };
 
 #ifdef SHOAL_PLANTED_BUGS
@@ -53,6 +54,7 @@ inline constexpr Named all[] = {
     {Bug::verdict_after_own_pause, "verdict_after_own_pause"},
     {Bug::duties_kept_with_hung_disk, "duties_kept_with_hung_disk"},
     {Bug::pods_evicted_at_once, "pods_evicted_at_once"},
+    {Bug::owner_in_any_namespace, "owner_in_any_namespace"},
 };
 inline Bug active = Bug::none;
 inline bool on(Bug bug) {

@@ -6,6 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include "storage/log/object_header.hpp"
+
 namespace shoal::store {
 
 std::string object_key(std::string_view group, std::string_view resource, std::string_view ns,
@@ -23,5 +25,11 @@ struct KeyParts {
 };
 // The parts refer to the memory of `key`.
 KeyParts split_key(std::string_view key);
+
+// The index key of an object in the namespace `ns` for one of its owner references. Anybody can
+// write any uid into a reference, so the key contains the namespace. See Snapshot::dependents().
+inline constexpr std::string_view owner_index = "owned-by";
+IndexKey owner_key(std::string_view uid, std::string_view ns);
+std::string_view owner_uid(const IndexKey& key);  // of an owner_key()
 
 }  // namespace shoal::store

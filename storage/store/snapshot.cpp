@@ -4,6 +4,7 @@
 #include <stdexcept>
 
 #include "storage/engine/engine.hpp"
+#include "storage/planted/planted.hpp"
 #include "storage/store/binary.hpp"
 #include "storage/store/key.hpp"
 #include "storage/store/snapshot_state.hpp"
@@ -86,6 +87,21 @@ void Snapshot::by_index(std::string_view index, std::string_view value,
   const auto prefix = index_entry({std::string(index), std::string(value)}, "");
   state_->indexes.scan(prefix, [&](const IndexEntry& entry) {
     return entry.key.starts_with(prefix) && visit(entry.object);
+  });
+}
+
+void Snapshot::dependents(std::string_view owner_namespace, std::string_view owner_uid,
+                          const std::function<bool(const ObjectPtr&)>& visit) const {
+  if (state_->readable) throw std::logic_error("a worker cannot find objects by their owner");
+  if (!owner_namespace.empty() && !planted::on(planted::Bug::owner_in_any_namespace))
+    return by_index(owner_index, owner_key(owner_uid, owner_namespace).value, visit);
+  std::string prefix = index_entry(owner_key(owner_uid, ""), "");
+  prefix.pop_back();  // the end of the value, so that any namespace may follow
+  state_->indexes.scan(prefix, [&](const IndexEntry& entry) {
+    if (!entry.key.starts_with(prefix)) return false;
+    // A slash before the end of the value belongs to a longer uid.
+    const size_t end = entry.key.find('\0', prefix.size());
+    return entry.key.find('/', prefix.size()) < end || visit(entry.object);
   });
 }
 

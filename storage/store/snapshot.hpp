@@ -36,10 +36,14 @@ class Snapshot {
   // the same value, no object of the resource has changed.
   Revision last_change(uint16_t place) const;
 
-  // Visits the objects that have this index key, in key order, for example by_index("owner", uid)
-  // or by_index("node", "n1").
+  // Visits the objects that have this index key, in key order, for example by_index("node", "n1").
   void by_index(std::string_view index, std::string_view value,
                 const std::function<bool(const ObjectPtr&)>& visit) const;
+  // Visits the objects that name this owner, by namespace and then by key. A reference does not
+  // reach into another namespace. Only a cluster-scoped owner, whose namespace is empty, has
+  // dependents in all namespaces and among cluster-scoped objects.
+  void dependents(std::string_view owner_namespace, std::string_view owner_uid,
+                  const std::function<bool(const ObjectPtr&)>& visit) const;
 
   // Replicated records that are not API objects (docs/internals/formats.md).
   ShardEpoch shard_epoch(std::string_view shard) const;

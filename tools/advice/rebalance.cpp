@@ -43,9 +43,9 @@ std::deque<Replicas> movable_sets(const objects::View& view, const std::string& 
   std::deque<Replicas> sets;
   for (const auto& deployment : view.list<apps::Deployment>(namespace_)) {
     if (!allows_moves(*deployment)) continue;
-    for (const auto& set : view.owned_by<apps::ReplicaSet>(deployment->metadata.uid)) {
+    for (const auto& set : view.owned_by<apps::ReplicaSet>(deployment->metadata)) {
       auto& replicas = sets.emplace_back();
-      for (auto& pod : view.owned_by<core::Pod>(set->metadata.uid)) {
+      for (auto& pod : view.owned_by<core::Pod>(set->metadata)) {
         if (!controllers::is_active(*pod)) continue;
         ++replicas.on_node[pod->spec.nodeName];
         if (is_movable(*pod)) replicas.movable.push_back(std::move(pod));

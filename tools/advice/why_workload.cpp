@@ -66,12 +66,12 @@ Diagnosis in_progress() {
 
 Diagnosis deployment_problem(const objects::View& view, const apps::Deployment& deployment) {
   PodList pods;
-  for (const auto& set : view.owned_by<apps::ReplicaSet>(deployment.metadata.uid)) {
+  for (const auto& set : view.owned_by<apps::ReplicaSet>(deployment.metadata)) {
     if (auto quarantined = why_quarantined(*set))
       return found_in("replicaset/" + set->metadata.name, std::move(*quarantined));
     for (const auto& condition : set->status.conditions)
       if (condition.type == "ReplicaFailure") return refused_creation(condition.message);
-    for (auto& pod : view.owned_by<core::Pod>(set->metadata.uid))
+    for (auto& pod : view.owned_by<core::Pod>(set->metadata))
       if (!controllers::is_finished(*pod) || set->status.replicas < set->spec.replicas)
         pods.push_back(std::move(pod));
   }
@@ -122,7 +122,7 @@ std::optional<Diagnosis> taken_name(const objects::View& view, const apps::State
 }
 
 Diagnosis set_problem(const objects::View& view, const apps::StatefulSet& set) {
-  const PodList pods = view.owned_by<core::Pod>(set.metadata.uid);
+  const PodList pods = view.owned_by<core::Pod>(set.metadata);
   const int32_t wanted = set.spec.replicas.value_or(1);
   if (auto problem = common_problem(view, pods)) {
     if (set.spec.podManagementPolicy != "Parallel" && std::ssize(pods) < wanted)
@@ -146,7 +146,7 @@ Diagnosis set_problem(const objects::View& view, const apps::StatefulSet& set) {
 }
 
 Diagnosis daemon_problem(const objects::View& view, const apps::DaemonSet& set) {
-  if (auto problem = common_problem(view, view.owned_by<core::Pod>(set.metadata.uid)))
+  if (auto problem = common_problem(view, view.owned_by<core::Pod>(set.metadata)))
     return *problem;
   const auto& status = set.status;
   const int32_t wanted = status.desiredNumberScheduled;
@@ -162,7 +162,7 @@ Diagnosis daemon_problem(const objects::View& view, const apps::DaemonSet& set) 
 }
 
 Diagnosis job_problem(const objects::View& view, const batch::Job& job) {
-  PodList pods = view.owned_by<core::Pod>(job.metadata.uid);
+  PodList pods = view.owned_by<core::Pod>(job.metadata);
   for (const auto& condition : job.status.conditions) {
     if (condition.status != "True") continue;
     if (condition.type == "Complete") return healthy("it has completed");

@@ -155,7 +155,7 @@ CronJobController::Observed CronJobController::observe(const objects::View& view
   observed.cron_job = view.get<batch::CronJob>(object.namespace_, object.name);
   if (!observed.cron_job) return observed;
   const Uid& uid = observed.cron_job->metadata.uid;
-  for (auto& job : view.owned_by<batch::Job>(uid))
+  for (auto& job : view.owned_by<batch::Job>(observed.cron_job->metadata))
     if (controlled_by(job->metadata, uid)) observed.jobs.push_back(std::move(job));
   return observed;
 }

@@ -105,7 +105,7 @@ GarbageCollector::Observed garbage_of(const objects::View& view, const schema::K
   GarbageCollector::Observed garbage;
   std::set<std::string> other_owners;
   const auto may_be_of_kind = [&](const auto& index) {
-    return index.index == "owner" && !other_owners.contains(index.value);
+    return index.index == store::owner_index && !other_owners.contains(index.value);
   };
   view.snapshot().scan("", "", [&](const store::ObjectPtr& stored) {
     if (std::ranges::none_of(stored->indexes, may_be_of_kind)) return true;
@@ -118,7 +118,7 @@ GarbageCollector::Observed garbage_of(const objects::View& view, const schema::K
       if (owner.kind == kind.kind && owner.apiVersion.starts_with(std::string(kind.group) + "/"))
         is_dependent = true;
       else
-        other_owners.insert(owner.uid);
+        other_owners.insert(store::owner_key(owner.uid, key.namespace_).value);
     }
     if (!is_dependent) return true;
     Situation situation = situation_of(view, object, 1);

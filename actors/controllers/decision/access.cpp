@@ -156,11 +156,10 @@ Result<std::vector<objects::BoxPtr>> Access::children(const schema::Kind& kind, 
                                                       const std::string& uid,
                                                       size_t count_max) const {
   std::vector<objects::BoxPtr> found;
-  view_.each_by_index(kind, "owner", uid, [&](const objects::BoxPtr& box) {
+  const std::string namespace_(owner.kind->namespaced ? owner.namespace_ : "");
+  view_.each_owned_by(kind, {namespace_, uid}, [&](const objects::BoxPtr& box) {
     const auto& metadata = objects::metadata_of(kind, *box);
-    // Anybody can name an owner, but a reference does not reach into another namespace.
-    const bool is_near = !owner.kind->namespaced || metadata.namespace_ == owner.namespace_;
-    if (is_near && metadata.uid != uid && controllers::controlled_by(metadata, uid) &&
+    if (metadata.uid != uid && controllers::controlled_by(metadata, uid) &&
         scope_.covers(Place{&kind, metadata.namespace_, metadata.name}.home()))
       found.push_back(box);
     return found.size() <= count_max;

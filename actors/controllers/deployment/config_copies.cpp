@@ -87,9 +87,8 @@ class CopyResolver {
  public:
   CopyResolver(const objects::View& view, const meta::ObjectMeta& owner)
       : view_(view), owner_(owner) {
-    for (auto& copy : view.owned_by<Config>(owner.uid))
-      if (copy->metadata.namespace_ == owner.namespace_ &&
-          copy->metadata.annotations.get(copy_annotation))
+    for (auto& copy : view.owned_by<Config>(owner))
+      if (copy->metadata.annotations.get(copy_annotation))
         existing_[copy->metadata.name] = copy;
   }
 

@@ -41,8 +41,8 @@ void observe_pods(const objects::View& view, Rollout& rollout, Observed& observe
   const auto has_replicas = [](const RolloutSet* set) { return set->replicas() > 0; };
   if (!rollout.rolling() || std::ranges::none_of(rollout.old_sets(), has_replicas)) return;
   for (const auto* set : rollout.active_sets()) {
-    const Uid& uid = set->next.metadata.uid;
-    observed.pods[uid] = objects::owned_pod_outlines(view, uid, [](auto&) { return true; });
+    const auto& owner = set->next.metadata;
+    observed.pods[owner.uid] = objects::owned_pod_outlines(view, owner, [](auto&) { return true; });
   }
 }
 
@@ -191,13 +191,13 @@ DeploymentController::Observed DeploymentController::observe(const objects::View
   if (!observed.deployment) return observed;
   const auto& deployment = *observed.deployment;
   const auto& uid = deployment.metadata.uid;
-  for (auto& set : view.owned_by<apps::ReplicaSet>(uid)) {
+  for (auto& set : view.owned_by<apps::ReplicaSet>(deployment.metadata)) {
     if (controlled_by(set->metadata, uid)) observed.owned.push_back(std::move(set));
   }
   observed.unowned = view.by_index<apps::ReplicaSet>("unowned", object.namespace_);
   if (deployment.spec.strategy.type == "Recreate") {
     for (const auto& set : observed.owned) {
-      auto pods = view.owned_by<core::Pod>(set->metadata.uid);
+      auto pods = view.owned_by<core::Pod>(set->metadata);
       if (std::any_of(pods.begin(), pods.end(), [](const auto& pod) { return !is_finished(*pod); }))
         observed.with_pods.push_back(set->metadata.uid);
     }

@@ -80,7 +80,7 @@ std::optional<std::string> rollback_cause(const objects::View& view, const Rollo
     return std::nullopt;
   for (const auto& condition : current->next.status.conditions)
     if (condition.type == "ReplicaFailure") return condition.message;
-  for (const auto& pod : view.owned_by<core::Pod>(current->next.metadata.uid))
+  for (const auto& pod : view.owned_by<core::Pod>(current->next.metadata))
     if (is_active(*pod) && !is_ready(*pod))
       return "pod " + pod->metadata.name + " " + why_not_ready(*pod);
   if (current->available() >= rollout.wanted()) return std::nullopt;  // it has just recovered

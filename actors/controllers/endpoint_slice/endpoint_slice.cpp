@@ -56,7 +56,7 @@ EndpointSliceController::Observed EndpointSliceController::observe(const objects
   Observed observed;
   observed.behind = observe_service(view, object);
   if (!observed.behind.ours()) return observed;
-  for (auto& slice : view.owned_by<EndpointSlice>(observed.behind.service->metadata.uid)) {
+  for (auto& slice : view.owned_by<EndpointSlice>(observed.behind.service->metadata)) {
     if (is_ours(*slice)) observed.slices.push_back(std::move(slice));
   }
   return observed;

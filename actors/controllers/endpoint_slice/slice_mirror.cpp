@@ -100,7 +100,7 @@ EndpointSliceMirror::Observed EndpointSliceMirror::observe(const objects::View& 
   const auto service = view.get<core::Service>(object.namespace_, object.name);
   observed.is_mirrored =
       service && service->spec.selector.empty() && wants_mirror(*observed.endpoints);
-  for (auto& slice : view.owned_by<EndpointSlice>(observed.endpoints->metadata.uid)) {
+  for (auto& slice : view.owned_by<EndpointSlice>(observed.endpoints->metadata)) {
     const auto* by = slice->metadata.labels.get(slice_names::managed_by);
     if (by && *by == mirror_manager && !is_terminating(slice->metadata))
       observed.slices.push_back(std::move(slice));

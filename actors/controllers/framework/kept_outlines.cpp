@@ -38,28 +38,30 @@ std::vector<objects::Typed<T>> KeptOutlines::Table<T>::update(const Scan& scan, 
 }
 
 KeptOutlines::Pods KeptOutlines::pods_of(const objects::View& view, KeptOutlines* kept,
-                                         const Uid& owner, const schema::LabelSelector& selector,
+                                         objects::Owner owner, const schema::LabelSelector& selector,
                                          Suffices suffices,
                                          std::vector<store::ObjectPtr>* counted) {
   KeptOutlines none;
   KeptOutlines& last = kept ? *kept : none;
-  if (last.owner_ != owner || last.suffices_ != suffices ||
+  if (last.owner_ != owner.uid || last.suffices_ != suffices ||
       last.selector_.empty() != selector.empty() ||
       last.selector_.requirements() != selector.requirements()) {
     last.pods_ = {};
-    last.owner_ = owner, last.selector_ = selector, last.suffices_ = suffices;
+    last.owner_ = owner.uid;
+    last.selector_ = selector;
+    last.suffices_ = suffices;
   }
   const std::string prefix = objects::prefix_of(objects::View::kind_of<core::Pod>(), {});
   const auto read = [&](std::string_view key) -> objects::Typed<core::Pod> {
     if (!key.starts_with(prefix)) return {};
     const auto parts = objects::split_key(key);
     auto pod = objects::get_pod_outline(view, parts.namespace_, parts.name);
-    if (!pod || !controlled_by(pod->metadata, owner)) return {};
+    if (!pod || !controlled_by(pod->metadata, owner.uid)) return {};
     if (selector.matches(pod->metadata.labels) && suffices(*pod)) return pod;
     return view.get<core::Pod>(parts.namespace_, parts.name);
   };
   const auto scan = [&](const auto& visit) {
-    view.snapshot().by_index("owner", owner, [&](const store::ObjectPtr& stored) {
+    view.snapshot().dependents(owner.namespace_, owner.uid, [&](const store::ObjectPtr& stored) {
       if (!counted || !last.settled.contain(stored->revision)) return visit(stored);
       counted->push_back(stored);
       return true;

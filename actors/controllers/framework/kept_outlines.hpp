@@ -22,7 +22,7 @@ class KeptOutlines {
   // Returns the pods whose controller is `owner`, by name. A pod is an outline
   // (storage/objects/outline.hpp) if the selector matches it and the outline suffices. `kept` may
   // be null. With `counted`, the pods in `kept->settled` are added to it instead, undecoded.
-  static Pods pods_of(const objects::View& view, KeptOutlines* kept, const Uid& owner,
+  static Pods pods_of(const objects::View& view, KeptOutlines* kept, objects::Owner owner,
                       const schema::LabelSelector& selector, Suffices suffices,
                       std::vector<store::ObjectPtr>* counted = nullptr);
   // Returns the outlines of all nodes, by name.

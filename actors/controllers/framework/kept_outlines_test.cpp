@@ -77,11 +77,11 @@ TEST_F(KeptPods, match_a_fresh_read_for_any_view_and_any_arguments) {
     if (random_.below(10) == 0) selector = &selectors[random_.below(4)];
     if (random_.below(20) == 0) owner = random_.below(2) ? "a" : "b";
     if (random_.below(20) == 0) suffices = random_.below(2) ? is_bound : always;
-    auto fresh = objects::owned_pod_outlines(view, owner, [&](const core::Pod& pod) {
+    auto fresh = objects::owned_pod_outlines(view, {"default", owner}, [&](const core::Pod& pod) {
       return selector->matches(pod.metadata.labels) && suffices(pod);
     });
     std::erase_if(fresh, [&](const auto& pod) { return !controlled_by(pod->metadata, owner); });
-    ASSERT_TRUE(values(KeptOutlines::pods_of(view, &kept_, owner, *selector, suffices)) ==
+    ASSERT_TRUE(values(KeptOutlines::pods_of(view, &kept_, {"default", owner}, *selector, suffices)) ==
                 values(fresh))
         << i;
     ASSERT_TRUE(values(KeptOutlines::nodes(view, &kept_)) == values(objects::node_outlines(view)))
@@ -92,7 +92,7 @@ TEST_F(KeptPods, match_a_fresh_read_for_any_view_and_any_arguments) {
 TEST_F(KeptPods, are_examined_again_only_after_a_change) {
   const auto examined_by_read = [&] {
     examined = 0;
-    (void)KeptOutlines::pods_of(model_.view(), &kept_, "a", {}, is_bound);
+    (void)KeptOutlines::pods_of(model_.view(), &kept_, {"default", "a"}, {}, is_bound);
     return examined;
   };
   for (int i = 0; i < 20; ++i) put(core::Pod(), std::to_string(i), "a");
@@ -109,11 +109,11 @@ TEST_F(KeptPods, that_cannot_be_decoded_fail_each_read) {
   log::Transaction transaction;
   transaction.writes.push_back(
       {.key = "/pods/default/p", .uid = "u", .body = Bytes::copy("damaged")});
-  transaction.writes[0].indexes = {{"owner", "a"}};
+  transaction.writes[0].indexes = {{"owned-by", "a/default"}};
   ASSERT_TRUE(model_.commit(std::move(transaction)).committed());
   for (int i = 0; i < 2; ++i) {
     const objects::ReadCheck reads;
-    EXPECT_TRUE(KeptOutlines::pods_of(model_.view(), &kept_, "a", {}, always).empty());
+    EXPECT_TRUE(KeptOutlines::pods_of(model_.view(), &kept_, {"default", "a"}, {}, always).empty());
     EXPECT_FALSE(reads.ok());
   }
 }

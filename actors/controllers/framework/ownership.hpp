@@ -24,6 +24,8 @@ AnyObject find_owner(const objects::View& view, const meta::ObjectMeta& dependen
 
 // Returns the owner reference with controller: true, or null if the object has no controller.
 const meta::OwnerReference* controller_of(const meta::ObjectMeta& metadata);
+// Compares only the uid, which anybody can copy. The object must therefore come from
+// View::owned_by(), or from a lookup in the namespace of the owner.
 bool controlled_by(const meta::ObjectMeta& metadata, std::string_view uid);
 // The owner reference to put into children that `owner` creates.
 meta::OwnerReference controller_reference(const schema::Kind& kind, const meta::ObjectMeta& owner);

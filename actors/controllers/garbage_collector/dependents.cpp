@@ -42,12 +42,11 @@ bool is_abandoned(const objects::View& view, const schema::Kind& kind,
 void each_dependent(const objects::View& view, const schema::Kind& kind,
                     const meta::ObjectMeta& owner,
                     const std::function<bool(const AnyObject&)>& visit) {
-  view.snapshot().by_index("owner", owner.uid, [&](const store::ObjectPtr& stored) {
+  const std::string namespace_ = kind.namespaced ? owner.namespace_ : "";
+  view.snapshot().dependents(namespace_, owner.uid, [&](const store::ObjectPtr& stored) {
     auto parts = objects::split_key(stored->key);
     AnyObject object{view.find_stored_kind(parts.group, parts.plural), nullptr};
     if (!object.kind) return true;
-    // A namespaced owner cannot own objects in other namespaces; such references are invalid.
-    if (kind.namespaced && parts.namespace_ != owner.namespace_) return true;
     object.box = view.get(*object.kind, parts.namespace_, parts.name);
     return !object || visit(object);
   });

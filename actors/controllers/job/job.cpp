@@ -72,7 +72,7 @@ JobController::Observed JobController::observe(const objects::View& view, const 
     return observed;
   const auto& metadata = observed.job->metadata;
   observed.owned =
-      KeptOutlines::pods_of(view, kept, metadata.uid, selector_of(observed.job->spec.selector),
+      KeptOutlines::pods_of(view, kept, metadata, selector_of(observed.job->spec.selector),
                             outlines_for(*observed.job));
   observed.unowned = view.by_index<core::Pod>("unowned", metadata.namespace_);
   return observed;

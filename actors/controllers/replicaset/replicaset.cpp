@@ -154,7 +154,7 @@ void observe_owned(const objects::View& view, const schema::LabelSelector& selec
                    KeptOutlines* kept, Observed& observed) {
   const auto& set = *observed.set;
   const auto read = [&](std::vector<store::ObjectPtr>* counted) {
-    return KeptOutlines::pods_of(view, kept, set.metadata.uid, selector, stays_in_place, counted);
+    return KeptOutlines::pods_of(view, kept, set.metadata, selector, stays_in_place, counted);
   };
   if (kept)
     kept->settled.set_terms({view.snapshot().cluster_epoch().value, set.metadata.uid,
@@ -212,11 +212,12 @@ ReplicaSetController::Observed ReplicaSetController::observe_pods(
   if (!may_have_surplus(observed, selector)) return observed;
   std::vector<Uid> siblings{metadata.uid};
   if (const auto* owner = controller_of(metadata)) {
-    for (const auto& set : view.owned_by<apps::ReplicaSet>(owner->uid))
+    for (const auto& set : view.owned_by<apps::ReplicaSet>({metadata.namespace_, owner->uid}))
       if (set->metadata.uid != metadata.uid) siblings.push_back(set->metadata.uid);
   }
   for (const auto& uid : siblings) {
-    for (const auto& pod : objects::owned_pod_outlines(view, uid, [](auto&) { return true; }))
+    const objects::Owner sibling(metadata.namespace_, uid);
+    for (const auto& pod : objects::owned_pod_outlines(view, sibling, [](auto&) { return true; }))
       if (is_active(*pod)) ++observed.related_on_node[pod->spec.nodeName];
   }
   return observed;

@@ -60,7 +60,7 @@ apps::ControllerRevision revision_of(const Versioned& object, int64_t number) {
 History history_of(const objects::View& view, const Versioned& object) {
   History history;
   const auto& metadata = object.metadata;
-  for (auto& revision : view.owned_by<apps::ControllerRevision>(metadata.uid))
+  for (auto& revision : view.owned_by<apps::ControllerRevision>(metadata))
     if (controlled_by(revision->metadata, metadata.uid))
       history.owned.push_back(std::move(revision));
   std::ranges::sort(history.owned, {}, [](const auto& revision) {

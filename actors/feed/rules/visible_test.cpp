@@ -159,7 +159,7 @@ TEST_F(Visible, reading_another_kind_on_a_worker_is_an_error_that_names_it) {
   EXPECT_EQ(state.get("/secrets/a/b"), nullptr);
   EXPECT_THROW(state.get("shoal.dev/jointokens/t"), std::logic_error);
   EXPECT_THROW(state.count("/events/"), std::logic_error);
-  EXPECT_THROW(state.by_index("owner", "uid", [](auto&) { return true; }), std::logic_error);
+  EXPECT_THROW(state.dependents("a", "uid", [](auto&) { return true; }), std::logic_error);
   try {
     state.scan("apps/deployments/", "", [](auto&) { return true; });
     ADD_FAILURE() << "the list was empty";

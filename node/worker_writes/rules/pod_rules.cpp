@@ -163,7 +163,8 @@ Reason certificate_rule(const Write& write) {
   const auto& owners = request.metadata.ownerReferences;
   if (owners.size() != 1 || owners[0].uid != request.spec.podUID)
     return "the pod must own its certificate requests";
-  if (write.by.view.owned_by<certificates::PodCertificateRequest>(owners[0].uid).size() >=
+  const objects::Owner pod(request.metadata.namespace_, owners[0].uid);
+  if (write.by.view.owned_by<certificates::PodCertificateRequest>(pod).size() >=
       certificate_requests_max)
     return "the pod has too many certificate requests";
   return plain_metadata(write, "Pod", request.spec.podName);

@@ -27,7 +27,7 @@ log::Transaction pod(uint64_t number, uint64_t sequence) {
   log::Write write;
   write.key = fmt::format("/pods/default/web-7f9c5d8b66-{:08d}", number);
   write.uid = fmt::format("0c6f5a4e-1111-4222-8333-{:012d}", number);
-  write.indexes = {{"node", fmt::format("n{}", number % 100)}, {"owner", "replicaset-uid"}};
+  write.indexes = {{"node", fmt::format("n{}", number % 100)}, {"owned-by", "replicaset-uid/a"}};
   write.body = Bytes::copy(std::string(body_bytes, 'b'));
   t.writes.push_back(std::move(write));
   return t;
