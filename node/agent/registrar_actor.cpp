@@ -138,7 +138,7 @@ void RegistrarActor::renew() {
   auto lease = node_lease(setup(), stored.value.get(), node ? node->uid : Uid(), context().wall());
   auto o = operation(stored ? Verb::update : Verb::create, namespace_, std::move(lease));
   auto planned = setup().writer.plan(setup().node, view.snapshot().node_epoch(setup().node), view,
-                                     o, context().wall(), context().random().next());
+                                     o, context().wall(), context().random().seed());
   if (!planned.ok()) return renew_in(lease_retry);
   if (!*planned) return renew_in(lease_renewal);
   auto answer = reply_here<store::Outcome>(write_timeout, [this](Result<store::Outcome> result) {
@@ -152,7 +152,7 @@ void RegistrarActor::write(const objects::Operation& o, const objects::View& vie
                            std::function<void(bool)> then) {
   writing_ = true;
   auto planned = setup().writer.plan(setup().node, view.snapshot().node_epoch(setup().node), view,
-                                     o, context().wall(), context().random().next());
+                                     o, context().wall(), context().random().seed());
   if (!planned.ok()) return then(false);
   // The API server's rules may make this update a no-op, so do not retry it immediately.
   const auto unchanged = [this] {

@@ -66,7 +66,7 @@ Result<std::optional<node::NodeWrite>> StatusWriter::plan(const PodStatusReport&
     operation.object = schema::Box::of(std::move(next));
   }
   return setup().writer.plan(setup().node, *epoch_, view, operation, context_.wall(),
-                             context_.random().next());
+                             context_.random().seed());
 }
 
 void StatusWriter::write(const PodStatusReport& report) {

@@ -49,7 +49,7 @@ bool BootstrapActor::write_missing() {
   write.caller = {"system:apiserver", "", {std::string(api::group_masters)}};
   write.manager.name = api::manager_server;
   write.now = context().wall();
-  write.seed = context().random().next();
+  write.seed = context().random().seed();
   auto admitted = controllers::admit(write, view, plan);
   pending_ = admitted.proposals.size();
   committed_ = refused_ = 0;

@@ -45,7 +45,7 @@ void EventsActor::propose_some(const objects::View& view) {
   write.caller = {setup_->user, "", {}};
   write.manager.name = std::string(setup_->of_machine ? api::manager_node : api::manager_scheduler);
   write.now = context().wall();
-  write.seed = context().random().next();
+  write.seed = context().random().seed();
   auto admitted = controllers::admit(write, view, book_.take(view, events_at_once_max));
   for (auto& proposal : admitted.proposals)
     setup_->writer.proposer()(std::move(proposal.transaction), {});

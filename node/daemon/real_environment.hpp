@@ -18,7 +18,7 @@ class RealEnvironment final : public Environment {
 
   Needs provides() const override { return needs_sockets | needs_host | needs_cryptography; }
   const Clock& clock() const override { return options_.allow_faults ? clock_ : system_clock(); }
-  uint64_t random() override { return entropy(); }
+  Seed seed() override { return Seed::from_kernel(); }
   FaultyParts faulty_parts() override { return {&disk_, &clock_}; }
   SystemOptions system_options() override;
 

@@ -186,7 +186,7 @@ class CheckupSync final : public node::Sync {
   Status write(const objects::View& view, const objects::Operation& operation) {
     const auto& [name, writer, clock] = setup_.writer;
     SHOAL_ASSIGN(auto planned, writer.plan(name, view.snapshot().node_epoch(name), view, operation,
-                                           clock->wall(), entropy()));
+                                           clock->wall(), Seed::from_kernel()));
     run_again_ = planned.has_value();
     if (!planned) return {};
     *writing_ = true;

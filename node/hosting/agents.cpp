@@ -73,7 +73,6 @@ std::shared_ptr<agent::AgentSetup> common_setup(const Options& options, const Ag
   setup->pod_cidr = common.pod_cidr;
   setup->publish_pod_cidr = !common.pod_cidr.starts_with("127.");
   setup->cluster_dns = options.cluster_dns;
-  setup->seed = common.seed;
   return setup;
 }
 

@@ -27,7 +27,6 @@ struct AgentsSetup {
   const Clock* clock = nullptr;
   std::string pod_cidr;    // of the real node
   agent::NodeFacts facts;  // of the machine
-  uint64_t seed = 1;
   // See Environment::open_runtime.
   std::function<Result<std::vector<ActorSpec>>(agent::AgentSetup&)> open_runtime;
 };

@@ -249,7 +249,7 @@ void QuarantineActor::write(const objects::View& view, const objects::Plan& plan
   write.caller = {"system:apiserver", "", {std::string(api::group_masters)}};
   write.manager.name = api::manager_server;
   write.now = context().wall();
-  write.seed = context().random().next();
+  write.seed = context().random().seed();
   for (auto& proposal : controllers::admit(write, view, plan).proposals)
     propose(std::move(proposal.transaction));
 }

@@ -110,7 +110,7 @@ Status add_api(Parts& node) {
   setup->clock = &node.clock;
   setup->advertise = options.advertise + ":" + std::to_string(options.listen_api.port);
   setup->version = std::string(version);
-  setup->id_seed = node.environment.random();
+  setup->id_seed = node.environment.seed();
   setup->metrics = &node.metrics;
   setup->measures = std::make_shared<api::Measures>(node.metrics, node.clock);
   setup->flow_gate = fairness::FlowGate::create(

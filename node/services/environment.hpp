@@ -1,6 +1,6 @@
 #pragma once
 // Environment is everything that differs between a real machine and the simulator. The services of
-// a node get time, random numbers, disks, links and containers only from here. It must outlive its
+// a node get time, random seeds, disks, links and containers only from here. It must outlive its
 // node. The functions that end the process, and disk_space(), may be called from any thread.
 
 #include <memory>
@@ -12,6 +12,7 @@
 #include "node/agent/agent.hpp"
 #include "node/state/state.hpp"
 #include "schema/base/metrics/metrics.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal {
 class SkewedClock;
@@ -52,7 +53,7 @@ class Environment {
   virtual Needs provides() const = 0;
   virtual Tuning tuning() const { return {}; }
   virtual const Clock& clock() const = 0;
-  virtual uint64_t random() = 0;
+  virtual Seed seed() = 0;
   virtual FaultyParts faulty_parts() { return {}; }  // not null if it provides needs_host
   // How actors run. The node adds its name, the clock and a seed.
   virtual SystemOptions system_options() = 0;

@@ -31,7 +31,7 @@ SystemOptions system_options(Parts& node) {
   SystemOptions options = node.environment.system_options();
   options.node = node.options.name;
   options.clock = &node.clock;
-  options.seed = node.environment.random();
+  options.seed = node.environment.seed();
   return options;
 }
 

@@ -92,7 +92,6 @@ Status open_agents(Parts& node) {
   setup.clock = &node.clock;
   setup.pod_cidr = own_pod_cidr(node);
   setup.facts = node.environment.measure_machine();
-  setup.seed = node.environment.random();
   setup.open_runtime = std::bind_front(&Environment::open_runtime, &node.environment);
   SHOAL_ASSIGN(node.agents, Agents::create(node.options, std::move(setup)));
   return {};

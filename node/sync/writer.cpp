@@ -1,7 +1,5 @@
 #include "node/sync/writer.hpp"
 
-#include <random>
-
 #include "actors/controllers/framework/admit.hpp"
 #include "schema/base/log/logging.hpp"
 
@@ -27,8 +25,7 @@ Status Writer::write(const objects::View& view, const objects::Plan& plan) {
   context.caller = controllers::caller_of(row);
   context.manager.name = controllers::manager_of(row);
   context.now = setup_.clock->wall();
-  std::random_device entropy;
-  context.seed = std::uniform_int_distribution<uint64_t>()(entropy);
+  context.seed = Seed::from_kernel();
   auto admitted = controllers::admit(context, view, plan);
   for (auto& proposal : admitted.proposals) {
     if (fence_) proposal.transaction.preconditions.push_back(*fence_);

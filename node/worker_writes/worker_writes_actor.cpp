@@ -129,7 +129,7 @@ void WorkerWritesActor::begin(RequestQueue::Turn turn) {
   // The audit log must not blame another node.
   act_as_node(cluster::represents(worker, claimed) ? claimed : worker.name, job->context);
   job->context.now = context().wall();
-  job->context.seed = context().random().next();
+  job->context.seed = context().random().seed();
   job->context.webhook_calls = setup_->webhooks.new_webhook_calls();
   // No precondition protects a token from a deleted pod or a retired key in an old view.
   if (std::holds_alternative<PodTokenOrder>(job->request.action)) return judge_when_current(job);

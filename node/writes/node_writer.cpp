@@ -100,7 +100,7 @@ void send_for_outcome(const WritesRef& actor, NodeRequest request, Reply<store::
 Result<std::optional<NodeWrite>> NodeWriter::plan(const NodeName& node, NodeEpoch epoch,
                                                   const objects::View& view,
                                                   const objects::Operation& operation, WallTime now,
-                                                  uint64_t seed) const {
+                                                  Seed seed) const {
   std::optional<NodeWrite> write;
   if (!on_worker() || is_checked_on_worker(operation)) {
     api::WriteContext context;
@@ -131,7 +131,7 @@ void NodeWriter::operator()(NodeWrite write, Reply<store::Outcome> reply,
 }
 
 Status NodeWriter::post(const NodeName& node, const objects::View& view,
-                        const objects::Operation& operation, WallTime now, uint64_t seed) const {
+                        const objects::Operation& operation, WallTime now, Seed seed) const {
   SHOAL_ASSIGN(auto write,
                plan(node, view.snapshot().node_epoch(node), view, operation, now, seed));
   if (write) (*this)(std::move(*write), {});

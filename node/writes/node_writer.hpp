@@ -10,6 +10,7 @@
 #include <memory>
 #include <optional>
 
+#include "schema/base/random.hpp"
 #include "storage/objects/plan.hpp"
 #include "storage/objects/view.hpp"
 #include "storage/replica/handles.hpp"
@@ -42,14 +43,14 @@ class NodeWriter {
   Result<std::optional<NodeWrite>> plan(const NodeName& node, NodeEpoch epoch,
                                         const objects::View& view,
                                         const objects::Operation& operation, WallTime now,
-                                        uint64_t seed) const;
+                                        Seed seed) const;
   // The reply is sent when the local state shows the result; see replica::Proposer.
   void operator()(NodeWrite write, Reply<store::Outcome> reply,
                   const journal::Cause& cause = {}) const;
 
   // Plans with the epoch in `view`, and does not wait for the outcome.
   Status post(const NodeName& node, const objects::View& view, const objects::Operation& operation,
-              WallTime now, uint64_t seed) const;
+              WallTime now, Seed seed) const;
   // Only on a worker: asks a replica to record a strike (docs/reference/quarantine.md).
   void report_strike(const NodeName& node, const StrikeReport& strike,
                      Reply<store::Outcome> reply) const;

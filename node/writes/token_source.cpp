@@ -30,7 +30,7 @@ std::string TokenSource::signing_key_id(const objects::View& view) const {
 
 Result<api::IssuedToken> TokenFetcher::get(const objects::View& view, const core::Pod& pod,
                                            const std::string& audience, int64_t seconds,
-                                           WallTime wall, MonoTime now, uint64_t seed) {
+                                           WallTime wall, MonoTime now, Seed seed) {
   if (source_.keys)
     return api::issue_pod_token(*source_.keys, view, pod, audience, seconds, wall, seed);
   if (!source_.upstream) return Status(Code::unavailable, "this node issues no tokens");

@@ -9,6 +9,7 @@
 
 #include "actors/access/auth/tokens.hpp"
 #include "node/writes/node_writer.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal::node {
 
@@ -32,7 +33,7 @@ class TokenFetcher {
   // after `arrived`. Its result is returned for a few seconds, so a caller can collect several.
   Result<api::IssuedToken> get(const objects::View& view, const core::Pod& pod,
                                const std::string& audience, int64_t seconds, WallTime wall,
-                               MonoTime now, uint64_t seed);
+                               MonoTime now, Seed seed);
 
  private:
   struct Slot;

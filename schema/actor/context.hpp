@@ -63,7 +63,7 @@ class Context {
     const Clock* clock = nullptr;
     Timers* timers = nullptr;
     Spawner* spawner = nullptr;
-    uint64_t seed = 0;
+    Seed seed = 0;
     BlockingPool* blocking_pool = nullptr;
     Scheduler scheduler = Scheduler::control;
   };

@@ -2,15 +2,43 @@
 
 #include <sys/random.h>
 
+#include <cstring>
+
 #include "schema/base/check.hpp"
+#include "schema/base/sha256.hpp"
 
 namespace shoal {
 
+Seed Seed::from_kernel() {
+  Seed seed;
+  seed.key_ = Key{entropy(), entropy()};
+  return seed;
+}
+
+Seed Seed::variant(uint64_t number) const {
+  Seed other = *this;
+  other.counter_ += number;
+  return other;
+}
+
 uint64_t Random::next() {
-  uint64_t z = (state_ += 0x9e3779b97f4a7c15ull);
+  uint64_t z = (state_.counter_ += 0x9e3779b97f4a7c15ull);
+  if (state_.key_) {
+    const uint64_t block[] = {(*state_.key_)[0], (*state_.key_)[1], z};
+    const auto digest = sha256({reinterpret_cast<const char*>(block), sizeof block});
+    std::memcpy(&z, digest.data(), sizeof z);
+    return z;
+  }
   z = (z ^ (z >> 30)) * 0xbf58476d1ce4e5b9ull;
   z = (z ^ (z >> 27)) * 0x94d049bb133111ebull;
   return z ^ (z >> 31);
+}
+
+Seed Random::seed() {
+  if (!state_.key_) return next();
+  Seed seed;
+  seed.key_ = Seed::Key{next(), next()};
+  return seed;
 }
 
 uint64_t Random::below(uint64_t bound) {

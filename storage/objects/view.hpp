@@ -69,8 +69,8 @@ struct Typed {
   const T* operator->() const { return value.get(); }
 };
 
-// Names an object whose dependents are looked up. A uid is not enough: it is no secret, and a tenant
-// can write it into the owner references of its own objects. Refers to the memory of its arguments.
+// Names an object whose dependents are looked up. A uid is not enough: it is no secret, and a
+// tenant can write it into the references of its own objects. Does not copy its arguments.
 struct Owner {
   Owner(const meta::ObjectMeta& metadata);
   Owner(std::string_view in, std::string_view with_uid) : namespace_(in), uid(with_uid) {}

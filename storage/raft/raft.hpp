@@ -29,6 +29,7 @@
 
 #include <memory>
 
+#include "schema/base/random.hpp"
 #include "schema/base/result.hpp"
 #include "storage/raft/log_reader.hpp"
 #include "storage/raft/types.hpp"
@@ -37,7 +38,7 @@ namespace shoal::raft {
 
 struct Config {
   MemberId id;        // random; created together with the empty disk of this member
-  uint64_t seed = 0;  // for random election timeouts
+  Seed seed = 0;      // for random election timeouts
   // An election starts after [n, 2n) ticks without a leader, plus rank * n / 2.
   int election_ticks = 10;
   int heartbeat_ticks = 1;

@@ -54,7 +54,7 @@ Status RaftActor::start() {
 raft::Config RaftActor::config() {
   raft::Config config;
   config.id = setup_->id;
-  config.seed = context().random().next();
+  config.seed = context().random().seed();
   config.election_ticks = setup_->timing.election_ticks;
   config.cache_bytes_max = setup_->cache_bytes_max;
   config.heartbeat_ticks = setup_->timing.heartbeat_ticks;

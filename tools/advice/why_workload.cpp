@@ -146,8 +146,7 @@ Diagnosis set_problem(const objects::View& view, const apps::StatefulSet& set) {
 }
 
 Diagnosis daemon_problem(const objects::View& view, const apps::DaemonSet& set) {
-  if (auto problem = common_problem(view, view.owned_by<core::Pod>(set.metadata)))
-    return *problem;
+  if (auto problem = common_problem(view, view.owned_by<core::Pod>(set.metadata))) return *problem;
   const auto& status = set.status;
   const int32_t wanted = status.desiredNumberScheduled;
   const auto error = last_event(view, set.metadata, "FailedCreate");

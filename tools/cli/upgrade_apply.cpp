@@ -34,7 +34,7 @@ Status run_upgrade_apply(const Arguments& arguments) {
   const auto& words = arguments.words();
   if (words.empty()) return {Code::bad_request, "specify the file of the package"};
   upgrade::Request request{.destinations = {words.begin() + 1, words.end()},
-                           .run_id = Random(entropy()).suffix(12),
+                           .run_id = Random(Seed::from_kernel()).suffix(12),
                            .keep_hold = arguments.has("hold")};
   for (const auto& name : arguments.all("skip")) request.skipped.insert(name);
   SHOAL_ASSIGN(request.timeout, timeout_of(arguments, std::chrono::minutes(25)));

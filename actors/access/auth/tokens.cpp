@@ -80,7 +80,7 @@ TokenAnswer check_token(const Tokens& tokens, const objects::View& view, WallTim
 }
 
 Result<IssuedToken> issue_token(const Tokens& tokens, const TokenOrder& order, WallTime now,
-                                uint64_t seed) {
+                                Seed seed) {
   const auto& account = order.account.metadata;
   TokenClaims claims;
   claims.issuer = tokens.issuers.front();
@@ -124,7 +124,7 @@ void bind_to_pod(const objects::View& view, const core::Pod& pod, TokenOrder& or
 
 Result<IssuedToken> issue_pod_token(const Tokens& tokens, const objects::View& view,
                                     const core::Pod& pod, const std::string& audience,
-                                    int64_t seconds, WallTime now, uint64_t seed) {
+                                    int64_t seconds, WallTime now, Seed seed) {
   const auto& name = pod.spec.serviceAccountName;
   const auto account = view.get<core::ServiceAccount>(pod.metadata.namespace_, name);
   if (!account) return not_found({"", "serviceaccounts", ""}, name);

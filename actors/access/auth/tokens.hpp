@@ -10,6 +10,7 @@
 
 #include "actors/access/auth/caller.hpp"
 #include "actors/access/auth/token_claims.hpp"
+#include "schema/base/random.hpp"
 #include "schema/base/time.hpp"
 #include "storage/objects/view.hpp"
 
@@ -74,7 +75,7 @@ struct IssuedToken {
   WallTime expires{};  // when it should be replaced at the latest; it may be valid for longer
 };
 Result<IssuedToken> issue_token(const Tokens& tokens, const TokenOrder& order, WallTime now,
-                                uint64_t seed);
+                                Seed seed);
 
 // Issues a token that does not expire, to be stored in a Secret of the account's namespace.
 Result<std::string> issue_secret_token(const Tokens& tokens, const core::ServiceAccount& account,
@@ -86,6 +87,6 @@ void bind_to_pod(const objects::View& view, const core::Pod& pod, TokenOrder& or
 // not_found if the service account does not exist.
 Result<IssuedToken> issue_pod_token(const Tokens& tokens, const objects::View& view,
                                     const core::Pod& pod, const std::string& audience,
-                                    int64_t seconds, WallTime now, uint64_t seed);
+                                    int64_t seconds, WallTime now, Seed seed);
 
 }  // namespace shoal::api

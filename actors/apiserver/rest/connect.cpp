@@ -190,7 +190,7 @@ Result<Connection> plan_connect(const Call& call, const objects::View& view,
     SHOAL_ASSIGN(auto page, find_kubelet_page(call, view, options.as<core::ProxyOptions>().path));
     return Connection{std::move(page), std::move(planned.warnings)};
   }
-  SHOAL_ASSIGN(auto server, find_proxy_target(call, view, context.seed));
+  SHOAL_ASSIGN(auto server, find_proxy_target(call, view, Random(context.seed).next()));
   server.prefix = proxy_prefix(target);
   server.path = options.as<core::ProxyOptions>().path;
   return Connection{std::move(server), std::move(planned.warnings)};

@@ -87,7 +87,7 @@ WriteContext RequestActor::write_context(const Call& call) {
   made.by_client = true;
   const bool of_token = call.target.plural == "tokenreviews" || call.target.subresource == "token";
   made.now = of_token ? true_clock_of(context().clock()).wall() : context().wall();
-  made.seed = context().random().next();
+  made.seed = context().random().seed();
   made.tokens = setup_->tokens;
   made.disabled_plugins = setup_->disabled_plugins;
   made.not_ready_toleration = setup_->not_ready_toleration;

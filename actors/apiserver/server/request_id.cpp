@@ -50,7 +50,7 @@ std::string print(TraceId id) {
 }
 
 TraceId RequestIds::next() {
-  const auto id = Random(seed_ + given_.fetch_add(1)).next();
+  const auto id = Random(seed_.variant(given_.fetch_add(1))).next();
   return {id ? id : 1};  // 0 means that there is no request
 }
 

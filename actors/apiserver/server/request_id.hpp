@@ -9,17 +9,18 @@
 
 #include "actors/apiserver/rest/call.hpp"
 #include "actors/net/http/exchange.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal::api {
 
 // Thread safe. Servers with different random seeds do not give the same id twice.
 class RequestIds {
  public:
-  explicit RequestIds(uint64_t seed) : seed_(seed) {}
+  explicit RequestIds(Seed seed) : seed_(seed) {}
   TraceId next();
 
  private:
-  const uint64_t seed_;
+  const Seed seed_;
   std::atomic<uint64_t> given_{0};
 };
 

@@ -16,6 +16,7 @@
 #include "actors/writes/admission/write_context.hpp"
 #include "actors/writes/webhook/webhook_calls.hpp"
 #include "schema/actor/ref.hpp"
+#include "schema/base/random.hpp"
 #include "schema/base/time.hpp"
 #include "storage/objects/view.hpp"
 #include "storage/replica/leadership.hpp"
@@ -96,7 +97,7 @@ struct ApiSetup {
   std::shared_ptr<fairness::FlowGate> flow_gate;    // null: no priority and fairness
   std::string advertise;                            // host:port in discovery documents
   std::string version;                              // of shoal
-  uint64_t id_seed = 1;                             // of the requests' ids; random, but for tests
+  Seed id_seed = 1;                                 // of the requests' ids; random, but for tests
   // Returns the current authorities. Not set: each verified client certificate names a user.
   std::function<std::shared_ptr<const ClientTrust>()> client_trust;
   DisabledPlugins disabled_plugins;

@@ -140,8 +140,7 @@ DaemonSetController::Observed DaemonSetController::observe(const objects::View& 
   if (!observed.set) return observed;
   const auto& set = *observed.set;
   observed.history = history_of(view, versioned(set));
-  observed.owned =
-      KeptOutlines::pods_of(view, kept, set.metadata, selector_of(set), is_settled);
+  observed.owned = KeptOutlines::pods_of(view, kept, set.metadata, selector_of(set), is_settled);
   observed.unowned = view.by_index<core::Pod>("unowned", object.namespace_);
   observed.nodes = KeptOutlines::nodes(view, kept);
   return observed;

@@ -107,7 +107,7 @@ void AuditRecord::end(const Status& outcome, int http_if_ok, std::string_view re
   audit.add(std::move(event));
 }
 
-Access::Access(const Scope& scope, objects::View view, uint64_t seed)
+Access::Access(const Scope& scope, objects::View view, Seed seed)
     : scope_(scope), view_(std::move(view)), caller_(caller_of(scope, view_)), random_(seed) {
   if (!scope.built_in) authorizer_.emplace(view_);
 }

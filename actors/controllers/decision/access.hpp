@@ -49,7 +49,7 @@ struct AuditRecord {
 class Access {
  public:
   // `scope` must outlive this object.
-  Access(const Scope& scope, objects::View view, uint64_t seed);
+  Access(const Scope& scope, objects::View view, Seed seed);
 
   const Scope& scope() const { return scope_; }
   const objects::View& view() const { return view_; }

@@ -125,7 +125,7 @@ class Committer {
   // Returns false if the write is refused.
   bool admit(Draft& draft, const std::string& why, std::vector<Accepted>& writes) {
     auto record = draft.wanted.verb.empty() ? nullptr : access_.record(draft.wanted, draft.body);
-    context_.seed = random_.next();
+    context_.seed = random_.seed();
     context_.audit = record ? record->trail : nullptr;
     auto planned = draft.refused.ok()
                        ? admit_draft(access_, context_, draft, drafter_.primary_uid())
@@ -230,7 +230,7 @@ Decided decide(const Scope& scope, const objects::View& view, const std::string&
                api::WriteContext context, const Memory& memory) {
   const objects::ReadCheck decoded;
   // The ids of audit events must differ from the uids of new objects.
-  Access access(scope, view, ~context.seed);
+  Access access(scope, view, context.seed.variant(2));
   Drafter drafter(access, context.now, memory.settled);
   auto drafts = drafter.draft(namespace_, name, decision);
   if (!drafts.ok()) return refused_decision(drafts.status(), memory);

@@ -24,7 +24,7 @@ Draft draft_of_event(const Access& access, const objects::Operation& operation) 
 std::vector<controllers::Proposal> admit_events(const Scope& scope, const objects::View& view,
                                                 const objects::Plan& events,
                                                 api::WriteContext context) {
-  Access access(scope, view, ~context.seed);
+  Access access(scope, view, context.seed.variant(2));
   if (!access.caller().ok()) return {};
   context.caller = *access.caller();
   Random random(context.seed);
@@ -33,7 +33,7 @@ std::vector<controllers::Proposal> admit_events(const Scope& scope, const object
   for (const objects::Unit& unit : events.units) {
     const Draft draft = draft_of_event(access, unit.operations.front());
     const auto record = access.record(draft.wanted, draft.body);
-    context.seed = random.next();
+    context.seed = random.seed();
     context.audit = record ? record->trail : nullptr;
     auto planned = draft.refused.ok() ? admit_draft(access, context, draft, "")
                                       : Result<api::PlannedWrite>(draft.refused);

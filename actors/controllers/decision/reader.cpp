@@ -122,7 +122,7 @@ struct Reader::State {
   }
 };
 
-Reader::Reader(const Scope& scope, objects::View view, uint64_t seed, ReadBounds bounds)
+Reader::Reader(const Scope& scope, objects::View view, Seed seed, ReadBounds bounds)
     : state_(new State{Access(scope, std::move(view), seed), bounds}) {}
 Reader::~Reader() = default;
 

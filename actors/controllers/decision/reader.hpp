@@ -10,6 +10,7 @@
 #include "actors/controllers/decision/scope.hpp"
 #include "actors/controllers/framework/recorded_reads.hpp"
 #include "actors/controllers/protocol/external.capnp.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal::decision {
 
@@ -32,7 +33,7 @@ struct Subject {
 class Reader {
  public:
   // `scope` must outlive the reader. `seed` is for the ids of audit events.
-  Reader(const Scope& scope, objects::View view, uint64_t seed, ReadBounds bounds = {});
+  Reader(const Scope& scope, objects::View view, Seed seed, ReadBounds bounds = {});
   ~Reader();
 
   // Reads the primary object (verb get) and the objects that it controls (verb list for each kind

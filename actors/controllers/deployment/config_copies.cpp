@@ -88,8 +88,7 @@ class CopyResolver {
   CopyResolver(const objects::View& view, const meta::ObjectMeta& owner)
       : view_(view), owner_(owner) {
     for (auto& copy : view.owned_by<Config>(owner))
-      if (copy->metadata.annotations.get(copy_annotation))
-        existing_[copy->metadata.name] = copy;
+      if (copy->metadata.annotations.get(copy_annotation)) existing_[copy->metadata.name] = copy;
   }
 
   // Call this for each template, the newest last.

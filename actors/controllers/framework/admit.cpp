@@ -28,7 +28,7 @@ Result<log::Transaction> admit_unit(api::WriteContext context, const objects::Vi
   transaction.user = context.caller.user;
   const std::string manager = context.manager.name;
   for (const auto& operation : unit.operations) {
-    context.seed = random.next();
+    context.seed = random.seed();
     context.manager.name = is_applied(operation) ? std::string() : manager;
     auto planned = api::plan_operation(context, view, operation);
     if (context.webhook_calls && !context.webhook_calls->conversions()->failure().ok())
@@ -91,7 +91,7 @@ Admitted admit(const api::WriteContext& context, const objects::View& view,
   for (const auto& unit : plan.units) {
     // Generated names do not depend on how far the admission of other units gets, so that they are
     // the same when the plan is admitted again with the answers of webhooks.
-    of_unit.seed = random.next();
+    of_unit.seed = random.seed();
     auto transaction = admit_unit(of_unit, view, unit);
     if (!transaction.ok()) {
       add_refusal(admitted.settled, unit.why, transaction.status());

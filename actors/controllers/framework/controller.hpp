@@ -33,6 +33,7 @@
 #include <vector>
 
 #include "actors/controllers/framework/fact_times.hpp"
+#include "schema/base/random.hpp"
 #include "schema/base/result.hpp"
 #include "schema/base/time.hpp"
 #include "storage/objects/plan.hpp"
@@ -93,7 +94,7 @@ inline constexpr const char* about_target = "(target)";
 // Everything a decision may depend on besides the observed objects.
 struct Inputs {
   WallTime now{};
-  uint64_t seed = 0;  // differs for every reconcile; used to generate names
+  Seed seed = 0;  // differs for every reconcile; used to generate names
   LastPlan last;
   // Use this for all delays, and never compare timestamps of objects with `now`. Never null.
   FactTimes* times = nullptr;

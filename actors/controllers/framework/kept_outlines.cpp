@@ -38,8 +38,8 @@ std::vector<objects::Typed<T>> KeptOutlines::Table<T>::update(const Scan& scan, 
 }
 
 KeptOutlines::Pods KeptOutlines::pods_of(const objects::View& view, KeptOutlines* kept,
-                                         objects::Owner owner, const schema::LabelSelector& selector,
-                                         Suffices suffices,
+                                         objects::Owner owner,
+                                         const schema::LabelSelector& selector, Suffices suffices,
                                          std::vector<store::ObjectPtr>* counted) {
   KeptOutlines none;
   KeptOutlines& last = kept ? *kept : none;

@@ -81,8 +81,8 @@ TEST_F(KeptPods, match_a_fresh_read_for_any_view_and_any_arguments) {
       return selector->matches(pod.metadata.labels) && suffices(pod);
     });
     std::erase_if(fresh, [&](const auto& pod) { return !controlled_by(pod->metadata, owner); });
-    ASSERT_TRUE(values(KeptOutlines::pods_of(view, &kept_, {"default", owner}, *selector, suffices)) ==
-                values(fresh))
+    ASSERT_TRUE(values(KeptOutlines::pods_of(view, &kept_, {"default", owner}, *selector,
+                                             suffices)) == values(fresh))
         << i;
     ASSERT_TRUE(values(KeptOutlines::nodes(view, &kept_)) == values(objects::node_outlines(view)))
         << i;

@@ -71,9 +71,8 @@ JobController::Observed JobController::observe(const objects::View& view, const 
   if (!observed.job || is_finished(*observed.job) || is_managed_elsewhere(*observed.job))
     return observed;
   const auto& metadata = observed.job->metadata;
-  observed.owned =
-      KeptOutlines::pods_of(view, kept, metadata, selector_of(observed.job->spec.selector),
-                            outlines_for(*observed.job));
+  observed.owned = KeptOutlines::pods_of(
+      view, kept, metadata, selector_of(observed.job->spec.selector), outlines_for(*observed.job));
   observed.unowned = view.by_index<core::Pod>("unowned", metadata.namespace_);
   return observed;
 }

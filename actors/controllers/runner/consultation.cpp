@@ -100,7 +100,7 @@ void Consultation::ask() {
   }
   const WorkMark mark(component_of(shard_.row), stored_key(name_));
   const objects::ReadCheck readable;
-  reader_ = std::make_unique<decision::Reader>(board_.scope, view, context_.random().next());
+  reader_ = std::make_unique<decision::Reader>(board_.scope, view, context_.random().seed());
   auto subject = reader_->subject(name_.namespace_, name_.name);
   if (!readable.ok()) return fail("ReadFailed", readable.status().message());
   if (!subject.ok())
@@ -204,7 +204,7 @@ void Consultation::accept() {
     program.actors_start = ActorsStart::if_committed;
     program.edits_object = may_change_specs(*plan);
   }
-  write_ = write_context(*shard_.setup, context_.wall(), context_.random().next());
+  write_ = write_context(*shard_.setup, context_.wall(), context_.random().seed());
   admit_decision();
 }
 

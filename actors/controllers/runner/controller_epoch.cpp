@@ -339,7 +339,7 @@ void ControllerActor::write_events() {
   write.caller = caller_of(row_);
   write.manager.name = manager_of(row_);
   write.now = context().wall();
-  write.seed = context().random().next();
+  write.seed = context().random().seed();
   for (auto& proposal : admit(write, view, plan).proposals)
     setup_.propose(std::move(proposal.transaction), {});
 }

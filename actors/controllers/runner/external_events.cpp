@@ -46,7 +46,7 @@ Reply<store::Outcome> with_audit(Reply<store::Outcome> reply,
 void write_external_events(Context& context, std::shared_ptr<const ShardSetup> shard,
                            objects::View view, objects::Plan events,
                            std::function<void()> proposed) {
-  auto write = write_context(*shard->setup, context.wall(), context.random().next());
+  auto write = write_context(*shard->setup, context.wall(), context.random().seed());
   admit_and_propose(std::make_shared<const UnwrittenEvents>(
       UnwrittenEvents{std::move(shard), std::move(view), std::move(events), std::move(write),
                       context.reentry(), std::move(proposed)}));

@@ -16,7 +16,7 @@ About about_object(const ObjectName& name, const objects::View& view) {
           object->uid};
 }
 
-api::WriteContext write_context(const ControllersSetup& setup, WallTime now, uint64_t seed) {
+api::WriteContext write_context(const ControllersSetup& setup, WallTime now, Seed seed) {
   api::WriteContext write;
   write.now = now;
   write.seed = seed;

@@ -15,6 +15,7 @@
 #include "actors/controllers/runner/controllers.capnp.hpp"
 #include "actors/controllers/runner/subscriptions.hpp"
 #include "actors/writes/webhook/webhook_calls.hpp"
+#include "schema/base/random.hpp"
 #include "storage/objects/local_replica.hpp"
 #include "storage/replica/handles.hpp"
 
@@ -94,6 +95,6 @@ std::string stored_key(const ObjectName& name);
 // Empty if the object does not exist.
 About about_object(const ObjectName& name, const objects::View& view);
 // The settings of admission, without a caller and a manager.
-api::WriteContext write_context(const ControllersSetup& setup, WallTime now, uint64_t seed);
+api::WriteContext write_context(const ControllersSetup& setup, WallTime now, Seed seed);
 
 }  // namespace shoal::controllers

@@ -98,7 +98,7 @@ void WorkloadActor::reconcile(const objects::View& view, const Reconcile& reques
   const bool signs = row_->name == "certificate";
   const WallTime now = signs ? true_clock_of(context().clock()).wall() : context().wall();
   Inputs inputs{now,
-                context().random().next(),
+                context().random().seed(),
                 request.last,
                 &reconciliation.times,
                 setup_->tokens.get(),
@@ -131,7 +131,7 @@ void WorkloadActor::reconcile(const objects::View& view, const Reconcile& reques
       {{"revision", view.revision()}, {"writes", planned->plan.units.size()}, {"took_ms", cost}});
 
   reconciliation.reads = reads.all();
-  planned->context = write_context(*setup_, inputs.now, context().random().next());
+  planned->context = write_context(*setup_, inputs.now, context().random().seed());
   planned->context.caller = caller_of(*row_);
   planned->context.manager.name = manager_of(*row_);
   admit_plan(planned);

@@ -100,8 +100,7 @@ StatefulSetController::Observed StatefulSetController::observe(const objects::Vi
   if (!observed.set) return observed;
   const auto& set = *observed.set;
   observed.history = history_of(view, versioned(set));
-  observed.owned =
-      KeptOutlines::pods_of(view, kept, set.metadata, selector_of(set), has_identity);
+  observed.owned = KeptOutlines::pods_of(view, kept, set.metadata, selector_of(set), has_identity);
   observed.unowned = view.by_index<core::Pod>("unowned", object.namespace_);
   if (set.spec.volumeClaimTemplates.empty()) return observed;
   for (const auto& pod : observed.owned)

@@ -14,6 +14,7 @@
 #include "actors/runtime/supervision/message_tap.hpp"
 #include "actors/runtime/supervision/running_page.hpp"
 #include "actors/runtime/supervision/spawner.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal {
 
@@ -26,7 +27,7 @@ struct IncarnationSetup {
   std::string path;
   ChildEvent child_event;
   NotifyParent notify;
-  uint64_t seed = 0;
+  Seed seed = 0;
   std::shared_ptr<Record> record;
   const Clock* clock = nullptr;
   Timers* timers = nullptr;

@@ -22,7 +22,7 @@ Loss loss_of(const InjectionSpec& spec, const Letter& letter) {
 
 }  // namespace
 
-Injection::Injection(InjectionSpec spec, Injections& owner, uint64_t seed)
+Injection::Injection(InjectionSpec spec, Injections& owner, Seed seed)
     : spec_(std::move(spec)), owner_(owner), clock_(*owner.world.true_clock), random_(seed) {}
 
 void Injection::begin() {

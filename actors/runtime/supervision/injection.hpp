@@ -81,7 +81,7 @@ class Injections;
 
 class Injection : public std::enable_shared_from_this<Injection> {
  public:
-  Injection(InjectionSpec spec, Injections& owner, uint64_t seed);
+  Injection(InjectionSpec spec, Injections& owner, Seed seed);
 
   InjectionReport report() const;
   // Undoes the fault. Further calls do nothing, also after the end of the System.

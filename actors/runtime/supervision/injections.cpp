@@ -16,7 +16,7 @@ void Injections::replace(List list) {
   any_.store(!list_->empty(), std::memory_order_release);
 }
 
-std::shared_ptr<Injection> Injections::add(InjectionSpec spec, uint64_t seed) {
+std::shared_ptr<Injection> Injections::add(InjectionSpec spec, Seed seed) {
   const auto added = std::make_shared<Injection>(std::move(spec), *this, seed);
   {
     const std::lock_guard lock(mutex_);

@@ -5,6 +5,7 @@
 
 #include "actors/runtime/supervision/injection.hpp"
 #include "schema/actor/write_gate.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal {
 
@@ -23,7 +24,7 @@ class Injections {
 
   bool any() const { return any_.load(std::memory_order_acquire); }
   std::shared_ptr<const List> list() const;
-  std::shared_ptr<Injection> add(InjectionSpec spec, uint64_t seed);
+  std::shared_ptr<Injection> add(InjectionSpec spec, Seed seed);
   void remove(const Injection& injection);
   void end_all();
   // Notes a step of a recovery in the record, and in the faults that may have caused it.

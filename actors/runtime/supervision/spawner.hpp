@@ -9,6 +9,7 @@
 #include "actors/runtime/supervision/record.hpp"
 #include "actors/runtime/supervision/rules/rules.hpp"
 #include "schema/actor/actor_spec.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal {
 
@@ -32,7 +33,7 @@ class Spawner {
   // completed and sent with `notify`: `started` once, then `ended` once.
   virtual std::shared_ptr<IncarnationHandle> spawn(const ActorSpec& spec, const std::string& path,
                                                    ChildEvent child_event, NotifyParent notify,
-                                                   uint64_t seed, Scheduler inherited) = 0;
+                                                   Seed seed, Scheduler inherited) = 0;
   // Call this when the supervisor has tried to start all its children.
   virtual void supervisor_started(const std::string& path) = 0;
   virtual void death_noticed(const std::string& path) = 0;

@@ -128,7 +128,7 @@ void SupervisorActor::carry_out(const StartChildNow& action) {
     self.send_unbounded(std::make_shared<const ChildEvent>(std::move(n)));
   };
   run.incarnation = context().spawner().spawn(*child, path_of(action.id), std::move(child_event),
-                                              std::move(notify), context().random().next(),
+                                              std::move(notify), context().random().seed(),
                                               context().scheduler());
 }
 

@@ -123,7 +123,7 @@ class RealSystem final : public System, public Spawner {
   Status suspend(const std::string& path) override { return set_suspended(path, true); }
   Status resume(const std::string& path) override { return set_suspended(path, false); }
   std::shared_ptr<Injection> inject(InjectionSpec spec) override {
-    return injections_.add(std::move(spec), options_.seed + ++injected_);
+    return injections_.add(std::move(spec), options_.seed.variant(++injected_));
   }
   MessageTap& tap() override { return tap_; }
   Timers& timers() override { return *timers_; }
@@ -136,8 +136,8 @@ class RealSystem final : public System, public Spawner {
   size_t fire_timers() override { return timers_->fire_due(options_.clock->mono()); }
 
   std::shared_ptr<IncarnationHandle> spawn(const ActorSpec& spec, const std::string& path,
-                                           ChildEvent child_event, NotifyParent notify,
-                                           uint64_t seed, Scheduler inherited) override;
+                                           ChildEvent child_event, NotifyParent notify, Seed seed,
+                                           Scheduler inherited) override;
   void supervisor_started(const std::string& path) override;
   void death_noticed(const std::string& path) override;
   void mark_degraded(const std::string& path, bool degraded) override;
@@ -301,7 +301,7 @@ size_t RealSystem::run_ready(size_t jobs_max) {
 
 std::shared_ptr<IncarnationHandle> RealSystem::spawn(const ActorSpec& spec, const std::string& path,
                                                      ChildEvent child_event, NotifyParent notify,
-                                                     uint64_t seed, Scheduler inherited) {
+                                                     Seed seed, Scheduler inherited) {
   spec.mailbox->set_path(path);
   IncarnationSetup world;
   world.spec = spec;

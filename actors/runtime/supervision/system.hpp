@@ -27,7 +27,7 @@ class RunningPage;  // running_page.hpp
 struct SystemOptions {
   NodeName node = "n1";
   const Clock* clock = nullptr;  // defaults to &system_clock(); must outlive the system
-  uint64_t seed = 1;
+  Seed seed = 1;
   bool deterministic = false;
   ThreadCounts threads;  // in deterministic mode, all schedulers are one
   // Must outlive the system. If it is null, the system creates its own; in deterministic mode, that

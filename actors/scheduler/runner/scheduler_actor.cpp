@@ -310,7 +310,7 @@ void SchedulerActor::run_round(const objects::View& view) {
   write.caller = scheduler_caller();
   write.manager.name = api::manager_scheduler;
   write.now = round.decided = context().wall();
-  write.seed = context().random().next();
+  write.seed = context().random().seed();
   auto planned = plan_round(write, view, {s.setup->shard, *s.epoch}, round.batch, round.decisions,
                             s.setup->bounds.node_pods_max);
   if (large) combine_bindings(planned.list, large_round_nodes_per_transaction);

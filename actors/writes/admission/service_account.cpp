@@ -107,7 +107,7 @@ core::Volume token_volume(std::string name) {
   return volume;
 }
 
-void mount_token(uint64_t seed, core::PodSpec& spec) {
+void mount_token(Seed seed, core::PodSpec& spec) {
   auto found = std::find_if(spec.volumes.begin(), spec.volumes.end(), [](const auto& volume) {
     return volume.name.starts_with(volume_prefix);
   });

@@ -7,6 +7,7 @@
 
 #include "actors/access/auth/caller.hpp"
 #include "schema/base/json/value.hpp"
+#include "schema/base/random.hpp"
 #include "schema/base/time.hpp"
 #include "schema/kinds/core/pod_runtime.hpp"
 #include "schema/model/descriptor/box.hpp"
@@ -37,7 +38,7 @@ struct WriteContext {
   Caller caller;
   FieldOwner manager = {};
   WallTime now{};
-  uint64_t seed = 0;         // for uids and generated names
+  Seed seed = 0;             // for uids and generated names
   bool dry_run = false;      // the transaction will not be proposed
   json::Value options = {};  // of the request, such as fieldManager; without their type
   // The answers of webhooks. If some are missing, planning fails, and `WebhookCalls` has questions.

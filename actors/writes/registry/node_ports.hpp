@@ -4,6 +4,7 @@
 
 #include <optional>
 
+#include "schema/base/random.hpp"
 #include "schema/base/status.hpp"
 #include "schema/kinds/core/service.hpp"
 #include "storage/log/transaction.hpp"
@@ -13,7 +14,7 @@ namespace shoal::api {
 
 // The seed for the choice of free addresses and ports. A dry run has none. As in Kubernetes, it
 // gets values that no Service can have.
-using AllocationSeed = std::optional<uint64_t>;
+using AllocationSeed = std::optional<Seed>;
 
 // Assigns a node port to each port of a Service of type NodePort or LoadBalancer: the requested
 // one, the one it already has, or a free one. Adds claims for new ports to the transaction and

@@ -54,7 +54,7 @@ Status check_asked(const objects::View& view, bool dry_run, const core::Service&
 
 // Returns a free address of `count` ones from `first`, or nothing. The search starts at a random
 // address, so that API servers rarely choose the same one at the same time.
-std::optional<std::string> find_free(const objects::View& view, uint64_t seed, uint32_t first,
+std::optional<std::string> find_free(const objects::View& view, Seed seed, uint32_t first,
                                      uint64_t count) {
   if (count == 0) return {};
   const uint64_t start = Random(seed).below(count);

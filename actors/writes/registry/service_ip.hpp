@@ -18,7 +18,7 @@ inline std::string claim_holder(const core::Service& service) {
 }
 
 inline AllocationSeed allocation_seed(const WriteContext& context) {
-  return context.dry_run ? AllocationSeed() : context.seed;
+  return context.dry_run ? AllocationSeed() : AllocationSeed(context.seed);
 }
 
 // Allocates everything a Service of its type needs: its ClusterIP and its node ports

@@ -74,8 +74,8 @@ void write_options(json::Writer& out, const Subject& subject) {
 }
 
 // The uid depends on everything that the answer can depend on.
-std::string uid_of(const Question& question, uint64_t seed) {
-  return uid_for(std::to_string(seed) + "\n" + std::to_string(question.timeout_s) + "\n" +
+std::string uid_of(const Question& question, Seed seed) {
+  return uid_for(Random(seed.variant(1)).uuid() + "\n" + std::to_string(question.timeout_s) + "\n" +
                  question.address.url + "\n" + question.address.ca_pem + "\n" + question.body);
 }
 

@@ -6,6 +6,7 @@
 #include "actors/access/auth/caller.hpp"
 #include "actors/writes/webhook/match.hpp"
 #include "schema/base/json/value.hpp"
+#include "schema/base/random.hpp"
 #include "schema/model/descriptor/box.hpp"
 #include "storage/objects/view.hpp"
 
@@ -31,7 +32,7 @@ struct Subject {
   std::string_view options_kind;  // such as CreateOptions; empty: there are no options
   const json::Value& options;     // an object with their fields, or null
   bool dry_run = false;
-  uint64_t seed = 0;                       // differs between requests
+  Seed seed = 0;                           // differs between requests
   custom::Converter* converter = nullptr;  // for other versions of a custom resource
   api::AuditTrail* audit = nullptr;        // receives annotations; null: not audited
 

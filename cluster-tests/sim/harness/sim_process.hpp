@@ -22,7 +22,7 @@ class SimProcess final : public node::Environment, private replica::LeaderRoute 
   node::Needs provides() const override { return node::needs_nothing; }
   node::Tuning tuning() const override;
   const Clock& clock() const override { return machine_.clock_; }
-  uint64_t random() override { return machine_.random_.next(); }
+  Seed seed() override { return machine_.random_.seed(); }
   SystemOptions system_options() override;
 
   Result<std::unique_ptr<node::State>> open_state(metrics::Registry& metrics) override;

@@ -88,7 +88,7 @@ class DriverSync final : public node::Sync {
   Result<std::optional<node::NodeWrite>> plan_write(const objects::View& view,
                                                     const objects::Operation& operation) const {
     return setup_.writer.plan(setup_.node, view.snapshot().node_epoch(setup_.node), view, operation,
-                              setup_.clock->wall(), entropy());
+                              setup_.clock->wall(), Seed::from_kernel());
   }
 
   const DriverSetup setup_;
@@ -269,7 +269,7 @@ Status DriverSync::start_set_up(Round& round, const core::Pod& pod, const Need& 
   input.token = [&](const std::string& audience, int64_t seconds) -> Result<DriverToken> {
     SHOAL_ASSIGN(auto issued,
                  tokens_.get(round.view, pod, audience, seconds,
-                             true_clock_of(*setup_.clock).wall(), round.now, entropy()));
+                             true_clock_of(*setup_.clock).wall(), round.now, Seed::from_kernel()));
     return DriverToken{std::move(issued.token), issued.expires};
   };
   SHOAL_ASSIGN(auto plan, plan_set_up(input));

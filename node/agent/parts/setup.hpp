@@ -123,7 +123,6 @@ struct AgentSetup {
   std::shared_ptr<PolicyGate> policy_gate;  // null: this node enforces no NetworkPolicies
   std::string cluster_dns;  // the name server of pods; empty: they use node_resolver
   runtime::Resolver node_resolver;
-  uint64_t seed = 1;  // for uids of the Node and Lease objects
 
   objects::View view() const { return replica->view(); }
   // A process may simulate thousands of nodes, whose pods would flood the log.

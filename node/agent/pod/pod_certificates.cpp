@@ -75,7 +75,7 @@ void PodCertificates::write_request(const objects::View& view,
   if (!operation.ok()) return end_step(operation.status());
   auto write =
       pod_.setup().writer.plan(pod_.setup().node, pod_.node.table->adopted().value_or(NodeEpoch{}),
-                               view, *operation, pod_.context.wall(), pod_.context.random().next());
+                               view, *operation, pod_.context.wall(), pod_.context.random().seed());
   if (!write.ok() || !*write) return end_step(write.status());
   auto written = [this](const Result<store::Outcome>& outcome) {
     end_step(outcome.ok() && !outcome->committed() ? store::to_status(*outcome) : outcome.status());

@@ -135,7 +135,7 @@ Result<std::string> PodVolumes::token(const core::Pod& pod, const objects::View&
   tokens_.see_signing_key(pod_.setup().tokens.signing_key_id(view));
   return tokens_.get(wanted.audience, seconds, now, [&]() -> Result<VolumeToken> {
     auto issued = fetcher_.get(view, pod, wanted.audience, seconds, now, pod_.context.now(),
-                               pod_.context.random().next());
+                               pod_.context.random().seed());
     awaits_token_ |= issued.status().code() == Code::timeout;
     SHOAL_TRY(issued);
     return VolumeToken{std::move(issued->token), issued->expires};

@@ -130,7 +130,7 @@ Status StaticPodsActor::write_mirror(const core::Pod* pod, const meta::ObjectMet
   if (!operation) return {};
   SHOAL_ASSIGN(auto write,
                setup().writer.plan(setup().node, *parts_->table->adopted(), view, *operation,
-                                   context().wall(), context().random().next()));
+                                   context().wall(), context().random().seed()));
   if (!write) return {};
   ++writes_;
   // A failed write is repeated after the next scan or relist.

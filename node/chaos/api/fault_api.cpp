@@ -115,7 +115,7 @@ Result<live::Fault> admit_fault(FaultCall& client, const api::ApiSetup& setup,
   SHOAL_TRY(as_invalid(client, fault, completed));
   const api::WriteContext context{.caller = call.caller,
                                   .now = system_clock().wall(),
-                                  .seed = entropy(),
+                                  .seed = Seed::from_kernel(),
                                   .dry_run = options.dry_run,
                                   .disabled_plugins = setup.disabled_plugins,
                                   .by_client = true,

@@ -77,7 +77,7 @@ class Server {
   std::set<uint32_t> dropped_in_kernel_;
   uint32_t kernel_drops_ = 0;  // at the last report
   AnswerBudget large_answers_;
-  Random random_{entropy()};
+  Random random_{Seed::from_kernel()};
   bool accepting_ = true;
 };
 

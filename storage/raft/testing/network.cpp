@@ -22,7 +22,7 @@ void Network::restart(MemberId id) {
                     known.membership_index, known.index};
   node.raft = std::make_unique<Raft>(node.config, start, node.disk);
   node.last_token = node.done_token = 0;
-  node.config.seed += 1000;
+  node.config.seed = node.config.seed.variant(1000);
 }
 
 bool Network::lose_state(MemberId id) {

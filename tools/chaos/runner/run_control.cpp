@@ -14,7 +14,9 @@ constexpr size_t progress_lines_max = 200;
 }  // namespace
 
 RunControl::RunControl()
-    : id_(Random(entropy()).suffix(5)), origin_(runner_now()), started_(system_clock().wall()) {}
+    : id_(Random(Seed::from_kernel()).suffix(5)),
+      origin_(runner_now()),
+      started_(system_clock().wall()) {}
 
 Duration RunControl::now() const {
   return runner_now() - origin_;

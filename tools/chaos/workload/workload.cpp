@@ -36,7 +36,7 @@ class RunningWorkload final : public Workload {
   RunningWorkload(Connections& connections, WorkloadOptions options)
       : connections_(connections),
         options_(std::move(options)),
-        namespace_(namespace_prefix + Random(entropy()).suffix(5)),
+        namespace_(namespace_prefix + Random(Seed::from_kernel()).suffix(5)),
         slowdown_(1 + static_cast<int>(options_.length / (full_rate_lasts + 1s))),
         recorder_(options_.origin),
         probes_(connections, recorder_, namespace_, slowdown_),
