@@ -160,6 +160,9 @@ Result<std::vector<objects::BoxPtr>> Access::children(const schema::Kind& kind, 
   view_.each_owned_by(kind, {namespace_, uid}, [&](const objects::BoxPtr& box) {
     const auto& metadata = objects::metadata_of(kind, *box);
     if (metadata.uid != uid && controllers::controlled_by(metadata, uid) &&
+        (owner.kind->namespaced ||
+         controllers::names_owner(view_, *controllers::controller_of(metadata), *owner.kind,
+                                  owner.name)) &&
         scope_.covers(Place{&kind, metadata.namespace_, metadata.name}.home()))
       found.push_back(box);
     return found.size() <= count_max;

@@ -248,13 +248,17 @@ class Story {
     return answer.status < 400 ? "" : text_at(*json::parse(answer.body), "message") + "\n";
   }
 
-  // In ownerReferences, the uid "?" stands for that of the owner.
+  // In ownerReferences, the uid "?" stands for that of the owner, and a reference in the place of
+  // the uid stands for the uid of another object.
   std::string put(json::Value objects, const std::string& manager, const std::string& user) {
     std::string out;
     for (json::Value& object : objects.elements()) {
       if (json::Value* owners = object.find("metadata")->find("ownerReferences"))
         for (json::Value& owner : owners->elements())
-          if (text_at(owner, "uid") == "?") owner.set("uid", uid_of(owner));
+          if (owner.find("uid")->is_object())
+            owner.set("uid", uid_of(*owner.find("uid")));
+          else if (text_at(owner, "uid") == "?")
+            owner.set("uid", uid_of(owner));
       external::Read named;
       named.kind = {text_at(object, "apiVersion"), text_at(object, "kind")};
       named.namespace_ = text_at(object, "metadata.namespace");

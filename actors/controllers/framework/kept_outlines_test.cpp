@@ -105,6 +105,16 @@ TEST_F(KeptPods, are_examined_again_only_after_a_change) {
   EXPECT_LT(kept_.bytes(), bytes);
 }
 
+TEST_F(KeptPods, belong_to_an_owner_in_their_namespace_or_to_a_cluster_scoped_one) {
+  put(core::Pod(), "p", "a");
+  put(core::Pod(), "longer-uid", "a/other");
+  const auto view = model_.view();
+  EXPECT_EQ(KeptOutlines::pods_of(view, nullptr, {"default", "a"}, {}, always).size(), 1u);
+  EXPECT_EQ(KeptOutlines::pods_of(view, nullptr, {"other", "a"}, {}, always).size(), 0u);
+  EXPECT_EQ(view.owned_by<core::Pod>({"other", "a"}).size(), 0u);
+  EXPECT_EQ(view.owned_by<core::Pod>({"", "a"}).size(), 1u);
+}
+
 TEST_F(KeptPods, that_cannot_be_decoded_fail_each_read) {
   log::Transaction transaction;
   transaction.writes.push_back(

@@ -17,6 +17,13 @@ schema::KindPtr kind_of_owner(const objects::View& view, const meta::OwnerRefere
   return view.kinds()->find_any_version(group, owner.kind);
 }
 
+bool names_owner(const objects::View& view, const meta::OwnerReference& reference,
+                 const schema::Kind& kind, std::string_view name) {
+  const auto named = kind_of_owner(view, reference);
+  return named && named->group == kind.group && named->plural == kind.plural &&
+         reference.name == name;
+}
+
 AnyObject find_owner(const objects::View& view, const meta::ObjectMeta& dependent,
                      const meta::OwnerReference& owner) {
   const auto kind = kind_of_owner(view, owner);

@@ -18,6 +18,10 @@ struct AnyObject {
 
 // Returns the kind of an owner, or null. An ownerReference may use any version of it.
 schema::KindPtr kind_of_owner(const objects::View& view, const meta::OwnerReference& owner);
+// Whether a reference has this kind and name. Check this for each dependent of a cluster-scoped
+// owner: admission judges such a reference by its kind and name, and cannot look its uid up.
+bool names_owner(const objects::View& view, const meta::OwnerReference& reference,
+                 const schema::Kind& kind, std::string_view name);
 // Returns an empty object if the owner does not exist or cannot be read.
 AnyObject find_owner(const objects::View& view, const meta::ObjectMeta& dependent,
                      const meta::OwnerReference& owner);

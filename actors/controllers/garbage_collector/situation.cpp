@@ -41,10 +41,13 @@ std::set<std::string> ancestors_of(const objects::View& view, const AnyObject& o
   return uids;
 }
 
-bool blocks(const meta::ObjectMeta& dependent, const meta::ObjectMeta& owner) {
+bool blocks(const objects::View& view, const meta::ObjectMeta& dependent, const AnyObject& owner) {
   const auto& all = dependent.ownerReferences;
   return std::any_of(all.begin(), all.end(), [&](const auto& reference) {
-    return reference.uid == owner.uid && reference.blockOwnerDeletion.value_or(false);
+    if (reference.uid != owner.metadata().uid || !reference.blockOwnerDeletion.value_or(false))
+      return false;
+    return owner.kind->namespaced ||
+           names_owner(view, reference, *owner.kind, owner.metadata().name);
   });
 }
 
@@ -79,8 +82,8 @@ Situation situation_of(const objects::View& view, const AnyObject& object, size_
   const auto ancestors = ancestors_of(view, object);
   each_dependent(view, *object.kind, object.metadata(), [&](const AnyObject& dependent) {
     // Objects that own each other in a circle do not block each other: they would wait forever.
-    situation.blocked |= !ancestors.contains(dependent.metadata().uid) &&
-                         blocks(dependent.metadata(), object.metadata());
+    situation.blocked |=
+        !ancestors.contains(dependent.metadata().uid) && blocks(view, dependent.metadata(), object);
     auto judged = judge(view, dependent);
     if (!orphans && !judged.needs_action()) return true;
     situation.more = situation.dependents.size() >= dependents_max;

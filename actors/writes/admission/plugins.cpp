@@ -33,6 +33,7 @@ constexpr Plugin table[] = {
     {.name = "PodResizeValidator", .validate = check_resize},
     {.name = "LeaseBoundPods", .validate = check_lease_bound},
     {.name = "HostOwnership", .validate = check_host_ownership},
+    {.name = "ClusterScopedOwners", .validate = check_cluster_scoped_owners},
     {.name = "ClusterSettings", .validate = check_cluster_settings},
     {.name = "BackupSettings", .validate = check_backup_settings},
     {.name = "Devices", .validate = check_devices},

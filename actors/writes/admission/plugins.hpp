@@ -62,6 +62,8 @@ Status add_topology_labels(AdmissionRequest& request);
 Status check_lease_bound(AdmissionRequest& request);
 // host_ownership.cpp
 Status check_host_ownership(AdmissionRequest& request);
+// cluster_scoped_owners.cpp
+Status check_cluster_scoped_owners(AdmissionRequest& request);
 // cluster_settings.cpp
 Status check_cluster_settings(AdmissionRequest& request);
 // external_ips.cpp
