@@ -71,8 +71,11 @@ Entries connect(const Journals& journals) {
 std::set<std::string_view> family_of(const Subject& subject, const Entries& entries) {
   std::vector<std::string_view> open(subject.family.begin(), subject.family.end());
   std::multimap<std::string_view, std::string_view> dependents;
+  const auto home = store::split_key(subject.key).namespace_;
   for (const auto& [revision, entry] : entries) {
     if (entry.record->key == subject.key) open.push_back(entry.record->uid);
+    // An owner reference does not reach into another namespace.
+    if (!home.empty() && store::split_key(entry.record->key).namespace_ != home) continue;
     for (const auto& owner : entry.record->owners) dependents.emplace(owner, entry.record->uid);
   }
   std::set<std::string_view> family;

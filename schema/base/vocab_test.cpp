@@ -33,6 +33,20 @@ TEST(Random, the_same_seed_gives_the_same_numbers) {
   for (int i = 0; i < 100; ++i) EXPECT_EQ(a.below(10), b.below(10));
 }
 
+TEST(Random, a_seed_from_the_kernel_repeats_its_numbers_and_no_others) {
+  const Seed seed = Seed::from_kernel();
+  EXPECT_EQ(Random(seed).uuid(), Random(seed).uuid());
+  EXPECT_NE(Random(seed).uuid(), Random(Seed::from_kernel()).uuid());
+  EXPECT_NE(Random(seed).uuid(), Random(seed.variant(1)).uuid());
+}
+
+// Whoever sees the output of a generator must not learn the sequence of the seed in its place.
+TEST(Random, passes_a_key_on_and_not_a_number) {
+  const Seed seed = Seed::from_kernel();
+  EXPECT_NE(Random(Random(seed).seed()).next(), Random(Random(seed).next()).next());
+  EXPECT_NE(Random(Random(seed).seed()).next(), Random(Random(Seed::from_kernel()).seed()).next());
+}
+
 Result<int> half(int n) {
   if (n % 2) return {Code::bad_request, "odd"};
   return n / 2;

@@ -81,7 +81,9 @@ std::string_view text_in(const json::Value& object, std::string_view key) {
 
 objects::Typed<core::Event> last_warning(const View& view, const meta::ObjectMeta& about) {
   objects::Typed<core::Event> last;
-  for (const auto& event : view.list<core::Event>(about.namespace_))
+  // The Events about a cluster-scoped object are in `default`. Tenants write those elsewhere.
+  const std::string namespace_ = about.namespace_.empty() ? "default" : about.namespace_;
+  for (const auto& event : view.list<core::Event>(namespace_))
     if (event->involvedObject.uid == about.uid && event->type == "Warning" &&
         event.revision >= last.revision)
       last = event;
