@@ -2,9 +2,9 @@
 
 #include <gtest/gtest.h>
 
-#include "node/dns/fair_queue.hpp"
 #include "node/dns/forwarding.hpp"
 #include "node/dns/message.hpp"
+#include "node/dns/pending_work.hpp"
 #include "node/dns/zone.hpp"
 
 namespace shoal::dns {
@@ -12,64 +12,26 @@ namespace {
 
 using namespace std::string_literals;
 
-TEST(FairQueue, gives_one_client_all_the_room_that_others_leave) {
-  FairQueue<size_t> queue;
-  for (size_t i = 0; i < queue.items_max; ++i) ASSERT_TRUE(queue.push({"a", 1}, i));
-  EXPECT_TRUE(queue.paused().empty());
-  for (size_t i = 0; i < queue.items_max; ++i) ASSERT_EQ(queue.pop(), i);
-  EXPECT_TRUE(queue.empty());
-}
-
-TEST(FairQueue, drops_only_queries_of_the_client_that_floods) {
-  FairQueue<char> queue;
-  for (size_t i = 0; i < queue.items_max; ++i) queue.push({"a", 2}, 'x');
-  for (const char each : {'a', 'b'}) EXPECT_FALSE(queue.push({"a", 1}, each));
-  EXPECT_FALSE(queue.push({"a", 3}, 'c'));
-  for (size_t i = 0; i < queue.items_max; ++i) queue.push({"a", 2}, 'x');
-  EXPECT_EQ(queue.paused(), std::set<uint32_t>{2});
-  std::string served;
-  while (!queue.paused().empty()) served += queue.pop();
-  EXPECT_EQ(served.substr(0, 6), "axcbxx");
-  EXPECT_NEAR(served.size(), queue.items_max / 2, 3);
-}
-
-TEST(FairQueue, pauses_no_client_with_few_queries) {
-  FairQueue<int> queue;
-  for (uint32_t client = 0; client < 2 * queue.items_max; ++client)
-    ASSERT_EQ(queue.push({"a", client}, 0), client < queue.items_max);
-  EXPECT_TRUE(queue.paused().empty());
-}
-
-TEST(FairQueue, gives_a_namespace_one_share_however_many_pods_it_has) {
-  FairQueue<char> queue;
-  for (int i = 0; i < 1000; ++i) queue.push({"small", 1}, 's');
-  for (uint32_t i = 0; i < 2 * queue.items_max; ++i) queue.push({"large", 2 + i % 200}, 'l');
-  EXPECT_EQ(queue.paused().size(), 200u);
-  EXPECT_FALSE(queue.paused().contains(1));
-  std::string served;
-  for (int i = 0; i < 2000; ++i) served += queue.pop();
-  EXPECT_EQ(std::ranges::count(served, 's'), 1000);
-}
-
-TEST(PendingWork, leaves_half_to_other_namespaces) {
+TEST(PendingWork, one_client_leaves_room_for_others) {
   PendingWork pending;
-  std::vector<Client> begun;
-  const auto purpose_of = [](const Client& client) { return std::to_string(client.ip); };
-  for (uint32_t i = 0; i < pending.total_max; ++i)
-    if (const Client client{"large", i / 200}; pending.begin(client, purpose_of(client)))
-      begun.push_back(client);
-  EXPECT_EQ(begun.size(), pending.total_max / 2);
-  EXPECT_EQ(begun[pending.of_purpose_max].ip, 1u);
-  EXPECT_TRUE(pending.begin(begun.emplace_back(Client{"small", 99}), "99"));
-  for (const Client& client : begun) pending.end(client, purpose_of(client));
+  size_t begun = 0;
+  while (pending.begin(1, "upstream")) ++begun;
+  EXPECT_EQ(begun, pending.of_client_and_purpose_max);
+  EXPECT_TRUE(pending.begin(2, "upstream"));
+  pending.end(2, "upstream");
+  for (; begun > 0; --begun) pending.end(1, "upstream");
   EXPECT_TRUE(pending.empty());
 }
 
-TEST(PendingWork, a_dead_server_leaves_room_for_the_other_queries_of_its_namespace) {
+TEST(PendingWork, a_dead_server_leaves_room_for_other_queries) {
   PendingWork pending;
-  for (uint32_t i = 0; i < pending.total_max; ++i) pending.begin({"large", i}, "dead.example");
-  EXPECT_FALSE(pending.begin({"large", 0}, "dead.example"));
-  EXPECT_TRUE(pending.begin({"large", 0}, "upstream"));
+  size_t begun = 0;
+  for (const char* purpose : {"dead.example", "upstream"}) {
+    EXPECT_TRUE(pending.begin(0, purpose));
+    for (uint32_t client = 1; pending.begin(client, purpose); ++client) ++begun;
+  }
+  EXPECT_EQ(begun + 2, pending.total_max);
+  EXPECT_FALSE(pending.begin(0, "connections"));
 }
 
 TEST(ResolvConf, names_at_most_three_servers) {
@@ -95,16 +57,6 @@ TEST(Zone, copies_only_the_selected_records_of_a_large_name) {
   EXPECT_EQ(services.additional.size(), 3u);
   zone.replace("a/a", {});
   EXPECT_EQ(zone.resolve(name, Type::a)->answer.code, Rcode::no_such_name);
-}
-
-TEST(AnswerBudget, leaves_half_to_other_namespaces_and_is_renewed_each_second) {
-  AnswerBudget budget;
-  int64_t records = 0;
-  for (; budget.allows({"a", 1}, 7); records += 1000) budget.spend({"a", 1}, 1000);
-  EXPECT_EQ(records, AnswerBudget::records_per_second_max / 2);
-  EXPECT_FALSE(budget.allows({"a", 2}, 7));
-  EXPECT_TRUE(budget.allows({"b", 3}, 7));
-  EXPECT_TRUE(budget.allows({"a", 1}, 8));
 }
 
 TEST(Unbound, gets_only_valid_servers_and_never_asks_the_root_servers) {

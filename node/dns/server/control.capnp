@@ -10,12 +10,6 @@ struct Update {
   services @1 :List(Service);  # Their records replace the previous ones.
   complete @2 :Bool;  # The new zone has all Services, and replaces the previous one.
   resolver @3 :Resolver;  # If it is set, it replaces the previous one.
-  pods @4 :List(Pod);  # Those of this node. If it is set, it replaces the previous list.
-}
-
-struct Pod {
-  ip @0 :UInt32;  # Its IPv4 address.
-  namespace @1 :Text;  # Its queries count for the share of this namespace.
 }
 
 struct Service {

@@ -46,11 +46,6 @@ class Control {
         configurations.push_back(text.cStr());
       server_.set_resolver(configurations, std::move(stub_domains));
     }
-    if (update.hasPods()) {
-      std::map<uint32_t, std::string> namespaces;
-      for (const auto pod : update.getPods()) namespaces[pod.getIp()] = pod.getNamespace().cStr();
-      server_.set_namespaces(std::move(namespaces));
-    }
     if (update.hasDomains()) {
       Domains domains;
       for (const auto domain : update.getDomains()) domains.push_back(domain.cStr());

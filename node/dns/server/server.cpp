@@ -1,13 +1,10 @@
 #include "node/dns/server/server.hpp"
 
-#include <linux/filter.h>
 #include <linux/sock_diag.h>
-#include <netinet/ip.h>
 
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
-#include <boost/asio/post.hpp>
 #include <boost/asio/read.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -26,7 +23,6 @@ using boost::system::error_code;
 using control::Route;
 
 constexpr size_t datagram_bytes_max = 4096, durations_max = 10'000;
-constexpr size_t reads_per_turn = 1024, answers_per_turn = 32;
 // More records than these fit into no datagram, or into no message at all.
 constexpr size_t small_answer_records = 128, large_answer_records = message_bytes_max / 12;
 constexpr std::chrono::milliseconds client_timeout(10'000), accept_pause(100);
@@ -60,20 +56,7 @@ std::string closest_domain(const std::set<std::string>& domains, std::string nam
   return name;
 }
 
-// Makes the kernel drop the datagrams of these senders, and of no others.
-bool filter_senders(int socket, const std::set<uint32_t>& senders) {
-  std::vector<sock_filter> code{
-      {BPF_LD | BPF_W | BPF_ABS, 0, 0, uint32_t(SKF_NET_OFF + int(offsetof(iphdr, saddr)))}};
-  for (const uint32_t sender : senders) {
-    code.push_back({BPF_JMP | BPF_JEQ | BPF_K, 0, 1, sender});
-    code.push_back({BPF_RET | BPF_K, 0, 0, 0});
-  }
-  code.push_back({BPF_RET | BPF_K, 0, 0, UINT32_MAX});
-  const sock_fprog program{uint16_t(code.size()), code.data()};
-  return setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof program) == 0;
-}
-
-// Returns the number of datagrams that the filter or a full buffer has dropped. It wraps around.
+// Returns the number of datagrams that a full buffer has dropped. It wraps around.
 uint32_t drops_of(int socket) {
   uint32_t figures[SK_MEMINFO_VARS] = {};
   socklen_t size = sizeof figures;
@@ -129,21 +112,15 @@ void Server::set_resolver(const std::vector<std::string>& configurations,
 
 void Server::stop_accepting() {
   accepting_ = false;
-  drop_in_kernel({});
   datagrams_.cancel();
   acceptor_.cancel();
 }
 
-Client Server::client_at(const asio::ip::address& address) const {
-  const uint32_t ip = address.to_v4().to_uint();
-  const auto found = namespaces_.find(ip);
-  return {found == namespaces_.end() ? "" : found->second, ip};
-}
-
 // Returns null if a limit is reached.
-Server::Slot Server::reserve(const Client& client, const std::string& purpose) {
-  if (pending_.begin(client, purpose))
-    return {this, [this, client, purpose](void*) { pending_.end(client, purpose); }};
+Server::Slot Server::reserve(const asio::ip::address& client, const std::string& purpose) {
+  const uint32_t ip = client.to_v4().to_uint();
+  if (pending_.begin(ip, purpose))
+    return {this, [this, ip, purpose](void*) { pending_.end(ip, purpose); }};
   ++counts_.rejected;
   return {};
 }
@@ -151,27 +128,11 @@ Server::Slot Server::reserve(const Client& client, const std::string& purpose) {
 std::optional<Server::Request> Server::look_up(std::string_view message, bool over_tcp) {
   auto query = parse_query(message);
   if (!query) return std::nullopt;
-  auto local = query->error == Rcode::ok ? zone_->resolve(query->name, query->type,
-                                                          {small_answer_records, random_.next()})
-                                         : Resolution{{query->error}};
+  const size_t records_max = over_tcp ? large_answer_records : small_answer_records;
+  auto local = query->error == Rcode::ok
+                   ? zone_->resolve(query->name, query->type, {records_max, random_.next()})
+                   : Resolution{{query->error}};
   return Request{std::move(*query), over_tcp, std::move(local)};
-}
-
-// Adds the records that look_up() has left out, which only TCP can carry.
-void Server::complete_answer(Request& request, const Client& client) {
-  const auto size = [&] {
-    return request.local->answer.records.size() + request.local->answer.additional.size();
-  };
-  if (!request.local || size() < small_answer_records) return;
-  const auto second = std::chrono::steady_clock::now().time_since_epoch() / std::chrono::seconds(1);
-  if (!large_answers_.allows(client, second)) {
-    ++counts_.rejected;
-    request.local = Resolution{{Rcode::server_failure}};
-    return;
-  }
-  const Query& query = request.query;
-  request.local = zone_->resolve(query.name, query.type, {large_answer_records, random_.next()});
-  large_answers_.spend(client, int64_t(size()));
 }
 
 std::string Server::counted(const Request& request, std::string response) {
@@ -187,7 +148,7 @@ awaitable<std::string> Server::forward(Request& request, asio::ip::address clien
   const std::string name = request.local ? request.local->external_name : query.name;
   const std::string domain = closest_domain(stub_domains_, name);
   request.route = domain.empty() ? Route::UPSTREAM : Route::STUB;
-  Slot slot = reserve(client_at(client), domain + ".");
+  Slot slot = reserve(client, domain + ".");
   if (!slot) co_return request.response();
   const auto began = std::chrono::steady_clock::now();
   auto lookup = resolver_->look_up(escaped_name(request.local ? encode_name(name) : query.question),
@@ -212,48 +173,24 @@ awaitable<void> Server::forward_datagram(Request request, udp::endpoint client) 
   datagrams_.send_to(asio::buffer(response), client, 0, ignored);
 }
 
-void Server::enqueue(const udp::endpoint& client, std::string_view message) {
-  if (!waiting_.push(client_at(client.address()), {client, std::string(message)}))
-    ++counts_.rejected;
-}
-
-void Server::answer(const Datagram& datagram) {
-  auto request = look_up(datagram.message, false);
+void Server::answer(std::string_view message, const udp::endpoint& client) {
+  auto request = look_up(message, false);
   if (!request) return;
   if (request->needs_resolver())
-    return asio::co_spawn(io_, forward_datagram(std::move(*request), datagram.client),
-                          asio::detached);
+    return asio::co_spawn(io_, forward_datagram(std::move(*request), client), asio::detached);
   const std::string response = counted(*request, request->response());
   error_code ignored;  // the client asks again
-  datagrams_.send_to(asio::buffer(response), datagram.client, 0, ignored);
+  datagrams_.send_to(asio::buffer(response), client, 0, ignored);
 }
 
-// A client can send faster than this thread reads, and would fill the buffer that all share.
-void Server::drop_in_kernel(const std::set<uint32_t>& clients) {
-  if (clients != dropped_in_kernel_ && filter_senders(datagrams_.native_handle(), clients))
-    dropped_in_kernel_ = clients;
-}
-
-// Reads more than it answers, so that queries wait in the fair queue and not in the kernel.
 awaitable<void> Server::receive_datagrams() {
   std::string buffer(datagram_bytes_max, '\0');
-  filter_senders(datagrams_.native_handle(), {});  // the previous process may have left a filter
-  while (accepting_ || !waiting_.empty()) {
+  while (accepting_) {
     udp::endpoint client;
     error_code error;
-    if (waiting_.empty()) {
-      const size_t size = co_await datagrams_.async_receive_from(
-          asio::buffer(buffer), client, asio::redirect_error(use_awaitable, error));
-      if (!error) enqueue(client, {buffer.data(), size});
-    } else {
-      co_await asio::post(io_, use_awaitable);
-    }
-    for (size_t i = 0; accepting_ && !error && i < reads_per_turn; ++i) {
-      const size_t size = datagrams_.receive_from(asio::buffer(buffer), client, 0, error);
-      if (!error) enqueue(client, {buffer.data(), size});
-    }
-    for (size_t i = 0; i < answers_per_turn && !waiting_.empty(); ++i) answer(waiting_.pop());
-    if (accepting_) drop_in_kernel(waiting_.paused());
+    const size_t size = co_await datagrams_.async_receive_from(
+        asio::buffer(buffer), client, asio::redirect_error(use_awaitable, error));
+    if (!error) answer({buffer.data(), size}, client);
   }
 }
 
@@ -266,7 +203,6 @@ awaitable<void> Server::serve_connection(tcp::socket socket, Slot slot) {
     std::string message = co_await read_message(socket);
     auto request = look_up(message, true);
     if (!request) co_return;
-    complete_answer(*request, client_at(client));
     if (request->needs_resolver())
       message = co_await forward(*request, client);
     else
@@ -285,7 +221,7 @@ awaitable<void> Server::accept_connections() {
     if (error) {  // usually too many open files
       asio::steady_timer pause(io_, accept_pause);
       co_await pause.async_wait(use_awaitable);
-    } else if (auto slot = reserve(client_at(client.address()), "connections")) {
+    } else if (auto slot = reserve(client.address(), "connections")) {
       asio::co_spawn(io_, serve_connection(std::move(socket), std::move(slot)), asio::detached);
     }
   }

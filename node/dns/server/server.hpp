@@ -6,7 +6,7 @@
 #include <boost/asio/ip/udp.hpp>
 #include <set>
 
-#include "node/dns/fair_queue.hpp"
+#include "node/dns/pending_work.hpp"
 #include "node/dns/server/control.capnp.h"
 #include "node/dns/server/resolver.hpp"
 #include "node/dns/zone.hpp"
@@ -32,10 +32,9 @@ class Server {
   void serve(std::shared_ptr<const Zone> zone);
   void set_resolver(const std::vector<std::string>& configurations,
                     std::set<std::string> stub_domains);
-  void set_namespaces(std::map<uint32_t, std::string> by_ip) { namespaces_ = std::move(by_ip); }
   // Leaves new queries and connections to the next process.
   void stop_accepting();
-  bool is_idle() const { return pending_.empty() && waiting_.empty(); }
+  bool is_idle() const { return pending_.empty(); }
   // Returns the counts since the last call.
   Counts take_counts();
 
@@ -44,21 +43,13 @@ class Server {
   using Task = boost::asio::awaitable<T>;
   using Slot = std::shared_ptr<void>;
   struct Request;
-  struct Datagram {
-    boost::asio::ip::udp::endpoint client;
-    std::string message;
-  };
 
-  Client client_at(const boost::asio::ip::address& address) const;
-  Slot reserve(const Client& client, const std::string& purpose);
+  Slot reserve(const boost::asio::ip::address& client, const std::string& purpose);
   std::optional<Request> look_up(std::string_view message, bool over_tcp);
-  void complete_answer(Request& request, const Client& client);
   std::string counted(const Request& request, std::string response);
   Task<std::string> forward(Request& request, boost::asio::ip::address client);
   Task<void> forward_datagram(Request request, boost::asio::ip::udp::endpoint client);
-  void enqueue(const boost::asio::ip::udp::endpoint& client, std::string_view message);
-  void answer(const Datagram& datagram);
-  void drop_in_kernel(const std::set<uint32_t>& clients);
+  void answer(std::string_view message, const boost::asio::ip::udp::endpoint& client);
   Task<void> receive_datagrams();
   Task<void> serve_connection(boost::asio::ip::tcp::socket socket, Slot slot);
   Task<void> accept_connections();
@@ -66,17 +57,13 @@ class Server {
   boost::asio::io_context& io_;
   boost::asio::ip::udp::socket datagrams_;
   boost::asio::ip::tcp::acceptor acceptor_;
-  std::map<uint32_t, std::string> namespaces_;  // by the address of a pod
   PendingWork pending_;
   std::shared_ptr<const Zone> zone_;
   std::vector<std::string> configurations_;
   std::set<std::string> stub_domains_;
   std::shared_ptr<Resolver> resolver_;
   Counts counts_;
-  FairQueue<Datagram> waiting_;
-  std::set<uint32_t> dropped_in_kernel_;
   uint32_t kernel_drops_ = 0;  // at the last report
-  AnswerBudget large_answers_;
   Random random_{entropy()};
   bool accepting_ = true;
 };

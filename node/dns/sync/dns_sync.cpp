@@ -78,7 +78,6 @@ class DnsSync final : public node::Sync {
     const bool reconfigured = settings.ok() && std::exchange(settings_, *settings) != *settings;
     const bool from_scratch = !was_current || is_new || before != domains();
     if (from_scratch || reconfigured || verify) SHOAL_TRY(send_resolver());
-    SHOAL_TRY(send_pods(view, from_scratch));
     SHOAL_TRY(from_scratch ? send_zone(view) : send_services(view, changed));
     is_current_ = true;
     if (settings.ok()) return {};
@@ -144,29 +143,6 @@ class DnsSync final : public node::Sync {
     }));
   }
 
-  Status send_pods(const objects::View& view, bool from_scratch) {
-    // The actor runs at least this often; see collect_reports().
-    const MonoTime now = system_clock().mono();
-    if (!from_scratch && now < pods_read_ + report_every / 2) return {};
-    pods_read_ = now;
-    std::map<uint32_t, std::string> namespaces;
-    for (const auto& pod : view.by_index<core::Pod>("node", setup_.writer.node)) {
-      const auto ip = parse_ipv4(pod->status.podIP);
-      // Another pod may have the address of one that has finished.
-      const bool finished = pod->status.phase == "Succeeded" || pod->status.phase == "Failed";
-      if (ip && !finished && !pod->spec.hostNetwork) namespaces[*ip] = pod->metadata.namespace_;
-    }
-    if (std::exchange(namespaces_, namespaces) == namespaces && !from_scratch) return {};
-    return send(update_with([&](control::Update::Builder update) {
-      auto list = update.initPods(namespaces.size());
-      unsigned at = 0;
-      for (const auto& [ip, name] : namespaces) {
-        list[at].setIp(ip);
-        list[at++].setNamespace(name.c_str());
-      }
-    }));
-  }
-
   Status send_zone(const objects::View& view) {
     SHOAL_TRY(send(update_with([this](control::Update::Builder update) {
       set_texts(update.initDomains(domains().size()), domains());
@@ -214,8 +190,6 @@ class DnsSync final : public node::Sync {
   node::Writer writer_{"network", setup_.writer};
   network::ServiceIndex index_{"dns"};
   Settings settings_;
-  std::map<uint32_t, std::string> namespaces_;  // by the address of a pod
-  MonoTime pods_read_{};
   std::unique_ptr<node::Child> child_;
   bool is_current_ = false;  // the process has all that `index_` has
   int unanswered_ = 0;
