@@ -9,11 +9,6 @@ endforeach()
 add_test(NAME container_streams COMMAND /usr/bin/python3 -B streams_test.py $<TARGET_FILE:shoal>
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(container_streams PROPERTIES TIMEOUT 1200)
-# This one waits for a timeout and a backoff.
-add_test(NAME container_slow_pulls CONFIGURATIONS Clients
-         COMMAND ${Python3_EXECUTABLE} -B slow_pulls_test.py $<TARGET_FILE:shoal>
-         WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-set_tests_properties(container_slow_pulls PROPERTIES TIMEOUT 1200)
 
 # Only `tools/test --clients` compiles the drivers of Kubernetes' tests, with the flags of the conformance suite.
 add_test(NAME upstream_drivers_build CONFIGURATIONS Clients

@@ -34,19 +34,12 @@ class DifficultPull(images.Pull):
     timeout = None
     hanging, abandoned = threading.Event(), threading.Event()
     stalled, requests, withheld = [], [], set()
-    spoiling = threading.Event()
 
     def do_GET(self):
         self.requests.append(self.path)
         digest = self.path.partition("?")[0].rpartition("/")[2]
         if "/thief/" in self.path and digest in self.withheld:
             self.send_error(404)
-        elif "/spoils/" in self.path and digest in self.withheld:
-            self.send_response(200)
-            self.end_headers()
-            self.wfile.write(bytes(3 << 19))  # containerd stores pieces of 1 MiB
-            self.spoiling.set()
-            self.rfile.read()
         elif "/hangs/" in self.path:
             self.hanging.set()
             self.rfile.read()
@@ -214,19 +207,6 @@ class Images(ContainerTest):
             self.cluster.wait_event(name, "Pulled")
             return sum(layer in path for path in DifficultPull.requests)
         until("a pull that needs no proof", downloads_of_a_new_layer, lambda count: count == 1)
-
-    def test_a_registry_cannot_stall_or_spoil_the_layer_of_another_one(self):
-        image = Image(busybox_layer(), {"text": "common\n", "filler": "x" * (2 << 20)})
-        layers = [self.layout.store("layer.v1.tar", each) for each in image.layers]
-        DifficultPull.withheld.add(layers[1]["digest"])
-        manifest = self.layout.store("manifest.v1+json", self.serve_layers("spoils", image, layers).encode())
-        platforms = [{**manifest, "platform": {"os": "linux", "architecture": image.config["architecture"]}},
-                     {**manifest, "digest": digest_of(b"absent"), "platform": {"os": "linux", "architecture": "s390x"}}]
-        self.serve("common", json.dumps({"schemaVersion": 2, "mediaType": images.MEDIA + "index.v1+json", "manifests": platforms}))
-        theirs = self.tenant("spoiler")
-        self.cluster.api.call("POST", theirs + "/pods", self.pod_of("spoils", "spoils"))
-        until("their download", DifficultPull.spoiling.is_set)
-        self.assertEqual("common\n", self.cluster.output(self.pod_of("common", "common", script="cat /text")))
 
     def test_credentials_for_a_name_without_a_registry(self):
         config = self.cluster.folder / "nodes/n1/containerd.toml"

@@ -19,18 +19,6 @@ using http::GrpcCode;
 
 const GrpcAnswer too_large{GrpcCode::resource_exhausted, "trying to send message larger than max"};
 
-// Counts the jobs of the kinds in `stalled`, and never runs them.
-struct StallingPool : BlockingPool {
-  Status post(BlockingCall call, std::function<void()> job) override {
-    if (!stalled.contains(call.kind)) return threads->post(std::move(call), std::move(job));
-    ++stalled[call.kind];
-    return {};
-  }
-
-  const std::unique_ptr<BlockingPool> threads = make_blocking_pool(8);
-  std::map<std::string, int> stalled;  // used only on the loop
-};
-
 // Methods without an entry in `methods_` answer with an empty message.
 class FakeRuntime : public testing::Test {
  protected:
@@ -73,8 +61,8 @@ class FakeRuntime : public testing::Test {
   }
 
   const std::string folder_ = testing::TempDir() + "shoal-cri-" + std::to_string(getpid());
-  StallingPool pool_;
-  const CriOptions options_{.pool = &pool_,
+  const std::unique_ptr<BlockingPool> pool_ = make_blocking_pool(8);
+  const CriOptions options_{.pool = pool_.get(),
                             .socket = folder_ + "/socket",
                             .pods_dir = folder_ + "/pods",
                             .registries_dir = folder_ + "/registries",
@@ -190,26 +178,16 @@ TEST_F(FakeRuntime, neither_a_false_size_nor_a_failed_removal_stops_garbage_coll
   EXPECT_EQ(present, std::set<std::string>{"b-cannot-be-removed"});
 }
 
-// Scripts replace ctr and the temporary containerd. An export never ends.
+// Scripts replace ctr and the temporary containerd. A pull never ends.
 class FakeContainerd : public FakeRuntime {
  protected:
   void SetUp() override {
-    add_program("ctr", R"(case "$*" in
-        *"images import"*) exec cat;;
-        *"images export"*) : > "$0.exports"; exec sleep 600;;
-      esac)");
+    add_program("ctr", R"(: > "$0.pulls"; exec sleep 600)");
     add_program("unshare", R"(for word; do
         case $word in --address=*) : > "${word#*=}";; esac
       done; exec sleep 600)");
     setenv("PATH", (folder_ + "/bin:" + path_).c_str(), 1);
     FakeRuntime::SetUp();
-    on(method::version, [](auto) { return v1::Version{"containerd", "2.0.0"}; });
-    on(method::image_status, [](auto) {
-      v1::ImageStatusResponse response;
-      response.image.id = "id", response.image.tags = {"r.test/" + std::string(short_pause_name)};
-      return response;
-    });
-    ASSERT_EQ(run(client_.refresh_version()).message(), "");
   }
   void TearDown() override {
     FakeRuntime::TearDown();
@@ -220,84 +198,20 @@ class FakeContainerd : public FakeRuntime {
     ASSERT_EQ(write_driver_file(folder_ + "/bin", name, "#!/bin/sh\n" + script, 0700).message(),
               "");
   }
-  Task<bool> until(std::function<bool()> condition) {
-    const MonoTime deadline = loop_->now() + 60s;
-    while (!condition() && loop_->now() < deadline) co_await pause_for(loop_, 1ms);
-    co_return condition();
-  }
 
   const std::string path_ = getenv("PATH");
 };
 
-TEST_F(FakeContainerd, an_export_stops_when_it_reaches_the_reserve_of_the_disk) {
+TEST_F(FakeContainerd, a_proof_stops_when_it_reaches_the_reserve_of_the_disk) {
   IsolatedPull pull{.folder = folder_ + "/pulls", .free_mib_min = 0};
-  // The disk is full once the export runs. If that does not stop it, the next look cancels it.
+  // The disk is full once the pull runs. If that does not stop it, the next look cancels it.
   const auto cancelled = [&] {
-    return std::filesystem::exists(folder_ + "/bin/ctr.exports") &&
+    return std::filesystem::exists(folder_ + "/bin/ctr.pulls") &&
            std::exchange(pull.free_mib_min, UINT64_MAX) != 0;
   };
-  const Status status = pull_to_archive({options_.socket, "", 300s, cancelled}, pull).status();
+  const Status status = prove_delivery({options_.socket, "", 300s, cancelled}, pull, {});
   EXPECT_TRUE(lacks_disk_space(status)) << status.message();
   EXPECT_TRUE(std::filesystem::is_empty(pull.folder));
-}
-
-// No download with ctr ever ends. Two namespaces pull "app", and a rival pulls another image.
-class StalledPulls : public FakeContainerd {
- protected:
-  void SetUp() override {
-    pool_.stalled = {{"image-pulls", 0}, {"isolated-pulls", 0}};
-    ASSERT_NO_FATAL_FAILURE(FakeContainerd::SetUp());
-    on(method::image_disks, [this](auto) {
-      ++plans_;
-      return v1::ImageDisks{{{.fileSystem = {folder_ + "/images"}}}};
-    });
-    pull_options_.pull_timeout = 40ms;  // second downloads begin after a tenth of it
-    start({{.image = "r.test/app", .pod_namespace = "a"}, {}, RegistryFiles()});
-    start({{.image = "r.test/app", .pod_namespace = "b"}, {}, RegistryFiles()});
-    start({{.image = "r.test/other", .pod_namespace = "rival"}, {}, RegistryFiles()});
-    ASSERT_TRUE(run(until([this] { return plans_ == 3 && isolated() >= 2; })));
-  }
-
-  void start(Pulls::Attempt attempt) {
-    tasks_.start(pulls_.run(std::move(attempt)), [](Result<Image>) {});
-  }
-  int isolated() const { return pool_.stalled.at("isolated-pulls"); }
-  // Lets the downloads that have a plan reach the pool, and returns their number.
-  int await_isolated(int count) {
-    run(until([&] { return isolated() >= count; }));
-    for (int i = 0; i < 3; ++i) (void)run(client_.status(true));
-    loop_->call([&] { count = isolated(); });
-    return count;
-  }
-
-  int plans_ = 0;  // of isolated downloads
-  CriOptions pull_options_ = options_;
-  ImageListing listing_{images_, client_};
-  ImageAccess access_{client_, listing_, options_};
-  Pulls pulls_{images_, access_, client_, pull_options_};
-};
-
-TEST_F(StalledPulls, second_downloads_of_an_image_take_turns_unless_they_have_a_login) {
-  EXPECT_EQ(await_isolated(2), 2) << "one for each image";
-  start({{.image = "r.test/app", .pod_namespace = "c"}, {"ann", "s3cret"}, RegistryFiles()});
-  EXPECT_EQ(await_isolated(3), 3);
-}
-
-// No first download runs beside these, so the import of another namespace would not finish them.
-TEST_F(StalledPulls, a_download_that_repeats_a_failed_one_does_not_wait_for_other_namespaces) {
-  const auto fail_with = [&](GrpcAnswer failure) {
-    loop_->call([&] { on(method::pull_image, [failure](auto) { return failure; }); });
-  };
-  loop_->call([&] { pull_options_.pull_timeout = 600s; });
-  fail_with({GrpcCode::aborted, "failed commit on ref"});
-  start({{.image = "r.test/app", .pod_namespace = "spoiled"}});
-  ASSERT_EQ(await_isolated(3), 3);
-
-  fail_with({GrpcCode::deadline_exceeded, "too slow"});
-  const Pulls::Attempt delayed{{.image = "r.test/app", .pod_namespace = "delayed"}};
-  ASSERT_EQ(run(pulls_.run(delayed)).status().code(), Code::timeout);
-  start(delayed);
-  EXPECT_EQ(await_isolated(4), 4);
 }
 
 }  // namespace

@@ -98,17 +98,6 @@ Task<Result<Image>> ImageAccess::record(ImageRequest request, RegistryLogin logi
   co_return image;
 }
 
-Task<Result<Image>> ImageAccess::without_labels(Task<Result<Image>> import) {
-  records_.open_label_gap();
-  if (const Status saved = co_await save(); !saved.ok()) {
-    records_.close_label_gap();
-    co_return saved;
-  }
-  const auto image = co_await import;
-  if (image.ok()) records_.close_label_gap();
-  co_return image;
-}
-
 Task<Status> ImageAccess::compare_and_save() {
   const MonoTime listed = client_.loop()->now();
   SHOAL_CO_ASSIGN(const auto images, co_await listing_.all());

@@ -24,8 +24,6 @@ class ImageAccess {
   // Runs `pull`, which uses `login`, and records the result. Once the node uses logins, it does not
   // start the pull before the file says so.
   Task<Result<Image>> record(ImageRequest request, RegistryLogin login, Task<Result<Image>> pull);
-  // Runs `import`, which gives containerd private blobs and only then labels them.
-  Task<Result<Image>> without_labels(Task<Result<Image>> import);
   // Removes the records of images that are gone.
   Task<Status> settle() { return changes_.run("", compare_and_save()); }
 

@@ -1,6 +1,5 @@
 #include "node/runtime/cri/isolated_pull.hpp"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <signal.h>
 #include <sys/socket.h>
@@ -75,16 +74,13 @@ class TemporaryContainerd {
     remove_folders({root_, state_});
   }
 
+  // Watches the free space, because any tenant's registry may have claimed the size of the image.
   Status pull() {
     SHOAL_TRY(start());
-    return while_there_is_room([&](const CtrCall& call) { return ctr_pull(call, pull_.pull); });
-  }
-  // The size of the image tells nothing, because any tenant's registry may have claimed it.
-  Status while_there_is_room(const std::function<Status(const CtrCall&)>& work) const {
     Status room;
     CtrCall watched = call_;
     watched.cancelled = [&] { return call_.cancelled() || !(room = check_room()).ok(); };
-    const Status done = work(watched);
+    const Status done = ctr_pull(watched, pull_.pull);
     return room.ok() ? done : room;
   }
   const CtrCall& call() const { return call_; }
@@ -141,20 +137,6 @@ Status prove_delivery(const CtrCall& call, const IsolatedPull& pull, const Image
   if (found.ok() && !image.layers.empty()) found = find_snapshot(there, image.chain_id());
   if (found.code() != Code::internal) return found;
   return {Code::invalid, "the registry has served another image the second time"};
-}
-
-Result<std::shared_ptr<shim::Fd>> pull_to_archive(const CtrCall& call, const IsolatedPull& pull) {
-  TemporaryContainerd temporary(call, pull);
-  SHOAL_TRY(temporary.pull());
-  auto archive =
-      std::make_shared<shim::Fd>(open(pull.folder.c_str(), O_TMPFILE | O_RDWR | O_CLOEXEC, 0600));
-  if (!*archive) return Status(Code::internal, shim::with_errno("cannot write in " + pull.folder));
-  const auto export_image = [&](const CtrCall& there) {
-    return run_ctr(there, {"images", "export", "-", pull.pull.name}, {.output = archive->get()});
-  };
-  SHOAL_TRY(temporary.while_there_is_room(export_image));
-  lseek(archive->get(), 0, SEEK_SET);
-  return archive;
 }
 
 }  // namespace shoal::runtime::cri

@@ -1,8 +1,6 @@
 #pragma once
-// Pulls an image in a temporary containerd, which shares neither content nor locks with the one of
+// Pulls an image in a temporary containerd, which shares no content with the one of
 // the node. See docs/decisions/0051-isolated-pulls.md. All functions block.
-
-#include <memory>
 
 #include "node/runtime/cri/ctr.hpp"
 #include "node/runtime/cri/messages/provenance.hpp"
@@ -22,8 +20,5 @@ void remove_old_pulls(const std::string& socket, const std::string& folder);
 
 // Succeeds only if the registry delivers the configuration and all layers of this image.
 Status prove_delivery(const CtrCall& call, const IsolatedPull& pull, const ImageParts& image);
-
-// Returns an archive of the image, as a file without a name.
-Result<std::shared_ptr<shim::Fd>> pull_to_archive(const CtrCall& call, const IsolatedPull& pull);
 
 }  // namespace shoal::runtime::cri

@@ -9,11 +9,6 @@
 namespace shoal::runtime::cri {
 namespace {
 
-// A download that has had a rival for this long, or for a tenth of its time, is made twice.
-constexpr Duration contested_max = std::chrono::seconds(10);
-constexpr int looks_for_rivals = 4;        // during that time
-constexpr size_t delayed_pulls_max = 256;  // of one namespace
-
 Status find_blobs(const std::set<std::string>& filters, const CtrCall& call) {
   for (const std::string& filter : filters) {
     SHOAL_ASSIGN(const std::string found, ctr_output(call, {"content", "ls", "--quiet", filter}));
@@ -22,13 +17,8 @@ Status find_blobs(const std::set<std::string>& filters, const CtrCall& call) {
   return {};
 }
 
-Status pull_into_cri(const CtrPull& pull, const std::shared_ptr<shim::Fd>& archive,
-                     const CtrCall& call) {
-  Status status;
-  if (archive)
-    status = run_ctr(call, {"images", "import", "--no-unpack", "-"}, {.input = archive->get()});
-  // After an import, this downloads nothing, but it labels the blobs with their source.
-  if (status.ok()) status = ctr_pull(call, pull);
+Status pull_into_cri(const CtrPull& pull, const CtrCall& call) {
+  const Status status = ctr_pull(call, pull);
   SHOAL_TRY(await_cri(call, pull.name));  // a failed pull can leave an image, too
   // A registry can choose ctr's last line, which must not pass for a message of CRI.
   return status.ok() ? status : Status(status.code(), "ctr: " + status.message());
@@ -57,79 +47,11 @@ Task<Result<Image>> Pulls::download_and_verify(Attempt attempt) {
   co_return std::move(image);
 }
 
-// A slow network may not suffice for two downloads. A pull that has timed out beside that of
-// another namespace is therefore repeated with only one, where nothing is shared.
 Task<Result<Image>> Pulls::download(Attempt attempt) {
-  const std::string namespace_ = attempt.request.pod_namespace;
-  const auto own = downloading_.emplace(downloading_.end());
-  own->namespace_ = namespace_, own->image = attempt.request.image;
-  for (Download& other : downloading_)
-    if (own->is_rival(other)) own->met_rival = other.met_rival = true;
-  const AtEnd end{[this, own] { downloading_.erase(own); }};
-  if (take_delayed(attempt.request)) {
-    SHOAL_CO_ASSIGN(const Archive archive, co_await download_isolated(attempt));
-    co_return co_await import_archive(attempt, archive);
-  }
-  const bool had_rival = own->met_rival;
-  Result<Image> image = co_await download_beside_others(attempt, *own);
-  if (image.status().code() == Code::timeout && has_ctr() && (had_rival || own->met_rival)) {
-    auto& delayed = delayed_[namespace_];
-    if (delayed.size() >= delayed_pulls_max) delayed.clear();
-    delayed.insert(attempt.request.image);
-  }
-  co_return std::move(image);
-}
-
-bool Pulls::has_rival(const Download& own) const {
-  return std::ranges::any_of(downloading_, [&](const auto& each) { return own.is_rival(each); });
-}
-
-bool Pulls::take_delayed(const ImageRequest& request) {
-  const auto delayed = delayed_.find(request.pod_namespace);
-  if (delayed == delayed_.end() || !delayed->second.erase(request.image)) return false;
-  if (delayed->second.empty()) delayed_.erase(delayed);
-  return true;
-}
-
-Task<Result<Image>> Pulls::download_beside_others(Attempt attempt, Download& own) {
-  if (!has_ctr()) co_return co_await download_shared(attempt);
-  std::optional<Result<Image>> shared;
-  Archive archive;
-  {
-    Completion<bool> decided(client_.loop());
-    const auto decide = decided.callback();
-    TaskGroup race(client_.loop());
-    race.start(download_shared(attempt), [&](Result<Image> image) {
-      shared.emplace(std::move(image));
-      decide(true);
-    });
-    race.start(download_if_slow(attempt, own), [&](Result<Archive> isolated) {
-      if (!isolated.ok()) return;
-      archive = *isolated;
-      decide(true);
-    });
-    co_await decided;
-  }
-  if (shared) {
-    if (!may_be_spoiled(shared->status())) co_return *shared;
-    const auto isolated = co_await download_isolated(attempt);
-    if (!isolated.ok()) co_return *shared;
-    archive = *isolated;
-  }
-  co_return co_await import_archive(attempt, archive);
-}
-
-Task<Result<Image>> Pulls::import_archive(Attempt attempt, Archive archive) {
-  SHOAL_CO_ASSIGN(const IsolatedPull plan, co_await plan_isolated(attempt));
-  if (attempt.login == RegistryLogin()) co_return co_await download_by_ctr(plan.pull, archive);
-  co_return co_await access_.without_labels(download_by_ctr(plan.pull, archive));
-}
-
-Task<Result<Image>> Pulls::download_shared(Attempt attempt) {
   const std::string& name = attempt.request.image;
   if (attempt.files) {
     const CtrPull pull{name, attempt.login, *attempt.files, options_.registries_dir};
-    co_return co_await download_by_ctr(pull, nullptr);
+    co_return co_await download_by_ctr(pull);
   }
   const auto request = pull_request(name, attempt.login);
   SHOAL_CO_ASSIGN(const auto pulled,
@@ -137,41 +59,14 @@ Task<Result<Image>> Pulls::download_shared(Attempt attempt) {
   co_return co_await images_.find(pulled.id);
 }
 
-Task<Result<Image>> Pulls::download_by_ctr(CtrPull pull, Archive archive) {
-  const Images::CtrJob job = std::bind_front(pull_into_cri, pull, archive);
+Task<Result<Image>> Pulls::download_by_ctr(CtrPull pull) {
+  const Images::CtrJob job = std::bind_front(pull_into_cri, pull);
   SHOAL_CO_ASSIGN(const StoredImage stored,
                   co_await images_.with_ctr("image-pulls", pull.name, job));
   // A registry can serve a manifest that names the configuration of a pushed image.
   if (is_hidden(stored, stored.image.id))
     co_return Status(Code::invalid, "the registry has named an image that was pushed");
   co_return stored.image;
-}
-
-// A rival's registry can feign progress, so the start depends only on the time.
-Task<Result<Pulls::Archive>> Pulls::download_if_slow(Attempt attempt, Download& own) {
-  const Duration gap = std::min(contested_max, options_.pull_timeout / 10) / looks_for_rivals;
-  for (int contested = 0; contested < looks_for_rivals;) {
-    co_await pause_for(client_.loop(), gap);
-    contested = std::exchange(own.met_rival, has_rival(own)) ? contested + 1 : 0;
-  }
-  co_return co_await download_isolated(attempt, true);
-}
-
-// Second downloads of one public image take turns, because one import lets all first ones finish.
-// A registry may be slow for one login, so pulls with a login do not wait.
-Task<Result<Pulls::Archive>> Pulls::download_isolated(Attempt attempt, bool is_second) {
-  SHOAL_CO_ASSIGN(const IsolatedPull plan, co_await plan_isolated(attempt));
-  const auto archive = std::make_shared<Archive>();
-  const Images::CtrJob job = [plan, archive](const CtrCall& call) -> Status {
-    SHOAL_ASSIGN(*archive, pull_to_archive(call, plan));
-    return {};
-  };
-  const std::string public_name =
-      is_second && attempt.login == RegistryLogin() ? plan.pull.name : "";
-  SHOAL_CO_TRY(
-      co_await isolated_.run(attempt.request.pod_namespace,
-                             same_image_.run(public_name, images_.run_job("isolated-pulls", job))));
-  co_return *archive;
 }
 
 Task<Result<IsolatedPull>> Pulls::plan_isolated(Attempt attempt) {

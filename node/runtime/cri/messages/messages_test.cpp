@@ -212,9 +212,6 @@ TEST(CriPulls, tell_their_failures_apart) {
   };
   EXPECT_TRUE(has_not_resolved(failure("failed to resolve reference")));
   EXPECT_FALSE(has_not_resolved(failure(R"(failed to copy: ": failed to resolve reference)")));
-  EXPECT_TRUE(may_be_spoiled(failure("failed commit on ref: unexpected commit digest")));
-  EXPECT_FALSE(may_be_spoiled(failure("failed commit on ref: no space left on device")));
-  EXPECT_FALSE(may_be_spoiled(failure("failed to copy: 429 Too Many Requests")));
 }
 
 TEST(CriImages, of_sandboxes_are_replaced_unless_an_administrator_has_chosen_them) {

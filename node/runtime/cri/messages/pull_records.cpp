@@ -11,7 +11,7 @@
 namespace shoal::runtime::cri {
 namespace {
 
-constexpr std::string_view records_end = "end\n", label_gap = "labels-unreliable";
+constexpr std::string_view records_end = "end\n", unreliable_line = "labels-unreliable";
 
 // Returns true if in doubt. The runtime completes names, and drops "index." from one registry.
 bool may_deliver(const std::string& pulled, const StoredImage& image) {
@@ -52,8 +52,8 @@ PullRecords PullRecords::parse(std::string_view text, MonoTime deadline) {
           deadline);
     else if (words.size() == 2 && words[0] == "registry")
       records.registries_.emplace(words[1]);
-    else if (line == label_gap)
-      records.open_label_gap();
+    else if (line == unreliable_line)
+      records.labels_unreliable_ = true;
     else if (words.size() >= 2 && (words[0] == "public" || words[0] == "private"))
       records.images_[std::string(words[1])] = {words[0] == "public",
                                                 Proofs(words.begin() + 2, words.end())};
@@ -63,13 +63,13 @@ PullRecords PullRecords::parse(std::string_view text, MonoTime deadline) {
   if (damaged) records.abandon_pull(records.begin_pull("", unknown), deadline);
   const auto is_owned = [](const auto& each) { return !each.second.proofs.empty(); };
   if (damaged || (!records.has_used_logins() && std::ranges::any_of(records.images_, is_owned)))
-    records.open_label_gap();  // the registries are not known
+    records.labels_unreliable_ = true;  // the registries are not known
   return records;
 }
 
 std::string PullRecords::print() const {
   std::string text;
-  if (label_gaps_ > 0) text.append(label_gap).append("\n");
+  if (labels_unreliable_) text.append(unreliable_line).append("\n");
   for (const auto& registry : registries_) text += "registry " + registry + "\n";
   for (const auto& [pull, each] : unfinished_)
     text += (each.proofs.empty() ? "anonymous " : "pulling ") + each.name + "\n";
@@ -119,12 +119,12 @@ bool PullRecords::has_owner(const std::string& id) const {
 
 // If two pulls from one host add their paths to a label at once, one of them can get lost.
 bool PullRecords::labels_are_reliable(const oci::Name& name, const Proofs& proofs) const {
-  return label_gaps_ == 0 && std::ranges::none_of(unfinished_, [&](const auto& each) {
-           const Unfinished& pull = each.second;
-           const auto other = oci::parse_name(pull.name);
-           return !pull.proofs.empty() && !share_one(pull.proofs, proofs) && other.ok() &&
-                  host_of(other->registry) == host_of(name.registry) && other->path != name.path;
-         });
+  return !labels_unreliable_ && std::ranges::none_of(unfinished_, [&](const auto& each) {
+    const Unfinished& pull = each.second;
+    const auto other = oci::parse_name(pull.name);
+    return !pull.proofs.empty() && !share_one(pull.proofs, proofs) && other.ok() &&
+           host_of(other->registry) == host_of(name.registry) && other->path != name.path;
+  });
 }
 
 uint64_t PullRecords::begin_pull(const std::string& name, const Proofs& proofs) {
@@ -162,7 +162,7 @@ void PullRecords::abandon_pull(uint64_t pull, MonoTime deadline) {
   if (registries_.size() < registries_max)
     registries_.insert(registry);
   else
-    open_label_gap();
+    labels_unreliable_ = true;
 }
 
 void PullRecords::end_pull(uint64_t pull) {

@@ -33,14 +33,10 @@ class PullRecords {
   bool has_owner(const std::string& id) const;  // whether any login gives access to the image
 
   // Whether containerd may have content that was downloaded with a login.
-  bool has_used_logins() const { return label_gaps_ > 0 || !login_registries().empty(); }
+  bool has_used_logins() const { return labels_unreliable_ || !login_registries().empty(); }
   std::set<std::string> login_registries() const;  // includes those of running pulls
   // Whether containerd's labels name all private sources of the blobs that this pull has used.
   bool labels_are_reliable(const oci::Name& name, const Proofs& proofs) const;
-  // Between these calls, containerd gets private blobs without labels. The gap stays open for ever
-  // unless the second call follows.
-  void open_label_gap() { ++label_gaps_; }
-  void close_label_gap() { --label_gaps_; }
 
   // Notes a pull. Call settle() before, so that it does not affect preloaded images. An anonymous
   // pull has no proofs. Any other needs the image's full name.
@@ -75,7 +71,7 @@ class PullRecords {
   std::map<uint64_t, Unfinished> unfinished_;
   uint64_t last_pull_ = 0;
   std::set<std::string> registries_;
-  size_t label_gaps_ = 0;
+  bool labels_unreliable_ = false;  // `registries_` may lack some
 };
 
 }  // namespace shoal::runtime::cri

@@ -119,7 +119,7 @@ TEST_F(PullRecordsTest, remembers_a_registry_unless_the_pull_has_downloaded_noth
   EXPECT_EQ(records_.login_registries(), std::set<std::string>{"r.test"});
 }
 
-TEST_F(PullRecordsTest, labels_are_unreliable_beside_a_private_pull_from_the_host_or_after_a_gap) {
+TEST_F(PullRecordsTest, labels_are_unreliable_beside_a_private_pull_from_the_host_or_after_damage) {
   const auto reliable = [&](const char* name, const Proofs& proofs = {}) {
     return records_.labels_are_reliable(*oci::parse_name(name), proofs);
   };
@@ -128,7 +128,7 @@ TEST_F(PullRecordsTest, labels_are_unreliable_beside_a_private_pull_from_the_hos
   EXPECT_TRUE(reliable("r.test/sidecar:1", {"ann"}) && reliable("far.test/app:1"));
   records_.end_pull(pull);
   EXPECT_TRUE(reliable("r.test/thief:1"));
-  records_.open_label_gap();
+  records_ = PullRecords::parse("damaged", start_);
   restart();
   EXPECT_FALSE(reliable("far.test/app:1"));
 }

@@ -198,11 +198,6 @@ bool has_not_resolved(const Status& failure) {
   return text.starts_with("\": failed to resolve ") || text.starts_with("ctr: failed to resolve ");
 }
 
-bool may_be_spoiled(const Status& failure) {
-  const auto says = [&](auto text) { return failure.message().find(text) != std::string::npos; };
-  return (says("failed commit") || says("resume write")) && !lacks_disk_space(failure);
-}
-
 // The C library and Go differ in the first letter.
 bool lacks_disk_space(const Status& failure) {
   return failure.message().find("o space left") != std::string::npos;

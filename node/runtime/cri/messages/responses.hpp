@@ -58,8 +58,6 @@ std::optional<std::vector<std::string>> read_diff_ids(const v1::ImageStatusRespo
 std::string read_pulled_name(std::string_view error);
 // Whether a pull of CRI or ctr has failed before it downloaded anything.
 bool has_not_resolved(const Status& failure);
-// Whether a pull may have failed because it continued the download of another one.
-bool may_be_spoiled(const Status& failure);
 bool lacks_disk_space(const Status& failure);
 std::string read_image_folder(const v1::ImageDisks& disks);
 // Returns an empty string if the runtime does not report the image.
