@@ -215,14 +215,7 @@ class SupervisedChild final : public Child {
     const Fd pipe = output_->open_pipe();
     std::vector<int> descriptors{pipe.get(), pipe.get(), control.get()};
     for (const auto& each : sockets_) descriptors.push_back(each.get());
-    if (spec_.preload.empty()) return spawn_child(command, account_, files_, descriptors);
-    SHOAL_ASSIGN(const Fd library, file_in_memory(spec_.preload));
-    descriptors.push_back(library.get());
-    // Only the program gets the variable, and not setpriv, which runs as root.
-    std::vector<std::string> words{
-        "/usr/bin/env", "LD_PRELOAD=/proc/self/fd/" + std::to_string(descriptors.size())};
-    words.insert(words.end(), command.begin(), command.end());
-    return spawn_child(words, account_, files_, descriptors);
+    return spawn_child(command, account_, files_, descriptors);
   }
 
   Status failed(const ChildProcess& process, const std::vector<std::string>& command,
@@ -308,7 +301,7 @@ void remove_child(const std::string& data_dir, const std::string& name) {
 }
 
 std::string program_version(const std::string& path) {
-  struct stat file {};
+  struct stat file{};
   if (stat(path.c_str(), &file) != 0) return "missing";
   return std::to_string(file.st_ino) + "-" + std::to_string(file.st_size) + "-" +
          std::to_string(file.st_mtime);

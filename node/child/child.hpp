@@ -55,7 +55,6 @@ struct ChildSpec {
   std::string data_dir;  // of the node; tells the nodes of one machine apart
   ChildUser user;
   std::vector<ChildSocket> sockets;
-  std::string_view preload;  // the bytes of a library for LD_PRELOAD; may be empty
   // A new process is ready when it has given any answer to this request; see ask().
   std::string ready_request;
   // Tells a process that was replaced to finish its requests and exit. It is killed after

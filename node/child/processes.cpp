@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <pwd.h>
-#include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -76,14 +75,6 @@ Result<ChildAccount> account_of(const ChildUser& user) {
   if (account.user == 0 || account.group == 0)
     return Status(Code::forbidden, "the user " + std::string(user.name) + " must not be root");
   return account;
-}
-
-Result<Fd> file_in_memory(std::string_view content) {
-  Fd file(memfd_create("library", MFD_CLOEXEC | MFD_ALLOW_SEALING));
-  if (!file || write(file.get(), content.data(), content.size()) != std::ssize(content) ||
-      fcntl(file.get(), F_ADD_SEALS, F_SEAL_WRITE | F_SEAL_SHRINK | F_SEAL_GROW) != 0)
-    return failure_to("create a file in memory");
-  return file;
 }
 
 Result<ChildProcess> spawn_child(const std::vector<std::string>& command, ChildAccount account,

@@ -28,9 +28,6 @@ struct ChildAccount {
 };
 Result<ChildAccount> account_of(const ChildUser& user);
 
-// Returns a file that nobody can change. /run may forbid the execution of its files.
-Result<Fd> file_in_memory(std::string_view content);
-
 // `descriptors` become 1, 2, 3 and so on.
 Result<ChildProcess> spawn_child(const std::vector<std::string>& command, ChildAccount account,
                                  const std::string& folder, const std::vector<int>& descriptors);

@@ -13,8 +13,6 @@
 
 namespace shoal::network {
 
-std::span<const std::string_view> preload_library();  // from the folder "preload"
-
 namespace {
 
 constexpr Duration command_timeout = 5s, health_timeout = 2s, check_timeout = 30s;
@@ -73,7 +71,6 @@ Result<std::unique_ptr<Haproxy>> Haproxy::open(const HaproxySetup& setup) {
   node::ChildSpec spec{.name = "ingress",
                        .data_dir = setup.data_dir,
                        .user = node::ingress_user,
-                       .preload = preload_library()[0],
                        .ready_request = "show version\n",
                        .drain_signal = SIGUSR1,
                        .drain_max = haproxy::ReloadPacer::drain_max,

@@ -1,6 +1,5 @@
 // Sends requests through the real HAProxy. reload_test.cpp has the tests of reloads.
 
-#include "actors/net/tls/foreign_certificates.hpp"
 #include "node/ingress/access_log.hpp"
 #include "node/ingress/config/request_work.hpp"
 #include "node/ingress/haproxy_fixture.hpp"
@@ -157,53 +156,6 @@ TEST_F(SlowRequests, do_not_include_the_time_of_other_threads) {
       "function os.clock() others = others + 1 return clock() + others end\n");
   ASSERT_NO_FATAL_FAILURE(apply(fast_ingress));
   for (int i = 0; i < 100; ++i) check("fast.test", path('a', 1));
-}
-
-// Serves requests with the key and the chain in a file, until its input ends.
-constexpr const char* tls_backend = R"(
-import socket, ssl, sys, threading
-context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-context.load_cert_chain(sys.argv[1])
-def serve(listener):
-    while True:
-        try:
-            with context.wrap_socket(listener.accept()[0], server_side=True) as link:
-                link.recv(4096)
-                link.sendall(b"HTTP/1.1 204 OK\r\n\r\n")
-        except OSError:
-            pass
-threading.Thread(target=serve, args=[socket.socket(fileno=int(sys.argv[2]))], daemon=True).start()
-sys.stdin.read()
-)";
-
-TEST_F(RealHaproxy, ends_a_handshake_before_it_decodes_a_costly_chain_of_a_backend) {
-  ASSERT_NO_FATAL_FAILURE(
-      apply(ingress_yaml("default/tls", "tls.test", {{"/", "one"}}, "backend-protocol: HTTPS")));
-  const auto leaf = tls::foreign_certificate(tls::named_curve_key);
-  const auto outcome_with = [&](const std::string& chain) {
-    const std::string file = setup_.data_dir + "/backend.pem";
-    std::ofstream(file) << leaf.key_pem << leaf.certificate_pem << chain;
-    const Fd listener(socket(AF_INET, SOCK_STREAM, 0));
-    wanted_.services["default/one"][0].endpoints = {listen_on(listener)};
-    FILE* backend = popen(
-        fmt::format("python3 -c '{}' {} {}", tls_backend, file, listener.get()).c_str(), "we");
-    // The timeout for connections includes the handshake, so wait until the backend answers.
-    EXPECT_EQ(system(fmt::format("curl -sk --noproxy '*' https://127.0.0.1:{}",
-                                 wanted_.services["default/one"][0].endpoints[0].port)
-                         .c_str()),
-              0);
-    proxy_.reset();
-    update();
-    const std::string outcome = outcome_of(ask("tls.test", "/"));
-    EXPECT_EQ(pclose(backend), 0);
-    return outcome;
-  };
-  std::string chain = leaf.certificate_pem;
-  for (int i = 0; outcome_with(chain) != "204"; ++i)
-    ASSERT_LT(i, 20);  // a busy machine is too slow
-  EXPECT_EQ(outcome_with(tls::foreign_certificate(tls::unnamed_curve_key).certificate_pem), "503");
-  while (chain.size() < 25'000) chain += chain;
-  EXPECT_EQ(outcome_with(chain), "503");
 }
 
 TEST_F(RealHaproxy, survives_an_expression_that_backtracks_without_a_quantifier) {

@@ -1,6 +1,6 @@
 // During a handshake, libssl decodes all certificates of the peer before any callback can refuse
-// them. This definition takes the place of libcrypto's, in shoal's programs and in HAProxy
-// (docs/decisions/0052-costly-curves.md). It needs only the C library.
+// them. This definition takes the place of libcrypto's, so that a client without credentials cannot
+// stall a node (docs/decisions/0052-costly-curves.md).
 
 #include <dlfcn.h>
 #include <openssl/x509.h>
