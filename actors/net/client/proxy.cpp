@@ -7,7 +7,7 @@
 #include <optional>
 #include <set>
 
-#include "actors/net/client/session_shares.hpp"
+#include "actors/net/client/session_counts.hpp"
 #include "actors/runtime/services/io_loop.hpp"
 #include "schema/actor/actor_spec.hpp"
 #include "schema/base/text.hpp"
@@ -16,14 +16,8 @@ namespace shoal::http {
 namespace {
 
 constexpr size_t unsent_input_bytes_max = 256 * 1024;
-constexpr size_t own_requests_reserved = 256;  // so that clients cannot make send() fail
-constexpr size_t proxy_servers_max = 64;       // above this, servers without requests are forgotten
-
-Status evicted() {
-  return {Code::too_many_requests,
-          "this node forwards too many requests and has cancelled this one, which may have reached "
-          "its server"};
-}
+constexpr size_t own_requests_max = 2048;  // of send(), which clients therefore cannot make fail
+constexpr size_t proxy_servers_max = 64;   // above this, servers without requests are forgotten
 
 // Removes the headers that describe one connection and not the message (RFC 9110, 7.6.1).
 Headers end_to_end(const Headers& headers, bool upgrades) {
@@ -83,11 +77,6 @@ class ProxySession final : public std::enable_shared_from_this<ProxySession> {
     client_->on_close(on_own_thread(&ProxySession::client_closed));
   }
 
-  void evict() {
-    evicted_ = true;
-    if (call_) call_->cancel();
-  }
-
  private:
   std::function<void()> on_own_thread(void (ProxySession::*function)()) {
     return [weak = weak_from_this(), function] {
@@ -145,7 +134,7 @@ class ProxySession final : public std::enable_shared_from_this<ProxySession> {
 
   void end(const Status& status) {
     call_ = nullptr;
-    if (!started_) return on_unreachable_(evicted_ ? evicted() : status);
+    if (!started_) return on_unreachable_(status);
     if (!status.ok()) return client_->abort();
     if (!waiting_.empty()) client_->on_close([self = shared_from_this()] {});
     flush();
@@ -156,7 +145,6 @@ class ProxySession final : public std::enable_shared_from_this<ProxySession> {
   const std::function<void(const Status&)> on_unreachable_;
   std::shared_ptr<Call> call_;  // null after its end
   bool started_ = false;
-  bool evicted_ = false;
   std::string waiting_;                   // output that the client has no room for
   std::atomic<size_t> unsent_bytes_ = 0;  // input on its way to the server
   size_t written_bytes_ = 0;              // the part of it that the call already has
@@ -203,26 +191,24 @@ class Proxy::Impl {
   // Starts a request, and calls `release` when it has ended.
   using Job = std::function<void(Client& server, std::function<void()> release)>;
 
-  // The requests of this node itself have no tenant and no `session`.
-  Status submit(size_t sessions_max, const SessionShares::Tenant& tenant,
-                std::weak_ptr<ProxySession> session, ClientOptions options, Job job) {
+  // The requests of this node itself have no tenant.
+  Status submit(std::optional<std::string> tenant, ClientOptions options, Job job) {
     std::lock_guard lock(mutex_);
     if (closed_) return {Code::unavailable, "this node is shutting down"};
-    const auto admission = shares_.admit(tenant, sessions_max);
-    if (!admission)
+    if (!(tenant ? forwarded_.admit(*tenant) : own_requests_ < own_requests_max))
       return {Code::too_many_requests, "this node forwards too many requests; try again"};
+    if (!tenant) ++own_requests_;
     if (!std::exchange(started_, true)) loop->run_in_thread("http-proxy");
-    if (admission->evicted) loop->post([this, id = *admission->evicted] { evict(id); });
-    loop->post([this, id = admission->session, session = std::move(session),
-                options = std::move(options), job = std::move(job)]() mutable {
-      sessions_.emplace(id, std::move(session));
+    loop->post([this, tenant, options = std::move(options), job = std::move(job)]() mutable {
       Pooled& server = find(std::move(options));
       ++server.requests;
-      job(*server.client, [this, id, &server] {
+      job(*server.client, [this, tenant, &server] {
         --server.requests;
-        sessions_.erase(id);
         std::lock_guard lock(mutex_);
-        shares_.release(id);
+        if (tenant)
+          forwarded_.release(*tenant);
+        else
+          --own_requests_;
       });
     });
     return {};
@@ -254,12 +240,6 @@ class Proxy::Impl {
     std::unique_ptr<Client> client;
   };
 
-  void evict(uint64_t id) {
-    const auto found = sessions_.find(id);
-    if (found == sessions_.end()) return;
-    if (const auto session = found->second.lock()) session->evict();
-  }
-
   Pooled& find(ClientOptions options) {
     auto key = pool_key(options);
     if (const auto found = servers_.find(key); found != servers_.end()) return found->second;
@@ -269,13 +249,12 @@ class Proxy::Impl {
     return servers_[std::move(key)] = {0, std::make_unique<Client>(std::move(options))};
   }
 
-  std::mutex mutex_;  // guards the two flags and shares_
+  std::mutex mutex_;  // guards the two flags and the two counts
   bool started_ = false;
   bool closed_ = false;
-  SessionShares shares_;
-  // These two are used on the I/O thread only.
-  std::map<uint64_t, std::weak_ptr<ProxySession>> sessions_;
-  std::map<std::vector<std::string>, Pooled> servers_;
+  SessionCounts forwarded_{proxy_sessions_max};
+  size_t own_requests_ = 0;
+  std::map<std::vector<std::string>, Pooled> servers_;  // used on the I/O thread only
 };
 
 Proxy::Proxy() : impl_(std::make_unique<Impl>()) {}
@@ -301,7 +280,7 @@ void Proxy::forward(std::string tenant, ClientOptions server, ClientRequest requ
                     std::function<void(const Status&)> on_unreachable) {
   auto session = std::make_shared<ProxySession>(impl_->loop, std::move(client), on_unreachable);
   const Status accepted =
-      impl_->submit(proxy_sessions_max, std::move(tenant), session, std::move(server),
+      impl_->submit(std::move(tenant), std::move(server),
                     [session, request = std::move(request)](Client& to, auto release) {
                       session->run(to, request, std::move(release));
                     });
@@ -311,7 +290,7 @@ void Proxy::forward(std::string tenant, ClientOptions server, ClientRequest requ
 void Proxy::send(ClientOptions server, ClientRequest request,
                  std::function<void(Result<Response>)> done) {
   const Status accepted =
-      impl_->submit(proxy_sessions_max + own_requests_reserved, std::nullopt, {}, std::move(server),
+      impl_->submit(std::nullopt, std::move(server),
                     [done, request = std::move(request)](Client& to, auto release) {
                       (void)to.send(request, [done, release](Result<Response> response) {
                         release();

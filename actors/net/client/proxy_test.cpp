@@ -197,7 +197,7 @@ TEST_F(Relayed, an_unreachable_server_is_reported) {
   EXPECT_EQ(response->status, 503);
 }
 
-TEST_F(Relayed, tenants_whose_servers_hang_leave_sessions_for_others) {
+TEST_F(Relayed, a_tenant_whose_servers_hang_leaves_sessions_for_others) {
   std::promise<std::shared_ptr<Exchange>> asked;
   answer = [&](std::shared_ptr<Exchange> exchange) { asked.set_value(std::move(exchange)); };
   const auto call = read();
@@ -221,12 +221,10 @@ TEST_F(Relayed, tenants_whose_servers_hang_leave_sessions_for_others) {
     return count - refused;
   };
   EXPECT_EQ(accepted(1, proxy_sessions_max), proxy_sessions_max / 4 * 3);
-  EXPECT_EQ(accepted(2, proxy_sessions_max), proxy_sessions_max / 16 * 3);
-  for (int n = 3; n < 15; ++n) accepted(n, proxy_sessions_max);
-  EXPECT_EQ(accepted(15, 1), 1u);
+  EXPECT_EQ(accepted(2, proxy_sessions_max), proxy_sessions_max / 4);
+  EXPECT_EQ(accepted(3, 1), 0u);
   resume.set_value();
   proxy.close();
-  EXPECT_GT(refused, 0u) << "the evicted sessions have ended with too_many_requests";
   client->respond({200, {}, {}});
   EXPECT_TRUE(wait_for_end().ok());
 }

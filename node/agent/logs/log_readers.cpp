@@ -67,10 +67,6 @@ bool may_grow(const objects::View& view, const ReadLog& ask, const LogPlace& pla
          status->restartCount == static_cast<int32_t>(place.key.attempt);
 }
 
-Status too_many_readers() {
-  return {Code::unavailable, "too many readers of logs on this node"};
-}
-
 enum class Handover : uint8_t { complete, reader_busy, reader_gone };
 
 }  // namespace
@@ -81,7 +77,6 @@ struct LogReaders::Session {
   ReadLog ask;
   LogPlace place;
   LogText text;
-  uint64_t number;  // in shares_
   uint64_t offset = 0;
   std::string text_out{};   // read, and not handed over yet
   size_t handed_over = 0;   // bytes of text_out
@@ -111,24 +106,19 @@ Handover LogReaders::Session::deliver() {
 void LogReaders::add(const ReadLog& ask) {
   auto place = find_log(setup_, setup_.view(), ask);
   if (!place.ok()) return ask.done.answer(place.status());
-  const auto admitted = shares_.admit(ask.namespace_, log_readers_max);
-  if (!admitted) return ask.done.answer(too_many_readers());
-  if (admitted->evicted) evicted_.insert(*admitted->evicted);
-  read(std::make_shared<Session>(
-      Session{ask, std::move(*place), LogText(ask.options), admitted->session}));
+  if (!readers_.admit(ask.namespace_))
+    return ask.done.answer(Status(Code::unavailable, "too many readers of logs on this node"));
+  read(std::make_shared<Session>(Session{ask, std::move(*place), LogText(ask.options)}));
 }
 
 void LogReaders::read(const std::shared_ptr<Session>& session) {
   auto again = [this, session](Duration d) {
-    (void)context_.later(
-        d, [this, session] { read(session); }, "read_log");
+    (void)context_.later(d, [this, session] { read(session); }, "read_log");
   };
   auto end = [this, session](Result<Done> result) {
-    shares_.release(session->number);
-    evicted_.erase(session->number);
+    readers_.release(session->ask.namespace_);
     session->ask.done.answer(std::move(result));
   };
-  if (evicted_.contains(session->number)) return end(too_many_readers());
   Handover delivered = session->deliver();
   if (delivered == Handover::reader_busy) return again(log_reader_gap);
   if (delivered == Handover::reader_gone || session->over) return end(Done{});

@@ -3,7 +3,7 @@
 // schema/messages/agent.capnp. Each reader has one read in progress at a time, which starts the
 // next.
 
-#include "actors/net/client/session_shares.hpp"
+#include "actors/net/client/session_counts.hpp"
 #include "node/agent/logs/log_text.hpp"
 #include "node/agent/parts/setup.hpp"
 #include "schema/actor/actor.hpp"
@@ -26,8 +26,7 @@ class LogReaders {
 
   Context& context_;
   const AgentSetup& setup_;
-  http::SessionShares shares_;  // of the namespaces
-  std::set<uint64_t> evicted_;  // readers that must end
+  http::SessionCounts readers_{log_readers_max};  // by namespace
 };
 
 }  // namespace shoal::agent
