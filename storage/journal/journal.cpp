@@ -74,34 +74,17 @@ std::vector<Draft> drafts_of(const log::Transaction& transaction, const Cause& c
 }
 
 void Journal::add(RecordPtr record) {
-  const std::string_view namespace_ = store::split_key(record->key).namespace_;
-  auto share = shares_.find(namespace_);
-  if (share == shares_.end()) share = shares_.emplace(std::string(namespace_), Share{}).first;
-  share->second.records.push_back(records_.insert(records_.end(), std::move(record)));
-  if (share->second.records.size() > bounds_.namespace_records_max) {
-    const Revision dropped = drop_oldest(share);
-    share->second.forgotten = std::max(share->second.forgotten, dropped);
-  } else if (records_.size() > bounds_.records_max) {
-    const auto oldest = shares_.find(store::split_key(records_.front()->key).namespace_);
-    forgotten_ = std::max(forgotten_, drop_oldest(oldest));
-    if (oldest->second.records.empty()) shares_.erase(oldest);
-  }
-}
-
-Revision Journal::drop_oldest(Shares::iterator share) {
-  const auto oldest = share->second.records.front();
-  const Revision revision = (*oldest)->revision;
-  share->second.records.pop_front();
-  records_.erase(oldest);
-  return revision;
+  records_.push_back(std::move(record));
+  if (records_.size() <= records_max_) return;
+  forgotten_ = std::max(forgotten_, records_.front()->revision);
+  records_.pop_front();
 }
 
 Journal::Selection Journal::select(std::string_view namespace_) const {
   Selection selection{{}, forgotten_};
-  for (const auto& [name, share] : shares_) {
-    if (!namespace_.empty() && !name.empty() && name != namespace_) continue;
-    for (const auto& record : share.records) selection.records.push_back(*record);
-    selection.forgotten = std::max(selection.forgotten, share.forgotten);
+  for (const RecordPtr& record : records_) {
+    const std::string_view own = store::split_key(record->key).namespace_;
+    if (namespace_.empty() || own.empty() || own == namespace_) selection.records.push_back(record);
   }
   return selection;
 }

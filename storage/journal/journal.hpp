@@ -2,8 +2,7 @@
 // The journal of a node contains its last committed writes with their causes, in memory. Pure, and
 // not thread safe: replica::WriteJournal adds the lock and the clock.
 
-#include <list>
-#include <map>
+#include <deque>
 #include <memory>
 #include <string_view>
 #include <vector>
@@ -29,40 +28,24 @@ std::vector<Draft> drafts_of(const log::Transaction& transaction, const Cause& c
 
 using RecordPtr = std::shared_ptr<const Record>;
 
-struct JournalBounds {
-  size_t records_max = 16384;
-  // One namespace can push out no more records of the others than this. The cluster-scoped objects
-  // count as one namespace.
-  size_t namespace_records_max = 4096;
-};
-
 class Journal {
  public:
-  explicit Journal(JournalBounds bounds = {}) : bounds_(bounds) {}
+  explicit Journal(size_t records_max = 16384) : records_max_(records_max) {}
 
-  // Drops the oldest record of the namespace, or of the journal, if that is full.
+  // Drops the oldest record if the journal is full.
   void add(RecordPtr record);
 
   struct Selection {
-    std::vector<RecordPtr> records;  // by namespace, and oldest first in each
+    std::vector<RecordPtr> records;  // oldest first
     Revision forgotten;              // see Page
   };
   // Returns the records of a namespace and of cluster-scoped objects, or all if it is empty.
   Selection select(std::string_view namespace_) const;
 
  private:
-  using Records = std::list<RecordPtr>;
-  struct Share {
-    std::list<Records::iterator> records;  // oldest first; never empty
-    Revision forgotten;                    // because of the namespace's own limit
-  };
-  using Shares = std::map<std::string, Share, std::less<>>;
-  Revision drop_oldest(Shares::iterator share);
-
-  JournalBounds bounds_;
-  Records records_;  // oldest first
-  Shares shares_;
-  Revision forgotten_;  // because of the limit of the whole journal
+  size_t records_max_;
+  std::deque<RecordPtr> records_;  // oldest first
+  Revision forgotten_;
 };
 
 }  // namespace shoal::journal

@@ -67,16 +67,16 @@ class SmallJournal : public testing::Test {
   }
 
  private:
-  Journal journal_{{.records_max = 6, .namespace_records_max = 2}};
+  Journal journal_{6};
   Revision last_;
 };
 
-TEST_F(SmallJournal, a_flood_pushes_out_only_its_own_records) {
+TEST_F(SmallJournal, selects_one_namespace_and_the_cluster_scoped_objects) {
   add("/nodes/n1");
   add("/pods/quiet/p", 2);
-  add("/pods/loud/p", 100);
+  add("/pods/loud/p", 2);
   EXPECT_EQ(read("quiet"), "1 2 3 forgotten 0");
-  EXPECT_EQ(read("loud"), "1 102 103 forgotten 101");
+  EXPECT_EQ(read("loud"), "1 4 5 forgotten 0");
 }
 
 TEST_F(SmallJournal, a_full_journal_drops_the_oldest_record) {
