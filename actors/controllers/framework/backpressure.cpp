@@ -31,26 +31,15 @@ void Backpressure::see_pod(Revision created, const ObjectChange& change, MonoTim
   if (starts && !change.before && !starting_.contains(created)) {
     forget_old(now);
     if (starting_.empty()) last_start_ = now;
-    const auto count = counts_.try_emplace(change.metadata().namespace_).first;
-    load_ += ++count->second <= namespace_starting_pods_max;
-    starting_.emplace(created, Starting{count, now});
-  } else if (const auto pod = starts ? starting_.end() : starting_.find(created);
-             pod != starting_.end()) {
-    forget(pod);
+    starting_.emplace(created, now);
+  } else if (!starts && starting_.erase(created) > 0) {
     last_start_ = now;
   }
 }
 
-void Backpressure::forget(std::map<Revision, Starting>::iterator pod) {
-  const auto count = pod->second.namespace_;
-  load_ -= count->second-- <= namespace_starting_pods_max;
-  if (count->second == 0) counts_.erase(count);
-  starting_.erase(pod);
-}
-
 void Backpressure::forget_old(MonoTime now) {
-  while (!starting_.empty() && now - starting_.begin()->second.since >= starting_age_max)
-    forget(starting_.begin());
+  while (!starting_.empty() && now - starting_.begin()->second >= starting_age_max)
+    starting_.erase(starting_.begin());
 }
 
 uint32_t Backpressure::begin(const ObjectName& name, MonoTime now) {
@@ -59,8 +48,7 @@ uint32_t Backpressure::begin(const ObjectName& name, MonoTime now) {
     return turn->second.pods > small_plan_pods_max ? unlimited_pods : small_plan_pods_max;
   }
   forget_old(now);
-  const bool is_next = !small_.by_namespace.contains(name.namespace_);
-  return is_next && has_room(small_, name.namespace_, now) ? small_plan_pods_max : 0;
+  return small_.workloads.empty() && has_room(small_, now) ? small_plan_pods_max : 0;
 }
 
 void Backpressure::planned(const ObjectName& name, uint32_t pods, uint32_t pods_max) {
@@ -86,16 +74,12 @@ bool Backpressure::end(const ObjectName& name) {
 void Backpressure::wait(const ObjectName& name, uint32_t pods) {
   if (!waiting_.insert_or_assign(name, pods).second) return;
   Line& line = pods > small_plan_pods_max ? large_ : small_;
-  const auto [names, is_first] = line.by_namespace.try_emplace(name.namespace_);
-  names->second.push_back(name);
-  if (is_first) line.namespaces.push_back(name.namespace_);
+  line.workloads.push_back(name);
 }
 
-bool Backpressure::has_room(const Line& line, const std::string& namespace_, MonoTime now) const {
-  if (now - last_start_ >= no_start_max) return true;
-  const auto count = counts_.find(namespace_);
-  return load_ < starting_pods_max + line.extra_pods &&
-         (count == counts_.end() || count->second < namespace_starting_pods_max + line.extra_pods);
+bool Backpressure::has_room(const Line& line, MonoTime now) const {
+  return now - last_start_ >= no_start_max ||
+         starting_.size() < starting_pods_max + line.extra_pods;
 }
 
 size_t Backpressure::pods_of_turns(MonoTime now) const {
@@ -106,22 +90,11 @@ size_t Backpressure::pods_of_turns(MonoTime now) const {
 }
 
 bool Backpressure::advance(Line& line, MonoTime now, std::vector<ObjectName>& out) {
-  if (line.namespaces.empty()) return false;
-  auto next = line.namespaces.begin();
-  if (line.advanced > now - turn_period_max) {
-    if (!has_room(line, "", now) || pods_of_turns(now) >= pods_burst_max) return false;
-    next = std::ranges::find_if(line.namespaces,
-                                [&](const auto& each) { return has_room(line, each, now); });
-    if (next == line.namespaces.end()) return false;
-  }
-  const auto names = line.by_namespace.find(*next);
-  line.namespaces.erase(next);
-  const ObjectName& name = out.emplace_back(std::move(names->second.front()));
-  names->second.pop_front();
-  if (names->second.empty())
-    line.by_namespace.erase(names);
-  else
-    line.namespaces.push_back(name.namespace_);
+  if (line.workloads.empty()) return false;
+  const bool is_overdue = line.advanced <= now - turn_period_max;
+  if (!is_overdue && (!has_room(line, now) || pods_of_turns(now) >= pods_burst_max)) return false;
+  const ObjectName& name = out.emplace_back(std::move(line.workloads.front()));
+  line.workloads.pop_front();
   turns_[name] = {waiting_.extract(name).mapped(), now};
   line.advanced = now;
   return true;

@@ -6,7 +6,6 @@
 // No workload waits for pods that will not start:
 // - A pod counts only until the scheduler or its agent has reported on it, and for 10 s at most.
 // - If none of the pods starts for a second, their number is ignored until one does.
-// - The pods of one namespace cannot reach the limit alone, and namespaces take turns.
 // - Small plans have a higher limit and a line of their own.
 // - Each line advances every 3 s, whatever the number of pods is.
 //
@@ -23,9 +22,9 @@ namespace shoal::controllers {
 
 inline constexpr uint32_t small_plan_pods_max = 32;
 inline constexpr uint32_t unlimited_pods = UINT32_MAX;
-// No turn is given at these numbers of starting pods: in the cluster, and in the namespace.
-inline constexpr size_t starting_pods_max = 1250, namespace_starting_pods_max = 1000;
-inline constexpr size_t small_plans_extra_pods = 1000;  // added to both limits for small plans
+// No turn is given at this number of starting pods.
+inline constexpr size_t starting_pods_max = 1000;
+inline constexpr size_t small_plans_extra_pods = 1000;  // added to that limit for small plans
 inline constexpr Duration starting_age_max = std::chrono::seconds(10);
 inline constexpr Duration no_start_max = std::chrono::seconds(1);
 inline constexpr Duration turn_period_max = std::chrono::seconds(3);
@@ -47,8 +46,7 @@ class Backpressure {
  private:
   struct Line {
     size_t extra_pods = 0;
-    std::map<std::string, std::deque<ObjectName>> by_namespace = {};
-    std::deque<std::string> namespaces = {};  // the keys of by_namespace, the next one first
+    std::deque<ObjectName> workloads = {};  // the next one first
     MonoTime advanced = MonoTime::min();
   };
   struct Turn {
@@ -57,23 +55,15 @@ class Backpressure {
     bool begun = false;
     bool was_full = false;  // the workload probably needs further pods
   };
-  using Counts = std::map<std::string, size_t>;
-  struct Starting {
-    Counts::iterator namespace_;
-    MonoTime since{};
-  };
 
   void wait(const ObjectName& name, uint32_t pods);
   bool advance(Line& line, MonoTime now, std::vector<ObjectName>& out);
-  bool has_room(const Line& line, const std::string& namespace_, MonoTime now) const;
+  bool has_room(const Line& line, MonoTime now) const;
   size_t pods_of_turns(MonoTime now) const;
-  void forget(std::map<Revision, Starting>::iterator pod);
   void forget_old(MonoTime now);
 
   bool creates_pods_ = false;              // most controllers never do, and count nothing
-  std::map<Revision, Starting> starting_;  // by the revision of the creation
-  Counts counts_;                          // of starting_, by namespace
-  size_t load_ = 0;  // the sum of counts_, each taken up to namespace_starting_pods_max
+  std::map<Revision, MonoTime> starting_;  // since when, by the revision of the creation
   MonoTime last_start_{};
   Line small_{small_plans_extra_pods}, large_;
   std::map<ObjectName, uint32_t> waiting_;  // the workloads in the lines, with their pods

@@ -93,7 +93,7 @@ TEST(Backpressure, also_limits_many_small_workloads) {
   EXPECT_LE(cluster.queue_max, starting_pods_max + small_plans_extra_pods + 500);
 }
 
-TEST(Backpressure, a_small_plan_does_not_wait_behind_large_ones_of_its_namespace) {
+TEST(Backpressure, a_small_plan_does_not_wait_behind_large_ones) {
   PacedCluster cluster;
   for (int i = 0; i < 100; ++i) cluster.scale_up("a", std::to_string(i), 250);
   cluster.run_for(3s);
@@ -101,20 +101,7 @@ TEST(Backpressure, a_small_plan_does_not_wait_behind_large_ones_of_its_namespace
   EXPECT_EQ(cluster.time_to_create("a", "small"), cluster.step);
 }
 
-TEST(Backpressure, the_flood_of_one_namespace_does_not_delay_another) {
-  for (const bool stuck : {false, true}) {
-    PacedCluster cluster;
-    if (stuck) cluster.stuck_namespaces = {"flood"};
-    for (int i = 0; i < 100; ++i) cluster.scale_up("flood", std::to_string(i), 10'000);
-    for (int i = 0; i < 20; ++i) {
-      cluster.run_for(700ms);
-      cluster.scale_up("other", "web", 100);
-      EXPECT_LE(cluster.time_to_create("other", "web"), 5 * cluster.step) << stuck << i;
-    }
-  }
-}
-
-TEST(Backpressure, a_line_advances_although_stuck_pods_of_several_namespaces_reach_the_limit) {
+TEST(Backpressure, a_line_advances_although_stuck_pods_reach_the_limit) {
   PacedCluster cluster;
   cluster.stuck_namespaces = {"a", "b"};
   cluster.scale_up("a", "flood", starting_pods_max / 2);
@@ -132,7 +119,7 @@ TEST(Backpressure, a_line_advances_although_stuck_pods_of_several_namespaces_rea
 TEST(Backpressure, a_dead_scheduler_delays_creations_only_once) {
   PacedCluster cluster;
   cluster.starts_per_step = 0;
-  cluster.scale_up("a", "web", namespace_starting_pods_max);
+  cluster.scale_up("a", "web", starting_pods_max);
   EXPECT_LT(cluster.time_to_create("a", "web"), 100ms);
   cluster.scale_up("a", "large", 10'000);
   EXPECT_LT(cluster.time_to_create("a", "large"), no_start_max + 500ms);

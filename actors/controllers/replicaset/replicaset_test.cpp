@@ -35,7 +35,7 @@ TEST(ReplicaSet, waits_only_briefly_for_a_scheduler_that_does_nothing) {
   world.run_for(1s);
   apps::ReplicaSet set;
   set.metadata.namespace_ = "default", set.metadata.name = "web";
-  set.spec.replicas = namespace_starting_pods_max + 600;
+  set.spec.replicas = starting_pods_max + 600;
   set.spec.template_.metadata.labels["app"] = "web";
   set.spec.selector.emplace().matchLabels = set.spec.template_.metadata.labels;
   auto& container = set.spec.template_.spec.containers.emplace_back();
@@ -43,9 +43,9 @@ TEST(ReplicaSet, waits_only_briefly_for_a_scheduler_that_does_nothing) {
   world.model().put(objects::View::kind_of<apps::ReplicaSet>(), schema::Box::of(set));
   const auto pods = [&] { return world.model().view().snapshot().count("/pods/"); };
   world.run_for(no_start_max / 2);
-  EXPECT_EQ(pods(), namespace_starting_pods_max);
+  EXPECT_EQ(pods(), starting_pods_max);
   world.run_for(no_start_max + 200ms);
-  EXPECT_EQ(pods(), namespace_starting_pods_max + 600);
+  EXPECT_EQ(pods(), starting_pods_max + 600);
   world.run_for(2s);
   for (const auto& event : world.model().view().list<core::Event>("default"))
     EXPECT_EQ(event->reason, "SuccessfulCreate");
