@@ -282,7 +282,7 @@ TEST_F(HostileWorker, cannot_flood_the_store) {
     next.metadata.name = "own." + std::to_string(events);
     if (write(create_of(next)) != Code::ok) break;
   }
-  EXPECT_EQ(events, 1000u) << "the other half is for other namespaces";
+  EXPECT_EQ(events, 1000u);
   EXPECT_EQ(last_.code(), Code::too_many_requests);
   while (pods < 300 && write(create_of(mirror(std::to_string(pods) + "-w1"))) == Code::ok)
     if (++pods == confine::mirror_pods_max) pass(1s);

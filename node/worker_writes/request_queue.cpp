@@ -4,27 +4,6 @@
 
 namespace shoal::node {
 
-bool SharedBucket::take(const std::string& tenant, double amount, const Rate& rate, MonoTime now) {
-  constexpr size_t tenants_max = 256;  // further ones share one debt
-  const std::chrono::duration<double> passed = now - std::exchange(at_, now);
-  double credit = passed.count() * rate.per_second, free = rate.burst;
-  // The smallest debts come first, so that the larger ones get the credit that they leave.
-  std::vector<double*> ascending;
-  for (auto& [name, debt] : debts_) ascending.push_back(&debt);
-  std::ranges::sort(ascending, {}, [](const double* debt) { return *debt; });
-  size_t left = ascending.size();
-  for (double* debt : ascending) {
-    const double paid = std::min(*debt, credit / double(left--));
-    credit -= paid, *debt -= paid, free -= *debt;
-  }
-  std::erase_if(debts_, [](const auto& each) { return each.second <= 0; });
-  const bool has_own = debts_.size() < tenants_max || tenant.empty() || debts_.contains(tenant);
-  double& debt = debts_[has_own ? tenant : "/others"];
-  if (debt + amount > free) return false;
-  debt += amount;
-  return true;
-}
-
 void RequestQueue::add(const cluster::Member& from, RemoteMessage request) {
   if (const Status status = enqueue(from, request); !status.ok())
     return request.reply.answer(status);
@@ -77,7 +56,7 @@ void RequestQueue::wake() {
   (void)actors_[next_actor_++ % actors_.size()].send(RequestsWait{});
 }
 
-Status RequestQueue::spend(const cluster::Member& worker, const std::string& tenant, Budget budget,
+Status RequestQueue::spend(const cluster::Member& worker, bool about_node, Budget budget,
                            size_t amount) {
   const Rate rates[] = {bounds_.request_bytes, bounds_.log_bytes, bounds_.events,
                         bounds_.creations};
@@ -85,8 +64,14 @@ Status RequestQueue::spend(const cluster::Member& worker, const std::string& ten
   const bool is_bytes = budget == Budget::request_bytes || budget == Budget::log_bytes;
   if (is_bytes) rate.per_second *= 1 + worker.simulated_nodes / 16.0;
   const std::lock_guard lock(mutex_);
-  if (shares_[worker.name].budgets[budget].take(tenant, double(amount), rate, clock_.mono()))
+  Bucket& bucket = shares_[worker.name].budgets[{about_node, budget}];
+  const MonoTime now = clock_.mono();
+  const std::chrono::duration<double> passed = now - std::exchange(bucket.updated, now);
+  bucket.used = std::max(0.0, bucket.used - passed.count() * rate.per_second);
+  if (bucket.used + double(amount) <= rate.burst) {
+    bucket.used += double(amount);
     return {};
+  }
   return {Code::too_many_requests,
           "the worker " + worker.name +
               (is_bytes ? " writes too much" : " creates too many such objects") +

@@ -22,28 +22,16 @@ struct Rate {
   double burst = 0, per_second = 0;
 };
 
-// A token bucket that tenants share. A tenant may owe at most as much as remains free, and the
-// rate pays off all debts equally. A single tenant therefore gets half of the burst and the whole
-// rate, and greedy tenants leave room for the others.
-class SharedBucket {
- public:
-  bool take(const std::string& tenant, double amount, const Rate& rate, MonoTime now);
-
- private:
-  std::map<std::string, double> debts_;
-  MonoTime at_{};
-};
-
 struct WorkerBounds {
   size_t request_max_bytes = 256u << 10;
   size_t waiting_max = 1024, waiting_max_bytes = 8u << 20;
   // Requests in progress. A worker gets active_min of them even if all together are at the bound.
   size_t active_min = 4, active_max = 256, all_active_max = 1024;
   // Each simulated node adds a sixteenth to these two rates.
-  Rate request_bytes{32 << 20, 1 << 20};
-  Rate log_bytes{64 << 20, 2 << 20};  // a small request can rewrite a large object
-  Rate events{2000, 5};
-  Rate creations{512, 2};  // of mirror pods, certificate requests and quarantine records
+  Rate request_bytes{16 << 20, 1 << 20};
+  Rate log_bytes{32 << 20, 2 << 20};  // a small request can rewrite a large object
+  Rate events{1000, 5};
+  Rate creations{256, 2};  // of mirror pods, certificate requests and quarantine records
   size_t deleted_pods_max = 256;
 };
 
@@ -65,19 +53,23 @@ class RequestQueue : public std::enable_shared_from_this<RequestQueue> {
   void add(const cluster::Member& from, RemoteMessage request);
   std::optional<Turn> take();
 
-  // Code::too_many_requests: the tenant (see tenant_of()) has used its share of the budget.
-  Status spend(const cluster::Member& worker, const std::string& tenant, Budget budget,
-               size_t amount = 1);
+  // Code::too_many_requests: the worker has used up the budget. The requests that are
+  // `about_node` (see is_about_node()) have budgets of their own.
+  Status spend(const cluster::Member& worker, bool about_node, Budget budget, size_t amount = 1);
   // The Events of a pod may arrive after its deletion.
   void note_deletion(const NodeName& worker, std::string pod);
   bool has_deleted(const NodeName& worker, const std::string& pod);
 
  private:
+  struct Bucket {
+    double used = 0;
+    MonoTime updated{};
+  };
   struct Share {
     std::shared_ptr<const cluster::Member> member;
     std::deque<RemoteMessage> waiting;
     size_t waiting_bytes = 0, active = 0;
-    std::map<Budget, SharedBucket> budgets;
+    std::map<std::pair<bool, Budget>, Bucket> budgets;
     std::deque<std::string> deleted_pods;
   };
   Status enqueue(const cluster::Member& from, RemoteMessage& request);

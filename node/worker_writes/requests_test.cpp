@@ -157,9 +157,9 @@ TEST_F(WorkerRequest, takes_turns_with_other_workers_within_bounds) {
   EXPECT_EQ(take_all(), "baa");
 }
 
-TEST_F(WorkerRequest, pays_for_the_stored_object_from_the_share_of_its_namespace) {
+TEST_F(WorkerRequest, pays_for_the_stored_object) {
   setup_->queue = std::make_shared<RequestQueue>(std::vector{replica_actor_}, clock_,
-                                                 WorkerBounds{.log_bytes = {400 << 10, 1 << 10}});
+                                                 WorkerBounds{.log_bytes = {250 << 10, 1 << 10}});
   add<core::Namespace>("metadata: {name: greedy}");
   add<core::ServiceAccount>("metadata: {name: default, namespace: greedy}");
   add<core::Pod>(
@@ -175,49 +175,21 @@ TEST_F(WorkerRequest, pays_for_the_stored_object_from_the_share_of_its_namespace
   EXPECT_EQ(flip(), Code::ok);
   EXPECT_EQ(flip(), Code::too_many_requests);
   const MonoTime before = clock_.mono();
-  EXPECT_TRUE(has_changed(write_honestly(running())));
-  EXPECT_EQ(clock_.mono(), before) << "another namespace does not wait";
-  pass(70s);
-  EXPECT_EQ(flip(), Code::ok) << "the worker repeats the request until the share allows it";
+  EXPECT_TRUE(has_changed(write_honestly(objects::create_of(
+      from_yaml<coordination::Lease>("metadata: {name: w1, namespace: kube-node-lease}")))));
+  EXPECT_EQ(clock_.mono(), before) << "the node's own objects do not wait";
+  pass(20s);
+  EXPECT_EQ(flip(), Code::ok) << "the worker repeats the request until the rate allows it";
 }
 
 TEST_F(WorkerRequest, pays_for_its_size_also_if_it_is_refused) {
   setup_->queue = std::make_shared<RequestQueue>(std::vector{replica_actor_}, clock_,
-                                                 WorkerBounds{.request_bytes = {4 << 10, 0}});
+                                                 WorkerBounds{.request_bytes = {2 << 10, 0}});
   for (const Code code : {Code::forbidden, Code::forbidden, Code::too_many_requests})
     EXPECT_EQ(ask(PodTokenOrder{"greedy", "pod", "uid", "", 1}).code(), code);
-  EXPECT_EQ(ask(PodTokenOrder{"other", "pod", "uid", "", 1}).code(), Code::forbidden);
 }
 
-TEST(SharedBucket, gives_the_whole_rate_and_keeps_room_for_modest_tenants) {
-  for (const int greedy : {1, 10}) {
-    SharedBucket bucket;
-    int taken = 0;
-    for (int second = 0; second <= 100; ++second) {
-      const MonoTime now = MonoTime{} + std::chrono::seconds(second);
-      for (int tenant = 0; tenant < greedy; ++tenant)
-        while (bucket.take(std::to_string(tenant), 1, {1000, 100}, now)) ++taken;
-      if (second % 10 == 9) {
-        EXPECT_TRUE(bucket.take("modest", 1, {1000, 100}, now)) << second;
-      }
-    }
-    EXPECT_GE(taken, 100 * 100);
-    EXPECT_LE(taken, 100 * 100 + 1000);
-  }
-}
-
-TEST(SharedBucket, passes_on_the_credit_that_a_small_debt_does_not_need) {
-  for (const char* modest : {"a", "z"}) {
-    SharedBucket bucket;
-    ASSERT_TRUE(bucket.take(modest, 1, {1000, 100}, MonoTime{}));
-    ASSERT_TRUE(bucket.take("greedy", 499, {1000, 100}, MonoTime{}));
-    int taken = 0;
-    while (bucket.take("greedy", 1, {1000, 100}, MonoTime(1s))) ++taken;
-    EXPECT_EQ(taken, 100) << modest;
-  }
-}
-
-TEST_F(WorkerRequest, does_not_wait_behind_those_of_another_namespace) {
+TEST_F(WorkerRequest, about_the_node_does_not_wait_behind_others) {
   std::deque<RemoteMessage> held;
   link_ = [&](RemoteMessage& request) {
     if (request.bytes.view().find("greedy") == std::string::npos) return true;
@@ -228,31 +200,11 @@ TEST_F(WorkerRequest, does_not_wait_behind_those_of_another_namespace) {
     (void)writes_.send(NodeRequest{"w1", PodTokenOrder{"greedy", "pod", "uid", "", 1}, {}});
     system_->run_ready();
   }
-  EXPECT_EQ(held.size(), requests_in_flight_max / 2);
+  EXPECT_EQ(held.size(), requests_in_flight_max);
   const MonoTime before = clock_.mono();
-  EXPECT_TRUE(has_changed(write_honestly(running())));
   EXPECT_TRUE(has_changed(write_honestly(objects::create_of(
       from_yaml<coordination::Lease>("metadata: {name: w1, namespace: kube-node-lease}")))));
   EXPECT_EQ(clock_.mono(), before);
-  link_ = [](RemoteMessage&) { return false; };
-}
-
-TEST_F(WorkerRequest, of_the_node_goes_first_and_namespaces_take_turns) {
-  std::deque<RemoteMessage> held;
-  link_ = [&](RemoteMessage& request) { return held.push_back(std::move(request)), false; };
-  const auto order = [&](const std::string& tenant) {
-    (void)writes_.send(NodeRequest{"w1", PodTokenOrder{tenant, "pod", "uid", "", 1}, {}});
-  };
-  for (size_t i = 0; i < requests_in_flight_max; ++i) order(std::to_string(i));
-  for (const char* tenant : {"first", "first", "second"}) order(tenant);
-  (void)writes_.send(NodeRequest{"w1", raw(objects::update_of(stored<core::Node>("w1"))), {}});
-  system_->run_ready();
-  for (const char* next : {"nodes", "first", "second", "first"}) {
-    RemoteMessage last = std::move(held.back());
-    last.reply.answer(Status(Code::forbidden, "frees one place"));
-    system_->run_ready();
-    EXPECT_NE(held.back().bytes.view().find(next), std::string::npos) << next;
-  }
   link_ = [](RemoteMessage&) { return false; };
 }
 

@@ -30,8 +30,7 @@ constexpr size_t request_min_bytes = 1024;  // a smaller request costs as much
 // These texts of a worker reach the terminals of administrators.
 std::string printable_label(std::string_view text) {
   std::string out(text.substr(0, label_max_bytes));
-  std::ranges::replace_if(
-      out, [](unsigned char c) { return c < ' ' || c > '~'; }, '?');
+  std::ranges::replace_if(out, [](unsigned char c) { return c < ' ' || c > '~'; }, '?');
   return out;
 }
 
@@ -122,7 +121,7 @@ void WorkerWritesActor::begin(RequestQueue::Turn turn) {
       Job{std::move(turn), std::move(std::get<NodeRequest>(*mail)), admission_});
   const NodeName& claimed = job->request.node;
   const cluster::Member& worker = *job->turn.worker;
-  if (const Status paid = setup_->queue->spend(worker, tenant_of(job->request),
+  if (const Status paid = setup_->queue->spend(worker, is_about_node(job->request),
                                                RequestQueue::Budget::request_bytes, bytes);
       !paid.ok())
     return job->end(paid);
@@ -165,7 +164,7 @@ void WorkerWritesActor::begin_audit(Job& job, api::Attributes wanted) {
 
 Status WorkerWritesActor::spend(Job& job, RequestQueue::Budget budget) {
   if (std::exchange(job.has_paid, true)) return {};
-  return setup_->queue->spend(*job.turn.worker, tenant_of(job.request), budget);
+  return setup_->queue->spend(*job.turn.worker, is_about_node(job.request), budget);
 }
 
 void WorkerWritesActor::judge(const JobPtr& job, const objects::View& view,
@@ -278,7 +277,7 @@ void WorkerWritesActor::propose(const JobPtr& job, log::Transaction transaction,
   size_t bytes = 0;
   for (const auto& write : transaction.writes)
     bytes += write.key.size() + (write.body ? write.body->size() : 0);
-  if (const Status paid = setup_->queue->spend(*job->turn.worker, tenant_of(job->request),
+  if (const Status paid = setup_->queue->spend(*job->turn.worker, is_about_node(job->request),
                                                RequestQueue::Budget::log_bytes, bytes);
       !paid.ok())
     return job->end(paid);

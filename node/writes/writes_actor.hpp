@@ -1,11 +1,10 @@
 #pragma once
 // WritesActor passes the requests of a worker to its upstream, a limited number at a time. Those
-// about the node itself go first, and namespaces take turns. It repeats a request until a replica
-// has decided on it, and answers when the worker's state shows the result. If it is killed, all
-// open requests fail, and their senders try again.
+// about the node itself wait for no others. It repeats a request until a replica has decided on it,
+// and answers when the worker's state shows the result. If it is killed, all open requests fail,
+// and their senders try again.
 
 #include <deque>
-#include <map>
 
 #include "node/writes/writes.capnp.hpp"
 #include "schema/actor/actor.hpp"
@@ -16,11 +15,12 @@ namespace shoal::node {
 
 inline constexpr std::string_view writes_target = "writes";
 inline constexpr Duration request_deadline = 25s;  // less than the senders wait
-inline constexpr size_t requests_in_flight_max = 512, requests_queued_max = 16384;
+// For the requests about the node, and again for all others.
+inline constexpr size_t requests_in_flight_max = 256, requests_queued_max = 16384;
 
-// Names whose share of a worker's bounds the request uses; usually, this is its namespace.
-// The name is empty for the Node, its Lease and its CSINode.
-std::string tenant_of(const NodeRequest& request);
+// Whether the request writes the Node, its Lease or its CSINode. Such requests have bounds of their
+// own, so that the pods of a worker cannot make it look dead.
+bool is_about_node(const NodeRequest& request);
 
 struct WritesSetup {
   // Cluster::ask_upstream() for writes_target.
@@ -42,11 +42,10 @@ class WritesActor final : public Actor<WritesActor, WritesMail> {
   using OpenPtr = std::shared_ptr<Open>;
   struct Lane {
     std::deque<OpenPtr> waiting;
-    size_t in_flight = 0;
+    size_t in_flight = 0;  // including those that wait for their next attempt
   };
-  using Lanes = std::map<std::string, Lane>;  // by tenant_of(); none is idle
-  Lanes::iterator next_lane();
-  void send_queued();
+  Lane& lane_of(const NodeRequest& request) { return is_about_node(request) ? node_ : others_; }
+  void send_queued(Lane& lane);
   void finish(const Open& open, NodeAnswer answer);
   void send(const OpenPtr& open);
   void failed(const OpenPtr& open, const Status& why);
@@ -54,10 +53,7 @@ class WritesActor final : public Actor<WritesActor, WritesMail> {
   void expire_waits();
 
   const WritesSetup setup_;
-  Lanes lanes_;
-  std::string last_tenant_;
-  size_t queued_ = 0;
-  size_t in_flight_ = 0;  // including those that wait for their next attempt
+  Lane node_, others_;
   bool expiring_ = false;
 };
 
