@@ -82,7 +82,6 @@ void TestNode::make_cluster(Identity identity) {
   setup.spread_after = 100ms;
   setup.disk = disk.get();
   setup.raft = raft;
-  if (machine_.catches_up) setup.catch_up = {raft, gate, system_clock()};
   setup.proposer = proposer;
   setup.leadership = &leadership;
   setup.shards = machine_.shards;

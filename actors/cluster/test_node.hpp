@@ -72,7 +72,6 @@ struct TestMachine {
   uint16_t port = 0;   // the port of its last start
   log::Levels levels;  // the feature levels of the program at its next start
   std::string zone;
-  bool catches_up = false;  // otherwise, its next node takes its own state for current
   size_t flush_due = store::flush_due_bytes;
   std::atomic<uint64_t> free_mib{800};  // free space on its disk of 1000 MiB
   const std::shared_ptr<HostedShards> shards = std::make_shared<HostedShards>(

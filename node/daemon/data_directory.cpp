@@ -134,8 +134,6 @@ Status enter_as(const Options& options, MemberId id, StateParts& parts) {
     log_warning("loopback_advertised",
                 {{"remedy", "set --advertise: other machines cannot reach this node at " +
                                 options.advertise}});
-  if (options.edge_flag)
-    log_warning("flag_deprecated", {{"remedy", "replace --edge with --worker"}});
   parts.self = member_of(options, id);
   SHOAL_ASSIGN(parts.identity,
                cluster::enter_cluster(entry_of(options, parts.self), system_clock()));

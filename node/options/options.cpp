@@ -172,7 +172,6 @@ void add_worker_flags(po::options_description& flags) {
   auto add = flags.add_options();
   add("worker", po::bool_switch(),
       "join as a worker, without a replica and keys (default: after the first nine nodes)");
-  add("edge", po::bool_switch(), "deprecated name of --worker");
   add("worker-simulated-nodes-max", po::value<uint32_t>(),
       "how many nodes each worker may simulate. Give every replica the same value (default: 0)");
 }
@@ -490,8 +489,7 @@ Result<Options> from_flags(const po::variables_map& given) {
   o.init = given["init"].as<bool>();
   o.dev = given["dev"].as<bool>();
   o.witness = given["witness"].as<bool>();
-  o.edge_flag = given["edge"].as<bool>();
-  o.worker = given["worker"].as<bool>() || o.edge_flag;
+  o.worker = given["worker"].as<bool>();
   o.lease_bound_statefulsets = given["lease-bound-statefulsets"].as<bool>();
   o.allow_faults = given["allow-faults"].as<bool>();
   o.no_guard = given["no-guard"].as<bool>();

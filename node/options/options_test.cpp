@@ -21,10 +21,10 @@ TEST(Options, further_names_of_the_certificate_are_checked) {
     EXPECT_TRUE(refused({"--name=a", "--tls-san=a", flag}).starts_with("--tls-san: ")) << flag;
 }
 
-TEST(Options, edge_is_the_deprecated_name_of_worker) {
-  const auto run = parse({"--name=a", "--edge", "--worker-simulated-nodes-max=7"});
+TEST(Options, a_worker_can_simulate_nodes) {
+  const auto run = parse({"--name=a", "--worker", "--worker-simulated-nodes-max=7"});
   ASSERT_TRUE(run.ok());
-  EXPECT_TRUE(run->options.worker && run->options.edge_flag);
+  EXPECT_TRUE(run->options.worker);
   EXPECT_EQ(run->options.worker_simulated_nodes_max, 7u);
 }
 

@@ -108,8 +108,6 @@ Status add_credentials_issuer(Parts& node) {
 }
 
 Status add_worker_ports(Parts& node) {
-  // An older version may have left these credentials.
-  unlink((node.options.data_dir + "/admin.kubeconfig").c_str());
   SHOAL_ASSIGN(ActorSpec relay, relay_actor(node));
   node.add(supervisor("api", {}, {std::move(relay)}, node.api_actors.supervisor)
                .on(Scheduler::requests));

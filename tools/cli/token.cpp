@@ -32,7 +32,6 @@ Status run_token_create(const Arguments& arguments) {
   const std::string role = arguments.get("role");
   const auto parsed = cluster::parse_join_role(role);
   if (!parsed) return {Code::bad_request, "--role is node, worker or witness, not '" + role + "'"};
-  if (role == "edge") say("warning: the role edge is deprecated; use --role worker");
   SHOAL_ASSIGN(const int64_t seconds, arguments.seconds("ttl"));
   SHOAL_ASSIGN(const auto made, ask_tokens(arguments, cluster::CreateToken{*parsed, seconds}));
   if (arguments.json()) {

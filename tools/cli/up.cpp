@@ -21,9 +21,7 @@ Result<local::UpOptions> read_options(const Arguments& arguments) {
   local::UpOptions options;
   options.name = arguments.get("name");
   SHOAL_ASSIGN(options.nodes, arguments.number("nodes"));
-  const bool old_name = arguments.has("edge-nodes");
-  if (old_name) say("warning: --edge-nodes is deprecated; use --workers");
-  SHOAL_ASSIGN(options.workers, arguments.number(old_name ? "edge-nodes" : "workers"));
+  SHOAL_ASSIGN(options.workers, arguments.number("workers"));
   if (options.workers < 0 || options.workers >= std::max(options.nodes, 1))
     return Status(Code::bad_request, "--workers must be at least 0 and less than --nodes");
   SHOAL_ASSIGN(options.simulated_nodes, arguments.number("simulated-nodes"));
@@ -99,7 +97,6 @@ Command up_command() {
            {"runtime", "R", "cri (default, if root has containerd), process or simulated"},
            {"simulated-nodes", "M", "total number of additional simulated nodes", "0"},
            {"workers", "K", "how many of the nodes are workers, without a replica and keys", "0"},
-           {"edge-nodes", "K", "deprecated name of --workers"},
            {"timeout", "SECONDS", "how long a node may take to be ready", "60"},
            {"programs", "FOLDER", "directory of shoald and shoal-guard (default: that of shoal)"},
            {"json", "", "print the cluster as one JSON object at the end"}},

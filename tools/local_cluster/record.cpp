@@ -88,8 +88,7 @@ Result<ClusterRecord> read_record(simdjson::dom::element json, const std::string
   SHOAL_ASSIGN(record.plan, plan_cluster(options));
   record.runtime = std::string(std::string_view(json["runtime"]));
   record.simulated_nodes = static_cast<int>(int64_t(json["simulated_nodes"]));
-  for (const char* name : {"edge_nodes", "workers"})  // the first is that of older versions
-    if (json[name].is_int64()) record.workers = static_cast<int>(int64_t(json[name]));
+  record.workers = static_cast<int>(int64_t(json["workers"]));
   for (auto flag : simdjson::dom::array(json["flags"])) {
     record.flags.emplace_back(std::string_view(flag));
   }

@@ -58,7 +58,7 @@ NodeState state_of(const json::Value& peer, const json::Value& raft, const json:
   state.stalled =
       is_true_at(peer, {"status", "stalled"}) || is_true_at(peer, {"status", "declaredDead"});
   const std::string role = text_at(peer, {"status", "role"});
-  state.worker = role == "Worker" || role == "Edge";  // the name in older versions
+  state.worker = role == "Worker";
   state.learner =
       !element_with(array_at(raft, {"configuration", "learners"}), {}, state.name).is_null();
   const auto& progress = element_with(array_at(raft, {"peers"}), {"name"}, state.name);

@@ -125,13 +125,7 @@ Status found(const EntryOptions& options, const Files& files, WallTime now) {
   return log::claim_directory(options.data_dir, secrets.cluster);
 }
 
-void warn_of_known_keys() {
-  log_warning("worker_knew_keys",
-              {{"remedy",
-                "this worker has had the keys of the cluster, and has deleted them; when all nodes "
-                "run this version, run `shoal rotate all` on a replica"}});
-}
-
+// A removed replica can join again as a worker.
 Status delete_keys(const EntryOptions& options, const Files& files) {
   bool found = false;
   for (const std::string& path :
@@ -141,7 +135,11 @@ Status delete_keys(const EntryOptions& options, const Files& files) {
     found |= fs::remove(path, error) && path.starts_with(files.directory);
     if (error) return {Code::internal, "cannot delete " + path + ": " + error.message()};
   }
-  if (found) warn_of_known_keys();
+  if (found)
+    log_warning("worker_knew_keys",
+                {{"remedy",
+                  "this worker has had the keys of the cluster, and has deleted them; run `shoal "
+                  "rotate all` on a replica"}});
   return {};
 }
 
@@ -159,8 +157,6 @@ Status enter_by_answer(const EntryOptions& options, const Files& files, const Jo
                answer.ca_key_pem, answer.service_account_key_pem,
                answer.data_key,   answer.rotated_keys};
     SHOAL_TRY(tls::Authority::from_pem(secrets.ca_certificate_pem, secrets.ca_key_pem));
-  } else if (!answer.data_key.empty()) {
-    warn_of_known_keys();  // an older replica has answered
   }
   if (!answer.issuer.empty()) SHOAL_TRY(keep_join_issuer(files.directory, answer.issuer));
   SHOAL_TRY(write_secrets(files, secrets));

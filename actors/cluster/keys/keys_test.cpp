@@ -116,10 +116,10 @@ TEST_F(Rotation, a_new_key_is_not_used_before_a_node_that_joined_meanwhile_has_i
 }
 
 TEST_F(Rotation, a_worker_gets_no_new_key_and_is_not_waited_for) {
-  std::shared_ptr<NodeKeys> former_edge;
+  std::shared_ptr<NodeKeys> worker;
   for (const bool published : {false, true}) {
     const NodeName name = published ? "w2" : "w1";
-    former_edge = join(name, published);
+    worker = join(name, published);
     auto member = cluster::members_of(state()).at(name);
     member.worker = true;
     commit({.writes = {{.key = cluster::member_key(name), .uid = name, .body = encode(member)}}});
@@ -128,7 +128,7 @@ TEST_F(Rotation, a_worker_gets_no_new_key_and_is_not_waited_for) {
   EXPECT_EQ(rotation_status(state(), *n1->current()).phase, RotationPhase::complete);
   EXPECT_EQ(record_of(state()).envelopes.size(), 1u);
   create("a");
-  EXPECT_FALSE(reads(*former_edge, "a"));
+  EXPECT_FALSE(reads(*worker, "a"));
 }
 
 TEST_F(Rotation, outdated_plans_are_refused) {

@@ -200,14 +200,13 @@ void let_join(const ClusterContextPtr& cluster, const JoinHello& hello, JoinDone
   }));
 }
 
-bool register_self(const ClusterContextPtr& cluster, bool knows_workers) {
+bool register_self(const ClusterContextPtr& cluster) {
   const auto snapshot = cluster->snapshot();
   const auto stored = cluster->records.of(snapshot);
   const Members& known = stored->all;
   Member self = with_known_role(cluster->setup.self, known);
   if (self.worker) return true;  // this state is older than the node's promotion
   self.pin = cluster->setup.identity.key.pin;
-  self.knows_workers = knows_workers;
   auto mine = known.find(self.name);
   if (mine == known.end() && snapshot.get(member_key(self.name))) {
     // The record cannot be decoded, and this node knows what it should contain.
@@ -243,9 +242,7 @@ void note_program(const ClusterContextPtr& cluster, const NodeName& from, const 
   auto stored =
       object ? decode_member(store::body_of(*object)) : Result<Member>(Code::not_found, "");
   if (!stored.ok() || reported.id != stored->id) return;
-  if (reported.levels() == stored->levels() && reported.knows_workers == stored->knows_workers)
-    return;
-  stored->knows_workers = reported.knows_workers;
+  if (reported.levels() == stored->levels()) return;
   stored->set_levels(reported.levels());
   log::Transaction transaction;
   put_member(transaction, *stored, object);

@@ -14,9 +14,8 @@ using JoinDone = std::function<void(Result<Bytes>)>;
 void let_join(const ClusterContextPtr& cluster, const JoinHello& hello, JoinDone done);
 
 // Writes this node's own record if it is missing or if its address or program has changed. Returns
-// true if nothing has to be written or if another node must do it. `knows_workers` is the value of
-// that field in the record.
-bool register_self(const ClusterContextPtr& cluster, bool knows_workers);
+// true if nothing has to be written or if another node must do it.
+bool register_self(const ClusterContextPtr& cluster);
 
 // Updates the record of a witness with the version of its program. Witnesses have no proposer to do
 // this themselves.

@@ -49,8 +49,7 @@ void MembersActor::reconcile() {
   if (cluster_->witness())
     return report_levels();  // never leads, and was registered when it joined
   if (cluster_->worker()) return report_record();
-  exclude_older_programs();
-  if (!register_self(cluster_, excludes_older_)) rounds_.soon();
+  if (!register_self(cluster_)) rounds_.soon();
   if (!cluster_->leads()) return;
   write_token_file();
   drop_expired_tokens();

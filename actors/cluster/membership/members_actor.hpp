@@ -27,7 +27,6 @@ class MembersActor final : public Actor<MembersActor, MembersMail> {
   bool knows_members(const raft::RaftStatus& status) const;
   void judge(const raft::RaftStatus& status);
   void raise_level(const raft::RaftStatus& status);
-  void exclude_older_programs();
   void report_levels();
   void report_record();
   void take_answer(const RecordAnswer& answer);
@@ -46,7 +45,6 @@ class MembersActor final : public Actor<MembersActor, MembersMail> {
   bool asking_ = false;  // waits for a status or for a change of the configuration
   bool requeue_after_ = false;
   bool raising_ = false;
-  bool excluding_ = false, excludes_older_ = false;
   bool reporting_ = false;
   MonoTime report_due_{};
   std::string refusal_;  // of the last report

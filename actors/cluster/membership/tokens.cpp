@@ -20,9 +20,6 @@ struct NewToken {
 Result<NewToken> new_token(const ClusterContext& cluster, Duration lifetime, JoinRole role) {
   const auto state = cluster.snapshot();
   SHOAL_ASSIGN(const auto validity, token_validity(cluster));
-  // An older replica would answer this token with the keys.
-  if (role == JoinRole::worker)
-    SHOAL_TRY(check_programs_know_workers(cluster.records.of(state)->all));
   if (valid_tokens(state, validity).size() >= join_tokens_max)
     return Status(Code::conflict, "there are too many join tokens; use `shoal token revoke`");
   const JoinToken token{cluster.setup.identity.secrets.cluster, tls::random_token(token_id_length),

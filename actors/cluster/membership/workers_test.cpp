@@ -4,7 +4,6 @@
 #include "actors/cluster/identity/ask_to_join.hpp"
 #include "actors/cluster/membership/worker_records.hpp"
 #include "actors/cluster/rules/member.capnp.hpp"
-#include "actors/cluster/rules/upgrade.hpp"
 #include "actors/cluster/rules/worker_host.hpp"
 #include "actors/cluster/three_nodes.hpp"
 
@@ -75,7 +74,6 @@ class JoinedWorker : public testing::Test {
 TEST_F(JoinedWorker, gets_the_keys_only_after_its_promotion) {
   EXPECT_TRUE(record().worker);
   EXPECT_EQ(identity_.secrets.data_key + identity_.secrets.ca_key_pem, "");
-  EXPECT_FALSE(three_.m1.reported("worker_knew_keys")) << "the answer has contained keys";
   EXPECT_EQ(identity_.join_issuer, parse_token(entry_.token)->issuer);
   EXPECT_GT(node().disk->store().snapshot().origin_instance(log::node_origin("w")), 0u);
 
@@ -95,7 +93,7 @@ TEST_F(JoinedWorker, gets_the_keys_only_after_its_promotion) {
   EXPECT_EQ(promoted->secrets.data_key.size(), 32u);
 }
 
-TEST_F(JoinedWorker, deletes_the_keys_that_it_had_as_an_edge_node) {
+TEST_F(JoinedWorker, deletes_the_keys_that_it_had_as_a_replica) {
   const auto secrets = read_cluster_secrets(three_.m1.data_dir + "/identity");
   ASSERT_TRUE(keep_cluster_secrets(machine_.data_dir + "/identity", *secrets).ok());
   ASSERT_TRUE(has_file("ca.key"));
@@ -157,32 +155,6 @@ TEST_F(JoinedWorker, loses_its_connection_with_a_frame_that_no_worker_needs) {
   };
   EXPECT_TRUE(eventually([&] { return send(4'000'000) == Code::too_large; })) << "it was read";
   EXPECT_EQ(send(8u << 20), Code::unavailable);
-}
-
-TEST_F(JoinedWorker, is_the_last_one_while_a_replica_can_go_back_to_an_older_program) {
-  const std::string directory = three_.m1.data_dir;
-  const auto format = [&] { return (*log::read_version(directory))->format; };
-  const auto asking = [&] { return administer(CreateToken{JoinRole::worker, 3600}).status(); };
-  const auto propose = [&](const log::Transaction& transaction) {
-    return TestNode::wait<store::Outcome>([&](auto reply) {
-      node().proposer.send_unbounded(replica::Propose{transaction, 10s, reply});
-    });
-  };
-  ASSERT_TRUE(eventually([&] { return propose(hold_level()).ok(); }));
-  three_.nodes.erase("n1");  // the hold is then only in its log
-  ASSERT_TRUE(log::write_version(directory, {identity_.secrets.cluster, 1}).ok());
-  three_.m1.catches_up = true;
-  three_.nodes["n1"] = std::make_unique<TestNode>(three_.m1);
-  ASSERT_TRUE(eventually([&] {
-    const Members members = members_of(node().disk->store().snapshot());
-    return members.contains("n1") && !members.at("n1").knows_workers;
-  }));
-  EXPECT_TRUE(eventually(
-      [&] { return asking().message().find("shoal upgrade finalize") != std::string::npos; }));
-  EXPECT_EQ(format(), 1u);
-  ASSERT_TRUE(eventually([&] { return propose(let_level_rise()).ok(); }));
-  EXPECT_TRUE(eventually([&] { return asking().ok(); }));
-  EXPECT_EQ(format(), 2u);
 }
 
 TEST(MemberDirectory, finds_no_worker_by_its_id_and_ends_the_link_of_a_replaced_key) {

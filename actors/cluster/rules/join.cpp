@@ -98,18 +98,6 @@ Status check_worker_range(const store::Snapshot& snapshot, const Member& worker,
                                " and contain no node; change or omit --pod-cidr"};
 }
 
-// This also concerns a member that returns with an empty data directory, which has no format yet.
-// An edge node with an older program has the keys already.
-Status check_program(const Member& member, bool is_new, const Members& known) {
-  const auto is_keyless = [](const auto& each) {
-    return each.second.worker && each.second.knows_workers;
-  };
-  if (member.knows_workers || !(member.worker ? is_new : std::ranges::any_of(known, is_keyless)))
-    return {};
-  return {Code::forbidden, "the shoald of " + member.name +
-                               " is too old for a cluster with workers; upgrade it first"};
-}
-
 Status check_new_member(const store::Snapshot& snapshot, const Member& member, JoinRole allowed,
                         const Members& known) {
   if (!simulating_host(member.name).empty())
@@ -120,9 +108,8 @@ Status check_new_member(const store::Snapshot& snapshot, const Member& member, J
             "the name " + member.name + " belongs to a member whose record is unreadable"};
   if (known.size() >= members_max)
     return {Code::too_many_requests, "the cluster has the maximum number of members"};
-  if (!member.worker) return {};
-  if (allowed == JoinRole::worker) SHOAL_TRY(check_worker_range(snapshot, member, known));
-  return check_programs_know_workers(known);
+  if (!member.worker || allowed != JoinRole::worker) return {};
+  return check_worker_range(snapshot, member, known);
 }
 
 // `before` is null for a new worker. One that returns keeps its pod range and its verdicts.
@@ -158,7 +145,6 @@ Result<Member> admit(const store::Snapshot& snapshot, const JoinRequest& request
     return Status(Code::conflict, "this member id belongs to " + same->name);
   if (!own && known.contains(member.name))
     return Status(Code::already_exists, "the name " + member.name + " belongs to another node");
-  SHOAL_TRY(check_program(member, !own, known));
   if (!own) SHOAL_TRY(check_new_member(snapshot, member, allowed, known));
   member.generation = own ? own->generation + (own->id != member.id) : 0;
   if (member.worker) return worker_record(member, own, known, simulated_nodes_max);

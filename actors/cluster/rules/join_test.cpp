@@ -197,29 +197,6 @@ TEST(Join, a_returning_worker_changes_only_its_own_facts) {
             record);
 }
 
-TEST(Join, workers_and_older_programs_exclude_each_other) {
-  JoinedCluster cluster;
-  Member older = machine_as("a", JoinRole::node);
-  older.knows_workers = false;
-  EXPECT_EQ(cluster.join(older, "node"), "Forbidden");
-  EXPECT_EQ(cluster.join(older, "worker"), "Forbidden");
-  cluster.write(member_key("a"), encode(older));
-  EXPECT_EQ(cluster.join_as_each("b", "node"), "node ServiceUnavailable witness");
-  EXPECT_EQ(cluster.join(machine_as("worker", JoinRole::worker), ""), "worker");
-}
-
-TEST(Join, an_older_program_does_not_return_as_a_replica_whatever_a_worker_reports) {
-  JoinedCluster cluster;
-  Member replica = machine_as("a", JoinRole::node), worker = machine_as("worker", JoinRole::worker);
-  cluster.write(member_key("a"), encode(replica));
-  EXPECT_EQ(cluster.join(replica, ""), "node");
-  replica.knows_workers = false;
-  EXPECT_EQ(cluster.join(replica, ""), "Forbidden");
-  Member reported = worker;
-  reported.knows_workers = false;
-  EXPECT_TRUE(updated_worker(worker, reported, {}, 0)->knows_workers);
-}
-
 TEST(Join, of_two_simultaneous_admissions_one_is_planned_again) {
   JoinedCluster cluster;
   for (int round = 0; round < 2; ++round) {

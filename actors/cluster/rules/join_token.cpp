@@ -45,7 +45,6 @@ std::string_view join_role_name(JoinRole role) {
 }
 
 std::optional<JoinRole> parse_join_role(std::string_view name) {
-  if (name == "edge") return JoinRole::worker;  // the deprecated name
   const auto* found = std::ranges::find(join_role_names, name);
   if (found == std::end(join_role_names)) return std::nullopt;
   return static_cast<JoinRole>(found - join_role_names);

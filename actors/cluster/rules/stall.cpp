@@ -87,10 +87,7 @@ void StallDetector::judge(const Member& member, bool suspected, MonoTime now,
 // for which there is no better place, and so add to that load.
 void StallDetector::spare_workers_if_most_lag(const Members& members, MonoTime now,
                                               StallVerdict& verdict) {
-  // An edge node with an older program gets no feed.
-  const auto has_feed = [](const Member& member) {
-    return member.worker && member.knows_workers && !member.dead;
-  };
+  const auto has_feed = [](const Member& member) { return member.worker && !member.dead; };
   // A healthy worker is asked only at worker_keeps_up_lag, so known lags differ by that much.
   const Duration late_lag = rules_.worker_lag_max - rules_.worker_keeps_up_lag;
   size_t live = 0, late = 0;

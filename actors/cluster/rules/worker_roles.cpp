@@ -36,12 +36,6 @@ bool takes_address_of(const Member& worker, const Member& other) {
          (!worker.api.empty() && !worker.api.ends_with(":0") && worker.api == other.api);
 }
 
-// Older programs have admitted members with the names of simulated nodes.
-bool may_simulate(const NodeName& worker, const Members& members) {
-  return std::ranges::none_of(
-      members, [&](const auto& each) { return simulating_host(each.first) == worker; });
-}
-
 }  // namespace
 
 Member with_joining_role(Member joining, const Members& known) {
@@ -75,17 +69,6 @@ void serialize_admission(log::Transaction& transaction, const store::Snapshot& s
                                 .body = Bytes::copy(std::to_string(state.revision().value))});
 }
 
-Status check_programs_know_workers(const Members& members) {
-  std::string older;
-  for (const auto& [name, member] : members)
-    if (!member.worker && !member.knows_workers) older += (older.empty() ? "" : ", ") + name;
-  if (older.empty()) return {};
-  return {Code::unavailable,
-          "the shoald of " + older +
-              " is too old for workers, or can go back to such a version, which would give them "
-              "the keys of the cluster; upgrade it, and run `shoal upgrade finalize`"};
-}
-
 Result<Member> updated_worker(Member record, const Member& wanted, const Members& members,
                               uint32_t simulated_nodes_max) {
   const bool moves =
@@ -103,12 +86,9 @@ Result<Member> updated_worker(Member record, const Member& wanted, const Members
   record.api = wanted.api;
   record.zone = wanted.zone;
   record.set_levels(wanted.levels());
-  record.knows_workers |= wanted.knows_workers;  // otherwise, it could let older replicas in
   // A replica with a lower limit does not take away what another one has granted.
-  const uint32_t granted =
+  record.simulated_nodes =
       std::min(wanted.simulated_nodes, std::max(simulated_nodes_max, record.simulated_nodes));
-  if (granted <= record.simulated_nodes || may_simulate(record.name, members))
-    record.simulated_nodes = granted;
   return record;
 }
 

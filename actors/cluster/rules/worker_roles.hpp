@@ -25,9 +25,6 @@ Member with_known_role(Member self, const Members& known);
 // most one commits. So the limits of replicas and of members hold for simultaneous requests.
 void serialize_admission(log::Transaction& transaction, const store::Snapshot& state);
 
-// Returns unavailable while a replica or a witness runs a program that would trust a worker.
-[[nodiscard]] Status check_programs_know_workers(const Members& members);
-
 // Returns `record` with the addresses, the zone and the program of `wanted`. The number of
 // simulated nodes grows only up to `simulated_nodes_max`. Returns forbidden for malformed values,
 // and conflict for an address of another member.

@@ -72,8 +72,6 @@ TEST(WorkerRoles, a_worker_represents_the_simulated_nodes_that_it_was_granted) {
                            "b-sim-0-sim-0", "b-sim-4294967296"})
     EXPECT_FALSE(represents(worker, name)) << name;
   EXPECT_EQ(updated_worker(worker, wanted, members, 0)->simulated_nodes, 2u);
-  members["b-sim-1"] = {};
-  EXPECT_EQ(updated_worker(members.at("b"), wanted, members, 2)->simulated_nodes, 0u);
 }
 
 TEST(WorkerAnswers, say_nothing_about_other_nodes) {

@@ -68,15 +68,6 @@ Status check_format(const std::string& data_directory, uint32_t format) {
                       data_directory, format, directory_format_level)};
 }
 
-Status raise_field(const std::string& data_directory, uint32_t Version::*field, uint32_t value) {
-  static std::mutex mutex;
-  const std::lock_guard lock(mutex);
-  SHOAL_ASSIGN(auto found, read_version(data_directory));
-  if (!found || *found.*field >= value) return {};
-  *found.*field = value;
-  return write_version(data_directory, *found);
-}
-
 }  // namespace
 
 std::string print_version(const Version& version) {
@@ -150,11 +141,12 @@ Status check_directory(const std::string& data_directory, const Levels& known) {
 }
 
 Status note_level(const std::string& data_directory, uint32_t level) {
-  return raise_field(data_directory, &Version::level, level);
-}
-
-Status raise_format(const std::string& data_directory) {
-  return raise_field(data_directory, &Version::format, directory_format_level);
+  static std::mutex mutex;
+  const std::lock_guard lock(mutex);
+  SHOAL_ASSIGN(auto found, read_version(data_directory));
+  if (!found || found->level >= level) return {};
+  found->level = level;
+  return write_version(data_directory, *found);
 }
 
 }  // namespace shoal::log

@@ -11,9 +11,7 @@
 
 namespace shoal::log {
 
-// Format 2 has the same files as format 1. It keeps out the programs from before workers, which
-// would give them the keys of the cluster.
-inline constexpr uint32_t directory_format_level = 2;
+inline constexpr uint32_t directory_format_level = 1;
 
 struct Version {
   std::string cluster;  // 32 hexadecimal digits
@@ -39,8 +37,6 @@ std::string print_version(const Version& version);
 // before it opens a database. Does nothing if the level is already recorded or the directory does
 // not belong to a cluster yet.
 [[nodiscard]] Status note_level(const std::string& data_directory, uint32_t level);
-// The same for directory_format_level. These two may be called from different threads.
-[[nodiscard]] Status raise_format(const std::string& data_directory);
 
 // Syncs a directory: files that were created in it or renamed into it are durable afterwards.
 [[nodiscard]] Status sync_directory(const std::string& directory);
