@@ -124,7 +124,7 @@ class Nodes(Backups):
         other += ("--recovery-key", self.key)
         server.objects[cut] = server.objects[good][:1000]
         self.assertIn(f"{cut}: it is damaged or cut short", shoal("backup", "restore", f"{url}/{cut}", *at, *other).stderr)
-        server.objects[cut] = plain  # as earlier versions have uploaded it
+        server.objects[cut] = plain  # as an administrator may copy it there
         self.assertEqual(0, shoal("backup", "restore", f"{url}/{cut}", *at, *other).returncode)
 
         self.restore(f"{url}/{good}", *at)

@@ -181,16 +181,12 @@ Status SnapshotSink::add(uint64_t number, const Bytes& chunk) {
 Status SnapshotSink::add_pair(Family family, std::string_view key, std::string_view value) {
   SHOAL_TRY(intake_->add(family, key, value));
   bytes_ += key.size() + value.size();
-  if (!reader_) return {};
-  const auto read = reader_->add(family, key, value);
-  if (engine::is_damaged(read)) return damaged_before("a pair does not parse");
-  if (!read.ok()) reader_.reset();
+  if (!reader_->add(family, key, value).ok()) return damaged_before("a pair does not parse");
   return {};
 }
 
 Status SnapshotSink::finish() {
   SHOAL_TRY(intake_->finish());
-  if (!reader_) return {};
   auto content = reader_->finish();
   if (!content.ok()) return damaged_before("an object's versions do not fit");
   content_ = std::move(*content);

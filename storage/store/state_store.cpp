@@ -172,7 +172,6 @@ Result<Content> StateStore::finish_import(std::unique_ptr<SnapshotSink> sink) {
   written_ = sink->head().applied;
   stored_ = static_cast<int64_t>(sink->bytes_);
   SHOAL_TRY(flush());
-  if (!sink->content_) return load();
   sink->content_->applied = sink->head().applied;
   sink->content_->term = sink->head().term;
   return std::move(*sink->content_);

@@ -379,36 +379,6 @@ TEST_F(Garbage, of_the_old_state_is_freed_by_an_import) {
   EXPECT_LT(*disk_->disk_bytes() + engine_->bytes_saved_by_compression(), 2u << 20);
 }
 
-// Returns all pairs of a snapshot in one chunk, beginning with those of the family `first`.
-Bytes chunk_of(StateStore& from, engine::Family first) {
-  auto source = *from.export_snapshot();
-  std::string pairs[2];
-  for (uint64_t number = 0;; ++number) {
-    const auto chunk = *source->chunk(number);
-    if (chunk.empty()) break;
-    EXPECT_TRUE(read_chunk(chunk.view(), number, [&](auto family, auto key, auto value) {
-                  put_pair(pairs[family == first ? 0 : 1], family, key, value);
-                  return Status();
-                }).ok());
-  }
-  return make_chunk(0, true, pairs[0] + pairs[1]);
-}
-
-// Older versions of the program sent snapshots in this order.
-TEST(StateStore, a_snapshot_whose_objects_come_first_is_read_back) {
-  const auto entries = workload(3, 60);
-  MemoryDisk source(Durability::state);
-  StateStore from(source.open());
-  run(from, entries, 10);
-  for (const auto first : {engine::Family::records, engine::Family::objects}) {
-    MemoryDisk target(Durability::state);
-    StateStore to(target.open());
-    auto sink = *to.begin_import((*from.export_snapshot())->head());
-    ASSERT_TRUE(sink->add(0, chunk_of(from, first)).ok());
-    EXPECT_EQ(seen(to.finish_import(std::move(sink))), prefixes(entries).back());
-  }
-}
-
 TEST(StateStore,
      a_part_that_arrives_whole_and_cannot_be_read_is_refused_before_the_state_is_touched) {
   const auto entries = workload(3, 60);

@@ -33,7 +33,6 @@ Result<std::string> own_name() {
 // A worker has no credentials for the API, so it answers from its own state.
 Status check_ready(bool& worker) {
   SHOAL_ASSIGN(auto link, link_to_node(of_own_node()));
-  // An older shoald does not know the request, and is no worker.
   const auto own = cluster::ask_node(*link, cluster::GetReadiness{}, request_timeout);
   worker = own.ok() && own->worker;
   if (worker) return own->problem.empty() ? Status() : Status(Code::unavailable, own->problem);

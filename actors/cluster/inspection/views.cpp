@@ -107,8 +107,6 @@ void list_subtree(const ClusterContextPtr& cluster, const std::string& under,
   const auto answer = [cluster, under, node, reply](Result<Rows> rows) {
     if (!rows.ok())
       return reply.answer(Status(Code::unavailable, "node " + node + " does not answer"));
-    // An older node sends all of its actors.
-    std::erase_if(*rows, [&](const ActorRow& row) { return !is_at_or_below(row.path, under); });
     reply.answer(actors_document(*rows, cluster->setup.clock->wall()));
   };
   if (node == cluster->name()) return answer(local_rows(*cluster, under));

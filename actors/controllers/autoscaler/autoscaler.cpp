@@ -101,8 +101,7 @@ class Evaluation {
   bool has_scaled_to_zero() const {
     for (const auto& condition : next_.status.conditions)
       if (condition.type == "ScaledToZero") return condition.status == "True";
-    // Earlier versions of shoal scaled without setting the condition.
-    return next_.spec.minReplicas == 0 && !next_.status.lastScaleTime.is_zero();
+    return false;
   }
 
   void evaluate(ScaleHistory& history) {

@@ -132,8 +132,6 @@ Status settle_node_ports(const objects::View& view, AllocationSeed seed, const c
   std::map<int32_t, int32_t> port_of;  // by node port, which only protocols of one port may share
   for (size_t i = 0; allowed && i < service.spec.ports.size(); ++i) {
     auto& port = service.spec.ports[i];
-    // Earlier versions have stored such ports without a claim, which must not block all updates.
-    if (!wanted && had.contains(port.nodePort) && !from.can_give(port.nodePort)) port.nodePort = 0;
     if (!wanted && port.nodePort == 0) continue;
     const std::string field = "spec.ports[" + std::to_string(i) + "].nodePort";
     SHOAL_TRY(give(from, service, field, port.nodePort));

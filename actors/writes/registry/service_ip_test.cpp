@@ -176,9 +176,6 @@ TEST_F(ServiceIp, a_load_balancer_that_gets_no_node_ports_holds_those_that_it_na
        first = with_node_port("first", "LoadBalancer", 30'001),
        second = with_node_port("second", "LoadBalancer", 30'001);
   EXPECT_NE(settle(nullptr, ssh).message().find("valid range"), std::string::npos);
-  const auto stored = ssh;
-  ASSERT_TRUE(settle(&stored, ssh).ok()) << "an earlier version has stored the port";
-  EXPECT_EQ(ssh.spec.ports[0].nodePort, 0);
   ASSERT_TRUE(settle(nullptr, none).ok());
   EXPECT_EQ(none.spec.ports[0].nodePort, 0);
   ASSERT_TRUE(settle(nullptr, first).ok());

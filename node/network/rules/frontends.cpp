@@ -190,7 +190,7 @@ std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode&
 
     if (spec.externalTrafficPolicy == "Local") frontend.local_backends = candidates.on_this_node();
     frontend.address = {node.ip, static_cast<uint16_t>(port.nodePort)};
-    // Earlier versions have stored ports outside of the range.
+    // A port outside of the range could be one of the machine's own.
     if (port.nodePort >= node_port_first && port.nodePort <= node_port_last)
       out.push_back(frontend);
     add_external(*entry.service, sources, std::move(frontend), out);
