@@ -271,7 +271,7 @@ class RootOnWorker(group.Group):
 
     def check_membership(self):
         own = self.members("w1")["w1"]
-        replica = {**own, "worker": False, "workerOnly": False, "roleChanges": 9}
+        replica = {**own, "worker": False, "roleChanges": 9}
         for member in (replica, {**replica, "id": 12345}):  # the second one has lost its disk
             self.assertEqual(found_in([self.join(member)], self.keys), set())
         with self.assertRaises(PeerRefused):

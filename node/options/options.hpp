@@ -89,7 +89,6 @@ struct Options {
   uint32_t simulated_cpus = 0;             // of each of them; 0: they are as large as this machine
   bool witness = false;                    // only votes in Raft: no state, no API, no pods
   bool worker = false;                     // joins without a replica and without keys
-  bool edge_flag = false;                  // `worker` was set by its deprecated name
   uint32_t worker_simulated_nodes_max = 0;  // that this replica grants to each worker
   bool lease_bound_statefulsets = false;    // new pods of StatefulSets are lease-bound
   bool no_guard = false;                    // run without shoal-guard, which restarts this program

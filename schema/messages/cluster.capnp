@@ -21,14 +21,12 @@ struct Member $Mail.converts("cluster::Member") {
   dead @9 :Bool;  # The node was declared dead and has not returned.
   witness @10 :Bool;  # The node votes and stores the log, but has no state and never leads.
   lowestLevel @11 :UInt32;  # The lowest feature level that its program knows.
-  highestLevel @12 :UInt32;  # The highest one. 0: the program is older than feature levels.
+  highestLevel @12 :UInt32;  # The highest one.
   worker @13 :Bool;  # The node has no replica and no keys, and is not part of the Raft group.
-  workerOnly @14 :Bool;  # Repeats `worker`. Without it, an older leader would promote the node.
-  roleChanges @15 :UInt64;  # How often `worker` has changed.
-  stalled @16 :Bool;
+  roleChanges @14 :UInt64;  # How often `worker` has changed.
+  stalled @15 :Bool;
   # The leader has found that the node does not apply the log, so it gets no duties.
-  simulatedNodes @17 :UInt32;  # How many simulated nodes a worker may host.
-  knowsWorkers @18 :Bool;  # Its program withholds keys and data from workers. Older ones do not.
+  simulatedNodes @16 :UInt32;  # How many simulated nodes a worker may host.
 }
 
 struct Members $Mail.converts("cluster::Members") {

@@ -14,7 +14,7 @@ struct WorkerRecordMail $Mail.mailbox {
 
 struct UpdateRecord {
   wanted @0 :Cluster.Member;
-  # Only the addresses, the zone, the levels, `simulatedNodes` and `knowsWorkers` count.
+  # Only the addresses, the zone, the levels and `simulatedNodes` count.
   reply @1 :Mail.Reply(RecordAnswer);  # Answered when the record is written, or needs no change.
 }
 

@@ -74,8 +74,6 @@ class SnapshotSink {
 
   SnapshotHead head_;
   std::unique_ptr<engine::Intake> intake_;
-  // Null if the sender is an older version that sends objects before records. The content is then
-  // loaded from disk after the import.
   std::unique_ptr<ContentReader> reader_;
   std::optional<Content> content_;  // set when complete
   uint64_t next_ = 0;

@@ -17,10 +17,9 @@ constexpr std::string_view simulated_infix = "-sim-";
 }  // namespace
 
 MemberFields to_fields(const Member& m) {
-  return {m.name,          m.id.value, m.pin,        m.host,         m.port,    m.api,
-          m.zone,          m.pod_cidr, m.generation, m.dead,         m.witness, m.lowest_level,
-          m.highest_level, m.worker,   m.worker,     m.role_changes, m.stalled, m.simulated_nodes,
-          m.knows_workers};
+  return {m.name,          m.id.value, m.pin,          m.host,    m.port,           m.api,
+          m.zone,          m.pod_cidr, m.generation,   m.dead,    m.witness,        m.lowest_level,
+          m.highest_level, m.worker,   m.role_changes, m.stalled, m.simulated_nodes};
 }
 
 Status from_fields(MemberFields f, Member& member) {
@@ -39,11 +38,10 @@ Status from_fields(MemberFields f, Member& member) {
             f.witness,
             f.lowest_level,
             f.highest_level,
-            f.worker || f.worker_only,
+            f.worker,
             f.role_changes,
             f.stalled,
-            f.simulated_nodes,
-            f.knows_workers};
+            f.simulated_nodes};
   return {};
 }
 

@@ -43,10 +43,9 @@ struct Member {
   uint64_t role_changes = 0;     // how often `worker` has changed
   bool stalled = false;          // does not apply the log, so it gets no duties (stall.hpp)
   uint32_t simulated_nodes = 0;  // how many simulated nodes a worker may host
-  bool knows_workers = true;     // false for an older program, which would give its keys to workers
   bool has_replica() const { return !witness && !worker; }
   PeerAddress address() const { return {name, host, port}; }
-  // Records that were written before feature levels existed do not contain any.
+  // A record that names no levels supports only the first one.
   log::Levels levels() const {
     if (!highest_level) return {log::level_first, log::level_first};
     return {lowest_level, highest_level};
