@@ -12,7 +12,7 @@ from harness.processes import pids_of
 from harness.waiting import until
 
 # Each command prints one line for each thing that belongs to a pod. One shim without processes does not count:
-# containerd itself can lose one when it deletes a task (its issues 8931 and 12344), and CRI does not show it.
+# containerd itself can lose one when it deletes a task (a known race), and CRI does not show it.
 REMAINS = """
 ctr -n k8s.io containers ls -q
 find /run/netns /var/lib/kubelet/pods /var/log/pods /var/log/containers -mindepth 1 -prune 2>&-
