@@ -28,9 +28,10 @@ class FullDisk(ContainerTest):
         self.cluster.create(pod("bystander", "seq 9999; exec sleep 999"))  # its log makes it the second largest
         self.cluster.wait_ready("bystander")
 
-    def outcome_of_new_pod(self):
-        name = self.cluster.create(pod(f"later-{next(NUMBERS)}", "true", restartPolicy="Never"))["metadata"]["name"]
-        return self.cluster.wait(name, lambda status: status["phase"] in ("Succeeded", "Failed"))["phase"]
+    def run_new_pod(self):
+        """Returns its name and its last phase."""
+        name = self.cluster.create(pod(f"later-{next(NUMBERS)}", "echo runs", restartPolicy="Never"))["metadata"]["name"]
+        return name, self.cluster.wait(name, lambda status: status["phase"] in ("Succeeded", "Failed"))["phase"]
 
     def expect_only_eviction_of(self, name):
         self.cluster.wait(name, lambda status: status["reason"] == "Evicted")
@@ -38,7 +39,8 @@ class FullDisk(ContainerTest):
 
     def expect_recovery(self):
         until("no pressure", lambda: self.cluster.api.get(NODE), lambda node: conditions_of(node) == ["Ready"])
-        until("a new pod runs", self.outcome_of_new_pod, lambda phase: phase == "Succeeded")  # the Node may be outdated
+        name, _ = until("a new pod runs", self.run_new_pod, lambda outcome: outcome[1] == "Succeeded")  # the Node may be outdated
+        self.assertEqual("runs\n", self.cluster.logs(name))
         status = self.cluster.wait("bystander", lambda status: status["phase"] == "Failed" or status["containerStatuses"][0]["ready"])
         self.assertEqual(("Running", 0), (status["phase"], status["containerStatuses"][0]["restartCount"]), status)
         self.assertNotIn("DisruptionTarget", [each["type"] for each in status["conditions"]])
