@@ -6,6 +6,7 @@
 
 #include "node/kubelet_api/node_stats.hpp"
 #include "schema/base/metrics/escape.hpp"
+#include "schema/base/unix_seconds.hpp"
 #include "schema/kinds/core/pod.hpp"
 
 namespace shoal::kubelet {
@@ -162,7 +163,7 @@ std::string print_cadvisor_metrics(const NodeStats& node) {
       if (cgroup) labels["id"] = cgroup->cgroup;
       if (cgroup) add_cgroup(page, labels, *cgroup);
       page.add("container_last_seen", "Unix time of this measurement", labels,
-               to_unix_ns(node.time) / 1'000'000'000);
+               unix_seconds(node.time));
       page.add_usage("container", labels, each);
       if (each.layer_inodes > 0)
         page.add("container_fs_usage_bytes", "Size of the writable layer", labels,

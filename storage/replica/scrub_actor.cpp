@@ -1,6 +1,7 @@
 #include "storage/replica/scrub_actor.hpp"
 
 #include "schema/base/metrics/metrics.hpp"
+#include "schema/base/unix_seconds.hpp"
 
 namespace shoal::replica {
 
@@ -46,7 +47,7 @@ void ScrubActor::stepped(const Result<size_t>& read) {
         pause, [this] { step(); }, "scrub");
     return;
   }
-  if (read.ok() && last_pass_) last_pass_->set(to_unix_ns(context().wall()) / 1'000'000'000);
+  if (read.ok() && last_pass_) last_pass_->set(unix_seconds(context().wall()));
   if (!read.ok() && damaged_) damaged_->add();
   if (!read.ok() && setup_->on_damage) setup_->on_damage(read.status());
   pass_.reset();

@@ -2,6 +2,7 @@
 
 #include "actors/apiserver/oidc/jwt_authenticator.hpp"
 #include "schema/base/json/parse.hpp"
+#include "schema/base/unix_seconds.hpp"
 #include "schema/cel/evaluate.hpp"
 
 namespace shoal::api {
@@ -108,7 +109,7 @@ Status check_token(const JwtAuthenticator& from, const Claims& claims, WallTime 
     return std::ranges::find(from.audiences, one) != from.audiences.end();
   });
   if (!for_us) return refused("the token is not meant for this cluster");
-  const int64_t now_s = to_unix_ns(now) / 1'000'000'000;
+  const int64_t now_s = unix_seconds(now);
   if (seconds_of(claims.find("exp")) <= now_s) return refused("token is expired");
   const int64_t leeway_s =
       std::chrono::duration_cast<std::chrono::seconds>(not_before_leeway).count();

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "actors/cluster/recovery/recovery.hpp"
+#include "schema/base/unix_seconds.hpp"
 
 namespace shoal::cluster {
 namespace {
@@ -42,7 +43,7 @@ Status check(const std::vector<Survivor>& survivors) {
 }
 
 std::string utc(WallTime time) {
-  const std::time_t seconds = to_unix_ns(time) / 1'000'000'000;
+  const std::time_t seconds = unix_seconds(time);
   std::tm parts{};
   gmtime_r(&seconds, &parts);
   char text[32];

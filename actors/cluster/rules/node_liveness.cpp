@@ -7,6 +7,7 @@
 #include "actors/cluster/rules/former_member.hpp"
 #include "actors/cluster/rules/planned_restart.hpp"
 #include "schema/base/text.hpp"
+#include "schema/base/unix_seconds.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
@@ -89,7 +90,7 @@ void correct_range(core::NodeSpec& spec, const std::string& range) {
 }
 
 core::Event stall_event(const core::Node& node, bool stalled, WallTime now, Random& random) {
-  const auto time = api::Time::from_unix_s(to_unix_ns(now) / 1'000'000'000);
+  const auto time = api::Time::from_unix_s(unix_seconds(now));
   constexpr size_t name_prefix_max = 200;
   core::Event event;
   event.metadata.name = node.metadata.name.substr(0, name_prefix_max) + "." +

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "schema/base/text.hpp"
+#include "schema/base/unix_seconds.hpp"
 #include "schema/kinds/core/core.hpp"
 
 namespace shoal::controllers {
@@ -133,7 +134,7 @@ objects::Unit EventAggregator::unit_of(const objects::View* view, const Line& li
   } else {
     event.metadata.name = line.name;
     event.eventTime = api::MicroTime::from_unix_ns(to_unix_ns(line.first));
-    event.firstTimestamp = api::Time::from_unix_s(to_unix_ns(line.first) / 1'000'000'000);
+    event.firstTimestamp = api::Time::from_unix_s(unix_seconds(line.first));
     event.source.component = component_;
     if (of_machine_) event.source.host = host_;
     event.reportingComponent = component_;
@@ -142,7 +143,7 @@ objects::Unit EventAggregator::unit_of(const objects::View* view, const Line& li
   event.message = shortened(line.report.message);
   // Many clients know only these fields, which newer ones replace by eventTime and series.
   event.count = static_cast<int32_t>(line.count);
-  event.lastTimestamp = api::Time::from_unix_s(to_unix_ns(line.last) / 1'000'000'000);
+  event.lastTimestamp = api::Time::from_unix_s(unix_seconds(line.last));
   if (line.count > 1)
     event.series = core::EventSeries{static_cast<int32_t>(line.count),
                                      api::MicroTime::from_unix_ns(to_unix_ns(line.last))};

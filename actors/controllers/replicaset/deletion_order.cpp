@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "actors/controllers/framework/pod_facts.hpp"
+#include "schema/base/unix_seconds.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -35,7 +36,7 @@ int32_t most_restarts(const core::Pod& pod) {
 // these are often on the same node or in the same zone.
 int32_t age_rank(api::Time since, WallTime now) {
   if (since.is_zero()) return -1;
-  int64_t age_s = to_unix_ns(now) / 1'000'000'000 - since.unix_s();
+  int64_t age_s = unix_seconds(now) - since.unix_s();
   return age_s <= 0 ? 0 : static_cast<int32_t>(std::bit_width(static_cast<uint64_t>(age_s)));
 }
 

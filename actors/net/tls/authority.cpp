@@ -6,6 +6,7 @@
 #include "actors/net/tls/openssl_types.hpp"
 #include "actors/net/tls/subject.hpp"
 #include "actors/net/tls/token.hpp"
+#include "schema/base/unix_seconds.hpp"
 
 namespace shoal::tls {
 namespace {
@@ -13,8 +14,8 @@ namespace {
 // The format depends on the year: UTCTime from 1950 to 2049, GeneralizedTime later. ASN1_TIME_set
 // chooses it.
 bool set_validity(X509* certificate, WallTime from, WallTime until) {
-  return ASN1_TIME_set(X509_getm_notBefore(certificate), to_unix_ns(from) / 1'000'000'000) &&
-         ASN1_TIME_set(X509_getm_notAfter(certificate), to_unix_ns(until) / 1'000'000'000);
+  return ASN1_TIME_set(X509_getm_notBefore(certificate), unix_seconds(from)) &&
+         ASN1_TIME_set(X509_getm_notAfter(certificate), unix_seconds(until));
 }
 
 // A positive random number with 127 bits is unique without a counter.

@@ -11,6 +11,7 @@
 #include "actors/net/tls/token.hpp"
 #include "schema/base/sha256.hpp"
 #include "schema/base/text.hpp"
+#include "schema/base/unix_seconds.hpp"
 
 namespace shoal::tls {
 namespace {
@@ -120,7 +121,7 @@ Status Certificate::verified_by(const Certificate& authority, Use use, WallTime 
   X509_STORE_add_cert(check.store.get(), authority.impl().certificate.get());
   X509_STORE_CTX_init(check.context.get(), check.store.get(), impl_->certificate.get(), nullptr);
   X509_VERIFY_PARAM* rules = X509_STORE_CTX_get0_param(check.context.get());
-  X509_VERIFY_PARAM_set_time(rules, to_unix_ns(now) / 1'000'000'000);
+  X509_VERIFY_PARAM_set_time(rules, unix_seconds(now));
   X509_VERIFY_PARAM_set_purpose(
       rules, use == Use::client ? X509_PURPOSE_SSL_CLIENT : X509_PURPOSE_SSL_SERVER);
   if (X509_verify_cert(check.context.get()) == 1) return Status();

@@ -3,6 +3,7 @@
 #include "actors/writes/registry/scale.hpp"
 #include "actors/writes/registry/write_steps.hpp"
 #include "actors/writes/webhook/webhook_calls.hpp"
+#include "schema/base/unix_seconds.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/autoscaling/autoscaling.hpp"
 #include "schema/kinds/certificates/certificates.hpp"
@@ -62,7 +63,7 @@ void set_propagation(meta::ObjectMeta& metadata, const RemoveOptions& options) {
 // only become earlier.
 void mark(const WriteContext& context, const schema::Kind& kind, int64_t grace_s,
           meta::ObjectMeta& metadata) {
-  auto now_s = to_unix_ns(context.now) / 1'000'000'000;
+  auto now_s = unix_seconds(context.now);
   auto at = api::Time::from_unix_s(now_s + grace_s);
   // A node reports in this way that a pod has stopped, which may be after the deadline.
   if (grace_s == 0) metadata.deletionGracePeriodSeconds = 0;

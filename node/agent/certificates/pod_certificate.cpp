@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "schema/base/unix_seconds.hpp"
 #include "schema/kinds/certificates/certificates.hpp"
 #include "schema/kinds/common/signer_name.hpp"
 #include "schema/kinds/core/core.hpp"
@@ -25,7 +26,7 @@ PodCertificate::Step PodCertificate::advance(const certificates::PodCertificateR
     return refuse("the signer did not return a certificate for the pod's key", now);
   issued_ = Credentials{std::exchange(pending_, {})->pem, status.certificateChain};
   refusal_.clear();
-  const std::chrono::seconds left(status.beginRefreshAt.unix_s() - to_unix_ns(now) / 1'000'000'000);
+  const std::chrono::seconds left(status.beginRefreshAt.unix_s() - unix_seconds(now));
   request_at_ =
       now + std::clamp(left, certificate_renewal_gap,
                        std::chrono::seconds(pod_certificate_life_max_s(request->spec.signerName)));
