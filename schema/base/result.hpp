@@ -3,40 +3,73 @@
 // this way and does not throw exceptions. If a library throws, the file that calls it catches the
 // exception.
 
+#include <new>
 #include <optional>
+#include <type_traits>
 #include <utility>
-#include <variant>
 
 #include "schema/base/check.hpp"
 #include "schema/base/status.hpp"
 
 namespace shoal {
 
+// Throws std::logic_error: the caller read the value of a Result that has this error.
+[[noreturn]] void throw_missing_value(const Status& status);
+
+// It uses a union because std::variant takes many times longer to compile, for each T.
 template <class T>
 class [[nodiscard]] Result {
  public:
-  Result(T value) : state_(std::in_place_index<0>, std::move(value)) {}
-  Result(Status status) : state_(std::in_place_index<1>, std::move(status)) {
-    SHOAL_CHECK(!std::get<1>(state_).ok(), "a Result without a value needs an error");
+  Result(T value) : value_(std::move(value)) {}
+  Result(Status status) : status_(std::move(status)) {
+    SHOAL_CHECK(!ok(), "a Result without a value needs an error");
   }
   Result(Code code, std::string message) : Result(Status(code, std::move(message))) {}
 
-  bool ok() const { return state_.index() == 0; }
+  Result(const Result& other)
+    requires std::is_copy_constructible_v<T>
+      : status_(other.status_) {
+    if (ok()) new (&value_) T(other.value_);
+  }
+  Result(Result&& other) noexcept : status_(std::move(other.status_)) {
+    if (ok()) new (&value_) T(std::move(other.value_));
+  }
+  Result& operator=(Result other) noexcept {
+    if (ok()) value_.~T();
+    status_ = std::move(other.status_);
+    if (ok()) new (&value_) T(std::move(other.value_));
+    return *this;
+  }
+  ~Result() {
+    if (ok()) value_.~T();
+  }
+
+  bool ok() const { return status_.ok(); }
   explicit operator bool() const { return ok(); }
 
-  T& value() & { return std::get<0>(state_); }
-  const T& value() const& { return std::get<0>(state_); }
-  T&& value() && { return std::get<0>(std::move(state_)); }
+  // These throw if there is no value, which ends the calling actor.
+  T& value() & {
+    if (!ok()) throw_missing_value(status_);
+    return value_;
+  }
+  const T& value() const& {
+    if (!ok()) throw_missing_value(status_);
+    return value_;
+  }
+  T&& value() && { return std::move(value()); }
   T& operator*() & { return value(); }
   const T& operator*() const& { return value(); }
-  T&& operator*() && { return std::move(*this).value(); }
+  T&& operator*() && { return std::move(value()); }
   T* operator->() { return &value(); }
   const T* operator->() const { return &value(); }
 
-  Status status() const { return ok() ? Status() : std::get<1>(state_); }
+  Status status() const { return status_; }
 
  private:
-  std::variant<T, Status> state_;
+  Status status_;
+  union {
+    T value_;  // exists while status_ is ok
+  };
 };
 
 }  // namespace shoal

@@ -1,5 +1,10 @@
 #include "schema/base/status.hpp"
 
+#include <optional>
+#include <stdexcept>
+
+#include "schema/base/result.hpp"
+
 namespace shoal {
 
 CodeFacts code_facts(Code code) {
@@ -26,18 +31,43 @@ CodeFacts code_facts(Code code) {
   return {500, "InternalError"};
 }
 
+struct Status::Explanation {
+  std::string message;
+  std::optional<StatusDetails> details;
+};
+
+Status::Status(Code code, std::string message)
+    : code_(code), explanation_(std::make_shared<Explanation>(std::move(message), std::nullopt)) {}
+
+Status::Status(Code code, std::string message, StatusDetails details)
+    : code_(code),
+      explanation_(std::make_shared<Explanation>(std::move(message), std::move(details))) {}
+
+const std::string& Status::message() const {
+  static const std::string none;
+  return explanation_ ? explanation_->message : none;
+}
+
+bool Status::has_details() const {
+  return explanation_ && explanation_->details;
+}
+
 const StatusDetails& Status::details() const {
   static const StatusDetails none;
-  return details_ ? *details_ : none;
+  return has_details() ? *explanation_->details : none;
 }
 
 std::string Status::to_string() const {
   if (ok()) return "ok";
-  return std::string(code_facts(code_).reason) + ": " + message_;
+  return std::string(code_facts(code_).reason) + ": " + message();
 }
 
 bool Status::operator==(const Status& other) const {
-  return code_ == other.code_ && message_ == other.message_ && details() == other.details();
+  return code_ == other.code_ && message() == other.message() && details() == other.details();
+}
+
+void throw_missing_value(const Status& status) {
+  throw std::logic_error("read the value of a Result that has the error " + status.to_string());
 }
 
 }  // namespace shoal

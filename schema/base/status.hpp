@@ -1,7 +1,7 @@
 #pragma once
 // Status: an expected error as a value. It contains the same information as Kubernetes'
 // metav1.Status, so the API server can return it directly. code_facts() maps a code to its HTTP
-// status and Kubernetes reason. Copying is cheap, because details are shared and immutable.
+// status and Kubernetes reason. Copying is cheap, because copies share the message and details.
 
 #include <cstdint>
 #include <memory>
@@ -60,26 +60,24 @@ struct StatusDetails {
 class [[nodiscard]] Status {
  public:
   Status() = default;  // ok
-  Status(Code code, std::string message) : code_(code), message_(std::move(message)) {}
-  Status(Code code, std::string message, StatusDetails details)
-      : code_(code),
-        message_(std::move(message)),
-        details_(std::make_shared<const StatusDetails>(std::move(details))) {}
+  Status(Code code, std::string message);
+  Status(Code code, std::string message, StatusDetails details);
 
   bool ok() const { return code_ == Code::ok; }
   explicit operator bool() const { return ok(); }
   Code code() const { return code_; }
-  const std::string& message() const { return message_; }
+  const std::string& message() const;
   // Returns empty details if the status has none.
   const StatusDetails& details() const;
-  bool has_details() const { return details_ != nullptr; }
+  bool has_details() const;
   std::string to_string() const;  // for example "NotFound: pods \"x\" not found"
   bool operator==(const Status& other) const;
 
  private:
-  Code code_ = Code::ok;
-  std::string message_;
-  std::shared_ptr<const StatusDetails> details_;
+  struct Explanation;
+
+  Code code_ = Code::ok;  // a move leaves it unchanged, which Result relies on
+  std::shared_ptr<const Explanation> explanation_;
 };
 
 }  // namespace shoal

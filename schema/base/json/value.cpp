@@ -4,6 +4,30 @@
 
 namespace shoal::json {
 
+Value::Value() = default;
+Value::Value(bool boolean) : state_(boolean) {}
+Value::Value(int32_t integer) : state_(int64_t{integer}) {}
+Value::Value(int64_t integer) : state_(integer) {}
+Value::Value(double number) : state_(number) {}
+Value::Value(std::string text) : state_(std::move(text)) {}
+Value::Value(std::string_view text) : state_(std::string(text)) {}
+Value::Value(const char* text) : state_(std::string(text)) {}
+Value::Value(Array elements) : state_(std::move(elements)) {}
+Value::Value(Members members) : state_(std::move(members)) {}
+Value::Value(const Value& other) = default;
+Value::Value(Value&& other) noexcept = default;
+Value& Value::operator=(const Value& other) = default;
+Value& Value::operator=(Value&& other) noexcept = default;
+Value::~Value() = default;
+
+Value Value::array() {
+  return Value(Array{});
+}
+
+Value Value::object() {
+  return Value(Members{});
+}
+
 const Value* Value::find(std::string_view key) const {
   if (!is_object()) return nullptr;
   for (const Member& member : members()) {

@@ -23,18 +23,24 @@ enum class Kind : uint8_t { null, boolean, integer, number, text, array, object 
 
 class Value {
  public:
-  Value() = default;  // null
-  Value(bool boolean) : state_(boolean) {}
-  Value(int32_t integer) : state_(int64_t{integer}) {}
-  Value(int64_t integer) : state_(integer) {}
-  Value(double number) : state_(number) {}
-  Value(std::string text) : state_(std::move(text)) {}
-  Value(std::string_view text) : state_(std::string(text)) {}
-  Value(const char* text) : state_(std::string(text)) {}
-  Value(Array elements) : state_(std::move(elements)) {}
-  Value(Members members) : state_(std::move(members)) {}
-  static Value array() { return Value(Array{}); }
-  static Value object() { return Value(Members{}); }
+  // These are not inline, because the code for the variant would be compiled in most sources.
+  Value();  // null
+  Value(bool boolean);
+  Value(int32_t integer);
+  Value(int64_t integer);
+  Value(double number);
+  Value(std::string text);
+  Value(std::string_view text);
+  Value(const char* text);
+  Value(Array elements);
+  Value(Members members);
+  Value(const Value& other);
+  Value(Value&& other) noexcept;
+  Value& operator=(const Value& other);
+  Value& operator=(Value&& other) noexcept;
+  ~Value();
+  static Value array();
+  static Value object();
 
   Kind kind() const { return static_cast<Kind>(state_.index()); }
   bool is_null() const { return kind() == Kind::null; }
