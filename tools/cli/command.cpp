@@ -6,7 +6,13 @@
 #include <charconv>
 #include <cstdio>
 
+#include "tools/local_cluster/processes.hpp"
+
 namespace shoal::cli {
+
+std::string path_of_program(const Command& command) {
+  return local::executable_folder() + "/" + command.program;
+}
 
 Option cluster_name_option() {
   return {"name", "NAME", "the local cluster", "shoal"};

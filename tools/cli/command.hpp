@@ -27,7 +27,37 @@ struct Command {
   Result<int> (*run_with_code)(const Arguments& arguments) = nullptr;
   // Replaces `run` for a command whose first word chooses among these. Each is named "NAME VERB".
   std::vector<Command> (*verbs)() = nullptr;
+  // Replaces all but `name` and `summary`: the program beside shoal that has the command.
+  std::string program;
 };
+
+// A command that has a program of its own, so that the first build does not need it. shoal starts
+// that program with its own arguments. tools/shoal and tools/package list the programs, too.
+struct Subprogram {
+  const char* command;
+  const char* file;
+  const char* summary;
+};
+inline constexpr Subprogram create_program{"create", "shoal-install",
+                                           "Makes a cluster of machines that you reach with ssh"};
+inline constexpr Subprogram init_program{"init", "shoal-install",
+                                         "Makes this machine the first node of a new cluster"};
+inline constexpr Subprogram join_program{"join", "shoal-install",
+                                         "Makes this machine a node of an existing cluster"};
+inline constexpr Subprogram reset_program{"reset", "shoal-install",
+                                          "Erases the node of this machine"};
+inline constexpr Subprogram ui_program{
+    "ui", "shoal-ui", "Shows the cluster, its actors, objects and chaos runs in a browser"};
+inline constexpr Subprogram chaos_program{
+    "chaos", "shoal-chaos", "Injects faults, and judges whether the cluster keeps its guarantees"};
+inline constexpr Subprogram controller_program{
+    "controller", "shoal-controller",
+    "Creates, tests, runs and deploys a controller of your own, in C++ or Python"};
+inline constexpr Subprogram test_operator_program{
+    "test-operator", "shoal-test-operator",
+    "Finds bugs in an unmodified operator, with crashes and stale views"};
+
+std::string path_of_program(const Command& command);
 
 Command create_command();
 Command init_command();

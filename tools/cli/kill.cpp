@@ -12,6 +12,7 @@
 #include "tools/cli/command.hpp"
 #include "tools/local_cluster/cluster.hpp"
 #include "tools/local_cluster/kill_report.hpp"
+#include "tools/local_cluster/power.hpp"
 
 namespace shoal::cli {
 namespace {
@@ -165,6 +166,10 @@ Status run_start(const Arguments& arguments) {
           "shoal` on the machine"};
 }
 
+Status run_power_on(const Arguments& arguments) {
+  return local::power_on_at_deadline(arguments.get("name"), arguments.get("node"));
+}
+
 }  // namespace
 
 Command start_command() {
@@ -199,6 +204,16 @@ Command kill_command() {
            {"process", "N", "kill shoald of this node"},
            {"wait", "DURATION", "wait this long for the recovery (default 10s; 0: do not wait)"}}),
       run_kill};
+}
+
+Command power_on_command() {
+  return {"power-on",
+          "--name X --node N",
+          "Starts a node that `shoal chaos run` has powered off, when its time is up",
+          "",
+          {cluster_name_option(), {"node", "N", "the node"}},
+          run_power_on,
+          true};
 }
 
 }  // namespace shoal::cli

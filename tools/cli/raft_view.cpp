@@ -95,7 +95,7 @@ std::optional<NodeReport> read(const std::string& item) {
   return report;
 }
 
-std::string joined(const std::vector<std::string>& words) {
+std::string joined_words(const std::vector<std::string>& words) {
   std::string all;
   for (const auto& word : words) all += (all.empty() ? "" : " ") + word;
   return all.empty() ? "none" : all;
@@ -135,10 +135,10 @@ std::string zones_text(const NodeReport& report) {
 
 std::string group_text(const NodeReport& report) {
   auto out = fmt::format("\nconfiguration of index {}, as {} has it: voters {}; learners {}",
-                         report.configuration, report.node, joined(report.voters),
-                         joined(report.learners));
-  if (!report.witnesses.empty()) out += "; witnesses " + joined(report.witnesses);
-  if (report.joint) out += "; joint with the outgoing voters " + joined(report.outgoing);
+                         report.configuration, report.node, joined_words(report.voters),
+                         joined_words(report.learners));
+  if (!report.witnesses.empty()) out += "; witnesses " + joined_words(report.witnesses);
+  if (report.joint) out += "; joint with the outgoing voters " + joined_words(report.outgoing);
   out += "\n" + zones_text(report);
   if (report.level)
     out += fmt::format("feature level {}; {}\n", report.level, report.level_verdict);

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <span>
 
+#include "schema/base/json/parse.hpp"
 #include "schema/base/json/value.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"
 #include "schema/base/version.hpp"
+#include "tools/remote/subprocess.hpp"
 
 namespace shoal::cli {
 namespace {
@@ -22,10 +24,27 @@ json::Value option_json(const Option& option) {
                        {"default", option.otherwise}};
 }
 
+// Asks the program of a command. Returns null if it has none, or if that has not been built.
+json::Value description_from_program(const Command& command) {
+  if (command.program.empty()) return {};
+  const auto run =
+      remote::run_program({path_of_program(command), "--help=json"}, {std::chrono::seconds(60)});
+  const auto answer = json::parse(run.ok() ? run->out : "");
+  const json::Value* described = answer.ok() ? answer->find("commands") : nullptr;
+  if (!described) return {};
+  for (const auto& each : described->elements())
+    if (each.find("name")->text() == command.name) return each;
+  return {};
+}
+
 json::Value commands_value(const std::vector<Command>& commands) {
   json::Array all;
   for (const auto& command : commands) {
     if (command.hidden) continue;
+    if (auto described = description_from_program(command); !described.is_null()) {
+      all.push_back(std::move(described));
+      continue;
+    }
     json::Array options;
     for (const auto& option : command.options) options.push_back(option_json(option));
     all.push_back(json::Members{

@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "schema/base/json/writer.hpp"
-#include "tools/cli/controller_commands.hpp"
-#include "tools/cli/controller_registration.hpp"
-#include "tools/cli/controller_view.hpp"
+#include "tools/cli/controller/controller_commands.hpp"
+#include "tools/cli/controller/controller_registration.hpp"
+#include "tools/cli/controller/controller_view.hpp"
 #include "tools/controller/project/describe.hpp"
 
 namespace shoal::cli {

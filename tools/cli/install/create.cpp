@@ -105,7 +105,7 @@ Command create_command() {
   return {
       "create",
       "[USER@]HOST... [--api-address IP] [--acme-email ADDRESS] [-o json]",
-      "Makes a cluster of machines that you reach with ssh",
+      create_program.summary,
       "The machines need Debian 12 or 13 with systemd, and different host names. You log in as\n"
       "root, or as a user who may use sudo without a password.\n"
       "The command checks all machines before it changes any. Then it installs the package,\n"

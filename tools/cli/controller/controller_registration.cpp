@@ -1,4 +1,4 @@
-#include "tools/cli/controller_registration.hpp"
+#include "tools/cli/controller/controller_registration.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -10,7 +10,7 @@
 
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
-#include "tools/cli/controller_commands.hpp"
+#include "tools/cli/controller/controller_commands.hpp"
 #include "tools/controller/manifests/ownership.hpp"
 
 namespace shoal::cli {

@@ -8,7 +8,7 @@
 #include "schema/base/json/writer.hpp"
 #include "tools/chaos/plan/describe.hpp"
 #include "tools/chaos/runner/stop.hpp"
-#include "tools/cli/chaos_commands.hpp"
+#include "tools/cli/chaos/chaos_commands.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 

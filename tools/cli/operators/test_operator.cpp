@@ -168,7 +168,7 @@ Command test_operator_command() {
   return {
       .name = "test-operator",
       .usage = "--scenario FILE [OPTIONS] -- OPERATOR [ARGUMENTS]",
-      .summary = "Finds bugs in an unmodified operator, with crashes and stale views",
+      .summary = test_operator_program.summary,
       .help = test_operator_help,
       .options =
           {{"scenario", "FILE", "the steps of a user, in YAML"},

@@ -1,6 +1,6 @@
 // `shoal chaos check` judges a saved run again.
 
-#include "tools/cli/chaos_check.hpp"
+#include "tools/cli/chaos/chaos_check.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>

@@ -249,7 +249,7 @@ Command init_command() {
   return {
       "init",
       "[--api-address IP] [--acme-email ADDRESS] [-o json]",
-      "Makes this machine the first node of a new cluster",
+      init_program.summary,
       "Run it as root on a machine with the package. It checks the machine, writes\n"
       "/etc/shoal/shoald.conf, starts the service, waits until the node is ready, and prints the\n"
       "`shoal join` line for other machines. `shoal create` does all this from your workstation.\n"
@@ -265,7 +265,7 @@ Command join_command() {
   return {
       "join",
       "MEMBER[:PORT] (--token TOKEN | --token-file FILE) [-o json]",
-      "Makes this machine a node of an existing cluster",
+      join_program.summary,
       "Run it as root on a machine with the package. `shoal init` on any node prints the whole\n"
       "line, with the settings that all nodes must share. The command checks the machine, starts\n"
       "the service, and waits until the node is ready. After any failure, repeat it.\n"

@@ -10,7 +10,7 @@
 
 #include "schema/base/files.hpp"
 #include "schema/base/json/writer.hpp"
-#include "tools/cli/controller_commands.hpp"
+#include "tools/cli/controller/controller_commands.hpp"
 #include "tools/controller/templates/templates.hpp"
 #include "tools/local_cluster/processes.hpp"
 

@@ -7,7 +7,7 @@
 
 #include "schema/base/json/writer.hpp"
 #include "schema/codec/yaml/print.hpp"
-#include "tools/cli/controller_commands.hpp"
+#include "tools/cli/controller/controller_commands.hpp"
 #include "tools/controller/project/describe.hpp"
 
 namespace shoal::cli {

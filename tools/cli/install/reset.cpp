@@ -77,7 +77,7 @@ Command reset_command() {
   return {
       "reset",
       "[--yes] [-o json]",
-      "Erases the node of this machine",
+      reset_program.summary,
       "Run it as root. The node leaves its cluster. Then the command removes its pods,\n"
       "images, volumes, data, backups, logs, routes and firewall rules, and restores the settings\n"
       "that `shoal init` or `shoal join` has changed. The package stays installed.\n"

@@ -5,11 +5,10 @@
 #include <algorithm>
 
 #include "tools/chaos/plan/presets.hpp"
-#include "tools/cli/chaos_check.hpp"
-#include "tools/cli/chaos_commands.hpp"
+#include "tools/cli/chaos/chaos_check.hpp"
+#include "tools/cli/chaos/chaos_commands.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/local_cluster/power.hpp"
 
 namespace shoal::cli {
 namespace {
@@ -89,30 +88,16 @@ std::string chaos_help() {
          "  shoal chaos check run.json\n";
 }
 
-Status run_power_on(const Arguments& arguments) {
-  return local::power_on_at_deadline(arguments.get("name"), arguments.get("node"));
-}
-
 }  // namespace
 
 Command chaos_command() {
   return {.name = "chaos",
           .usage = "(run (--preset NAME | FILE) [--for 2m] | stop | check run.json)",
-          .summary = "Injects faults, and judges whether the cluster keeps its guarantees",
+          .summary = chaos_program.summary,
           .help = chaos_help(),
           .options = with_cluster_options(chaos_options()),
           .run = nullptr,
           .run_with_code = run_chaos};
-}
-
-Command power_on_command() {
-  return {"power-on",
-          "--name X --node N",
-          "Starts a node that `shoal chaos run` has powered off, when its time is up",
-          "",
-          {cluster_name_option(), {"node", "N", "the node"}},
-          run_power_on,
-          true};
 }
 
 }  // namespace shoal::cli

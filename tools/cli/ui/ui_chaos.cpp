@@ -1,4 +1,4 @@
-#include "tools/cli/ui_chaos.hpp"
+#include "tools/cli/ui/ui_chaos.hpp"
 
 #include <fmt/chrono.h>
 
@@ -9,7 +9,7 @@
 #include "schema/base/json/lookup.hpp"
 #include "tools/chaos/plan/presets.hpp"
 #include "tools/chaos/workload/probe.hpp"
-#include "tools/cli/chaos_commands.hpp"
+#include "tools/cli/chaos/chaos_commands.hpp"
 #include "tools/cli/command.hpp"
 
 namespace shoal::cli {

@@ -7,7 +7,7 @@
 #include <cstring>
 
 #include "schema/base/json/writer.hpp"
-#include "tools/cli/controller_commands.hpp"
+#include "tools/cli/controller/controller_commands.hpp"
 #include "tools/local_cluster/processes.hpp"
 
 namespace shoal::cli {

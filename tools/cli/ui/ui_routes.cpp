@@ -1,4 +1,4 @@
-#include "tools/cli/ui_routes.hpp"
+#include "tools/cli/ui/ui_routes.hpp"
 
 #include <fmt/format.h>
 

@@ -12,8 +12,8 @@
 #include "schema/base/json/writer.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/cli/ui_chaos.hpp"
-#include "tools/cli/ui_routes.hpp"
+#include "tools/cli/ui/ui_chaos.hpp"
+#include "tools/cli/ui/ui_routes.hpp"
 #include "tools/ui/browser.hpp"
 
 namespace shoal::cli {
@@ -109,7 +109,7 @@ Status run_ui(const Arguments& arguments) {
 Command ui_command() {
   return {"ui",
           "[--port N] [--no-open] [--out DIR]",
-          "Shows the cluster, its actors, objects and chaos runs in a browser",
+          ui_program.summary,
           "The command serves four pages on 127.0.0.1 and opens them. It uses your permissions,\n"
           "asks another node when one fails, and keeps working without a quorum.\n"
           "  Cluster  nodes, roles and links, and how many more failures the cluster survives\n"

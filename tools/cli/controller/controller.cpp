@@ -1,6 +1,6 @@
 // `shoal controller` and its table of subcommands.
 
-#include "tools/cli/controller_commands.hpp"
+#include "tools/cli/controller/controller_commands.hpp"
 
 namespace shoal::cli {
 namespace {
@@ -33,7 +33,7 @@ project::Installation installation_of(const Arguments& arguments) {
 Command controller_command() {
   return {.name = "controller",
           .usage = "(new | test | run | manifests) ...",
-          .summary = "Creates, tests, runs and deploys a controller of your own, in C++ or Python",
+          .summary = controller_program.summary,
           .help =
               "A controller is one function from an object to its children and its status. The\n"
               "cluster calls it, and takes care of watches, retries, conflicts and failover.\n"

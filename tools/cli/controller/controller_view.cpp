@@ -1,4 +1,4 @@
-#include "tools/cli/controller_view.hpp"
+#include "tools/cli/controller/controller_view.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "tools/cli/chaos_progress.hpp"
+#include "tools/cli/chaos/chaos_progress.hpp"
 
 #include <fmt/format.h>
 #include <signal.h>
