@@ -14,7 +14,7 @@ namespace shoal::shim {
 namespace {
 
 // Builds a single request. The buffer is much larger than any request in this file.
-struct Request {
+struct NetlinkRequest {
   alignas(NLMSG_ALIGNTO) char buffer[1024] = {};
   nlmsghdr* head() { return reinterpret_cast<nlmsghdr*>(buffer); }
 
@@ -68,7 +68,7 @@ int Netlink::ask(void* message) {
 }
 
 int Netlink::make_veth(const std::string& name, pid_t peer, uint32_t mtu) {
-  Request r;
+  NetlinkRequest r;
   r.begin<ifinfomsg>(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL);
   r.put(IFLA_IFNAME, name);
   r.put(IFLA_MTU, mtu);
@@ -88,14 +88,14 @@ int Netlink::make_veth(const std::string& name, pid_t peer, uint32_t mtu) {
 }
 
 int Netlink::remove_link(const std::string& name) {
-  Request r;
+  NetlinkRequest r;
   r.begin<ifinfomsg>(RTM_DELLINK, 0);
   r.put(IFLA_IFNAME, name);
   return ask(r.buffer);
 }
 
 int Netlink::set_up(const std::string& name) {
-  Request r;
+  NetlinkRequest r;
   auto* link = r.begin<ifinfomsg>(RTM_NEWLINK, 0);
   link->ifi_flags = link->ifi_change = IFF_UP;
   r.put(IFLA_IFNAME, name);
@@ -103,7 +103,7 @@ int Netlink::set_up(const std::string& name) {
 }
 
 int Netlink::add_address(const std::string& name, uint32_t address, uint8_t prefix) {
-  Request r;
+  NetlinkRequest r;
   auto* to = r.begin<ifaddrmsg>(RTM_NEWADDR, NLM_F_CREATE | NLM_F_REPLACE);
   to->ifa_family = AF_INET;
   to->ifa_prefixlen = prefix;
@@ -115,7 +115,7 @@ int Netlink::add_address(const std::string& name, uint32_t address, uint8_t pref
 
 int Netlink::add_route(const std::string& name, uint32_t destination, uint8_t prefix,
                        uint32_t gateway, uint32_t source, uint32_t metric) {
-  Request r;
+  NetlinkRequest r;
   auto* route = r.begin<rtmsg>(RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE);
   route->rtm_family = AF_INET;
   route->rtm_dst_len = prefix;

@@ -148,7 +148,7 @@ Value substring(Args args) {
   return text.substr(from, offset_of(text, end) - from);
 }
 
-Value trim(Args args) {
+Value trim_text(Args args) {
   std::string_view text = args[0].text();
   constexpr std::string_view wide[] = {"\u0085", "\u00a0", "\u1680", "\u2000", "\u2001",
                                        "\u2002", "\u2003", "\u2004", "\u2005", "\u2006",
@@ -258,7 +258,7 @@ constexpr Function text_table[] = {{"size", false, "s", size, "i"},
                                    {"split", true, "ssi", split, "ls"},
                                    {"substring", true, "si", substring, "s"},
                                    {"substring", true, "sii", substring, "s"},
-                                   {"trim", true, "s", trim, "s"},
+                                   {"trim", true, "s", trim_text, "s"},
                                    {"join", true, "l", join, "s"},
                                    {"join", true, "ls", join, "s"},
                                    {"format", true, "sl", format, "s"},

@@ -61,7 +61,7 @@ Value with_long_key(size_t key_bytes, size_t errors) {
   return object;
 }
 
-TEST(Validate, the_number_and_the_size_of_errors_are_limited) {
+TEST(ValidateCustom, the_number_and_the_size_of_errors_are_limited) {
   const auto schema = Schema::compile(*json::parse(
       R"({"type":"object","properties":{"m":{"type":"object","additionalProperties":{
           "type":"array","items":{"type":"string"}}}}})"));

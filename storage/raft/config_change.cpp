@@ -18,7 +18,7 @@ void erase(Ids& ids, MemberId id) {
   auto at = std::lower_bound(ids.begin(), ids.end(), id);
   if (at != ids.end() && *at == id) ids.erase(at);
 }
-bool holds(const Ids& ids, MemberId id) {
+bool has_member(const Ids& ids, MemberId id) {
   return std::binary_search(ids.begin(), ids.end(), id);
 }
 
@@ -75,7 +75,7 @@ Membership join(const Membership& before, Membership target, bool auto_leave) {
   target.voters_outgoing = before.voters;
   Ids learners;
   for (MemberId id : target.learners)
-    (holds(before.voters, id) ? target.learners_next : learners).push_back(id);
+    (has_member(before.voters, id) ? target.learners_next : learners).push_back(id);
   target.learners = std::move(learners);
   target.auto_leave = auto_leave;
   return target;

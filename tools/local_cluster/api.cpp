@@ -17,7 +17,7 @@ const char* const group_path = "/apis/shoal.dev/v1alpha1/";
 
 namespace dom = simdjson::dom;
 
-std::string text_at(dom::element from, const char* pointer) {
+std::string text_at_pointer(dom::element from, const char* pointer) {
   std::string_view text;
   return from.at_pointer(pointer).get(text) == simdjson::SUCCESS ? std::string(text) : "";
 }
@@ -30,22 +30,22 @@ T value_at(dom::element from, const char* pointer, T otherwise) {
 
 Peer read_peer(dom::element item) {
   Peer peer;
-  peer.name = text_at(item, "/metadata/name");
-  peer.role = text_at(item, "/status/role");
-  peer.address = text_at(item, "/status/address");
+  peer.name = text_at_pointer(item, "/metadata/name");
+  peer.role = text_at_pointer(item, "/status/role");
+  peer.address = text_at_pointer(item, "/status/address");
   peer.leader = peer.role == "Leader";
   peer.connected = value_at(item, "/status/connected", true);
   peer.applied_index = value_at(item, "/status/appliedIndex", uint64_t{0});
-  peer.health = text_at(item, "/status/health");
+  peer.health = text_at_pointer(item, "/status/health");
   if (dom::array shards; item.at_pointer("/status/controllers").get(shards) == simdjson::SUCCESS)
-    for (auto shard : shards) peer.controllers.push_back(text_at(shard, ""));
+    for (auto shard : shards) peer.controllers.push_back(text_at_pointer(shard, ""));
   return peer;
 }
 
 ActorView read_actor(dom::element item) {
   ActorView actor;
-  actor.path = text_at(item, "/status/path");
-  actor.state = text_at(item, "/status/state");
+  actor.path = text_at_pointer(item, "/status/path");
+  actor.state = text_at_pointer(item, "/status/state");
   actor.restarts = value_at(item, "/status/restarts", uint64_t{0});
   actor.mailbox = value_at(item, "/status/mailboxDepth", uint64_t{0});
   actor.age_s = value_at(item, "/status/ageSeconds", 0.0);

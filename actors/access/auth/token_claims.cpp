@@ -24,7 +24,8 @@ void put_time(json::Writer& out, std::string_view key, int64_t seconds) {
   out.integer(seconds);
 }
 
-void put_object(json::Writer& out, std::string_view key, const std::optional<TokenObject>& object) {
+void put_token_object(json::Writer& out, std::string_view key,
+                      const std::optional<TokenObject>& object) {
   if (!object) return;
   out.plain_key(key);
   out.begin_object();
@@ -37,10 +38,10 @@ void put_private_claims(json::Writer& out, const TokenClaims& claims) {
   out.plain_key(private_claims);
   out.begin_object();
   put_text(out, "namespace", claims.namespace_);
-  put_object(out, "node", claims.node);
-  put_object(out, "pod", claims.pod);
-  put_object(out, "secret", claims.secret);
-  put_object(out, "serviceaccount", claims.account);
+  put_token_object(out, "node", claims.node);
+  put_token_object(out, "pod", claims.pod);
+  put_token_object(out, "secret", claims.secret);
+  put_token_object(out, "serviceaccount", claims.account);
   put_time(out, "warnafter", claims.warn_after);
   out.end_object();
 }
@@ -52,7 +53,7 @@ void put_legacy_claims(json::Writer& out, const TokenClaims& claims) {
   put_text(out, legacy_account_uid, claims.account.uid);
 }
 
-std::string text_at(const json::Value& object, std::string_view key) {
+std::string claim_text(const json::Value& object, std::string_view key) {
   const json::Value* value = object.find(key);
   return value ? std::string(value->text_or_empty()) : std::string();
 }
@@ -70,7 +71,7 @@ int64_t time_at(const json::Value& object, std::string_view key) {
 std::optional<TokenObject> object_at(const json::Value& claims, std::string_view key) {
   const json::Value* value = claims.find(key);
   if (!value || !value->is_object()) return std::nullopt;
-  return TokenObject{text_at(*value, "name"), text_at(*value, "uid")};
+  return TokenObject{claim_text(*value, "name"), claim_text(*value, "uid")};
 }
 
 // One audience may be written without a list.
@@ -114,19 +115,19 @@ Result<TokenClaims> read_claims(std::string_view json) {
   if (!read.ok() || !read->is_object())
     return Status(Code::unauthorized, "the claims of the token are not a JSON object");
   TokenClaims claims;
-  claims.issuer = text_at(*read, "iss");
-  claims.subject = text_at(*read, "sub");
-  claims.id = text_at(*read, "jti");
+  claims.issuer = claim_text(*read, "iss");
+  claims.subject = claim_text(*read, "sub");
+  claims.id = claim_text(*read, "jti");
   claims.audiences = audiences_of(*read);
   claims.issued = time_at(*read, "iat");
   claims.not_before = time_at(*read, "nbf");
   claims.expires = time_at(*read, "exp");
   if (claims.issuer == legacy_issuer) {
-    claims.namespace_ = text_at(*read, legacy_namespace);
-    claims.account = {text_at(*read, legacy_account), text_at(*read, legacy_account_uid)};
-    claims.secret = TokenObject{text_at(*read, legacy_secret), ""};
+    claims.namespace_ = claim_text(*read, legacy_namespace);
+    claims.account = {claim_text(*read, legacy_account), claim_text(*read, legacy_account_uid)};
+    claims.secret = TokenObject{claim_text(*read, legacy_secret), ""};
   } else if (const json::Value* own = read->find(private_claims)) {
-    claims.namespace_ = text_at(*own, "namespace");
+    claims.namespace_ = claim_text(*own, "namespace");
     claims.account = object_at(*own, "serviceaccount").value_or(TokenObject{});
     claims.pod = object_at(*own, "pod");
     claims.secret = object_at(*own, "secret");

@@ -31,7 +31,7 @@ Audiences common(const Audiences& wanted, const Audiences& offered) {
   return both;
 }
 
-std::string quoted_list(const Audiences& audiences) {
+std::string quoted_audiences(const Audiences& audiences) {
   std::string out = "[";
   for (const auto& audience : audiences) {
     if (out.size() > 1) out += ' ';
@@ -52,8 +52,8 @@ TokenAnswer check_account_token(const Tokens& tokens, const objects::View& view,
   const Audiences& offered = (*claims)->audiences.empty() ? tokens.audiences : (*claims)->audiences;
   auto audiences = common(wanted, offered);
   if (audiences.empty())
-    return refused("token audiences " + quoted_list(offered) +
-                   " is invalid for the target audiences " + quoted_list(wanted));
+    return refused("token audiences " + quoted_audiences(offered) +
+                   " is invalid for the target audiences " + quoted_audiences(wanted));
   auto answer = check_claims(**claims, view, now, token);
   if (answer.caller) answer.audiences = std::move(audiences);
   return answer;

@@ -116,18 +116,18 @@ struct Rule {
   std::string_view group, resource;
   Reason (*check)(const Question& question);
 };
-constexpr Rule rules[] = {{"", "secrets", read_namespaced},
-                          {"", "configmaps", read_namespaced},
-                          {"", "persistentvolumeclaims", claim},
-                          {"", "persistentvolumes", read_one},
-                          {"", "serviceaccounts", service_account},
-                          {"", "nodes", own_node},
-                          {"", "pods", pod},
-                          {"coordination.k8s.io", "leases", lease},
-                          {"resource.k8s.io", "resourceclaims", read_one},
-                          {"resource.k8s.io", "resourceslices", resource_slice},
-                          {"storage.k8s.io", "csinodes", csi_node},
-                          {"storage.k8s.io", "volumeattachments", read_one}};
+constexpr Rule node_rules[] = {{"", "secrets", read_namespaced},
+                               {"", "configmaps", read_namespaced},
+                               {"", "persistentvolumeclaims", claim},
+                               {"", "persistentvolumes", read_one},
+                               {"", "serviceaccounts", service_account},
+                               {"", "nodes", own_node},
+                               {"", "pods", pod},
+                               {"coordination.k8s.io", "leases", lease},
+                               {"resource.k8s.io", "resourceclaims", read_one},
+                               {"resource.k8s.io", "resourceslices", resource_slice},
+                               {"storage.k8s.io", "csinodes", csi_node},
+                               {"storage.k8s.io", "volumeattachments", read_one}};
 
 }  // namespace
 
@@ -140,7 +140,7 @@ std::optional<std::string> node_of(const Caller& caller) {
 Decision decide_for_node(const objects::View& view, const std::string& node,
                          const Attributes& wanted) {
   const Question question{view, node, wanted};
-  for (const auto& rule : rules) {
+  for (const auto& rule : node_rules) {
     if (wanted.group != rule.group || wanted.resource != rule.resource) continue;
     auto reason = rule.check(question);
     return {reason.empty(), std::move(reason)};

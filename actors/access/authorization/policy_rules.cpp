@@ -52,7 +52,7 @@ bool resource_covers(const Texts& resources, const std::string& wanted) {
 }
 
 // `part` has at most one value of each kind.
-bool covers(const rbac::PolicyRule& rule, const rbac::PolicyRule& part) {
+bool rule_covers(const rbac::PolicyRule& rule, const rbac::PolicyRule& part) {
   if (!has_or_star(rule.verbs, part.verbs.front())) return false;
   if (!part.nonResourceURLs.empty())
     return urls_cover(rule.nonResourceURLs, part.nonResourceURLs[0]);
@@ -168,7 +168,7 @@ PolicyRules missing_rules(const PolicyRules& held, const PolicyRules& wanted) {
   PolicyRules parts = split(wanted);
   std::erase_if(parts, [&](const rbac::PolicyRule& part) {
     return std::any_of(held.begin(), held.end(),
-                       [&](const rbac::PolicyRule& rule) { return covers(rule, part); });
+                       [&](const rbac::PolicyRule& rule) { return rule_covers(rule, part); });
   });
   return parts;
 }

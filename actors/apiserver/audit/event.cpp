@@ -47,43 +47,44 @@ void put_user(json::Writer& out, std::string_view key, const Caller& user) {
   out.end_object();
 }
 
-std::string_view text_at(const json::Value* object, std::string_view name) {
+std::string_view audited_text(const json::Value* object, std::string_view name) {
   const json::Value* value = object ? object->find(name) : nullptr;
   return value ? value->text_or_empty() : std::string_view();
 }
 
 // The body of the request completes what its path does not say, such as the name of a new object.
-void put_object(json::Writer& out, const Attributes& wanted, const Tree& body) {
+void put_object_reference(json::Writer& out, const Attributes& wanted, const Tree& body) {
   const json::Value* metadata = body ? body->find("metadata") : nullptr;
   const auto either = [&](const std::string& known, std::string_view name) {
-    return known.empty() ? text_at(metadata, name) : std::string_view(known);
+    return known.empty() ? audited_text(metadata, name) : std::string_view(known);
   };
   out.plain_key("objectRef");
   out.begin_object();
   put_if_set(out, "resource", wanted.resource);
   put_if_set(out, "namespace", either(wanted.namespace_, "namespace"));
   put_if_set(out, "name", either(wanted.name, "name"));
-  put_if_set(out, "uid", text_at(metadata, "uid"));
+  put_if_set(out, "uid", audited_text(metadata, "uid"));
   put_if_set(out, "apiGroup", wanted.group);
   put_if_set(out, "apiVersion", wanted.version);
-  put_if_set(out, "resourceVersion", text_at(metadata, "resourceVersion"));
+  put_if_set(out, "resourceVersion", audited_text(metadata, "resourceVersion"));
   put_if_set(out, "subresource", wanted.subresource);
   out.end_object();
 }
 
 // Errors are explained by the Status in the body.
 void put_status(json::Writer& out, const AuditEvent& event, const Tree& body) {
-  const bool explained = text_at(body ? &*body : nullptr, "kind") == "Status";
+  const bool explained = audited_text(body ? &*body : nullptr, "kind") == "Status";
   const json::Value* status = explained ? &*body : nullptr;
   out.plain_key("responseStatus");
   out.begin_object();
   out.plain_key("metadata");
   out.begin_object();
   out.end_object();
-  put_if_set(out, "status", text_at(status, "status"));
-  put_if_set(out, "message",
-             event.message.empty() ? text_at(status, "message") : std::string_view(event.message));
-  put_if_set(out, "reason", text_at(status, "reason"));
+  put_if_set(out, "status", audited_text(status, "status"));
+  put_if_set(
+      out, "message",
+      event.message.empty() ? audited_text(status, "message") : std::string_view(event.message));
+  put_if_set(out, "reason", audited_text(status, "reason"));
   if (const json::Value* details = status ? status->find("details") : nullptr) {
     out.plain_key("details");
     out.value(*details);
@@ -151,7 +152,7 @@ std::string print_event(const AuditEvent& event) {
   json::Writer out;
   out.begin_object();
   put_request(out, event);
-  if (request.wanted.is_resource()) put_object(out, request.wanted, sent);
+  if (request.wanted.is_resource()) put_object_reference(out, request.wanted, sent);
   if (event.status) put_status(out, event, answered);
   if (level >= AuditLevel::request) put_body(out, "requestObject", sent, omit);
   if (level == AuditLevel::request_response) put_body(out, "responseObject", answered, omit);

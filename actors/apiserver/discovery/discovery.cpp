@@ -39,7 +39,7 @@ void words(json::Writer& out, std::string_view key, std::span<const std::string_
   out.end_array();
 }
 
-void text(json::Writer& out, std::string_view key, std::string_view value) {
+void put_member(json::Writer& out, std::string_view key, std::string_view value) {
   out.plain_key(key);
   out.text(value);
 }
@@ -60,7 +60,7 @@ std::vector<std::string_view> groups_of(Kinds kinds) {
   return groups;
 }
 
-std::vector<std::string_view> versions_of(Kinds kinds, std::string_view group) {
+std::vector<std::string_view> versions_of_group(Kinds kinds, std::string_view group) {
   std::vector<std::string_view> versions;
   for (const Kind& kind : kinds) {
     if (kind.group != group) continue;
@@ -83,14 +83,14 @@ std::vector<const Kind*> resources_of(Kinds kinds, std::string_view group,
 
 void write_group_version(json::Writer& out, std::string_view group, std::string_view version) {
   out.begin_object();
-  text(out, "groupVersion", group_version(group, version));
-  text(out, "version", version);
+  put_member(out, "groupVersion", group_version(group, version));
+  put_member(out, "version", version);
   out.end_object();
 }
 
 void write_group_body(json::Writer& out, Kinds kinds, std::string_view group) {
-  auto versions = versions_of(kinds, group);
-  text(out, "name", group);
+  auto versions = versions_of_group(kinds, group);
+  put_member(out, "name", group);
   out.plain_key("versions");
   out.begin_array();
   for (auto version : versions) write_group_version(out, group, version);
@@ -122,21 +122,21 @@ std::string_view storage_version(const Kind& stored) {
 void write_storage_version(json::Writer& out, const Kind& kind) {
   if (kind.verbs.find("watch") == std::string_view::npos) return;
   const Kind& stored = kind.stored ? *kind.stored : kind;
-  std::string text(stored.group);
-  ((text += '/') += storage_version(stored)) += '/';
-  text += stored.kind;
-  const auto digest = sha256(text);
+  std::string put_member(stored.group);
+  ((put_member += '/') += storage_version(stored)) += '/';
+  put_member += stored.kind;
+  const auto digest = sha256(put_member);
   out.plain_key("storageVersionHash");
   out.base64({reinterpret_cast<const char*>(digest.data()), storage_hash_bytes});
 }
 
 void write_resource(json::Writer& out, const Kind& kind) {
   out.begin_object();
-  text(out, "name", kind.plural);
-  text(out, "singularName", kind.singular);
+  put_member(out, "name", kind.plural);
+  put_member(out, "singularName", kind.singular);
   out.plain_key("namespaced");
   out.boolean(kind.namespaced);
-  text(out, "kind", kind.kind);
+  put_member(out, "kind", kind.kind);
   words(out, "verbs", kind.verbs);
   words(out, "shortNames", kind.short_names);
   words(out, "categories", kind.categories);
@@ -150,15 +150,15 @@ bool serves_own_kind(const schema::Subresource& sub, const Kind& kind) {
 
 void write_subresource(json::Writer& out, const Kind& kind, const schema::Subresource& sub) {
   out.begin_object();
-  text(out, "name", std::string(kind.plural) + "/" + std::string(sub.name));
-  text(out, "singularName", "");
+  put_member(out, "name", std::string(kind.plural) + "/" + std::string(sub.name));
+  put_member(out, "singularName", "");
   out.plain_key("namespaced");
   out.boolean(kind.namespaced);
   if (!serves_own_kind(sub, kind)) {
-    text(out, "group", sub.group);
-    text(out, "version", sub.version);
+    put_member(out, "group", sub.group);
+    put_member(out, "version", sub.version);
   }
-  text(out, "kind", sub.kind);
+  put_member(out, "kind", sub.kind);
   words(out, "verbs", sub.verbs);
   out.end_object();
 }
@@ -167,21 +167,21 @@ void write_response_kind(json::Writer& out, std::string_view group, std::string_
                          std::string_view kind) {
   out.plain_key("responseKind");
   out.begin_object();
-  text(out, "group", group);
-  text(out, "version", version);
-  text(out, "kind", kind);
+  put_member(out, "group", group);
+  put_member(out, "version", version);
+  put_member(out, "kind", kind);
   out.end_object();
 }
 
 void write_aggregated_resource(json::Writer& out, const Kind& kind) {
   out.begin_object();
-  text(out, "resource", kind.plural);
+  put_member(out, "resource", kind.plural);
   // Built-in kinds leave out the group and version where they are those of the resource.
   const bool is_built_in = kind.self.expired();
   write_response_kind(out, is_built_in ? "" : kind.group, is_built_in ? "" : kind.version,
                       kind.kind);
-  text(out, "scope", kind.namespaced ? "Namespaced" : "Cluster");
-  text(out, "singularResource", kind.singular);
+  put_member(out, "scope", kind.namespaced ? "Namespaced" : "Cluster");
+  put_member(out, "singularResource", kind.singular);
   words(out, "verbs", kind.verbs);
   words(out, "shortNames", kind.short_names);
   words(out, "categories", kind.categories);
@@ -190,7 +190,7 @@ void write_aggregated_resource(json::Writer& out, const Kind& kind) {
     out.begin_array();
     for (const auto& sub : kind.subresources) {
       out.begin_object();
-      text(out, "subresource", sub.name);
+      put_member(out, "subresource", sub.name);
       const bool implied = is_built_in && sub.group == kind.group && sub.version == kind.version;
       write_response_kind(out, implied ? "" : sub.group, implied ? "" : sub.version, sub.kind);
       words(out, "verbs", sub.verbs);
@@ -205,20 +205,20 @@ void write_aggregated_group(json::Writer& out, Kinds kinds, std::string_view gro
   out.begin_object();
   out.plain_key("metadata");
   out.begin_object();
-  if (!group.empty()) text(out, "name", group);
+  if (!group.empty()) put_member(out, "name", group);
 
   out.end_object();
   out.plain_key("versions");
   out.begin_array();
-  for (auto version : versions_of(kinds, group)) {
+  for (auto version : versions_of_group(kinds, group)) {
     out.begin_object();
-    text(out, "version", version);
+    put_member(out, "version", version);
     out.plain_key("resources");
     out.begin_array();
     for (const Kind* kind : resources_of(kinds, group, version))
       write_aggregated_resource(out, *kind);
     out.end_array();
-    text(out, "freshness", "Current");
+    put_member(out, "freshness", "Current");
     out.end_object();
   }
   out.end_array();
@@ -230,13 +230,13 @@ void write_aggregated_group(json::Writer& out, Kinds kinds, std::string_view gro
 std::string api_versions(std::string_view server_address) {
   json::Writer out;
   out.begin_object();
-  text(out, "kind", "APIVersions");
+  put_member(out, "kind", "APIVersions");
   words(out, "versions", "v1");
   out.plain_key("serverAddressByClientCIDRs");
   out.begin_array();
   out.begin_object();
-  text(out, "clientCIDR", "0.0.0.0/0");
-  text(out, "serverAddress", server_address);
+  put_member(out, "clientCIDR", "0.0.0.0/0");
+  put_member(out, "serverAddress", server_address);
   out.end_object();
   out.end_array();
   out.end_object();
@@ -246,8 +246,8 @@ std::string api_versions(std::string_view server_address) {
 std::string api_group_list(Kinds kinds) {
   json::Writer out;
   out.begin_object();
-  text(out, "kind", "APIGroupList");
-  text(out, "apiVersion", "v1");
+  put_member(out, "kind", "APIGroupList");
+  put_member(out, "apiVersion", "v1");
   out.plain_key("groups");
   out.begin_array();
   for (auto group : groups_of(kinds)) {
@@ -261,11 +261,11 @@ std::string api_group_list(Kinds kinds) {
 }
 
 std::optional<std::string> api_group(Kinds kinds, std::string_view group) {
-  if (group.empty() || versions_of(kinds, group).empty()) return std::nullopt;
+  if (group.empty() || versions_of_group(kinds, group).empty()) return std::nullopt;
   json::Writer out;
   out.begin_object();
-  text(out, "kind", "APIGroup");
-  text(out, "apiVersion", "v1");
+  put_member(out, "kind", "APIGroup");
+  put_member(out, "apiVersion", "v1");
   write_group_body(out, kinds, group);
   out.end_object();
   return out.take();
@@ -277,9 +277,9 @@ std::optional<std::string> api_resource_list(Kinds kinds, std::string_view group
   if (resources.empty()) return std::nullopt;
   json::Writer out;
   out.begin_object();
-  text(out, "kind", "APIResourceList");
-  if (!group.empty()) text(out, "apiVersion", "v1");
-  text(out, "groupVersion", group_version(group, version));
+  put_member(out, "kind", "APIResourceList");
+  if (!group.empty()) put_member(out, "apiVersion", "v1");
+  put_member(out, "groupVersion", group_version(group, version));
   out.plain_key("resources");
   out.begin_array();
   for (const Kind* kind : resources) {
@@ -294,8 +294,8 @@ std::optional<std::string> api_resource_list(Kinds kinds, std::string_view group
 std::string aggregated_discovery(Kinds kinds, bool core) {
   json::Writer out;
   out.begin_object();
-  text(out, "kind", "APIGroupDiscoveryList");
-  text(out, "apiVersion", "apidiscovery.k8s.io/v2");
+  put_member(out, "kind", "APIGroupDiscoveryList");
+  put_member(out, "apiVersion", "apidiscovery.k8s.io/v2");
   out.plain_key("metadata");
   out.begin_object();
   out.end_object();

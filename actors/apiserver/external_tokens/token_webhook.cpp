@@ -55,8 +55,8 @@ bool is_for(const std::vector<std::string>& wanted, const std::vector<std::strin
          });
 }
 
-Result<TokenAnswer> read_answer(const std::string& text,
-                                const std::vector<std::string>& audiences) {
+Result<TokenAnswer> read_token_review(const std::string& text,
+                                      const std::vector<std::string>& audiences) {
   SHOAL_ASSIGN(const json::Value review, json::parse(text));
   const json::Value* status = review.find("status");
   const json::Value* authenticated = status ? status->find("authenticated") : nullptr;
@@ -149,7 +149,7 @@ void TokenWebhook::check(const std::string& token, ExternalTokens::Done done) {
 }
 
 TokenAnswer TokenWebhook::finish(const std::string& hash, const Result<std::string>& review) {
-  auto answer = review.ok() ? read_answer(*review, setup_.audiences) : review.status();
+  auto answer = review.ok() ? read_token_review(*review, setup_.audiences) : review.status();
   const MonoTime now = setup_.clock->mono();
   bool report = false;
   {

@@ -33,7 +33,7 @@ Result<std::string> data_of(const json::Value* object, const std::string& name,
   return path.empty() ? std::string() : read_file(path);
 }
 
-bool is_true(const json::Value& object, std::string_view name) {
+bool member_is_true(const json::Value& object, std::string_view name) {
   const json::Value* value = object.find(name);
   return value && *value == json::Value(true);
 }
@@ -52,7 +52,7 @@ Result<WebhookServer> read_webhook_config(std::string_view text, const ReadFile&
   if (!server.url.starts_with("https://"))
     return Status(Code::invalid, "the server of the webhook must be an https URL");
   server.server_name = text_in(cluster, "tls-server-name");
-  server.insecure = is_true(*cluster, "insecure-skip-tls-verify");
+  server.insecure = member_is_true(*cluster, "insecure-skip-tls-verify");
   SHOAL_ASSIGN(server.ca_pem, data_of(cluster, "certificate-authority", read_file));
   SHOAL_ASSIGN(server.certificate.certificate_pem, data_of(user, "client-certificate", read_file));
   SHOAL_ASSIGN(server.certificate.key_pem, data_of(user, "client-key", read_file));

@@ -99,7 +99,7 @@ class Claims {
   cel::Evaluation evaluation_;
 };
 
-Status check_token(const JwtAuthenticator& from, const Claims& claims, WallTime now) {
+Status check_issued_token(const JwtAuthenticator& from, const Claims& claims, WallTime now) {
   const json::Value* issuer = claims.find("iss");
   if (!issuer || issuer->text_or_empty() != from.issuer)
     return refused("the token has another issuer");
@@ -169,7 +169,7 @@ Result<Caller> user_of_claims(const JwtAuthenticator& from, std::string_view cla
                               WallTime now) {
   SHOAL_ASSIGN(const json::Value tree, json::parse(claims_json));
   Claims claims(tree);
-  SHOAL_TRY(check_token(from, claims, now));
+  SHOAL_TRY(check_issued_token(from, claims, now));
   Caller user;
   SHOAL_ASSIGN(user.user, claims.text(from.username));
   if (user.user.empty()) return refused("the username is empty");

@@ -86,7 +86,7 @@ std::string document_of(const Members& members, const CustomKinds* custom = null
 }
 
 // Together, definitions can be longer and nested more deeply than one request may be.
-json::Value tree_of(const std::string& document) {
+json::Value parse_document(const std::string& document) {
   auto tree = json::parse(document, {.size_max_bytes = 1u << 30, .depth_max = 2000});
   return tree.ok() ? std::move(*tree) : json::Value::object();
 }
@@ -136,7 +136,7 @@ OpenApiAnswer answer_document(std::string_view path, const std::string& hash, co
   } else if (form == DocumentForm::json) {
     answer.body = text();
   } else {
-    answer.body = openapi_message(tree_of(text()));
+    answer.body = openapi_message(parse_document(text()));
   }
   return answer;
 }
@@ -145,7 +145,7 @@ const SwaggerDocument& swagger_document_of_built_in() {
   static const SwaggerDocument document = [] {
     Members members;
     for (const auto& kind : kinds()) members.push_back(&kind);
-    return SwaggerDocument(tree_of(document_of(members)), document_version);
+    return SwaggerDocument(parse_document(document_of(members)), document_version);
   }();
   return document;
 }
@@ -167,7 +167,7 @@ OpenApiAnswer answer_swagger(const std::string& built_in_hash, const Asked& aske
   const SwaggerDocument& document = swagger_document_of_built_in();
   std::vector<SwaggerPart> parts;
   for (const auto& [path, members] : documents) {
-    parts.push_back(swagger_part(tree_of(document_of(members, &custom))));
+    parts.push_back(swagger_part(parse_document(document_of(members, &custom))));
     document.drop_known(parts.back());
   }
   answer.body = form == DocumentForm::json ? document.text(parts) : document.message(parts);

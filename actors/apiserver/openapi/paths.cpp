@@ -20,7 +20,8 @@ void pair(json::Writer& out, std::string_view key, std::string_view value) {
 struct Parameter {
   std::string_view name, in, type, text;
 };
-constexpr Parameter pretty{"pretty", "query", "string", "Whether to print with line breaks."};
+constexpr Parameter pretty_parameter{"pretty", "query", "string",
+                                     "Whether to print with line breaks."};
 constexpr Parameter dry_run{"dryRun", "query", "string",
                             "All: decide and answer, but store nothing."};
 constexpr Parameter manager{"fieldManager", "query", "string",
@@ -157,7 +158,7 @@ void write_place(const Place& place, std::span<const Operation> operations, json
   out.plain_key("parameters");
   out.begin_array();
   for (const auto& parameter : place.parameters) write_parameter(parameter, out);
-  write_parameter(pretty, out);
+  write_parameter(pretty_parameter, out);
   out.end_array();
   out.end_object();
 }

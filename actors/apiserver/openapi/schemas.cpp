@@ -193,7 +193,7 @@ void required(const Struct& type, json::Writer& out) {
   if (any) out.end_array();
 }
 
-constexpr std::string_view selectable_fields = "x-kubernetes-selectable-fields";
+constexpr std::string_view selectable_fields_key = "x-kubernetes-selectable-fields";
 
 // The fields that selectors can name, besides those in the metadata.
 json::Value selectable_paths(const schema::Kind& kind) {
@@ -243,7 +243,7 @@ void Schemas::add(const schema::Kind& kind) {
 void Schemas::add(const custom::CustomKind& kind, json::Value schema) {
   json::Value& described = custom_[kind.openapi_name] =
       custom::openapi_schema(std::move(schema), {kind.group, kind.version, kind.kind});
-  if (!kind.selectable.empty()) described.set(selectable_fields, selectable_paths(kind));
+  if (!kind.selectable.empty()) described.set(selectable_fields_key, selectable_paths(kind));
   lists_[list_name(kind)] = &kind;
   reach(meta::ObjectMeta::descriptor());
   reach(meta::ListMeta::descriptor());
@@ -315,7 +315,7 @@ void Schemas::write_list(const schema::Kind& kind, json::Writer& out) const {
   write_gvk(kind.group, kind.version, std::string(kind.kind) + "List", out);
   out.end_array();
   if (custom::as_custom(kind) && !kind.selectable.empty()) {
-    out.plain_key(selectable_fields);
+    out.plain_key(selectable_fields_key);
     out.value(selectable_paths(kind));
   }
   out.end_object();

@@ -17,7 +17,7 @@ bool is_set(const Value& schema, std::string_view key) {
   return value && *value == Value(true);
 }
 
-std::string_view text_at(const Value& object, std::string_view key) {
+std::string_view swagger_text(const Value& object, std::string_view key) {
   const Value* value = object.find(key);
   return value ? value->text_or_empty() : std::string_view();
 }
@@ -37,7 +37,7 @@ void take_reference(Value& schema) {
 bool is_mixed(const Value& schema) {
   const Value* one = schema.find("oneOf");
   return one && one->is_array() && std::ranges::any_of(one->elements(), [](const Value& type) {
-           return text_at(type, "type") == "string";
+           return swagger_text(type, "type") == "string";
          });
 }
 
@@ -62,7 +62,7 @@ void relax_type(Value& schema) {
     schema.erase("items");
     schema.erase("properties");
   }
-  const std::string_view type = text_at(schema, "type");
+  const std::string_view type = swagger_text(schema, "type");
   const bool list_of_any = type == "array" && !schema.find("items");
   if (nullable || list_of_any || (keeps && type == "object")) schema.erase("type");
 }

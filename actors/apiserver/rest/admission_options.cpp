@@ -3,7 +3,7 @@
 namespace shoal::api {
 namespace {
 
-std::string_view name_of(objects::Propagation propagation) {
+std::string_view propagation_name(objects::Propagation propagation) {
   switch (propagation) {
     case objects::Propagation::background:
       return "Background";
@@ -23,7 +23,7 @@ void add_removal(const RemoveOptions& removal, json::Value& fields) {
     if (removal.resource_version) conditions.set("resourceVersion", *removal.resource_version);
     fields.set("preconditions", std::move(conditions));
   }
-  if (removal.propagation) fields.set("propagationPolicy", name_of(*removal.propagation));
+  if (removal.propagation) fields.set("propagationPolicy", propagation_name(*removal.propagation));
 }
 
 }  // namespace

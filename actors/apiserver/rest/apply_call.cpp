@@ -29,7 +29,7 @@ std::string_view member_text(const Value& object, std::string_view name) {
 }
 
 // For example apps/v1, Kind=Deployment.
-std::string type_name(std::string_view api_version, std::string_view kind) {
+std::string applied_type_name(std::string_view api_version, std::string_view kind) {
   const bool core = api_version.find('/') == std::string_view::npos;
   return (core ? "/" : "") + std::string(api_version) + ", Kind=" + std::string(kind);
 }
@@ -134,7 +134,7 @@ Result<Value> read_configuration(const Call& call, FieldValidation validation,
   const auto version = member_text(*tree, "apiVersion"), kind = member_text(*tree, "kind");
   const Expected expected = expected_body(call);
   if (version != expected.api_version || kind != expected.kind)
-    return bad_request("invalid object type: " + type_name(version, kind));
+    return bad_request("invalid object type: " + applied_type_name(version, kind));
   const Value* metadata = tree->find("metadata");
   const Value* entries = metadata ? metadata->find("managedFields") : nullptr;
   if (entries && !entries->is_null())
@@ -150,7 +150,7 @@ Status explained(const Status& error, const Call& call, const Value& configurati
   const Expected expected = expected_body(call);
   return {Code::internal, "failed to create typed patch object (" + std::string(namespace_) + "/" +
                               std::string(name) + "; " +
-                              type_name(expected.api_version, expected.kind) +
+                              applied_type_name(expected.api_version, expected.kind) +
                               "): " + error.message()};
 }
 

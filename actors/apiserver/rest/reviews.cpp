@@ -26,7 +26,7 @@ std::string text_of(const authorization::FieldSelectorAttributes& selector) {
   return text;
 }
 
-Attributes attributes_of(const authorization::ResourceAttributes& asked) {
+Attributes reviewed_attributes(const authorization::ResourceAttributes& asked) {
   Attributes out;
   out.verb = asked.verb;
   out.group = asked.group;
@@ -39,7 +39,7 @@ Attributes attributes_of(const authorization::ResourceAttributes& asked) {
   return out;
 }
 
-Attributes attributes_of(const authorization::NonResourceAttributes& asked) {
+Attributes reviewed_attributes(const authorization::NonResourceAttributes& asked) {
   Attributes out;
   out.verb = asked.verb;
   out.path = asked.path;
@@ -145,9 +145,9 @@ template <class Review>
 Status answer(const objects::View& view, const Caller& caller, Review& review) {
   SHOAL_TRY(check_review(review));
   const auto& resource = review.spec.resourceAttributes;
-  auto decision =
-      Authorizer(view).decide(caller, resource ? attributes_of(*resource)
-                                               : attributes_of(*review.spec.nonResourceAttributes));
+  auto decision = Authorizer(view).decide(
+      caller, resource ? reviewed_attributes(*resource)
+                       : reviewed_attributes(*review.spec.nonResourceAttributes));
   auto& status = review.status = {};
   status.allowed = decision.allowed;
   status.reason = std::move(decision.reason);

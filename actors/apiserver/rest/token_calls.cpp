@@ -60,7 +60,7 @@ Status check_names(const Call& call, const TokenRequest& request) {
                                 "must match the service account name if specified")});
 }
 
-std::string print(const api::StringMap<api::Json>& members) {
+std::string print_members(const api::StringMap<api::Json>& members) {
   json::Writer out;
   out.begin_object();
   for (const auto& [name, value] : members) {
@@ -80,7 +80,7 @@ Status check_spec(const authentication::TokenRequestSpec& spec) {
   if (seconds < seconds_min) refuse("may not specify a duration less than 10 minutes");
   if (seconds > seconds_max) refuse("may not specify a duration larger than 2^32 seconds");
   if (!spec.attestations.empty())
-    causes = {field_invalid("spec.attestations", print(spec.attestations),
+    causes = {field_invalid("spec.attestations", print_members(spec.attestations),
                             "attestations may only be specified with a webhook bound object "
                             "reference")};
   if (causes.empty()) return {};

@@ -16,8 +16,8 @@ namespace {
 using testing::call;
 using testing::Log;
 
-constexpr const char* maps = "/api/v1/namespaces/default/configmaps";
-constexpr const char* one = "/api/v1/namespaces/default/configmaps/v";
+constexpr const char* all_maps = "/api/v1/namespaces/default/configmaps";
+constexpr const char* one_map = "/api/v1/namespaces/default/configmaps/v";
 
 std::string with(std::string_view value) {
   return R"({"metadata":{"name":"v"},"data":{"a":")" + std::string(value) + R"("}})";
@@ -48,33 +48,35 @@ std::vector<Case> cases() {
   const std::string of_late = "/api/v1/namespaces/late/configmaps";
   const Query dry = {{"dryRun", "All"}};
   return {
-      {"a replace with what it remembers", call("PUT", one, with("1")), "needs a current view",
+      {"a replace with what it remembers", call("PUT", one_map, with("1")), "needs a current view",
        "proposes"},
-      {"a patch to what it remembers", call("PATCH", one, R"({"data":{"a":"1"}})"),
+      {"a patch to what it remembers", call("PATCH", one_map, R"({"data":{"a":"1"}})"),
        "needs a current view", "proposes"},
-      {"a patch to what is there", call("PATCH", one, R"({"data":{"a":"2"}})"), "proposes", "200"},
-      {"a delete of what it does not know", call("DELETE", std::string(maps) + "/new"),
+      {"a patch to what is there", call("PATCH", one_map, R"({"data":{"a":"2"}})"), "proposes",
+       "200"},
+      {"a delete of what it does not know", call("DELETE", std::string(all_maps) + "/new"),
        "needs a current view", "proposes"},
-      {"a delete of what is gone", call("DELETE", std::string(maps) + "/gone"), "proposes", "404"},
-      {"a create of what is gone", call("POST", maps, R"({"metadata":{"name":"gone"}})"),
+      {"a delete of what is gone", call("DELETE", std::string(all_maps) + "/gone"), "proposes",
+       "404"},
+      {"a create of what is gone", call("POST", all_maps, R"({"metadata":{"name":"gone"}})"),
        "needs a current view", "proposes"},
       {"a create in a namespace that it does not know",
        call("POST", of_late, R"({"metadata":{"name":"v"}})"), "needs a current view", "proposes"},
-      {"a dry run", call("PATCH", one, R"({"data":{"a":"3"}})", dry), "needs a current view",
+      {"a dry run", call("PATCH", one_map, R"({"data":{"a":"3"}})", dry), "needs a current view",
        "200"},
-      {"a delete of a collection", call("DELETE", maps), "needs a current view", "proposes"},
+      {"a delete of a collection", call("DELETE", all_maps), "needs a current view", "proposes"},
   };
 }
 
 TEST(WriteStep, only_transactions_are_planned_on_a_possibly_stale_view) {
   Log log;
-  log.write(call("POST", maps, with("1")));
-  log.write(call("POST", maps, R"({"metadata":{"name":"gone"}})"));
+  log.write(call("POST", all_maps, with("1")));
+  log.write(call("POST", all_maps, R"({"metadata":{"name":"gone"}})"));
   const auto stale = log.view();
-  log.write(call("DELETE", one));
-  log.write(call("POST", maps, with("2")));
-  log.write(call("DELETE", std::string(maps) + "/gone"));
-  log.write(call("POST", maps, R"({"metadata":{"name":"new"}})"));
+  log.write(call("DELETE", one_map));
+  log.write(call("POST", all_maps, with("2")));
+  log.write(call("DELETE", std::string(all_maps) + "/gone"));
+  log.write(call("POST", all_maps, R"({"metadata":{"name":"new"}})"));
   log.write(call("POST", "/api/v1/namespaces", R"({"metadata":{"name":"late"}})"));
   for (auto& tried : cases()) {
     WriteStep step(tried.call);
@@ -88,10 +90,10 @@ TEST(WriteStep, only_transactions_are_planned_on_a_possibly_stale_view) {
 TEST(WriteStep, an_invalid_request_is_refused_without_a_current_view) {
   Log log;
   for (const auto& [request, status] : std::vector<std::pair<Call, std::string>>{
-           {call("POST", maps, "{"), "400"},
-           {call("POST", maps, with("1"), {{"dryRun", "Some"}}), "422"},
-           {call("PUT", one, R"({"kind":"Secret","apiVersion":"v1"})"), "400"},
-           {call("DELETE", one, "", {{"gracePeriodSeconds", "x"}}), "400"}}) {
+           {call("POST", all_maps, "{"), "400"},
+           {call("POST", all_maps, with("1"), {{"dryRun", "Some"}}), "422"},
+           {call("PUT", one_map, R"({"kind":"Secret","apiVersion":"v1"})"), "400"},
+           {call("DELETE", one_map, "", {{"gracePeriodSeconds", "x"}}), "400"}}) {
     WriteStep step(request);
     EXPECT_EQ(decide(step, log.view(), log.context()), status) << request.method;
   }
@@ -100,11 +102,11 @@ TEST(WriteStep, an_invalid_request_is_refused_without_a_current_view) {
 // The replica has applied the refused transaction, so its view includes the reason for the refusal.
 TEST(WriteStep, after_a_refusal_the_next_plan_may_answer) {
   Log log;
-  log.write(call("POST", maps, with("1")));
-  WriteStep step(call("DELETE", one));
+  log.write(call("POST", all_maps, with("1")));
+  WriteStep step(call("DELETE", one_map));
   const auto context = log.context();
   auto planned = step.plan(log.view(), context);
-  log.write(call("DELETE", one));
+  log.write(call("DELETE", one_map));
   auto& transactions = std::get<std::vector<log::Transaction>>(planned);
   EXPECT_FALSE(step.finish(log.commit_all(std::move(transactions))));
   EXPECT_EQ(decide(step, log.view(), context), "404");
@@ -133,9 +135,9 @@ TEST(WriteStep, a_collection_of_more_than_one_batch_is_deleted_whole) {
   Log log;
   const size_t count = delete_batch_max * 9 + 1;  // more batches than a write has tries
   for (size_t i = 0; i < count; ++i)
-    log.write(call("POST", maps, R"({"metadata":{"name":"v)" + std::to_string(i) + R"("}})"));
+    log.write(call("POST", all_maps, R"({"metadata":{"name":"v)" + std::to_string(i) + R"("}})"));
   EXPECT_EQ(count_maps(log), count);
-  const auto answer = log.write(call("DELETE", maps));
+  const auto answer = log.write(call("DELETE", all_maps));
   EXPECT_EQ(answer.status, 200);
   EXPECT_EQ(count_maps(log), 0u);
   size_t listed = 0;
@@ -148,8 +150,8 @@ TEST(WriteStep, a_collection_of_more_than_one_batch_is_deleted_whole) {
 TEST(WriteStep, deleting_a_collection_with_a_limit_deletes_one_page) {
   Log log;
   for (const std::string name : {"a", "b", "c", "d", "e"})
-    log.write(call("POST", maps, R"({"metadata":{"name":")" + name + R"("}})"));
-  auto page = call("DELETE", maps);
+    log.write(call("POST", all_maps, R"({"metadata":{"name":")" + name + R"("}})"));
+  auto page = call("DELETE", all_maps);
   page.query = {{"limit", "2"}};
   const auto answer = log.write(page);
   EXPECT_EQ(count_maps(log), 3u);
@@ -162,13 +164,13 @@ TEST(WriteStep, deleting_a_collection_with_a_limit_deletes_one_page) {
 
 TEST(WriteStep, deleting_a_collection_also_deletes_an_object_that_changes_meanwhile) {
   Log log;
-  log.write(call("POST", maps, with("1")));
-  log.write(call("POST", maps, R"({"metadata":{"name":"w"}})"));
-  WriteStep step(call("DELETE", maps));
+  log.write(call("POST", all_maps, with("1")));
+  log.write(call("POST", all_maps, R"({"metadata":{"name":"w"}})"));
+  WriteStep step(call("DELETE", all_maps));
   step.views_are_current();
   const auto context = log.context();
   auto planned = step.plan(log.view(), context);
-  log.write(call("PUT", one, with("2")));
+  log.write(call("PUT", one_map, with("2")));
   EXPECT_FALSE(step.finish(log.commit_all(std::get<std::vector<log::Transaction>>(planned))));
   planned = step.plan(log.view(), context);
   EXPECT_FALSE(step.finish(log.commit_all(std::get<std::vector<log::Transaction>>(planned))));
@@ -178,7 +180,7 @@ TEST(WriteStep, deleting_a_collection_also_deletes_an_object_that_changes_meanwh
 
 TEST(WriteStep, a_generated_name_is_generated_again_after_a_collision) {
   Log log;
-  const auto create = call("POST", maps, R"({"metadata":{"generateName":"v-"}})");
+  const auto create = call("POST", all_maps, R"({"metadata":{"generateName":"v-"}})");
   const auto context = log.context();
   const auto stale = log.view();
   WriteStep first(create), second(create);

@@ -52,7 +52,7 @@ size_t written_bytes(const std::vector<log::Transaction>& transactions) {
   return bytes;
 }
 
-void refuse(const Call& call, http::Exchange& exchange, const HeldState& still) {
+void refuse_while_held(const Call& call, http::Exchange& exchange, const HeldState& still) {
   respond(exchange, status_answer({Code::unavailable, still.why}, call.response_format));
 }
 
@@ -100,7 +100,8 @@ WriteContext RequestActor::write_context(const Call& call) {
 void RequestActor::on(const DoWrite& m) {
   if (const Status room = work_.has_room(write_slots_.waiting()); !room.ok())
     return respond(*m.exchange, status_answer(room, m.step->call().response_format));
-  if (const auto still = held_state()) return refuse(m.step->call(), *m.exchange, *still);
+  if (const auto still = held_state())
+    return refuse_while_held(m.step->call(), *m.exchange, *still);
   if (setup_->shortage) {
     const auto& call = m.step->call();
     auto accepted = check_disk_space(call, setup_->shortage(), setup_->view());
@@ -234,7 +235,7 @@ void RequestActor::on(const DoRead& m) {
     return respond(*m.exchange, status_answer(needed.status(), m.call.response_format));
   if (!needed->linearizable) return read_at(m, needed->at_least);
   if (const auto still = held_state()) {
-    if (!still->readable) return refuse(m.call, *m.exchange, *still);
+    if (!still->readable) return refuse_while_held(m.call, *m.exchange, *still);
     return read(m.call, m.exchange);
   }
   when_current({context().now() + request_timeout, [this, m](Status status) {

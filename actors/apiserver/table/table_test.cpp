@@ -15,7 +15,7 @@
 namespace shoal::api {
 namespace {
 
-const WallTime now =
+const WallTime table_time =
     wall_from_unix_ns(api::Time::parse("2026-01-02T00:00:00Z")->unix_s() * 1'000'000'000);
 
 const schema::Kind* kind_named(const std::string& name) {
@@ -29,7 +29,7 @@ const schema::Kind* kind_named(const std::string& name) {
 json::Value table_of(const schema::Kind& kind, const schema::Box& object) {
   const schema::Box* row = &object;
   json::Writer out;
-  write_table(kind, {&row, 1}, {}, IncludeObject::none, now, out);
+  write_table(kind, {&row, 1}, {}, IncludeObject::none, table_time, out);
   return *json::parse(out.take());
 }
 

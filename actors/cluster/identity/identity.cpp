@@ -78,7 +78,7 @@ Result<Secrets> make_secrets(WallTime now) {
 // The log of the member that created the cluster may start with a configuration of only itself. If
 // this log was lost, a new log must not do so, because this would create a second cluster. The file
 // therefore contains the member id of the original log.
-raft::Membership founded(const Files& files, MemberId id) {
+raft::Membership founding_membership(const Files& files, MemberId id) {
   raft::Membership membership;
   auto founder = files.has("founder") ? tls::read_private_file(files.at("founder"))
                                       : Result<std::string>(Code::not_found, "");
@@ -203,7 +203,7 @@ Status rejoin(const EntryOptions& options, const Files& files, const NodeKey& ke
 
 // Whether the node is registered with the member id of this log.
 bool registered(const EntryOptions& options, const Files& files, const Members& known) {
-  if (!founded(files, options.self.id).voters.empty()) return true;
+  if (!founding_membership(files, options.self.id).voters.empty()) return true;
   auto self = known.find(options.self.name);
   return self != known.end() && self->second.id == options.self.id;
 }
@@ -237,7 +237,8 @@ Status check_name(const EntryOptions& options, const Members& known, const NodeK
 
 // Reads the cluster's id from VERSION. If the data directory was emptied, reads it from the
 // identity, which may be stored elsewhere.
-Result<std::optional<std::string>> cluster_of(const EntryOptions& options, const Files& files) {
+Result<std::optional<std::string>> cluster_to_enter(const EntryOptions& options,
+                                                    const Files& files) {
   SHOAL_ASSIGN(auto version, log::read_version(options.data_dir));
   if (version) return std::optional(version->cluster);
   if (!files.has("cluster")) return std::optional<std::string>();
@@ -258,7 +259,7 @@ Result<std::optional<JoinToken>> token_of(const EntryOptions& options,
 
 Status enter(const EntryOptions& options, const Files& files, const NodeKey& key,
              const Clock& clock) {
-  SHOAL_ASSIGN(auto cluster, cluster_of(options, files));
+  SHOAL_ASSIGN(auto cluster, cluster_to_enter(options, files));
   if (cluster) SHOAL_TRY(log::claim_directory(options.data_dir, *cluster));
   SHOAL_ASSIGN(auto token, token_of(options, cluster));
   SHOAL_ASSIGN(auto known, known_members(files));
@@ -404,7 +405,7 @@ Result<Identity> enter_cluster(const EntryOptions& options, const Clock& clock) 
   }
   SHOAL_ASSIGN(identity.secrets,
                read_secrets(files, version->cluster, worker || options.self.witness));
-  identity.first_membership = founded(files, options.self.id);
+  identity.first_membership = founding_membership(files, options.self.id);
   identity.key = std::move(key);
   return identity;
 }

@@ -35,7 +35,7 @@ TEST(RevisionAge, revisions_age_without_new_changes) {
 }
 
 // A store with one object for each of `keys`, each in its own revision.
-struct Held {
+struct Retained {
   store::Store store;
   uint64_t sequence = 0;
   void apply(log::Transaction transaction) {
@@ -47,7 +47,7 @@ struct Held {
     const auto applied = store.apply(store.applied().next(), Term{1}, entry);
     ASSERT_TRUE(applied.outcomes.at(0).outcome.committed());
   }
-  explicit Held(const std::vector<std::string>& keys) {
+  explicit Retained(const std::vector<std::string>& keys) {
     for (const auto& key : keys) {
       log::Transaction transaction;
       log::Write write;
@@ -73,12 +73,12 @@ struct Held {
 };
 
 TEST(Retention, nothing_is_proposed_while_nothing_is_old) {
-  const Held held({"/events/a/1", "/pods/a/1"});
+  const Retained held({"/events/a/1", "/pods/a/1"});
   EXPECT_TRUE(held.decide({}).empty());
 }
 
 TEST(Retention, old_history_is_removed_and_objects_are_kept) {
-  Held held({"/pods/a/1", "/pods/a/2", "/pods/a/3"});
+  Retained held({"/pods/a/1", "/pods/a/2", "/pods/a/3"});
   EXPECT_EQ(held.remove({{2}, {}}), 1);
   EXPECT_EQ(held.store.window().horizon(), Revision{2});
   EXPECT_EQ(held.store.window().count(), 1u);
@@ -86,14 +86,14 @@ TEST(Retention, old_history_is_removed_and_objects_are_kept) {
 }
 
 TEST(Retention, oversized_history_is_removed_regardless_of_age) {
-  const Held held({"/pods/a/1", "/pods/a/2", "/pods/a/3"});
+  const Retained held({"/pods/a/1", "/pods/a/2", "/pods/a/3"});
   const auto records = held.decide({}, 0);
   ASSERT_EQ(records.size(), 1u);
   EXPECT_EQ(records[0], log::Record(log::record::Compaction{{3}}));
 }
 
 TEST(Retention, only_old_events_of_both_groups_are_removed) {
-  Held held({"/events/a/1", "/pods/a/1", "events.k8s.io/events/a/1", "/events/a/2"});
+  Retained held({"/events/a/1", "/pods/a/1", "events.k8s.io/events/a/1", "/events/a/2"});
   EXPECT_EQ(held.remove({{}, {3}}), 1);
   const auto state = held.store.snapshot();
   EXPECT_FALSE(state.get("/events/a/1"));
@@ -105,7 +105,7 @@ TEST(Retention, only_old_events_of_both_groups_are_removed) {
 TEST(Retention, many_old_events_are_removed_in_bounded_steps) {
   std::vector<std::string> keys;
   for (int i = 0; i < 2500; ++i) keys.push_back("/events/a/" + std::to_string(i));
-  Held held(keys);
+  Retained held(keys);
   EXPECT_EQ(held.remove({{}, {2500}}), 3);
   EXPECT_EQ(held.store.snapshot().count("/events/"), 0u);
 }

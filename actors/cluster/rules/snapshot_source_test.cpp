@@ -44,7 +44,7 @@ struct SourceGroup {
   }
 };
 
-TEST(SnapshotSource, prefers_learners_and_then_the_member_with_the_least_lag) {
+TEST(ChooseSnapshotSource, prefers_learners_and_then_the_member_with_the_least_lag) {
   SourceGroup group;
   EXPECT_EQ(group.source(), "n4");
   group.members["n4"].dead = true;
@@ -55,7 +55,7 @@ TEST(SnapshotSource, prefers_learners_and_then_the_member_with_the_least_lag) {
   EXPECT_EQ(group.source(), "n2") << "the lower id";
 }
 
-TEST(SnapshotSource, unsuitable_members_are_not_chosen) {
+TEST(ChooseSnapshotSource, unsuitable_members_are_not_chosen) {
   const std::pair<const char*, std::function<void(SourceGroup&)>> reasons[] = {
       {"dead", [](SourceGroup& g) { g.members["n4"].dead = true; }},
       {"stalled", [](SourceGroup& g) { g.members["n4"].stalled = true; }},
@@ -80,7 +80,7 @@ TEST(SnapshotSource, unsuitable_members_are_not_chosen) {
   EXPECT_EQ(group.source(), "n4") << "at the worker of being near";
 }
 
-TEST(SnapshotSource, the_leader_sends_if_no_other_member_can_or_all_have_failed) {
+TEST(ChooseSnapshotSource, the_leader_sends_if_no_other_member_can_or_all_have_failed) {
   SourceGroup group;
   group.question.tried = {{4}, {2}};
   EXPECT_EQ(group.source(), "the leader") << "two have been asked";

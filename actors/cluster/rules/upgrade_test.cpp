@@ -12,13 +12,13 @@ namespace {
 
 // "n1:2 n2:1! n3:0" lists members with the highest level that their programs support. 0 means a
 // record without levels, "!" a dead member.
-struct Cluster {
+struct UpgradingCluster {
   store::Store store;
   LogIndex index;
   uint64_t sequence = 0;
   std::vector<MemberId> group;
 
-  explicit Cluster(const std::string& members) {
+  explicit UpgradingCluster(const std::string& members) {
     apply({});
     std::istringstream in(members);
     for (std::string word; in >> word;) set(word);
@@ -70,7 +70,7 @@ TEST(Upgrade, reasons_to_keep_the_level) {
       {"n1:2", "every member knows level 2: it rises"},
   };
   for (const auto& row : rows) {
-    Cluster cluster(row.members);
+    UpgradingCluster cluster(row.members);
     const std::string reported(row.reported);
     EXPECT_EQ(cluster.look(), reported + (reported.find("waits") != reported.npos ? waits_end : ""))
         << row.members;
@@ -81,7 +81,7 @@ TEST(Upgrade, reasons_to_keep_the_level) {
 }
 
 TEST(Upgrade, rises_one_by_one_to_the_highest_common_level) {
-  Cluster cluster("n1:3 n2:3");
+  UpgradingCluster cluster("n1:3 n2:3");
   EXPECT_TRUE(cluster.apply(*plan_raise(cluster.store.snapshot(), cluster.group)).committed());
   EXPECT_EQ(cluster.store.snapshot().feature_level(), 2u);
   EXPECT_TRUE(cluster.apply(*plan_raise(cluster.store.snapshot(), cluster.group)).committed());
@@ -90,7 +90,7 @@ TEST(Upgrade, rises_one_by_one_to_the_highest_common_level) {
 }
 
 TEST(Upgrade, a_hold_prevents_a_rise_and_exists_once) {
-  Cluster cluster("n1:2 n2:2");
+  UpgradingCluster cluster("n1:2 n2:2");
   const auto planned = *plan_raise(cluster.store.snapshot(), cluster.group);
   EXPECT_TRUE(cluster.apply(hold_level()).committed());
   EXPECT_EQ(cluster.apply(hold_level()).refusal, store::Refusal::absent);
@@ -103,7 +103,7 @@ TEST(Upgrade, a_hold_prevents_a_rise_and_exists_once) {
 }
 
 TEST(Upgrade, a_planned_rise_is_refused_after_a_member_was_downgraded) {
-  Cluster cluster("n1:2 n2:2");
+  UpgradingCluster cluster("n1:2 n2:2");
   const auto planned = *plan_raise(cluster.store.snapshot(), cluster.group);
   cluster.set("n2:1");
   EXPECT_EQ(cluster.apply(planned).refusal, store::Refusal::revision);
@@ -111,7 +111,7 @@ TEST(Upgrade, a_planned_rise_is_refused_after_a_member_was_downgraded) {
 }
 
 TEST(Upgrade, a_voter_without_a_member_record_prevents_a_rise) {
-  Cluster cluster("n1:2 n2:2");
+  UpgradingCluster cluster("n1:2 n2:2");
   cluster.group.push_back(MemberId{9});
   EXPECT_FALSE(cluster.rises());
   EXPECT_EQ(cluster.look(), "level 2 waits until all voters are registered as members");

@@ -11,7 +11,7 @@ namespace {
 using Jobs = CronJobController::Jobs;
 using Reports = std::vector<objects::Report>;
 
-core::ObjectReference reference_to(const batch::Job& job) {
+core::ObjectReference reference_to_job(const batch::Job& job) {
   const auto& kind = objects::View::kind_of<batch::Job>();
   core::ObjectReference reference;
   reference.kind = kind.kind;
@@ -27,7 +27,7 @@ void follow_running(const batch::Job& job, bool is_listed, const Inputs& inputs,
                     batch::CronJobStatus& status, Reports& reports) {
   if (is_listed) return;
   if (job.metadata.annotations.contains(scheduled_annotation)) {
-    status.active.push_back(reference_to(job));
+    status.active.push_back(reference_to_job(job));
     return;
   }
   report_once(inputs, "unexpected " + job.metadata.uid,

@@ -16,7 +16,7 @@
 namespace shoal::controllers {
 namespace {
 
-using Observed = DaemonSetController::Observed;
+using ObservedDaemonSet = DaemonSetController::Observed;
 using objects::Plan;
 
 constexpr std::string_view hash_label = "controller-revision-hash";
@@ -40,7 +40,7 @@ void write_status(const apps::DaemonSet& set, apps::DaemonSetStatus status, Plan
 }
 
 // Returns true if the revisions must be written before anything else can be decided.
-bool prepare_history(const Observed& observed, Plan& plan) {
+bool prepare_daemon_history(const ObservedDaemonSet& observed, Plan& plan) {
   const auto& set = *observed.set;
   if (!observed.history.name_taken) return update_history(observed.history, versioned(set), plan);
   auto status = set.status;
@@ -60,7 +60,8 @@ core::PodTemplateSpec template_of_pods(const DaemonRound& round, const NodeRules
   return pods;
 }
 
-void create_pods(DaemonRound& round, const NodeRules& rules, const Observed& observed, Plan& plan) {
+void create_pods(DaemonRound& round, const NodeRules& rules, const ObservedDaemonSet& observed,
+                 Plan& plan) {
   ChurnBackoff churn(round.set.metadata.generation, observed.owned, round.inputs, plan);
   std::erase_if(round.create_on, [&](const auto& node) { return !churn.may_create(node); });
   if (round.create_on.empty()) return;
@@ -98,7 +99,7 @@ void remove_pods(DaemonRound& round, Plan& plan) {
   }
 }
 
-void clean_up(const Observed& observed, Plan& plan) {
+void clean_up_daemon_history(const ObservedDaemonSet& observed, Plan& plan) {
   std::set<std::string_view> hashes;
   for (const auto& pod : observed.owned)
     if (const auto* hash = pod->metadata.labels.get(hash_label)) hashes.insert(*hash);
@@ -112,8 +113,8 @@ void clean_up(const Observed& observed, Plan& plan) {
 }
 
 // Most changes of a node, such as its heartbeat, do not affect which DaemonSets run there.
-void enqueue_for_node(const ObjectChange& seen, const objects::View& view,
-                      std::vector<ObjectName>& out) {
+void enqueue_daemon_sets_for_node(const ObjectChange& seen, const objects::View& view,
+                                  std::vector<ObjectName>& out) {
   const auto* before = seen.before ? &seen.before->as<core::Node>() : nullptr;
   const auto* after = seen.after ? &seen.after->as<core::Node>() : nullptr;
   if (before && after && before->metadata.labels == after->metadata.labels &&
@@ -135,7 +136,7 @@ void enqueue_for_node(const ObjectChange& seen, const objects::View& view,
 DaemonSetController::Observed DaemonSetController::observe(const objects::View& view,
                                                            const ObjectName& object,
                                                            KeptOutlines* kept) {
-  Observed observed;
+  ObservedDaemonSet observed;
   observed.set = view.get<apps::DaemonSet>(object.namespace_, object.name);
   if (!observed.set) return observed;
   const auto& set = *observed.set;
@@ -146,7 +147,7 @@ DaemonSetController::Observed DaemonSetController::observe(const objects::View& 
   return observed;
 }
 
-objects::Plan DaemonSetController::reconcile(Observed observed, const Inputs& inputs) {
+objects::Plan DaemonSetController::reconcile(ObservedDaemonSet observed, const Inputs& inputs) {
   Plan plan;
   if (!observed.set || is_terminating(observed.set->metadata)) return plan;
   const auto& set = *observed.set;
@@ -155,7 +156,7 @@ objects::Plan DaemonSetController::reconcile(Observed observed, const Inputs& in
       controller_reference(objects::View::kind_of<apps::DaemonSet>(), set.metadata);
   claim(reference, selector, true, observed.owned, observed.unowned, plan);
   claim(reference, selector, true, observed.history.owned, observed.history.unowned, plan);
-  if (!plan.units.empty() || prepare_history(observed, plan)) return plan;
+  if (!plan.units.empty() || prepare_daemon_history(observed, plan)) return plan;
 
   const auto& revision = *observed.history.owned[*observed.history.current];
   const auto* hash = revision.metadata.labels.get(hash_label);
@@ -171,14 +172,14 @@ objects::Plan DaemonSetController::reconcile(Observed observed, const Inputs& in
     plan.reports.push_back({true, "FailedCreate", "Error creating: " + refused->status.message()});
   create_pods(round, rules, observed, plan);
   remove_pods(round, plan);
-  clean_up(observed, plan);
+  clean_up_daemon_history(observed, plan);
   write_status(set, status_of(round), plan);
   return plan;
 }
 
 std::vector<Watch> DaemonSetController::watches() {
   return {watch<core::Pod>(enqueue_keepers<apps::DaemonSet>), watch<apps::ControllerRevision>(),
-          watch<core::Node>(enqueue_for_node)};
+          watch<core::Node>(enqueue_daemon_sets_for_node)};
 }
 
 }  // namespace shoal::controllers

@@ -14,12 +14,12 @@
 namespace shoal::controllers {
 namespace {
 
-using Observed = DeploymentController::Observed;
+using ObservedDeployment = DeploymentController::Observed;
 using objects::Plan;
 
 constexpr Duration retry_rollback = std::chrono::seconds(30);
 
-Rollout rollout_of(const Observed& observed) {
+Rollout rollout_of(const ObservedDeployment& observed) {
   Rollout rollout;
   rollout.deployment = observed.copies.resolved.get();
   for (const auto& set : observed.owned) rollout.sets.push_back({set, *set, {}, false});
@@ -31,13 +31,13 @@ Rollout rollout_of(const Observed& observed) {
   return rollout;
 }
 
-bool old_pods_run(const Observed& observed, const Rollout& rollout) {
+bool old_pods_run(const ObservedDeployment& observed, const Rollout& rollout) {
   const auto* current = rollout.current_set();
   return std::any_of(observed.with_pods.begin(), observed.with_pods.end(),
                      [&](const Uid& uid) { return !current || uid != current->next.metadata.uid; });
 }
 
-void observe_pods(const objects::View& view, Rollout& rollout, Observed& observed) {
+void observe_pods(const objects::View& view, Rollout& rollout, ObservedDeployment& observed) {
   const auto has_replicas = [](const RolloutSet* set) { return set->replicas() > 0; };
   if (!rollout.rolling() || std::ranges::none_of(rollout.old_sets(), has_replicas)) return;
   for (const auto* set : rollout.active_sets()) {
@@ -47,7 +47,8 @@ void observe_pods(const objects::View& view, Rollout& rollout, Observed& observe
 }
 
 // The status of a ReplicaSet may be behind its pods and its spec, so all three are limits.
-void count_stable(const Observed& observed, const Inputs& inputs, Rollout& rollout, Plan& plan) {
+void count_stable(const ObservedDeployment& observed, const Inputs& inputs, Rollout& rollout,
+                  Plan& plan) {
   if (observed.pods.empty()) return StablePods::stop(inputs);
   StablePods stable(inputs, plan);
   for (auto& set : rollout.sets) {
@@ -66,7 +67,7 @@ void count_stable(const Observed& observed, const Inputs& inputs, Rollout& rollo
 }
 
 // Returns false if this reconcile handled only a change of size.
-bool step(const Observed& observed, Rollout& rollout) {
+bool step(const ObservedDeployment& observed, Rollout& rollout) {
   const auto& deployment = *observed.deployment;
   if (is_terminating(deployment.metadata)) return false;
   if (deployment.spec.paused || size_has_changed(rollout) || !observed.copies.missing.empty()) {
@@ -105,8 +106,8 @@ void write_set(RolloutSet& set, Plan& plan) {
 // A plan may write an object only once. When a ReplicaSet was created, the status is written first,
 // because the progress deadline starts with it. Otherwise the revision is written first, and the
 // next reconcile writes the status.
-void write_deployment(const Observed& observed, std::optional<std::string> revision, bool created,
-                      apps::DeploymentStatus status, Plan& plan) {
+void write_deployment(const ObservedDeployment& observed, std::optional<std::string> revision,
+                      bool created, apps::DeploymentStatus status, Plan& plan) {
   const auto& deployment = *observed.deployment;
   apps::Deployment next = deployment;
   if (revision && !created) {
@@ -126,7 +127,7 @@ bool selects_nothing(const apps::Deployment& deployment) {
   return !selector || (selector->matchLabels.empty() && selector->matchExpressions.empty());
 }
 
-void count_collision(const Observed& observed, Plan& plan) {
+void count_collision(const ObservedDeployment& observed, Plan& plan) {
   auto status = observed.deployment->status;
   status.collisionCount = status.collisionCount.value_or(0) + 1;
   write_deployment(observed, std::nullopt, false, std::move(status), plan);
@@ -158,8 +159,8 @@ void enqueue_for_set(const ObjectChange& seen, const objects::View& view,
 
 // The strategy Recreate waits until old pods have ended, and a rolling update until new ones are
 // stable. The status of their ReplicaSets does not show this.
-void enqueue_for_pod(const ObjectChange& seen, const objects::View& view,
-                     std::vector<ObjectName>& out) {
+void enqueue_deployment_of_pod(const ObjectChange& seen, const objects::View& view,
+                               std::vector<ObjectName>& out) {
   const auto* before = seen.before ? &seen.before->as<core::Pod>() : nullptr;
   const auto* after = seen.after ? &seen.after->as<core::Pod>() : nullptr;
   const bool ended = !after || is_finished(*after);
@@ -186,7 +187,7 @@ void enqueue_for_pod(const ObjectChange& seen, const objects::View& view,
 
 DeploymentController::Observed DeploymentController::observe(const objects::View& view,
                                                              const ObjectName& object) {
-  Observed observed;
+  ObservedDeployment observed;
   observed.deployment = view.get<apps::Deployment>(object.namespace_, object.name);
   if (!observed.deployment) return observed;
   const auto& deployment = *observed.deployment;
@@ -211,11 +212,12 @@ DeploymentController::Observed DeploymentController::observe(const objects::View
   return observed;
 }
 
-objects::Plan DeploymentController::reconcile(const Observed& seen, const Inputs& inputs) {
+objects::Plan DeploymentController::reconcile(const ObservedDeployment& seen,
+                                              const Inputs& inputs) {
   Plan plan;
   if (!seen.deployment) return plan;
   const auto& deployment = *seen.deployment;
-  Observed observed = seen;
+  ObservedDeployment observed = seen;
   if (selects_nothing(deployment)) {
     plan.reports.push_back({true, "SelectingAll",
                             "This deployment is selecting all pods. A non-empty selector is "
@@ -251,7 +253,7 @@ objects::Plan DeploymentController::reconcile(const Observed& seen, const Inputs
 }
 
 std::vector<Watch> DeploymentController::watches() {
-  return {watch<apps::ReplicaSet>(enqueue_for_set), watch<core::Pod>(enqueue_for_pod),
+  return {watch<apps::ReplicaSet>(enqueue_for_set), watch<core::Pod>(enqueue_deployment_of_pod),
           watch<core::ConfigMap>(enqueue_followers), watch<core::Secret>(enqueue_followers)};
 }
 

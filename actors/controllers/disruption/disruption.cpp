@@ -21,7 +21,7 @@ using policy::PodDisruptionBudgetStatus;
 constexpr Duration eviction_max = std::chrono::minutes(2);
 
 // Unlike that of a workload, an empty selector matches all pods of the namespace.
-schema::LabelSelector selector_of(const PodDisruptionBudget& budget) {
+schema::LabelSelector selector_of_budget(const PodDisruptionBudget& budget) {
   if (!budget.spec.selector) return schema::LabelSelector::nothing();
   auto parsed = schema::label_selector_of(*budget.spec.selector);
   return parsed.ok() ? std::move(*parsed) : schema::LabelSelector::nothing();
@@ -148,7 +148,7 @@ void enqueue_budgets(const ObjectChange& seen, const objects::View& view,
   const auto& kind = objects::View::kind_of<PodDisruptionBudget>();
   view.each(kind, seen.metadata().namespace_, [&](const objects::BoxPtr& box) {
     const auto& budget = box->as<PodDisruptionBudget>();
-    const auto selector = selector_of(budget);
+    const auto selector = selector_of_budget(budget);
     const auto selects = [&](const objects::BoxPtr& pod) {
       return pod && selector.matches(pod->as<core::Pod>().metadata.labels);
     };
@@ -169,7 +169,7 @@ DisruptionController::Observed DisruptionController::observe(const objects::View
   Observed observed;
   observed.budget = view.get<PodDisruptionBudget>(object.namespace_, object.name);
   if (!observed.budget) return observed;
-  observed.pods = select_pods(view, object.namespace_, selector_of(*observed.budget));
+  observed.pods = select_pods(view, object.namespace_, selector_of_budget(*observed.budget));
   observed.replicas = sum_replicas(view, observed.pods);
   return observed;
 }

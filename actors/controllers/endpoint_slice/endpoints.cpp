@@ -10,7 +10,7 @@ namespace shoal::controllers {
 namespace {
 
 constexpr std::string_view managed_by = "endpoints.kubernetes.io/managed-by";
-constexpr std::string_view manager = "endpoint-controller";
+constexpr std::string_view endpoints_manager = "endpoint-controller";
 constexpr std::string_view over_capacity = "endpoints.kubernetes.io/over-capacity";
 
 core::EndpointAddress address_of(const core::Service& service, const core::Pod& pod) {
@@ -60,7 +60,7 @@ core::Endpoints wanted(const ServicePods& behind, core::Endpoints endpoints) {
   metadata.name = service.metadata.name;
   metadata.namespace_ = service.metadata.namespace_;
   metadata.labels = service.metadata.labels;
-  metadata.labels[managed_by] = manager;
+  metadata.labels[managed_by] = endpoints_manager;
   if (service.spec.clusterIP == "None") metadata.labels[slice_names::headless] = "";
   metadata.ownerReferences.resize(1);
   auto& owner = metadata.ownerReferences.front();

@@ -14,7 +14,7 @@ namespace {
 constexpr std::string_view zone_label = "topology.kubernetes.io/zone";
 
 template <class T>
-std::string_view condition_of(const std::vector<T>& conditions, std::string_view type) {
+std::string_view condition_status(const std::vector<T>& conditions, std::string_view type) {
   for (const auto& condition : conditions) {
     if (condition.type == type) return condition.status;
   }
@@ -28,7 +28,7 @@ std::string zone_of(const core::Node& node) {
 
 // A node without a Ready condition has not reported yet; its pods may still serve.
 bool may_serve(const core::Node& node) {
-  auto ready = condition_of(node.status.conditions, "Ready");
+  auto ready = condition_status(node.status.conditions, "Ready");
   return ready.empty() || ready == "True";
 }
 
@@ -36,7 +36,7 @@ bool has_ended(const core::Pod& pod) {
   return pod.status.phase == "Succeeded" || pod.status.phase == "Failed";
 }
 
-bool is_terminating(const core::Pod& pod) {
+bool is_being_deleted(const core::Pod& pod) {
   return !pod.metadata.deletionTimestamp.is_zero() ||
          objects::move_of(pod) == objects::Move::replaced;
 }
@@ -44,8 +44,9 @@ bool is_terminating(const core::Pod& pod) {
 bool same_for_services(const core::Pod& a, const core::Pod& b) {
   return a.status.podIP == b.status.podIP && a.spec.nodeName == b.spec.nodeName &&
          has_ended(a) == has_ended(b) && a.metadata.labels == b.metadata.labels &&
-         is_terminating(a) == is_terminating(b) &&
-         condition_of(a.status.conditions, "Ready") == condition_of(b.status.conditions, "Ready");
+         is_being_deleted(a) == is_being_deleted(b) &&
+         condition_status(a.status.conditions, "Ready") ==
+             condition_status(b.status.conditions, "Ready");
 }
 
 void push_services(const objects::View& view, const core::Pod& pod, std::vector<ObjectName>& out) {
@@ -54,8 +55,8 @@ void push_services(const objects::View& view, const core::Pod& pod, std::vector<
     out.push_back({&kind, pod.metadata.namespace_, std::move(name)});
 }
 
-void enqueue_for_pod(const ObjectChange& seen, const objects::View& view,
-                     std::vector<ObjectName>& out) {
+void enqueue_services_for_pod(const ObjectChange& seen, const objects::View& view,
+                              std::vector<ObjectName>& out) {
   const auto* before = seen.before ? &seen.before->as<core::Pod>() : nullptr;
   const auto* after = seen.after ? &seen.after->as<core::Pod>() : nullptr;
   if (before && before->status.podIP.empty()) before = nullptr;  // it is not an endpoint
@@ -66,8 +67,8 @@ void enqueue_for_pod(const ObjectChange& seen, const objects::View& view,
     push_services(view, *before, out);
 }
 
-void enqueue_for_node(const ObjectChange& seen, const objects::View& view,
-                      std::vector<ObjectName>& out) {
+void enqueue_services_for_node(const ObjectChange& seen, const objects::View& view,
+                               std::vector<ObjectName>& out) {
   if (seen.before && seen.after) {
     const auto& before = seen.before->as<core::Node>();
     const auto& after = seen.after->as<core::Node>();
@@ -79,8 +80,8 @@ void enqueue_for_node(const ObjectChange& seen, const objects::View& view,
 
 ServicePod service_pod(const objects::View& view, const objects::Typed<core::Pod>& pod) {
   ServicePod found{pod};
-  found.ready = condition_of(pod->status.conditions, "Ready") == "True";
-  found.terminating = is_terminating(*pod);
+  found.ready = condition_status(pod->status.conditions, "Ready") == "True";
+  found.terminating = is_being_deleted(*pod);
   if (auto node = objects::get_node_outline(view, pod->spec.nodeName)) {
     found.ready = found.ready && may_serve(*node);
     found.zone = zone_of(*node);
@@ -95,7 +96,7 @@ bool ServicePods::ours() const {
 }
 
 std::vector<Watch> service_watches() {
-  return {watch<core::Pod>(enqueue_for_pod), watch<core::Node>(enqueue_for_node)};
+  return {watch<core::Pod>(enqueue_services_for_pod), watch<core::Node>(enqueue_services_for_node)};
 }
 
 ServicePods observe_service(const objects::View& view, const ObjectName& object) {

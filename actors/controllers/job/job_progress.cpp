@@ -46,7 +46,7 @@ void find_pods_to_replace(const batch::Job& job, const JobPods& pods, JobProgres
   }
 }
 
-int32_t restarts_of(const core::Pod& pod) {
+int32_t total_restarts(const core::Pod& pod) {
   int32_t restarts = 0;
   for (const auto& container : pod.status.initContainerStatuses) restarts += container.restartCount;
   for (const auto& container : pod.status.containerStatuses) restarts += container.restartCount;
@@ -59,7 +59,7 @@ bool past_back_off_limit(const batch::Job& job, const JobPods& pods, const JobPr
   if (job.spec.template_.spec.restartPolicy != "OnFailure") return false;
   int64_t restarts = 0;
   for (const auto& pod : pods)
-    if (!is_finished(*pod)) restarts += restarts_of(*pod);
+    if (!is_finished(*pod)) restarts += total_restarts(*pod);
   return restarts >= std::max(limit, 1);
 }
 

@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::string_view finalizer = "kubernetes";
 
-bool is_terminating(const objects::View& view, const std::string& namespace_) {
+bool namespace_is_terminating(const objects::View& view, const std::string& namespace_) {
   auto stored = view.snapshot().get(store::namespace_key(namespace_));
   return stored && (stored->flags & store::flag_namespace_terminating);
 }
@@ -24,7 +24,7 @@ bool is_terminating(const objects::View& view, const std::string& namespace_) {
 void enqueue_namespace(const ObjectChange& seen, const objects::View& view,
                        std::vector<ObjectName>& out) {
   const auto& namespace_ = seen.metadata().namespace_;
-  if (!namespace_.empty() && is_terminating(view, namespace_))
+  if (!namespace_.empty() && namespace_is_terminating(view, namespace_))
     out.push_back({&objects::View::kind_of<core::Namespace>(), "", namespace_});
 }
 
@@ -82,7 +82,7 @@ std::vector<Watch> NamespaceController::watches() {
 NamespaceController::Observed NamespaceController::observe(const objects::View& view,
                                                            const ObjectName& object) {
   Observed observed{view.get<core::Namespace>("", object.name), {}};
-  if (!is_terminating(view, object.name)) return observed;
+  if (!namespace_is_terminating(view, object.name)) return observed;
   // Everything else is deleted after the last pod has ended. A NetworkPolicy, for example, has to
   // protect the pods until then.
   const auto& pods = objects::View::kind_of<core::Pod>();

@@ -22,7 +22,7 @@ constexpr ConditionTaint condition_taints[] = {
 };
 constexpr std::string_view unschedulable_taint = "node.kubernetes.io/unschedulable";
 
-std::string_view status_of(const core::Node& node, std::string_view type) {
+std::string_view node_condition_status(const core::Node& node, std::string_view type) {
   for (const auto& condition : node.status.conditions) {
     if (condition.type == type) return condition.status;
   }
@@ -56,7 +56,7 @@ void want(const core::Node& node, std::string_view key, std::string_view effect,
 }  // namespace
 
 Readiness readiness_of(const core::Node& node) {
-  auto status = status_of(node, "Ready");
+  auto status = node_condition_status(node, "Ready");
   if (status == "True") return Readiness::ready;
   if (status == "False") return Readiness::not_ready;
   return status.empty() ? Readiness::unsaid : Readiness::lost;
@@ -73,7 +73,7 @@ bool is_new(const core::Node& node) {
 std::vector<core::Taint> wanted_taints(const core::Node& node, WallTime now) {
   std::vector<core::Taint> taints, ours;
   for (const auto& row : condition_taints) {
-    if (status_of(node, row.condition) != row.status) continue;
+    if (node_condition_status(node, row.condition) != row.status) continue;
     want(node, row.taint, no_schedule, now, ours);
     if (row.executes) want(node, row.taint, no_execute, now, ours);
   }

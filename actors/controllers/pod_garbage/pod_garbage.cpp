@@ -18,7 +18,7 @@ namespace {
 
 const std::string absence_prefix = "absence of ";
 
-void push_namespace(const std::string& namespace_, std::vector<ObjectName>& out) {
+void push_pod_namespace(const std::string& namespace_, std::vector<ObjectName>& out) {
   out.push_back({&objects::View::kind_of<core::Namespace>(), "", namespace_});
 }
 
@@ -59,20 +59,20 @@ void find_surplus(const objects::View& view, const std::string& namespace_,
     observed.surplus.push_back(objects::get_pod_outline(view, namespace_, name));
 }
 
-void enqueue_for_pod(const ObjectChange& seen, const objects::View& view,
-                     std::vector<ObjectName>& out) {
+void enqueue_for_garbage_pod(const ObjectChange& seen, const objects::View& view,
+                             std::vector<ObjectName>& out) {
   if (!seen.after) return;
   const auto& pod = seen.after->as<core::Pod>();
   const auto& namespace_ = pod.metadata.namespace_;
   if (is_garbage(view, pod) || (counts_as_ended(pod) && may_have_surplus(view, namespace_)))
-    push_namespace(namespace_, out);
+    push_pod_namespace(namespace_, out);
 }
 
-void enqueue_for_node(const ObjectChange& seen, const objects::View& view,
-                      std::vector<ObjectName>& out) {
+void enqueue_pods_of_node(const ObjectChange& seen, const objects::View& view,
+                          std::vector<ObjectName>& out) {
   if (seen.before && seen.after) return;
   for (const auto& pod : view.by_index<core::Pod>("node", seen.metadata().name))
-    push_namespace(pod->metadata.namespace_, out);
+    push_pod_namespace(pod->metadata.namespace_, out);
 }
 
 void plan_without_node(core::Pod pod, Membership membership, const Inputs& inputs,
@@ -108,7 +108,7 @@ void plan_without_node(core::Pod pod, Membership membership, const Inputs& input
 }  // namespace
 
 std::vector<Watch> PodGarbageController::watches() {
-  return {watch<core::Pod>(enqueue_for_pod), watch<core::Node>(enqueue_for_node)};
+  return {watch<core::Pod>(enqueue_for_garbage_pod), watch<core::Node>(enqueue_pods_of_node)};
 }
 
 PodGarbageController::Observed PodGarbageController::observe(const objects::View& view,

@@ -21,7 +21,7 @@
 namespace shoal::controllers {
 namespace {
 
-using Observed = ReplicaSetController::Observed;
+using ObservedReplicaSet = ReplicaSetController::Observed;
 using Pods = ReplicaSetController::Pods;
 using objects::Plan;
 
@@ -42,7 +42,7 @@ Pods active(const Pods& pods) {
   return out;
 }
 
-void create_pods(const Observed& observed, size_t missing, const Inputs& inputs,
+void create_pods(const ObservedReplicaSet& observed, size_t missing, const Inputs& inputs,
                  ChurnBackoff& churn, Plan& plan) {
   const auto& set = *observed.set;
   const size_t count = std::min(
@@ -65,8 +65,8 @@ void create_pods(const Observed& observed, size_t missing, const Inputs& inputs,
   }
 }
 
-void remove_pods(const Observed& observed, Pods pods, size_t surplus, const Inputs& inputs,
-                 Plan& plan) {
+void remove_pods(const ObservedReplicaSet& observed, Pods pods, size_t surplus,
+                 const Inputs& inputs, Plan& plan) {
   sort_for_deletion(pods, observed.related_on_node, inputs.now);
   for (size_t i = 0; i < std::min(surplus, pods_at_once_max(inputs.last)); ++i) {
     const auto& metadata = pods[i]->metadata;
@@ -77,7 +77,7 @@ void remove_pods(const Observed& observed, Pods pods, size_t surplus, const Inpu
   }
 }
 
-void set_failure(const Observed& observed, int64_t diff, const Inputs& inputs,
+void set_failure(const ObservedReplicaSet& observed, int64_t diff, const Inputs& inputs,
                  apps::ReplicaSetStatus& status) {
   auto& all = status.conditions;
   auto at = std::find_if(all.begin(), all.end(),
@@ -102,7 +102,7 @@ bool has_all_labels(const core::Pod& pod, const schema::Labels& labels) {
   });
 }
 
-apps::ReplicaSetStatus status_of_pods(const Observed& observed, const Pods& pods,
+apps::ReplicaSetStatus status_of_pods(const ObservedReplicaSet& observed, const Pods& pods,
                                       const Inputs& inputs) {
   const auto& set = *observed.set;
   apps::ReplicaSetStatus status = set.status;
@@ -127,8 +127,8 @@ apps::ReplicaSetStatus status_of_pods(const Observed& observed, const Pods& pods
 
 // A ready pod becomes available after some time without any change of an object, so the controller
 // must requeue the ReplicaSet.
-void wait_for_availability(const Observed& observed, const Pods& pods, const Inputs& inputs,
-                           Plan& plan) {
+void wait_for_availability(const ObservedReplicaSet& observed, const Pods& pods,
+                           const Inputs& inputs, Plan& plan) {
   WallTime next = not_ready;
   for (const auto& pod : pods) {
     const auto at = available_at(*pod, observed.set->spec.minReadySeconds, *inputs.times);
@@ -140,7 +140,7 @@ void wait_for_availability(const Observed& observed, const Pods& pods, const Inp
 }
 
 // Pods that move are not among those that a smaller ReplicaSet chooses from.
-bool may_have_surplus(const Observed& observed, const schema::LabelSelector& selector) {
+bool may_have_surplus(const ObservedReplicaSet& observed, const schema::LabelSelector& selector) {
   const auto counts = [](const auto& pod) { return is_active(*pod) && stays_in_place(*pod); };
   const auto joins = [&](const auto& pod) {
     return counts(pod) && selector.matches(pod->metadata.labels);
@@ -151,7 +151,7 @@ bool may_have_surplus(const Observed& observed, const schema::LabelSelector& sel
 }
 
 void observe_owned(const objects::View& view, const schema::LabelSelector& selector,
-                   KeptOutlines* kept, Observed& observed) {
+                   KeptOutlines* kept, ObservedReplicaSet& observed) {
   const auto& set = *observed.set;
   const auto read = [&](std::vector<store::ObjectPtr>* counted) {
     return KeptOutlines::pods_of(view, kept, set.metadata, selector, stays_in_place, counted);
@@ -173,7 +173,8 @@ void observe_owned(const objects::View& view, const schema::LabelSelector& selec
 }
 
 // Notes the pods that only add one to each count of the status.
-void note_pods_in_order(const Observed& observed, const ChurnBackoff& churn, SettledPods& settled) {
+void note_pods_in_order(const ObservedReplicaSet& observed, const ChurnBackoff& churn,
+                        SettledPods& settled) {
   const auto& set = *observed.set;
   const auto selector = selector_of(set);
   std::vector<Revision> in_order;
@@ -197,7 +198,7 @@ ReplicaSetController::Observed ReplicaSetController::observe(const objects::View
 
 ReplicaSetController::Observed ReplicaSetController::observe_pods(
     const objects::View& view, objects::Typed<apps::ReplicaSet> set, KeptOutlines* kept) {
-  Observed observed;
+  ObservedReplicaSet observed;
   observed.set = std::move(set);
   if (!observed.set) return observed;
   const auto& metadata = observed.set->metadata;
@@ -223,7 +224,7 @@ ReplicaSetController::Observed ReplicaSetController::observe_pods(
   return observed;
 }
 
-objects::Plan ReplicaSetController::reconcile(Observed observed, const Inputs& inputs) {
+objects::Plan ReplicaSetController::reconcile(ObservedReplicaSet observed, const Inputs& inputs) {
   Plan plan;
   if (!observed.set) return plan;
   const auto& set = *observed.set;

@@ -30,8 +30,8 @@ std::string name_of(const Versioned& object, const std::string& hash) {
 
 // Another version of this program may write the same template differently, for example because a
 // field with a default was added.
-std::optional<size_t> find_current(const Revisions& owned, const std::string& data,
-                                   const core::PodTemplateSpec& pods) {
+std::optional<size_t> find_current_revision(const Revisions& owned, const std::string& data,
+                                            const core::PodTemplateSpec& pods) {
   for (size_t i = owned.size(); i-- > 0;)
     if (owned[i]->data.text() == data) return i;
   for (size_t i = owned.size(); i-- > 0;)
@@ -39,7 +39,7 @@ std::optional<size_t> find_current(const Revisions& owned, const std::string& da
   return std::nullopt;
 }
 
-apps::ControllerRevision revision_of(const Versioned& object, int64_t number) {
+apps::ControllerRevision new_revision(const Versioned& object, int64_t number) {
   apps::ControllerRevision revision;
   std::string data = data_of(object.pods);
   const std::string hash = name_hash(data, object.collisions);
@@ -69,7 +69,7 @@ History history_of(const objects::View& view, const Versioned& object) {
   });
   history.unowned = view.by_index<apps::ControllerRevision>("unowned", metadata.namespace_);
   const std::string data = data_of(object.pods);
-  history.current = find_current(history.owned, data, object.pods);
+  history.current = find_current_revision(history.owned, data, object.pods);
   if (!history.current)
     history.name_taken = bool(view.get<apps::ControllerRevision>(
         metadata.namespace_, name_of(object, name_hash(data, object.collisions))));
@@ -80,7 +80,7 @@ bool update_history(const History& history, const Versioned& object, objects::Pl
   const auto& all = history.owned;
   const int64_t next = all.empty() ? 1 : all.back()->revision + 1;
   if (!history.current) {
-    auto revision = revision_of(object, next);
+    auto revision = new_revision(object, next);
     std::string why = "create revision " + revision.metadata.name;
     plan.units.push_back(objects::unit_of(objects::create_of(std::move(revision)), std::move(why)));
     return true;

@@ -28,7 +28,7 @@ void enqueue_for_certificate(const ObjectChange& seen, const objects::View& view
     push_namespace(namespace_->metadata.name, out);
 }
 
-bool is_active(const objects::Typed<core::Namespace>& namespace_) {
+bool namespace_is_active(const objects::Typed<core::Namespace>& namespace_) {
   return namespace_ && namespace_->metadata.deletionTimestamp.is_zero();
 }
 
@@ -46,7 +46,7 @@ ServiceAccountController::Observed ServiceAccountController::observe(const objec
 
 objects::Plan ServiceAccountController::reconcile(const Observed& observed, const Inputs&) {
   objects::Plan plan;
-  if (!is_active(observed.namespace_) || observed.account) return plan;
+  if (!namespace_is_active(observed.namespace_) || observed.account) return plan;
   core::ServiceAccount account;
   account.metadata.name = default_account;
   account.metadata.namespace_ = observed.namespace_->metadata.name;
@@ -68,7 +68,7 @@ RootCertificatePublisher::Observed RootCertificatePublisher::observe(const objec
 
 objects::Plan RootCertificatePublisher::reconcile(const Observed& observed, const Inputs&) {
   objects::Plan plan;
-  if (!is_active(observed.namespace_) || !observed.original) return plan;
+  if (!namespace_is_active(observed.namespace_) || !observed.original) return plan;
   const auto& original = *observed.original;
   if (!observed.copy) {
     core::ConfigMap copy;

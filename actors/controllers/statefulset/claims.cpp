@@ -76,8 +76,9 @@ Owners owners_of(const apps::StatefulSet& set, int64_t ordinal, const core::Pod*
   return others;
 }
 
-core::PersistentVolumeClaim claim_of(const apps::StatefulSet& set,
-                                     const core::PersistentVolumeClaim& from, int64_t ordinal) {
+core::PersistentVolumeClaim claim_from_template(const apps::StatefulSet& set,
+                                                const core::PersistentVolumeClaim& from,
+                                                int64_t ordinal) {
   core::PersistentVolumeClaim claim = from;
   claim.metadata.name = claim_name(set, from, ordinal);
   claim.metadata.namespace_ = set.metadata.namespace_;
@@ -142,7 +143,7 @@ void write_claims(const apps::StatefulSet& set, const Claims& claims, int64_t or
     const auto found = claims.find(claim_name(set, from, ordinal));
     if (found == claims.end()) {
       if (!create) continue;
-      auto claim = claim_of(set, from, ordinal);
+      auto claim = claim_from_template(set, from, ordinal);
       claim.metadata.ownerReferences = owner_wanted(set, ordinal, pod);
       unit.reports.push_back({false, "SuccessfulCreate",
                               "Create Claim " + claim.metadata.name + " Pod " +

@@ -12,7 +12,7 @@
 namespace shoal::controllers {
 namespace {
 
-using Observed = StatefulSetController::Observed;
+using ObservedStatefulSet = StatefulSetController::Observed;
 using objects::Plan;
 
 Versioned versioned(const apps::StatefulSet& set) {
@@ -20,7 +20,7 @@ Versioned versioned(const apps::StatefulSet& set) {
           set.status.collisionCount.value_or(0), "controller.kubernetes.io/hash"};
 }
 
-void find_claims(const objects::View& view, int64_t ordinal, Observed& observed) {
+void find_claims(const objects::View& view, int64_t ordinal, ObservedStatefulSet& observed) {
   const auto& set = *observed.set;
   for (const auto& from : set.spec.volumeClaimTemplates) {
     const std::string name = claim_name(set, from, ordinal);
@@ -38,7 +38,7 @@ void write_status(const apps::StatefulSet& set, apps::StatefulSetStatus status, 
 }
 
 // Plans changes of the owners of pods and revisions.
-void claim_all(Observed& observed, Plan& plan) {
+void claim_all(ObservedStatefulSet& observed, Plan& plan) {
   const auto& set = *observed.set;
   const auto reference =
       controller_reference(objects::View::kind_of<apps::StatefulSet>(), set.metadata);
@@ -50,7 +50,7 @@ void claim_all(Observed& observed, Plan& plan) {
 }
 
 // Returns true if the revisions must be written before anything else can be decided.
-bool prepare_history(const Observed& observed, Plan& plan) {
+bool prepare_history(const ObservedStatefulSet& observed, Plan& plan) {
   const auto& set = *observed.set;
   if (!observed.history.name_taken) return update_history(observed.history, versioned(set), plan);
   auto status = set.status;
@@ -59,13 +59,13 @@ bool prepare_history(const Observed& observed, Plan& plan) {
   return true;
 }
 
-const apps::ControllerRevision& current_revision(const Observed& observed) {
+const apps::ControllerRevision& current_revision(const ObservedStatefulSet& observed) {
   for (const auto& revision : observed.history.owned)
     if (revision->metadata.name == observed.set->status.currentRevision) return *revision;
   return *observed.history.owned[*observed.history.current];
 }
 
-void clean_up(const Observed& observed, const Round& round, Plan& plan) {
+void clean_up_set_history(const ObservedStatefulSet& observed, const Round& round, Plan& plan) {
   std::set<std::string> used{round.current.metadata.name, round.update.metadata.name};
   for (const auto* members : {&round.wanted, &round.surplus})
     for (const auto& member : *members) used.emplace(member.revision());
@@ -95,7 +95,7 @@ void enqueue_for_claim(const ObjectChange& seen, const objects::View& view,
 StatefulSetController::Observed StatefulSetController::observe(const objects::View& view,
                                                                const ObjectName& object,
                                                                KeptOutlines* kept) {
-  Observed observed;
+  ObservedStatefulSet observed;
   observed.set = view.get<apps::StatefulSet>(object.namespace_, object.name);
   if (!observed.set) return observed;
   const auto& set = *observed.set;
@@ -111,7 +111,7 @@ StatefulSetController::Observed StatefulSetController::observe(const objects::Vi
   return observed;
 }
 
-objects::Plan StatefulSetController::reconcile(Observed observed, const Inputs& inputs) {
+objects::Plan StatefulSetController::reconcile(ObservedStatefulSet observed, const Inputs& inputs) {
   Plan plan;
   if (!observed.set) return plan;
   const auto& set = *observed.set;
@@ -136,7 +136,7 @@ objects::Plan StatefulSetController::reconcile(Observed observed, const Inputs& 
   report_refusal(set, inputs.last, plan);
   if (!terminating) {
     make_steps(round);
-    clean_up(observed, round, plan);
+    clean_up_set_history(observed, round, plan);
   }
   write_status(set, status_of(round), plan);
   return plan;

@@ -174,7 +174,7 @@ bool needs_update(const Round& round, const Member& member) {
          round.set.spec.updateStrategy.type != "OnDelete";
 }
 
-void find_stable(Round& round) {
+void find_stable_pods(Round& round) {
   if (std::ranges::none_of(round.wanted, [&](auto& one) { return needs_update(round, one); }))
     return StablePods::stop(round.inputs);
   StablePods stable(round.inputs, round.plan);
@@ -207,7 +207,7 @@ bool has_identity(const core::Pod& pod) {
 }
 
 void make_steps(Round& round) {
-  find_stable(round);
+  find_stable_pods(round);
   const bool may_continue = std::ranges::all_of(
       round.wanted, [&](Member& member) { return tend(round, member) || !round.ordered(); });
   if (may_create_pods(round.inputs, round.to_create.size()))

@@ -10,7 +10,7 @@ namespace {
 constexpr std::string_view token_type = "kubernetes.io/service-account-token";
 constexpr std::string_view account_name = "kubernetes.io/service-account.name";
 constexpr std::string_view account_uid = "kubernetes.io/service-account.uid";
-constexpr std::string_view system_namespace = "kube-system";
+constexpr std::string_view certificate_namespace = "kube-system";
 
 std::string annotation(const core::Secret& secret, std::string_view name) {
   const auto* value = secret.metadata.annotations.get(name);
@@ -30,16 +30,16 @@ void push_secrets(const objects::View& view, const std::string& namespace_,
   });
 }
 
-void enqueue_for_account(const ObjectChange& seen, const objects::View& view,
-                         std::vector<ObjectName>& out) {
+void enqueue_secrets_of_account(const ObjectChange& seen, const objects::View& view,
+                                std::vector<ObjectName>& out) {
   const auto& metadata = seen.metadata();
   push_secrets(view, metadata.namespace_, metadata.name, out);
 }
 
-void enqueue_for_certificate(const ObjectChange& seen, const objects::View& view,
-                             std::vector<ObjectName>& out) {
+void enqueue_secrets_for_certificate(const ObjectChange& seen, const objects::View& view,
+                                     std::vector<ObjectName>& out) {
   const auto& metadata = seen.metadata();
-  if (metadata.name == root_certificate_name && metadata.namespace_ == system_namespace)
+  if (metadata.name == root_certificate_name && metadata.namespace_ == certificate_namespace)
     push_secrets(view, "", "", out);
 }
 
@@ -75,8 +75,8 @@ void fill(core::Secret& secret, const TokenSecretController::Observed& observed,
 }  // namespace
 
 std::vector<Watch> TokenSecretController::watches() {
-  return {watch<core::ServiceAccount>(enqueue_for_account),
-          watch<core::ConfigMap>(enqueue_for_certificate)};
+  return {watch<core::ServiceAccount>(enqueue_secrets_of_account),
+          watch<core::ConfigMap>(enqueue_secrets_for_certificate)};
 }
 
 TokenSecretController::Observed TokenSecretController::observe(const objects::View& view,
@@ -89,7 +89,7 @@ TokenSecretController::Observed TokenSecretController::observe(const objects::Vi
   const std::string uid = annotation(*secret, account_uid);
   if (account && !uid.empty() && uid != account->metadata.uid) account = {};
   return {std::move(secret), std::move(account),
-          view.get<core::ConfigMap>(system_namespace, root_certificate_name)};
+          view.get<core::ConfigMap>(certificate_namespace, root_certificate_name)};
 }
 
 objects::Plan TokenSecretController::reconcile(const Observed& observed, const Inputs& inputs) {

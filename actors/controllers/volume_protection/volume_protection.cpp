@@ -36,8 +36,8 @@ objects::Plan unprotect(const T& object, std::string_view finalizer) {
   return plan;
 }
 
-void enqueue_for_pod(const ObjectChange& seen, const objects::View& view,
-                     std::vector<ObjectName>& out) {
+void enqueue_claims_of_pod(const ObjectChange& seen, const objects::View& view,
+                           std::vector<ObjectName>& out) {
   for (const auto& box : {seen.before, seen.after}) {
     if (!box) continue;
     const auto& pod = box->as<core::Pod>();
@@ -96,7 +96,7 @@ objects::Plan ClaimProtectionController::reconcile(const Observed& observed, con
 }
 
 std::vector<Watch> ClaimProtectionController::watches() {
-  return {watch<core::Pod>(enqueue_for_pod)};
+  return {watch<core::Pod>(enqueue_claims_of_pod)};
 }
 
 VolumeProtectionController::Observed VolumeProtectionController::observe(const objects::View& view,

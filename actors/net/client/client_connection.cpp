@@ -14,7 +14,7 @@ using boost::system::error_code;
 
 namespace {
 
-constexpr size_t read_bytes = 64 * 1024;
+constexpr size_t client_read_bytes = 64 * 1024;
 constexpr int keep_alive_s = 10;
 
 class SocketClient final : public ClientConnection,
@@ -124,7 +124,7 @@ void SocketClient::wait_readable() {
 }
 
 void SocketClient::on_readable() {
-  thread_local std::string buffer(read_bytes, '\0');
+  thread_local std::string buffer(client_read_bytes, '\0');
   error_code error;
   size_t size = socket_.read_some(asio::buffer(buffer), error);
   if (error == asio::error::would_block) return wait_readable();

@@ -14,7 +14,7 @@ namespace shoal::http {
 namespace {
 
 constexpr uint32_t grpc_streams_max = 16;  // of one connection
-constexpr Duration accept_retry = 200ms;   // descriptors may have run out
+constexpr Duration grpc_accept_retry = 200ms;  // descriptors may have run out
 
 // The result points into both arguments, until nghttp2 has copied them.
 nghttp2_nv grpc_field(std::string_view name, std::string_view value) {
@@ -178,7 +178,8 @@ void GrpcServer::accept_client() {
     await_bytes(clients_.emplace(clients_.end(), fd, serve_));
     return await_client();
   }
-  accepting_ = Wait(*loop_, -1, {}, loop_->now() + accept_retry, [this](bool) { await_client(); });
+  accepting_ =
+      Wait(*loop_, -1, {}, loop_->now() + grpc_accept_retry, [this](bool) { await_client(); });
 }
 
 void GrpcServer::await_bytes(std::list<Client>::iterator client) {

@@ -61,8 +61,8 @@ struct World {
   std::unique_ptr<System> system;
 };
 
-class Scheduler : public ::testing::TestWithParam<uint64_t> {};
-INSTANTIATE_TEST_SUITE_P(Seeds, Scheduler, ::testing::Range<uint64_t>(1, seeds + 1));
+class RunningScheduler : public ::testing::TestWithParam<uint64_t> {};
+INSTANTIATE_TEST_SUITE_P(Seeds, RunningScheduler, ::testing::Range<uint64_t>(1, seeds + 1));
 
 TEST(LargePods, are_read_in_steps_and_do_not_delay_another_namespace) {
   World w(1);
@@ -121,7 +121,7 @@ std::string claiming(const std::string& claim, const std::string& side) {
          "}, resourceClaims: [{name: c, resourceClaimName: " + claim + "}]}";
 }
 
-TEST_P(Scheduler, reserves_a_claim_in_the_transaction_that_binds_its_pods) {
+TEST_P(RunningScheduler, reserves_a_claim_in_the_transaction_that_binds_its_pods) {
   World w(GetParam());
   offer_one_device(w);
   w.replica.pod("p1" + claiming("a", "left"));
@@ -139,7 +139,7 @@ TEST_P(Scheduler, reserves_a_claim_in_the_transaction_that_binds_its_pods) {
   }
 }
 
-TEST_P(Scheduler, does_not_allocate_a_device_twice_after_an_unknown_outcome) {
+TEST_P(RunningScheduler, does_not_allocate_a_device_twice_after_an_unknown_outcome) {
   World w(GetParam());
   offer_one_device(w);
   w.replica.pod("p1" + claiming("a", "left"));
@@ -154,7 +154,7 @@ TEST_P(Scheduler, does_not_allocate_a_device_twice_after_an_unknown_outcome) {
   EXPECT_FALSE(w.replica.commit(std::move(late)).committed());
 }
 
-TEST_P(Scheduler, binds_all_pods_of_a_node_in_one_transaction) {
+TEST_P(RunningScheduler, binds_all_pods_of_a_node_in_one_transaction) {
   World w(GetParam());
   for (const char* node : {"n1", "n2", "n3", "n4"}) w.replica.node(node);
   for (int i = 0; i < 20; ++i) w.replica.pod("web-" + std::to_string(i) + " cpu=1 owner=web");
@@ -171,7 +171,7 @@ TEST_P(Scheduler, binds_all_pods_of_a_node_in_one_transaction) {
   EXPECT_EQ(bound->status.conditions.at(0).status, "True");
 }
 
-TEST_P(Scheduler, chooses_again_if_other_pods_were_placed_on_the_node_meanwhile) {
+TEST_P(RunningScheduler, chooses_again_if_other_pods_were_placed_on_the_node_meanwhile) {
   World w(GetParam());
   w.replica.node("n1 cpu=1");
   w.replica.node("n2 cpu=1");
@@ -187,7 +187,7 @@ TEST_P(Scheduler, chooses_again_if_other_pods_were_placed_on_the_node_meanwhile)
   EXPECT_EQ(w.replica.node_of("mine"), first == "n1" ? "n2" : "n1");
 }
 
-TEST_P(Scheduler, fences_the_pending_transactions_of_its_killed_predecessor) {
+TEST_P(RunningScheduler, fences_the_pending_transactions_of_its_killed_predecessor) {
   World w(GetParam());
   w.replica.node("n1 cpu=1");
   w.replica.pod("web cpu=1");
@@ -202,7 +202,7 @@ TEST_P(Scheduler, fences_the_pending_transactions_of_its_killed_predecessor) {
   EXPECT_EQ(w.replica.node_of("web"), "n1");
 }
 
-TEST_P(Scheduler, sees_the_bindings_of_its_predecessor) {
+TEST_P(RunningScheduler, sees_the_bindings_of_its_predecessor) {
   World w(GetParam());
   w.replica.node("n1 cpu=1");
   w.replica.node("n2 cpu=1");
@@ -216,7 +216,7 @@ TEST_P(Scheduler, sees_the_bindings_of_its_predecessor) {
   EXPECT_EQ(w.replica.node_of("web"), node);
 }
 
-TEST_P(Scheduler, reports_why_a_pod_does_not_fit_and_retries_when_a_node_is_added) {
+TEST_P(RunningScheduler, reports_why_a_pod_does_not_fit_and_retries_when_a_node_is_added) {
   World w(GetParam());
   w.replica.node("n1 cpu=1");
   w.replica.pod("big cpu=2");
@@ -246,7 +246,7 @@ TEST_P(Scheduler, reports_why_a_pod_does_not_fit_and_retries_when_a_node_is_adde
   EXPECT_EQ(w.replica.node_of("big"), "n2");
 }
 
-TEST_P(Scheduler, retries_a_lost_proposal_and_a_late_one_binds_nothing_twice) {
+TEST_P(RunningScheduler, retries_a_lost_proposal_and_a_late_one_binds_nothing_twice) {
   World w(GetParam());
   w.replica.node("n1 cpu=1");
   w.replica.pod("web cpu=1");
@@ -261,7 +261,7 @@ TEST_P(Scheduler, retries_a_lost_proposal_and_a_late_one_binds_nothing_twice) {
   EXPECT_EQ(w.pods_on("n1"), 1u);
 }
 
-TEST_P(Scheduler, is_idle_while_another_node_hosts_its_shard) {
+TEST_P(RunningScheduler, is_idle_while_another_node_hosts_its_shard) {
   World w(GetParam());
   w.replica.node("n1");
   w.start();
@@ -278,7 +278,7 @@ TEST_P(Scheduler, is_idle_while_another_node_hosts_its_shard) {
   EXPECT_EQ(w.replica.node_of("web"), "n1");
 }
 
-TEST_P(Scheduler, rebuilds_its_state_when_history_is_gone) {
+TEST_P(RunningScheduler, rebuilds_its_state_when_history_is_gone) {
   World w(GetParam());
   w.replica.node("n1 cpu=2");
   w.replica.pod("first cpu=1");
@@ -292,7 +292,8 @@ TEST_P(Scheduler, rebuilds_its_state_when_history_is_gone) {
   EXPECT_EQ(w.replica.node_of("third"), "");
 }
 
-TEST_P(Scheduler, preempts_again_after_a_conflict_and_keeps_the_nomination_across_a_restart) {
+TEST_P(RunningScheduler,
+       preempts_again_after_a_conflict_and_keeps_the_nomination_across_a_restart) {
   World w(GetParam());
   w.replica.node("n1 cpu=2");
   w.replica.pod("low cpu=1 on=n1");
@@ -323,7 +324,7 @@ TEST_P(Scheduler, preempts_again_after_a_conflict_and_keeps_the_nomination_acros
   EXPECT_EQ(pod("high")->status.nominatedNodeName, "");
 }
 
-TEST_P(Scheduler, deletes_no_victim_for_a_pod_that_was_deleted_meanwhile) {
+TEST_P(RunningScheduler, deletes_no_victim_for_a_pod_that_was_deleted_meanwhile) {
   World w(GetParam());
   w.replica.node("n1 cpu=2");
   w.replica.pod("low cpu=1 on=n1");
@@ -339,7 +340,7 @@ TEST_P(Scheduler, deletes_no_victim_for_a_pod_that_was_deleted_meanwhile) {
   EXPECT_EQ(w.replica.node_of("small"), "n1");
 }
 
-TEST_P(Scheduler, requests_volumes_and_binds_the_pod_when_its_claims_are_bound) {
+TEST_P(RunningScheduler, requests_volumes_and_binds_the_pod_when_its_claims_are_bound) {
   World w(GetParam());
   const std::string common = "storageClassName: late, accessModes: [ReadWriteOnce], ";
   const std::string volume =
@@ -373,7 +374,7 @@ TEST_P(Scheduler, requests_volumes_and_binds_the_pod_when_its_claims_are_bound) 
   EXPECT_EQ(w.replica.node_of("db"), "n1");
 }
 
-TEST_P(Scheduler, binds_no_pod_of_a_group_if_one_of_its_nodes_was_taken_meanwhile) {
+TEST_P(RunningScheduler, binds_no_pod_of_a_group_if_one_of_its_nodes_was_taken_meanwhile) {
   World w(GetParam());
   for (const char* node : {"n1 cpu=1", "n2 cpu=1"}) w.replica.node(node);
   for (const char* pod : {"a cpu=1 group=g/2", "b cpu=1 group=g/2"}) w.replica.pod(pod);
@@ -390,7 +391,7 @@ TEST_P(Scheduler, binds_no_pod_of_a_group_if_one_of_its_nodes_was_taken_meanwhil
 
 // Pods are created and deleted, other clients bind pods, proposals are lost, delayed and reordered,
 // and the scheduler is killed repeatedly.
-TEST_P(Scheduler, never_overcommits_or_moves_a_pod_and_places_all_when_it_is_left_alone) {
+TEST_P(RunningScheduler, never_overcommits_or_moves_a_pod_and_places_all_when_it_is_left_alone) {
   World w(GetParam());
   Random random(GetParam() * 7919);
   for (int i = 0; i < 5; ++i) w.replica.node("n" + std::to_string(i) + " cpu=20");

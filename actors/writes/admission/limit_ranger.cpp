@@ -33,7 +33,7 @@ void fill(Amounts& amounts, const Amounts& defaults, const std::string& what,
   if (!names.empty()) notes.push_back(joined(names, ", ") + " " + what);
 }
 
-void set_defaults(const core::LimitRange& range, core::Pod& pod) {
+void apply_limit_range(const core::LimitRange& range, core::Pod& pod) {
   core::ResourceRequirements defaults;
   for (const auto& limit : range.spec.limits) {
     if (limit.type != "Container") continue;
@@ -163,7 +163,7 @@ bool has_limits(const AdmissionRequest& request) {
 Status set_default_limits(AdmissionRequest& request) {
   if (!has_limits(request) || !request.object->is<core::Pod>()) return {};
   for (const auto& range : request.view.list<core::LimitRange>(request.namespace_)) {
-    set_defaults(*range, request.object->as<core::Pod>());
+    apply_limit_range(*range, request.object->as<core::Pod>());
     // Each default is copied into each container.
     SHOAL_TRY(check_size(request.object->type(), request.object->get()));
   }

@@ -17,7 +17,7 @@
 namespace shoal::api {
 namespace {
 
-constexpr std::string_view lease_namespace = "kube-node-lease";
+constexpr std::string_view node_lease_namespace = "kube-node-lease";
 
 // Returns the labels that differ and that a node may not change, separated by commas.
 std::string forbidden_labels(const schema::Labels& next, const schema::Labels& old) {
@@ -158,8 +158,9 @@ std::string Restricted::certificate_request() const {
 }
 
 std::string Restricted::lease() const {
-  if (request.namespace_ != lease_namespace)
-    return "can only access leases in the " + schema::quoted(lease_namespace) + " system namespace";
+  if (request.namespace_ != node_lease_namespace)
+    return "can only access leases in the " + schema::quoted(node_lease_namespace) +
+           " system namespace";
   if (request.name != name)
     return "can only access node lease with the same name as the requesting node";
   return "";

@@ -14,16 +14,16 @@ namespace shoal::api {
 namespace {
 
 // The text was written by this program, so it can be parsed.
-json::Value tree_of(const std::string& text) {
+json::Value input_tree(const std::string& text) {
   auto tree = json::parse(text);
   return tree.ok() ? std::move(*tree) : json::Value();
 }
 
-json::Value tree_of(const schema::Kind& kind, const objects::BoxPtr& object) {
+json::Value input_tree(const schema::Kind& kind, const objects::BoxPtr& object) {
   if (!object) return {};
   json::Writer out;
   schema::encode_json_object({kind.api_version, kind.kind, {}}, object->type(), object->get(), out);
-  return tree_of(out.take());
+  return input_tree(out.take());
 }
 
 }  // namespace
@@ -33,13 +33,13 @@ PolicyInput::PolicyInput(const webhook::Subject& subject, const schema::Kind& ve
                          const std::vector<admissionregistration::Variable>& variables)
     : expressions_(expressions),
       named_(variables),
-      object_(tree_of(webhook::object_json(subject, version, subject.object))),
-      old_(tree_of(webhook::object_json(subject, version, subject.old))),
-      request_(tree_of(webhook::request_json(subject, version))) {
-  if (parameter.object) parameter_ = tree_of(*parameter.kind, parameter.object);
+      object_(input_tree(webhook::object_json(subject, version, subject.object))),
+      old_(input_tree(webhook::object_json(subject, version, subject.old))),
+      request_(input_tree(webhook::request_json(subject, version))) {
+  if (parameter.object) parameter_ = input_tree(*parameter.kind, parameter.object);
   const auto& namespaces = objects::View::kind_of<core::Namespace>();
   if (!subject.namespace_.empty())
-    namespace_ = tree_of(namespaces, subject.view.get(namespaces, "", subject.namespace_));
+    namespace_ = input_tree(namespaces, subject.view.get(namespaces, "", subject.namespace_));
   known_ = {{"object", cel::Value::of(object_)},
             {"oldObject", cel::Value::of(old_)},
             {"request", cel::Value::of(request_)},

@@ -89,7 +89,7 @@ std::string go_type(const json::Value& review) {
   return version + ", Kind=" + text("kind");
 }
 
-std::string_view text_at(const json::Value& object, std::string_view key) {
+std::string_view review_text(const json::Value& object, std::string_view key) {
   const auto* member = object.find(key);
   return member ? member->text_or_empty() : std::string_view();
 }
@@ -101,13 +101,13 @@ Status wrong(std::string why) {
 // In v1beta1, the uid and the type of the answer and of the patch were not checked.
 Status check_answer(const json::Value& review, const json::Value& response, const Hook& hook,
                     const Question& question, bool may_patch) {
-  const std::string_view patch = text_at(response, "patch");
+  const std::string_view patch = review_text(response, "patch");
   const auto* type = response.find("patchType");
   const bool has_type = type && !type->is_null();
   if (hook.review == "v1beta1") return {};
-  if (text_at(response, "uid") != question.id)
+  if (review_text(response, "uid") != question.id)
     return wrong("expected response.uid=\"" + question.id + "\", got \"" +
-                 std::string(text_at(response, "uid")) + "\"");
+                 std::string(review_text(response, "uid")) + "\"");
   const std::string expected = "admission.k8s.io/v1, Kind=AdmissionReview";
   if (go_type(review) != expected)
     return wrong("expected webhook response of " + expected + ", got " + go_type(review));
@@ -202,7 +202,7 @@ Result<Verdict> verdict_of(std::string_view answer, const Hook& hook, const Ques
     for (const auto& note : notes->members())
       verdict.audit_annotations.emplace_back(note.key, note.value.text_or_empty());
   if (!may_patch) return verdict;
-  auto patch = decode_base64(text_at(*response, "patch"));
+  auto patch = decode_base64(review_text(*response, "patch"));
   if (!patch.ok())
     return Status(Code::unavailable, "failed to call webhook: " + patch.status().message());
   verdict.patch = std::move(*patch);
@@ -231,9 +231,9 @@ Status refuse(WebhookCalls& webhook_calls, const std::string& hook, const Verdic
   const auto* code = reported.find("code");
   int http = code && code->is_integer() ? static_cast<int>(code->integer()) : 0;
   if (http < http_error_min) http = http_error_min;
-  const std::string_view reason = text_at(reported, "reason");
+  const std::string_view reason = review_text(reported, "reason");
   std::string why = "admission webhook \"" + hook + "\" denied the request";
-  if (const auto message = text_at(reported, "message"); !message.empty())
+  if (const auto message = review_text(reported, "message"); !message.empty())
     why.append(": ").append(message);
   else if (!reason.empty())
     why.append(": ").append(reason);

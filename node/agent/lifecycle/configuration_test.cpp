@@ -206,7 +206,7 @@ std::string files(const std::string& yaml) {
   return out;
 }
 
-TEST(Volumes, files_of_every_source) {
+TEST(VolumeContents, files_of_every_source) {
   EXPECT_EQ(files("configMap: {name: map, items: [{key: A, path: d/a, mode: 256}]}"), "d/a 400 1;");
   EXPECT_EQ(files("configMap: {name: map, items: [{key: A, path: ./d//a}]}"), "d/a 644 1;");
   EXPECT_EQ(files("secret: {secretName: keys, defaultMode: 288}"), "token 440 hidden;");
@@ -218,7 +218,7 @@ TEST(Volumes, files_of_every_source) {
   EXPECT_EQ(files("configMap: {name: none, optional: true}"), "");
 }
 
-TEST(Volumes, a_host_path_is_checked_only_before_the_pod_starts) {
+TEST(VolumeContents, a_host_path_is_checked_only_before_the_pod_starts) {
   const auto pod = pod_of("spec: {volumes: [{name: h, hostPath: {path: /x, type: Socket}}]}");
   Sources given = sources();
   EXPECT_EQ(plan_volumes(pod, given)->at(0).host_path_type, "Socket");
@@ -226,7 +226,7 @@ TEST(Volumes, a_host_path_is_checked_only_before_the_pod_starts) {
   EXPECT_EQ(plan_volumes(pod, given)->at(0).host_path_type, "");
 }
 
-TEST(Volumes, belong_to_the_group_of_the_pod) {
+TEST(VolumeContents, belong_to_the_group_of_the_pod) {
   auto pod = pod_of(
       "spec: {securityContext: {fsGroup: 77}, volumes: [{name: e, emptyDir: {}}, {name: h, "
       "hostPath: {path: /x}}, {name: s, secret: {secretName: keys, defaultMode: 256}}]}");
@@ -238,7 +238,7 @@ TEST(Volumes, belong_to_the_group_of_the_pod) {
   EXPECT_EQ(plans->at(2).files.at(0).mode, 0440u) << "its members can read";
 }
 
-TEST(Volumes, tokens_are_readable_by_the_user_of_the_pod) {
+TEST(VolumeContents, tokens_are_readable_by_the_user_of_the_pod) {
   const auto token = [](const std::string& spec) {
     const auto plans =
         plan_volumes(pod_of("spec: {volumes: [{name: v, projected: {defaultMode: 420, sources: "
@@ -258,7 +258,7 @@ TEST(Volumes, tokens_are_readable_by_the_user_of_the_pod) {
             (VolumeFile{"token", "token for api", 0640, {}}));
 }
 
-TEST(Volumes, errors_name_the_missing_source_but_never_its_content) {
+TEST(VolumeContents, errors_name_the_missing_source_but_never_its_content) {
   const std::string failed = "MountVolume.SetUp failed for volume \"v\" : ";
   EXPECT_EQ(files("configMap: {name: none}"), failed + "configmap \"none\" not found");
   EXPECT_EQ(files("secret: {secretName: keys, items: [{key: nokey, path: p}]}"),
@@ -487,7 +487,7 @@ TEST(Environment, variables_that_expand_exponentially_are_refused) {
   EXPECT_EQ(environment_of(pod, pod.spec.containers[0], sources()).status().code(), Code::invalid);
 }
 
-TEST(Volumes, the_files_of_a_pod_are_limited) {
+TEST(VolumeContents, the_files_of_a_pod_are_limited) {
   std::string folders, items;
   for (int i = 0; i < 1000; ++i) folders += "d/";
   for (int i = 0; i < 21; ++i) items += "{key: A, path: " + folders + std::to_string(i) + "}, ";

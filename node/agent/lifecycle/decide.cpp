@@ -13,7 +13,7 @@ namespace {
 
 // Temporary problems (volumes, configuration) are checked again at least this often. Changes of a
 // missing object are noticed immediately.
-constexpr Duration retry_after = 5s;
+constexpr Duration start_retry_after = 5s;
 
 constexpr Duration sidecar_grace_min = 2s;
 constexpr Duration forced_grace = 2s;  // of a pod that was deleted without a grace period
@@ -122,7 +122,7 @@ class Decision {
 
   void run_sandbox() {
     const auto& memory = *in_.memory;
-    if (!in_.volumes_error.empty()) return requeue_in(retry_after);
+    if (!in_.volumes_error.empty()) return requeue_in(start_retry_after);
     if (memory.sandbox_failed) {
       Duration left = back_off(memory.sandbox_failures) - (in_.mono - *memory.sandbox_failed);
       if (left > Duration::zero()) return requeue_in(left);
@@ -151,7 +151,7 @@ class Decision {
     if (o.phase == ContainerPhase::backing_off) return requeue_in(o.wait);
     if (o.phase != ContainerPhase::fresh && o.phase != ContainerPhase::due) return;
     for (const auto& [name, why] : in_.config_errors)
-      if (name == c.spec->name) return requeue_in(retry_after);
+      if (name == c.spec->name) return requeue_in(start_retry_after);
     if (const auto& image = c.memory->image; image.name == c.spec->image) {
       if (image.requested) return;
       if (auto left = image_wait(image, in_.mono); left > Duration::zero()) return requeue_in(left);

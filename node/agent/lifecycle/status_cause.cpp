@@ -11,7 +11,7 @@ struct Changes {
   void add(const std::string& words) { text.append(text.empty() ? "" : ", ").append(words); }
 };
 
-bool is_ready(const core::PodStatus& status) {
+bool status_is_ready(const core::PodStatus& status) {
   return std::ranges::any_of(status.conditions, [](const auto& condition) {
     return condition.type == "Ready" && condition.status == "True";
   });
@@ -52,7 +52,7 @@ journal::Cause status_cause(const core::Pod& pod, const core::PodStatus& next) {
   Changes changes;
   compare(before.initContainerStatuses, next.initContainerStatuses, changes);
   compare(before.containerStatuses, next.containerStatuses, changes);
-  if (const bool ready = is_ready(next); ready != is_ready(before)) {
+  if (const bool ready = status_is_ready(next); ready != status_is_ready(before)) {
     changes.add(ready ? "ready" : "not ready");
     changes.failure |= !ready;
   }

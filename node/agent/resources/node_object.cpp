@@ -30,7 +30,7 @@ bool has_condition(const core::NodeStatus& status, std::string_view type) {
   });
 }
 
-api::Time time_of(WallTime t) {
+api::Time condition_time(WallTime t) {
   return api::Time::from_unix_ns(to_unix_ns(t));
 }
 
@@ -56,8 +56,8 @@ void set_condition(core::NodeStatus& status, const std::string& type, bool value
   }
   const char* text = value ? "True" : "False";
   if (at->status == text && at->reason == reason && at->message == message) return;
-  if (at->status != text) at->lastTransitionTime = time_of(now);
-  at->lastHeartbeatTime = time_of(now);
+  if (at->status != text) at->lastTransitionTime = condition_time(now);
+  at->lastHeartbeatTime = condition_time(now);
   at->status = text;
   at->reason = reason;
   at->message = message;

@@ -33,7 +33,7 @@ std::string text_of(const std::optional<Resolution>& resolution) {
   return text.empty() ? "no records of this type\n" : text;
 }
 
-TEST(Zone, has_the_names_of_services_and_pods) {
+TEST(ZoneRecords, has_the_names_of_services_and_pods) {
   const std::map<std::string, Type> types{
       {"A", Type::a}, {"AAAA", Type::aaaa}, {"SRV", Type::srv}, {"PTR", Type::ptr}};
   controllers::testing::Stage stage{std::span<const controllers::ControllerRow>()};
@@ -54,7 +54,7 @@ TEST(Zone, has_the_names_of_services_and_pods) {
   EXPECT_EQ(golden::check_file("testdata/names.txt", run), "");
 }
 
-TEST(Zone, answers_in_both_domains_and_names_addresses_in_the_first) {
+TEST(ZoneRecords, answers_in_both_domains_and_names_addresses_in_the_first) {
   auto service = std::make_shared<core::Service>();
   service->metadata.name = service->metadata.namespace_ = "a";
   service->spec.clusterIP = "10.96.0.5";
@@ -73,7 +73,7 @@ TEST(Zone, answers_in_both_domains_and_names_addresses_in_the_first) {
 }
 
 // Without the limit, this test would build a billion records and time out.
-TEST(Zone, limits_the_work_for_records_that_repeat) {
+TEST(ZoneRecords, limits_the_work_for_records_that_repeat) {
   auto service = std::make_shared<core::Service>();
   service->metadata.name = service->metadata.namespace_ = "a";
   network::Slice slice;
@@ -86,7 +86,7 @@ TEST(Zone, limits_the_work_for_records_that_repeat) {
   EXPECT_TRUE(reached_limit);
 }
 
-TEST(Zone, limits_the_records_of_a_service) {
+TEST(ZoneRecords, limits_the_records_of_a_service) {
   auto service = std::make_shared<core::Service>();
   service->metadata.name = service->metadata.namespace_ = "a";
   network::IndexedService entry{service};

@@ -32,7 +32,7 @@ bool is_deeper_than(const Value& value, size_t levels) {
                           : std::ranges::any_of(value.members(), deeper, &json::Member::value);
 }
 
-std::string_view text_at(const yaml_char_t* text) {
+std::string_view view_of_yaml_text(const yaml_char_t* text) {
   return text ? reinterpret_cast<const char*>(text) : "";
 }
 
@@ -85,15 +85,15 @@ class Builder {
       case YAML_DOCUMENT_START_EVENT:
         return anchors_.clear();
       case YAML_ALIAS_EVENT:
-        return add_alias(mark, text_at(event.data.alias.anchor));
+        return add_alias(mark, view_of_yaml_text(event.data.alias.anchor));
       case YAML_SCALAR_EVENT:
         return add_scalar(event);
       case YAML_SEQUENCE_START_EVENT:
-        nodes_ += text_at(event.data.sequence_start.tag).size() / text_bytes_per_node;
-        return open(mark, Value::array(), text_at(event.data.sequence_start.anchor));
+        nodes_ += view_of_yaml_text(event.data.sequence_start.tag).size() / text_bytes_per_node;
+        return open(mark, Value::array(), view_of_yaml_text(event.data.sequence_start.anchor));
       case YAML_MAPPING_START_EVENT:
-        nodes_ += text_at(event.data.mapping_start.tag).size() / text_bytes_per_node;
-        return open(mark, Value::object(), text_at(event.data.mapping_start.anchor));
+        nodes_ += view_of_yaml_text(event.data.mapping_start.tag).size() / text_bytes_per_node;
+        return open(mark, Value::object(), view_of_yaml_text(event.data.mapping_start.anchor));
       case YAML_SEQUENCE_END_EVENT:
       case YAML_MAPPING_END_EVENT:
         return close();
@@ -135,7 +135,7 @@ class Builder {
   void add_scalar(const yaml_event_t& event) {
     const auto& scalar = event.data.scalar;
     const std::string_view text(reinterpret_cast<const char*>(scalar.value), scalar.length);
-    const std::string_view tag = text_at(scalar.tag);
+    const std::string_view tag = view_of_yaml_text(scalar.tag);
     const bool typed = tag.empty()
                            ? scalar.style == YAML_PLAIN_SCALAR_STYLE
                            : tag == YAML_INT_TAG || tag == YAML_FLOAT_TAG || tag == YAML_BOOL_TAG;
@@ -143,7 +143,7 @@ class Builder {
            tag == YAML_NULL_TAG ? Value()
            : typed              ? plain_scalar(text)
                                 : Value(text),
-           text_at(scalar.anchor), 1 + (text.size() + tag.size()) / text_bytes_per_node);
+           view_of_yaml_text(scalar.anchor), 1 + (text.size() + tag.size()) / text_bytes_per_node);
   }
 
   void open(const yaml_mark_t& mark, Value value, std::string_view anchor) {
@@ -275,7 +275,7 @@ const yaml_event_t* find_child(EventReader& reader, const yaml_event_t* event,
   event = reader.next();
   for (size_t index = 0; event && !closes(*event); ++index) {
     const bool is_key = is_map && index % 2 == 0 && event->type == YAML_SCALAR_EVENT;
-    if (is_key ? text_at(event->data.scalar.value) == name
+    if (is_key ? view_of_yaml_text(event->data.scalar.value) == name
                : !is_map && std::to_string(index) == name)
       return event;
     event = after_value(reader, event);

@@ -54,7 +54,7 @@ std::string compact(std::string_view text) {
   return json.ok() ? json->text() : "refused";
 }
 
-TEST(Json, loses_white_space_and_nothing_else) {
+TEST(JsonField, loses_white_space_and_nothing_else) {
   EXPECT_EQ(compact(" { \"b\" : [ 1 , 2.50 , -0 , 1E+9 ] , \"a\" : \"x y\" } "),
             "{\"b\":[1,2.50,-0,1E+9],\"a\":\"x y\"}");
   for (const char* text : {"{}", "[]", "null", "true", "false", "\"\"", "0", "-1.5e-3",
@@ -62,7 +62,7 @@ TEST(Json, loses_white_space_and_nothing_else) {
     EXPECT_EQ(compact(text), text);
 }
 
-TEST(Json, refuses_what_is_not_one_value) {
+TEST(JsonField, refuses_what_is_not_one_value) {
   for (const char* text : {"",
                            " ",
                            "nul",
@@ -93,7 +93,7 @@ TEST(Json, refuses_what_is_not_one_value) {
   EXPECT_EQ(compact(std::string_view("\0", 1)), "refused");
 }
 
-TEST(Json, nesting_has_a_bound) {
+TEST(JsonField, nesting_has_a_bound) {
   std::string deep = std::string(Json::depth_max, '[') + std::string(Json::depth_max, ']');
   EXPECT_EQ(compact(deep), deep);
   EXPECT_EQ(compact("[" + deep + "]"), "refused");

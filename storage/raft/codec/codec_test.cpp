@@ -28,14 +28,14 @@ Message full_message() {
   return message;
 }
 
-TEST(Codec, a_message_survives_a_round_trip) {
+TEST(RaftCodec, a_message_survives_a_round_trip) {
   const Message message = full_message();
   const Result<Message> back = decode_message(encode(message));
   ASSERT_TRUE(back.ok()) << back.status().to_string();
   EXPECT_EQ(*back, message);
 }
 
-TEST(Codec, every_type_of_message_has_its_number) {
+TEST(RaftCodec, every_type_of_message_has_its_number) {
   for (uint8_t type = 0; type < message_types; ++type) {
     Message message;
     message.type = static_cast<MessageType>(type);
@@ -43,31 +43,31 @@ TEST(Codec, every_type_of_message_has_its_number) {
   }
 }
 
-TEST(Codec, decoded_payloads_share_the_received_buffer) {
+TEST(RaftCodec, decoded_payloads_share_the_received_buffer) {
   const Bytes wire = encode(full_message());
   const Message back = decode_message(wire).value();
   EXPECT_GE(back.entries[0].data.data(), wire.data());
   EXPECT_LT(back.entries[0].data.data(), wire.data() + wire.size());
 }
 
-TEST(Codec, a_snapshot_head_survives_a_round_trip) {
+TEST(RaftCodec, a_snapshot_head_survives_a_round_trip) {
   const SnapshotMeta meta = *full_message().snapshot;
   EXPECT_EQ(decode_snapshot_meta(encode(meta)).value(), meta);
 }
 
-TEST(Codec, members_out_of_order_are_refused) {
+TEST(RaftCodec, members_out_of_order_are_refused) {
   SnapshotMeta meta = *full_message().snapshot;
   std::swap(meta.membership.voters[0], meta.membership.voters[1]);
   EXPECT_EQ(decode_snapshot_meta(encode(meta)).status().code(), Code::bad_request);
 }
 
-TEST(Codec, any_truncated_message_is_refused) {
+TEST(RaftCodec, any_truncated_message_is_refused) {
   const Bytes wire = encode(full_message());
   for (size_t size = 0; size < wire.size(); ++size)
     EXPECT_FALSE(decode_message(Bytes::copy(wire.view().substr(0, size))).ok()) << size;
 }
 
-TEST(Codec, damaged_bytes_are_refused_or_decoded_without_a_crash) {
+TEST(RaftCodec, damaged_bytes_are_refused_or_decoded_without_a_crash) {
   const Bytes wire = encode(full_message());
   Random random(5);
   int refused = 0;

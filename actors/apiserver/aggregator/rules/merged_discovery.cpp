@@ -11,7 +11,7 @@ namespace {
 using json::Members;
 using json::Value;
 
-std::string text_at(const Value& object, std::string_view key) {
+std::string discovery_text(const Value& object, std::string_view key) {
   const Value* member = object.find(key);
   return std::string(member ? member->text_or_empty() : "");
 }
@@ -77,12 +77,13 @@ json::Array convert_resources(const Value& list, const std::string& group,
   if (!resources || !resources->is_array()) return {};
   std::map<std::string, Value> by_name;
   for (const Value& listed : resources->elements()) {
-    const std::string name = text_at(listed, "name"), plural = name.substr(0, name.find('/'));
+    const std::string name = discovery_text(listed, "name"),
+                      plural = name.substr(0, name.find('/'));
     if (plural.empty()) continue;
-    const bool own = text_at(listed, "version").empty();
-    const Members kind{{"group", own ? group : text_at(listed, "group")},
-                       {"version", own ? version : text_at(listed, "version")},
-                       {"kind", text_at(listed, "kind")}};
+    const bool own = discovery_text(listed, "version").empty();
+    const Members kind{{"group", own ? group : discovery_text(listed, "group")},
+                       {"version", own ? version : discovery_text(listed, "version")},
+                       {"kind", discovery_text(listed, "kind")}};
     const Value* namespaced = listed.find("namespaced");
     Value& resource = by_name[plural];
     resource.set("resource", plural);
@@ -97,7 +98,7 @@ json::Array convert_resources(const Value& list, const std::string& group,
       continue;
     }
     resource.set("responseKind", kind);
-    resource.set("singularResource", text_at(listed, "singularName"));
+    resource.set("singularResource", discovery_text(listed, "singularName"));
     for (const auto* key : {"verbs", "shortNames", "categories"})
       resource.set(key, texts_at(listed, key));
   }
@@ -108,13 +109,13 @@ json::Array convert_resources(const Value& list, const std::string& group,
 
 void add_versions(std::vector<ExtensionVersion> versions, Value& document) {
   sort_by_priority(versions);
-  const std::string kind = text_at(document, "kind");
+  const std::string kind = discovery_text(document, "kind");
   for (const auto& added : versions) {
     if (kind == "APIGroupDiscoveryList")
       add_to_aggregated(added, document);
     else if (kind == "APIGroupList")
       add_to_group(added, element_with(array_at(document, "groups"), "name", added.group));
-    else if (kind == "APIGroup" && text_at(document, "name") == added.group)
+    else if (kind == "APIGroup" && discovery_text(document, "name") == added.group)
       add_to_group(added, document);
     else if (Value* paths = document.find("paths"))
       add_to_openapi(added, *paths);

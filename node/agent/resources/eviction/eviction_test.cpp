@@ -22,7 +22,7 @@ namespace {
 //   shutdown SECONDS                              the pods that stop so long after it began
 //   outdated NAME, silent NAME                    its layers are outdated, or its stats have failed
 //   separate-image-disk, unknown-image-disk, rank, doubt, admit, cgroups
-class Story {
+class EvictionStory {
  public:
   std::string run(const golden::Block& block) {
     std::istringstream lines(block.text);
@@ -131,7 +131,7 @@ class Story {
 };
 
 TEST(Eviction, follows_the_stories) {
-  EXPECT_EQ(golden::check_stories<Story>("testdata"), "");
+  EXPECT_EQ(golden::check_stories<EvictionStory>("testdata"), "");
 }
 
 TEST(Cgroups, a_slice_of_systemd_repeats_the_names_of_its_parents) {

@@ -8,9 +8,9 @@ namespace shoal::agent {
 namespace {
 
 // In the order of Signal.
-constexpr std::string_view signal_names[] = {"memory.available",  "pid.available",
-                                             "nodefs.available",  "nodefs.inodesFree",
-                                             "imagefs.available", "imagefs.inodesFree"};
+constexpr std::string_view eviction_signal_names[] = {"memory.available",  "pid.available",
+                                                      "nodefs.available",  "nodefs.inodesFree",
+                                                      "imagefs.available", "imagefs.inodesFree"};
 
 Result<api::Quantity> parse_amount(const std::string& text) {
   const auto amount = api::Quantity::parse(text);
@@ -22,20 +22,21 @@ Result<api::Quantity> parse_amount(const std::string& text) {
 }  // namespace
 
 std::string_view name_of(Signal signal) {
-  return signal_names[size_t(signal)];
+  return eviction_signal_names[size_t(signal)];
 }
 
 Status parse_threshold(const std::string& entry, Thresholds& thresholds) {
   const size_t less = entry.find('<');
-  const auto* name = std::ranges::find(signal_names, std::string_view(entry).substr(0, less));
-  if (less == entry.npos || name == std::end(signal_names))
+  const auto* name =
+      std::ranges::find(eviction_signal_names, std::string_view(entry).substr(0, less));
+  if (less == entry.npos || name == std::end(eviction_signal_names))
     return {Code::invalid, "'" + entry + "' is not a threshold such as memory.available<100Mi"};
   const bool relative = entry.ends_with('%');
   SHOAL_ASSIGN(auto amount,
                parse_amount(entry.substr(less + 1, entry.size() - less - 1 - relative)));
   if (relative && amount.milli_value() >= 100'000)
     return {Code::invalid, "'" + entry + "' would evict all pods; 0 disables a threshold"};
-  thresholds[Signal(name - signal_names)] =
+  thresholds[Signal(name - eviction_signal_names)] =
       relative ? Threshold{.percent = double(amount.milli_value()) / 1000}
                : Threshold{amount.value()};
   return {};
