@@ -57,7 +57,7 @@ jobs:
           path: build/packages/*.deb
           if-no-files-found: error
       - name: Test
-        run: tools/test
+        run: tools/test --long
       - name: Build the site
         if: matrix.debian == '12' && matrix.arch == 'amd64'
         run: tools/docs

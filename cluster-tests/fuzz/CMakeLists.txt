@@ -22,7 +22,7 @@ shoal_program(fuzz-seeds SOURCES seeds_main.cpp LINKS fuzzers)
 set_property(GLOBAL PROPERTY SHOAL_LAYER_fuzzers tools)  # the table includes parsers of the command-line tool
 set_property(GLOBAL PROPERTY SHOAL_LAYER_fuzz-seeds tools)
 add_library(fuzz_hooks OBJECT engine_main.cpp)
-target_precompile_headers(fuzz_hooks REUSE_FROM shoal_headers)
+target_precompile_headers(fuzz_hooks REUSE_FROM standard_headers)
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME fuzz_seeds COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/run_test.py
@@ -30,8 +30,8 @@ add_test(NAME fuzz_seeds COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE
 
 list(TRANSFORM sources PREPEND ${PROJECT_SOURCE_DIR}/)
 foreach(module IN LISTS parsers)
-  get_target_property(files ${module} SOURCES)
-  list(FILTER files EXCLUDE REGEX "^${PROJECT_BINARY_DIR}/generated/|/tables_[0-9]+\\.cpp$")
+  get_target_property(files ${module} SHOAL_SOURCES)
+  list(FILTER files EXCLUDE REGEX "^${PROJECT_BINARY_DIR}/")
   list(APPEND sources ${files})
 endforeach()
 separate_arguments(sanitizers UNIX_COMMAND "${CMAKE_CXX_FLAGS_ASAN}")

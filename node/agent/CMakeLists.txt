@@ -4,6 +4,6 @@ shoal_module(agent
              LINKS agent_parts agent_pod agent_resources static_pods simulated_runtime cluster_rules request rest services
              EXTERNAL fmt
              TEST_LINKS process_runtime replica shim_host yaml walk)
-add_dependencies(agent_test shoal-shim)
-target_compile_definitions(agent_test PRIVATE SHOAL_SHIM="$<TARGET_FILE:shoal-shim>")
+add_dependencies(${SHOAL_TESTS} shoal-shim)
+target_compile_definitions(${SHOAL_TESTS} PRIVATE SHOAL_SHIM="$<TARGET_FILE:shoal-shim>")
 shoal_subfolders()

@@ -2,11 +2,9 @@
 shoal_module(guard_page)
 shoal_program(shoal-guard SMALL SOURCES guard_main.cpp page.cpp decide.cpp fence.cpp lease_table.cpp memory_folder.cpp
                                         blame.cpp thread_usage.cpp work_table.cpp fault_table.cpp process_id.cpp)
-if(TARGET guard_page_test)
-  add_executable(guard-child guard_child_main.cpp)
-  target_link_libraries(guard-child PRIVATE guard_page)
-  add_dependencies(guard_page_test shoal-guard guard-child)
-  target_compile_definitions(guard_page_test PRIVATE SHOAL_GUARD="$<TARGET_FILE:shoal-guard>"
-                                                     GUARD_CHILD="$<TARGET_FILE:guard-child>")
-endif()
+add_executable(guard-child guard_child_main.cpp)
+target_link_libraries(guard-child PRIVATE guard_page)
+add_dependencies(${SHOAL_TESTS} shoal-guard guard-child)
+target_compile_definitions(${SHOAL_TESTS} PRIVATE SHOAL_GUARD="$<TARGET_FILE:shoal-guard>"
+                                                   GUARD_CHILD="$<TARGET_FILE:guard-child>")
 shoal_subfolders()

@@ -1,13 +1,11 @@
 # The program that runs a pod. One exists for each pod of a node, so it is small: static, and with its own copy of the
-# few sources it shares, compiled for size. Only the codec of messages uses exceptions, and catches them itself.
+# few sources it shares, compiled for size.
 file(GLOB shim_sources CONFIGURE_DEPENDS *.cpp ../runtime/shim_protocol/*.cpp ../runtime/host/*.cpp)
 list(FILTER shim_sources EXCLUDE REGEX "_test\\.cpp$")
 set(tables runtime_state runtime_spec shim_protocol/shim)
 list(TRANSFORM tables REPLACE ".+" "${PROJECT_BINARY_DIR}/generated/node/runtime/\\0.capnp.cpp")
-set(codec codec/mail/encode.cpp codec/mail/decode.cpp base/bytes.cpp base/check.cpp)
+set(codec codec/mail/encode.cpp codec/mail/decode.cpp base/bytes.cpp base/check.cpp base/status.cpp)
 list(TRANSFORM codec PREPEND ${PROJECT_SOURCE_DIR}/schema/)
-set_source_files_properties(${tables} PROPERTIES GENERATED ON)
-set_source_files_properties(${tables} ${codec} PROPERTIES COMPILE_OPTIONS -fexceptions)
 shoal_program(shoal-shim SMALL SOURCES ${shim_sources} ../runtime/log_format.cpp ../runtime/runtime.cpp ${tables} ${codec}
               EXTERNAL capnp)
-add_dependencies(shoal-shim shim_protocol)
+add_dependencies(shoal-shim generated_files)

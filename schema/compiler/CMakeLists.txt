@@ -12,5 +12,5 @@ add_custom_command(
   DEPENDS ${PROJECT_SOURCE_DIR}/${sample} ${PROJECT_SOURCE_DIR}/schema/api.capnp
   WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} VERBATIM)
 add_custom_target(schema_compiler_sample DEPENDS ${request})
-add_dependencies(schema_compiler_test schema_compiler_sample)
-target_compile_definitions(schema_compiler_test PRIVATE SHOAL_SAMPLE_REQUEST="${request}")
+add_dependencies(${SHOAL_TESTS} schema_compiler_sample)
+target_compile_definitions(${SHOAL_TESTS} PRIVATE SHOAL_SAMPLE_REQUEST="${request}")

@@ -2,4 +2,3 @@
 include(${PROJECT_SOURCE_DIR}/tools/cmake/shoal_kinds.cmake)
 shoal_kinds(generated)
 shoal_module(kinds PURE SOURCES ${generated} LINKS base values descriptor walk json custom pkix oci TEST_LINKS golden yaml)
-add_dependencies(kinds kinds_generated)

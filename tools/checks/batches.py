@@ -1,4 +1,4 @@
-"""Rule of batches: the sources of one target are compiled together (tools/cmake/shoal.cmake), so a name that
+"""Rule of batches: the sources of one library are compiled together (tools/cmake/shoal.cmake), so a name that
 one of them keeps to itself must not be in the way of its neighbours."""
 import re
 from collections import defaultdict
@@ -11,23 +11,29 @@ NAMESPACE = re.compile(r"\bnamespace\b\s*(?P<name>[\w:]*)\s*$")
 TYPE = re.compile(r"^(?:template\s*<.*>\s*)?(?:struct|class|union|enum(?:\s+(?:class|struct))?)\s+(?P<name>\w+)\b[^()=]*$", re.DOTALL)
 ALIAS = re.compile(r"^(?:template\s*<.*>\s*)?(?:using|namespace)\s+(?P<name>\w+)\s*=", re.DOTALL)
 FUNCTION = re.compile(r"(?P<name>[\w:~]+)\s*(?P<arguments>\(.*\))[^()]*$", re.DOTALL)
+SUITE = re.compile(r"^TEST(?:_[FP])?\((\w+),", re.MULTILINE)
 VARIABLE = re.compile(r"\b(?P<name>\w+)\s*(?:\[[^\]]*\]\s*)*(?:=.*)?$", re.DOTALL)
 
 
-def batch_of(file, modules):
-    """The sources that may share a batch: those of one module that make one library or test."""
-    for suffix in ("_test", "_fuzz", "_main"):
-        if file.stem.endswith(suffix):
-            return module_of(file, modules), suffix
-    return module_of(file, modules), ""
+def library_table(tree):
+    """The library of each folder that tools/cmake/libraries.cmake names."""
+    text = "".join(file.text for file in tree.files if file.path == "tools/cmake/libraries.cmake")
+    return {folder: row.split()[0] for row in re.findall(r'^ +"(.*)"', text, re.MULTILINE) for folder in row.split()[1:]}
 
 
-def module_of(file, modules):
-    """The nearest folder above the file that has a CMakeLists.txt; its own folder when none has."""
+def library_of(file, table):
+    """The library of the nearest folder above the file that is in the table; its own folder when none is."""
     folder = file.folder
-    while folder and folder not in modules:
+    while folder and folder not in table:
         folder = folder.rpartition("/")[0]
-    return folder or file.folder
+    return table.get(folder, file.folder)
+
+
+def batch_of(file, table):
+    """The sources that may share a batch: those of one library, or of its tests. A main is compiled alone."""
+    if file.stem.endswith(("_main", "_bench")) or file.stem == "main":
+        return file.path, ""
+    return library_of(file, table), "_test" if file.stem.endswith("_test") else ""
 
 
 def statements(code):
@@ -102,16 +108,35 @@ def types_of(arguments):
     return "(" + ", ".join(types) + ")"
 
 
-def names_of_headers(tree, modules):
-    """(module, name) of each type and function that a header declares in a namespace."""
-    found = {}
+def headers_of_batches(tree, table):
+    """The paths of the headers that the sources of each batch include, directly or not."""
+    includes = {file.path: re.findall(r'^#include "(.*)"', file.text, re.MULTILINE) for file in tree.cpp()}
+    found = defaultdict(set)
+    for file in tree.cpp():
+        seen, waiting = found[batch_of(file, table)], [] if file.is_header else list(includes[file.path])
+        while waiting:
+            if (path := waiting.pop()) not in seen:
+                seen.add(path)
+                waiting += includes.get(path, [])
+    return found
+
+
+def names_of_headers(tree):
+    """The paths of the headers that declare each (namespace, name) of a type or function."""
+    found = defaultdict(set)
     for file in tree.cpp():
         if file.is_header:
-            for _, _, text in statements(file.code):
+            for _, namespaces, text in statements(file.code):
                 match = ALIAS.match(text) or TYPE.match(text) or FUNCTION.search(text)
-                if match:
-                    found[module_of(file, modules), match.group("name")] = file
+                if match and match.group("name") != "void":
+                    found["::".join(namespaces), match.group("name")].add(file.path)
     return found
+
+
+def declaring_headers(headers, where, name):
+    """The headers whose declaration a private name would hide: in its namespace, or in an enclosing one."""
+    parts = where.split("::")
+    return set().union(*(headers.get(("::".join(parts[:length]), name), ()) for length in range(len(parts) + 1)))
 
 
 def same_variables(tree):
@@ -131,16 +156,16 @@ def same_variables(tree):
 
 def clashing_names(tree):
     found = defaultdict(list)
-    modules = {file.folder for file in tree.files if file.name == "CMakeLists.txt"}
-    headers = names_of_headers(tree, modules)
+    table = library_table(tree)
+    headers, included = names_of_headers(tree), headers_of_batches(tree, table)
     for file in tree.cpp():
         if not file.is_header:
             for line, where, name, alias in own_names(file):
-                module, kind = batch_of(file, modules)
-                found[module, kind, where, name].append((file, line, alias))
+                found[batch_of(file, table), where, name].append((file, line, alias))
                 plain = name.split("(")[0]
-                if alias is None and (module, plain) in headers:
-                    yield fault(file, line, f"{plain} is also declared in {headers[module, plain].path}",
+                hidden = declaring_headers(headers, where, plain) & included[batch_of(file, table)]
+                if alias is None and hidden:
+                    yield fault(file, line, f"{plain} is also declared in {min(hidden)}",
                                 "A neighbour in the same batch may include that header: name it otherwise")
     for (*_, name), places in sorted(found.items()):
         files = {file.path for file, _, _ in places}
@@ -150,3 +175,16 @@ def clashing_names(tree):
             others = ", ".join(sorted(files - {file.path}))
             yield fault(file, line, f"{name} is also defined in {others}",
                         "These files are compiled together: share it through a header, or name what differs")
+
+
+def clashing_suites(tree):
+    """GoogleTest needs the suites of one program to have different names, unless they are in one folder."""
+    table = library_table(tree)
+    first = {}
+    for file in tree.cpp():
+        for match in SUITE.finditer(file.code):
+            other = first.setdefault((library_of(file, table), match.group(1)), file)
+            if other.folder != file.folder:
+                yield fault(file, file.code.count("\n", 0, match.start()) + 1,
+                            f"the suite {match.group(1)} is also in {other.path}",
+                            "These tests are in one program: name the suite after what it tests")

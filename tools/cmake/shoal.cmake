@@ -1,13 +1,15 @@
-# The build rules every folder uses. A module is a folder: its *.cpp are one static library and its
-# *_test.cpp one test binary. A subfolder without a CMakeLists.txt belongs to the module above it.
+# The build rules every folder uses. A module is a folder with a CMakeLists.txt; a subfolder without one belongs to the
+# module above it. The *.cpp of a module go into a library, and its *_test.cpp into the test program of that library
+# (libraries.cmake). docs/decisions/0014-batches.md has the reasons and the measurements.
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_POSITION_INDEPENDENT_CODE OFF)
 if(NOT CMAKE_BUILD_TYPE)
-  set(CMAKE_BUILD_TYPE Release CACHE STRING "Release (default), Debug, Asan, Tsan" FORCE)
+  set(CMAKE_BUILD_TYPE Develop CACHE STRING "Develop (default), Release, Debug, Asan, Tsan" FORCE)
 endif()
+set(CMAKE_CXX_FLAGS_DEVELOP "-Og -DNDEBUG -D_GLIBCXX_ASSERTIONS")
 # CHECK stays on in every build type, so NDEBUG only removes the standard library's own asserts.
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DNDEBUG -fstack-protector-strong -D_FORTIFY_SOURCE=2 -D_GLIBCXX_ASSERTIONS")
 set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g1")
@@ -54,6 +56,8 @@ shoal_external(openssl LIBS ssl crypto)
 shoal_external(libcrypto LIBS crypto)  # hashes and parsers, which pure modules may use
 shoal_external(nghttp2 LIBS nghttp2)
 shoal_external(cares LIBS cares)
+shoal_external(curl LIBS curl)
+shoal_external(unbound LIBS unbound)
 shoal_external(asio LIBS Threads::Threads DEFINES BOOST_ASIO_NO_DEPRECATED)
 shoal_external(options LIBS boost_program_options)
 shoal_external(simdjson LIBS simdjson)
@@ -74,45 +78,41 @@ else()
 endif()
 shoal_external(zlib LIBS z)
 
-# Standard headers are three quarters of the text of a compilation. Libraries and programs share one precompiled
-# header, tests another. Headers of this repository stay out: editing one would compile everything again. <iostream>
-# stays out of the first: each object that includes it starts the streams. Sources include what they use as if there
-# were no precompiled header.
-set(SHOAL_STANDARD_HEADERS <algorithm> <array> <atomic> <charconv> <chrono> <cstdint> <cstring> <deque> <functional>
-                           <map> <memory> <mutex> <optional> <set> <span> <sstream> <string> <string_view>
-                           <system_error> <tuple> <unordered_map> <utility> <variant> <vector>)
+# Sources include what they use as if there were no precompiled header. <iostream> stays out, because each object that
+# includes it starts the streams.
+set(SHOAL_STANDARD_HEADERS <algorithm> <array> <atomic> <charconv> <chrono> <cstdint> <cstring> <deque> <filesystem>
+                           <functional> <map> <memory> <mutex> <optional> <set> <span> <sstream> <string> <string_view>
+                           <system_error> <tuple> <unordered_map> <utility> <variant> <vector> <fmt/format.h>)
+# Nearly all batches outside of schema/ include these.
+set(SHOAL_COMMON_HEADERS <schema/base/json/value.hpp> <schema/base/json/writer.hpp> <schema/base/result.hpp>
+                         <schema/kinds/core/core.hpp> <schema/kinds/core/node.hpp> <schema/kinds/core/pod.hpp>
+                         <schema/kinds/core/service.hpp> <schema/kinds/kind_table.hpp>)
 function(shoal_precompile NAME)
   file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/${NAME}.cpp CONTENT "")
-  add_library(${NAME} OBJECT ${PROJECT_BINARY_DIR}/${NAME}.cpp)
+  add_library(${NAME} OBJECT EXCLUDE_FROM_ALL ${PROJECT_BINARY_DIR}/${NAME}.cpp)
   target_precompile_headers(${NAME} PRIVATE ${SHOAL_STANDARD_HEADERS} ${ARGN})
 endfunction()
-shoal_precompile(shoal_headers)
-foreach(level O0 O1)
-  shoal_precompile(shoal_test_headers_${level} <gtest/gtest.h>)
-  target_link_libraries(shoal_test_headers_${level} PRIVATE GTest::gtest)
-  target_compile_options(shoal_test_headers_${level} PRIVATE $<$<CONFIG:Release>:-${level}>)
-endforeach()
+shoal_precompile(standard_headers)
+shoal_precompile(common_headers ${SHOAL_COMMON_HEADERS})
+shoal_precompile(test_headers ${SHOAL_COMMON_HEADERS} <gtest/gtest.h>)
+target_link_libraries(test_headers PRIVATE GTest::gtest)
+# Generating all files takes a few seconds, so everything but the schema compiler waits for all of them.
+add_custom_target(generated_files)
+add_dependencies(common_headers generated_files)
+add_dependencies(test_headers generated_files)
 
-# Most tests run for less time than it takes to optimize them. These compute for long, and get -O1.
-set(SHOAL_OPTIMIZED_TESTS cluster_test controller_table_test raft_test recovery_test replica_test sim_test store_test)
-
-# From version 13 on, -O2 implies two options on x86, and g++ ignores a header that was precompiled with other values.
-set(SHOAL_O1 $<$<CONFIG:Release>:-O1>)
-if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13 AND CMAKE_CXX_COMPILER_ID STREQUAL GNU
-   AND CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
-  list(APPEND SHOAL_O1 $<$<CONFIG:Release>:-munroll-only-small-loops> $<$<CONFIG:Release>:-mvzeroupper>)
-endif()
-
-# Code that serves no requests is compiled with -O1, which takes a fifth less time: helpers of tests, tools, and the
-# parts of a node that start it.
-set(SHOAL_COLD_FOLDERS "^(tools|cluster-tests|schema/compiler|node/(api|control_plane|daemon|hosting|identity|options|services|state|streams))(/|$)|/testing$")
-function(shoal_optimize NAME)
-  file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
-  if(folder MATCHES "${SHOAL_COLD_FOLDERS}")
-    target_compile_options(${NAME} PRIVATE ${SHOAL_O1})
+function(shoal_use_precompiled_header TARGET)
+  if(CMAKE_CURRENT_SOURCE_DIR MATCHES "^${PROJECT_SOURCE_DIR}/schema/")
+    target_precompile_headers(${TARGET} REUSE_FROM standard_headers)
+  else()
+    target_precompile_headers(${TARGET} REUSE_FROM common_headers)
+  endif()
+  if(NOT "${TARGET}" MATCHES "^(libbase|libcompiler|capnpc-shoal)$")
+    add_dependencies(${TARGET} generated_files)
   endif()
 endfunction()
 
+include(${CMAKE_CURRENT_LIST_DIR}/libraries.cmake)
 include(${CMAKE_CURRENT_LIST_DIR}/shoal_messages.cmake)
 
 # The fuzzers in cluster-tests also link the parsers of tools. `tools/tidy` keeps the other tests from using them.
@@ -126,65 +126,93 @@ function(shoal_register NAME PURE)
   set_property(GLOBAL PROPERTY SHOAL_PURE_${NAME} ${PURE})
 endfunction()
 
-# Files of one target are compiled in batches: most of a compilation is the parsing of headers that its
-# neighbours include too. A batch holds sources of at most SHOAL_BATCH_KB together (measured:
-# docs/decisions/0014-batches.md). Sources that share a batch also share their unnamed namespaces;
-# `tools/tidy` names clashes before the compiler does. 0 compiles each file by itself.
-set(SHOAL_BATCH_KB 64 CACHE STRING "Sources compiled together, in KiB; 0: each file alone")
+# Sources are compiled in batches, because neighbours parse the same headers and instantiate the same templates. Sources
+# that share a batch also share their unnamed namespaces; `tools/tidy` names clashes before the compiler does.
+set(SHOAL_BATCH_KB 160 CACHE STRING "Sources compiled together, in KiB; 0: each file alone")
 
-# shoal_batches(VARIABLE NAME source...): writes the batches of target NAME and returns their paths; generated
-# sources stay as they are. Batches include their sources relative to the repository's root, so that ccache
-# finds them from any clone.
-function(shoal_batches VARIABLE NAME)
-  set(generated ${ARGN})
-  list(FILTER generated INCLUDE REGEX "^${PROJECT_BINARY_DIR}/")
-  if(SHOAL_BATCH_KB EQUAL 0)
-    return()
-  endif()
-  set(batches)
-  set(text)
-  set(filled 0)
-  math(EXPR limit "${SHOAL_BATCH_KB} * 1024")
+# shoal_add_batches(TARGET source...): compiles the sources as a part of the target. Batches include their sources
+# relative to the repository's root, so that ccache finds them from any clone.
+function(shoal_add_batches TARGET)
+  set(total 0)
   foreach(source IN LISTS ARGN)
-    if(source IN_LIST generated)
-      continue()
+    shoal_weight(size ${source})
+    math(EXPR total "${total} + ${size}")
+  endforeach()
+  # The batches get about the same size. Rounding keeps their boundaries in place while files grow a little.
+  math(EXPR count "${total} / (${SHOAL_BATCH_KB} * 1024 + 1) + 1")
+  math(EXPR limit "(${total} / ${count} + 16383) / 16384 * 16384")
+  set(number 0)
+  set(filled 0)
+  foreach(source IN LISTS ARGN)
+    if(filled GREATER_EQUAL limit OR (SHOAL_BATCH_KB EQUAL 0 AND filled))
+      math(EXPR number "${number} + 1")
+      set(filled 0)
     endif()
-    file(REAL_PATH ${source} source)
-    file(SIZE ${source} size)
+    shoal_weight(size ${source})
     math(EXPR filled "${filled} + ${size}")
-    if(text AND filled GREATER limit)
-      shoal_write_batch(batches ${NAME} "${text}")
-      set(text)
-      set(filled ${size})
-    endif()
-    file(RELATIVE_PATH rel ${PROJECT_SOURCE_DIR} ${source})
-    string(APPEND text "#include \"${rel}\"\n")
+    foreach(root ${PROJECT_BINARY_DIR}/generated ${PROJECT_SOURCE_DIR})
+      string(REPLACE "${root}/" "" source ${source})
+    endforeach()
+    string(APPEND text_${number} "#include \"${source}\"\n")
   endforeach()
-  # The tables of messages are small, and need the same headers as their module.
-  foreach(source IN LISTS generated)
-    if(source MATCHES "/generated/(.*\\.capnp\\.cpp)$")
-      string(APPEND text "#include \"${CMAKE_MATCH_1}\"\n")
-      set_source_files_properties(${source} PROPERTIES HEADER_FILE_ONLY ON)
-    endif()
+  foreach(batch RANGE ${number})
+    set(file ${PROJECT_BINARY_DIR}/batches/${TARGET}_${batch}.cpp)
+    file(CONFIGURE OUTPUT ${file} CONTENT "${text_${batch}}" @ONLY)
+    target_sources(${TARGET} PRIVATE ${file})
   endforeach()
-  if(text)
-    shoal_write_batch(batches ${NAME} "${text}")
-  endif()
-  set(${VARIABLE} ${batches} ${generated} PARENT_SCOPE)
 endfunction()
 
-function(shoal_write_batch LIST NAME TEXT)
-  list(LENGTH ${LIST} number)
-  set(file ${CMAKE_CURRENT_BINARY_DIR}/${NAME}_${number}.cpp)
-  file(CONFIGURE OUTPUT ${file} CONTENT "${TEXT}" @ONLY)
-  set(${LIST} ${${LIST}} ${file} PARENT_SCOPE)
+# The size of a source in bytes, rounded up to KiB. A generated source does not exist yet, and counts as a large one.
+function(shoal_weight VARIABLE SOURCE)
+  set(size 8192)
+  string(FIND ${SOURCE} ${PROJECT_BINARY_DIR}/ position)
+  if(NOT position EQUAL 0)
+    file(SIZE ${SOURCE} size)
+  endif()
+  math(EXPR size "(${size} / 1024 + 1) * 1024")
+  set(${VARIABLE} ${size} PARENT_SCOPE)
+endfunction()
+
+# Sets the variable to the library of the current folder.
+function(shoal_library_here VARIABLE)
+  file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
+  while(folder)
+    foreach(row IN LISTS SHOAL_LIBRARIES)
+      if("${row} " MATCHES "^([a-z0-9_]+).* ${folder} ")
+        set(${VARIABLE} ${CMAKE_MATCH_1} PARENT_SCOPE)
+        return()
+      endif()
+    endforeach()
+    get_filename_component(folder ${folder} DIRECTORY)
+  endwhile()
+  message(FATAL_ERROR "${CMAKE_CURRENT_SOURCE_DIR} belongs to no library. Add it to tools/cmake/libraries.cmake.")
+endfunction()
+
+# Notes the files of a module for shoal_finish(), and lets the target wait for those that are generated.
+function(shoal_collect TARGET MODULE)
+  set(generated)
+  foreach(file IN LISTS ARGN)
+    string(FIND ${file} ${PROJECT_BINARY_DIR}/ position)
+    if(position EQUAL 0)
+      list(APPEND generated ${file})
+    endif()
+  endforeach()
+  if(generated)
+    add_custom_target(${MODULE}_generated DEPENDS ${generated})
+    add_dependencies(${TARGET} ${MODULE}_generated)
+    add_dependencies(generated_files ${MODULE}_generated)
+  endif()
+  list(FILTER ARGN INCLUDE REGEX "\\.c(pp|\\+\\+)$")
+  set_property(TARGET ${TARGET} APPEND PROPERTY SHOAL_SOURCES ${ARGN})
 endfunction()
 
 # shoal_module(raft PURE LINKS base EXTERNAL fmt TEST_LINKS raft_testing)
-#   PURE         the library makes decisions only: it may link pure modules only, and no CAF, no sockets
+#   PURE         the module makes decisions only: it may link pure modules only, and no CAF, no sockets
 #   LINKS        modules this one uses       EXTERNAL  third-party libraries it uses (ext_ names)
 #   TEST_LINKS   what the tests use besides; TEST_EXTERNAL likewise
 #   MESSAGES     its files in schema/messages; TEST_MESSAGES: those of its tests
+#   SOURCES      generated files
+# The tests of the module become the test NAME_test. SHOAL_TESTS is set to the program that contains them.
 function(shoal_module NAME)
   cmake_parse_arguments(M "PURE" "" "LINKS;EXTERNAL;TEST_LINKS;TEST_EXTERNAL;SOURCES;MESSAGES;TEST_MESSAGES" ${ARGN})
   file(GLOB all CONFIGURE_DEPENDS *.cpp */*.cpp)
@@ -199,58 +227,94 @@ function(shoal_module NAME)
   set(tests ${all})
   list(FILTER tests INCLUDE REGEX "_test\\.cpp$")
   shoal_messages(core ${M_MESSAGES})
-  shoal_messages(tests ${M_TEST_MESSAGES})
   list(TRANSFORM M_EXTERNAL PREPEND ext_)
   list(TRANSFORM M_TEST_EXTERNAL PREPEND ext_)
-
-  shoal_batches(core ${NAME} ${core})
-  if(core)
-    add_library(${NAME} STATIC ${core})
-    target_precompile_headers(${NAME} REUSE_FROM shoal_headers)
-    shoal_optimize(${NAME})
-    target_link_libraries(${NAME} PUBLIC ${M_LINKS} ${M_EXTERNAL})
-  else()
-    add_library(${NAME} INTERFACE)
-    target_link_libraries(${NAME} INTERFACE ${M_LINKS} ${M_EXTERNAL})
-  endif()
-  shoal_register(${NAME} ${M_PURE})
+  shoal_add_module(${NAME} ${M_PURE} "${core}" "${M_LINKS};${M_EXTERNAL}")
   if(tests)
-    shoal_test(${NAME}_test SOURCES ${tests} LINKS ${NAME} ${M_TEST_LINKS} ${M_TEST_EXTERNAL})
+    shoal_add_tests(${NAME} "${tests}" "${M_TEST_MESSAGES}" "${NAME};${M_TEST_LINKS};${M_TEST_EXTERNAL}")
+    set(SHOAL_TESTS ${SHOAL_TESTS} PARENT_SCOPE)
   endif()
 endfunction()
 
-# One gtest binary, run from the source folder so that tests find testdata/ beside them.
-function(shoal_test NAME)
-  cmake_parse_arguments(T "" "TIMEOUT" "SOURCES;LINKS" ${ARGN})
-  if(NOT T_TIMEOUT)
-    # Only a test that hangs should reach it, also on a machine that is slow or busy.
-    set(T_TIMEOUT 600)
+# The target of a module only stands for its library, libNAME.
+function(shoal_add_module NAME PURE FILES LINKS)
+  shoal_library_here(library)
+  set(library lib${library})
+  if(NOT TARGET ${library})
+    add_library(${library} STATIC EXCLUDE_FROM_ALL)
+    set_target_properties(${library} PROPERTIES PREFIX "" ARCHIVE_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/lib)
+    shoal_use_precompiled_header(${library})
+    set_property(GLOBAL APPEND PROPERTY SHOAL_BATCHED_TARGETS ${library})
   endif()
-  shoal_batches(T_SOURCES ${NAME} ${T_SOURCES})
-  add_executable(${NAME} ${T_SOURCES})
-  set(level O0)
-  if(NAME IN_LIST SHOAL_OPTIMIZED_TESTS)
-    set(level O1)
-  endif()
-  target_precompile_headers(${NAME} REUSE_FROM shoal_test_headers_${level})
-  target_compile_options(${NAME} PRIVATE $<$<CONFIG:Release>:-${level}>)
-  target_link_libraries(${NAME} PRIVATE ${T_LINKS} GTest::gtest GTest::gtest_main)
-  add_test(NAME ${NAME} COMMAND ${NAME} WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-  set_tests_properties(${NAME} PROPERTIES TIMEOUT ${T_TIMEOUT})
+  shoal_collect(${library} ${NAME} ${FILES})
+  set_property(TARGET ${library} APPEND PROPERTY SHOAL_LINKS ${LINKS})
+  add_library(${NAME} INTERFACE)
+  target_link_libraries(${NAME} INTERFACE ${library})
+  set_target_properties(${NAME} PROPERTIES SHOAL_LIBRARY ${library} SHOAL_LINKS "${LINKS}" SHOAL_SOURCES "${FILES}")
+  shoal_register(${NAME} ${PURE})
 endfunction()
 
-# A program. The sources that hold its main are named here and nowhere else. SMALL: static, without exceptions, and
-# compiled for size.
+# The tests of each module run in a process of their own, in the folder of the module.
+function(shoal_add_tests MODULE FILES MESSAGES LINKS)
+  shoal_library_here(library)
+  set(program ${library}_tests)
+  if(NOT TARGET ${program})
+    add_executable(${program})
+    set_target_properties(${program} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
+    target_precompile_headers(${program} REUSE_FROM test_headers)
+    target_link_libraries(${program} PRIVATE test_main GTest::gtest)
+    set_property(GLOBAL APPEND PROPERTY SHOAL_BATCHED_TARGETS ${program})
+  endif()
+  set(modules ${PROJECT_BINARY_DIR}/tests/modules/${MODULE})
+  list(JOIN FILES "\n" lines)
+  file(CONFIGURE OUTPUT ${modules} CONTENT "${CMAKE_CURRENT_SOURCE_DIR}\n${lines}\n" @ONLY)
+  shoal_messages(FILES ${MESSAGES})
+  shoal_collect(${program} ${MODULE}_test ${FILES})
+  set_property(TARGET ${program} APPEND PROPERTY SHOAL_LINKS ${LINKS})
+  add_test(NAME ${MODULE}_test COMMAND ${program} ${MODULE})
+  # Only a test that hangs should reach the timeout, also on a machine that is slow or busy.
+  set_tests_properties(${MODULE}_test PROPERTIES TIMEOUT 600 LABELS ${program})
+  set(SHOAL_TESTS ${program} PARENT_SCOPE)
+endfunction()
+
+# Gives the libraries and the test programs their batches and links, when all modules are known.
+function(shoal_finish)
+  get_property(targets GLOBAL PROPERTY SHOAL_BATCHED_TARGETS)
+  foreach(target IN LISTS targets)
+    get_property(sources TARGET ${target} PROPERTY SHOAL_SOURCES)
+    shoal_add_batches(${target} ${sources})
+    get_property(names TARGET ${target} PROPERTY SHOAL_LINKS)
+    set(links)
+    foreach(name IN LISTS names)
+      if(TARGET "${name}")
+        get_property(library TARGET ${name} PROPERTY SHOAL_LIBRARY)
+        if(library)
+          set(name ${library})
+        endif()
+      endif()
+      list(APPEND links ${name})
+    endforeach()
+    list(REMOVE_DUPLICATES links)
+    list(REMOVE_ITEM links ${target})
+    target_link_libraries(${target} PUBLIC ${links})
+  endforeach()
+  shoal_check_layers()
+endfunction()
+
+# A program. The sources that hold its main are named here and nowhere else. SMALL: static, and compiled for size.
 function(shoal_program NAME)
   cmake_parse_arguments(P "SMALL" "" "SOURCES;LINKS;EXTERNAL" ${ARGN})
   list(TRANSFORM P_EXTERNAL PREPEND ext_)
-  add_executable(${NAME} ${P_SOURCES})
+  add_executable(${NAME})
+  list(TRANSFORM P_SOURCES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/ REGEX "^[^/]")
+  shoal_add_batches(${NAME} ${P_SOURCES})
   if(P_SMALL)
-    target_compile_options(${NAME} PRIVATE -Os -fno-exceptions -fno-rtti -fno-sanitize=all)
+    target_compile_options(${NAME} PRIVATE -Os -fno-rtti -fno-sanitize=all)
     target_link_options(${NAME} PRIVATE -static -s -fno-sanitize=all)
   else()
-    target_precompile_headers(${NAME} REUSE_FROM shoal_headers)
+    shoal_use_precompiled_header(${NAME})
   endif()
+  set_target_properties(${NAME} PROPERTIES SHOAL_LINKS "${P_LINKS}")
   target_link_libraries(${NAME} PRIVATE ${P_LINKS} ${P_EXTERNAL})
   set_target_properties(${NAME} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
   shoal_register(${NAME} FALSE)
@@ -263,9 +327,8 @@ function(shoal_check_layers)
     get_property(layer GLOBAL PROPERTY SHOAL_LAYER_${module})
     get_property(pure GLOBAL PROPERTY SHOAL_PURE_${module})
     list(FIND SHOAL_LAYERS ${layer} rank)
-    get_target_property(links ${module} INTERFACE_LINK_LIBRARIES)
-    get_target_property(private ${module} LINK_LIBRARIES)
-    foreach(link IN LISTS links private)
+    get_property(links TARGET ${module} PROPERTY SHOAL_LINKS)
+    foreach(link IN LISTS links)
       get_property(other GLOBAL PROPERTY SHOAL_LAYER_${link})
       if(other)
         list(FIND SHOAL_LAYERS ${other} other_rank)
@@ -321,10 +384,7 @@ function(shoal_capnp NAME)
       DEPENDS ${file} COMMENT "capnp ${rel}" VERBATIM)
     list(APPEND sources ${out}.c++ ${out}.h)
   endforeach()
-  add_library(${NAME} STATIC ${sources})
-  target_precompile_headers(${NAME} REUSE_FROM shoal_headers)
-  target_link_libraries(${NAME} PUBLIC ext_capnp)
-  shoal_register(${NAME} TRUE)
+  shoal_add_module(${NAME} TRUE "${sources}" ext_capnp)
 endfunction()
 
 # shoal_protobuf(VARIABLE): compiles every *.capnp of this folder with the schema compiler, for messages of other programs
@@ -340,6 +400,5 @@ function(shoal_protobuf VARIABLE)
     COMMAND capnp compile -I. -o- ${schemas} | $<TARGET_FILE:capnpc-shoal> --out=${PROJECT_BINARY_DIR}/generated
     DEPENDS ${inputs} ${PROJECT_SOURCE_DIR}/schema/api.capnp capnpc-shoal
     WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} COMMENT "capnpc-shoal ${schemas}" VERBATIM)
-  set_source_files_properties(${tables} PROPERTIES COMPILE_OPTIONS "${SHOAL_O1}")
   set(${VARIABLE} ${headers} ${tables} PARENT_SCOPE)
 endfunction()

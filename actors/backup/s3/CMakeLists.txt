@@ -1,3 +1,2 @@
 # Keeps backups in a bucket of S3. shoald does not link it.
-shoal_module(backup_s3 LINKS base backup_rules EXTERNAL libcrypto fmt)
-target_link_libraries(backup_s3 PUBLIC curl)
+shoal_module(backup_s3 LINKS base backup_rules EXTERNAL libcrypto fmt curl)

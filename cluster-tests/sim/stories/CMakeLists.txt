@@ -1,7 +1,4 @@
-# Stories on the simulator, and the seeds that every change must survive.
-shoal_test(sim_test
-           SOURCES determinism_test.cpp differing_replica_test.cpp killed_in_flight_test.cpp workers_test.cpp
-             failover_test.cpp network_test.cpp seeds_test.cpp wiring_test.cpp
-           LINKS sim_harness ext_jemalloc
-           TIMEOUT 1200)
-set_tests_properties(sim_test PROPERTIES COST 100)
+# Whole clusters in the simulator.
+file(GLOB stories CONFIGURE_DEPENDS *_test.cpp)
+shoal_add_tests(sim "${stories}" "" "sim_harness;ext_jemalloc")
+set_tests_properties(sim_test PROPERTIES COST 100 TIMEOUT 1200)

@@ -1,4 +1,2 @@
 # The record of a chaos run, and its file run.json.
 shoal_module(chaos_run PURE LINKS base json chaos_checkers EXTERNAL fmt)
-# A long run has millions of records.
-target_compile_options(chaos_run PRIVATE $<$<CONFIG:Release>:-O2>)

@@ -30,7 +30,7 @@ string(REGEX MATCH "-fsanitize=[a-z,]+" sanitizers "${CMAKE_CXX_FLAGS_${build_ty
 configure_file(shoal-config.cmake.in shoal-config.cmake @ONLY)
 write_basic_package_version_file(shoal-config-version.cmake COMPATIBILITY SameMinorVersion)
 
-set(modules sdk_runtime controller_sdk controller_protocol mail kinds custom cel pkix walk descriptor values json base)
+set(modules libsdk_runtime libsdk libkinds libmodel libbase)
 list(TRANSFORM modules REPLACE ".+" "$<TARGET_FILE:\\0>" OUTPUT_VARIABLE libraries)
 add_custom_command(
   OUTPUT ${PROJECT_BINARY_DIR}/sdk/lib/shoal/libshoal-sdk.a

@@ -1,0 +1,47 @@
+# The libraries into which the modules are compiled: a name, and the folders whose modules it contains. The longest
+# folder that matches a module wins. The sources of a library are compiled in batches, and its tests are one program,
+# NAME_tests. A program that uses one module has to build the whole library, so code that only tests or a single
+# program need has a library of its own. `tools/tidy` reads this table, too.
+set(SHOAL_LIBRARIES
+    # The schema compiler needs these two before any header has been generated.
+    "base           schema/base schema/model/descriptor schema/model/values"
+    "compiler       schema/compiler"
+    # With base, the next three are the C++ SDK.
+    "model          schema/model schema/cel schema/codec/mail schema/custom schema/oci schema/pkix"
+    "kinds          schema/kinds"
+    "sdk            actors/controllers/protocol actors/controllers/sdk"
+    "codec          schema"
+    "storage        storage"
+    "rocksdb        storage/engine/rocks"
+    "runtime        actors/runtime"
+    "net            actors/net"
+    "writes         actors/access actors/writes"
+    "apiserver      actors/apiserver"
+    "controllers    actors/controllers"
+    "scheduler      actors/scheduler"
+    "cluster        actors"
+    "agent          node/agent"
+    "containers     node/runtime"
+    "network        node/doctor node/ingress node/network"
+    "dns            node/dns"
+    "guard          node/child node/guard node/spawn"
+    "node           node"
+    "daemon         node/api node/control_plane node/daemon node/hosting node/options node/services"
+    "s3             actors/backup/s3"
+    "cli            tools"
+    "chaos          actors/chaos/checkers tools/chaos tools/cli/chaos tools/scenario"
+    "ui             tools/cli/ui"
+    "installer      tools/cli/install"
+    "controller     tools/cli/controller tools/controller"
+    "tester         tools/controller/tester"
+    "operators      tools/cli/operators tools/operators"
+    "generator      tools/sdk/cpp/generator"
+    "sdk_runtime    tools/sdk/cpp/runtime"
+    "envtest        tools/kubebuilder_assets"
+    "golden         schema/base/golden"
+    "raft_testing   storage/raft/testing"
+    "actors_testing actors/controllers/testing actors/net/testing actors/scheduler/testing"
+    "node_testing   node/daemon/testing"
+    "sim            cluster-tests/sim"
+    "fuzz           cluster-tests/fuzz"
+    "bench          cluster-tests/bench")
