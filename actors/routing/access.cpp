@@ -17,7 +17,7 @@ bool matches(std::string_view text, const RE2& form) {
   return RE2::FullMatch({text.data(), text.size()}, form);
 }
 
-// The proxy computes a hash for each request, in a thread that all tenants share.
+// The proxy computes hashes in threads that all tenants share.
 bool is_cheap_hash(std::string_view hash) {
   static const RE2 form(R"(\$(1|apr1)\$[./0-9A-Za-z]{1,8}\$[./0-9A-Za-z]{22})"
                         R"(|\$2[aby]\$0[4-8]\$[./0-9A-Za-z]{53})"
@@ -27,11 +27,17 @@ bool is_cheap_hash(std::string_view hash) {
   return matches(hash, form);
 }
 
+// HAProxy computes every hash when it starts. Each level of bcrypt above 5 doubles the time.
+size_t weight_of_users(const std::vector<User>& users) {
+  size_t sum = 0;
+  for (const auto& [name, hash] : users)
+    sum += hash.starts_with("$2") && hash[5] > '5' ? size_t{1} << (hash[5] - '5') : 1;
+  return sum;
+}
+
 // Messages name neither users nor hashes, because more people can read Events than Secrets.
 Status add_user(std::string_view name, std::string_view hash, std::vector<User>& users) {
   static const RE2 name_form("[0-9A-Za-z._@+-]{1,128}");
-  if (users.size() == users_max)
-    return {Code::invalid, "has more than " + std::to_string(users_max) + " users"};
   if (!matches(name, name_form))
     return {Code::invalid, "has a user name with characters other than letters, digits and ._@+-"};
   if (!is_cheap_hash(hash))
@@ -39,7 +45,9 @@ Status add_user(std::string_view name, std::string_view hash, std::vector<User>&
             "has a password hash that is not supported or too slow; create it with htpasswd -B"};
   if (std::ranges::count(users, name, &User::name) == 0)
     users.push_back({std::string(name), std::string(hash)});
-  return {};
+  if (weight_of_users(users) <= users_max) return {};
+  return {Code::invalid, "has more than " + std::to_string(users_max) +
+                             " users; a user with a bcrypt cost of 6, 7 or 8 counts 2, 4 or 8 times"};
 }
 
 Status read_secret(const core::Secret& secret, bool key_for_each_user, std::vector<User>& users) {

@@ -4,8 +4,6 @@ namespace shoal::routing {
 namespace {
 
 constexpr size_t hosts_of_certificate_max = 50;
-// The issuer can order this many in an hour.
-constexpr size_t hosts_of_namespace_max = 2500;
 
 std::string why_not_orderable(const std::string& name, const Tls& tls) {
   // A ReferenceGrant allows a Gateway to read a Secret, not to write it.
@@ -20,22 +18,16 @@ std::string why_not_orderable(const std::string& name, const Tls& tls) {
 
 std::map<std::string, AcmeHosts> acme_hosts(const Hosts& hosts) {
   std::map<std::string, AcmeHosts> all;
-  std::map<std::string, size_t> counts;  // by namespace
   for (const auto& [name, host] : hosts.all) {
     if (!host.tls || !host.tls->acme) continue;
     const Tls& tls = *host.tls;
-    const size_t count = ++counts[tls.object_namespace];
-    if (count > hosts_of_namespace_max + 1) continue;
-    const std::string problem =
-        count <= hosts_of_namespace_max
-            ? why_not_orderable(name, tls)
-            : "more than " + std::to_string(hosts_of_namespace_max) +
-                  " hosts of this namespace ask for certificates; move some to another namespace";
-    auto& entry = all[tls.object_namespace + (problem.empty() ? "/" + tls.secret : " " + name)];
+    const std::string problem = why_not_orderable(name, tls);
+    auto& entry =
+        all[tls.object_namespace + (problem.empty() ? "/" + tls.secret : " " + tls.object_name)];
     entry.tls = &tls;
     entry.names.push_back(name);
     entry.problem =
-        entry.names.size() <= hosts_of_certificate_max
+        !problem.empty() || entry.names.size() <= hosts_of_certificate_max
             ? problem
             : "more than " + std::to_string(hosts_of_certificate_max) + " hosts share the Secret";
   }

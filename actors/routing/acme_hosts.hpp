@@ -12,8 +12,7 @@ struct AcmeHosts {
   std::vector<std::string> names;  // sorted
   std::string problem;             // why the certificate cannot be ordered
 };
-// The keys identify the certificates. Each namespace gets up to 2,500 hosts, in the order of their
-// names. One more entry with a problem stands for the rest.
+// The keys identify the certificates. The hosts of an object that cannot be ordered share one.
 std::map<std::string, AcmeHosts> acme_hosts(const Hosts& hosts);
 
 }  // namespace shoal::routing

@@ -8,6 +8,8 @@
 namespace shoal::routing {
 namespace {
 
+constexpr size_t gateway_listeners_max = 64;  // as in the published definitions
+
 ResourcePtr resource_in(const objects::BoxPtr& box) {
   return box ? ResourcePtr(box, &box->as<Resource>()) : nullptr;
 }
@@ -111,6 +113,8 @@ Problem check_gateway(const json::Value& spec) {
   if (!list_at(spec, "addresses").empty())
     return {"UnsupportedAddress",
             "A Gateway has the addresses of the nodes; remove spec.addresses"};
+  if (list_at(spec, "listeners").size() > gateway_listeners_max)
+    return {"Invalid", "A Gateway can have 64 listeners. Split it into several Gateways"};
   if (at(spec, "infrastructure").find("parametersRef"))
     return {"InvalidParameters", "Parameters are not supported"};
   if (text_at(at(at(spec, "allowedListeners"), "namespaces"), "from", "None") != "None")

@@ -57,6 +57,7 @@ class IngressReader {
         problems_(hosts.ingresses[ingress.namespace_ + "/" + ingress.name]) {}
 
   void add(const networking::IngressSpec& spec) {
+    if (!exceeded_limit(spec).empty()) return claim_hosts_only(spec);
     if (spec.rules.empty()) own_host("");
     for (const auto& rule : spec.rules) own_host(rule.host);
     bool all_have_tls = false;  // a host keeps its first certificate
@@ -333,6 +334,24 @@ std::vector<const Hosts::Entry*> Hosts::covering(const std::string& name) const 
 std::string Hosts::owner_of(const std::string& name) const {
   const auto entries = covering(name);
   return entries.empty() ? "" : entries[0]->second.namespace_;
+}
+
+std::string exceeded_limit(const networking::IngressSpec& spec) {
+  constexpr size_t rules_max = 1000, paths_max = 5000, tls_hosts_max = 10'000, wildcards_max = 256;
+  size_t paths = 0, tls_hosts = 0, wildcards = 0;  // each wildcard needs its own certificate
+  for (const auto& rule : spec.rules) {
+    paths += rule.http ? rule.http->paths.size() : 0;
+    wildcards += rule.host.starts_with('*');
+  }
+  for (const auto& tls : spec.tls) {
+    tls_hosts += tls.hosts.size();
+    for (const auto& name : tls.hosts) wildcards += name.starts_with('*');
+  }
+  if (spec.rules.size() > rules_max) return "it has more than 1,000 rules";
+  if (spec.tls.size() > rules_max) return "it has more than 1,000 entries in spec.tls";
+  if (paths > paths_max) return "it has more than 5,000 paths";
+  if (tls_hosts > tls_hosts_max) return "it has more than 10,000 hosts in spec.tls";
+  return wildcards > wildcards_max ? "it has more than 256 wildcards" : "";
 }
 
 std::vector<std::string> patterns_of(const std::string& host) {

@@ -10,6 +10,10 @@
 #include "actors/routing/route.hpp"
 #include "storage/objects/quarantine.hpp"
 
+namespace shoal::networking {
+struct IngressSpec;
+}
+
 namespace shoal::routing {
 
 // With the value "true", an Ingress or a Gateway asks for certificates from the ACME server.
@@ -61,6 +65,10 @@ struct Hosts {
   std::map<std::string, Gateway> gateways;
   std::vector<objects::BoxPtr> ingresses_by_age;
 };
+
+// Returns the limit that an Ingress exceeds, as in "it has more than 1,000 rules", or an empty
+// string. Admission refuses such an Ingress. If one is stored anyway, its hosts are closed.
+std::string exceeded_limit(const networking::IngressSpec& spec);
 
 // Returns "a.b.c", "*.b.c", "*.c" and "" for "a.b.c".
 std::vector<std::string> patterns_of(const std::string& host);

@@ -9,6 +9,9 @@ namespace shoal::routing {
 namespace {
 
 constexpr int64_t weight_max = 1'000'000;
+// The published definitions of the Gateway API have these limits, but others may be installed.
+constexpr size_t route_parents_max = 32, route_hosts_max = 16, route_matches_max = 128,
+                 rule_backends_max = 16;
 
 Status unsupported(const std::string& what) {
   return {Code::invalid, what + " is not supported"};
@@ -22,7 +25,7 @@ bool is_printable(std::string_view text, std::string_view forbidden = "") {
 Status compile_pattern(const std::string& type, const std::string& text, PatternCompiler& patterns,
                        Pattern& pattern) {
   if (type != "RegularExpression") return unsupported("the match type " + type);
-  SHOAL_ASSIGN(pattern, patterns.compile(text));
+  SHOAL_ASSIGN(pattern, patterns.compile(text, text));
   return {};
 }
 
@@ -57,8 +60,10 @@ Status read_grpc_method(const json::Value& from, PatternCompiler& patterns, Matc
                         : "(?:" + (type == "Exact" ? quoted_for_pattern(text) : text) + ")";
   };
   match.pattern = possible_paths("/" + service);
-  return compile_pattern(type == "Exact" ? "RegularExpression" : type,
-                         "/" + part(service) + "/" + part(method), patterns, match.pattern);
+  if (type != "Exact" && type != "RegularExpression") return unsupported("the match type " + type);
+  SHOAL_ASSIGN(match.pattern, patterns.compile("/" + part(service) + "/" + part(method),
+                                               type == "Exact" ? "" : service + "/" + method));
+  return {};
 }
 
 Status read_fields(const json::Array& from, bool headers, PatternCompiler& patterns,
@@ -208,13 +213,23 @@ std::vector<std::string> common_hosts(const Listener& listener, const json::Arra
   return common;
 }
 
+bool is_oversized_route(const json::Value& spec) {
+  size_t matches = 0;
+  for (const auto& rule : list_at(spec, "rules")) {
+    if (list_at(rule, "backendRefs").size() > rule_backends_max) return true;
+    matches += std::max<size_t>(list_at(rule, "matches").size(), 1);
+  }
+  return matches > route_matches_max || list_at(spec, "hostnames").size() > route_hosts_max ||
+         list_at(spec, "parentRefs").size() > route_parents_max;
+}
+
 }  // namespace
 
 HttpRoute read_http_route(const objects::View& view, const json::Value& spec,
                           const std::string& namespace_, Patterns& patterns,
                           const RouteKind& kind) {
   HttpRoute route;
-  PatternCompiler compiler(patterns, namespace_);
+  PatternCompiler compiler(patterns, may_use_any_pattern(view, namespace_));
   const bool grpc = &kind == &grpc_routes;
   const json::Array match_all(1);
   for (const auto& from : list_at(spec, "rules")) {
@@ -228,8 +243,6 @@ HttpRoute read_http_route(const objects::View& view, const json::Value& spec,
     if (!status.ok()) rule = {std::move(rule.matches)};
     if (grpc) use_grpc(rule);
     rule.namespace_ = namespace_;
-    for (const auto& backend : list_at(from, "backendRefs"))
-      rule.has_foreign_backend |= text_at(backend, "namespace", namespace_) != namespace_;
     // The Gateway API prescribes the first words.
     if (!status.ok() && !route.unsupported)
       route.unsupported = {
@@ -244,6 +257,7 @@ std::vector<Parent> parents_of(const objects::View& view, const Hosts& hosts,
                                const json::Value& spec, const std::string& namespace_,
                                const RouteKind& kind) {
   std::vector<Parent> parents;
+  const bool is_oversized = is_oversized_route(spec);
   for (const auto& to : list_at(spec, "parentRefs")) {
     const auto found =
         hosts.gateways.find(text_at(to, "namespace", namespace_) + "/" + text_at(to, "name"));
@@ -251,6 +265,12 @@ std::vector<Parent> parents_of(const objects::View& view, const Hosts& hosts,
         text_at(to, "group", gateway_group) != gateway_group)
       continue;
     Parent parent{to, &found->second};
+    if (is_oversized) {
+      parent.rejected = {"UnsupportedValue",
+                         "A route can have 32 parents, 16 host names and 128 matches, and a rule "
+                         "16 backends. Split it into several routes"};
+      return {std::move(parent)};
+    }
     bool named = false, allowed = false;
     for (const auto& listener : found->second.listeners) {
       if (text_at(to, "sectionName", listener.name) != listener.name ||

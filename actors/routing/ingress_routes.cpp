@@ -9,8 +9,6 @@
 namespace shoal::routing {
 namespace {
 
-constexpr size_t namespace_bytes_max = 128 << 20, plain_rule_bytes = 1024;
-
 using networking::Ingress;
 
 constexpr size_t messages_max = 16;  // each becomes an Event
@@ -32,7 +30,6 @@ Rule rule_of(const meta::ObjectMeta& ingress, Rule rule, Match match) {
   rule.object = ingress.namespace_ + "/" + ingress.name;
   rule.kind = "Ingress";
   rule.uid = ingress.uid;
-  rule.version = rule.uid + "/" + std::to_string(ingress.generation);
   return rule;
 }
 
@@ -69,10 +66,10 @@ void add_settings(const Ingress& ingress, const Annotations& annotations, Settin
 
 class RuleReader {
  public:
-  RuleReader(const Ingress& ingress, const Annotations& annotations, Patterns& patterns)
+  RuleReader(const Ingress& ingress, const Annotations& annotations, PatternCompiler patterns)
       : ingress_(ingress),
         annotations_(annotations),
-        patterns_(patterns, ingress.metadata.namespace_) {
+        patterns_(patterns) {
     for (const auto& key : annotations.ignored)
       report.ignored.push_back("The annotation " + key + " has no effect");
     const std::string what = annotations.closes_hosts ? "its hosts" : "this Ingress";
@@ -102,26 +99,6 @@ class RuleReader {
     return route;
   }
 
-  // Estimates the memory for the result of read(). Each rule has a copy of these annotations.
-  size_t bytes_for(const networking::HTTPIngressRuleValue* paths) const {
-    const Rule& rule = annotations_.rule;
-    size_t bytes = plain_rule_bytes + annotations_.app_root.size() +
-                   annotations_.rewrite_target.size() + rule.url.host.size() +
-                   rule.url.location.size() + rule.url.path.value_or("").size();
-    for (const auto& [name, value] : rule.request.add) bytes += name.size() + value.size();
-    return bytes * ((paths ? paths->paths.size() : 0) + ingress_.spec.defaultBackend.has_value() +
-                    !annotations_.app_root.empty());
-  }
-
-  // Returns a route that refuses all requests, and reports that.
-  std::shared_ptr<const Route> over_limit() {
-    if (over_limit_) return over_limit_;
-    report.closed.push_back(
-        "All requests for some hosts get status 503, because the Ingresses of this namespace have "
-        "too many paths. Remove some, or move them to another namespace");
-    return over_limit_ = closed_route(ingress_.metadata);
-  }
-
   IngressReport report;
 
  private:
@@ -131,8 +108,7 @@ class RuleReader {
             .namespace_ = rule.namespace_,
             .object = rule.object,
             .kind = rule.kind,
-            .uid = rule.uid,
-            .version = rule.version};
+            .uid = rule.uid};
   }
 
   Rule rule_for(Match match) const {
@@ -162,7 +138,7 @@ class RuleReader {
     }
     auto& pattern = rule.matches[0].pattern = possible_paths(path, true);
     if (path.find_first_of(pattern_operators) == path.npos) return rule;
-    if (const auto compiled = patterns_.compile("(?i:" + path + ").*"); compiled.ok()) {
+    if (const auto compiled = patterns_.compile("(?i:" + path + ").*", path); compiled.ok()) {
       pattern = *compiled;
     } else {
       rule.access = closed_access(ingress_.metadata);
@@ -190,24 +166,13 @@ class RuleReader {
   const Ingress& ingress_;
   const Annotations& annotations_;
   PatternCompiler patterns_;
-  std::shared_ptr<const Route> over_limit_;
-};
-
-struct NamespaceRules {
-  size_t bytes = 0;  // older Ingresses count first
-  // The hosts that lack some of their rules, each with the route that replaces all others.
-  std::map<std::string, std::shared_ptr<const Route>> closed_hosts;
 };
 
 void add_routes(const Ingress& ingress, const Hosts& hosts, const Settings& settings,
-                RuleReader& reader, NamespaceRules& rules, std::map<std::string, Routes>& by_host) {
+                RuleReader& reader, std::map<std::string, Routes>& by_host) {
   const auto& namespace_ = ingress.metadata.namespace_;
   const auto add = [&](const std::string& name, const networking::HTTPIngressRuleValue* paths) {
     if (!may_serve(hosts, namespace_, name)) return;
-    const size_t bytes = reader.bytes_for(paths);
-    if (rules.bytes + bytes > namespace_bytes_max)
-      return void(rules.closed_hosts.try_emplace(name, reader.over_limit()));
-    rules.bytes += bytes;
     const auto found = settings.find({namespace_, name});
     Route route = reader.read(paths, found == settings.end() ? HostSettings() : found->second);
     if (!route.empty())
@@ -217,12 +182,17 @@ void add_routes(const Ingress& ingress, const Hosts& hosts, const Settings& sett
   for (const auto& rule : ingress.spec.rules) add(rule.host, rule.http ? &*rule.http : nullptr);
 }
 
-// The other rules of such a host would get the requests for the restricted paths that are missing.
-void close_hosts(const std::string& namespace_, const NamespaceRules& rules, IngressRoutes& out) {
-  for (const auto& [name, route] : rules.closed_hosts) {
-    std::erase_if(out.by_host[name], [&](const auto& each) { return each.first == namespace_; });
-    out.by_host[name].emplace_back(namespace_, route);
-    out.closed_by_host[name].insert(namespace_);
+// Closes the hosts of an Ingress whose rules are not read. The other rules of these hosts would get
+// the requests for its restricted paths.
+void close_hosts(const Ingress& ingress, const Hosts& hosts, IngressRoutes& out) {
+  const auto& namespace_ = ingress.metadata.namespace_;
+  const auto route = closed_route(ingress.metadata);
+  for (const auto& rule : ingress.spec.rules) {
+    if (!may_serve(hosts, namespace_, rule.host)) continue;
+    if (!out.closed_by_host[rule.host].insert(namespace_).second) continue;
+    Routes& routes = out.by_host[rule.host];
+    std::erase_if(routes, [&](const auto& each) { return each.first == namespace_; });
+    routes.emplace_back(namespace_, route);
   }
 }
 
@@ -233,40 +203,41 @@ IngressRoutes read_ingress_routes(const objects::View& view, const Hosts& hosts,
   const objects::Quarantine quarantine(view, routes_component);
   std::vector<std::pair<const Ingress*, Annotations>> readable;
   Settings settings;
-  std::map<std::string, NamespaceRules> namespaces;
+  std::vector<const Ingress*> unread;
+  IngressRoutes out;
   for (const auto& box : hosts.ingresses_by_age) {
     const auto& ingress = box->as<Ingress>();
     const std::string key = routing_key("ingresses", ingress.metadata);
-    if (!quarantine.skips(key)) {
+    if (quarantine.skips(key)) {
+      if (has_controller_annotations(ingress.metadata)) unread.push_back(&ingress);
+    } else if (const std::string why = exceeded_limit(ingress.spec); !why.empty()) {
+      unread.push_back(&ingress);
+      out.reports[ingress.metadata.namespace_ + "/" + ingress.metadata.name].closed = {
+          "All requests for the hosts of this Ingress get status 503, because " + why +
+          ". Split it into several Ingresses"};
+    } else {
       const WorkMark mark = quarantine.mark(key);
       readable.emplace_back(&ingress, read_annotations(ingress.metadata));
       add_settings(ingress, readable.back().second, settings);
-    } else if (has_controller_annotations(ingress.metadata)) {
-      const auto& namespace_ = ingress.metadata.namespace_;
-      const auto route = closed_route(ingress.metadata);
-      for (const auto& rule : ingress.spec.rules)
-        if (may_serve(hosts, namespace_, rule.host))
-          namespaces[namespace_].closed_hosts.try_emplace(rule.host, route);
     }
   }
-  IngressRoutes out;
   for (const auto& [ingress, annotations] : readable) {
     const std::string key = routing_key("ingresses", ingress->metadata);
     const WorkMark mark = quarantine.mark(key);
-    RuleReader reader(*ingress, annotations, patterns);
+    RuleReader reader(*ingress, annotations,
+ {patterns, may_use_any_pattern(view, ingress->metadata.namespace_)});
     auto& report = reader.report;
     // A canary inherits the restrictions of another Ingress, so it must not be served on its own.
     if (annotations.canary)
       report = {{"A canary Ingress gets no requests; use the weights of an HTTPRoute instead"}};
     else
-      add_routes(*ingress, hosts, settings, reader, namespaces[ingress->metadata.namespace_],
-                 out.by_host);
+      add_routes(*ingress, hosts, settings, reader, out.by_host);
     for (auto* messages : {&report.ignored, &report.closed})
       messages->resize(std::min(messages->size(), messages_max));
     if (!report.ignored.empty() || !report.closed.empty() || report.basic_auth)
       out.reports[ingress->metadata.namespace_ + "/" + ingress->metadata.name] = std::move(report);
   }
-  for (const auto& [namespace_, rules] : namespaces) close_hosts(namespace_, rules, out);
+  for (const auto* ingress : unread) close_hosts(*ingress, hosts, out);
   return out;
 }
 

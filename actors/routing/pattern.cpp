@@ -7,11 +7,14 @@
 #include <memory>
 
 #include "schema/base/text.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::routing {
 namespace {
 
-constexpr size_t object_patterns_max = 128, namespace_patterns_max = 512;
+constexpr size_t object_patterns_max = 128;
+constexpr size_t simple_length_max = 256, simple_choices_max = 6;
 constexpr size_t pattern_length_max = 4096, pattern_bytes_max = 64 << 10;
 // The proxy embeds the expression in a larger one, and PCRE2 compiles at most 64 KiB.
 constexpr size_t pcre_bytes_max = 32 << 10;
@@ -39,20 +42,16 @@ size_t end_of_class(std::string_view pcre, size_t start) {
   return pcre.size();
 }
 
-// The JIT of PCRE2 counts steps only at quantifiers, so no limit would stop (a|.)(b|.)(c|.)...
-// It counts neither the copies that it makes of ((a){2}){2} nor the rounds of (ab)*. An optional
-// group that fails adds a step to each alternative that leaves a choice open, and to each of these.
-std::string with_counted_steps(std::string_view pcre) {
-  std::string out;
-  for (size_t i = 0, end = 0; i < pcre.size(); i = end) {
-    end = pcre[i] == '[' ? end_of_class(pcre, i) : i + 1;
-    const bool is_copied =
-        pcre.substr(i).starts_with("){") && pcre.find_first_of("0123456789", i) == i + 2;
-    const bool is_looped = pcre.substr(i).starts_with(")*") || pcre.substr(i).starts_with(")+");
-    if (pcre[i] == '|' || is_copied || is_looped) out += "(?:(?!))?";
-    out += pcre.substr(i, end - i);
-  }
-  return out;
+// A simple expression has few choices, and repeats nothing but a final dot, which cannot fail.
+bool is_simple_pattern(std::string_view text) {
+  if (text.size() > simple_length_max) return false;
+  const auto is_choice = [](char c) { return c == '|' || c == '?'; };
+  if (size_t(std::ranges::count_if(text, is_choice)) > simple_choices_max) return false;
+  for (size_t at = 0; (at = text.find("(?", at)) != text.npos; ++at)
+    if (!text.substr(at).starts_with("(?:")) return false;  // a flag can make a dot fail
+  text = text.substr(0, text.find_last_not_of(")?$") + 1);
+  if (text.ends_with(".*") || text.ends_with(".+")) text.remove_suffix(2);
+  return !text.ends_with('\\') && text.find_first_of("*+{") == text.npos;
 }
 
 // Returns an empty string if the text has an escape that the two libraries treat differently, or
@@ -70,7 +69,7 @@ std::string for_pcre(std::string_view text) {
     else
       out += c;
   }
-  return "\\A(?s:" + with_counted_steps(out) + ")\\z";
+  return "\\A(?s:" + out + ")\\z";
 }
 
 std::string literal_start(std::string_view text) {
@@ -112,24 +111,32 @@ Pattern compile_for_both(const std::string& text) {
   options.set_encoding(RE2::Options::EncodingLatin1);
   options.set_dot_nl(true);
   const auto regex = std::make_shared<const RE2>(text, options);
-  const size_t bytes = regex->ok() ? compiled_bytes_of(pcre) : SIZE_MAX;
-  if (bytes > pcre_bytes_max) return {};
+  if (!regex->ok() || compiled_bytes_of(pcre) > pcre_bytes_max) return {};
   const auto matches = [regex](std::string_view given) {
     return RE2::FullMatch({given.data(), given.size()}, *regex);
   };
   const bool ignores_case = text.starts_with("(?i:") && text.ends_with(").*");  // as of an Ingress
   return {std::move(pcre), true,
           matches,         literal_start(ignores_case ? text.substr(4, text.size() - 7) : text),
-          ignores_case,    bytes};
+          ignores_case};
 }
 
 }  // namespace
 
-Result<Pattern> PatternCompiler::compile(const std::string& text) {
-  if (++in_object_ > object_patterns_max || text.size() > pattern_length_max)
+bool may_use_any_pattern(const objects::View& view, const std::string& namespace_) {
+  const auto object = view.get<core::Namespace>("", namespace_);
+  const auto* value = object ? object->metadata.labels.get(any_pattern_label) : nullptr;
+  return value && *value == "true";
+}
+
+Result<Pattern> PatternCompiler::compile(const std::string& text, std::string_view written) {
+  if (++count_ > object_patterns_max || text.size() > pattern_length_max)
     return Status(Code::invalid, "the regular expressions are too many or too long");
-  if (++in_namespace_ > namespace_patterns_max)
-    return Status(Code::invalid, "the routes of this namespace have too many regular expressions");
+  if (!allows_any_ && !is_simple_pattern(written))
+    return Status(Code::invalid, "the regular expression " + std::string(written) +
+                                     " could stall the Ingress; simplify it, or ask an "
+                                     "administrator to give the namespace the label " +
+                                     any_pattern_label + "=true");
   auto& compiled = all_.compiled;
   compiled.insert(all_.reusable.extract(text));
   if (!compiled.contains(text)) compiled[text] = compile_for_both(text);

@@ -7,6 +7,10 @@
 
 #include "schema/base/result.hpp"
 
+namespace shoal::objects {
+class View;
+}
+
 namespace shoal::routing {
 
 // A text without these characters matches only itself.
@@ -15,13 +19,12 @@ inline constexpr std::string_view pattern_operators = "\\.[]()|^$+*?{";
 // A regular expression that must match a whole text. Thread safe.
 struct Pattern {
   // The same expression for PCRE2, which is known to compile it. It is anchored, and consists of
-  // printable ASCII without spaces, quotes and "#". PCRE2 counts a step for each choice in it.
+  // printable ASCII without spaces, quotes and "#".
   std::string pcre;
   bool backtracks = false;  // otherwise, it only compares the start of the text
   std::function<bool(std::string_view)> matches;
   std::string start = {};     // each text that it matches begins with this
   bool ignores_case = false;  // in `start`
-  size_t compiled_bytes = 0;  // in PCRE2, if it backtracks
 
   explicit operator bool() const { return !pcre.empty(); }
 };
@@ -29,20 +32,24 @@ struct Pattern {
 // The regular expressions of the routes that have been read so far.
 struct Patterns {
   std::map<std::string, Pattern> compiled, reusable;  // by their text; empty: not valid
-  std::map<std::string, size_t> count_by_namespace;
 };
 
-// Compiles the expressions of one object, within the limits of the object and its namespace.
+// PCRE2 backtracks, so one expression can stall the proxy. A namespace may use only simple ones,
+// unless an administrator has given it this label with the value "true".
+inline constexpr const char* any_pattern_label = "shoal.dev/regular-expressions";
+bool may_use_any_pattern(const objects::View& view, const std::string& namespace_);
+
+// Compiles the expressions of one object, within its limits.
 class PatternCompiler {
  public:
-  PatternCompiler(Patterns& all, const std::string& namespace_)
-      : all_(all), in_namespace_(all.count_by_namespace[namespace_]) {}
-  Result<Pattern> compile(const std::string& text);
+  PatternCompiler(Patterns& all, bool allows_any) : all_(all), allows_any_(allows_any) {}
+  // `written` is the part of `text` that the user has written as an expression.
+  Result<Pattern> compile(const std::string& text, std::string_view written);
 
  private:
   Patterns& all_;
-  size_t& in_namespace_;
-  size_t in_object_ = 0;
+  const bool allows_any_;
+  size_t count_ = 0;
 };
 
 Pattern starting_with(std::string_view text, bool ignore_case = false);

@@ -94,9 +94,6 @@ struct Rule {
   std::string namespace_, object;  // of the Ingress or route; `object` is namespace/name
   std::string_view kind;           // of that object
   std::string uid;
-  // Changes with each edit of the rule, or of the hosts and parents of its object.
-  std::string version;
-  bool has_foreign_backend = false;  // it names a Service of another namespace
 };
 
 using Route = std::vector<Rule>;

@@ -4,37 +4,8 @@
 #include <set>
 
 #include "actors/routing/reuse.hpp"
-#include "schema/base/json/writer.hpp"
 
 namespace shoal::routing {
-namespace {
-
-// A route has one for each of its listeners and host names. Each takes up to 500 bytes.
-constexpr size_t namespace_attachments_max = 250'000;
-
-size_t count_attachments(const std::vector<Parent>& parents) {
-  size_t count = 0;
-  for (const auto& parent : parents)
-    for (const auto& [listener, names] : parent.listeners) count += names.size();
-  return count;
-}
-
-// Returns Rule::version for each rule of a route.
-std::vector<std::string> rule_versions(const Resource& route, const json::Value& spec) {
-  const auto hash_of = [](const std::string& text) {
-    return "/" + std::to_string(std::hash<std::string>()(text));
-  };
-  std::string attachment;
-  for (const char* field : {"hostnames", "parentRefs"})
-    for (const auto& each : list_at(spec, field)) json::print(each, attachment);
-  const std::string prefix = route.metadata.uid + hash_of(attachment);
-  std::vector<std::string> versions;
-  for (const auto& rule : list_at(spec, "rules"))
-    versions.push_back(prefix + hash_of(json::print(rule)));
-  return versions;
-}
-
-}  // namespace
 
 std::shared_ptr<const Table> Table::of(const objects::View& view) {
   return view.derived<Reused<Table>>()->value;
@@ -59,34 +30,16 @@ Table Table::build(const objects::View& view, const Table* previous) {
 void Table::add(const objects::View& view, const RouteKind& kind, const Resource& object) {
   const auto spec = json::parse_or_null(object.spec.text());
   const auto parents = parents_of(view, *hosts_, spec, object.metadata.namespace_, kind);
-  const auto versions = rule_versions(object, spec);
-  for (const auto& to : list_at(spec, "parentRefs"))
-    if (text_at(to, "namespace", object.metadata.namespace_) != object.metadata.namespace_) {
-      guest_versions_.insert(versions.begin(), versions.end());
-      break;
-    }
   if (parents.empty()) return;
   const auto read = std::make_shared<HttpRoute>(
       read_http_route(view, spec, object.metadata.namespace_, patterns_, kind));
   const std::string id = object.metadata.namespace_ + "/" + object.metadata.name;
-  for (size_t i = 0; i < versions.size(); ++i) {
-    Rule& rule = read->rules[i];
+  for (Rule& rule : read->rules) {
     rule.object = id;
     rule.kind = kind.name;
     rule.uid = object.metadata.uid;
-    rule.version = versions[i];
   }
   by_id_[{kind.name, id}] = read;
-  const size_t count = count_attachments(parents);
-  size_t& attachments = attachments_[object.metadata.namespace_];
-  if (attachments + count > namespace_attachments_max) {
-    read->supported_rules = 0;
-    read->unsupported = {"UnsupportedValue",
-                         "The routes of this namespace have too many combinations of listeners and "
-                         "host names; name a sectionName, or move some to another namespace"};
-    return;
-  }
-  attachments += count;
   const std::shared_ptr<const Route> route(read, &read->rules);
   std::set<const Listener*> seen;
   std::set<std::pair<const Routes*, std::string_view>> added;  // with the Gateway's namespace
@@ -111,7 +64,7 @@ Table::Found Table::find(const Request& request) const {
   return {};
 }
 
-const Hosts::Entry* Table::serving_entry(ListenerPort port, const std::string& name) const {
+const Hosts::Entry* Table::serving_entry(const ListenerPort& port, const std::string& name) const {
   for (const auto* entry : hosts_->covering(name))
     if (entry->second.listeners.contains(port) ||
         (port.is_standard() && ingresses_.by_host.contains(entry->first)))
@@ -119,38 +72,24 @@ const Hosts::Entry* Table::serving_entry(ListenerPort port, const std::string& n
   return nullptr;
 }
 
-std::vector<Table::Found> Table::candidates(ListenerPort port, const std::string& name) const {
-  std::vector<Found> all;
-  for (const Layer& layer : layers(port, name)) append_matches(layer.routes(), all);
-  return all;
+std::vector<Table::Found> Table::candidates(const ListenerPort& port, const std::string& name) const {
+  return matches_of(layers(port, name));
 }
 
-std::vector<const Route*> Table::Layer::routes() const {
-  std::vector<const Route*> all;
-  for (const Routes* source : {attached, ingresses}) {
-    if (!source) continue;
-    for (const auto& [namespace_, route] : *source) {
-      // A host must not lead to another namespace, which would get its cookies.
-      if ((!owner.empty() && namespace_ != owner) || route->empty()) continue;
-      if (source == attached && closed &&
-          (closed->contains(namespace_) || closed->contains(route->front().namespace_)))
-        continue;
-      all.push_back(route.get());
-    }
+std::vector<Table::Found> Table::matches_of(const std::vector<Layer>& layers) {
+  std::vector<Found> all;
+  for (const Layer& layer : layers) {
+    const auto start = std::ssize(all);
+    for (const Route* route : layer)
+      for (const auto& rule : *route)
+        for (const auto& match : rule.matches) all.push_back({&rule, &match});
+    std::stable_sort(all.begin() + start, all.end(),
+                     [](const Found& a, const Found& b) { return a.match->precedes(*b.match); });
   }
   return all;
 }
 
-void Table::append_matches(const std::vector<const Route*>& of_layer, std::vector<Found>& all) {
-  const auto start = std::ssize(all);
-  for (const Route* route : of_layer)
-    for (const auto& rule : *route)
-      for (const auto& match : rule.matches) all.push_back({&rule, &match});
-  std::stable_sort(all.begin() + start, all.end(),
-                   [](const Found& a, const Found& b) { return a.match->precedes(*b.match); });
-}
-
-std::vector<Table::Layer> Table::layers(ListenerPort port, const std::string& name) const {
+std::vector<Table::Layer> Table::layers(const ListenerPort& port, const std::string& name) const {
   const auto* entry = serving_entry(port, name);
   if (!entry) return {};
   const std::string owner = hosts_->owner_of(name);
@@ -164,14 +103,26 @@ std::vector<Table::Layer> Table::layers(ListenerPort port, const std::string& na
   const bool has_ingress = port.is_standard() && ingresses != ingresses_.by_host.end();
   // Routes with a more specific host name come first, whatever their paths are.
   for (const auto& pattern : patterns) {
-    Layer layer{.owner = owner, .names_host = name == pattern || name == "*." + pattern};
+    const bool with_ingresses =
+        has_ingress && pattern == key && (!key.starts_with('*') || key == wildcard_of(name));
+    const auto is_closed = [&](const std::string& namespace_) {
+      return with_ingresses && closed != ingresses_.closed_by_host.end() &&
+             closed->second.contains(namespace_);
+    };
+    // A host must not lead to another namespace, which would get its cookies.
+    const auto may_serve = [&](const std::string& namespace_, const Route& route) {
+      return (owner.empty() || namespace_ == owner) && !route.empty();
+    };
+    Layer layer;
     if (const auto found = routes_.find({port, key, pattern}); listens && found != routes_.end())
-      layer.attached = &found->second;
-    if (has_ingress && pattern == key && (!key.starts_with('*') || key == wildcard_of(name)))
-      layer.ingresses = &ingresses->second;
-    if (layer.ingresses && closed != ingresses_.closed_by_host.end())
-      layer.closed = &closed->second;
-    if (layer.attached || layer.ingresses) all.push_back(std::move(layer));
+      for (const auto& [namespace_, route] : found->second)
+        if (may_serve(namespace_, *route) && !is_closed(namespace_) &&
+            !is_closed(route->front().namespace_))
+          layer.push_back(route.get());
+    if (with_ingresses)
+      for (const auto& [namespace_, route] : ingresses->second)
+        if (may_serve(namespace_, *route)) layer.push_back(route.get());
+    if (!layer.empty()) all.push_back(std::move(layer));
   }
   return all;
 }
@@ -183,8 +134,8 @@ std::set<std::string> Table::distinct_hosts() const {
     if (name.starts_with("*.")) all.insert("*." + name);
   };
   for (const auto& [name, host] : hosts_->all) add(name);
-  // A name that its listener does not serve makes no difference, but the rules that serve it would
-  // be charged for another host. The names on listeners without a host name are among those above.
+  // A name that its listener does not serve makes no difference. The names on listeners without a
+  // host name are among those above.
   for (const auto& [key, routes] : routes_) {
     const auto& [port, listener, name] = key;
     const auto* entry = listener.empty() ? nullptr : serving_entry(port, name);

@@ -20,21 +20,13 @@ class Table {
   };
   Found find(const Request& request) const;
   // Returns the matches that apply to a host. The first one that accepts a request wins.
-  std::vector<Found> candidates(ListenerPort port, const std::string& host) const;
+  std::vector<Found> candidates(const ListenerPort& port, const std::string& host) const;
 
-  // The routes that apply to a host through one host name or wildcard. Many hosts can share it.
-  struct Layer {
-    const Routes* attached = nullptr;
-    const Routes* ingresses = nullptr;
-    const std::set<std::string>* closed = nullptr;  // see IngressRoutes::closed_by_host
-    std::string owner;                              // of the host
-    bool names_host = false;  // otherwise, the host inherits the routes from a wider name
-    std::vector<const Route*> routes() const;
-  };
-  // The steps of candidates(), for a caller that leaves out some routes. The most specific layer
-  // comes first.
-  std::vector<Layer> layers(ListenerPort port, const std::string& host) const;
-  static void append_matches(const std::vector<const Route*>& of_layer, std::vector<Found>& all);
+  // The routes that apply to a host through one host name or wildcard.
+  using Layer = std::vector<const Route*>;
+  // The steps of candidates(). The most specific layer comes first. Many hosts have equal layers.
+  std::vector<Layer> layers(const ListenerPort& port, const std::string& host) const;
+  static std::vector<Found> matches_of(const std::vector<Layer>& layers);
 
   // Returns one host for each set of hosts that the table treats alike: every name, "*.a.b" for
   // other names with one label before ".a.b", "*.*.a.b" for those with more, and "" for the rest.
@@ -44,9 +36,6 @@ class Table {
   bool redirects_to_https(const std::string& host) const;
 
   const Hosts& hosts() const { return *hosts_; }
-  // Returns Rule::version for the routes that name a Gateway of another namespace, whether or not
-  // it accepts them.
-  const std::set<std::string>& guest_versions() const { return guest_versions_; }
   // `id` is namespace/name. The route must name a Gateway of shoal as a parent.
   const HttpRoute& route(const RouteKind& kind, const std::string& id) const;
   IngressReport ingress_report(const std::string& id) const;
@@ -56,15 +45,13 @@ class Table {
  private:
   void add(const objects::View& view, const RouteKind& kind, const Resource& route);
   // Returns the entry whose listeners and Ingresses apply to a host, or null.
-  const Hosts::Entry* serving_entry(ListenerPort port, const std::string& host) const;
+  const Hosts::Entry* serving_entry(const ListenerPort& port, const std::string& host) const;
 
   std::shared_ptr<const Hosts> hosts_;
   // By the listener's port, the listener's host, and the route's host.
   std::map<std::tuple<ListenerPort, std::string, std::string>, Routes> routes_;
   std::map<const Listener*, int64_t> attached_;
   std::map<std::pair<std::string_view, std::string>, std::shared_ptr<const HttpRoute>> by_id_;
-  std::map<std::string, size_t> attachments_;  // by the namespace of the routes
-  std::set<std::string> guest_versions_;
   IngressRoutes ingresses_;
   Patterns patterns_;
 };

@@ -65,7 +65,7 @@ class SupervisedChild final : public Child {
         drain(each);  // the previous shoald may have died before it sent the signal
         continue;
       }
-      sockets_ = take_sockets(each.pidfd.get(), spec_.sockets, has_wanted_sockets_);
+      sockets_ = take_sockets(each.pidfd.get(), spec_, has_wanted_sockets_);
       serving_serial_ = each.serial;
       log_info("child_adopted", {{"child", spec_.name}, {"pid", each.id.pid}});
     }
@@ -93,11 +93,10 @@ class SupervisedChild final : public Child {
     return process && has_wanted_sockets_ ? process->version : "";
   }
 
-  std::set<uint64_t> draining() const override {
-    std::set<uint64_t> serials;
-    for (const auto& each : processes_)
-      if (each.drain_end_ms != 0) serials.insert(each.serial);
-    return serials;
+  std::vector<Status> open_sockets() override {
+    std::vector<Status> results;
+    for (size_t i = 0; i < sockets_.size(); ++i) results.push_back(keep_open(i));
+    return results;
   }
 
   Status start(const std::vector<std::string>& command, const std::string& version) override {
@@ -167,36 +166,35 @@ class SupervisedChild final : public Child {
     });
   }
 
-  // Among the processes that have drained for long enough, the victim is the one with the fewest
-  // connections, and among those the newest. Without any, it is the oldest process.
+  // Of the processes with the fewest connections, the victim is the newest.
   void limit_draining() {
     if (processes_.size() <= spec_.draining_max + 1) return;
-    const int64_t end_max_ms = monotonic_ms() + (spec_.drain_max - spec_.drain_min) / 1ms;
     auto victim = processes_.begin();
     size_t fewest = SIZE_MAX;
     // The last one serves, and the one before it has only just begun to drain.
-    for (auto each = victim; each < processes_.end() - 2 && each->drain_end_ms <= end_max_ms;
-         ++each)
-      if (const size_t files = each->open_files(); files <= fewest) fewest = files, victim = each;
+    for (auto each = victim; each < processes_.end() - 2; ++each) {
+      const size_t files = each->open_files();
+      if (files > fewest) continue;
+      fewest = files;
+      victim = each;
+    }
     cut_off(*victim, "too many processes drain");
     processes_.erase(victim);
   }
 
-  Status open_sockets() {
-    for (size_t i = 0; i < sockets_.size(); ++i) {
-      for (int attempt = 1; !sockets_[i]; ++attempt) {
-        auto opened = open_socket(spec_.sockets[i]);
-        if (opened.ok()) {
-          sockets_[i] = std::move(*opened);
-          break;
-        }
-        // The adopted process may have the same port at another address.
-        if (auto* process = serving(); process && !has_wanted_sockets_)
-          drain(*process);
-        else if (attempt == 1 || attempt == bind_attempts_max)
-          return opened.status();
-        std::this_thread::sleep_for(bind_gap);
+  Status keep_open(size_t index) {
+    for (int attempt = 1; !sockets_[index]; ++attempt) {
+      auto opened = open_socket(spec_.sockets[index]);
+      if (opened.ok()) {
+        sockets_[index] = std::move(*opened);
+        break;
       }
+      // The adopted process may have the same port at another address.
+      if (auto* process = serving(); process && !has_wanted_sockets_)
+        drain(*process);
+      else if (attempt == 1 || attempt == bind_attempts_max)
+        return opened.status();
+      std::this_thread::sleep_for(bind_gap);
     }
     return {};
   }
@@ -209,12 +207,14 @@ class SupervisedChild final : public Child {
 
   // Only the process keeps its control socket open, so a request fails when it ends.
   Result<ChildProcess> spawn(const std::vector<std::string>& command, uint64_t serial) {
-    SHOAL_TRY(open_sockets());
+    if (spec_.needs_all_sockets)
+      for (const Status& status : open_sockets()) SHOAL_TRY(status);
     SHOAL_ASSIGN(const Fd control, open_control_socket(control_path(serial)));
     (void)output_->take_recent();
     const Fd pipe = output_->open_pipe();
     std::vector<int> descriptors{pipe.get(), pipe.get(), control.get()};
-    for (const auto& each : sockets_) descriptors.push_back(each.get());
+    for (const auto& each : sockets_)
+      if (each) descriptors.push_back(each.get());
     if (spec_.preload.empty()) return spawn_child(command, account_, files_, descriptors);
     SHOAL_ASSIGN(const Fd library, file_in_memory(spec_.preload));
     descriptors.push_back(library.get());

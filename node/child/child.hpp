@@ -24,7 +24,6 @@
 
 #include <functional>
 #include <memory>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -39,6 +38,7 @@ inline constexpr int child_control_fd = 3, child_first_socket_fd = 4;
 struct ChildSocket {
   network::Address address;
   int type = SOCK_STREAM;  // or SOCK_DGRAM
+  bool ipv6 = false;       // it listens at all IPv6 addresses, and address.ip is 0
   bool operator==(const ChildSocket&) const = default;
 };
 
@@ -55,6 +55,8 @@ struct ChildSpec {
   std::string data_dir;  // of the node; tells the nodes of one machine apart
   ChildUser user;
   std::vector<ChildSocket> sockets;
+  // If false, call open_sockets() before each process. That gets the open ones, without gaps.
+  bool needs_all_sockets = true;
   std::string_view preload;  // the bytes of a library for LD_PRELOAD; may be empty
   // A new process is ready when it has given any answer to this request; see ask().
   std::string ready_request;
@@ -62,9 +64,7 @@ struct ChildSpec {
   // `drain_max`.
   int drain_signal = SIGTERM;
   Duration drain_max = std::chrono::seconds(10);
-  // If more than `draining_max` processes drain, one is killed. If possible, it is one that has
-  // drained for `drain_min`.
-  Duration drain_min = {};
+  // If more processes drain, the one with the fewest connections is killed.
   size_t draining_max = 32;
   // The functions below are called on a thread of the Child. `on_exit` should wake the Sync.
   std::function<void()> on_exit;
@@ -86,8 +86,8 @@ class Child {
   // Returns the version that was passed to start(). It is empty if no process serves, or if the
   // process has other sockets than the spec. Also kills processes that have drained for too long.
   virtual std::string serving_version() = 0;
-  // Returns a number for each replaced process that ran at the last serving_version() or start().
-  virtual std::set<uint64_t> draining() const = 0;
+  // Opens the sockets that are not open yet. Returns the state of each socket of the spec.
+  virtual std::vector<Status> open_sockets() = 0;
   // Starts a process, waits up to 30 s until it is ready, and then drains the previous one. After
   // an error, the previous one keeps serving. The code is `invalid` if the program has exited, and
   // the message then has its last output. Fails with `unavailable` if a port is taken, or if

@@ -155,19 +155,5 @@ TEST_F(Children, drain_in_a_bounded_number) {
   EXPECT_TRUE(guard::state_of(all.front()));
 }
 
-TEST_F(Children, lose_the_oldest_process_if_none_has_drained_for_long_enough) {
-  spec_.drain_signal = SIGUSR2;
-  spec_.drain_max = spec_.drain_min = std::chrono::hours(1);
-  spec_.draining_max = 3;
-  reopen();
-  std::vector<guard::ProcessId> all;
-  for (int i = 0; i < 5; ++i) {
-    ASSERT_EQ(start("a").message(), "");
-    all.push_back(process());
-  }
-  wait_for_end(all.front());
-  for (size_t i = 1; i < all.size(); ++i) EXPECT_TRUE(guard::state_of(all[i])) << i;
-}
-
 }  // namespace
 }  // namespace shoal::node

@@ -25,17 +25,19 @@ int option_of(const Fd& socket, int name) {
 
 // Returns nothing unless the socket can take the place of one from open_socket().
 std::optional<ChildSocket> describe(const Fd& socket) {
-  sockaddr_in at{};
+  sockaddr_in at{};  // begins like sockaddr_in6, with the family and the port
   socklen_t size = sizeof at;
   if (getsockname(socket.get(), reinterpret_cast<sockaddr*>(&at), &size) != 0 ||
-      at.sin_family != AF_INET)
+      (at.sin_family != AF_INET && at.sin_family != AF_INET6))
     return std::nullopt;
+  size = sizeof at;
   const int type = option_of(socket, SO_TYPE);
   const bool usable = type == SOCK_STREAM
                           ? option_of(socket, SO_ACCEPTCONN) != 0
                           : getpeername(socket.get(), reinterpret_cast<sockaddr*>(&at), &size) != 0;
   if (!usable) return std::nullopt;
-  return ChildSocket{{ntohl(at.sin_addr.s_addr), ntohs(at.sin_port)}, type};
+  const bool ipv6 = at.sin_family == AF_INET6;
+  return ChildSocket{{ipv6 ? 0 : ntohl(at.sin_addr.s_addr), ntohs(at.sin_port)}, type, ipv6};
 }
 
 sockaddr_un unix_address(const std::string& path) {
@@ -52,20 +54,25 @@ Status failure_to(const std::string& action) {
 
 Result<Fd> open_socket(const ChildSocket& wanted) {
   const auto [ip, port] = wanted.address;
-  const std::string action = "listen at " + print_ipv4(ip) + ":" + std::to_string(port);
-  Fd opened(socket(AF_INET, wanted.type | flags, 0));
+  const std::string action = "listen at " + (wanted.ipv6 ? "[::]" : print_ipv4(ip)) + ":" + std::to_string(port);
+  Fd opened(socket(wanted.ipv6 ? AF_INET6 : AF_INET, wanted.type | flags, 0));
   const bool stream = wanted.type == SOCK_STREAM;
   const int value = stream ? 1 : waiting_datagram_bytes_max;
   setsockopt(opened.get(), SOL_SOCKET, stream ? SO_REUSEADDR : SO_RCVBUFFORCE, &value,
              sizeof value);
   const sockaddr_in at{AF_INET, htons(port), {htonl(ip)}};
-  if (bind(opened.get(), reinterpret_cast<const sockaddr*>(&at), sizeof at) != 0 ||
-      (stream && listen(opened.get(), SOMAXCONN) != 0))
-    return failure_to(action);
+  const sockaddr_in6 at_ipv6{AF_INET6, htons(port)};
+  const int on = 1;
+  if (wanted.ipv6) setsockopt(opened.get(), IPPROTO_IPV6, IPV6_V6ONLY, &on, sizeof on);
+  const int bound =
+      wanted.ipv6 ? bind(opened.get(), reinterpret_cast<const sockaddr*>(&at_ipv6), sizeof at_ipv6)
+                  : bind(opened.get(), reinterpret_cast<const sockaddr*>(&at), sizeof at);
+  if (bound != 0 || (stream && listen(opened.get(), SOMAXCONN) != 0)) return failure_to(action);
   return opened;
 }
 
-std::vector<Fd> take_sockets(int pidfd, const std::vector<ChildSocket>& wanted, bool& same) {
+std::vector<Fd> take_sockets(int pidfd, const ChildSpec& spec, bool& same) {
+  const auto& wanted = spec.sockets;
   std::vector<Fd> taken(wanted.size());
   std::vector<ChildSocket> found;
   for (int number = child_first_socket_fd;; ++number) {
@@ -76,7 +83,9 @@ std::vector<Fd> take_sockets(int pidfd, const std::vector<ChildSocket>& wanted, 
     if (const auto place = std::ranges::find(wanted, *socket); place != wanted.end())
       taken[place - wanted.begin()] = std::move(copy);
   }
-  same = found == wanted;
+  const auto is_open = [](const Fd& each) { return bool(each); };
+  same = spec.needs_all_sockets ? found == wanted
+                                : std::ranges::count_if(taken, is_open) == std::ssize(found);
   return taken;
 }
 

@@ -12,9 +12,9 @@ using shim::Fd;
 Status failure_to(const std::string& action);
 
 Result<Fd> open_socket(const ChildSocket& wanted);
-// Returns duplicates of the sockets that a process was started with, in the order of `wanted`.
-// Those that it lacks are not open. `same` tells whether it has exactly these, in this order.
-std::vector<Fd> take_sockets(int pidfd, const std::vector<ChildSocket>& wanted, bool& same);
+// Returns duplicates of the sockets that a process was started with, in the order of the spec.
+// Those that it lacks are not open. `same` tells whether it has all that it needs, and no others.
+std::vector<Fd> take_sockets(int pidfd, const ChildSpec& spec, bool& same);
 
 // Replaces the file at `path`.
 Result<Fd> open_control_socket(const std::string& path);

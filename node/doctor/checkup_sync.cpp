@@ -69,7 +69,7 @@ Findings check_pod_addresses(const objects::View& view, const network::LocalNode
 
 class CheckupSync final : public node::Sync {
  public:
-  CheckupSync(DoctorSetup setup, std::shared_ptr<ClosedFirewalls> closed)
+  CheckupSync(DoctorSetup setup, std::shared_ptr<SharedFindings> closed)
       : setup_(std::move(setup)), closed_(std::move(closed)) {}
 
   Status run(const objects::View& view, bool) override {
@@ -88,6 +88,7 @@ class CheckupSync final : public node::Sync {
     const Findings failures = explain(prober_.failures(), setup_.node);
     if (!failures.empty() || !prober_.has_probe()) append(findings, closed_->get());
     append(findings, failures);
+    append(findings, setup_.of_ingress->get());
     // The tests take time, and a write needs the current Node.
     return publish(setup_.replica->view(), cards, condition_of(findings));
   }
@@ -196,7 +197,7 @@ class CheckupSync final : public node::Sync {
   }
 
   const DoctorSetup setup_;
-  const std::shared_ptr<ClosedFirewalls> closed_;
+  const std::shared_ptr<SharedFindings> closed_;
   node::Writer writer_{"network", setup_.writer};
   Prober prober_{setup_.node, *setup_.writer.clock};
   network::Table table_{"shoal-paths"};
@@ -213,7 +214,7 @@ class CheckupSync final : public node::Sync {
 std::vector<node::SyncSpec> doctor_syncs(const DoctorSetup& setup) {
   if (!setup.cni_config_dir.empty())
     (void)check_cni(setup.cni_config_dir, setup.node.pod_range.to_string(), true);
-  const auto closed = std::make_shared<ClosedFirewalls>();
+  const auto closed = std::make_shared<SharedFindings>();
   return {firewall_sync(setup, closed),
           {.name = "checkup",
            .sources = {cluster::members_prefix},

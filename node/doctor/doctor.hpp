@@ -4,9 +4,29 @@
 // tests the network with real packets, adapts to the MTU of paths, keeps the node's CNI file in the
 // first place, and writes the Node condition MachineProblem.
 
+#include <mutex>
+
+#include "node/doctor/rules/finding.hpp"
 #include "node/network/network.hpp"
 
 namespace shoal::doctor {
+
+// The findings of another Sync, which `checkup` publishes. Thread safe.
+class SharedFindings {
+ public:
+  Findings get() const {
+    const std::lock_guard lock(mutex_);
+    return findings_;
+  }
+  void set(Findings findings) {
+    const std::lock_guard lock(mutex_);
+    findings_ = std::move(findings);
+  }
+
+ private:
+  mutable std::mutex mutex_;
+  Findings findings_;
+};
 
 struct DoctorSetup {
   network::LocalNode node;
@@ -17,6 +37,7 @@ struct DoctorSetup {
   std::shared_ptr<network::MeasuredPaths> paths;
   const objects::LocalReplica* replica = nullptr;
   node::WriterSetup writer;
+  std::shared_ptr<const SharedFindings> of_ingress;  // not null
 };
 
 // Call this before pods start, because it puts the node's CNI file in the first place.

@@ -26,7 +26,7 @@ struct HealthCheckPorts : std::set<uint16_t> {
 
 class FirewallSync final : public node::Sync {
  public:
-  FirewallSync(DoctorSetup setup, std::shared_ptr<ClosedFirewalls> closed)
+  FirewallSync(DoctorSetup setup, std::shared_ptr<SharedFindings> closed)
       : setup_(std::move(setup)), closed_(std::move(closed)) {}
 
   Status run(const objects::View& view, bool verify) override {
@@ -87,7 +87,7 @@ class FirewallSync final : public node::Sync {
   }
 
   const DoctorSetup setup_;
-  const std::shared_ptr<ClosedFirewalls> closed_;
+  const std::shared_ptr<SharedFindings> closed_;
   network::FilterReader reader_;
   network::Table marks_{"shoal-firewall"};
   network::FirewalldEntries entries_;
@@ -96,7 +96,7 @@ class FirewallSync final : public node::Sync {
 
 }  // namespace
 
-node::SyncSpec firewall_sync(const DoctorSetup& setup, std::shared_ptr<ClosedFirewalls> closed) {
+node::SyncSpec firewall_sync(const DoctorSetup& setup, std::shared_ptr<SharedFindings> closed) {
   return {.name = "firewall",
           .sources = {cluster::members_prefix},
           .make = [=] { return std::make_unique<FirewallSync>(setup, closed); },

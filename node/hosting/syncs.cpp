@@ -73,14 +73,27 @@ SyncSpec drivers_of(const agent::AgentSetup& agent, const Options& options, cons
                                &clock, agent.runtime.ref, agent.pool});
 }
 
-std::vector<SyncSpec> network_and_doctor(const network::NetworkSetup& setup,
-                                         const Options& options) {
+doctor::Findings ingress_findings(const std::vector<std::string>& port_errors, const Status& start) {
+  doctor::Findings findings;
+  for (const auto& error : port_errors)
+    findings.push_back({"ingress", doctor::Finding::Level::error, "The Ingress " + error,
+                        "stop the program that `ss -ltnp` shows at this port, or move the Ingress "
+                        "with --listen-http and --listen-https"});
+  if (!start.ok() && findings.empty())
+    findings.push_back({"ingress", doctor::Finding::Level::error,
+                        "HAProxy does not start: " + start.message(),
+                        "see the events sync_failed and child_output in the log of this node"});
+  return findings;
+}
+
+std::vector<SyncSpec> network_and_doctor(const network::NetworkSetup& setup, const Options& options,
+                                         std::shared_ptr<const doctor::SharedFindings> of_ingress) {
   const bool has_cni = options.runtime == RuntimeChoice::cri;
   auto specs = network::network_syncs(setup);
   for (auto& spec :
        doctor::doctor_syncs({setup.node, options.open_firewall, options.cluster_cidr,
                              has_cni ? options.containers.cni_config_dir : "", options.resolv_conf,
-                             setup.paths, setup.replica, setup.writer}))
+                             setup.paths, setup.replica, setup.writer, of_ingress}))
     specs.push_back(std::move(spec));
   return specs;
 }
@@ -95,11 +108,12 @@ Result<std::unique_ptr<Syncs>> open_syncs(const Options& options, const SyncSetu
   const agent::AgentSetup& own = agents.own_setup();
   std::vector<SyncSpec> specs;
   const WriterSetup writer{options.name, own.writer, &clock};
+  const auto of_ingress = std::make_shared<doctor::SharedFindings>();
   if (options.manage_network) {
     SHOAL_ASSIGN(const auto node, local_node(options, own.pod_cidr));
     specs = network_and_doctor({node, &state.store().window(), writer, own.runtime.ref,
                                 setup.replica, setup.catch_up, own.policy_gate},
-                               options);
+                               options, of_ingress);
     if (!state.self().worker)
       specs.push_back(
           network::api_address_sync({node, options.listen_api.port, public_ports(options),
@@ -112,6 +126,9 @@ Result<std::unique_ptr<Syncs>> open_syncs(const Options& options, const SyncSetu
   }
   if (!state.self().worker) specs.push_back(acme::issuer_sync(writer));
   if (options.serves_ingress()) {
+    const auto on_result = [of_ingress](const auto& port_errors, const Status& start) {
+      of_ingress->set(ingress_findings(port_errors, start));
+    };
     specs.push_back(network::ingress_sync({ingress_addresses(options),
                                            {options.name, options.zone},
                                            options.manage_network,
@@ -120,7 +137,7 @@ Result<std::unique_ptr<Syncs>> open_syncs(const Options& options, const SyncSetu
                                            writer,
                                            &state.store().window(),
                                            &clock,
-                                           setup.metrics}));
+                                           setup.metrics, on_result}));
   } else {
     remove_child(options.data_dir, "ingress");
     const network::IngressMeasures unused(*setup.metrics);

@@ -5,7 +5,6 @@
 
 #include "node/child/child.hpp"
 #include "node/ingress/config/certificate_list.hpp"
-#include "node/ingress/config/pacing.hpp"
 #include "node/ingress/config/routes.hpp"
 #include "node/ingress/ingress_measures.hpp"
 
@@ -20,8 +19,7 @@ struct HaproxySetup {
   metrics::Registry* metrics = nullptr;  // must outlive the object
   std::function<void()> on_exit = {};    // called on another thread when a process has ended
   std::string program = haproxy_path;
-  uint64_t open_files_max = 1 << 20;  // HAProxy uses no more, even if its limit is higher
-  size_t draining_of_namespace_max = haproxy::ReloadPacer::young_max;
+  Duration reload_interval = 1s;  // from the end of a reload to the start of the next one
 };
 
 class Haproxy {
@@ -45,13 +43,13 @@ class Haproxy {
   // After an error, the previous configuration stays in use.
   Status update(const objects::View& view, const Wanted& wanted);
   // Whether a change has to wait for the pause after the previous one. Call update() again soon.
-  // A change that the ReloadPacer delays does not count; a later update() makes it.
   bool waits() const { return may_differ_ || must_reload_ || certificates_changed_; }
-  // Kills a process that has not answered three calls in a row. Call this every few seconds.
+  // Kills a process that has not answered three calls in a row, and tries the missing ports again.
+  // Call this every few seconds.
   void check_health();
   const std::set<haproxy::ClosedObject>& closed_objects() const { return closed_; }
-  // One object of each namespace whose changes wait for the ReloadPacer.
-  const std::set<haproxy::ClosedObject>& delayed_objects() const { return delayed_objects_; }
+  // An error for each socket that cannot be opened. HAProxy serves the others.
+  const std::vector<std::string>& port_errors() const { return port_errors_; }
   uid_t user_id() const { return child_->user_id(); }
 
  private:
@@ -61,43 +59,42 @@ class Haproxy {
     haproxy::Routes routes;
     haproxy::CertificateList certificates;
     std::string challenges;
-    Namespaces namespaces;  // that had routes when it started
-    std::string program_version = {};
+    std::string program_version;
     std::map<std::string, std::string> refused_digests = {};  // by namespace
-    // The certificates for which a command has failed, with their namespaces. By file.
-    std::map<std::string, std::string> failed_certificates = {};
   };
 
   bool change_at_runtime(const Wanted& wanted);
   bool change_certificates(const Wanted& wanted);
+  bool change_routes(const objects::View& view, const Wanted& wanted, const haproxy::Config& config,
+                     bool even_partly);
   bool send_all(const std::vector<std::string>& commands);
   bool send(const std::string& request);
-  Status change_routes(const objects::View& view, const Wanted& wanted);
-  Namespaces other_payers(const haproxy::Config& config, const Wanted& wanted) const;
-  Status reload(const objects::View& view, const Wanted& wanted, const haproxy::Config& config,
-                const haproxy::Spares& spares);
-  void note_installed(const haproxy::Config& config, const haproxy::RouteChange& change);
+  bool is_outdated(const haproxy::Config& config, const Wanted& wanted) const;
+  Status reload(const objects::View& view, const Wanted& wanted, const haproxy::Config& config);
+  void note_installed(const haproxy::Config& config);
   haproxy::Config render(const objects::View& view, const Wanted& wanted,
                          const Namespaces& closed) const;
+  std::vector<routing::ListenerPort> open_ports();
   Result<Installed> write_files(const haproxy::Config& config, const Wanted& wanted,
-                                const Namespaces& closed, const haproxy::Spares& spares);
-  Status start(const haproxy::Config& config, const Wanted& wanted, const haproxy::Spares& spares);
+                                const Namespaces& closed);
+  Status start(const haproxy::Config& config, const Wanted& wanted);
   Result<Namespaces> find_refused(const objects::View& view, const Wanted& wanted,
                                   Namespaces suspects);
 
   const std::string program_;
   const haproxy::Settings settings_;
+  const Duration reload_interval_;
   const uint32_t seed_;
   const std::unique_ptr<node::Child> child_;
   const IngressMeasures measures_;
   std::optional<Installed> installed_;
   std::set<std::string> used_services_, changed_services_;
   Namespaces refused_, over_limit_;
-  haproxy::ReloadPacer pacer_;
-  Namespaces delayed_payers_;  // see RouteChange::payers
-  std::set<haproxy::ClosedObject> closed_, delayed_objects_;
+  std::set<haproxy::ClosedObject> closed_;
+  std::vector<std::string> port_errors_;
+  Status failure_;  // of the last reload
   bool may_differ_ = true, must_reload_ = true, certificates_changed_ = false;
-  MonoTime next_reload_{};
+  MonoTime next_reload_{}, next_maps_{};
   int unanswered_ = 0;
 };
 

@@ -16,7 +16,6 @@ constexpr Duration issued_life = std::chrono::hours(30 * 24),
 constexpr size_t pem_bytes_max = 30'000;      // a command must fit into one buffer of HAProxy
 constexpr size_t public_key_bytes_max = 600;  // a larger key makes handshakes stall other hosts
 constexpr size_t chain_length_max = 10;
-constexpr int changes_of_namespace_max = 20;  // in one call
 
 // HAProxy decodes the chain for each of up to 1,000 entries, whenever it starts.
 Result<std::string> print_chain(std::string_view chain) {
@@ -85,21 +84,12 @@ haproxy::CertificateList HostCertificates::list(const objects::View& view,
   if (std::exchange(authority_, signer_text) != signer_text)
     for (auto& [key, entry] : entries_) entry.issued = {};
   auto before = std::exchange(entries_, {});
-  // The first list replaces the certificates of a running HAProxy, so it must be complete.
-  const bool is_first = !std::exchange(has_listed_, true);
-  std::map<std::string, int> changes;
-  is_complete_ = true;
-  const auto may_change = [&](const haproxy::CertificateUse& use) {
-    const bool may = is_first || ++changes[use.namespace_] <= changes_of_namespace_max;
-    is_complete_ &= may;
-    return may;
-  };
   const objects::Quarantine quarantine(view, "ingress");
   const auto has_secret = [&](const routing::Tls& tls) {
     return !tls.secret.empty() && !quarantine.skips(key_of_secret(tls)) &&
            view.get<core::Secret>(tls.secret_namespace, tls.secret);
   };
-  const auto pem_for = [&](const haproxy::CertificateUse& use) -> std::optional<std::string> {
+  const auto pem_for = [&](const haproxy::CertificateUse& use) {
     std::string key = use.issued ? "" : key_of_secret(*use.tls);
     if (use.issued)
       for (const auto& name : use.hosts) key += name + " ";
@@ -110,24 +100,19 @@ haproxy::CertificateList HostCertificates::list(const objects::View& view,
       log_error("ingress_certificate_failed",
                 {{"host", use.hosts[0]}, {"error", pem.status().message()}});
     };
-    const auto unchanged = [&] {
-      return entry.pem.empty() ? std::nullopt : std::optional(entry.pem);
-    };
     if (!use.issued) {
       const WorkMark mark = quarantine.mark(key);
       const auto secret = view.get<core::Secret>(use.tls->secret_namespace, use.tls->secret);
       if (entry.revision == secret.revision) return entry.pem;
-      if (!may_change(use)) return unchanged();
       entry.revision = secret.revision;
       replace(pem_of(*secret));
     } else if (authority && std::chrono::abs(now - entry.issued) > reissue_after) {
-      if (!may_change(use)) return unchanged();
       entry.issued = now;
       replace(issue_for(use.hosts, signer, now));
     }
     return entry.pem;
   };
-  return listed_ = haproxy::list_certificates(hosts, has_secret, pem_for, listed_);
+  return haproxy::list_certificates(hosts, has_secret, pem_for);
 }
 
 }  // namespace shoal::network

@@ -13,9 +13,6 @@ class HostCertificates {
   // certificate that works. Issues a certificate anew after a day. `authority` may be missing.
   haproxy::CertificateList list(const objects::View& view, const routing::Hosts& hosts,
                                 const std::optional<tls::KeyPair>& authority, WallTime now);
-  // After the first call, list() checks or issues only a few certificates of each namespace. This
-  // returns false if it has left some for the next call.
-  bool is_complete() const { return is_complete_; }
 
  private:
   struct Entry {
@@ -26,8 +23,6 @@ class HostCertificates {
 
   std::string authority_;                 // that has issued the entries
   std::map<std::string, Entry> entries_;  // by the key of the Secret, or by the hosts
-  haproxy::CertificateList listed_;
-  bool has_listed_ = false, is_complete_ = true;
 };
 
 }  // namespace shoal::network

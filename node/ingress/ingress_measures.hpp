@@ -23,15 +23,12 @@ struct IngressMeasures {
                                    "Connections of clients to the newest HAProxy process")),
         closed_namespaces(registry.gauge("shoal_ingress_closed_namespaces",
                                          "Namespaces with routes that answer 503, because they are "
-                                         "too many or HAProxy refuses them")),
-        delayed_namespaces(
-            registry.gauge("shoal_ingress_delayed_namespaces",
-                           "Namespaces with a change that waits for a reload of HAProxy")) {}
+                                         "too many or HAProxy refuses them")) {}
 
   metrics::Family<metrics::Counter>& requests;
   metrics::Family<metrics::Histogram>& durations;
   metrics::Counter& reloads;
-  metrics::Gauge &connections, &closed_namespaces, &delayed_namespaces;
+  metrics::Gauge &connections, &closed_namespaces;
 };
 
 }  // namespace shoal::network

@@ -45,34 +45,15 @@ controllers::About about_closed(const haproxy::ClosedObject& object) {
           object.kind, object.namespace_, object.name, object.uid};
 }
 
-const char* advice_for(haproxy::ClosedObject::Cause cause) {
-  using enum haproxy::ClosedObject::Cause;
-  if (cause == refused)
-    return "All requests get status 503, because HAProxy has refused a route or a certificate "
-           "of this namespace. Undo the last change, or ask an administrator for the log "
-           "event ingress_routes_closed";
-  if (cause == passwords)
-    return "Requests get status 503, because HAProxy would need too long for the password hashes "
-           "of this namespace when it starts. Use fewer users, a lower bcrypt cost, or $apr1$ "
-           "hashes (htpasswd -m), which do not count";
-  if (cause == request_work)
-    return "Some requests get status 503, because the regular expressions and other tests of this "
-           "namespace could take too long for one request. Use fewer or simpler expressions, "
-           "replace some with prefixes, or spread them over hosts of this namespace";
-  return "Some requests get status 503, because the namespace or the listener has too many "
-         "rules. Remove hosts, paths or backends, or move some to another namespace";
-}
-
 objects::Report why_closed(const haproxy::ClosedObject& object) {
-  return {true, "RouteClosed", advice_for(object.cause)};
-}
-
-objects::Report why_delayed() {
-  return {true, "ReloadDelayed",
-          "A change of this route needs a reload of HAProxy, which must wait because replaced "
-          "processes still have connections: for up to 2 minutes, or for up to an hour if this "
-          "namespace has caused 24 reloads in a day. Rules that the change adds or restricts may "
-          "answer 503 meanwhile. Change filters, annotations and header matches less often"};
+  return {true, "RouteClosed",
+          object.is_refused
+              ? "All requests get status 503, because HAProxy has refused a route or a certificate "
+                "of this namespace. Undo the last change, or ask an administrator for the log "
+                "event ingress_routes_closed"
+              : "Some requests get status 503, because this object or one of its hosts has too "
+                "many rules. Remove matches, filters or backends, or move some to another object "
+                "and host"};
 }
 
 class IngressSync final : public node::Sync {
@@ -82,8 +63,10 @@ class IngressSync final : public node::Sync {
 
   Status run(const objects::View& view, bool verify) override {
     if (!proxy_) {
-      SHOAL_ASSIGN(proxy_, Haproxy::open({setup_.addresses, setup_.data_dir, setup_.access_log,
-                                          setup_.metrics, wake_}));
+      auto opened = Haproxy::open(
+          {setup_.addresses, setup_.data_dir, setup_.access_log, setup_.metrics, wake_});
+      if (!opened.ok()) setup_.on_result({}, opened.status());
+      SHOAL_ASSIGN(proxy_, std::move(opened));
     }
     // First, because the update may remove these endpoints from the index.
     const auto suspects = read_dead_nodes(view);
@@ -92,9 +75,9 @@ class IngressSync final : public node::Sync {
     read_routes(view);
     if (verify) proxy_->check_health();
     const Status updated = proxy_->update(view, wanted_);
-    in_progress_ = updated.ok() && (proxy_->waits() || !certificates_.is_complete());
+    in_progress_ = updated.ok() && proxy_->waits();
+    setup_.on_result(proxy_->port_errors(), updated);
     report_closed_routes(view);
-    report_delays(view);
     // The cluster knows only that shoald is silent there. The pods may still answer.
     if (const size_t count = end_connections_to_silent(suspects, proxy_->user_id()))
       log_info("ingress_connections_ended", {{"count", count}});
@@ -124,18 +107,11 @@ class IngressSync final : public node::Sync {
         writer_.report(view, about_closed(object), why_closed(object));
   }
 
-  // Each node has its own processes, and so its own delays.
-  void report_delays(const objects::View& view) {
-    const auto before = std::exchange(reported_delays_, proxy_->delayed_objects());
-    for (const auto& object : reported_delays_)
-      if (!before.contains(object)) writer_.report(view, about_closed(object), why_delayed());
-  }
-
   void read_routes(const objects::View& view) {
     const auto table = routing::Table::of(view);
     const Revision secrets = std::max(last_change_of(view, "/secrets/"),
                                       last_change_of(view, objects::quarantines_prefix));
-    if (table == wanted_.table && secrets == secrets_read_ && certificates_.is_complete() &&
+    if (table == wanted_.table && secrets == secrets_read_ &&
         std::chrono::abs(now() - refreshed_) < refresh_every)
       return;
     secrets_read_ = secrets;
@@ -200,7 +176,7 @@ class IngressSync final : public node::Sync {
   HostCertificates certificates_;
   Haproxy::Wanted wanted_;
   std::unique_ptr<Haproxy> proxy_;
-  std::set<haproxy::ClosedObject> reported_, reported_delays_;
+  std::set<haproxy::ClosedObject> reported_;
   MonoTime next_report_{};
   bool in_progress_ = false;
 };

@@ -20,6 +20,8 @@ struct IngressSetup {
   const store::WatchWindow* window = nullptr;
   const Clock* clock = nullptr;
   metrics::Registry* metrics = nullptr;
+  // After each run, this gets the ports that cannot be opened, and the result of the last start.
+  std::function<void(const std::vector<std::string>& port_errors, const Status& start)> on_result;
 };
 
 node::SyncSpec ingress_sync(IngressSetup setup);

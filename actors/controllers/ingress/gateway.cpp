@@ -282,12 +282,11 @@ void enqueue_gateways_and_routes(const ObjectChange& seen, const View& view,
   enqueue_routes("", view, out);
 }
 
-// A host's owner may have changed, or the number of regular expressions in a namespace.
+// A host's owner may have changed.
 void enqueue_for_hosts(const ObjectChange& seen, const View& view, std::vector<ObjectName>& out) {
   if (is_irrelevant(seen)) return;
   enqueue_gateways(seen, view, out);
-  for (const auto* text : {R"("hostnames")", R"("RegularExpression")"})
-    enqueue_routes(text, view, out);
+  enqueue_routes(R"("hostnames")", view, out);
 }
 
 void enqueue_users(const ObjectChange& seen, const View& view, std::vector<ObjectName>& out) {

@@ -23,6 +23,14 @@ void enqueue_for_node(const ObjectChange& seen, const objects::View& view,
   if (serving_address(seen.before) != serving_address(seen.after)) enqueue_all(seen, view, out);
 }
 
+// A label of the namespace allows all regular expressions.
+void enqueue_for_namespace_label(const ObjectChange& seen, const objects::View& view,
+                                 std::vector<ObjectName>& out) {
+  for (const auto& each : view.list<networking::Ingress>(seen.metadata().name))
+    out.push_back({&objects::View::kind_of<networking::Ingress>(), each->metadata.namespace_,
+                   each->metadata.name});
+}
+
 // The Secret may hold passwords.
 void enqueue_for_secret(const ObjectChange& seen, const objects::View& view,
                         std::vector<ObjectName>& out) {
@@ -78,7 +86,7 @@ objects::Plan IngressController::reconcile(const Observed& observed, const Input
 
 std::vector<Watch> IngressController::watches() {
   return {watch<core::Node>(enqueue_for_node), watch<networking::IngressClass>(enqueue_all),
-          watch<core::Secret>(enqueue_for_secret)};
+          watch<core::Secret>(enqueue_for_secret), watch<core::Namespace>(enqueue_for_namespace_label)};
 }
 
 }  // namespace shoal::controllers

@@ -1,6 +1,6 @@
 // The plugin HostOwnership, which Kubernetes does not have. The oldest object gets a
 // host, so an update of an old object could otherwise take any host from another namespace. It also
-// warns of annotations that close an Ingress.
+// checks the limits of an Ingress, and warns of annotations that close one.
 //
 // A route gets a host through a listener without a host name. Concurrent updates of the route and
 // of the Gateway could each pass on a view without the other one, and take a host together. Each
@@ -15,20 +15,27 @@
 #include "actors/routing/reuse.hpp"
 #include "actors/routing/serving_nodes.hpp"
 #include "actors/writes/admission/plugins.hpp"
-#include "storage/objects/codec.hpp"
+#include "schema/kinds/networking/networking.hpp"
 
 namespace shoal::api {
 namespace {
 
-void warn_of_closed_routes(AdmissionRequest& request) {
-  const auto& metadata = objects::metadata_of(request.kind, *request.object);
-  const auto annotations = routing::read_annotations(metadata);
-  if (annotations.closed_because.empty()) return;
+Status check_served_ingress(AdmissionRequest& request) {
+  const auto& ingress = request.object->as<networking::Ingress>();
+  const auto closed_because = routing::read_annotations(ingress.metadata).closed_because;
+  const std::string limit = routing::exceeded_limit(ingress.spec);
+  if (closed_because.empty() && limit.empty()) return {};
   routing::Hosts alone;
   alone.add(request.view, *request.object);
-  if (alone.ingresses.empty() || !request.view.derived<routing::ServingNodes>()->exist) return;
+  if (alone.ingresses.empty() || !request.view.derived<routing::ServingNodes>()->exist) return {};
+  // The finalizers of a stored Ingress must remain removable.
+  const bool keeps_spec =
+      request.old && request.old->as<networking::Ingress>().spec == ingress.spec;
+  if (!limit.empty() && !keeps_spec)
+    return refuse(request, limit + "; split it into several Ingresses");
   request.planned.warnings.push_back("all requests for this Ingress get status 503, because " +
-                                     annotations.closed_because[0]);
+                                     (limit.empty() ? closed_because[0] : limit));
+  return {};
 }
 
 // The counters belong to the namespace of the Gateway. Any tenant can name a Gateway in a route, so
@@ -131,7 +138,7 @@ Status check_host_ownership(AdmissionRequest& request) {
   const auto& kind = request.kind;
   if (!has_hosts(kind)) return {};
   if (kind.plural == "ingresses" && request.object && request.subresource.empty())
-    warn_of_closed_routes(request);
+    SHOAL_TRY(check_served_ingress(request));
   if (request.action != Action::update) return {};
   // A status update can change annotations, and with them the class of an Ingress.
   if (!request.subresource.empty() && request.subresource != "status") return {};

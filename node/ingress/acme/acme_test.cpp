@@ -64,35 +64,19 @@ data: {far: "9999-01-01T00:00:00Z 2000000h", damaged: 3m})");
   EXPECT_FALSE(read_pause(view, "damaged", now));
 }
 
-TEST_F(Acme, stores_the_times_of_orders) {
-  controllers::testing::Stage stage{std::span<const controllers::ControllerRow>()};
-  auto& model = stage.world().model();
-  const WallTime now(500'000h);
-  const OrderTimes times{{"a", now}, {"a", now + 1s}, {"b", now}};
-  auto plan = plan_order_times(model.view(), times);
-  auto& write = plan.units.at(0).operations.at(0);
-  model.put(*write.kind, std::move(write.object));
-  EXPECT_EQ(read_order_times(model.view()), times);
-  EXPECT_TRUE(plan_order_times(model.view(), times).empty());
-}
-
 TEST_F(Acme, never_writes_to_another_namespace) {
   routing::Hosts hosts;
   hosts.all["a.test"].tls = {"victim", "tls", true, false, "thief"};
   EXPECT_FALSE(wanted_certificates(hosts).begin()->second.problem.ok());
 }
 
-TEST_F(Acme, reports_the_hosts_beyond_the_limit_of_a_namespace_once) {
+TEST_F(Acme, reports_the_hosts_of_an_object_that_cannot_be_ordered_once) {
   routing::Hosts hosts;
   for (int i = 0; i < 3000; ++i)
-    hosts.all[std::to_string(i) + ".test"].tls = {"e", std::to_string(i), true, true, "e"};
-  std::vector<std::string> problems;
+    hosts.all[std::to_string(i) + ".test"].tls = {"e", "", true, true, "e", "web"};
   const auto all = wanted_certificates(hosts);
-  for (const auto& [id, wanted] : all)
-    if (!wanted.problem.ok()) problems.push_back(wanted.problem.message());
-  EXPECT_EQ(all.size(), 2500u + 1);
-  ASSERT_EQ(problems.size(), 1u);
-  EXPECT_NE(problems[0].find("more than 2500 hosts"), std::string::npos);
+  ASSERT_EQ(all.size(), 1u);
+  EXPECT_NE(all.begin()->second.problem.message().find("name of a Secret"), std::string::npos);
 }
 
 TEST_F(Acme, does_not_take_an_invalid_host_for_the_secret_of_another_namespace) {

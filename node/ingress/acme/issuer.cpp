@@ -1,6 +1,6 @@
 #include "node/ingress/acme/issuer.hpp"
 
-#include <deque>
+#include <algorithm>
 #include <future>
 
 #include "actors/net/client/proxy.hpp"
@@ -16,10 +16,7 @@ namespace shoal::acme {
 namespace {
 
 constexpr const char* shard = "ingress-0";
-constexpr size_t concurrent_orders_max = 8, concurrent_orders_of_namespace_max = 2;
-// All namespaces share the rate limits of one account.
-constexpr size_t hourly_orders_of_namespace_max = 50;
-constexpr int checks_of_namespace_max = 20;  // of Secrets in one run
+constexpr size_t concurrent_orders_max = 8;
 constexpr size_t answer_bytes_max = 256 * 1024;
 constexpr Duration order_timeout = 10min, write_again_after = 3s;
 
@@ -52,29 +49,21 @@ class Issuer final : public node::Sync {
  public:
   explicit Issuer(node::WriterSetup setup) : setup_(std::move(setup)) {}
 
-  bool in_progress() const override { return !orders_.empty() || has_written_ || has_deferred_; }
+  bool in_progress() const override { return orders_ > 0 || has_written_; }
 
   Status run(const objects::View& view, bool) override {
     now_ = setup_.clock->mono();
-    // A new epoch means that another issuer may have begun orders.
-    const auto previous_epoch = std::exchange(epoch_, view.snapshot().shard_epoch(shard));
-    writer_.fence({shard, epoch_});
-    if (previous_epoch != epoch_) recent_orders_ = read_order_times(view);
-    has_written_ = has_deferred_ = false;
+    writer_.fence({shard, view.snapshot().shard_epoch(shard)});
+    has_written_ = false;
     std::map<std::string, Wanted> all;
     const bool is_host = view.snapshot().shard_host(shard) == setup_.node;
     if (is_host) all = wanted_certificates(*routing::Hosts::of(view));
     std::erase_if(jobs_, [&](const auto& each) { return !all.contains(each.first); });
-    std::erase_if(recent_orders_, [&](const auto& each) {
-      return std::chrono::abs(true_clock_of(*setup_.clock).wall() - each.second) > 1h;
-    });
-    orders_.clear();
-    for (const auto& [id, job] : jobs_)
-      if (job.order) orders_.insert(all.at(id).namespace_);
+    orders_ = std::ranges::count_if(jobs_,
+                                    [](const auto& each) { return each.second.order.has_value(); });
     const auto read = read_config(view);
     const Config config = read.ok() ? *read : Config();
     const objects::Quarantine quarantine(view, "acme");
-    waiting_.clear();
     for (const auto& [id, wanted] : all) {
       const std::string key = key_of_requester(wanted);
       if (quarantine.skips(key)) continue;
@@ -84,55 +73,19 @@ class Issuer final : public node::Sync {
       const Status status = advance(view, wanted, read.ok() ? wanted.problem : read.status(), job);
       if (!status.ok()) fail(view, wanted, status, job);
     }
-    begin_orders(view, quarantine);
-    return is_host ? store_limits(view) : Status();
+    return is_host ? store_pauses(view) : Status();
   }
 
  private:
-  // The smallest one gets the next order: the namespace with the fewest orders in progress, and of
-  // those the one whose last order is the oldest.
-  using Turn = std::tuple<size_t, WallTime, std::string>;
-
-  Turn turn_of(const std::string& namespace_) const {
-    const auto [first, end] = recent_orders_.equal_range(namespace_);
-    return {orders_.count(namespace_), first == end ? WallTime() : std::prev(end)->second,
-            namespace_};
-  }
-
-  void begin_orders(const objects::View& view, const objects::Quarantine& quarantine) {
-    std::set<Turn> turns;
-    std::map<std::string, int> checks;
-    for (const auto& [namespace_, jobs] : waiting_) turns.insert(turn_of(namespace_));
-    while (!turns.empty() && orders_.size() < concurrent_orders_max) {
-      const auto [running, last_order, namespace_] = *turns.begin();
-      turns.erase(turns.begin());
-      if (running >= concurrent_orders_of_namespace_max) return;
-      auto& jobs = waiting_.at(namespace_);
-      const auto [wanted, job] = jobs.front();
-      jobs.pop_front();
-      const std::string key = key_of_requester(*wanted);
-      const WorkMark mark = quarantine.mark(key);
-      if (const Status status = begin_if_due(view, *wanted, *job); !status.ok())
-        fail(view, *wanted, status, *job);
-      if (jobs.empty()) continue;
-      if (++checks[namespace_] < checks_of_namespace_max)
-        turns.insert(turn_of(namespace_));
-      else
-        has_deferred_ = true;
-    }
-  }
-
-  Status store_limits(const objects::View& view) {
-    if (now_ - limits_written_ < write_again_after) return {};
+  Status store_pauses(const objects::View& view) {
+    if (now_ - pauses_written_ < write_again_after) return {};
     std::map<std::string, Pause> pauses;
     for (const auto& [id, job] : jobs_)
       if (job.pause) pauses[job.pause_key] = *job.pause;
-    for (const auto& plan : {plan_pauses(view, pauses), plan_order_times(view, recent_orders_)}) {
-      if (plan.empty()) continue;
-      limits_written_ = now_;
-      SHOAL_TRY(write(view, plan));
-    }
-    return {};
+    const auto plan = plan_pauses(view, pauses);
+    if (plan.empty()) return {};
+    pauses_written_ = now_;
+    return write(view, plan);
   }
 
   Job new_job(const objects::View& view, const Wanted& wanted, const Config& config,
@@ -158,20 +111,13 @@ class Issuer final : public node::Sync {
     if (now_ < job.not_before) return {};
     SHOAL_TRY(problem);
     if (job.order) return continue_order(job);
-    if (true_clock_of(*setup_.clock).wall() >= job.renew_at)
-      waiting_[wanted.namespace_].emplace_back(&wanted, &job);
-    return {};
-  }
-
-  Status begin_if_due(const objects::View& view, const Wanted& wanted, Job& job) {
+    const WallTime wall = true_clock_of(*setup_.clock).wall();
+    if (wall < job.renew_at || orders_ >= concurrent_orders_max) return {};
     SHOAL_ASSIGN(job.renew_at, renewal_time(view, wanted, job.config));
-    return true_clock_of(*setup_.clock).wall() < job.renew_at ? Status()
-                                                              : begin_order(view, wanted, job);
+    return wall < job.renew_at ? Status() : begin_order(view, job);
   }
 
-  Status begin_order(const objects::View& view, const Wanted& wanted, Job& job) {
-    if (recent_orders_.count(wanted.namespace_) >= hourly_orders_of_namespace_max)
-      return {Code::too_many_requests, "this namespace has begun too many orders within an hour"};
+  Status begin_order(const objects::View& view, Job& job) {
     SHOAL_ASSIGN(const auto key, tls::PrivateKey::generate());
     const auto account_key = read_account_key(view);
     if (account_key.status().code() == Code::not_found) {
@@ -183,8 +129,7 @@ class Issuer final : public node::Sync {
     job.order.emplace(Account{job.config.directory, job.config.email, *account_key}, job.hosts,
                       key);
     job.deadline = now_ + order_timeout;
-    orders_.insert(wanted.namespace_);
-    recent_orders_.emplace(wanted.namespace_, true_clock_of(*setup_.clock).wall());
+    ++orders_;
     return {};
   }
 
@@ -266,15 +211,11 @@ class Issuer final : public node::Sync {
   node::Writer writer_{"acme", setup_};
   http::Proxy client_;
   std::map<std::string, Job> jobs_;
-  OrderTimes recent_orders_;
-  MonoTime account_written_{}, limits_written_{};
+  MonoTime account_written_{}, pauses_written_{};
   // Of the current run.
   MonoTime now_{};
-  ShardEpoch epoch_;
-  std::multiset<std::string> orders_;  // the namespace of each order in progress
-  // By namespace: the jobs that may need an order.
-  std::map<std::string, std::deque<std::pair<const Wanted*, Job*>>> waiting_;
-  bool has_written_ = false, has_deferred_ = false;
+  size_t orders_ = 0;  // in progress
+  bool has_written_ = false;
 };
 
 }  // namespace

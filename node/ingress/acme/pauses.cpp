@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <sstream>
 
 #include "schema/base/sha256.hpp"
 #include "schema/kinds/core/core.hpp"
@@ -13,23 +12,7 @@ namespace shoal::acme {
 namespace {
 
 constexpr const char* pauses_name = "shoal-acme-pauses";
-constexpr const char* orders_name = "shoal-acme-orders";
-constexpr size_t pauses_max = 10'000, namespaces_max = 1'000;  // a ConfigMap holds 1 MiB
-
-using Entries = decltype(core::ConfigMap::data);
-
-objects::Plan plan_entries(const objects::View& view, const std::string& name, Entries entries) {
-  const auto before = view.get<core::ConfigMap>("kube-system", name);
-  auto map = before ? *before : core::ConfigMap();
-  if (map.data == entries) return {};
-  map.metadata.namespace_ = "kube-system";
-  map.metadata.name = name;
-  map.data = std::move(entries);
-  objects::Plan plan;
-  plan.units.push_back(objects::unit_of(before ? objects::update_of(map) : objects::create_of(map),
-                                        "remember the rate limits"));
-  return plan;
-}
+constexpr size_t pauses_max = 10'000;  // a ConfigMap holds 1 MiB
 
 }  // namespace
 
@@ -55,33 +38,21 @@ std::optional<Pause> read_pause(const objects::View& view, const std::string& ke
 }
 
 objects::Plan plan_pauses(const objects::View& view, const std::map<std::string, Pause>& pauses) {
-  Entries entries;
+  decltype(core::ConfigMap::data) entries;
   for (const auto& [key, pause] : pauses)
     if (entries.size() < pauses_max)
       entries[key] = api::Time::from_unix_ns(to_unix_ns(pause.until)).to_string() + " " +
                      api::Duration::from_ns(pause.backoff.count()).to_string();
-  return plan_entries(view, pauses_name, std::move(entries));
-}
-
-OrderTimes read_order_times(const objects::View& view) {
-  OrderTimes times;
-  const auto map = view.get<core::ConfigMap>("kube-system", orders_name);
-  if (!map) return times;
-  for (const auto& [namespace_, text] : map->data) {
-    std::istringstream words(text);
-    for (uint32_t unix_s = 0; words >> unix_s;) times.emplace(namespace_, WallTime(unix_s * 1s));
-  }
-  return times;
-}
-
-objects::Plan plan_order_times(const objects::View& view, const OrderTimes& times) {
-  Entries entries;
-  for (const auto& [namespace_, time] : times) {
-    if (entries.size() == namespaces_max && !entries.contains(namespace_)) break;
-    auto& text = entries[namespace_];
-    text += (text.empty() ? "" : " ") + std::to_string(time.time_since_epoch() / 1s);
-  }
-  return plan_entries(view, orders_name, std::move(entries));
+  const auto before = view.get<core::ConfigMap>("kube-system", pauses_name);
+  auto map = before ? *before : core::ConfigMap();
+  if (map.data == entries) return {};
+  map.metadata.namespace_ = "kube-system";
+  map.metadata.name = pauses_name;
+  map.data = std::move(entries);
+  objects::Plan plan;
+  plan.units.push_back(objects::unit_of(before ? objects::update_of(map) : objects::create_of(map),
+                                        "remember the pauses"));
+  return plan;
 }
 
 }  // namespace shoal::acme

@@ -1,7 +1,7 @@
 #pragma once
-// The pauses after failed orders, and the orders of the last hour. They are stored in the
-// ConfigMaps shoal-acme-pauses and shoal-acme-orders in kube-system, so that an issuer that
-// restarts or moves stays within the rate limits of the server. They have no effects.
+// The pauses after failed orders. They are stored in the ConfigMap kube-system/shoal-acme-pauses,
+// so that an issuer that restarts or moves stays within the rate limits of the server. These
+// functions have no effects.
 
 #include "node/ingress/acme/certificates.hpp"
 
@@ -19,12 +19,5 @@ std::string pause_key(const Wanted& wanted, const Config& config, Revision of_se
 std::optional<Pause> read_pause(const objects::View& view, const std::string& key, WallTime now);
 // Replaces all entries, of which it keeps 10,000. Empty if nothing changes.
 objects::Plan plan_pauses(const objects::View& view, const std::map<std::string, Pause>& pauses);
-
-// When the orders of each namespace began.
-using OrderTimes = std::multimap<std::string, WallTime>;
-// Ignores damaged entries.
-OrderTimes read_order_times(const objects::View& view);
-// Replaces all entries, and keeps those of 1,000 namespaces. Empty if nothing changes.
-objects::Plan plan_order_times(const objects::View& view, const OrderTimes& times);
 
 }  // namespace shoal::acme

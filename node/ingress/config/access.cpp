@@ -14,9 +14,6 @@ constexpr int password_bytes_max = 128;  // the cost of some hashes grows with i
 // With the limits of the annotation, the rewritten path fits into one buffer of HAProxy.
 constexpr int rewritten_path_bytes_max = 2048;
 constexpr int tracked_clients_max = 10'000;  // for each Ingress; the oldest entry is dropped
-// These count in the periods of the tables `namespaces` and `guessers`.
-constexpr int recent_hashes_max = 100;  // for each namespace
-constexpr int recent_guesses_max = 20;  // wrong passwords of one client for one Ingress
 
 std::string refusal(int status, const std::string& message, const std::string& condition = "") {
   return fmt::format("  http-request return status {} content-type text/plain string {}{}\n",
@@ -64,39 +61,20 @@ void add_limits(const routing::Access& access, AccessConfig& out) {
   out.rules += "  http-request track-sc0 src table " + table + "\n" + refusals + counting;
 }
 
-// Hashes take the time of threads that all tenants share. A namespace may therefore compute only a
-// few each second, and HAProxy remembers the credentials that were right. Clients that have sent a
-// wrong password get only half of these hashes, so that they cannot lock the other clients out.
+// HAProxy remembers the credentials that were right, so that it need not hash them each time.
 std::string login_lines(const routing::Access& access, const std::string& users_hash) {
   const bool by_address = access.address_or_password;
-  const std::string unchecked = fmt::format("{{ var(txn.login) -m found }} !known_login{}",
-                                            by_address ? " !allowed_source" : "");
-  const std::string too_many = "Too many attempts to log in";
-  std::string lines = fmt::format(
-      "  http-request set-var(txn.login) req.fhdr(authorization,1),concat({}),sha2,hex\n"
-      "  http-request set-var-fmt(txn.client) {}/%[src]\n"
-      "  acl known_login var(txn.login),in_table(logins) -m bool\n"
-      "  acl guesser var(txn.client),in_table(guessers) -m bool\n"
-      "  acl fast_guesser var(txn.client),table_gpc0_rate(guessers) ge {}\n",
-      users_hash, short_hash(access.ingress), recent_guesses_max);
-  lines += refusal(503, too_many,
-                   fmt::format("if {0} fast_guesser or {0} guesser {{ sc1_gpc0_rate ge {1} }} or "
-                               "{0} {{ sc1_gpc0_rate ge {2} }}",
-                               unchecked, recent_hashes_max / 2, recent_hashes_max));
   const auto& realm = access.basic_auth->realm;
-  return lines + fmt::format(
-                     "  http-request sc-inc-gpc0(1) if {0}\n"
-                     "  http-request set-var(txn.admitted) bool(1) if {1}known_login or "
-                     "{{ http_auth_pass -m len le {2} }} has_password\n"
-                     "  acl admitted var(txn.admitted) -m found\n"
-                     "  http-request track-sc2 var(txn.client) table guessers if !admitted {0}\n"
-                     "  http-request sc-inc-gpc0(2) if !admitted {0}\n"
-                     "  http-request auth realm {3} unless admitted\n"
-                     "  http-request track-sc2 var(txn.login) table logins{4}\n"
-                     "  http-request del-header authorization\n",
-                     unchecked, by_address ? "allowed_source or " : "", password_bytes_max,
-                     word(realm.empty() ? "Authentication required" : realm),
-                     by_address ? " unless allowed_source" : "");
+  return fmt::format(
+      "  http-request set-var(txn.login) req.fhdr(authorization,1),concat({}),sha2,hex\n"
+      "  acl known_login var(txn.login),in_table(logins) -m bool\n"
+      "  http-request auth realm {} unless {}known_login or "
+      "{{ http_auth_pass -m len le {} }} has_password\n"
+      "  http-request track-sc1 var(txn.login) table logins{}\n"
+      "  http-request del-header authorization\n",
+      users_hash, word(realm.empty() ? "Authentication required" : realm),
+      by_address ? "allowed_source or " : "", password_bytes_max,
+      by_address ? " unless allowed_source" : "");
 }
 
 bool is_for_lua(std::string_view hash) {
@@ -137,17 +115,6 @@ AccessConfig render_access(const routing::Access& access, const std::vector<rout
   add_limits(access, out);
   if (access.basic_auth) add_passwords(access, users, out);
   return out;
-}
-
-// The cost of bcrypt is one digit, and the other schemes have at most their default rounds.
-Duration hashing_at_start(const std::vector<routing::User>& users) {
-  Duration sum{};
-  for (const auto& [name, hash] : users)
-    if (hash.starts_with("$2"))
-      sum += 1ms * (1 << (hash[5] - '4'));
-    else if (!is_for_lua(hash))
-      sum += hash.starts_with("$1$") ? 200us : 2ms;
-  return sum;
 }
 
 // The expression needs no limit here, because it has just matched the same path within one.

@@ -7,9 +7,7 @@ namespace shoal::haproxy {
 
 struct AccessConfig {
   // The first lines of the rule's backends, each indented by two spaces. They may use the variables
-  // txn.host and txn.path (decoded). Several backends can have the same lines. The counter sc1
-  // already tracks the namespace; the lines use sc0 for the client and sc2 for the table `logins`
-  // or `guessers`.
+  // txn.host and txn.path (decoded). Several backends can have the same lines.
   std::string rules;
   // Whole sections, such as stick tables. Equal texts are written once.
   std::vector<std::string> sections;
@@ -17,9 +15,6 @@ struct AccessConfig {
 
 // `users` are those of Access::basic_auth. If that has none, the rule is closed.
 AccessConfig render_access(const routing::Access& access, const std::vector<routing::User>& users);
-
-// Returns the approximate time that HAProxy spends on the hashes of these users when it starts.
-Duration hashing_at_start(const std::vector<routing::User>& users);
 
 // For UrlChange::with_groups: returns lines that store the new path, encoded and without the query
 // of the request, in the variable txn.new_path.

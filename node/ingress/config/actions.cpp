@@ -10,14 +10,14 @@
 namespace shoal::haproxy {
 namespace {
 
-constexpr size_t actions_per_namespace_max = 1000, bytes_per_namespace_max = 4 << 20;
-// Each change of any namespace renders all rules.
-constexpr size_t rendered_bytes_per_namespace_max = 32 << 20;
+constexpr size_t actions_per_object_max = 1000, bytes_per_object_max = 4 << 20;
+// Each change renders all rules.
+constexpr size_t rendered_bytes_per_object_max = 16 << 20;
 constexpr int64_t timeout_ms_max = 2'000'000'000;  // HAProxy counts in 31 bits
 constexpr std::string_view no_backend = "The route has no valid backend";
-constexpr Refusal too_many_rules{503, "The namespace of this route has too many rules"},
+constexpr Refusal too_many_rules{503, "This route or its host has too many rules"},
     refused_namespace{503, "HAProxy has refused the routes of this namespace"},
-    must_wait{503, "This route has changed, and its namespace must wait for a reload"};
+    must_wait{503, "This route has changed, and HAProxy could not be reloaded"};
 constexpr std::string_view shared_route_line =
     "  http-request set-var(txn.route) var(txn.target),word(2,|)\n";
 
@@ -28,18 +28,6 @@ std::string set_text(std::string_view variable, std::string_view text) {
 std::string refusal_line(int status, std::string_view reason) {
   return fmt::format("  http-request return status {} content-type text/plain string {}\n", status,
                      word(std::string(reason) + "\n"));
-}
-
-// A namespace with a backend that hangs, or with many WebSockets, must leave room for the others.
-// It gets three quarters of the capacity, and a sixteenth once that much of it is in use.
-// HAProxy can forward `requests_max` requests at a time.
-std::string share_lines(uint64_t requests_max) {
-  return fmt::format(
-      "  http-request track-sc1 var(txn.route),word(1,/) table namespaces\n"
-      "  http-request return status 503 content-type text/plain string {0} "
-      "if {{ sc1_conn_cur gt {1} }} || {{ fe_conn(ingress) gt {1} }} {{ sc1_conn_cur gt {2} }}\n",
-      word("This namespace has too many requests in progress\n"), requests_max * 3 / 4,
-      requests_max / 16);
 }
 
 // Also matches X_User for X-User, because CGI and its successors do not tell them apart.
@@ -127,26 +115,21 @@ std::string server_options_of(const routing::Backend& backend, const ServicePort
   return options;
 }
 
-}  // namespace
-
-ClosedObject object_of(const routing::Rule& rule) {
+ClosedObject closed_object_of(const routing::Rule& rule, bool is_refused) {
   return {rule.namespace_, rule.object.substr(rule.object.find('/') + 1), std::string(rule.kind),
-          rule.uid};
+          rule.uid, is_refused};
 }
 
-Actions::Actions(const PasswordFiles& passwords, const Services& services, uint64_t requests_max,
-                 Config& config)
-    : passwords_(passwords),
-      services_(services),
-      share_lines_(share_lines(requests_max)),
-      config_(config) {
+}  // namespace
+
+Actions::Actions(const objects::View& view, const Services& services, Config& config)
+    : view_(view), services_(services), config_(config) {
   for (const auto& each : {no_match, invalid_match, too_complex, refused_namespace}) refusal(each);
   too_many_rules_ = refusal(too_many_rules);
   for (const int status : {500, 503}) shared_refusal(status);
-  config_.waiting_action = add(
-      {.lines = std::string(shared_route_line) + refusal_line(must_wait.status, must_wait.reason)});
+  config_.waiting_action = refusal(must_wait);
   config_.shared_lines =
-      std::string(shared_route_line) + share_lines_ +
+      std::string(shared_route_line) +
       "  http-request set-var(txn.service) var(txn.target),word(3,|)\n"
       "  use-server fallback if { stopping } { var(txn.target),word(4,|) -m str 1 }\n";
 }
@@ -155,7 +138,7 @@ const std::vector<WeightedAction>& Actions::of(const routing::Rule& rule,
                                                const routing::Match& match, bool fits_maps) {
   auto& found = by_match_[&match];
   if (!found.empty()) return found;
-  if (usage_[rule.namespace_].bytes > bytes_per_namespace_max)
+  if (usage_of(rule).bytes > bytes_per_object_max)
     found = {{over_limit(rule)}};
   else if (fits_maps && is_plain_rule(rule))
     found = {shared(rule)};
@@ -174,7 +157,7 @@ WeightedAction Actions::shared(const routing::Rule& rule) {
   config_.services.insert(backend->service);
   const auto* port = find_port(services_, *backend);
   if (!port) return {shared_refusal(backend->status_if_missing), 1, route};
-  Action action{rule.namespace_,
+  Action action{rule.object,
                 config_.shared_lines,
                 backend->service,
                 port->number,
@@ -191,15 +174,14 @@ std::string Actions::shared_refusal(int status) {
 
 std::vector<WeightedAction> Actions::render(const routing::Rule& rule,
                                             const routing::Match& match) {
-  const auto is_exhausted = [&usage = usage_[rule.namespace_]] {
-    return usage.rendered_bytes > rendered_bytes_per_namespace_max;
+  const auto is_exhausted = [&usage = usage_of(rule)] {
+    return usage.rendered_bytes > rendered_bytes_per_object_max;
   };
   if (is_exhausted()) return {{over_limit(rule)}};
-  if (const auto cause = access_of(rule).exceeded) return {{over_limit(rule, *cause)}};
   const auto of_rule = [&](Action action) {
-    action.namespace_ = rule.namespace_;
+    action.object = rule.object;
     action.lines += header_lines("http-after-response", rule.response);
-    return add(std::move(action), &rule, set_text("route", rule.object) + share_lines_,
+    return add(std::move(action), &rule, set_text("route", rule.object),
                &access_of(rule));
   };
   if (rule.url.redirect_status != 0) return {{of_rule({.lines = redirect_lines(rule.url, match)})}};
@@ -218,23 +200,15 @@ Actions::RenderedAccess& Actions::access_of(const routing::Rule& rule) {
   const auto [entry, is_new] = access_.try_emplace(rule.access.get());
   RenderedAccess& access = entry->second;
   if (!is_new || !rule.access) return access;
-  const PasswordFiles::File none{.fits = true};
-  const auto* file = rule.access->basic_auth ? passwords_.find(*rule.access->basic_auth) : &none;
-  if (file && file->fits)
-    access.config = render_access(*rule.access, file->users);
-  else
-    access.exceeded = file ? ClosedObject::Cause::passwords : ClosedObject::Cause::rules;
-  access.hash = access.exceeded ? "beyond a limit" : short_hash(access.config.rules);
-  Usage& usage = usage_[rule.namespace_];
+  std::vector<routing::User> users;
+  if (const auto& auth = rule.access->basic_auth)
+    if (auto read = routing::read_users(view_, *auth); read.ok()) users = std::move(*read);
+  access.config = render_access(*rule.access, users);
+  access.hash = short_hash(access.config.rules);
+  Usage& usage = usage_of(rule);
   usage.rendered_bytes += access.config.rules.size();
   for (const auto& section : access.config.sections) usage.rendered_bytes += section.size();
   return access;
-}
-
-std::string Actions::access_hash(const routing::Rule& rule) const {
-  if (!rule.access) return "";
-  const auto found = access_.find(rule.access.get());
-  return found == access_.end() ? "beyond a limit" : found->second.hash;
 }
 
 Action Actions::forwarding(const routing::Rule& rule, const routing::Match& match,
@@ -264,16 +238,17 @@ Action Actions::forwarding(const routing::Rule& rule, const routing::Match& matc
 std::string Actions::add(Action action, const routing::Rule* rule, const std::string& start,
                          RenderedAccess* access) {
   const std::string text =
-      fmt::format("{} {} {} {}\n{}{}{}", action.namespace_, action.service, action.port,
-                  action.server_options, start, access ? access->hash : "", action.lines);
+      fmt::format("{} {} {}\n{}{}{}", action.service, action.port, action.server_options, start,
+                  access ? access->hash : "", action.lines);
   const std::string name = short_hash(text);
-  Usage& usage = usage_[action.namespace_];
+  Usage of_refusal;
+  Usage& usage = rule ? usage_of(*rule) : of_refusal;
   if (!action.shared) usage.rendered_bytes += text.size();
   if (config_.actions.contains(name)) return name;
   const std::string_view guard = access ? std::string_view(access->config.rules) : "";
   if (rule) {
     usage.bytes += start.size() + guard.size() + action.lines.size();
-    if (++usage.actions > actions_per_namespace_max || usage.bytes > bytes_per_namespace_max)
+    if (++usage.actions > actions_per_object_max || usage.bytes > bytes_per_object_max)
       return over_limit(*rule);
   }
   if (access)
@@ -293,17 +268,13 @@ std::string Actions::redirect_to_https(uint16_t port) {
       {.lines = redirect_lines({.redirect_status = 308, .scheme = "https", .port = port}, {})});
 }
 
-std::string Actions::over_limit(const routing::Rule& rule, ClosedObject::Cause cause) {
-  ClosedObject object = object_of(rule);
-  object.cause = cause;
-  if (cause == ClosedObject::Cause::request_work || cause == ClosedObject::Cause::passwords)
-    config_.limited_versions.insert(rule.version);
-  config_.closed.insert(std::move(object));
+std::string Actions::over_limit(const routing::Rule& rule) {
+  config_.closed.insert(closed_object_of(rule, false));
   return too_many_rules_;
 }
 
 std::string Actions::refused(const routing::Rule& rule) {
-  over_limit(rule, ClosedObject::Cause::refused);
+  config_.closed.insert(closed_object_of(rule, true));
   return refusal(refused_namespace);
 }
 

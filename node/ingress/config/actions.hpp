@@ -7,7 +7,6 @@
 
 #include "node/ingress/config/access.hpp"
 #include "node/ingress/config/config.hpp"
-#include "node/ingress/config/password_files.hpp"
 
 namespace shoal::haproxy {
 
@@ -23,15 +22,13 @@ struct Refusal {
 };
 inline constexpr Refusal no_match{404, "No Ingress or route matches this request"},
     invalid_match{500, "The route has an invalid match"},
-    too_complex{500, "The request is too complex for a regular expression"},
-    too_slow{503, "Slow requests have used up the time for the rules of this host"};
+    too_complex{500, "The request is too complex for a regular expression"};
 
 class Actions {
  public:
   // All arguments must outlive the object. Adds all refusals, so that a change of the maps can
   // begin to use any of them.
-  Actions(const PasswordFiles& passwords, const Services& services, uint64_t requests_max,
-          Config& config);
+  Actions(const objects::View& view, const Services& services, Config& config);
 
   // Returns at least one action, each with a weight above 0. Only a match that `fits_maps` can get
   // a shared one.
@@ -41,12 +38,9 @@ class Actions {
   std::string refusal(const Refusal& refusal);
   std::string redirect_to_https(uint16_t port);
   // These two replace the actions of a rule, and add its object to Config::closed.
-  std::string over_limit(const routing::Rule& rule,
-                         ClosedObject::Cause cause = ClosedObject::Cause::rules);
+  std::string over_limit(const routing::Rule& rule);
   std::string refused(const routing::Rule& rule);
 
-  // Call this after of(). Empty only for a public rule.
-  std::string access_hash(const routing::Rule& rule) const;
   const std::set<std::string>& sections() const { return sections_; }
 
  private:
@@ -57,7 +51,6 @@ class Actions {
   struct RenderedAccess {
     AccessConfig config;  // its sections move to sections_ with the first action
     std::string hash;
-    std::optional<ClosedObject::Cause> exceeded;  // if its password file is beyond a limit
   };
 
   std::vector<WeightedAction> render(const routing::Rule& rule, const routing::Match& match);
@@ -65,22 +58,20 @@ class Actions {
   std::string shared_refusal(int status);
   Action forwarding(const routing::Rule& rule, const routing::Match& match,
                     const routing::Backend& backend);
+  Usage& usage_of(const routing::Rule& rule) { return usage_[{rule.kind, rule.object}]; }
   RenderedAccess& access_of(const routing::Rule& rule);
   // The lines of `access` come before those of the action, and `start` before both.
   std::string add(Action action, const routing::Rule* rule = nullptr, const std::string& start = "",
                   RenderedAccess* access = nullptr);
 
-  const PasswordFiles& passwords_;
+  const objects::View& view_;
   const Services& services_;
-  const std::string share_lines_;
   Config& config_;
   std::map<const routing::Match*, std::vector<WeightedAction>> by_match_;
   std::string too_many_rules_;  // the name of that refusal
   std::map<const routing::Access*, RenderedAccess> access_;
-  std::map<std::string, Usage> usage_;  // by namespace
+  std::map<std::pair<std::string_view, std::string_view>, Usage> usage_;  // by kind and object
   std::set<std::string> sections_;
 };
-
-ClosedObject object_of(const routing::Rule& rule);
 
 }  // namespace shoal::haproxy

@@ -10,16 +10,14 @@
 namespace shoal::haproxy {
 namespace {
 
-constexpr size_t hosts_per_entry_max = 100, entries_per_namespace_max = 1000;
+constexpr size_t hosts_per_entry_max = 100;
 constexpr size_t filter_bytes_max = 30'000, filters_max = 1000;  // of one line or command
-constexpr int changes_of_user_max = 20;
-constexpr size_t challenge_deletions_max = 100;  // each searches the whole map
 
 // A wildcard gets an entry of its own, which has room for its exceptions.
 std::vector<CertificateUse> group_hosts(
     const routing::Hosts& hosts, const std::function<bool(const routing::Tls&)>& has_secret) {
   std::vector<CertificateUse> uses;
-  std::map<std::string, size_t> open, count;  // indexes into `uses`, and entries by namespace
+  std::map<std::string, size_t> open;  // indexes into `uses`
   for (const auto& [name, host] : hosts.all) {
     if (!host.tls || !(name.empty() || is_host_or_wildcard(name))) continue;
     const auto& tls = *host.tls;
@@ -29,7 +27,6 @@ std::vector<CertificateUse> group_hosts(
         fmt::format("{} {} {}/{}", tls.object_namespace, alone ? name + "!" : "",
                     issued ? "" : tls.secret_namespace, issued ? tls.object_uid : tls.secret);
     if (!open.contains(key) || uses[open[key]].hosts.size() == hosts_per_entry_max) {
-      if (++count[tls.object_namespace] > entries_per_namespace_max) continue;
       open[key] = uses.size();
       uses.push_back({tls.object_namespace, &tls, issued});
     }
@@ -74,50 +71,16 @@ std::map<std::string, Exceptions> exceptions_by_wildcard(const routing::Hosts& h
   return all;
 }
 
-bool is_wildcard(const CertificateEntry& entry) {
-  return entry.filters.starts_with(" *");
-}
-
-// Each host comes with both namespaces of its entry, and a wildcard also with its exceptions.
-std::vector<std::string> uses_of(const CertificateEntry& entry) {
-  std::vector<std::string> uses;
-  for (const auto filter : split_at(entry.filters, is_wildcard(entry) ? '\n' : ' '))
-    if (!filter.empty())
-      uses.push_back(fmt::format("{} {} {}", filter, entry.user, entry.namespace_));
-  return uses;
-}
-
-// Adds the entries of `before` that serve hosts whose new entries are waiting. An entry must not
-// stay if one of its hosts is gone, because another namespace may have taken that.
-void keep_until_replaced(const CertificateList& before, const CertificateList& waiting,
-                         CertificateList& ready) {
-  if (waiting.empty()) return;
-  std::map<std::string, bool> is_served;
-  for (const auto* list : {&waiting, &std::as_const(ready)})
-    for (const auto& [file, entry] : *list)
-      for (const auto& use : uses_of(entry)) is_served[use] = list == &ready;
-  std::map<std::string, size_t> kept;
-  for (const auto& [file, entry] : before) {
-    const auto uses = uses_of(entry);
-    if (!std::ranges::all_of(uses, [&](const auto& use) { return is_served.contains(use); }) ||
-        std::ranges::all_of(uses, [&](const auto& use) { return is_served[use]; }) ||
-        ++kept[entry.user] > entries_per_namespace_max)
-      continue;
-    ready.emplace(file, entry);
-    for (const auto& use : uses) is_served[use] = true;
-  }
-}
-
 }  // namespace
 
 CertificateList list_certificates(const routing::Hosts& hosts,
                                   const std::function<bool(const routing::Tls&)>& has_secret,
-                                  const PemFor& pem_for, const CertificateList& before) {
+                                  const PemFor& pem_for) {
   auto exceptions = exceptions_by_wildcard(hosts);
-  CertificateList list, waiting;
+  CertificateList list;
   for (const auto& use : group_hosts(hosts, has_secret)) {
     const auto pem = pem_for(use);
-    if (pem && pem->empty()) continue;
+    if (pem.empty()) continue;
     std::string filters;
     const bool is_default = use.hosts[0].empty();
     for (const auto& name : use.hosts) filters += " " + (is_default ? "default.invalid" : name);
@@ -127,10 +90,8 @@ CertificateList list_certificates(const routing::Hosts& hosts,
       filters += *excluded;
     }
     const auto file = is_default ? CertificateList::default_file : short_hash(filters) + ".pem";
-    (pem ? list : waiting)[file] = {use.issued ? use.namespace_ : use.tls->secret_namespace,
-                                    filters, pem.value_or(""), use.namespace_};
+    list[file] = {use.issued ? use.namespace_ : use.tls->secret_namespace, filters, pem};
   }
-  keep_until_replaced(before, waiting, list);
   return list;
 }
 
@@ -154,23 +115,6 @@ std::string CertificateList::digest_of(const std::string& namespace_) const {
   for (const auto& [file, entry] : *this)
     if (entry.namespace_ == namespace_) parts += file + short_hash(entry.pem);
   return short_hash(parts);
-}
-
-// Wildcards get their turns first, because their old entries cannot stay if the exceptions change.
-bool defer_changes(const CertificateList& before, CertificateList& wanted) {
-  std::map<std::string, int> changes;
-  CertificateList waiting;
-  for (const bool wildcards : {true, false})
-    for (const auto& [file, entry] : wanted) {
-      if (is_wildcard(entry) != wildcards) continue;
-      const auto old = before.find(file);
-      if (file != wanted.default_file && (old == before.end() || old->second.pem != entry.pem) &&
-          ++changes[entry.user] > changes_of_user_max)
-        waiting.emplace(file, entry);
-    }
-  for (const auto& [file, entry] : waiting) wanted.erase(file);
-  keep_until_replaced(before, waiting, wanted);
-  return !waiting.empty();
 }
 
 // New entries come first, so that a host is never without a certificate in between.
@@ -211,19 +155,9 @@ std::vector<std::string> challenge_commands(std::string_view before, std::string
     if (!new_lines.contains(line))
       commands.push_back(
           fmt::format("del map {} {}", challenges_file, line.substr(0, line.find(' '))));
-  if (commands.size() <= challenge_deletions_max) {
-    for (const auto line : new_lines)
-      if (!old_lines.contains(line))
-        commands.push_back(fmt::format("add map {} {}", challenges_file, line));
-    return commands;
-  }
-  commands.clear();
-  for (const auto& [filled, cleared] : {std::pair{challenges_copy_file, challenges_file},
-                                        std::pair{challenges_file, challenges_copy_file}}) {
-    for (const auto line : new_lines)
-      commands.push_back(fmt::format("add map {} {}", filled, line));
-    commands.push_back(fmt::format("clear map {}", cleared));
-  }
+  for (const auto line : new_lines)
+    if (!old_lines.contains(line))
+      commands.push_back(fmt::format("add map {} {}", challenges_file, line));
   return commands;
 }
 

@@ -20,7 +20,7 @@ struct CertificateEntry {
   std::string namespace_;  // that has written the certificate, and is to blame for a bad one
   std::string filters;     // the names that it serves, as in a crt-list
   std::string pem;         // the chain and the key, without empty lines
-  std::string user = {};   // the namespace of the Ingress or Gateway
+};   // the namespace of the Ingress or Gateway
 };
 
 // By the name of the file, which changes with the filters.
@@ -33,19 +33,13 @@ struct CertificateList : std::map<std::string, CertificateEntry> {
   std::string digest_of(const std::string& namespace_) const;
 };
 
-// Returns an empty text if there is no usable certificate, and nothing if it does not know yet.
-using PemFor = std::function<std::optional<std::string>(const CertificateUse&)>;
+// Returns an empty text if there is no usable certificate.
+using PemFor = std::function<std::string(const CertificateUse&)>;
 
-// `has_secret` tells whether the Secret of a host exists. Each namespace gets at most 1,000
-// entries. Hosts whose certificates are not known yet keep their entries of `before`.
+// `has_secret` tells whether the Secret of a host exists.
 CertificateList list_certificates(const routing::Hosts& hosts,
                                   const std::function<bool(const routing::Tls&)>& has_secret,
-                                  const PemFor& pem_for, const CertificateList& before = {});
-
-// Limits the new and changed entries in `wanted` to a few for each user, so that the commands for
-// them do not delay other changes. The hosts of the others keep their entries of `before`. Returns
-// true if there are any.
-bool defer_changes(const CertificateList& before, CertificateList& wanted);
+                                  const PemFor& pem_for);
 
 // A request to the runtime API, and a text that its answer contains after a success.
 struct Command {
@@ -56,10 +50,7 @@ struct Command {
 std::vector<Command> certificate_commands(const CertificateList& before,
                                           const CertificateList& after);
 
-// Empty, except while commands replace the content of challenges_file.
-inline constexpr const char* challenges_copy_file = "challenges-copy.map";
-// The arguments are contents of challenges_file. HAProxy needs linear time for the commands, and
-// keeps answering for the hosts that are in both.
+// The arguments are contents of challenges_file.
 std::vector<std::string> challenge_commands(std::string_view before, std::string_view after);
 
 }  // namespace shoal::haproxy

@@ -7,7 +7,6 @@
 #include "actors/routing/acme_hosts.hpp"
 #include "node/ingress/config/access.hpp"
 #include "node/ingress/config/maps.hpp"
-#include "node/ingress/config/request_work.hpp"
 #include "node/ingress/config/sites.hpp"
 #include "node/ingress/config/text.hpp"
 
@@ -32,7 +31,6 @@ constexpr std::string_view global_section = R"(global
   ssl-load-extra-files none
   lua-load-per-thread requests.lua
   lua-load-per-thread access.lua
-  lua-load-per-thread time.lua
 )";
 
 constexpr std::string_view defaults_section = R"(
@@ -57,16 +55,8 @@ defaults
   srvtcpka-idle 5s
   srvtcpka-intvl 1s
 
-backend namespaces
-  stick-table type string len 64 size 100k expire 1m store conn_cur,gpc0_rate(5s)
-
 backend logins
   stick-table type string len 65 size 100k expire 10m
-
-backend guessers
-  stick-table type string len 80 size 100k expire 10m store gpc0_rate(5s)
-
-frontend ingress
 )";
 
 // The metrics come from the fields before "client" (access_log.hpp).
@@ -105,15 +95,9 @@ constexpr std::string_view checking_lines =
     "  http-request set-var(txn.host) 'req.fhdr(host),lower,regsub(\"\\.?(:[0-9]*)?$\",)'\n"
     "  http-request set-var(txn.scheme) ssl_fc,iif(https,http)\n"
     "  acl challenge path -m reg '^/\\.well-known/acme-challenge/[A-Za-z0-9_-]+$'\n"
-    "  acl has_account var(txn.account) -m found\n"
-    // challenge_commands() may empty one of the maps between two lookups.
     "  http-request set-var(txn.account) var(txn.host),map_str(challenges.map) if challenge\n"
-    "  http-request set-var(txn.account) var(txn.host),map_str(challenges-copy.map) "
-    "if challenge !has_account\n"
-    "  http-request set-var(txn.account) var(txn.host),map_str(challenges.map) "
-    "if challenge !has_account\n"
     "  http-request return status 200 content-type text/plain lf-string "
-    "'%[path,word(3,/)].%[var(txn.account)]' if has_account\n";
+    "'%[path,word(3,/)].%[var(txn.account)]' if { var(txn.account) -m found }\n";
 
 // Backends trust these headers, so clients must not set them, nor have the next proxy remove them
 // through Connection. After an upgrade to HTTP/2, requests would bypass the rules.
@@ -130,14 +114,10 @@ constexpr std::string_view header_lines_of_all =
     "  http-request add-header x-forwarded-proto %[var(txn.scheme)]\n";
 
 // An idle event stream is not of the first kind, for which one lost keepalive probe is the end.
-// txn.work is the input for request_time_lua().
 constexpr std::string_view choosing_lines =
     "  http-request set-var(txn.kind) str(-any)\n"
     "  http-request set-var(txn.kind) str(-get) if METH_GET !upgrade "
-    "!{ req.hdr(accept) -i -m beg text/event-stream }\n"
-    "  http-request set-var(txn.bytes) pathq,length if has_lines\n"
-    "  http-request set-var-fmt(txn.work) "
-    "%[var(txn.lines),word(3,|)]|%[src]|%[req.hdrs,length,add(txn.bytes)] if has_lines\n";
+    "!{ req.hdr(accept) -i -m beg text/event-stream }\n";
 
 constexpr std::string_view requests_lua = R"lua(local function byte_of(hex)
   return string.char(tonumber(hex, 16))
@@ -176,11 +156,13 @@ core.register_converters("without_prefix", function(path, count)
 end)
 )lua";
 
-std::string bind_lines(const Settings& settings, bool has_default_certificate) {
+}  // namespace
+
+std::string bind_lines(const std::vector<routing::ListenerPort>& sockets, int first_fd,
+                       bool has_default_certificate) {
   std::string out;
-  int descriptor = settings.first_socket_fd;
-  for (const auto& [port, address] : settings.ports) {
-    out += fmt::format("  bind fd@{} name {}", descriptor++, name_of(port));
+  for (const auto& port : sockets) {
+    out += fmt::format("  bind fd@{} name {}", first_fd++, name_of(port));
     if (port.secure)
       out += fmt::format(" ssl crt-list {} alpn h2,http/1.1{}", certificate_list_file,
                          has_default_certificate ? "" : " strict-sni");
@@ -188,8 +170,6 @@ std::string bind_lines(const Settings& settings, bool has_default_certificate) {
   }
   return out;
 }
-
-}  // namespace
 
 bool same_for_config(const std::vector<ServicePort>& a, const std::vector<ServicePort>& b) {
   return std::ranges::equal(a, b, [](const ServicePort& x, const ServicePort& y) {
@@ -202,7 +182,7 @@ std::string Config::digest_of(const std::string& namespace_) const {
   std::set<std::string_view> keys;
   for (const auto& site : sites)
     for (const auto& match : site)
-      if (match->object.namespace_ == namespace_) keys.insert(match->key);
+      if (match->namespace_ == namespace_) keys.insert(match->key);
   std::string parts;
   for (const auto key : keys) parts += key;
   return short_hash(parts);
@@ -210,28 +190,26 @@ std::string Config::digest_of(const std::string& namespace_) const {
 
 Config render_config(const routing::Table& table, const objects::View& view,
                      const Settings& settings, const Services& services,
-                     const std::set<std::string>& closed, bool has_default_certificate) {
+                     const std::set<std::string>& closed) {
   Config config;
   config.scripts = {{"requests.lua", std::string(requests_lua)},
-                    {"access.lua", std::string(access_lua())},
-                    {"time.lua", std::string(request_time_lua())}};
-  config.guest_versions = table.guest_versions();
-  const PasswordFiles passwords(table, view);
-  Actions actions(passwords, services, std::min(connections_max, settings.open_files_max / 2),
-                  config);
+                    {"access.lua", std::string(access_lua())}};
+  Actions actions(view, services, config);
+  const std::string site_lines = render_sites(table, settings, closed, actions, config);
   auto& out = config.head;
   out = fmt::format(
       global_section, fmt::arg("control_fd", settings.control_fd),
       fmt::arg("threads", settings.threads),
       fmt::arg("connections", std::min(connections_max, settings.open_files_max * 3 / 4)));
-  out.append(defaults_section).append(bind_lines(settings, has_default_certificate));
-  out.append(logging_lines)
+  out += defaults_section;
+  for (const auto& section : actions.sections()) out += "\n" + section;
+  out.append("\nfrontend ingress\n")
+      .append(logging_lines)
       .append(checking_lines)
       .append(header_lines_of_all)
       .append(lookup_lines())
-      .append(choosing_lines);
-  out.append(render_sites(table, settings, closed, actions, config));
-  for (const auto& section : actions.sections()) out += "\n" + section;
+      .append(choosing_lines)
+      .append(site_lines);
   return config;
 }
 

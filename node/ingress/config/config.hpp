@@ -29,16 +29,15 @@ using Services = std::map<std::string, std::vector<ServicePort>>;  // by namespa
 bool same_for_config(const std::vector<ServicePort>& a, const std::vector<ServicePort>& b);
 
 struct Settings {
-  // HAProxy inherits the sockets of these ports in this order, starting at `first_socket_fd`.
   std::map<routing::ListenerPort, network::Address> ports;
-  int control_fd = 0, first_socket_fd = 0;
+  int control_fd = 0;
   unsigned threads = 1;
   uint64_t open_files_max = 1024;
 };
 
 // An Action answers or forwards a request. It becomes one `backend` section for each RequestKind.
 struct Action {
-  std::string namespace_;  // of the rule
+  std::string object;  // the Ingress or route for whose limits it counts
   std::string lines;
   std::string service;  // empty: `lines` answer the request
   int32_t port = 0;
@@ -59,30 +58,25 @@ inline constexpr RequestKind request_kinds[] = {
 // An Ingress or a route of which some rules answer 503, although the object itself is valid.
 struct ClosedObject {
   std::string namespace_, name, kind, uid;
-  // HAProxy has refused the namespace, or one of the other three limits is exceeded.
-  enum class Cause : uint8_t { rules, request_work, passwords, refused } cause = Cause::rules;
+  bool is_refused = false;  // by HAProxy; otherwise, it exceeds a limit
   auto operator<=>(const ClosedObject&) const = default;
 };
 
 // A match of a site with its actions. Either the maps lead to it, or `use_backend` lines do.
 struct SiteMatch {
-  ClosedObject object;  // empty for a refusal that every process has
-  std::string version;  // of its rule
-  // Hashes. `id` covers the object, the requests that the match accepts, and its access rules.
-  // `key` also covers the actions.
-  std::string id, key;
+  // Both are empty for a refusal. The key is a hash of its object, its requests and its actions.
+  std::string namespace_, key;
   // The path of its requests, or a prefix of it if the maps cannot express the match.
   std::string path;
-  bool exact = false, only_grpc = false;
-  bool has_lines = false, guarded = false;
-  bool depends_on_others = false;    // through their Services, or through a limit that they share
+  bool exact = false, only_grpc = false, has_lines = false;
   std::vector<std::string> actions;  // only one without lines
   std::string values;                // for a shared action
 };
 // The first match that accepts a request wins. The last one accepts all.
 using Site = std::vector<std::shared_ptr<const SiteMatch>>;
-// The keys of the matches of a site that have lines. A site may use any selection of them.
+// The keys of the matches of a site that have lines.
 using LineGroup = std::vector<std::string>;
+using LineGroups = std::map<LineGroup, size_t>;  // with their numbers
 
 struct HostKey {
   std::string host;  // as in routing::Table::distinct_hosts()
@@ -91,28 +85,31 @@ struct HostKey {
 };
 
 struct Config {
-  std::string head;                            // all sections except those of `actions`
+  std::string head;                            // ends with the frontend, without its `bind` lines
   std::map<std::string, std::string> scripts;  // the files that `head` loads, by name
-  std::vector<LineGroup> groups;               // of the lines in `head`
+  LineGroups groups;               // of the lines in `head`
   std::map<std::string, Action> actions;       // by name
-  std::string waiting_action;                  // answers for a match that waits for a reload
+  std::string waiting_action;                  // answers for a match that a process lacks
   std::string shared_lines;                    // forward a request as the values of its match say
   std::vector<Site> sites;
   std::map<HostKey, size_t> hosts;   // indexes of `sites`
   std::set<std::string> services;    // the Services of all rules, also missing ones
   std::set<std::string> namespaces;  // the namespaces that have rules
   std::set<ClosedObject> closed;
-  std::set<std::string> guest_versions;    // see routing::Table
-  std::set<std::string> limited_versions;  // of rules beyond a limit that namespaces share
 
   std::string digest_of(const std::string& namespace_) const;  // of its matches and actions
 };
 
 // The rules of the namespaces in `closed` answer 503, and the result contains only their hosts and
-// paths. Without a default certificate, the handshake for an unknown name fails.
+// paths.
 Config render_config(const routing::Table& table, const objects::View& view,
                      const Settings& settings, const Services& services,
-                     const std::set<std::string>& closed, bool has_default_certificate);
+                     const std::set<std::string>& closed);
+
+// `sockets` has the port of each socket that HAProxy inherits, starting at `first_fd`. Without a
+// default certificate, the handshake for an unknown name fails.
+std::string bind_lines(const std::vector<routing::ListenerPort>& sockets, int first_fd,
+                       bool has_default_certificate);
 
 // Returns the content of challenges_file. `thumbprint` is empty if the cluster has no ACME account.
 std::string render_challenges(const routing::Hosts& hosts, const std::string& thumbprint);

@@ -13,7 +13,7 @@ constexpr const char* generations_file = "generations.map";
 constexpr std::pair<std::string_view, std::string MapTexts::*> all_maps[] = {
     {"hosts", &MapTexts::hosts}, {"suffixes", &MapTexts::suffixes},
     {"exact", &MapTexts::exact}, {"prefixes", &MapTexts::prefixes},
-    {"lines", &MapTexts::lines}, {"targets", &MapTexts::targets}};
+    {"groups", &MapTexts::groups}, {"targets", &MapTexts::targets}};
 
 std::string map_file(std::string_view name, uint64_t generation) {
   return fmt::format("{}-{}.map", name, generation % 2);
@@ -34,7 +34,7 @@ constexpr std::string_view lookups_in_one_set =
     "map_beg(prefixes-{0}.map) if set{0} !has_choice\n"
     "  http-request set-var(txn.target) var(txn.choice),word(2,|),map_str(targets-{0}.map) "
     "if set{0}\n"
-    "  http-request set-var(txn.lines) var(txn.site),map_str(lines-{0}.map) if set{0} has_lines\n";
+    "  http-request set-var(txn.group) var(txn.site),map_str_int(groups-{0}.map) if set{0}\n";
 
 }  // namespace
 
@@ -47,14 +47,11 @@ std::string lookup_lines() {
       "  acl set1 var(txn.generation),odd -m bool\n"
       "  acl has_site var(txn.sites) -m found\n"
       "  acl has_choice var(txn.choice) -m found\n"
-      "  acl has_lines var(txn.choice),word(1,|) -m int gt 0\n"
       "  acl grpc req.fhdr(content-type,1) -m beg application/grpc\n"
       "{1}{2}"
       "  http-request return status 503 content-type text/plain string 'The routes have changed' "
       "if {{ str(oldest),map_str_int({0}),sub(txn.generation) -m int gt 0 }}\n"
-      "  http-request set-var(txn.rank) var(txn.choice),word(1,|),add(0)\n"
-      "  http-request set-var(txn.group) var(txn.lines),word(1,|),add(0)\n"
-      "  http-request set-var(txn.mask) var(txn.lines),word(2,|)\n",
+      "  http-request set-var(txn.rank) var(txn.choice),word(1,|),add(0)\n",
       generations_file, fmt::format(lookups_in_one_set, 0), fmt::format(lookups_in_one_set, 1));
 }
 

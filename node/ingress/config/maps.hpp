@@ -15,13 +15,13 @@ struct MapTexts {
   std::string suffixes;  // like `hosts`; the first key that ends the request's key wins
   std::string exact;     // SITE/PATH: the number of lines that rank higher, and the target
   std::string prefixes;  // like `exact`; the longest key wins
-  std::string lines;     // SITE: its group, a "1" for each line that applies, and their account
+  std::string groups;    // SITE: the number of its group of lines, if it has one
   std::string targets;   // TARGET: the backend, and the values for a shared one (actions.hpp)
   bool operator==(const MapTexts&) const = default;
 };
 
-// Returns lines for the frontend. They read txn.host and txn.path, and set txn.target and txn.rank.
-// If the rank is not 0, the ACL has_lines is true, and they also set txn.lines, .group and .mask.
+// Returns lines for the frontend. They read txn.host and txn.path, and set txn.target, txn.rank and
+// txn.group.
 std::string lookup_lines();
 
 class Maps {

@@ -12,11 +12,25 @@ namespace {
 using network::Address;
 
 // A server takes about 10 KiB for both kinds of requests.
-constexpr size_t slots_per_namespace = 16'000, slots_per_action_max = 1024, spare_slots_min = 3;
+constexpr size_t slots_per_object = 16'000, slots_per_action_max = 1024, spare_slots_min = 3;
 // One failed connection takes a server out until a check succeeds. Others are checked rarely.
 constexpr std::string_view observing =
     " check inter 1h fastinter 1s downinter 1s rise 1 observe layer4 error-limit 1 on-error "
     "mark-down";
+
+// Commands can change neither the options nor the number of the servers of a backend.
+struct SpareShape {
+  std::string_view server_options;
+  size_t servers;  // one of them is the fallback
+  size_t count;
+};
+// Small ones come first. A spare takes 20 KiB, and 12 KiB for each server.
+constexpr SpareShape spare_shapes[] = {
+    {"", 5, 32}, {"", 17, 4}, {" proto h2", 5, 8}, {" proto h2", 17, 2}};
+
+std::string spare_name(size_t shape, size_t index) {
+  return fmt::format("spare{}.{}", shape, index);
+}
 
 std::string server_name(size_t slot) {
   return slot == 0 ? "fallback" : fmt::format("s{}", slot);
@@ -35,13 +49,13 @@ void add_commands(const std::string& action, size_t slot, const std::optional<Ad
   }
 }
 
-// Returns the number of slots that a backend of each namespace may have.
+// Returns the number of slots that a backend of each object may have.
 std::map<std::string, size_t> slot_limits(const Config& config) {
   std::map<std::string, size_t> limits;
   for (const auto& [name, action] : config.actions)
-    if (!action.service.empty()) ++limits[action.namespace_];
+    if (!action.service.empty()) ++limits[action.object];
   for (auto& [name, count] : limits)
-    count = std::min(slots_per_namespace / count, slots_per_action_max);
+    count = std::min(slots_per_object / count, slots_per_action_max);
   return limits;
 }
 
@@ -72,14 +86,14 @@ std::string backend_sections(const std::string& name, std::string_view lines,
 
 }  // namespace
 
-Servers::Servers(const Config& config, const Services& services, uint32_t seed, Spares spares)
-    : seed_(seed), spares_(std::move(spares)) {
+Servers::Servers(const Config& config, const Services& services, uint32_t seed) : seed_(seed) {
+  for (const auto& shape : spare_shapes)
+    spares_.push_back(config.namespaces.empty() ? 0 : shape.count);
   const auto limits = slot_limits(config);
   for (const auto& [name, action] : config.actions) {
     backends_[name] = name;
     if (action.service.empty()) continue;
-    auto& pool = pools_[name] = {action.namespace_, action.service, action.port,
-                                 limits.at(action.namespace_)};
+    auto& pool = pools_[name] = {action.service, action.port, limits.at(action.object)};
     for (const auto& address : wanted_by(pool, services)) pool.slots.emplace_back(address);
     const size_t used = std::max<size_t>(pool.slots.size(), 2);
     pool.slots.resize(std::min(used + std::max(used / 2, spare_slots_min), pool.slots_max));
@@ -88,7 +102,7 @@ Servers::Servers(const Config& config, const Services& services, uint32_t seed, 
 
 std::vector<Address> Servers::wanted_by(const Pool& pool, const Services& services) const {
   const auto service = services.find(pool.service);
-  if (service == services.end() || pool.is_revoked) return {};
+  if (service == services.end()) return {};
   const auto port = std::ranges::find(service->second, pool.port, &ServicePort::number);
   if (port == service->second.end() || port->endpoints.empty()) return {};
   // Neighbours by address are often on the same node, and would fail one after another.
@@ -111,8 +125,8 @@ std::string Servers::render(const Config& config) const {
                             pool == pools_.end() ? std::vector<Slot>() : pool->second.slots);
   }
   for (size_t shape = 0; shape < std::size(spare_shapes); ++shape)
-    for (size_t i = 0; i < spares_.count(shape); ++i)
-      out += backend_sections(Spares::name_of(shape, i), config.shared_lines,
+    for (size_t i = 0; i < spares_[shape]; ++i)
+      out += backend_sections(spare_name(shape, i), config.shared_lines,
                               spare_shapes[shape].server_options,
                               std::vector<Slot>(spare_shapes[shape].servers));
   return out;
@@ -151,52 +165,26 @@ bool Servers::update(const Services& services, const std::set<std::string>& chan
   return complete;
 }
 
-Servers::Shortages Servers::place(const Config& config, const Services& services,
-                                  std::vector<std::string>& commands) {
-  Shortages shortages;
+bool Servers::place(const Config& config, const Services& services,
+                    std::vector<std::string>& commands) {
+  bool complete = true;
   const auto limits = slot_limits(config);
-  for (const auto& entry : config.actions) {
-    const std::string& name = entry.first;
-    const Action& action = entry.second;
+  for (const auto& [name, action] : config.actions) {
     if (has_enough_servers(name)) continue;
-    if (!action.shared) {
-      shortages[name] = false;
+    Pool pool{action.service, action.port, action.shared ? limits.at(action.object) : 0};
+    const auto shape =
+        action.shared ? smallest_shape(action, wanted_by(pool, services).size()) : std::nullopt;
+    if (!shape || spares_[*shape] == 0) {
+      complete = false;
       continue;
     }
-    Pool pool{action.namespace_, action.service, action.port, limits.at(action.namespace_)};
-    const auto move_to = [&](std::optional<size_t> shape) {
-      const auto spare = shape ? spares_.take(*shape, action.namespace_) : std::nullopt;
-      if (!spare) return false;
-      pool.slots.resize(spare_shapes[*shape].servers);
-      fill(*spare, pool, services, commands);
-      backends_[name] = *spare;
-      pools_[*spare] = pool;
-      return true;
-    };
-    const auto shape = smallest_shape(action, wanted_by(pool, services).size());
-    if (move_to(shape)) continue;
-    shortages[name] = shape && spares_.is_modest(*shape, action.namespace_);
-    // Some of the endpoints are better than none.
-    if (!backend_of(name)) move_to(smallest_shape(action, 0));
+    const std::string spare = spare_name(*shape, --spares_[*shape]);
+    pool.slots.resize(spare_shapes[*shape].servers);
+    fill(spare, pool, services, commands);
+    backends_[name] = spare;
+    pools_[spare] = std::move(pool);
   }
-  return shortages;
-}
-
-void Servers::revoke(const Config& config, const Services& services,
-                     const std::set<std::string>& outdated, std::vector<std::string>& commands) {
-  std::set<std::pair<std::string_view, std::string_view>> allowed;
-  for (const auto& [name, action] : config.actions)
-    allowed.emplace(action.namespace_, action.service);
-  for (const auto& [action, backend] : backends_) {
-    const auto found = pools_.find(backend);
-    if (found == pools_.end()) continue;
-    Pool& pool = found->second;
-    const bool is_revoked = (pool.is_revoked || outdated.contains(action)) &&
-                            !pool.service.starts_with(pool.namespace_ + "/") &&
-                            !allowed.contains({pool.namespace_, pool.service});
-    if (std::exchange(pool.is_revoked, is_revoked) != is_revoked)
-      fill(backend, pool, services, commands);
-  }
+  return complete;
 }
 
 bool Servers::has_enough_servers(const std::string& action) const {

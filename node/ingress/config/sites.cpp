@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "node/ingress/config/request_work.hpp"
 #include "node/ingress/config/text.hpp"
 #include "schema/base/text.hpp"
 
@@ -12,11 +11,15 @@ namespace shoal::haproxy {
 namespace {
 
 using routing::Match;
-using Candidates = std::vector<routing::Table::Found>;
 
 constexpr std::string_view target_backend = "var(txn.target),word(1,|),concat(,txn.kind)";
 constexpr size_t tests_per_match_max = 44;  // a line has at most 64 words
-constexpr size_t group_size_max = 16'000;   // the mask of a site must fit into a line of a map
+// A test takes up to 20 µs, and HAProxy ends itself if a request takes 2 s.
+constexpr size_t site_tests_max = 4000;
+// A route with a wildcard or without a host name counts again for each site that it is a part of.
+constexpr size_t object_tests_max = 64'000;
+// An expression gets 10,000 steps and at most 4,096 bytes.
+constexpr const char* pattern_limits = "(*LIMIT_MATCH=10000)^(?=(?s:.{0,4096}+)\\z)";
 // HAProxy reads the rest of a long line of a map as another entry, which could name another site.
 constexpr size_t path_bytes_max = 4096;
 // Those of an HTTP token, except for the quote. They have no meaning in an argument of a fetch.
@@ -86,146 +89,6 @@ struct Conditions {
   std::string certain;
   // For expressions that backtrack: all have matched, or none has been found not to match.
   std::string matched, not_refuted;
-  size_t compiled_bytes = 0;  // of these expressions, which can be far more than their text
-};
-
-// Limits the matches or the tests of one namespace. A route with a wildcard or without a host name
-// is copied for each host that it covers. Any tenant of a listener can add such hosts, so the
-// copies for the hosts of each other namespace are counted apart. Half of all copies are reserved
-// in equal shares, and the other half goes to those who come first.
-class Allowance {
- public:
-  struct Limits {
-    size_t own, copies_per_author, copies;
-  };
-
-  Allowance(const Limits& limits, size_t authors)
-      : limits_(limits), share_(limits.copies / 2 / std::max<size_t>(authors, 1)) {}
-
-  // `author` has added the host; null: the namespace itself. Spends nothing if it returns false.
-  bool spend(const std::string* author, size_t count) {
-    size_t& spent = author ? copies_by_author_[*author] : own_;
-    if (spent + count > (author ? limits_.copies_per_author : limits_.own)) return false;
-    const size_t beyond = author ? std::max(spent + count, share_) - std::max(spent, share_) : 0;
-    if (beyond_shares_ + beyond > limits_.copies / 2) return false;
-    spent += count;
-    beyond_shares_ += beyond;
-    return true;
-  }
-
- private:
-  const Limits limits_;
-  const size_t share_;
-  size_t own_ = 0, beyond_shares_ = 0;
-  std::map<std::string, size_t> copies_by_author_;
-};
-
-// A match counts for each of its hosts and ports, and again for each so many bytes of its path.
-constexpr size_t path_bytes_per_match = 64;
-constexpr Allowance::Limits match_limits{500'000, 250'000, 1'000'000};
-constexpr Allowance::Limits test_limits{4000, 4000, 64'000};
-constexpr Allowance::Limits test_byte_limits{4 << 20, 2 << 20, 8 << 20};
-
-// Finds the matches of hosts within the limits of their namespaces. The time for a host does not
-// depend on the number of routes that are left out.
-class MatchBudget {
- public:
-  struct Selection {
-    Candidates candidates;
-    std::vector<const routing::Route*> routes;  // of the candidates; in each layer, oldest first
-    std::vector<const routing::Rule*> closed;   // one of each namespace that is left out
-  };
-
-  // Call this for all hosts before the first select(). A host that `has_listener` was added by the
-  // owner of that listener, whichever routes name it.
-  void note_authors(const std::string& host, const std::vector<routing::Table::Layer>& layers,
-                    bool has_listener) {
-    for (const auto& layer : layers) {
-      authors_.insert(layer.owner);
-      if (!layer.names_host) continue;
-      for (const auto& [namespace_, part] : parts_of(layer)) {
-        authors_.insert(namespace_);
-        if (!has_listener) named_by_[host].insert(namespace_);
-      }
-    }
-  }
-  size_t authors() const { return authors_.size(); }
-
-  // A host gets all matches of a namespace, or none. The requests for a route that is left out must
-  // not reach routes with a wider host name, so these are left out too.
-  Selection select(const std::string& host, const std::vector<routing::Table::Layer>& layers) {
-    Selection out;
-    const std::set<std::string> refused = charge(host, layers);
-    for (const auto& layer : layers) {
-      std::map<size_t, const routing::Route*> ordered;
-      for (const auto& [namespace_, part] : parts_of(layer)) {
-        if (refused.contains(namespace_))
-          out.closed.push_back(&part.routes.front().second->front());
-        else
-          ordered.insert(part.routes.begin(), part.routes.end());
-      }
-      std::vector<const routing::Route*> routes;
-      for (const auto& [position, route] : ordered) routes.push_back(route);
-      routing::Table::append_matches(routes, out.candidates);
-      out.routes.insert(out.routes.end(), routes.begin(), routes.end());
-      if (!out.closed.empty()) break;
-    }
-    return out;
-  }
-
- private:
-  // The routes of one namespace in a layer.
-  struct Part {
-    size_t matches = 0;
-    std::vector<std::pair<size_t, const routing::Route*>> routes;  // with their positions
-  };
-  using Parts = std::map<std::string, Part>;
-
-  // Returns the namespaces that cannot afford this host.
-  std::set<std::string> charge(const std::string& host,
-                               const std::vector<routing::Table::Layer>& layers) {
-    std::map<std::string, size_t> matches;
-    std::set<std::string> authors, refused;
-    for (const auto& layer : layers)
-      for (const auto& [namespace_, part] : parts_of(layer)) {
-        matches[namespace_] += part.matches;
-        if (layer.names_host) authors.insert(namespace_);
-      }
-    if (const auto named = named_by_.find(host); authors.empty() && named != named_by_.end())
-      authors = named->second;
-    if (authors.empty() && !layers.empty()) authors.insert(layers.front().owner);
-    for (const auto& [namespace_, count] : matches) {
-      const std::string* author = authors.contains(namespace_) ? nullptr : &*authors.begin();
-      auto& allowance =
-          allowances_.try_emplace(namespace_, match_limits, authors_.size()).first->second;
-      if (!allowance.spend(author, count)) refused.insert(namespace_);
-    }
-    return refused;
-  }
-
-  const Parts& parts_of(const routing::Table::Layer& layer) {
-    const auto [entry, is_new] = parts_.try_emplace({layer.attached, layer.ingresses, layer.owner});
-    if (!is_new) return entry->second;
-    size_t position = 0;
-    for (const routing::Route* route : layer.routes()) {
-      const auto [size, is_unknown] = sizes_.try_emplace(route, 0);
-      if (is_unknown)
-        for (const auto& rule : *route)
-          for (const auto& match : rule.matches)
-            size->second += 1 + match.path.size() / path_bytes_per_match;
-      if (size->second == 0) continue;
-      Part& part = entry->second[route->front().namespace_];
-      part.matches += size->second;
-      part.routes.emplace_back(position++, route);
-    }
-    return entry->second;
-  }
-
-  std::map<std::tuple<const routing::Routes*, const routing::Routes*, std::string>, Parts> parts_;
-  std::map<const routing::Route*, size_t> sizes_;
-  std::map<std::string, Allowance> allowances_;  // by namespace
-  std::set<std::string> authors_;
-  std::map<std::string, std::set<std::string>> named_by_;  // namespaces by host, at any port
 };
 
 class SiteRenderer {
@@ -234,22 +97,20 @@ class SiteRenderer {
                const std::set<std::string>& closed, Actions& actions, Config& config)
       : table_(table), closed_(closed), actions_(actions), config_(config) {
     if (const auto https = settings.ports.find({.secure = true}); https != settings.ports.end())
-      https_port_ = https->second.port;
-    if (https_port_ != 0) to_https_ = {{actions_.redirect_to_https(https_port_)}};
+      to_https_ = {{actions_.redirect_to_https(https->second.port)}};
   }
 
-  void note_host(routing::ListenerPort port, const std::string& host) {
-    const auto& all = table_.hosts().all;
-    const auto entry = all.find(host.substr(host.starts_with("*.*.") ? 2 : 0));
-    budget_.note_authors(host, table_.layers(port, host),
-                         entry != all.end() && entry->second.has_listener());
-  }
-
-  void add_host(routing::ListenerPort port, const std::string& host) {
+  void add_host(const routing::ListenerPort& port, const std::string& host) {
     const bool is_deep = host.starts_with("*.*.");
     // No request has another host.
     if (!host.empty() && !is_host_or_wildcard(host.substr(is_deep ? 2 : 0))) return;
-    config_.hosts[{host, port}] = site_of(port, host);
+    Redirect redirect = Redirect::impossible;
+    if (port == routing::ListenerPort{.secure = false} && !to_https_.empty())
+      redirect = table_.redirects_to_https(host) ? Redirect::by_default : Redirect::by_rule;
+    const auto [entry, is_new] =
+        site_ids_.try_emplace({redirect, table_.layers(port, host)}, config_.sites.size());
+    if (is_new) add_site(routing::Table::matches_of(entry->first.second), redirect);
+    config_.hosts[{host, port}] = entry->second;
   }
 
   std::string finish() {
@@ -265,209 +126,92 @@ class SiteRenderer {
  private:
   // The state while one site is rendered.
   struct Draft {
-    std::string author;  // the namespace whose routes make this site differ from others
-    SiteWork work;
-    Site matches = {};
-    LineGroup keys = {};
-    std::vector<std::pair<std::string, std::string>> lines = {};  // an action and its tests
+    Site matches;
+    LineGroup keys;
+    std::vector<std::pair<std::string, std::string>> lines;  // an action and its tests
+    size_t tests = 0;
   };
   // All sites share these results, because they take time in proportion to the size of the match.
   struct Described {
     std::shared_ptr<const SiteMatch> match;
     const std::vector<WeightedAction>* actions = nullptr;
-    MatchWork work;
-    bool can_render = false;
-    std::map<size_t, Conditions> conditions = {};  // by the share of its expressions
-  };
-  // Refuses the paths that begin like the expression of a match, which maps often cannot express.
-  struct StandIn {
-    Match match;
-    std::vector<WeightedAction> actions;
-    Described described;
-  };
-  struct Usage {
-    explicit Usage(size_t authors)
-        : tests(test_limits, authors), bytes(test_byte_limits, authors) {}
-    Allowance tests, bytes;
-    std::set<std::string> out_of_bytes;  // the namespace itself, or authors of hosts
+    std::optional<Conditions> conditions = {};
   };
   enum class Redirect : uint8_t { impossible, by_rule, by_default };
 
-  size_t site_of(routing::ListenerPort port, const std::string& host) {
-    const auto [candidates, routes, over_limit] = budget_.select(host, table_.layers(port, host));
-    std::string refusal;
-    for (const auto* rule : over_limit) refusal = actions_.over_limit(*rule);
-    const Redirect redirect = port != routing::ListenerPort{.secure = false} || https_port_ == 0
-                                  ? Redirect::impossible
-                              : table_.redirects_to_https(host) ? Redirect::by_default
-                                                                : Redirect::by_rule;
-    std::vector<const Match*> matches;
-    for (const auto& each : candidates) matches.push_back(each.match);
-    const auto [entry, is_new] =
-        site_ids_.try_emplace({redirect, refusal.empty(), std::move(matches)});
-    if (is_new)
-      entry->second = add_site(
-          candidates, {author_of(candidates, over_limit, redirect), divide_work(routes, redirect)},
-          redirect,
-          !refusal.empty()                   ? refusal
-          : redirect == Redirect::by_default ? to_https_[0].name
-                                             : actions_.refusal(no_match));
-    return entry->second;
-  }
-
-  // Returns the namespace of the most specific route, unless another site has the same matches of
-  // that namespace. Other tenants could otherwise make it pay for them once for each of its hosts.
-  std::string author_of(const Candidates& candidates,
-                        const std::vector<const routing::Rule*>& over_limit, Redirect redirect) {
-    if (candidates.empty()) return "";
-    const std::string& first = candidates.front().rule->namespace_;
-    const routing::Rule* other = nullptr;
-    std::vector<const Match*> own;
-    for (const auto& [rule, match] : candidates) {
-      if (rule->namespace_ == first)
-        own.push_back(match);
-      else if (!other)
-        other = rule;
-    }
-    if (!over_limit.empty()) other = over_limit.front();
-    const bool is_new = own_matches_.emplace(redirect, std::move(own)).second;
-    return is_new || !other ? first : other->namespace_;
-  }
-
-  static bool redirects_to_https(const routing::Rule& rule, Redirect redirect) {
-    return redirect != Redirect::impossible &&
-           rule.redirects_to_https.value_or(redirect == Redirect::by_default);
-  }
-
-  // Older routes come first, so that a new one does not take their work.
-  SiteWork divide_work(const std::vector<const routing::Route*>& routes, Redirect redirect) {
-    std::vector<SiteWork::Claim> claims;
-    for (const auto* route : routes) {
-      if (closed_.contains(route->front().namespace_)) continue;
-      for (const auto& rule : *route)
-        for (const auto& match : rule.matches) {
-          const bool redirects = redirects_to_https(rule, redirect);
-          Described& described = matches_[{&match, redirects}];
-          if (!described.match) described = describe(rule, match, redirects);
-          if (described.match->has_lines && described.can_render)
-            claims.push_back({&rule, &match, described.work});
-        }
-    }
-    return SiteWork(claims);
-  }
-
-  size_t add_site(const Candidates& candidates, Draft site, Redirect redirect,
-                  const std::string& otherwise) {
+  void add_site(const std::vector<routing::Table::Found>& candidates, Redirect redirect) {
+    Draft site;
     for (const auto& [rule, match] : candidates) {
       config_.namespaces.insert(rule->namespace_);
+      const bool redirects = redirect != Redirect::impossible &&
+                             rule->redirects_to_https.value_or(redirect == Redirect::by_default);
       if (closed_.contains(rule->namespace_))
         close(site, *match, actions_.refused(*rule));
       else
-        add_match(site, *rule, *match, redirects_to_https(*rule, redirect));
+        add_match(site, *rule, *match, redirects);
     }
-    site.matches.push_back(std::make_shared<const SiteMatch>(SiteMatch{.actions = {otherwise}}));
-    if (!site.keys.empty() && groups_.insert(site.keys).second) add_group(site);
+    close(site, Match(),
+          redirect == Redirect::by_default ? to_https_[0].name : actions_.refusal(no_match));
+    if (!site.keys.empty() && !config_.groups.contains(site.keys)) add_group(site);
     config_.sites.push_back(std::move(site.matches));
-    return config_.sites.size() - 1;
   }
 
   void add_group(const Draft& site) {
-    const auto group = acl(fmt::format("var(txn.group) -m int {}", config_.groups.size()));
-    config_.groups.push_back(site.keys);
-    auto& out = lines_by_group_.emplace_back(fmt::format(
-        "  use_backend {}%[var(txn.kind)] if{} {{ var(txn.work),lua.begin_lines -m str refuse }}\n",
-        actions_.refusal(too_slow), group));
+    const size_t number = config_.groups.size();
+    config_.groups[site.keys] = number;
+    const auto group = acl(fmt::format("var(txn.group) -m int {}", number));
+    auto& out = lines_by_group_.emplace_back();
     for (const auto& [action, tests] : site.lines)
-      out += fmt::format("  use_backend {}%[var(txn.kind),lua.end_lines] if{}{}\n", action, group,
-                         tests);
-    // Otherwise, the request would pass the later groups, and its account would pay for them.
-    out += fmt::format("  use_backend %[{},lua.end_lines] if{}\n", target_backend, group);
+      out += fmt::format("  use_backend {}%[var(txn.kind)] if{}{}\n", action, group, tests);
+    out += fmt::format("  use_backend %[{}] if{}\n", target_backend, group);
   }
 
   // Refuses at least the requests that the match accepts, so that no other rule gets them.
-  void close(Draft& site, const Match& match, const std::string& refusal) {
-    auto& known = closed_matches_[{&match, refusal}];
-    if (!known) {
-      SiteMatch closed = path_of(match);
-      closed.actions = {refusal};
-      known = std::make_shared<const SiteMatch>(std::move(closed));
-    }
-    site.matches.push_back(known);
+  static void close(Draft& site, const Match& match, const std::string& refusal) {
+    SiteMatch closed = path_of(match);
+    closed.actions = {refusal};
+    site.matches.push_back(std::make_shared<const SiteMatch>(std::move(closed)));
   }
 
   Described describe(const routing::Rule& rule, const Match& match, bool redirects) {
     const auto& actions = redirects ? to_https_ : actions_.of(rule, match, fits_maps(match));
     SiteMatch out = path_of(match);
-    out.object = object_of(rule);
-    out.version = rule.version;
-    out.depends_on_others =
-        rule.has_foreign_backend || config_.limited_versions.contains(rule.version);
-    out.id = short_hash(fmt::format("{} {} {} {}\n{}", rule.kind, rule.object, redirects,
-                                    reach_of(match), redirects ? "" : actions_.access_hash(rule)));
+    out.namespace_ = rule.namespace_;
     out.has_lines = actions.size() > 1 || !fits_maps(match);
-    out.guarded = rule.access != nullptr;
     out.values = actions[0].values;
-    std::string parts = out.id;
+    std::string parts = rule.object + " " + reach_of(match) + "\n";
     for (const auto& each : actions) {
       out.actions.push_back(each.name);
       parts += fmt::format(" {} {}", each.name, each.weight);
     }
     out.key = short_hash(parts);
-    return {std::make_shared<const SiteMatch>(std::move(out)), &actions, work_of(rule, match),
-            can_render(match)};
+    return {std::make_shared<const SiteMatch>(std::move(out)), &actions};
   }
 
   void add_match(Draft& site, const routing::Rule& rule, const Match& match, bool redirects) {
-    Described& described = matches_.at({&match, redirects});
+    Described& described = matches_[{&match, redirects}];
+    if (!described.match) described = describe(rule, match, redirects);
     if (!described.match->has_lines) return site.matches.push_back(described.match);
-    if (!described.can_render) return close(site, match, actions_.refusal(invalid_match));
-    const auto grant = site.work.take(match);
-    if (grant == SiteWork::Grant::lines) return add_lines(site, rule, match, described);
-    const std::string refusal = actions_.over_limit(rule, ClosedObject::Cause::request_work);
-    if (grant == SiteWork::Grant::nothing) return close(site, match, refusal);
-    StandIn& stand_in = stand_ins_[&described];
-    if (!stand_in.described.match) {
-      SiteMatch closed = *described.match;
-      closed.depends_on_others = true;
-      closed.actions = {refusal};
-      closed.key = short_hash(closed.id + refusal + " for its start");
-      stand_in.match.pattern =
-          routing::starting_with(match.pattern.start, match.pattern.ignores_case);
-      stand_in.actions = {{refusal}};
-      stand_in.described.match = std::make_shared<const SiteMatch>(std::move(closed));
-      stand_in.described.actions = &stand_in.actions;
-    }
-    add_lines(site, rule, stand_in.match, stand_in.described);
+    if (!can_render(match)) return close(site, match, actions_.refusal(invalid_match));
+    const size_t tests = described.actions->size() * tests_of(match);
+    size_t& of_object = tests_by_object_[{rule.kind, rule.object}];
+    if (site.tests + tests > site_tests_max || of_object + tests > object_tests_max)
+      return close(site, match, actions_.over_limit(rule));
+    site.tests += tests;
+    of_object += tests;
+    if (!described.conditions) described.conditions = conditions_of(match);
+    add_lines(site, described);
   }
 
-  void add_lines(Draft& site, const routing::Rule& rule, const Match& match, Described& described) {
-    const auto& actions = *described.actions;
-    auto& usage = usage_.try_emplace(rule.namespace_, budget_.authors()).first->second;
-    const bool is_copy = !with_lines_.insert(&match).second && site.author != rule.namespace_;
-    const std::string& payer = is_copy ? site.author : rule.namespace_;
-    const std::string* author = is_copy ? &payer : nullptr;
-    if (site.keys.size() == group_size_max || usage.out_of_bytes.contains(payer) ||
-        !usage.tests.spend(author, actions.size() * tests_of(match)))
-      return close(site, match, actions_.over_limit(rule));
-    // A copy needs new lines if its namespace has other expressions in this site.
-    const size_t bytes_before = acl_lines_.size();
-    const size_t share = described.work.shares > 0 ? site.work.share_of(rule.namespace_) : 0;
-    const auto [known, is_new] = described.conditions.try_emplace(share);
-    if (is_new) known->second = conditions_of(match, share);
-    const Conditions& conditions = known->second;
-    const size_t new_bytes = acl_lines_.size() - bytes_before;
-    if (!usage.bytes.spend(author,
-                           new_bytes + (is_new && new_bytes > 0 ? conditions.compiled_bytes : 0)))
-      usage.out_of_bytes.insert(payer);
-    const auto in_mask = acl(fmt::format("var(txn.mask),bytes({},1) -m str 1", site.keys.size()));
+  void add_lines(Draft& site, const Described& described) {
+    const Conditions& conditions = *described.conditions;
     site.keys.push_back(described.match->key);
     site.matches.push_back(described.match);
-    // The mask comes before the tests, because another site may use only a part of this group.
-    const auto start = fmt::format(" {{ var(txn.rank) -m int ge {} }}{}{}", site.keys.size(),
-                                   in_mask, conditions.certain);
+    const auto start =
+        fmt::format(" {{ var(txn.rank) -m int ge {} }}{}", site.keys.size(), conditions.certain);
     uint64_t left = 0;
-    for (const auto& each : actions) left += each.weight;
-    for (const auto& each : actions) {
+    for (const auto& each : *described.actions) left += each.weight;
+    for (const auto& each : *described.actions) {
       const auto chance = fmt::format(" {{ rand(1000000) lt {} }}", each.weight * 1'000'000 / left);
       left -= each.weight;
       site.lines.emplace_back(each.name, start + (left > 0 ? chance : "") + conditions.matched);
@@ -476,20 +220,15 @@ class SiteRenderer {
       site.lines.emplace_back(actions_.refusal(too_complex), start + conditions.not_refuted);
   }
 
-  Conditions conditions_of(const Match& match, size_t share) {
+  Conditions conditions_of(const Match& match) {
     Conditions out;
     const auto add_pattern = [&](const std::string& fetch, const routing::Pattern& pattern) {
-      const std::string test = word(fetch) + " -m reg";
-      if (!pattern.backtracks) return void(out.certain += acl(test + " " + word(pattern.pcre)));
+      const std::string test = word(fetch) + " -m reg ";
+      if (!pattern.backtracks) return void(out.certain += acl(test + word(pattern.pcre)));
       // Both tests fail if the text is too long, or if PCRE2 gives up.
-      std::string matches = test, differs = test;
-      for (const auto& limits : limits_for(pattern, share)) {
-        matches += " " + word(limits + "(?:" + pattern.pcre + ")");
-        differs += " " + word(limits + "(?!" + pattern.pcre + ")");
-        out.compiled_bytes += 2 * pattern.compiled_bytes;
-      }
-      out.matched += acl(matches);
-      out.not_refuted += " !" + acl(differs).substr(1);
+      out.matched += acl(test + word(pattern_limits + ("(?:" + pattern.pcre + ")")));
+      out.not_refuted +=
+          " !" + acl(test + word(pattern_limits + ("(?!" + pattern.pcre + ")"))).substr(1);
     };
     if (match.pattern)
       add_pattern("var(txn.path)", match.pattern);
@@ -526,26 +265,18 @@ class SiteRenderer {
   const std::set<std::string>& closed_;
   Actions& actions_;
   Config& config_;
-  uint16_t https_port_ = 0;
-  std::vector<WeightedAction> to_https_;
-  std::map<std::tuple<Redirect, bool, std::vector<const Match*>>, size_t> site_ids_;
-  std::set<std::pair<Redirect, std::vector<const Match*>>> own_matches_;  // see author_of()
+  std::vector<WeightedAction> to_https_;  // empty if the node has no port for HTTPS
+  std::map<std::pair<Redirect, std::vector<routing::Table::Layer>>, size_t> site_ids_;
   std::map<std::string, size_t> acl_ids_;
-  std::map<std::string, Usage> usage_;  // by namespace
-  MatchBudget budget_;
-  std::set<const Match*> with_lines_;
-  // By the match and whether it redirects to HTTPS, or by the match and its refusal.
-  std::map<std::pair<const Match*, bool>, Described> matches_;
-  std::map<std::pair<const Match*, std::string>, std::shared_ptr<const SiteMatch>> closed_matches_;
-  std::map<const Described*, StandIn> stand_ins_;
-  std::set<LineGroup> groups_;
+  std::map<std::pair<std::string_view, std::string_view>, size_t> tests_by_object_;
+  std::map<std::pair<const Match*, bool>, Described> matches_;  // true: it redirects to HTTPS
   std::vector<std::string> lines_by_group_;
   std::string acl_lines_;
 };
 
 }  // namespace
 
-std::string name_of(routing::ListenerPort port) {
+std::string name_of(const routing::ListenerPort& port) {
   return fmt::format("{}-{}", port.secure ? "https" : "http", port.number);
 }
 
@@ -558,8 +289,6 @@ std::string render_sites(const routing::Table& table, const Settings& settings,
   std::ranges::stable_sort(hosts, {}, [](const std::string& host) {
     return host.empty() || host[0] == '*' ? host.size() : SIZE_MAX;
   });
-  for (const auto& host : hosts)
-    for (const auto& [port, address] : settings.ports) renderer.note_host(port, host);
   for (const auto& host : hosts)
     for (const auto& [port, address] : settings.ports) renderer.add_host(port, host);
   return renderer.finish();

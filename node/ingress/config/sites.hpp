@@ -9,7 +9,7 @@
 namespace shoal::haproxy {
 
 // The name of the port's socket in HAProxy, such as "https-443".
-std::string name_of(routing::ListenerPort port);
+std::string name_of(const routing::ListenerPort& port);
 
 // Adds the hosts, sites and groups to `config`, and returns the lines for the end of the frontend.
 std::string render_sites(const routing::Table& table, const Settings& settings,
