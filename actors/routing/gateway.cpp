@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include "schema/base/ipv4.hpp"
+#include "schema/base/sha256.hpp"
 #include "schema/model/walk/json_decode.hpp"
 
 namespace shoal::routing {
@@ -109,10 +111,41 @@ Listener read_listener(const objects::View& view, const json::Value& from,
   return listener;
 }
 
+// With these, users of MetalLB, Cilium and kube-vip choose an address or a pool.
+bool is_address_annotation(std::string_view key) {
+  for (const char* prefix : {"metallb.io/", "metallb.universe.tf/", "lbipam.cilium.io/",
+                             "io.cilium/lb-ipam-", "kube-vip.io/"})
+    if (key.starts_with(prefix)) return true;
+  return false;
+}
+
+Problem read_address(const meta::ObjectMeta& metadata, const json::Value& spec, Gateway& gateway) {
+  for (const auto& [key, value] : metadata.annotations)
+    if (is_address_annotation(key)) gateway.service_annotations[key] = value;
+  const auto copy = [&](std::string_view field, api::StringMap<std::string>& to) {
+    if (const auto& given = at(at(spec, "infrastructure"), field); given.is_object())
+      for (const auto& member : given.members()) to[member.key] = member.value.text_or_empty();
+  };
+  copy("labels", gateway.service_labels);
+  copy("annotations", gateway.service_annotations);
+  const auto& addresses = list_at(spec, "addresses");
+  bool asks = !addresses.empty();
+  for (const auto& [key, value] : gateway.service_annotations) {
+    if (!is_address_annotation(key)) continue;
+    asks = true;
+    if (key.find("shar") != key.npos)
+      return {"UnsupportedAddress", "A Gateway cannot share its address; remove " + key};
+  }
+  if (asks) gateway.service = metadata.namespace_ + "/" + gateway_service_name(metadata.name);
+  if (addresses.empty()) return {};
+  gateway.wanted_address = text_at(addresses[0], "value");
+  if (addresses.size() > 1 || text_at(addresses[0], "type", "IPAddress") != "IPAddress" ||
+      !(gateway.wanted_address.empty() || parse_ipv4(gateway.wanted_address)))
+    return {"UnsupportedAddress", "A Gateway can ask for one IPv4 address of the type IPAddress"};
+  return {};
+}
+
 Problem check_gateway(const json::Value& spec) {
-  if (!list_at(spec, "addresses").empty())
-    return {"UnsupportedAddress",
-            "A Gateway has the addresses of the nodes; remove spec.addresses"};
   if (list_at(spec, "listeners").size() > gateway_listeners_max)
     return {"Invalid", "A Gateway can have 64 listeners. Split it into several Gateways"};
   if (at(spec, "infrastructure").find("parametersRef"))
@@ -180,6 +213,13 @@ std::string unknown_member(const json::Value& object,
   return "";
 }
 
+// The name of a Gateway may be longer than that of a Service, and may contain dots.
+std::string gateway_service_name(const std::string& gateway) {
+  std::string start = gateway.substr(0, 40);
+  std::ranges::replace(start, '.', '-');
+  return std::string(gateway_service_prefix) + start + "-" + sha256_hex(gateway).substr(0, 8);
+}
+
 std::optional<Problem> check_class(const Resource& gateway_class) {
   const auto spec = json::parse_or_null(gateway_class.spec.text());
   if (text_at(spec, "controllerName") != gateway_controller) return std::nullopt;
@@ -199,6 +239,7 @@ std::optional<Gateway> read_gateway(const objects::View& view, const Resource& o
                   *problem ? *problem : check_gateway(spec),
                   {},
                   {std::max(created, its_class->metadata.creationTimestamp), created}};
+  if (!gateway.rejected) gateway.rejected = read_address(object.metadata, spec, gateway);
   for (const auto& each : list_at(spec, "listeners")) {
     auto& listener = gateway.listeners.emplace_back(read_listener(view, each, gateway.namespace_));
     if (gateway.rejected) listener.rejected = gateway.rejected;

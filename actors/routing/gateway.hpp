@@ -77,7 +77,17 @@ struct Gateway {
   Problem rejected;  // also applies to each listener
   std::vector<Listener> listeners;
   Seniority since;
+  // If the Gateway asks for an address: namespace/name of the Service that gets it.
+  std::string service = {};
+  std::string wanted_address = {};  // empty: any address of the pool
+  api::StringMap<std::string> service_labels = {}, service_annotations = {};
+
+  bool shares_addresses() const { return !rejected && service.empty(); }
 };
+
+// Returns the name of the Service for a Gateway with this name.
+inline constexpr std::string_view gateway_service_prefix = "gateway-";
+std::string gateway_service_name(const std::string& gateway);
 
 // Both return nothing if another controller is responsible.
 std::optional<Problem> check_class(const Resource& gateway_class);

@@ -98,9 +98,10 @@ bool uses(const Tls& tls, const Reference& secret) {
   return tls.secret_namespace == secret.namespace_ && tls.secret == secret.name;
 }
 
-Status add_listener(Hosts& hosts, const meta::ObjectMeta& gateway, const Listener& listener) {
+Status add_listener(Hosts& hosts, const meta::ObjectMeta& gateway, const Listener& listener,
+ const std::string& service) {
   SHOAL_ASSIGN(auto* host, claim(hosts, listener.host, gateway.namespace_));
-  host->listeners.insert({listener.secure, listener.port});
+  host->listeners.insert({listener.secure, listener.port, service});
   const auto& secret = listener.certificate;
   if (!listener.secure || secret.problem) return {};
   if (!host->tls) host->tls = tls_of(gateway, false, secret);
@@ -309,7 +310,7 @@ void Hosts::add(const objects::View& view, const schema::Box& object) {
   } else if (auto gateway = read_gateway(view, object.as<Resource>())) {
     const auto& metadata = object.as<Resource>().metadata;
     for (auto& listener : gateway->listeners) {
-      const Status added = listener.rejected ? Status() : add_listener(*this, metadata, listener);
+      const Status added = listener.rejected ? Status() : add_listener(*this, metadata, listener, gateway->service);
       if (!added.ok()) listener.rejected = {"HostnameConflict", added.message()};
     }
     gateways[metadata.namespace_ + "/" + metadata.name] = std::move(*gateway);
@@ -334,6 +335,16 @@ std::vector<const Hosts::Entry*> Hosts::covering(const std::string& name) const 
 std::string Hosts::owner_of(const std::string& name) const {
   const auto entries = covering(name);
   return entries.empty() ? "" : entries[0]->second.namespace_;
+}
+
+std::string Hosts::shared_address_warning(const std::string& id, const Gateway& gateway) const {
+  const auto is_other = [&](const auto& each) {
+    return each.first != id && each.second.shares_addresses();
+  };
+  if (!gateway.shares_addresses() || std::ranges::none_of(gateways, is_other)) return "";
+  return "This Gateway shares the addresses of the nodes with other Gateways, so the clients of "
+         "each can reach the routes of all. To give a Gateway its own address, set spec.addresses "
+         "to [{type: IPAddress}]";
 }
 
 std::string exceeded_limit(const networking::IngressSpec& spec) {

@@ -58,6 +58,9 @@ struct Hosts {
   using Entry = std::pair<const std::string, Host>;
   std::vector<const Entry*> covering(const std::string& name) const;
   std::string owner_of(const std::string& name) const;  // empty: the name is free
+  // Returns a warning if this Gateway (namespace/name) and another one have the addresses of the
+  // nodes, and otherwise an empty string.
+  std::string shared_address_warning(const std::string& id, const Gateway& gateway) const;
 
   std::map<std::string, Host> all;  // by name or wildcard; "": any name
   // By namespace/name. For an Ingress: its hosts and certificates that have no effect, and why.

@@ -1,5 +1,6 @@
 #pragma once
-// The labels that a node gives itself if it serves Ingresses and Gateways.
+// The labels that a node gives itself if it serves Ingresses and Gateways, and the label of the
+// Services whose traffic it passes to its proxy.
 
 #include <cstdint>
 #include <string>
@@ -8,6 +9,7 @@
 namespace shoal::routing {
 
 inline constexpr std::string_view ingress_node_label = "shoal.dev/ingress";
+inline constexpr std::string_view gateway_service_label = "shoal.dev/gateway";
 
 // For a port of Gateways other than 80 and 443: "shoal.dev/ingress-https-8443".
 inline std::string port_label(bool secure, int64_t port) {

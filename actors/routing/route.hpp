@@ -16,10 +16,11 @@ namespace shoal::routing {
 
 using Field = std::pair<std::string, std::string>;  // names of headers are in lower case
 
-// The protocol and port of a listener.
+// The protocol, the port and the address of a listener.
 struct ListenerPort {
   bool secure = false;
   int64_t number = secure ? 443 : 80;
+  std::string service = {};  // see Gateway::service; empty: the addresses of the nodes
 
   // A standard port stands for --listen-http or --listen-https. Only these serve Ingresses.
   bool is_standard() const { return *this == ListenerPort{secure}; }

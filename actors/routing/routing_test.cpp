@@ -59,27 +59,36 @@ TEST(Annotations, that_are_harmless_leave_the_routes_public) {
   }
 }
 
-TEST(Patterns, have_a_form_for_pcre2_without_special_characters) {
+Result<Pattern> compile_pattern_text(const std::string& text, bool allows_any = true) {
   Patterns all;
-  PatternCompiler compiler(all, "a");
-  EXPECT_EQ(compiler.compile("/a b\\.'#\"\n\\d")->pcre,
+  return PatternCompiler(all, allows_any).compile(text, text);
+}
+
+TEST(Patterns, that_can_backtrack_much_need_a_permission) {
+  for (const auto* text : {"/api(/|$)(.*)", "/a(/.*)?", "^/(?:a|b)/[0-9]?$", "/(.+)", ""})
+    EXPECT_TRUE(compile_pattern_text(text, false).ok()) << text;
+  for (const auto* text : {"/(x+)+", "/.*/a", "/.*.*", "/a{9}", "/[a-z]*", "/\\.*", "(?-s)/.*",
+                           "/(.*)*", "/a?a?a?a?a?a?a?"}) {
+    EXPECT_FALSE(compile_pattern_text(text, false).ok()) << text;
+    EXPECT_TRUE(compile_pattern_text(text).ok()) << text;
+  }
+}
+
+TEST(Patterns, have_a_form_for_pcre2_without_special_characters) {
+  EXPECT_EQ(compile_pattern_text("/a b\\.'#\"\n\\d")->pcre,
             R"(\A(?s:/a\x20b\x2e\x27\x23\x22\x0a\d)\z)");
-  EXPECT_EQ(compiler.compile("(a|[^]|[:^alpha:]|){2}]){2}")->pcre,
-            R"(\A(?s:(a(?:(?!))?|[^]|[:^alpha:]|){2}](?:(?!))?){2})\z)");
   EXPECT_EQ(starting_with("/a.b", true).pcre, R"(\A(?i)/a\x2eb)");
   // RE2 accepts the first three, and PCRE2 the others.
   for (const auto* text : {"^*", "[:alpha:]", "\\Qa", "(a)\\1", "(*ACCEPT)", "a)|(b"})
-    EXPECT_FALSE(compiler.compile(text).ok()) << text;
+    EXPECT_FALSE(compile_pattern_text(text).ok()) << text;
 }
 
 TEST(Patterns, know_the_start_of_all_texts_that_they_match) {
-  Patterns all;
-  PatternCompiler compiler(all, "a");
   const std::pair<const char*, const char*> cases[] = {
       {"^/a/(b|c)", "/a/"}, {"/ab?", "/a"},       {"/a|/b", ""},          {"/a[(]|/b", ""},
       {"/a[\\](]|/b", ""},  {"(?i:/a+).*", "/a"}, {"(?i:/a)?(/b).*", ""}, {"(?i:/a|/b).*", ""}};
-  for (const auto& [text, start] : cases) EXPECT_EQ(compiler.compile(text)->start, start) << text;
-  EXPECT_TRUE(compiler.compile("(?i:/a+).*")->ignores_case);
+  for (const auto& [text, start] : cases) EXPECT_EQ(compile_pattern_text(text)->start, start) << text;
+  EXPECT_TRUE(compile_pattern_text("(?i:/a+).*")->ignores_case);
 }
 
 }  // namespace

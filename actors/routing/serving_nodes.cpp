@@ -42,7 +42,7 @@ ServingNodes ServingNodes::derive(const objects::View& view) {
     if (!address || is_of_worker(box->as<core::Node>().metadata.name)) return true;
     nodes.exist = true;
     if (address->empty()) return true;
-    if (nodes.first.empty()) nodes.first = box->as<core::Node>().metadata.name;
+    nodes.names.push_back(box->as<core::Node>().metadata.name);
     nodes.addresses.push_back(*address);
     nodes.labels.merge(ingress_labels(box));
     return nodes.addresses.size() < addresses_max;

@@ -15,7 +15,7 @@ struct ServingNodes {
   static ServingNodes derive(const objects::View& view);
   bool exist = false;
   std::vector<std::string> addresses;  // of up to 32 that are ready
-  std::string first;                   // the name of the first of those
+  std::vector<std::string> names;      // of those, in the same order
   std::set<std::string> labels;        // the ingress labels of those nodes
 };
 

@@ -48,8 +48,9 @@ void Table::add(const objects::View& view, const RouteKind& kind, const Resource
       if (!seen.insert(listener).second) continue;
       attached_[listener] += read->supported_rules > 0 || !read->unsupported;
       if (!listener->is_served()) continue;
+      const ListenerPort port{listener->secure, listener->port, parent.gateway->service};
       for (const auto& name : names) {
-        Routes& routes = routes_[{{listener->secure, listener->port}, listener->host, name}];
+        Routes& routes = routes_[{port, listener->host, name}];
         if (added.emplace(&routes, parent.gateway->namespace_).second)
           routes.emplace_back(parent.gateway->namespace_, route);
       }

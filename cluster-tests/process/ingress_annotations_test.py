@@ -102,7 +102,7 @@ class Annotations(ingress_test.WithBackend):
         self.annotate("closed", auth_url=None)
         self.expect(200, host, path="/private")
 
-    def test_a_namespace_with_too_many_rules_gets_an_event(self):
+    def test_an_ingress_with_too_many_rules_gets_an_event(self):
         api, backend = self.cluster.api, {"service": {"name": "web", "port": {"number": 80}}}
         api.call("POST", "/api/v1/namespaces", {"metadata": {"name": "large"}})
         self.addCleanup(api.call, "DELETE", "/api/v1/namespaces/large")

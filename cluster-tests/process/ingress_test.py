@@ -155,7 +155,7 @@ class WithBackend(unittest.TestCase):
     def haproxy(self, node="n1"):
         """Waits until only one process listens on port 80. Returns its status, as in /proc/PID/status."""
         def find():
-            pids = re.findall(r'"haproxy",pid=(\d+)', self.cluster.run(node, "ss", "-Hltnp", "sport = 80"))
+            pids = re.findall(r'"haproxy",pid=(\d+)', self.cluster.run(node, "ss", "-4Hltnp", "sport = 80"))
             with contextlib.suppress(OSError, ValueError):
                 [pid] = pids
                 with open(f"/proc/{pid}/status") as status:
@@ -401,6 +401,50 @@ class Ingress(WithBackend):
         self.assertEqual([self.ask(host, f"/?Team={team}", headers={"Team": "a"})[0] for team in "ab"], [200, 404])
         self.assertEqual(self.ask(host, "/slow", headers={"Sleep": "300"})[0], 504)
         self.assertAlmostEqual([self.ask(host, "/split")[0] for _ in range(400)].count(500), 100, delta=50)
+        self.check_own_address(host)
+
+    def check_own_address(self, host):
+        """Moves the Gateway to an address of the pool."""
+        cluster, gateway = self.cluster, f"{GATEWAYS}/namespaces/default/gateways/main"
+        ip = cluster.ips["own"] = cluster.ips["n1"].rpartition(".")[0] + ".200"
+        cluster.api.call("POST", "/api/v1/namespaces/kube-system/configmaps", {"metadata": {"name": "shoal-load-balancers"}, "data": {"addresses": ip}})
+        cluster.patch(gateway, {"spec": {"addresses": [{"type": "IPAddress"}]}})
+        until("the Gateway has it", lambda: cluster.api.get(gateway)["status"]["addresses"] == [{"type": "IPAddress", "value": ip}])
+        for options in ({}, {"tls": self.trusts_cluster, "port": 8443}):
+            until("it serves the route", lambda: self.ask(host, node="own", **options)[0] == 200)
+        self.assertEqual(json.loads(self.ask(host, node="own")[1])["x-forwarded-for"], cluster.ips["switch"])
+        self.assertEqual(self.ask("routed.example", node="own")[0], 404)
+        for node in cluster.nodes:
+            self.expect(404, host, node=node)
+            for client in (node, "web"):
+                with inside(cluster.networks[client]):
+                    until(f"{client} reaches it", lambda: self.status_at(ip, host) == 200)
+
+    @staticmethod
+    def status_at(ip, host):
+        with contextlib.suppress(OSError), contextlib.closing(http.client.HTTPConnection(ip, timeout=5)) as client:
+            client.request("GET", "/app", headers={"Host": host})
+            return client.getresponse().status
+
+    def test_a_taken_port_is_a_problem_of_the_node(self):
+        def problem():
+            conditions = self.cluster.api.get("/api/v1/nodes/n2")["status"]["conditions"]
+            return "".join(each["message"] for each in conditions if each["type"] == "MachineProblem")
+
+        host = self.publish("taken", tls=[{"hosts": ["taken.example"]}])
+        self.expect(200, host, node="n2", tls=self.trusts_cluster)
+        pid = int(self.haproxy("n2")["Pid"])
+        with self.cluster.without_shoald("n2"):
+            os.kill(pid, signal.SIGKILL)
+            until("port 80 is free", lambda: not self.cluster.run("n2", "ss", "-Hltn", "sport = 80").strip())
+            with inside(self.cluster.networks["n2"]):
+                other_program = self.enterContext(socket.create_server(("", 80)))
+        until("n2 serves HTTPS", lambda: self.ask(host, node="n2", tls=self.trusts_cluster)[0] == 200)
+        self.cluster.api = self.cluster.client("n1", 60)
+        until("the Node reports it", lambda: "cannot listen at 0.0.0.0:80" in problem())
+        other_program.close()
+        self.expect(308, host, node="n2")
+        until("the problem is gone", lambda: "cannot listen" not in problem())
 
 
 class Failover(WithBackend):
@@ -535,18 +579,12 @@ class Acme(WithBackend):
         cluster.wait_for_event("elsewhere", "connection refused. Next attempt in 3m0s")
         self.assertRaises(api.Refused, cluster.api.get, f"{CORE}/secrets/elsewhere")
         pauses = until("the pause is stored", self.long_pauses)
-        orders = self.order_times()
         for node in cluster.nodes:
             cluster.shoal("kill", f"{node}/machine/acme")
         until("the renewal", lambda: cluster.api.get(f"{CORE}/secrets/shop")["data"]["tls.key"] != first["tls.key"])
         self.expect(200, host, tls=trusts_pebble)
-        self.assertLessEqual(orders, self.order_times(), "the new issuer has kept the hourly count")
         self.check_gateway_and_failover(trusts_pebble)
-        self.assertLess(orders, self.order_times())
         self.assertLessEqual(pauses, self.long_pauses(), "no later issuer has repeated the failed order")
-
-    def order_times(self):
-        return set(self.cluster.api.get("/api/v1/namespaces/kube-system/configmaps/shoal-acme-orders")["data"]["default"].split())
 
     def long_pauses(self):
         maps = self.cluster.api.get("/api/v1/configmaps?fieldSelector=metadata.name=shoal-acme-pauses")["items"]

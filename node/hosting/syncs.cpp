@@ -44,6 +44,9 @@ Result<network::LocalNode> local_node(const Options& options, const std::string&
     return Status(
         Code::invalid,
         "--manage-network needs a --pod-cidr without addresses of this machine, not " + pod_cidr);
+  std::map<int32_t, network::Address> ingress;
+  for (const auto& [port, address] : ingress_addresses(options))
+    ingress[int32_t(port.number)] = {address.ip ? address.ip : *ip, address.port};
   return network::LocalNode{options.name,
                             options.zone,
                             *ip,
@@ -51,7 +54,7 @@ Result<network::LocalNode> local_node(const Options& options, const std::string&
                             parse_ipv4(options.cluster_dns).value(),
                             options.own_ports(),
                             options.vxlan,
-                            options.listen_peer.port};
+                            options.listen_peer.port, ingress};
 }
 
 std::string access_log_of(const Options& options) {
@@ -133,7 +136,7 @@ Result<std::unique_ptr<Syncs>> open_syncs(const Options& options, const SyncSetu
                                            {options.name, options.zone},
                                            options.manage_network,
                                            options.data_dir,
-                                           access_log_of(options),
+                                           access_log_of(options), options.ingress_proxies,
                                            writer,
                                            &state.store().window(),
                                            &clock,

@@ -33,7 +33,7 @@ haproxy::Settings settings_of(const HaproxySetup& setup) {
   getrlimit(RLIMIT_NOFILE, &files);
   return {setup.addresses, node::child_control_fd,
           std::clamp(std::thread::hardware_concurrency(), 1u, haproxy_threads_max),
-          std::min<uint64_t>(files.rlim_max, 1 << 20)};
+          std::min<uint64_t>(files.rlim_max, 1 << 20), setup.proxies};
 }
 
 // A port that is open at all IPv4 addresses is also open at all IPv6 addresses.

@@ -69,7 +69,7 @@ inline std::string between(const std::string& text, std::string_view start, std:
 
 inline int processes_listening_at(uint16_t port) {
   FILE* output =
-      popen(fmt::format("ss -Hltnp sport = {} | grep -o pid= | wc -l", port).c_str(), "r");
+      popen(fmt::format("ss -4Hltnp sport = {} | grep -o pid= | wc -l", port).c_str(), "r");
   int count = 0;
   EXPECT_EQ(fscanf(output, "%d", &count), 1);
   pclose(output);
@@ -111,6 +111,7 @@ class RealHaproxy : public ::testing::Test {
   void SetUp() override {
     std::filesystem::create_directories(setup_.data_dir);
     if (const char* other = getenv("SHOAL_TEST_HAPROXY")) setup_.program = other;
+    setup_.reload_interval = 0s;
     setup_.addresses[{}] = listen_on(Fd(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)));
     for (const std::string file : {"definitions", "routes"})
       ASSERT_EQ(stage_.run("given\n" + read_file("testdata/" + file + ".yaml")), "");
@@ -164,12 +165,12 @@ class RealHaproxy : public ::testing::Test {
     Fd link(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
     const sockaddr_in from{AF_INET, 0, {htonl(client_)}};
     EXPECT_EQ(bind(link.get(), reinterpret_cast<const sockaddr*>(&from), sizeof from), 0);
-    const sockaddr_in to{AF_INET, htons(setup_.addresses[{}].port), {htonl(INADDR_LOOPBACK)}};
+    const sockaddr_in to{AF_INET, htons(setup_.addresses[{}].port), {htonl(server_)}};
     EXPECT_EQ(connect(link.get(), reinterpret_cast<const sockaddr*>(&to), sizeof to), 0);
     const auto request =
         fmt::format("{} {} HTTP/1.1\r\nhost: {}\r\n{}{}\r\n", method, target, host,
                     headers.starts_with("connection:") ? "" : "connection: close\r\n", headers);
-    send_text(link, request);
+    send_text(link, preamble_ + request);
     return link;
   }
   std::string ask(const std::string& host, const std::string& target,
@@ -218,20 +219,12 @@ class RealHaproxy : public ::testing::Test {
     return {std::move(client), std::move(server)};
   }
 
-  // Afterwards, the namespace "default" may not reload for 2 minutes.
-  void use_up_reloads(const std::string& yaml) {
-    wanted_.services["other/four"][0].endpoints = {listen_on(websocket_backend_)};
-    setup_.draining_of_namespace_max = 1;
-    ASSERT_NO_FATAL_FAILURE(update());
-    websocket_ = open_websocket(websocket_backend_);
-    ASSERT_NO_FATAL_FAILURE(apply(yaml));
-    ASSERT_EQ(reloads(), 2u);
-  }
-
   uint64_t reloads() { return IngressMeasures(registry_).reloads.value(); }
 
   controllers::testing::Stage stage_{std::span<const controllers::ControllerRow>()};
   uint32_t client_ = INADDR_LOOPBACK;  // the source address of requests
+  uint32_t server_ = INADDR_LOOPBACK;  // their destination
+  std::string preamble_;               // comes before each request
   metrics::Registry registry_;
   HaproxySetup setup_{.data_dir = "/tmp/shoal-haproxy-test-" + std::to_string(getpid()),
                       .metrics = &registry_};

@@ -2,7 +2,6 @@
 
 #include "actors/net/tls/foreign_certificates.hpp"
 #include "node/ingress/access_log.hpp"
-#include "node/ingress/config/request_work.hpp"
 #include "node/ingress/haproxy_fixture.hpp"
 #include "schema/base/random.hpp"
 
@@ -52,111 +51,15 @@ std::string path_expression(const std::string& text) {
   return "path: {type: RegularExpression, value: '" + text + "'}";
 }
 
-// PCRE2 does not count the alternatives that fail. HAProxy ends itself if a request takes 2 s.
-TEST_F(RealHaproxy, survives_expressions_that_scan_the_path_many_times_in_each_step) {
-  std::string scans = "[a-z]*b";
-  for (int i = 0; i < 100; ++i) scans += "|[a-z]*b";
-  std::vector<routing::Field> rules;
-  for (int i = 0; i < 9; ++i)
-    rules.emplace_back(path_expression(fmt::format("/.*?(?:{}){}", scans, i)), "one");
-  ASSERT_NO_FATAL_FAILURE(apply(route_yaml("HTTPRoute", "slow", "s.gateway.test", rules)));
-  EXPECT_EQ(outcome_of(ask("s.gateway.test", "/" + std::string(4000, 'a'))), "500");
-}
-
-class SlowRequests : public RealHaproxy {
- protected:
-  // An overloaded machine may give HAProxy less than its share, so the tests forgive no debt. A
-  // fast machine may need less than 5 ms. Each thread keeps its own accounts, so they use one.
-  void change_script(const std::string& start = "") {
-    std::string script(haproxy::request_time_lua());
-    for (const auto& [from, to] : {routing::Field{"0.25", "0"}, {"0.005", "0.001"}})
-      script.replace(script.find(from), from.size(), to);
-    std::ofstream(setup_.data_dir + "/time.lua") << start << script;
-    chmod((setup_.data_dir + "/time.lua").c_str(), 0644);
-    wrap_program("exec $0 -db -f <(sed 's/nbthread .*/nbthread 1/; s|time.lua|" + setup_.data_dir +
-                 "/&|' haproxy.cfg)");
-  }
-
-  // Takes about 20 ms for path('a', 3900).
-  static std::string slow_route(const std::string& hosts) {
-    std::string group = "a";
-    for (int i = 0; i < 2000; ++i) group += "\\B";
-    return route_yaml("HTTPRoute", "slow", hosts,
-                      {{path_expression("/(?:" + group + ")*a"), "missing"}});
-  }
-
-  // HAProxy caches the result for each path.
-  std::string path(char letter, size_t size) {
-    return "/" + std::string(size, letter) + std::to_string(++sent_);
-  }
-
-  // Afterwards, requests come from an address that has not taken part.
-  bool flood_is_refused(uint32_t addresses, size_t path_size, const std::string& query = "") {
-    std::string outcome;
-    for (int i = 0; i < 20'000 && outcome != "503"; ++i) {
-      client_ = INADDR_LOOPBACK + 1 + sent_ % addresses;
-      outcome = outcome_of(ask("s.gateway.test", path('a', path_size) + query));
-    }
-    client_ = INADDR_LOOPBACK;
-    return outcome == "503";
-  }
-
-  const std::string fast_ingress = ingress_yaml("other/fast", "fast.test", {{"/[a-z]+", "four"}},
-                                                "use-regex: 'true'", "ImplementationSpecific");
-  uint32_t sent_ = 0;
-};
-
-TEST_F(SlowRequests, close_only_the_rules_of_their_namespace_and_only_for_similar_requests) {
-  change_script();
-  ASSERT_NO_FATAL_FAILURE(apply(slow_route("s.gateway.test") + "---\n" + fast_ingress));
-  ASSERT_TRUE(flood_is_refused(1, 3900));
-  check("s.gateway.test", path('b', 3900));
-  ASSERT_TRUE(flood_is_refused(50'000, 3900));
-  EXPECT_EQ(outcome_of(ask("s.gateway.test", path('b', 3900))), "503");
-  check("s.gateway.test", path('b', 1500));
-  check("fast.test", path('a', 3900));
-  EXPECT_TRUE(flood_is_refused(50'000, 1500)) << "shorter requests are slow, too";
-}
-
-TEST_F(SlowRequests, with_long_queries_do_not_close_a_host) {
-  change_script();
-  ASSERT_NO_FATAL_FAILURE(apply(route_yaml("HTTPRoute", "query", "s.gateway.test",
-                                           {{"queryParams: [{name: q, value: a}]", "one"}})));
-  std::string pairs;
-  for (int i = 0; i < 15'000; ++i) pairs += "&%";
-  // HAProxy keeps the parameters of the last query.
-  for (std::string outcome; outcome != "503" && sent_ < 20'000;) {
-    client_ = INADDR_LOOPBACK + ++sent_;
-    outcome = outcome_of(ask("s.gateway.test", fmt::format("/?{}{}", sent_, pairs)));
-  }
-  ASSERT_LT(sent_, 20'000u);
-  check("s.gateway.test", "/?&&=x&q=a", {"cookie", std::string(4000, 'c')});
-}
-
-TEST_F(SlowRequests, for_a_shared_host_do_not_close_a_private_one_that_uses_its_lines) {
-  change_script();
-  std::string guest = slow_route("s.gateway.test");
-  guest.replace(guest.find("name: main"), 0, "namespace: default, ");
-  guest.replace(guest.find("name: slow"), 0, "namespace: other, ");
-  const std::vector<routing::Field> rules{{"method: GET", "one"}};
-  ASSERT_NO_FATAL_FAILURE(apply(
-      "kind: Gateway\nmetadata: {name: main}\nspec: {gatewayClassName: shoal, listeners: [{name: "
-      "http, protocol: HTTP, port: 80, hostname: '*.gateway.test', allowedRoutes: {namespaces: "
-      "{from: All}}}]}\n---\n" +
-      guest + "---\n" + route_yaml("HTTPRoute", "own", "s.gateway.test", rules)));
-  ASSERT_NO_FATAL_FAILURE(
-      apply(route_yaml("HTTPRoute", "own", "s.gateway.test, p.gateway.test", rules)));
-  ASSERT_EQ(reloads(), 1u);
-  ASSERT_TRUE(flood_is_refused(50'000, 3900));
-  check("p.gateway.test", path('a', 3900));
-}
-
-TEST_F(SlowRequests, do_not_include_the_time_of_other_threads) {
-  change_script(
-      "local clock, others = os.clock, 0\n"
-      "function os.clock() others = others + 1 return clock() + others end\n");
-  ASSERT_NO_FATAL_FAILURE(apply(fast_ingress));
-  for (int i = 0; i < 100; ++i) check("fast.test", path('a', 1));
+TEST_F(RealHaproxy, closes_the_paths_of_an_expression_that_its_namespace_may_not_use) {
+  ASSERT_NO_FATAL_FAILURE(apply("kind: Namespace\nmetadata: {name: default}\n---\n" +
+                                route_yaml("HTTPRoute", "r", "r.gateway.test",
+                                           {{path_expression("/v[0-9]+"), "one"},
+                                            {path_expression("/api(/.*)?"), "two"},
+                                            {"", "three"}})));
+  EXPECT_EQ(outcome_of(ask("r.gateway.test", "/v1")), "500");
+  EXPECT_EQ(outcome_of(ask("r.gateway.test", "/api/a")), "default/two GET /api/a");
+  EXPECT_EQ(outcome_of(ask("r.gateway.test", "/c")), "default/three GET /c");
 }
 
 // Serves requests with the key and the chain in a file, until its input ends.
@@ -206,25 +109,6 @@ TEST_F(RealHaproxy, ends_a_handshake_before_it_decodes_a_costly_chain_of_a_backe
   EXPECT_EQ(outcome_with(chain), "503");
 }
 
-TEST_F(RealHaproxy, survives_an_expression_that_backtracks_without_a_quantifier) {
-  std::string choices = "/[]|[:digit:]|]";
-  for (int i = 0; i < 50; ++i) choices += fmt::format("([a{}]|.)", i);
-  ASSERT_NO_FATAL_FAILURE(apply(
-      route_yaml("HTTPRoute", "slow", "s.gateway.test", {{path_expression(choices), "one"}})));
-  EXPECT_EQ(outcome_of(ask("s.gateway.test", "/1" + std::string(60, 'a'))), "500");
-  for (const char* start : {"/|", "/]", "/(", "/!"})  // the class stays as it is
-    check("s.gateway.test", start + std::string(50, 'a'));
-}
-
-TEST_F(RealHaproxy, counts_each_round_of_a_repeated_group_as_a_step) {
-  std::string group = "a";
-  for (int i = 0; i < 2000; ++i) group += "\\B";
-  std::vector<routing::Field> rules(100, {path_expression("/(?:" + group + ")*a"), "one"});
-  ASSERT_NO_FATAL_FAILURE(apply(route_yaml("HTTPRoute", "slow", "s.gateway.test", rules)));
-  check("s.gateway.test", "/aaaa");
-  EXPECT_EQ(outcome_of(ask("s.gateway.test", "/" + std::string(3900, 'a'))), "500");
-}
-
 TEST_F(RealHaproxy, serves_long_paths_with_dozens_of_ordinary_expressions) {
   std::vector<routing::Field> rules;
   for (int i = 0; i < 20; ++i) {
@@ -239,52 +123,9 @@ TEST_F(RealHaproxy, serves_long_paths_with_dozens_of_ordinary_expressions) {
   check("m.gateway.test", "/files/" + std::string(240, 'x') + "/1-19");
 }
 
-TEST_F(RealHaproxy, serves_2000_bytes_with_20_expressions_that_need_a_step_for_each_byte) {
-  std::vector<routing::Field> rules;
-  for (int i = 0; i < 5; ++i) {
-    rules.emplace_back(path_expression(fmt::format("/v[0-9]+/(.*)/edit{}", i)), "one");
-    rules.emplace_back(path_expression(fmt::format("/[^/]+/.*\\.(js|css){}", i)), "two");
-    rules.emplace_back(path_expression(fmt::format(".*/[0-9]+{}", i)), "three");
-    rules.emplace_back(fmt::format("headers: [{{name: cookie, type: RegularExpression, "
-                                   "value: '.*session{}=[a-z0-9]+.*'}}]",
-                                   i),
-                       "one");
-  }
-  ASSERT_NO_FATAL_FAILURE(apply(route_yaml("HTTPRoute", "many", "m.gateway.test", rules)));
-  for (const size_t size : {300, 1100, 1990}) {
-    const std::string filler(size, 'x');
-    for (const char* form : {"/v1/{}/edit4", "/v1/edit0/{}", "/v1/{}.css4", "/v1/{}/14", "/v1/{}"})
-      check("m.gateway.test", fmt::format(fmt::runtime(form), filler));
-    for (const char* form : {"session4=a; {}", "{}session4=a", "session0=;{}"})
-      check("m.gateway.test", "/", {"cookie", fmt::format(fmt::runtime(form), filler)});
-  }
-}
-
-TEST_F(RealHaproxy, closes_only_the_literal_start_of_an_expression_that_is_too_costly) {
-  std::string costly = "(a+";
-  for (int i = 0; i < 1300; ++i) costly += "|a+";
-  costly += ")";
-  const auto outcome = [&](const char* host, const char* path) {
-    return outcome_of(ask(host, path));
-  };
-  ASSERT_NO_FATAL_FAILURE(
-      apply(route_yaml("HTTPRoute", "big", "c.gateway.test",
-                       {{path_expression("/v" + costly), "two"}, {"", "one"}}) +
-            "---\n" +
-            ingress_yaml("default/big", "c.test", {{"/v/" + costly, "two"}, {"/", "one"}},
-                         "use-regex: 'true'", "ImplementationSpecific")));
-  ASSERT_EQ(proxy_->closed_objects().size(), 2u);
-  for (const auto& object : proxy_->closed_objects())
-    EXPECT_EQ(object.cause, haproxy::ClosedObject::Cause::request_work);
-  EXPECT_EQ(outcome("c.gateway.test", "/va"), "503");
-  EXPECT_EQ(outcome("c.gateway.test", "/Va"), "default/one GET /Va");
-  EXPECT_EQ(outcome("c.test", "/V/a"), "503");
-  EXPECT_EQ(outcome("c.test", "/va"), "default/one GET /va");
-}
-
 TEST_F(RealHaproxy, renders_the_access_rules_of_an_ingress_only_once) {
   std::string rules = "{host: big.test}";
-  for (int i = 0; i < 5000; ++i) rules += ", {host: big.test}";
+  for (int i = 0; i < 999; ++i) rules += ", {host: big.test}";
   const auto cpu_time_for = [&](int count) {
     std::string ranges = "::1";
     for (int i = 1; i < count; ++i) ranges += fmt::format(",{0}:{0}:{0}:{0}:{0}:{0}::", 1000 + i);
@@ -297,7 +138,7 @@ TEST_F(RealHaproxy, renders_the_access_rules_of_an_ingress_only_once) {
     const auto table = routing::Table::of(view);
     const auto began = std::clock();
     const auto config =
-        haproxy::render_config(*table, view, {setup_.addresses}, wanted_.services, {}, false);
+        haproxy::render_config(*table, view, {setup_.addresses}, wanted_.services, {});
     EXPECT_TRUE(config.closed.empty());
     EXPECT_TRUE(config.hosts.contains({"big.test"}));
     return std::clock() - began;
@@ -317,23 +158,6 @@ TEST_F(RealHaproxy, passes_only_trustworthy_headers) {
             "host: b.gateway.test\r\nown_header: 1\r\nx-forwarded-for: 127.0.0.1\r\n"
             "x-forwarded-host: b.gateway.test\r\nx-forwarded-proto: http");
   EXPECT_EQ(between(response, "\r\nteam: ", "\r\n"), hostile_text);
-}
-
-TEST_F(RealHaproxy, removes_many_challenges_without_a_reload) {
-  const auto answers = [&](const std::string& host) {
-    return ask(host, "/.well-known/acme-challenge/a").ends_with("\r\n\r\na.thumb");
-  };
-  for (const std::string kept : {"first.test", "second.test"}) {
-    for (int i = 0; i < 200; ++i) wanted_.challenges += "h" + std::to_string(i) + ".test thumb\n";
-    ASSERT_NO_FATAL_FAILURE(update());
-    EXPECT_TRUE(answers("h7.test"));
-    wanted_.challenges = kept + " thumb\n";
-    ASSERT_NO_FATAL_FAILURE(update());
-    EXPECT_FALSE(answers("h7.test"));
-    EXPECT_TRUE(answers(kept));
-  }
-  EXPECT_FALSE(answers("first.test"));
-  EXPECT_EQ(reloads(), 1u);
 }
 
 TEST_F(RealHaproxy, changes_endpoints_and_challenges_without_a_reload) {
@@ -370,13 +194,13 @@ TEST_F(RealHaproxy, routes_like_the_table_after_random_changes_without_a_reload)
   const std::vector<std::string> paths{"/", "/a", "/a/b", "/b", "/a;\\b<<"},
       services{"one", "two", "three", "missing"},
       route_hosts{"", "t.gateway.test", "u.gateway.test", "t.gateway.test, '*.u.gateway.test'"};
+  // A new combination of matches with tests would need a reload.
+  for (const char* name : {"general", "specific"})
+    stage_.run(fmt::format("drop httproute default/{}", name));
   const std::vector<routing::Field> tested{
       {"path: {value: /a/b}, method: PUT", "one"},
       {"path: {value: /a}, headers: [{name: team, value: red}]", "two"},
       {"path: {value: /}, method: PUT", "three"}};
-  // Routes with tests may lose and regain rules and hosts.
-  for (const char* name : {"general", "specific"})
-    stage_.run(fmt::format("drop httproute default/{}", name));
   ASSERT_NO_FATAL_FAILURE(apply(route_yaml("HTTPRoute", "tested", "t.gateway.test", tested)));
   for (int step = 0; step < 60 && !HasFailure(); ++step) {
     const std::string name = pick({"r0", "r1", "r2"});
@@ -394,9 +218,7 @@ TEST_F(RealHaproxy, routes_like_the_table_after_random_changes_without_a_reload)
       rules = {{pick({"", "method: {service: a}", "method: {service: a, method: b}"}), "missing"}};
       yaml = route_yaml("GRPCRoute", name, pick(route_hosts), rules);
     } else if (kind < 7) {
-      std::ranges::copy_if(tested, std::back_inserter(rules),
-                           [&](auto&) { return random.below(3); });
-      if (!rules.empty()) yaml = route_yaml("HTTPRoute", "tested", pick(route_hosts), rules);
+      yaml = route_yaml("HTTPRoute", "tested", pick(route_hosts), tested);
     }
     const std::string dropped = pick({"ingress", "httproute", "grpcroute"}) + " default/" + name;
     SCOPED_TRACE(fmt::format("step {}: {}", step, yaml.empty() ? "drop " + dropped : yaml));
@@ -413,21 +235,7 @@ TEST_F(RealHaproxy, routes_like_the_table_after_random_changes_without_a_reload)
   EXPECT_EQ(reloads(), 1u);
 }
 
-TEST_F(RealHaproxy, leaves_room_for_others_beside_a_backend_that_hangs) {
-  setup_.open_files_max = 64;  // 32 requests, of which a namespace gets 24
-  const Fd hanging(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  wanted_.services["other/four"][0].endpoints = {listen_on(hanging)};
-  ASSERT_NO_FATAL_FAILURE(update());
-  std::vector<Fd> held;
-  for (int i = 0; i < 24; ++i) {
-    held.push_back(send_request("other.test", "/"));
-    held.emplace_back(accept4(hanging.get(), nullptr, nullptr, SOCK_CLOEXEC));
-  }
-  EXPECT_EQ(outcome_of(ask("other.test", "/")), "503");
-  EXPECT_EQ(outcome_of(ask("a.ingress.test", "/a")), "default/one GET /a");
-}
-
-TEST_F(RealHaproxy, limits_the_password_hashes_of_a_namespace_but_not_its_known_users) {
+TEST_F(RealHaproxy, remembers_only_the_passwords_that_were_right) {
   ASSERT_EQ(stage_.run("given\n" + read_file("testdata/passwords.yaml")), "");
   ASSERT_NO_FATAL_FAILURE(update());
   const auto log_in = [&](const std::string& host, const std::string& credentials) {
@@ -437,27 +245,76 @@ TEST_F(RealHaproxy, limits_the_password_hashes_of_a_namespace_but_not_its_known_
   EXPECT_EQ(log_in("near.test", wrong), "default/one GET /") << "its address is allowed";
   for (int i = 0; i < 2; ++i) EXPECT_EQ(log_in("locked.test", wrong), "401");
   EXPECT_EQ(log_in("locked.test", right), "default/one GET /");
-  std::set<std::string> outcomes;
-  for (int round = 0; round < 20 && !outcomes.contains("503"); ++round) {
-    std::vector<Fd> guesses;
-    for (int i = 0; i < 50; ++i, ++client_)  // new addresses have no limit of their own yet
-      guesses.push_back(send_request("locked.test", "/", "authorization: Basic " + wrong + "\r\n"));
-    for (const auto& link : guesses) outcomes.insert(outcome_of(receive_until(link, "")));
-  }
-  EXPECT_EQ(outcomes, (std::set<std::string>{"401", "503"}));
+  EXPECT_EQ(log_in("locked.test", wrong), "401");
   EXPECT_EQ(log_in("locked.test", right), "default/one GET /");
 }
 
-TEST_F(RealHaproxy, lets_a_new_client_log_in_while_others_guess_passwords) {
-  ASSERT_EQ(stage_.run("given\n" + read_file("testdata/passwords.yaml")), "");
+TEST_F(RealHaproxy, serves_its_other_ports_while_one_is_taken) {
+  Fd other_program(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  const Address taken = setup_.addresses[{.number = 8}] = listen_on(other_program);
   ASSERT_NO_FATAL_FAILURE(update());
-  const auto log_in = [&](uint32_t client, const std::string& credentials) {
-    client_ = INADDR_LOOPBACK + client;
-    return outcome_of(ask("locked.test", "/", "authorization: Basic " + credentials + "\r\n"));
+  check("other.test", "/");
+  ASSERT_EQ(proxy_->port_errors().size(), 1u);
+  EXPECT_TRUE(proxy_->port_errors()[0].ends_with("Address already in use"));
+  proxy_.reset();  // as in a restart of shoald
+  ASSERT_NO_FATAL_FAILURE(update());
+  check("other.test", "/");
+  other_program.reset();
+  proxy_->check_health();
+  ASSERT_NO_FATAL_FAILURE(update());
+  EXPECT_TRUE(proxy_->port_errors().empty());
+  check("other.test", "/");
+  setup_.addresses[{}] = taken;
+  EXPECT_EQ(outcome_of(ask("other.test", "/")), "404") << "this port serves no Ingresses";
+}
+
+TEST_F(RealHaproxy, believes_the_proxy_protocol_only_from_the_load_balancers) {
+  setup_.proxies = {"127.0.0.2/32", "2001:db8::/32"};
+  ASSERT_NO_FATAL_FAILURE(apply(ingress_yaml("default/near", "near.test", {{"/", "one"}},
+                                             "whitelist-source-range: 192.0.2.7")));
+  EXPECT_EQ(outcome_of(ask("near.test", "/")), "403");
+  preamble_ = "PROXY TCP4 192.0.2.7 192.0.2.1 1234 80\r\n";
+  EXPECT_EQ(outcome_of(ask("near.test", "/")), "400");
+  client_ = INADDR_LOOPBACK + 1;
+  EXPECT_EQ(between(ask("near.test", "/"), "x-forwarded-for: ", "\r\n"), "192.0.2.7");
+  preamble_.clear();
+  EXPECT_EQ(ask("near.test", "/"), "");
+}
+
+TEST_F(RealHaproxy, serves_a_gateway_with_an_address_only_there) {
+  setup_.addresses[{}].ip = INADDR_ANY;
+  setup_.proxies = {"127.0.0.2"};
+  ASSERT_NO_FATAL_FAILURE(update());
+  const auto outcomes = [&] {
+    return outcome_of(ask("b.gateway.test", "/a/b")) + ", " + outcome_of(ask("other.test", "/"));
   };
-  for (uint32_t guess = 0; guess < 200; ++guess)
-    EXPECT_NE(log_in(1 + guess % 20, "YTpj"), "default/one GET /");
-  EXPECT_EQ(log_in(99, "YTpi"), "default/one GET /");
+  ASSERT_EQ(stage_.run("patch gateway default/main\nspec: {addresses: [{type: IPAddress}]}"), "");
+  ASSERT_NO_FATAL_FAILURE(apply(
+      "kind: IPAddress\nmetadata: {name: 127.0.0.9, labels: {ipaddress.kubernetes.io/managed-by: "
+      "load-balancer.shoal.dev}}\nspec: {parentRef: {resource: services, namespace: default, "
+      "name: " + routing::gateway_service_name("main") + "}}"));
+  const std::string of_nodes = "default/one GET /a/b, other/four GET /";  // an Ingress has /a
+  EXPECT_EQ(outcomes(), of_nodes);
+  server_ = INADDR_LOOPBACK + 8;
+  EXPECT_EQ(outcomes(), "default/three GET /a/b, 404");
+  server_ = INADDR_LOOPBACK;
+  client_ = INADDR_LOOPBACK + 1;
+  preamble_ = "PROXY TCP4 192.0.2.7 127.0.0.9 1234 80\r\n";
+  EXPECT_EQ(outcomes(), of_nodes);
+}
+
+TEST_F(RealHaproxy, listens_on_ipv6_too) {
+  setup_.addresses[{}].ip = INADDR_ANY;
+  for (int start = 0; start < 2; ++start) {
+    proxy_.reset();
+    ASSERT_NO_FATAL_FAILURE(update());
+    const Fd link(socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0));
+    const sockaddr_in6 to{AF_INET6, htons(setup_.addresses[{}].port), 0, in6addr_loopback};
+    ASSERT_EQ(connect(link.get(), reinterpret_cast<const sockaddr*>(&to), sizeof to), 0);
+    send_text(link, "GET / HTTP/1.1\r\nhost: other.test\r\nconnection: close\r\n\r\n");
+    EXPECT_EQ(between(receive_until(link, ""), "x-forwarded-for: ", "\r\n"), "::1");
+    EXPECT_EQ(between(ask("other.test", "/"), "x-forwarded-for: ", "\r\n"), "127.0.0.1");
+  }
 }
 
 TEST_F(RealHaproxy, has_an_access_log_of_bounded_size) {

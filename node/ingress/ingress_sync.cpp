@@ -1,6 +1,7 @@
 #include "node/ingress/ingress_sync.hpp"
 
 #include "actors/cluster/rules/dead_node.hpp"
+#include "actors/controllers/load_balancer/load_balancer.hpp"
 #include "actors/routing/serving_nodes.hpp"
 #include "actors/runtime/services/skewed_clock.hpp"
 #include "node/ingress/acme/certificates.hpp"
@@ -36,8 +37,8 @@ Revision last_change_of(const objects::View& view, std::string_view prefix) {
 
 // All serving nodes close the same routes, so only the first one that is ready reports them.
 bool reports_closed_routes(const objects::View& view, const std::string& node) {
-  const std::string first = view.derived<routing::ServingNodes>()->first;
-  return first.empty() || first == node;
+  const auto nodes = view.derived<routing::ServingNodes>();
+  return nodes->names.empty() || nodes->names[0] == node;
 }
 
 controllers::About about_closed(const haproxy::ClosedObject& object) {
@@ -64,7 +65,7 @@ class IngressSync final : public node::Sync {
   Status run(const objects::View& view, bool verify) override {
     if (!proxy_) {
       auto opened = Haproxy::open(
-          {setup_.addresses, setup_.data_dir, setup_.access_log, setup_.metrics, wake_});
+          {setup_.addresses, setup_.data_dir, setup_.access_log, setup_.metrics, wake_, setup_.proxies});
       if (!opened.ok()) setup_.on_result({}, opened.status());
       SHOAL_ASSIGN(proxy_, std::move(opened));
     }
@@ -109,6 +110,10 @@ class IngressSync final : public node::Sync {
 
   void read_routes(const objects::View& view) {
     const auto table = routing::Table::of(view);
+    const auto addresses = view.derived<controllers::LoadBalancerAddresses>();
+    if (const auto before = std::exchange(addresses_, addresses);
+        before && before != addresses && before->by_service != addresses->by_service)
+      proxy_->routes_changed();
     const Revision secrets = std::max(last_change_of(view, "/secrets/"),
                                       last_change_of(view, objects::quarantines_prefix));
     if (table == wanted_.table && secrets == secrets_read_ &&
@@ -173,6 +178,7 @@ class IngressSync final : public node::Sync {
   std::optional<Revision> nodes_read_;
   Revision secrets_read_;  // the last change of any Secret or quarantine
   WallTime refreshed_{};
+  std::shared_ptr<const controllers::LoadBalancerAddresses> addresses_;  // Gateways have some
   HostCertificates certificates_;
   Haproxy::Wanted wanted_;
   std::unique_ptr<Haproxy> proxy_;
@@ -186,6 +192,7 @@ class IngressSync final : public node::Sync {
 node::SyncSpec ingress_sync(IngressSetup setup) {
   std::vector<std::string_view> sources{services_prefix, slices_prefix, nodes_prefix, "/secrets/"};
   for (const auto prefix : routing::Table::sources) sources.push_back(prefix);
+  sources.push_back(controllers::LoadBalancerAddresses::sources[0]);
   const node::SyncWaker wake;
   return {.name = "ingress",
           .sources = sources,

@@ -1,8 +1,10 @@
 // The flags of the Ingress.
 
 #include <algorithm>
+#include <charconv>
 
 #include "node/options/flags.hpp"
+#include "schema/kinds/common/addresses.hpp"
 
 namespace shoal::node {
 namespace {
@@ -42,19 +44,44 @@ Status add_gateway_ports(const po::variables_map& given, bool secure, Options& o
   return {};
 }
 
+bool is_address_or_range(const std::string& text) {
+  const size_t slash = text.find('/');
+  if (!address_bytes(text.substr(0, slash))) return false;
+  if (slash == text.npos) return true;
+  unsigned bits = 0;
+  const char* end = text.data() + text.size();
+  const auto parsed = std::from_chars(text.data() + slash + 1, end, bits);
+  return parsed.ec == std::errc() && parsed.ptr == end &&
+         bits <= (text.find(':') == text.npos ? 32u : 128u);
+}
+
+Status set_ingress_proxies(const po::variables_map& given, Options& o) {
+  const char* flag = "ingress-proxy-protocol";
+  set_texts(given, flag, true, o.ingress_proxies);
+  if (given.count(flag) && !o.serves_ingress())
+    return wrong(flag, "needs --listen-http or --listen-https");
+  for (const auto& text : o.ingress_proxies)
+    if (!is_address_or_range(text))
+      return wrong(flag, "'" + text + "' is not an address or a range, such as 192.0.2.0/28");
+  return {};
+}
+
 }  // namespace
 
 void add_ingress_flags(po::options_description& flags) {
   auto add = flags.add_options();
   add("listen-http", po::value<std::string>(),
       "address:port at which this node serves Ingresses with HAProxy, or none (default: 0.0.0.0:80 "
-      "with --manage-network, otherwise none)");
+      "with --manage-network, otherwise none). 0.0.0.0 includes all IPv6 addresses");
   add("listen-https", po::value<std::string>(),
       "the same with TLS (default: 0.0.0.0:443 with --manage-network, otherwise none)");
   add("gateway-http-ports", po::value<std::vector<std::string>>(),
       "further ports that listeners of Gateways may use, such as 8080,8081. They are open at the "
       "address of --listen-http");
   add("gateway-https-ports", po::value<std::vector<std::string>>(), "the same for --listen-https");
+  add("ingress-proxy-protocol", po::value<std::vector<std::string>>(),
+      "addresses or ranges of the load balancers in front of the Ingress. Their connections must "
+      "begin with a header of the PROXY protocol, which names the real client");
   add("ingress-access-log", po::value<std::string>(),
       "file with one line of JSON for each request to the Ingress, or none (default: "
       "DATA/ingress/access.log)");
@@ -67,6 +94,7 @@ Status set_ingress_options(const po::variables_map& given, Options& o) {
     return wrong("listen-http", "nodes with --api-only or --witness cannot serve Ingresses");
   if (o.serves_ingress() && o.listen_http.port == o.listen_https.port)
     return wrong("listen-https", "needs another port than --listen-http");
+  SHOAL_TRY(set_ingress_proxies(given, o));
   if (!given.count("ingress-access-log")) return {};
   o.ingress_access_log = given["ingress-access-log"].as<std::string>();
   if (o.ingress_access_log != "none" && !o.ingress_access_log.starts_with('/'))

@@ -135,6 +135,7 @@ struct Options {
   Endpoint listen_http, listen_https;            // for Ingresses; port 0: none
   std::map<uint16_t, bool> gateway_ports;        // further ports for Gateways; true: with TLS
   std::string ingress_access_log;                // empty: in data_dir; "none": none
+  std::vector<std::string> ingress_proxies;      // clients that send the PROXY protocol
   bool serves_ingress() const { return listen_http.port != 0 || listen_https.port != 0; }
   std::vector<uint16_t> own_ports() const;  // the TCP ports that shoald listens on
   std::string volumes_dir;  // of local-path volumes; empty: DATA-volumes, beside the data directory

@@ -190,8 +190,15 @@ TEST(Options, a_node_that_manages_its_network_serves_ingresses) {
                 ->options.listen_https.port,
             0);
   for (const char* bad :
-       {"--listen-http=0.0.0.0:443", "--listen-http=off", "--ingress-access-log=a.log"})
+       {"--listen-http=0.0.0.0:443", "--listen-http=off", "--ingress-access-log=a.log",
+ "--ingress-proxy-protocol=10.0.0.0/33", "--ingress-proxy-protocol=true"})
     EXPECT_NE(refused({"--name=a", "--manage-network", bad}), "accepted") << bad;
+}
+
+TEST(Options, load_balancers_can_send_the_proxy_protocol) {
+  const std::string flag = "--ingress-proxy-protocol=10.0.0.1,2001:db8::/64";
+  EXPECT_EQ(parse({"--name=a", "--manage-network", flag})->options.ingress_proxies.size(), 2u);
+  EXPECT_NE(refused({"--name=a", flag}), "accepted");
 }
 
 TEST(Options, gateways_can_have_further_ports) {

@@ -39,6 +39,7 @@ constexpr ReplicaFlag flags_of_replicas[] = {
     {"gateway-http-ports", no_ingress},
     {"gateway-https-ports", no_ingress},
     {"ingress-access-log", no_ingress},
+    {"ingress-proxy-protocol", no_ingress},
     {"listen-http", no_ingress},
     {"listen-https", no_ingress},
 };

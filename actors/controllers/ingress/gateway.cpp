@@ -2,17 +2,21 @@
 
 #include <algorithm>
 
+#include "actors/controllers/ingress/gateway_service.hpp"
+#include "actors/controllers/load_balancer/load_balancer.hpp"
 #include "actors/routing/http_route.hpp"
 #include "actors/routing/node_label.hpp"
 #include "actors/routing/reuse.hpp"
 #include "actors/routing/serving_nodes.hpp"
 #include "actors/routing/table.hpp"
+#include "schema/base/ipv4.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/apiextensions/apiextensions.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/core/service.hpp"
+#include "schema/kinds/discovery/discovery.hpp"
 #include "schema/kinds/networking/networking.hpp"
 #include "storage/objects/operation.hpp"
 
@@ -132,10 +136,14 @@ class StatusWriter {
       require(status, "Accepted", gateway.rejected);
     else
       set(status, "Accepted", accepted > 0, {"ListenersNotValid", hint});
-    require(status, "Programmed",
-            served ? Problem()
-                   : Problem{nodes->addresses.empty() ? "AddressNotAssigned" : "Invalid", hint});
-    for (const auto& ip : nodes->addresses)
+    std::vector<std::string> ips = nodes->addresses;
+    Problem idle = served ? Problem() : Problem{ips.empty() ? "AddressNotAssigned" : "Invalid", hint};
+    if (accepted && !gateway.service.empty())
+      if (auto missing = own_address(gateway, ips)) idle = std::move(missing);
+    require(status, "Programmed", idle);
+    const std::string warning = table->hosts().shared_address_warning(id, gateway);
+    flag(status, "shoal.dev/SharedAddress", !warning.empty(), {"NoAddressRequested", warning});
+    for (const auto& ip : ips)
       if (accepted && addresses.size() < addresses_max)
         addresses.emplace_back(Members{{"type", "IPAddress"}, {"value", ip}});
     status.set("addresses", std::move(addresses));
@@ -190,6 +198,21 @@ class StatusWriter {
     auto conditions = list_at(owner, "conditions");
     std::erase_if(conditions, [&](const Value& each) { return text_at(each, "type") == type; });
     owner.set("conditions", std::move(conditions));
+  }
+
+  // Replaces `ips` with the address of the Gateway's Service.
+  Problem own_address(const routing::Gateway& gateway, std::vector<std::string>& ips) const {
+    const auto assigned = view_.derived<LoadBalancerAddresses>();
+    ips.clear();
+    if (const auto found = assigned->by_service.find(gateway.service);
+        found != assigned->by_service.end())
+      ips = {print_ipv4(found->second)};
+    const std::string& wanted = gateway.wanted_address;
+    if (!ips.empty() && (wanted.empty() || wanted == ips[0])) return {};
+    return {wanted.empty() ? "AddressNotAssigned" : "AddressNotUsable",
+            "The Service " + gateway.service + " has not got " +
+                (wanted.empty() ? "an address" : wanted) +
+                ". See its Events, and the pool in the ConfigMap kube-system/shoal-load-balancers"};
   }
 
   // Returns whether the listener is programmed.
@@ -289,6 +312,11 @@ void enqueue_for_hosts(const ObjectChange& seen, const View& view, std::vector<O
   enqueue_routes(R"("hostnames")", view, out);
 }
 
+void enqueue_for_address(const ObjectChange& seen, const View& view, std::vector<ObjectName>& out) {
+  if (seen.metadata().name.starts_with(routing::gateway_service_prefix))
+    enqueue_gateways(seen, view, out);
+}
+
 void enqueue_users(const ObjectChange& seen, const View& view, std::vector<ObjectName>& out) {
   if (is_irrelevant(seen)) return;
   const std::string name = '"' + seen.metadata().name + '"';
@@ -312,13 +340,21 @@ objects::Plan GatewayController::reconcile(const Observed& observed, const Input
   auto status = before;
   const StatusWriter writer(view, *object, inputs.now);
   if (plural == "gatewayclasses") writer.of_class(status);
-  if (plural == "gateways") writer.of_gateway(name.path(), status);
+  objects::Plan plan;
+  if (plural == "gateways") {
+    writer.of_gateway(name.path(), status);
+    const auto hosts = routing::Hosts::of(view);
+    const auto found = hosts->gateways.find(name.path());
+    plan_gateway_service(view, *object, found == hosts->gateways.end() ? nullptr : &found->second, plan);
+    for (const auto& [why, refusal] : inputs.last.reasons)
+      if (why == asking_for_address && refusal.code() != Code::conflict)
+        plan.reports.push_back({true, "AddressNotAssigned", refusal.message()});
+  }
   if (const auto* route = routing::find_route_kind(plural)) writer.of_route(*route, status);
-  if (status == before) return {};
+  if (status == before) return plan;
   auto next = *object;
   next.status = api::Json::trusted(json::print(status));
   const auto kind = view.find_stored_kind(routing::gateway_group, plural);
-  objects::Plan plan;
   plan.units.push_back(objects::unit_of(
       objects::update_status_of(*kind, schema::Box::of(std::move(next))), "report what is served"));
   return plan;
@@ -334,6 +370,8 @@ std::vector<Watch> GatewayController::watches() {
           {&grpc_routes, enqueue_for_hosts},
           watch<core::Namespace>(enqueue_gateways_and_routes),
           watch<core::Service>(enqueue_users),
+          watch<core::Service>(enqueue_for_address),
+          watch<discovery::EndpointSlice>(enqueue_for_address),
           watch<core::Secret>(enqueue_users),
           watch<networking::Ingress>(enqueue_for_hosts),
           watch<networking::IngressClass>(enqueue_for_hosts),

@@ -1,6 +1,7 @@
 #pragma once
 // Writes the status of the GatewayClasses, Gateways and routes that shoal is responsible for.
-// Conditions and parents of other controllers are kept. Pure.
+// Conditions and parents of other controllers are kept. Also keeps the Services of Gateways
+// that ask for an address. Pure.
 
 #include "actors/controllers/framework/controller.hpp"
 

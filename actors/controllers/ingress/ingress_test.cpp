@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/controllers/ingress/gateway.hpp"
+#include "actors/controllers/load_balancer/load_balancer.hpp"
 #include "actors/controllers/testing/story.hpp"
 #include "actors/routing/http_route.hpp"
 #include "actors/routing/table.hpp"
@@ -46,15 +47,18 @@ std::string certificates(const objects::View& view, const std::vector<std::strin
   return out;
 }
 
-// "requests [METHOD] [HEADER=VALUE] URL ..." prints what happens to each request.
+// "requests [METHOD] [HEADER=VALUE] [@GATEWAY] URL ..." prints what happens to each request.
+// With @GATEWAY, it goes to the address of that Gateway in the namespace default.
 std::string requests(const objects::View& view, const std::vector<std::string>& words) {
   const auto table = routing::Table::of(view);
-  std::string out, method = "GET";
+  std::string out, service, method = "GET";
   std::vector<routing::Field> headers;
   for (const auto& word : words) {
     if (!word.starts_with("http")) {
       if (const size_t equals = word.find('='); equals != word.npos)
         headers.emplace_back(word.substr(0, equals), word.substr(equals + 1));
+      else if (word[0] == '@')
+        service = "default/" + routing::gateway_service_name(word.substr(1));
       else
         method = word;
       continue;
@@ -63,6 +67,7 @@ std::string requests(const objects::View& view, const std::vector<std::string>& 
     const size_t colon = std::min(word.find(':', host), path);
     routing::ListenerPort port{word.starts_with("https")};
     if (colon < path) port.number = std::stoi(word.substr(colon + 1));
+    port.service = service;
     const routing::Request request{port, word.substr(host, colon - host),
                                    std::string_view(word).substr(path), method, headers};
     const auto* rule = table->find(request).rule;
@@ -104,7 +109,7 @@ std::string sites(const objects::View& view, const std::vector<std::string>&) {
 }
 
 TEST(Ingress, does_what_the_stories_say) {
-  std::vector<ControllerRow> rows{row<IngressController>(), row<GatewayController>()};
+  std::vector<ControllerRow> rows{row<IngressController>(), row<GatewayController>(), row<LoadBalancerController>()};
   EXPECT_EQ(testing::failed_stories("testdata", rows,
                                     {{"requests", requests},
                                      {"conditions", conditions},
@@ -169,18 +174,14 @@ TEST(IngressRoutes, are_not_read_again_after_a_status_update) {
   EXPECT_NE(first, table_after("patch ingress default/a\nspec: {rules: [{host: b.test}]}"));
 }
 
-TEST(HttpRoutes, reuse_regular_expressions_and_have_a_limit_per_namespace) {
+TEST(HttpRoutes, reuse_regular_expressions) {
   testing::Stage stage{std::span<const ControllerRow>()};
   const auto spec = json::parse_or_null(
       R"({"rules":[{"matches":[{"path":{"type":"RegularExpression","value":"/a"}}]}]})");
   routing::Patterns patterns;
   patterns.reusable["/a"] = routing::starting_with("/reused");
-  const auto read = [&](const std::string& namespace_) {
-    return routing::read_http_route(stage.world().model().view(), spec, namespace_, patterns);
-  };
-  for (int i = 0; i < 512; ++i) ASSERT_FALSE(read("a").unsupported);
-  EXPECT_TRUE(read("a").unsupported);
-  EXPECT_TRUE(read("b").rules.at(0).matches.at(0).accepts({}, "/reused"));
+  const auto route = routing::read_http_route(stage.world().model().view(), spec, "a", patterns);
+  EXPECT_TRUE(route.rules.at(0).matches.at(0).accepts({}, "/reused"));
 }
 
 TEST(HttpRoutes, with_an_invalid_regular_expression_keep_the_paths_that_it_may_mean) {

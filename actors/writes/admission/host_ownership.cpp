@@ -1,6 +1,7 @@
 // The plugin HostOwnership, which Kubernetes does not have. The oldest object gets a
 // host, so an update of an old object could otherwise take any host from another namespace. It also
-// checks the limits of an Ingress, and warns of annotations that close one.
+// checks the limits of an Ingress, and warns of annotations that close one and of Gateways that
+// share their addresses.
 //
 // A route gets a host through a listener without a host name. Concurrent updates of the route and
 // of the Gateway could each pass on a view without the other one, and take a host together. Each
@@ -36,6 +37,15 @@ Status check_served_ingress(AdmissionRequest& request) {
   request.planned.warnings.push_back("all requests for this Ingress get status 503, because " +
                                      (limit.empty() ? closed_because[0] : limit));
   return {};
+}
+
+void warn_of_shared_address(AdmissionRequest& request) {
+  const auto& object = request.object->as<routing::Resource>();
+  const auto gateway = routing::read_gateway(request.view, object);
+  if (!gateway) return;
+  const std::string id = std::string(request.namespace_) + "/" + object.metadata.name;
+  auto warning = routing::Hosts::of(request.view)->shared_address_warning(id, *gateway);
+  if (!warning.empty()) request.planned.warnings.push_back(std::move(warning));
 }
 
 // The counters belong to the namespace of the Gateway. Any tenant can name a Gateway in a route, so
@@ -137,8 +147,10 @@ bool has_hosts(const schema::Kind& kind) {
 Status check_host_ownership(AdmissionRequest& request) {
   const auto& kind = request.kind;
   if (!has_hosts(kind)) return {};
-  if (kind.plural == "ingresses" && request.object && request.subresource.empty())
-    SHOAL_TRY(check_served_ingress(request));
+  if (request.object && request.subresource.empty()) {
+    if (kind.plural == "ingresses") SHOAL_TRY(check_served_ingress(request));
+    if (kind.plural == "gateways") warn_of_shared_address(request);
+  }
   if (request.action != Action::update) return {};
   // A status update can change annotations, and with them the class of an Ingress.
   if (!request.subresource.empty() && request.subresource != "status") return {};

@@ -1,4 +1,4 @@
-// Races between updates. The stories of the Ingress controller test single updates.
+// Races between updates, limits and warnings. The stories of the Ingress controller test single updates.
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -108,6 +108,35 @@ class HostRaces : public ::testing::Test {
   const std::string gateway_api_ = "/apis/gateway.networking.k8s.io/v1/";
   testing::Log log_;
 };
+
+using HostAdmission = HostRaces;
+
+TEST_F(HostAdmission, refuses_an_ingress_beyond_its_limits) {
+  const auto status_with = [&](int count, const std::string& its_class) {
+    std::string rules = "{}";
+    for (int i = 1; i < count; ++i) rules += ",{}";
+    const auto body = fmt::format(
+        R"({{"metadata":{{"generateName":"a"}},"spec":{{"ingressClassName":"{}","rules":[{}]}}}})",
+        its_class, rules);
+    return log_.write(call("POST", fmt::format(ingresses, "default", ""), body)).status;
+  };
+  EXPECT_EQ(status_with(1000, "shoal"), 201);
+  EXPECT_EQ(status_with(1001, "shoal"), 403);
+  EXPECT_EQ(status_with(1001, "other"), 201);
+}
+
+TEST_F(HostAdmission, warns_of_a_second_gateway_at_the_addresses_of_the_nodes) {
+  const auto warnings_for = [&](const std::string& name, const std::string& addresses) {
+    const auto body = fmt::format(
+        R"({{"apiVersion":"gateway.networking.k8s.io/v1","kind":"Gateway","metadata":
+        {{"name":"{}"}},"spec":{{"gatewayClassName":"shoal","addresses":[{}]}}}})",
+        name, addresses);
+    return log_.write(call("POST", gateway_api_ + "namespaces/guest/gateways", body)).warnings;
+  };
+  EXPECT_TRUE(log_.write(listen("b")).warnings.empty());
+  EXPECT_TRUE(warnings_for("own", R"({"type":"IPAddress"})").empty());
+  EXPECT_EQ(warnings_for("shared", "").size(), 1u);
+}
 
 TEST_F(HostRaces, refuse_the_second_of_two_updates_that_take_a_host_together) {
   for (const auto& [namespace_, from] : {std::pair{"default", "Same"},

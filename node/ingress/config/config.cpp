@@ -156,6 +156,14 @@ core.register_converters("without_prefix", function(path, count)
 end)
 )lua";
 
+// A PROXY header also replaces the destination, by which the maps find the Gateway.
+std::string connection_lines(const Settings& settings) {
+  std::string out = "  tcp-request connection set-var(sess.destination) dst\n";
+  if (settings.proxies.empty()) return out;
+  for (const auto& range : settings.proxies) out += "  acl from_proxy src " + word(range) + "\n";
+  return out + "  tcp-request connection expect-proxy layer4 if from_proxy\n";
+}
+
 }  // namespace
 
 std::string bind_lines(const std::vector<routing::ListenerPort>& sockets, int first_fd,
@@ -195,7 +203,7 @@ Config render_config(const routing::Table& table, const objects::View& view,
   config.scripts = {{"requests.lua", std::string(requests_lua)},
                     {"access.lua", std::string(access_lua())}};
   Actions actions(view, services, config);
-  const std::string site_lines = render_sites(table, settings, closed, actions, config);
+  const std::string site_lines = render_sites(table, view, settings, closed, actions, config);
   auto& out = config.head;
   out = fmt::format(
       global_section, fmt::arg("control_fd", settings.control_fd),
@@ -204,6 +212,7 @@ Config render_config(const routing::Table& table, const objects::View& view,
   out += defaults_section;
   for (const auto& section : actions.sections()) out += "\n" + section;
   out.append("\nfrontend ingress\n")
+      .append(connection_lines(settings))
       .append(logging_lines)
       .append(checking_lines)
       .append(header_lines_of_all)

@@ -33,6 +33,7 @@ struct Settings {
   int control_fd = 0;
   unsigned threads = 1;
   uint64_t open_files_max = 1024;
+  std::vector<std::string> proxies = {};  // the ranges of clients that send the PROXY protocol
 };
 
 // An Action answers or forwards a request. It becomes one `backend` section for each RequestKind.
@@ -93,6 +94,7 @@ struct Config {
   std::string shared_lines;                    // forward a request as the values of its match say
   std::vector<Site> sites;
   std::map<HostKey, size_t> hosts;   // indexes of `sites`
+  std::map<uint32_t, std::string> addresses;  // of Gateways, with ListenerPort::service
   std::set<std::string> services;    // the Services of all rules, also missing ones
   std::set<std::string> namespaces;  // the namespaces that have rules
   std::set<ClosedObject> closed;

@@ -1,4 +1,4 @@
-// Tests that the limits of the Ingress close only the rules of the namespace that exceeds them.
+// Tests that the limits of the Ingress close only the rules of the object that exceeds them.
 
 #include "node/ingress/config/rendering_fixture.hpp"
 #include "schema/base/base64.hpp"
@@ -8,92 +8,33 @@
 namespace shoal::haproxy {
 namespace {
 
-constexpr const char* expression_match = "{{path: {{type: RegularExpression, value: '{}'}}}}";
-
-TEST_F(Rendering, counts_the_compiled_size_of_expressions) {
-  given(read_file("../testdata/definitions.yaml"));
-  const auto closed_with = [&](int count) {
-    std::string matches;
-    for (int i = 0; i < count; ++i)
-      matches += fmt::format(expression_match, "/(((((((((a){2}){2}){2}){2}){2}){2}){2}){2}){2}b*" +
-                                                   std::to_string(i)) +
-                 ", ";
-    given(shared_gateway + route_yaml("evil", "r", "z", "", matches));
-    return closed_in(render());
-  };
-  EXPECT_EQ(closed_with(20), "");
-  EXPECT_EQ(closed_with(128), "HTTPRoute evil/r ");
+// Has 128 matches with 16 tests each.
+std::string costly_route(const std::string& name, const std::string& listener,
+                         const std::string& hosts) {
+  const std::string match = "{headers: [" + repeated("{{name: h{}, value: a}}", 15) + "]}";
+  std::string matches = match;
+  for (int i = 1; i < 128; ++i) matches += ", " + match;
+  return route_yaml("evil", name, listener, hosts, matches);
 }
 
-TEST_F(Rendering, charges_no_namespace_whose_share_of_a_site_another_one_changes) {
+TEST_F(Rendering, limits_the_tests_of_one_host) {
   given(read_file("../testdata/definitions.yaml"));
-  const std::string simple = fmt::format(expression_match, "/x[0-9]+");
-  std::string costly = "/v(a+";
-  for (int i = 0; i < 1100; ++i) costly += "|a+";
-  given(shared_gateway +
-        route_yaml("good", "r", "z", "", fmt::format(expression_match, costly + ")")) +
-        route_yaml("second", "r", "z", "", simple) + route_yaml("third", "r", "z", "", simple));
-  ASSERT_EQ(closed_in(render()), "");
-  Routes wide(render(), services_, 0);
-  given(route_yaml("evil", "r", "z", "", simple));
-  ASSERT_EQ(closed_in(render()), "HTTPRoute good/r ");
-  EXPECT_EQ(wide.change(render(), services_).payers, (Names{"evil", unknown_payer}));
-  Routes narrow(render(), services_, 0);
-  stage_.run("drop httproute evil/r");
-  EXPECT_EQ(narrow.change(render(), services_).payers, Names{unknown_payer});
+  given(shared_gateway + costly_route("r0", "z", "") + costly_route("r1", "z", "") +
+        route_yaml("good", "r", "a", "", "{method: PUT}"));
+  EXPECT_EQ(closed_in(render()), "HTTPRoute evil/r1 ");
 }
 
-TEST_F(Rendering, closes_only_the_tenant_that_has_too_many_matches) {
+TEST_F(Rendering, limits_the_copies_of_a_route_for_the_hosts_of_others) {
   given(read_file("../testdata/definitions.yaml"));
-  const std::string paths = repeated("{{path: {{value: /{}}}}}", 1000);
-  given(shared_gateway + route_yaml("evil", "big", "a", repeated("h{}.a.test", 1000), paths) +
-        route_yaml("good", "small", "z", "z.test", "{path: {value: /good}}") +
-        route_yaml("good", "later", "a", "z.a.test", "{path: {value: /later}}") +
-        route_yaml("good", "same", "a", "h999.a.test", "{path: {value: /same}}"));
-  const auto config = render();
-  EXPECT_EQ(closed_in(config), "HTTPRoute evil/big ");
-  const std::string paths_in_map = map_of(config, "prefixes");
-  for (const char* path : {"/good/", "/later/", "/same/"})
-    EXPECT_NE(paths_in_map.find(path), std::string::npos) << path;
-}
-
-TEST_F(Rendering, counts_the_copied_tests_of_each_namespace_apart) {
-  given(read_file("../testdata/definitions.yaml"));
-  const std::string methods = repeated("{{path: {{value: /{}}}, method: PUT}}", 1000);
-  std::string yaml = shared_gateway + route_yaml("evil", "general", "a", "", methods) +
-                     route_yaml("third", "general", "a", "", "{path: {value: /t}, method: PUT}");
-  for (int i = 0; i < 5; ++i)
+  std::string yaml = shared_gateway + costly_route("general", "a", "");
+  for (int i = 0; i < 32; ++i)
     yaml += route_yaml("good", fmt::format("r{}", i), "a", fmt::format("h{}.a.test", i),
-                       "{path: {value: /good}}");
+                       "{method: PUT}");
   given(yaml);
   EXPECT_EQ(closed_in(render()), "HTTPRoute evil/general ");
 }
 
-TEST_F(Rendering, reserves_copies_for_a_namespace_that_comes_after_many_greedy_ones) {
-  given(read_file("../testdata/definitions.yaml"));
-  const std::string methods = repeated("{{path: {{value: /{}}}, method: PUT}}", 500);
-  std::string yaml = shared_gateway + route_yaml("owner", "general", "a", "", methods) +
-                     route_yaml("good", "last", "a", "z.a.test", "{path: {value: /good}}");
-  for (int i = 0; i < 17 * 8; ++i)
-    yaml += route_yaml(fmt::format("evil{}", i / 8), fmt::format("r{}", i), "a",
-                       fmt::format("h{}.a.test", i), "{path: {value: /evil}}");
-  given(yaml);
-  const auto config = render();
-  EXPECT_EQ(closed_in(config), "HTTPRoute owner/general ");
-  // An entry begins with the site, and then has the path and the number of tests that rank higher.
-  const std::string paths = map_of(config, "prefixes");
-  const size_t end = paths.find("/good/"), begin = paths.rfind('\n', end) + 1;
-  EXPECT_NE(paths.find("\n" + paths.substr(begin, end - begin) + "/ 500|"), paths.npos);
-}
-
-TEST_F(Rendering, counts_a_long_path_as_several_matches) {
-  given(read_file("../testdata/definitions.yaml"));
-  const std::string paths = repeated("{{path: {{value: /{:0>1000}}}}}", 100);
-  given(shared_gateway + route_yaml("evil", "long", "a", repeated("h{}.a.test", 400), paths));
-  EXPECT_EQ(closed_in(render()), "HTTPRoute evil/long ");
-}
-
-TEST_F(Rendering, charges_the_work_for_equal_actions) {
+TEST_F(Rendering, limits_the_work_for_equal_actions) {
   given(read_file("../testdata/definitions.yaml"));
   std::string yaml = route_yaml("evil", "r", "z", "", repeated("{{path: {{value: /{}}}}}", 64));
   yaml.insert(yaml.find("matches:"),
@@ -105,77 +46,17 @@ TEST_F(Rendering, charges_the_work_for_equal_actions) {
   EXPECT_EQ(closed_in(render()), "HTTPRoute evil/r ");
 }
 
-TEST_F(Rendering, limits_the_work_of_each_namespace_for_one_request) {
-  given(read_file("../testdata/definitions.yaml"));
-  const std::string paths =
-      repeated("{{path: {{type: RegularExpression, value: '/{}/[a-z]+'}}}}", 128);
-  const std::string costly =
-      repeated("{{path: {{type: RegularExpression, value: '/{}/(a+|b+|c+|d+|e+|f+)x'}}}}", 128);
-  std::string yaml = shared_gateway + route_yaml("good", "r", "z", "", paths);
-  given(yaml);
-  const std::string alone = render().head;
-  for (const char* name : {"r0", "r1", "r2", "r3"})
-    yaml += route_yaml("evil", name, "z", "", costly) + route_yaml("large", name, "z", "", paths);
-  given(yaml);
-  const Config config = render();
-  EXPECT_EQ(closed_in(config), "HTTPRoute evil/r1 HTTPRoute evil/r2 HTTPRoute evil/r3 ");
-  EXPECT_NE(config.head.find(alone.substr(alone.find("(*LIMIT_MATCH="), 60)), alone.npos)
-      << "the expressions of good keep their steps";
-}
-
-size_t occurrences(const std::string& text, std::string_view part) {
-  size_t count = 0;
-  for (size_t at = 0; (at = text.find(part, at)) != text.npos; ++at) ++count;
-  return count;
-}
-
-class Passwords : public Rendering {
- protected:
-  // Publishes two Ingresses with one Secret.
-  void protect(const std::string& namespace_, const std::string& name, int cost, int users,
-               const std::string& more = "", int year = 2020) {
+TEST_F(Rendering, closes_an_ingress_whose_hashes_would_delay_a_start) {
+  for (const int users : {32, 33}) {
     std::string file;
-    for (int i = 0; i < users; ++i)
-      file += fmt::format("{}{}{}:$2y$0{}${:0>53}\n", namespace_, name, i, cost, i);
-    given(fmt::format("kind: Secret\nmetadata: {{namespace: {}, name: {}}}\ndata: {{auth: {}}}\n",
-                      namespace_, name, encode_base64(file)));
-    for (const char* suffix : {"", "-twin"})
-      publish(namespace_, name + suffix, "ingress.kubernetes.io/auth-secret: " + name + more, year);
+    for (int i = 0; i < users; ++i) file += fmt::format("u{0}:$2y$08${0:0>53}\n", i);
+    given("kind: Secret\nmetadata: {name: s}\ndata: {auth: " + encode_base64(file) + "}\n");
+    publish("default", "a", "ingress.kubernetes.io/auth-secret: s");
+    const Config config = render();
+    EXPECT_EQ(config.head.find("userlist") != config.head.npos, users == 32);
+    EXPECT_EQ(Servers(config, services_, 0).render(config).find("route is closed") == std::string::npos,
+              users == 32);
   }
-};
-
-TEST_F(Passwords, of_a_new_ingress_do_not_close_an_older_one) {
-  protect("team", "old", 8, 40);
-  protect("team", "new", 8, 40, "", 2021);
-  const Config config = render();
-  ASSERT_EQ(closed_in(config), "Ingress team/new Ingress team/new-twin ");
-  EXPECT_EQ(config.closed.begin()->cause, ClosedObject::Cause::passwords);
-}
-
-TEST_F(Passwords, of_all_namespaces_have_a_limit_that_spares_a_modest_one) {
-  for (int i = 0; i < 12; ++i) protect(fmt::format("evil{}", i), "s", 8, 64);
-  protect("modest", "s", 5, 256, "", 2021);
-  const Config config = render();
-  EXPECT_EQ(occurrences(config.head, "\n  user 'modest"), 256u);
-  EXPECT_EQ(occurrences(config.head, "\n  user 'evil"), 9u * 64);
-}
-
-TEST_F(Passwords, of_one_namespace_add_a_limited_time_to_a_start) {
-  protect("evil", "first", 8, 40);
-  protect("evil", "second", 8, 40);
-  protect("evil", "third", 8, 256, ", ingress.kubernetes.io/force-ssl-redirect: 'true'");
-  protect("good", "usual", 5, 256);
-  const Config config = render();
-  EXPECT_EQ(closed_in(config),
-            "Ingress evil/second Ingress evil/second-twin Ingress evil/third "
-            "Ingress evil/third-twin ");
-  EXPECT_EQ(occurrences(config.head, "\n  user "), 40u + 256u);
-}
-
-TEST_F(Rendering, has_no_sections_for_closed_rules) {
-  for (int i = 0; i < 1010; ++i)
-    publish("big", fmt::format("s{}", i), "ingress.kubernetes.io/limit-rps: '1'");
-  EXPECT_EQ(occurrences(render().head, "\nbackend limit_"), 1000u);
 }
 
 TEST_F(Rendering, excludes_the_hosts_of_other_namespaces_from_the_certificate_of_a_wildcard) {
@@ -241,10 +122,10 @@ class IncompleteHosts : public Rendering {
   }
 };
 
-TEST_F(IncompleteHosts, are_closed_if_their_ingresses_would_take_too_much_memory) {
+TEST_F(IncompleteHosts, are_closed_if_an_ingress_exceeds_a_limit) {
   EXPECT_EQ(rules_for(*routing::Table::of(stage_.world().model().view()), "small.default.test"),
             "default/own guest/r default/small ");
-  add_ingress(repeated("{{host: big.test}}", 40'000) + ", ");
+  add_ingress(repeated("{{host: big.test}}", 1000) + ", ");
   const auto table = routing::Table::of(stage_.world().model().view());
   expect_closed(*table);
   EXPECT_EQ(rules_for(*table, "big.test"), "default/web (closed) ");
@@ -259,39 +140,17 @@ TEST_F(IncompleteHosts, are_closed_if_an_ingress_with_annotations_is_quarantined
   expect_closed(*routing::Table::of(view));
 }
 
-// A request is charged from the first line of its group until a line has chosen its backend.
-TEST_F(Rendering, charges_a_request_only_for_the_lines_of_its_site) {
+TEST_F(Rendering, refuses_routes_with_too_many_parts_or_a_long_header_name) {
   given(read_file("../testdata/definitions.yaml"));
-  given(shared_gateway + route_yaml("good", "r", "a", "", "{method: PUT}") +
-        route_yaml("evil", "r", "z", "", "{method: PUT}, {method: POST}"));
-  const std::string head = render().head;
-  const auto acl_for = [&](const std::string& test) {
-    const size_t end = head.find(" " + test), begin = head.rfind(' ', end - 1);
-    return head.substr(begin, end - begin);
-  };
-  for (const char* test : {"var(txn.group) -m int 0\n", "var(txn.group) -m int 1\n"})
-    EXPECT_EQ(occurrences(head, "lua.end_lines] if" + acl_for(test) + "\n"), 1u) << test;
-  EXPECT_EQ(occurrences(head, acl_for("var(txn.mask),bytes(0,1)") + acl_for("'var(txn.method)'")),
-            2u);
-}
-
-TEST_F(Rendering, refuses_routes_with_too_many_attachments_or_a_long_header_name) {
-  given(read_file("../testdata/definitions.yaml"));
-  std::string gateway = shared_gateway;
-  for (int i = 0; i < 501; ++i)
-    gateway += fmt::format("  - {{name: l{0}, protocol: HTTP, port: 9{0:03}}}\n", i);
-  given(gateway +
-        "---\nkind: HTTPRoute\nmetadata: {name: many}\nspec: {parentRefs: [{name: main}], "
-        "rules: [{}], hostnames: [" +
-        repeated("h{}.test", 500) + "]}\n" +
+  given(shared_gateway + route_yaml("evil", "hosts", "a", repeated("h{}.a.test", 17), "{}") +
+        route_yaml("evil", "matches", "a", "", repeated("{{path: {{value: /{}}}}}", 129)) +
         "---\nkind: HTTPRoute\nmetadata: {name: long}\nspec: {parentRefs: [{name: main}], rules: "
         "[{filters: [{type: RequestHeaderModifier, requestHeaderModifier: {remove: [" +
-        std::string(257, 'a') + "]}}]}]}\n" + route_yaml("default", "small", "z", "", "{}"));
+        std::string(257, 'a') + "]}}]}]}\n" +
+        route_yaml("good", "r", "a", repeated("h{}.a.test", 16), repeated("{{}}", 128)));
   const auto table = routing::Table::of(stage_.world().model().view());
-  for (const std::string name : {"many", "long", "small"})
-    EXPECT_EQ(table->route(routing::http_routes, "default/" + name).supported_rules,
-              name == "small")
-        << name;
+  EXPECT_EQ(table->route(routing::http_routes, "default/long").supported_rules, 0u);
+  EXPECT_EQ(render().namespaces, (std::set<std::string>{"default", "good"}));
 }
 
 TEST_F(Rendering, keeps_a_long_path_out_of_the_maps) {
@@ -321,7 +180,6 @@ TEST_F(Rendering, blames_the_namespace_of_a_secret_and_not_the_gateway_that_uses
   const CertificateList rest = certificates().without({"evil"});
   ASSERT_EQ(rest.size(), 1u);
   EXPECT_EQ(rest.begin()->second.filters, " good.test");
-  EXPECT_EQ(rest.begin()->second.user, "default");
 }
 
 }  // namespace

@@ -11,7 +11,7 @@ constexpr size_t payload_bytes_max = 36'000;
 constexpr const char* generations_file = "generations.map";
 
 constexpr std::pair<std::string_view, std::string MapTexts::*> all_maps[] = {
-    {"hosts", &MapTexts::hosts}, {"suffixes", &MapTexts::suffixes},
+    {"addresses", &MapTexts::addresses}, {"hosts", &MapTexts::hosts}, {"suffixes", &MapTexts::suffixes},
     {"exact", &MapTexts::exact}, {"prefixes", &MapTexts::prefixes},
     {"groups", &MapTexts::groups}, {"targets", &MapTexts::targets}};
 
@@ -21,6 +21,8 @@ std::string map_file(std::string_view name, uint64_t generation) {
 
 // {0} stands for the number of a set of maps.
 constexpr std::string_view lookups_in_one_set =
+    "  http-request set-var-fmt(txn.key) %[var(txn.host)]/%[so_name]"
+    "%[var(sess.destination),map_ip(addresses-{0}.map)] if set{0}\n"
     "  http-request set-var(txn.sites) var(txn.key),map_str(hosts-{0}.map) if set{0}\n"
     "  http-request set-var(txn.sites) 'var(txn.key),regsub(\"^[^./]+\",*),"
     "map_str(hosts-{0}.map)' if set{0} !has_site\n"
@@ -41,7 +43,6 @@ constexpr std::string_view lookups_in_one_set =
 // A thread that has stalled during two changes may have read maps while they were being filled.
 std::string lookup_lines() {
   return fmt::format(
-      "  http-request set-var-fmt(txn.key) %[var(txn.host)]/%[so_name]\n"
       "  http-request set-var(txn.generation) str(serving),map_str_int({0})\n"
       "  acl set0 var(txn.generation),even -m bool\n"
       "  acl set1 var(txn.generation),odd -m bool\n"

@@ -6,20 +6,17 @@
 
 #include "actors/controllers/testing/story.hpp"
 #include "node/ingress/config/certificate_list.hpp"
-#include "node/ingress/config/pacing.hpp"
 #include "node/ingress/config/routes.hpp"
 
 namespace shoal::haproxy {
 
-using Names = std::set<std::string>;
-
 class Rendering : public ::testing::Test {
  protected:
   void given(const std::string& yaml) { ASSERT_EQ(stage_.run("given\n" + yaml), ""); }
-  Config render(routing::ListenerPort second_port = {true}) {
+  Config render() {
     const auto view = stage_.world().model().view();
-    const Settings settings{{{{false}, {0, 80}}, {second_port, {0, 443}}}, 3, 4};
-    return render_config(*routing::Table::of(view), view, settings, services_, {}, false);
+    const Settings settings{{{{false}, {0, 80}}, {{true}, {0, 443}}}, 3};
+    return render_config(*routing::Table::of(view), view, settings, services_, {});
   }
   static std::string closed_in(const Config& config) {
     std::string text;
@@ -28,7 +25,7 @@ class Rendering : public ::testing::Test {
     return text;
   }
   std::string map_of(const Config& config, const std::string& name) {
-    return Routes(config, services_, 0).files(config).at(name + "-0.map");
+    return Routes(config, services_, 0).files(config, "").at(name + "-0.map");
   }
   // Publishes NAME.NAMESPACE.test with a Service of its own.
   void publish(const std::string& namespace_, const std::string& name,

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "actors/controllers/load_balancer/load_balancer.hpp"
 #include "node/ingress/config/text.hpp"
 #include "schema/base/text.hpp"
 
@@ -277,11 +278,23 @@ class SiteRenderer {
 }  // namespace
 
 std::string name_of(const routing::ListenerPort& port) {
-  return fmt::format("{}-{}", port.secure ? "https" : "http", port.number);
+  return fmt::format("{}-{}{}", port.secure ? "https" : "http", port.number, address_tag(port.service));
 }
 
-std::string render_sites(const routing::Table& table, const Settings& settings,
+std::string address_tag(const std::string& service) {
+  return service.empty() ? "" : "@" + short_hash(service);
+}
+
+std::string render_sites(const routing::Table& table, const objects::View& view, const Settings& settings,
                          const std::set<std::string>& closed, Actions& actions, Config& config) {
+  // A tenant could claim any address in the status of a Service, so this does not read that.
+  const auto assigned = view.derived<controllers::LoadBalancerAddresses>();
+  std::set<std::string> services{""};
+  for (const auto& [id, gateway] : table.hosts().gateways)
+    if (const auto found = assigned->by_service.find(gateway.service);
+        found != assigned->by_service.end() &&
+        config.addresses.emplace(found->second, gateway.service).second)
+      services.insert(gateway.service);
   SiteRenderer renderer(table, settings, closed, actions, config);
   const auto distinct = table.distinct_hosts();
   std::vector<std::string> hosts(distinct.begin(), distinct.end());
@@ -290,7 +303,9 @@ std::string render_sites(const routing::Table& table, const Settings& settings,
     return host.empty() || host[0] == '*' ? host.size() : SIZE_MAX;
   });
   for (const auto& host : hosts)
-    for (const auto& [port, address] : settings.ports) renderer.add_host(port, host);
+    for (const auto& service : services)
+      for (const auto& [port, address] : settings.ports)
+        renderer.add_host({port.secure, port.number, service}, host);
   return renderer.finish();
 }
 

@@ -8,11 +8,13 @@
 
 namespace shoal::haproxy {
 
-// The name of the port's socket in HAProxy, such as "https-443".
+// The name of the port's socket in HAProxy, such as "https-443", followed by the tag of its address.
 std::string name_of(const routing::ListenerPort& port);
+// Stands for the address of a Gateway in the keys of the maps. Empty if `service` is.
+std::string address_tag(const std::string& service);
 
 // Adds the hosts, sites and groups to `config`, and returns the lines for the end of the frontend.
-std::string render_sites(const routing::Table& table, const Settings& settings,
+std::string render_sites(const routing::Table& table, const objects::View& view, const Settings& settings,
                          const std::set<std::string>& closed, Actions& actions, Config& config);
 
 }  // namespace shoal::haproxy

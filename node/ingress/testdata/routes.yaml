@@ -1,4 +1,7 @@
 # Routes whose ranks, wildcards and texts are hard to get right. Each Service has its own port.
+kind: Namespace
+metadata: {name: default, labels: {shoal.dev/regular-expressions: "true"}}
+---
 kind: GatewayClass
 metadata: {name: shoal}
 spec: {controllerName: shoal.dev/gateway}

@@ -27,6 +27,7 @@ struct LocalNode {
   std::vector<uint16_t> own_ports;
   bool vxlan = false;
   uint16_t peer_port = 0;  // the one of them that is only for other nodes
+  std::map<int32_t, Address> ingress = {};  // where its proxy serves each port of listeners
 };
 
 // The indexes of the interfaces through which a node reaches its pods. 0: none.

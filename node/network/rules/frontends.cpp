@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "actors/routing/node_label.hpp"
 #include "schema/kinds/core/node_port_range.hpp"
 
 namespace shoal::network {
@@ -138,6 +139,24 @@ void avoid_own_api_server(const IndexedService& entry, const LocalNode& node, Fr
   if (!std::ranges::all_of(frontend.backends, is_own)) std::erase_if(frontend.backends, is_own);
 }
 
+// The proxy finds the Gateway by the original destination of a connection, which only the node that
+// has translated it knows. A node without a proxy sends the packets to the node that announces it.
+std::vector<Frontend> gateway_frontends(const core::Service& service, const LocalNode& node) {
+  std::vector<Frontend> out;
+  const auto sources = allowed_sources_of(service);
+  for (const auto& port : service.spec.ports) {
+    const auto proxy = node.ingress.find(port.port);
+    if (proxy == node.ingress.end()) continue;
+    Frontend frontend;
+    frontend.cluster_address = {*parse_ipv4(service.spec.clusterIP), uint16_t(port.port)};
+    frontend.protocol = "tcp";
+    frontend.backends = frontend.serving = {proxy->second};
+    frontend.local_backends = frontend.backends;
+    add_external(service, sources, std::move(frontend), out);
+  }
+  return out;
+}
+
 }  // namespace
 
 bool is_too_large(const IndexedService& entry) {
@@ -168,6 +187,8 @@ bool has_frontends(const IndexedService& entry) {
 
 std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode& node) {
   if (!has_frontends(entry)) return {};
+  if (entry.service->metadata.labels.contains(routing::gateway_service_label))
+    return gateway_frontends(*entry.service, node);
   const auto& spec = entry.service->spec;
   const auto cluster_ip = parse_ipv4(spec.clusterIP);
   const auto sources = allowed_sources_of(*entry.service);

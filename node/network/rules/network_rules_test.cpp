@@ -48,6 +48,25 @@ TEST_F(NetworkRules, enforce_network_policies) {
   check("testdata/network_policies.txt");
 }
 
+TEST_F(NetworkRules, pass_the_address_of_a_gateway_only_to_the_proxy_of_this_node) {
+  stage_.run(R"(given
+kind: Service
+metadata: {name: gateway, labels: {shoal.dev/gateway: "true"}}
+spec: {clusterIP: 10.96.0.9, ports: [{name: a, port: 80}, {name: b, port: 81}]}
+status: {loadBalancer: {ingress: [{ip: 192.0.2.1}]}})");
+  auto& model = stage_.world().model();
+  ServiceIndex index;
+  index.update(model.view(), model.store().window());
+  LocalNode node = node_;
+  EXPECT_TRUE(frontends_of(*index.find("default/gateway"), node).empty());
+  node.ingress[80] = {node.ip, 8000};
+  const auto frontends = frontends_of(*index.find("default/gateway"), node);
+  ASSERT_EQ(frontends.size(), 1u);
+  EXPECT_EQ(frontends[0].address, (Address{*parse_ipv4("192.0.2.1"), 80}));
+  EXPECT_EQ(frontends[0].backends, std::vector{node.ingress[80]});
+  EXPECT_EQ(frontends[0].local_backends, frontends[0].backends);
+}
+
 TEST_F(NetworkRules, send_pods_to_their_own_api_server_only_if_there_is_no_other) {
   stage_.run(
       "given\nkind: Service\nmetadata: {name: kubernetes}\n"
