@@ -46,8 +46,9 @@ Status add_user(std::string_view name, std::string_view hash, std::vector<User>&
   if (std::ranges::count(users, name, &User::name) == 0)
     users.push_back({std::string(name), std::string(hash)});
   if (weight_of_users(users) <= users_max) return {};
-  return {Code::invalid, "has more than " + std::to_string(users_max) +
-                             " users; a user with a bcrypt cost of 6, 7 or 8 counts 2, 4 or 8 times"};
+  return {Code::invalid,
+          "has more than " + std::to_string(users_max) +
+              " users; a user with a bcrypt cost of 6, 7 or 8 counts 2, 4 or 8 times"};
 }
 
 Status read_secret(const core::Secret& secret, bool key_for_each_user, std::vector<User>& users) {

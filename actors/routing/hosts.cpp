@@ -99,7 +99,7 @@ bool uses(const Tls& tls, const Reference& secret) {
 }
 
 Status add_listener(Hosts& hosts, const meta::ObjectMeta& gateway, const Listener& listener,
- const std::string& service) {
+                    const std::string& service) {
   SHOAL_ASSIGN(auto* host, claim(hosts, listener.host, gateway.namespace_));
   host->listeners.insert({listener.secure, listener.port, service});
   const auto& secret = listener.certificate;
@@ -310,7 +310,8 @@ void Hosts::add(const objects::View& view, const schema::Box& object) {
   } else if (auto gateway = read_gateway(view, object.as<Resource>())) {
     const auto& metadata = object.as<Resource>().metadata;
     for (auto& listener : gateway->listeners) {
-      const Status added = listener.rejected ? Status() : add_listener(*this, metadata, listener, gateway->service);
+      const Status added =
+          listener.rejected ? Status() : add_listener(*this, metadata, listener, gateway->service);
       if (!added.ok()) listener.rejected = {"HostnameConflict", added.message()};
     }
     gateways[metadata.namespace_ + "/" + metadata.name] = std::move(*gateway);

@@ -67,9 +67,7 @@ void add_settings(const Ingress& ingress, const Annotations& annotations, Settin
 class RuleReader {
  public:
   RuleReader(const Ingress& ingress, const Annotations& annotations, PatternCompiler patterns)
-      : ingress_(ingress),
-        annotations_(annotations),
-        patterns_(patterns) {
+      : ingress_(ingress), annotations_(annotations), patterns_(patterns) {
     for (const auto& key : annotations.ignored)
       report.ignored.push_back("The annotation " + key + " has no effect");
     const std::string what = annotations.closes_hosts ? "its hosts" : "this Ingress";
@@ -225,7 +223,7 @@ IngressRoutes read_ingress_routes(const objects::View& view, const Hosts& hosts,
     const std::string key = routing_key("ingresses", ingress->metadata);
     const WorkMark mark = quarantine.mark(key);
     RuleReader reader(*ingress, annotations,
- {patterns, may_use_any_pattern(view, ingress->metadata.namespace_)});
+                      {patterns, may_use_any_pattern(view, ingress->metadata.namespace_)});
     auto& report = reader.report;
     // A canary inherits the restrictions of another Ingress, so it must not be served on its own.
     if (annotations.canary)

@@ -116,9 +116,8 @@ Pattern compile_for_both(const std::string& text) {
     return RE2::FullMatch({given.data(), given.size()}, *regex);
   };
   const bool ignores_case = text.starts_with("(?i:") && text.ends_with(").*");  // as of an Ingress
-  return {std::move(pcre), true,
-          matches,         literal_start(ignores_case ? text.substr(4, text.size() - 7) : text),
-          ignores_case};
+  return {std::move(pcre), true, matches,
+          literal_start(ignores_case ? text.substr(4, text.size() - 7) : text), ignores_case};
 }
 
 }  // namespace

@@ -87,7 +87,8 @@ TEST(Patterns, know_the_start_of_all_texts_that_they_match) {
   const std::pair<const char*, const char*> cases[] = {
       {"^/a/(b|c)", "/a/"}, {"/ab?", "/a"},       {"/a|/b", ""},          {"/a[(]|/b", ""},
       {"/a[\\](]|/b", ""},  {"(?i:/a+).*", "/a"}, {"(?i:/a)?(/b).*", ""}, {"(?i:/a|/b).*", ""}};
-  for (const auto& [text, start] : cases) EXPECT_EQ(compile_pattern_text(text)->start, start) << text;
+  for (const auto& [text, start] : cases)
+    EXPECT_EQ(compile_pattern_text(text)->start, start) << text;
   EXPECT_TRUE(compile_pattern_text("(?i:/a+).*")->ignores_case);
 }
 

@@ -73,7 +73,8 @@ const Hosts::Entry* Table::serving_entry(const ListenerPort& port, const std::st
   return nullptr;
 }
 
-std::vector<Table::Found> Table::candidates(const ListenerPort& port, const std::string& name) const {
+std::vector<Table::Found> Table::candidates(const ListenerPort& port,
+                                            const std::string& name) const {
   return matches_of(layers(port, name));
 }
 

@@ -54,7 +54,8 @@ Status failure_to(const std::string& action) {
 
 Result<Fd> open_socket(const ChildSocket& wanted) {
   const auto [ip, port] = wanted.address;
-  const std::string action = "listen at " + (wanted.ipv6 ? "[::]" : print_ipv4(ip)) + ":" + std::to_string(port);
+  const std::string action =
+      "listen at " + (wanted.ipv6 ? "[::]" : print_ipv4(ip)) + ":" + std::to_string(port);
   Fd opened(socket(wanted.ipv6 ? AF_INET6 : AF_INET, wanted.type | flags, 0));
   const bool stream = wanted.type == SOCK_STREAM;
   const int value = stream ? 1 : waiting_datagram_bytes_max;

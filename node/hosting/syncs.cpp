@@ -54,7 +54,8 @@ Result<network::LocalNode> local_node(const Options& options, const std::string&
                             parse_ipv4(options.cluster_dns).value(),
                             options.own_ports(),
                             options.vxlan,
-                            options.listen_peer.port, ingress};
+                            options.listen_peer.port,
+                            ingress};
 }
 
 std::string access_log_of(const Options& options) {
@@ -76,7 +77,8 @@ SyncSpec drivers_of(const agent::AgentSetup& agent, const Options& options, cons
                                &clock, agent.runtime.ref, agent.pool});
 }
 
-doctor::Findings ingress_findings(const std::vector<std::string>& port_errors, const Status& start) {
+doctor::Findings ingress_findings(const std::vector<std::string>& port_errors,
+                                  const Status& start) {
   doctor::Findings findings;
   for (const auto& error : port_errors)
     findings.push_back({"ingress", doctor::Finding::Level::error, "The Ingress " + error,
@@ -136,11 +138,13 @@ Result<std::unique_ptr<Syncs>> open_syncs(const Options& options, const SyncSetu
                                            {options.name, options.zone},
                                            options.manage_network,
                                            options.data_dir,
-                                           access_log_of(options), options.ingress_proxies,
+                                           access_log_of(options),
+                                           options.ingress_proxies,
                                            writer,
                                            &state.store().window(),
                                            &clock,
-                                           setup.metrics, on_result}));
+                                           setup.metrics,
+                                           on_result}));
   } else {
     remove_child(options.data_dir, "ingress");
     const network::IngressMeasures unused(*setup.metrics);

@@ -237,8 +237,8 @@ void Haproxy::note_installed(const haproxy::Config& config) {
   closed_ = config.closed;
   const Namespaces before = std::exchange(over_limit_, {});
   for (const auto& object : closed_)
-    if (!object.is_refused &&
-        over_limit_.insert(object.namespace_).second && !before.contains(object.namespace_))
+    if (!object.is_refused && over_limit_.insert(object.namespace_).second &&
+        !before.contains(object.namespace_))
       log_error("ingress_routes_closed",
                 {{"namespace", object.namespace_}, {"reason", "it has too many rules"}});
   measures_.closed_namespaces.set(int64_t(refused_.size() + over_limit_.size()));
@@ -257,7 +257,8 @@ std::vector<routing::ListenerPort> Haproxy::open_ports() {
       port_errors_.push_back(results[i].message());
   }
   for (const auto& error : port_errors_)
-    if (std::ranges::count(before, error) == 0) log_error("ingress_port_failed", {{"error", error}});
+    if (std::ranges::count(before, error) == 0)
+      log_error("ingress_port_failed", {{"error", error}});
   return ports;
 }
 

@@ -15,9 +15,9 @@ inline constexpr const char* haproxy_path = "/usr/sbin/haproxy";
 struct HaproxySetup {
   std::map<routing::ListenerPort, Address> addresses;  // at which the node listens
   std::string data_dir;
-  std::string access_log;                // the path of the file; empty: none
-  metrics::Registry* metrics = nullptr;  // must outlive the object
-  std::function<void()> on_exit = {};    // called on another thread when a process has ended
+  std::string access_log;                 // the path of the file; empty: none
+  metrics::Registry* metrics = nullptr;   // must outlive the object
+  std::function<void()> on_exit = {};     // called on another thread when a process has ended
   std::vector<std::string> proxies = {};  // see haproxy::Settings
   std::string program = haproxy_path;
   Duration reload_interval = 1s;  // from the end of a reload to the start of the next one

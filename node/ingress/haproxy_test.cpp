@@ -292,7 +292,8 @@ TEST_F(RealHaproxy, serves_a_gateway_with_an_address_only_there) {
   ASSERT_NO_FATAL_FAILURE(apply(
       "kind: IPAddress\nmetadata: {name: 127.0.0.9, labels: {ipaddress.kubernetes.io/managed-by: "
       "load-balancer.shoal.dev}}\nspec: {parentRef: {resource: services, namespace: default, "
-      "name: " + routing::gateway_service_name("main") + "}}"));
+      "name: " +
+      routing::gateway_service_name("main") + "}}"));
   const std::string of_nodes = "default/one GET /a/b, other/four GET /";  // an Ingress has /a
   EXPECT_EQ(outcomes(), of_nodes);
   server_ = INADDR_LOOPBACK + 8;

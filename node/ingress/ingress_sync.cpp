@@ -64,8 +64,8 @@ class IngressSync final : public node::Sync {
 
   Status run(const objects::View& view, bool verify) override {
     if (!proxy_) {
-      auto opened = Haproxy::open(
-          {setup_.addresses, setup_.data_dir, setup_.access_log, setup_.metrics, wake_, setup_.proxies});
+      auto opened = Haproxy::open({setup_.addresses, setup_.data_dir, setup_.access_log,
+                                   setup_.metrics, wake_, setup_.proxies});
       if (!opened.ok()) setup_.on_result({}, opened.status());
       SHOAL_ASSIGN(proxy_, std::move(opened));
     }

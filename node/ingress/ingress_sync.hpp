@@ -14,7 +14,7 @@ struct IngressSetup {
   LocalNode node;                                      // only its name and zone are used
   bool reaches_cluster_ips = false;
   std::string data_dir;
-  std::string access_log;  // the path of the file; empty: none
+  std::string access_log;            // the path of the file; empty: none
   std::vector<std::string> proxies;  // see haproxy::Settings
   node::WriterSetup writer;
   // All must outlive the Sync.

@@ -61,9 +61,12 @@ TEST_F(RealHaproxy, removes_and_closes_routes_although_no_new_process_starts) {
   ASSERT_NO_FATAL_FAILURE(apply(ingress_yaml("default/new", "new.test", {{"/", "one"}})));
   std::ofstream(setup_.program) << "#!/bin/sh\nexit 1\n";
   stage_.run("drop ingress default/new");
-  stage_.run("given\n" + ingress_yaml("other/guarded", "other.test", {{"/admin", "four"}},
-                                      "whitelist-source-range: 10.0.0.1") + "---\n" +
-             route_yaml("HTTPRoute", "tested", "b.gateway.test", {{"path: {value: /a}, method: GET", "one"}}));
+  stage_.run("given\n" +
+             ingress_yaml("other/guarded", "other.test", {{"/admin", "four"}},
+                          "whitelist-source-range: 10.0.0.1") +
+             "---\n" +
+             route_yaml("HTTPRoute", "tested", "b.gateway.test",
+                        {{"path: {value: /a}, method: GET", "one"}}));
   const auto view = stage_.world().model().view();
   wanted_.table = routing::Table::of(view);
   proxy_->routes_changed();

@@ -191,7 +191,7 @@ TEST(Options, a_node_that_manages_its_network_serves_ingresses) {
             0);
   for (const char* bad :
        {"--listen-http=0.0.0.0:443", "--listen-http=off", "--ingress-access-log=a.log",
- "--ingress-proxy-protocol=10.0.0.0/33", "--ingress-proxy-protocol=true"})
+        "--ingress-proxy-protocol=10.0.0.0/33", "--ingress-proxy-protocol=true"})
     EXPECT_NE(refused({"--name=a", "--manage-network", bad}), "accepted") << bad;
 }
 

@@ -137,7 +137,8 @@ class StatusWriter {
     else
       set(status, "Accepted", accepted > 0, {"ListenersNotValid", hint});
     std::vector<std::string> ips = nodes->addresses;
-    Problem idle = served ? Problem() : Problem{ips.empty() ? "AddressNotAssigned" : "Invalid", hint};
+    Problem idle =
+        served ? Problem() : Problem{ips.empty() ? "AddressNotAssigned" : "Invalid", hint};
     if (accepted && !gateway.service.empty())
       if (auto missing = own_address(gateway, ips)) idle = std::move(missing);
     require(status, "Programmed", idle);
@@ -345,7 +346,8 @@ objects::Plan GatewayController::reconcile(const Observed& observed, const Input
     writer.of_gateway(name.path(), status);
     const auto hosts = routing::Hosts::of(view);
     const auto found = hosts->gateways.find(name.path());
-    plan_gateway_service(view, *object, found == hosts->gateways.end() ? nullptr : &found->second, plan);
+    plan_gateway_service(view, *object, found == hosts->gateways.end() ? nullptr : &found->second,
+                         plan);
     for (const auto& [why, refusal] : inputs.last.reasons)
       if (why == asking_for_address && refusal.code() != Code::conflict)
         plan.reports.push_back({true, "AddressNotAssigned", refusal.message()});

@@ -61,7 +61,8 @@ void plan_gateway_part(const objects::View& view, const meta::ObjectMeta& owner,
   const auto stored = view.get<T>(owner.namespace_, name);
   if (stored ? !controlled_by(stored->metadata, owner.uid) : !is_wanted) return;
   if (!is_wanted)
-    return plan.units.push_back(objects::unit_of(objects::remove_of(*stored), "release the address"));
+    return plan.units.push_back(
+        objects::unit_of(objects::remove_of(*stored), "release the address"));
   T next = stored ? *stored : T();
   if (!stored) {
     next.metadata.namespace_ = owner.namespace_;

@@ -86,7 +86,8 @@ objects::Plan IngressController::reconcile(const Observed& observed, const Input
 
 std::vector<Watch> IngressController::watches() {
   return {watch<core::Node>(enqueue_for_node), watch<networking::IngressClass>(enqueue_all),
-          watch<core::Secret>(enqueue_for_secret), watch<core::Namespace>(enqueue_for_namespace_label)};
+          watch<core::Secret>(enqueue_for_secret),
+          watch<core::Namespace>(enqueue_for_namespace_label)};
 }
 
 }  // namespace shoal::controllers

@@ -109,7 +109,8 @@ std::string sites(const objects::View& view, const std::vector<std::string>&) {
 }
 
 TEST(Ingress, does_what_the_stories_say) {
-  std::vector<ControllerRow> rows{row<IngressController>(), row<GatewayController>(), row<LoadBalancerController>()};
+  std::vector<ControllerRow> rows{row<IngressController>(), row<GatewayController>(),
+                                  row<LoadBalancerController>()};
   EXPECT_EQ(testing::failed_stories("testdata", rows,
                                     {{"requests", requests},
                                      {"conditions", conditions},

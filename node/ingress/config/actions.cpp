@@ -181,8 +181,7 @@ std::vector<WeightedAction> Actions::render(const routing::Rule& rule,
   const auto of_rule = [&](Action action) {
     action.object = rule.object;
     action.lines += header_lines("http-after-response", rule.response);
-    return add(std::move(action), &rule, set_text("route", rule.object),
-               &access_of(rule));
+    return add(std::move(action), &rule, set_text("route", rule.object), &access_of(rule));
   };
   if (rule.url.redirect_status != 0) return {{of_rule({.lines = redirect_lines(rule.url, match)})}};
   std::vector<WeightedAction> all;

@@ -88,15 +88,15 @@ struct HostKey {
 struct Config {
   std::string head;                            // ends with the frontend, without its `bind` lines
   std::map<std::string, std::string> scripts;  // the files that `head` loads, by name
-  LineGroups groups;               // of the lines in `head`
+  LineGroups groups;                           // of the lines in `head`
   std::map<std::string, Action> actions;       // by name
   std::string waiting_action;                  // answers for a match that a process lacks
   std::string shared_lines;                    // forward a request as the values of its match say
   std::vector<Site> sites;
-  std::map<HostKey, size_t> hosts;   // indexes of `sites`
+  std::map<HostKey, size_t> hosts;            // indexes of `sites`
   std::map<uint32_t, std::string> addresses;  // of Gateways, with ListenerPort::service
-  std::set<std::string> services;    // the Services of all rules, also missing ones
-  std::set<std::string> namespaces;  // the namespaces that have rules
+  std::set<std::string> services;             // the Services of all rules, also missing ones
+  std::set<std::string> namespaces;           // the namespaces that have rules
   std::set<ClosedObject> closed;
 
   std::string digest_of(const std::string& namespace_) const;  // of its matches and actions

@@ -54,8 +54,9 @@ TEST_F(Rendering, closes_an_ingress_whose_hashes_would_delay_a_start) {
     publish("default", "a", "ingress.kubernetes.io/auth-secret: s");
     const Config config = render();
     EXPECT_EQ(config.head.find("userlist") != config.head.npos, users == 32);
-    EXPECT_EQ(Servers(config, services_, 0).render(config).find("route is closed") == std::string::npos,
-              users == 32);
+    EXPECT_EQ(
+        Servers(config, services_, 0).render(config).find("route is closed") == std::string::npos,
+        users == 32);
   }
 }
 

@@ -11,9 +11,10 @@ constexpr size_t payload_bytes_max = 36'000;
 constexpr const char* generations_file = "generations.map";
 
 constexpr std::pair<std::string_view, std::string MapTexts::*> all_maps[] = {
-    {"addresses", &MapTexts::addresses}, {"hosts", &MapTexts::hosts}, {"suffixes", &MapTexts::suffixes},
-    {"exact", &MapTexts::exact}, {"prefixes", &MapTexts::prefixes},
-    {"groups", &MapTexts::groups}, {"targets", &MapTexts::targets}};
+    {"addresses", &MapTexts::addresses}, {"hosts", &MapTexts::hosts},
+    {"suffixes", &MapTexts::suffixes},   {"exact", &MapTexts::exact},
+    {"prefixes", &MapTexts::prefixes},   {"groups", &MapTexts::groups},
+    {"targets", &MapTexts::targets}};
 
 std::string map_file(std::string_view name, uint64_t generation) {
   return fmt::format("{}-{}.map", name, generation % 2);

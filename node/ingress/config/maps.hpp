@@ -12,12 +12,12 @@ namespace shoal::haproxy {
 // Each line has a key, a space and a value. "|" separates the parts of a value.
 struct MapTexts {
   std::string addresses;  // IP: for the address of a Gateway, the end of PORT in the next two
-  std::string hosts;     // HOST/PORT: the site, and another one for gRPC if that differs
-  std::string suffixes;  // like `hosts`; the first key that ends the request's key wins
-  std::string exact;     // SITE/PATH: the number of lines that rank higher, and the target
-  std::string prefixes;  // like `exact`; the longest key wins
-  std::string groups;    // SITE: the number of its group of lines, if it has one
-  std::string targets;   // TARGET: the backend, and the values for a shared one (actions.hpp)
+  std::string hosts;      // HOST/PORT: the site, and another one for gRPC if that differs
+  std::string suffixes;   // like `hosts`; the first key that ends the request's key wins
+  std::string exact;      // SITE/PATH: the number of lines that rank higher, and the target
+  std::string prefixes;   // like `exact`; the longest key wins
+  std::string groups;     // SITE: the number of its group of lines, if it has one
+  std::string targets;    // TARGET: the backend, and the values for a shared one (actions.hpp)
   bool operator==(const MapTexts&) const = default;
 };
 

@@ -278,15 +278,17 @@ class SiteRenderer {
 }  // namespace
 
 std::string name_of(const routing::ListenerPort& port) {
-  return fmt::format("{}-{}{}", port.secure ? "https" : "http", port.number, address_tag(port.service));
+  return fmt::format("{}-{}{}", port.secure ? "https" : "http", port.number,
+                     address_tag(port.service));
 }
 
 std::string address_tag(const std::string& service) {
   return service.empty() ? "" : "@" + short_hash(service);
 }
 
-std::string render_sites(const routing::Table& table, const objects::View& view, const Settings& settings,
-                         const std::set<std::string>& closed, Actions& actions, Config& config) {
+std::string render_sites(const routing::Table& table, const objects::View& view,
+                         const Settings& settings, const std::set<std::string>& closed,
+                         Actions& actions, Config& config) {
   // A tenant could claim any address in the status of a Service, so this does not read that.
   const auto assigned = view.derived<controllers::LoadBalancerAddresses>();
   std::set<std::string> services{""};

@@ -14,7 +14,8 @@ std::string name_of(const routing::ListenerPort& port);
 std::string address_tag(const std::string& service);
 
 // Adds the hosts, sites and groups to `config`, and returns the lines for the end of the frontend.
-std::string render_sites(const routing::Table& table, const objects::View& view, const Settings& settings,
-                         const std::set<std::string>& closed, Actions& actions, Config& config);
+std::string render_sites(const routing::Table& table, const objects::View& view,
+                         const Settings& settings, const std::set<std::string>& closed,
+                         Actions& actions, Config& config);
 
 }  // namespace shoal::haproxy

@@ -26,7 +26,7 @@ struct LocalNode {
   // The TCP ports that shoald listens on. No Service and no hostPort can take them over.
   std::vector<uint16_t> own_ports;
   bool vxlan = false;
-  uint16_t peer_port = 0;  // the one of them that is only for other nodes
+  uint16_t peer_port = 0;                   // the one of them that is only for other nodes
   std::map<int32_t, Address> ingress = {};  // where its proxy serves each port of listeners
 };
 
