@@ -302,6 +302,9 @@ TEST_F(RealHaproxy, serves_a_gateway_with_an_address_only_there) {
   client_ = INADDR_LOOPBACK + 1;
   preamble_ = "PROXY TCP4 192.0.2.7 127.0.0.9 1234 80\r\n";
   EXPECT_EQ(outcomes(), of_nodes);
+  server_ = INADDR_LOOPBACK + 8;
+  ASSERT_NO_FATAL_FAILURE(drop("gateway default/main"));
+  EXPECT_EQ(outcomes(), "404, 404");
 }
 
 TEST_F(RealHaproxy, listens_on_ipv6_too) {

@@ -293,10 +293,11 @@ std::string render_sites(const routing::Table& table, const objects::View& view,
   const auto assigned = view.derived<controllers::LoadBalancerAddresses>();
   std::set<std::string> services{""};
   for (const auto& [id, gateway] : table.hosts().gateways)
-    if (const auto found = assigned->by_service.find(gateway.service);
-        found != assigned->by_service.end() &&
-        config.addresses.emplace(found->second, gateway.service).second)
-      services.insert(gateway.service);
+    if (assigned->by_service.contains(gateway.service)) services.insert(gateway.service);
+  // The Service of a deleted Gateway may remain. Its address must not lead to the shared routes.
+  for (const auto& [id, ip] : assigned->by_service)
+    if (id.substr(id.find('/') + 1).starts_with(routing::gateway_service_prefix))
+      config.addresses.emplace(ip, id);
   SiteRenderer renderer(table, settings, closed, actions, config);
   const auto distinct = table.distinct_hosts();
   std::vector<std::string> hosts(distinct.begin(), distinct.end());
