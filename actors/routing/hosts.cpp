@@ -57,6 +57,7 @@ class IngressReader {
         problems_(hosts.ingresses[ingress.namespace_ + "/" + ingress.name]) {}
 
   void add(const networking::IngressSpec& spec) {
+    if (!exceeded_limit(spec).empty()) return claim_hosts_only(spec);
     if (spec.rules.empty()) own_host("");
     for (const auto& rule : spec.rules) own_host(rule.host);
     bool all_have_tls = false;  // a host keeps its first certificate
@@ -97,9 +98,10 @@ bool uses(const Tls& tls, const Reference& secret) {
   return tls.secret_namespace == secret.namespace_ && tls.secret == secret.name;
 }
 
-Status add_listener(Hosts& hosts, const meta::ObjectMeta& gateway, const Listener& listener) {
+Status add_listener(Hosts& hosts, const meta::ObjectMeta& gateway, const Listener& listener,
+                    const std::string& service) {
   SHOAL_ASSIGN(auto* host, claim(hosts, listener.host, gateway.namespace_));
-  host->listeners.insert({listener.secure, listener.port});
+  host->listeners.insert({listener.secure, listener.port, service});
   const auto& secret = listener.certificate;
   if (!listener.secure || secret.problem) return {};
   if (!host->tls) host->tls = tls_of(gateway, false, secret);
@@ -308,7 +310,8 @@ void Hosts::add(const objects::View& view, const schema::Box& object) {
   } else if (auto gateway = read_gateway(view, object.as<Resource>())) {
     const auto& metadata = object.as<Resource>().metadata;
     for (auto& listener : gateway->listeners) {
-      const Status added = listener.rejected ? Status() : add_listener(*this, metadata, listener);
+      const Status added =
+          listener.rejected ? Status() : add_listener(*this, metadata, listener, gateway->service);
       if (!added.ok()) listener.rejected = {"HostnameConflict", added.message()};
     }
     gateways[metadata.namespace_ + "/" + metadata.name] = std::move(*gateway);
@@ -333,6 +336,34 @@ std::vector<const Hosts::Entry*> Hosts::covering(const std::string& name) const 
 std::string Hosts::owner_of(const std::string& name) const {
   const auto entries = covering(name);
   return entries.empty() ? "" : entries[0]->second.namespace_;
+}
+
+std::string Hosts::shared_address_warning(const std::string& id, const Gateway& gateway) const {
+  const auto is_other = [&](const auto& each) {
+    return each.first != id && each.second.shares_addresses();
+  };
+  if (!gateway.shares_addresses() || std::ranges::none_of(gateways, is_other)) return "";
+  return "This Gateway shares the addresses of the nodes with other Gateways, so the clients of "
+         "each can reach the routes of all. To give a Gateway its own address, set spec.addresses "
+         "to [{type: IPAddress}]";
+}
+
+std::string exceeded_limit(const networking::IngressSpec& spec) {
+  constexpr size_t rules_max = 1000, paths_max = 5000, tls_hosts_max = 10'000, wildcards_max = 256;
+  size_t paths = 0, tls_hosts = 0, wildcards = 0;  // each wildcard needs its own certificate
+  for (const auto& rule : spec.rules) {
+    paths += rule.http ? rule.http->paths.size() : 0;
+    wildcards += rule.host.starts_with('*');
+  }
+  for (const auto& tls : spec.tls) {
+    tls_hosts += tls.hosts.size();
+    for (const auto& name : tls.hosts) wildcards += name.starts_with('*');
+  }
+  if (spec.rules.size() > rules_max) return "it has more than 1,000 rules";
+  if (spec.tls.size() > rules_max) return "it has more than 1,000 entries in spec.tls";
+  if (paths > paths_max) return "it has more than 5,000 paths";
+  if (tls_hosts > tls_hosts_max) return "it has more than 10,000 hosts in spec.tls";
+  return wildcards > wildcards_max ? "it has more than 256 wildcards" : "";
 }
 
 std::vector<std::string> patterns_of(const std::string& host) {

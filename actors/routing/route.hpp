@@ -16,10 +16,11 @@ namespace shoal::routing {
 
 using Field = std::pair<std::string, std::string>;  // names of headers are in lower case
 
-// The protocol and port of a listener.
+// The protocol, the port and the address of a listener.
 struct ListenerPort {
   bool secure = false;
   int64_t number = secure ? 443 : 80;
+  std::string service = {};  // see Gateway::service; empty: the addresses of the nodes
 
   // A standard port stands for --listen-http or --listen-https. Only these serve Ingresses.
   bool is_standard() const { return *this == ListenerPort{secure}; }
@@ -94,9 +95,6 @@ struct Rule {
   std::string namespace_, object;  // of the Ingress or route; `object` is namespace/name
   std::string_view kind;           // of that object
   std::string uid;
-  // Changes with each edit of the rule, or of the hosts and parents of its object.
-  std::string version;
-  bool has_foreign_backend = false;  // it names a Service of another namespace
 };
 
 using Route = std::vector<Rule>;

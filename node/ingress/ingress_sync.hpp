@@ -14,12 +14,15 @@ struct IngressSetup {
   LocalNode node;                                      // only its name and zone are used
   bool reaches_cluster_ips = false;
   std::string data_dir;
-  std::string access_log;  // the path of the file; empty: none
+  std::string access_log;            // the path of the file; empty: none
+  std::vector<std::string> proxies;  // see haproxy::Settings
   node::WriterSetup writer;
   // All must outlive the Sync.
   const store::WatchWindow* window = nullptr;
   const Clock* clock = nullptr;
   metrics::Registry* metrics = nullptr;
+  // After each run, this gets the ports that cannot be opened, and the result of the last start.
+  std::function<void(const std::vector<std::string>& port_errors, const Status& start)> on_result;
 };
 
 node::SyncSpec ingress_sync(IngressSetup setup);

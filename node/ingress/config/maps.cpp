@@ -11,9 +11,10 @@ constexpr size_t payload_bytes_max = 36'000;
 constexpr const char* generations_file = "generations.map";
 
 constexpr std::pair<std::string_view, std::string MapTexts::*> all_maps[] = {
-    {"hosts", &MapTexts::hosts}, {"suffixes", &MapTexts::suffixes},
-    {"exact", &MapTexts::exact}, {"prefixes", &MapTexts::prefixes},
-    {"lines", &MapTexts::lines}, {"targets", &MapTexts::targets}};
+    {"addresses", &MapTexts::addresses}, {"hosts", &MapTexts::hosts},
+    {"suffixes", &MapTexts::suffixes},   {"exact", &MapTexts::exact},
+    {"prefixes", &MapTexts::prefixes},   {"groups", &MapTexts::groups},
+    {"targets", &MapTexts::targets}};
 
 std::string map_file(std::string_view name, uint64_t generation) {
   return fmt::format("{}-{}.map", name, generation % 2);
@@ -21,6 +22,8 @@ std::string map_file(std::string_view name, uint64_t generation) {
 
 // {0} stands for the number of a set of maps.
 constexpr std::string_view lookups_in_one_set =
+    "  http-request set-var-fmt(txn.key) %[var(txn.host)]/%[so_name]"
+    "%[var(sess.destination),map_ip(addresses-{0}.map)] if set{0}\n"
     "  http-request set-var(txn.sites) var(txn.key),map_str(hosts-{0}.map) if set{0}\n"
     "  http-request set-var(txn.sites) 'var(txn.key),regsub(\"^[^./]+\",*),"
     "map_str(hosts-{0}.map)' if set{0} !has_site\n"
@@ -34,27 +37,23 @@ constexpr std::string_view lookups_in_one_set =
     "map_beg(prefixes-{0}.map) if set{0} !has_choice\n"
     "  http-request set-var(txn.target) var(txn.choice),word(2,|),map_str(targets-{0}.map) "
     "if set{0}\n"
-    "  http-request set-var(txn.lines) var(txn.site),map_str(lines-{0}.map) if set{0} has_lines\n";
+    "  http-request set-var(txn.group) var(txn.site),map_str_int(groups-{0}.map) if set{0}\n";
 
 }  // namespace
 
 // A thread that has stalled during two changes may have read maps while they were being filled.
 std::string lookup_lines() {
   return fmt::format(
-      "  http-request set-var-fmt(txn.key) %[var(txn.host)]/%[so_name]\n"
       "  http-request set-var(txn.generation) str(serving),map_str_int({0})\n"
       "  acl set0 var(txn.generation),even -m bool\n"
       "  acl set1 var(txn.generation),odd -m bool\n"
       "  acl has_site var(txn.sites) -m found\n"
       "  acl has_choice var(txn.choice) -m found\n"
-      "  acl has_lines var(txn.choice),word(1,|) -m int gt 0\n"
       "  acl grpc req.fhdr(content-type,1) -m beg application/grpc\n"
       "{1}{2}"
       "  http-request return status 503 content-type text/plain string 'The routes have changed' "
       "if {{ str(oldest),map_str_int({0}),sub(txn.generation) -m int gt 0 }}\n"
-      "  http-request set-var(txn.rank) var(txn.choice),word(1,|),add(0)\n"
-      "  http-request set-var(txn.group) var(txn.lines),word(1,|),add(0)\n"
-      "  http-request set-var(txn.mask) var(txn.lines),word(2,|)\n",
+      "  http-request set-var(txn.rank) var(txn.choice),word(1,|),add(0)\n",
       generations_file, fmt::format(lookups_in_one_set, 0), fmt::format(lookups_in_one_set, 1));
 }
 
