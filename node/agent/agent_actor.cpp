@@ -268,7 +268,7 @@ void AgentActor::bring_pods(const objects::View& view) {
       else
         see_unreadable(object);
     }
-    return here.size() < pods_per_node_max;
+    return true;
   });
   // Deleted pods make room before new ones are admitted.
   for (const auto& [id, entry] : parts_->table->all_except(here))

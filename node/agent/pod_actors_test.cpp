@@ -46,6 +46,21 @@ TEST_P(PodActors, exist_until_the_pod_has_ended) {
   EXPECT_EQ(paths_below_web(), Texts());
 }
 
+TEST(FinishedPods, do_not_hide_a_later_pod) {
+  World w(1);
+  w.pass(1s);
+  const auto agents = std::exchange(w.replica.agents, {});  // one notification is enough
+  for (size_t i = 0; i <= pods_per_node_max; ++i)
+    w.create("a" + std::to_string(i), "  nodeSelector: {disk: none}\n");
+  w.replica.agents = agents;
+  w.replica.notify();
+  w.pass(5s);
+  EXPECT_EQ(w.replica.phase("a999"), "Failed");
+  w.create("web");
+  w.pass(1s);
+  EXPECT_TRUE(w.replica.is_ready("web"));
+}
+
 TEST_P(PodActors, of_a_simulated_pod_pass_init_containers_and_the_initial_delay) {
   w.create("web",
            "    readinessProbe: {tcpSocket: {port: 80}, initialDelaySeconds: 60}\n"

@@ -49,7 +49,7 @@ std::set<Registry::Identity> Registry::find_sockets() const {
   std::set<Identity> found;
   std::error_code error;
   std::filesystem::recursive_directory_iterator at(folder_, error), end;
-  for (size_t files = 0; at != end && files < registry_files_max; at.increment(error), ++files) {
+  for (; at != end; at.increment(error)) {
     struct stat facts {};
     if (at->path().filename().string().starts_with('.')) continue;
     if (stat(at->path().c_str(), &facts) != 0 || !S_ISSOCK(facts.st_mode)) continue;

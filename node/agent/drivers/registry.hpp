@@ -7,7 +7,6 @@
 
 namespace shoal::plugins {
 
-inline constexpr size_t registry_files_max = 1024;
 inline constexpr size_t registrations_inflight_max = 16;
 
 class Registry {
