@@ -12,6 +12,7 @@
 #include "schema/model/walk/json_decode.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
+#include "tools/install/user_kubeconfig.hpp"
 
 namespace shoal::cli {
 namespace {
@@ -64,8 +65,9 @@ Status run_kubeconfig(const Arguments& arguments) {
   SHOAL_ASSIGN(
       const auto issued,
       cluster::ask_node(*link, cluster::IssueKubeconfig{seconds, server}, kubeconfig_timeout));
-  SHOAL_ASSIGN(const auto tree, yaml::parse(issued.yaml));
-  print_secret(arguments.json() ? json::print(tree) + "\n" : issued.yaml);
+  SHOAL_ASSIGN(const auto plain, install::plain_kubeconfig(issued.yaml));
+  SHOAL_ASSIGN(const auto tree, yaml::parse(plain));
+  print_secret(arguments.json() ? json::print(tree) + "\n" : plain);
   return {};
 }
 

@@ -40,6 +40,29 @@ TEST(UserKubeconfig, ARepeatedCommandReplacesItsContext) {
   }
 }
 
+TEST(UserKubeconfig, TakesOnlyTheAddressAndEmbeddedCredentialsFromAMachine) {
+  const std::string issued = R"(
+clusters:
+- name: x
+  cluster: {server: "https://new:6443", tls-server-name: api, certificate-authority-data: YQ==,
+            proxy-url: "http://evil", certificate-authority: /evil, extensions: [{name: evil}]}
+users:
+- name: y
+  user: {client-certificate-data: Yg==, client-key-data: Yw==, exec: {command: evil},
+         auth-provider: {name: evil}, tokenFile: /evil, client-key: /evil, as: evil}
+- {name: z, user: {exec: {command: evil}}}
+)";
+  for (const auto& text : {*merge_kubeconfig("", issued, "shoal-1"), *plain_kubeconfig(issued)}) {
+    EXPECT_EQ(text.find("evil"), text.npos) << text;
+    EXPECT_NE(text.find(" server: https://new:6443\n"), text.npos) << text;
+    const auto access = local::access_of(text, "");
+    ASSERT_TRUE(access.ok()) << text;
+    EXPECT_EQ(access->server_name + access->ca_pem + access->certificate_pem + access->key_pem,
+              "apiabc");
+  }
+  EXPECT_FALSE(plain_kubeconfig("users: 5").ok());
+}
+
 TEST(UserKubeconfig, RefusesOtherFiles) {
   for (const char* text : {"some notes", "kind: Pod", "a: [", "clusters: 5"})
     EXPECT_FALSE(merge_kubeconfig(text, issued_for("new"), "shoal-1").ok()) << text;

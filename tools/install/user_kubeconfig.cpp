@@ -26,6 +26,27 @@ YAML::Node entry_of(YAML::Node config, const char* list, const std::string& name
   return entry;
 }
 
+YAML::Node only_fields(const YAML::Node& map, std::initializer_list<const char*> names) {
+  YAML::Node kept(YAML::NodeType::Map);
+  for (const char* name : names)
+    if (map[name]) kept[name] = map[name].as<std::string>();
+  return kept;
+}
+
+// Adds or replaces a cluster, a user and the current context. Throws if `issued` is malformed.
+void add_context(YAML::Node config, const YAML::Node& issued, const std::string& name,
+                 const std::string& user) {
+  entry_of(config, "clusters", name)["cluster"] =
+      only_fields(issued["clusters"][0]["cluster"],
+                  {"server", "tls-server-name", "certificate-authority-data"});
+  entry_of(config, "users", user)["user"] = only_fields(
+      issued["users"][0]["user"], {"client-certificate-data", "client-key-data", "token"});
+  YAML::Node context = entry_of(config, "contexts", name)["context"];
+  context["cluster"] = name;
+  context["user"] = user;
+  config["current-context"] = name;
+}
+
 // yaml-cpp drops the quotes of a text such as "123" or "true", which kubectl would then refuse.
 void emit(YAML::Emitter& out, const YAML::Node& node) {
   if (node.IsMap()) {
@@ -65,6 +86,20 @@ std::string default_kubeconfig_path() {
   return std::string(user ? user->pw_dir : home ? home : "") + "/.kube/config";
 }
 
+Result<std::string> plain_kubeconfig(const std::string& issued) {
+  try {
+    const YAML::Node from = YAML::Load(issued);
+    const YAML::Node config = YAML::Load("{apiVersion: v1, kind: Config}");
+    const auto name = from["clusters"][0]["name"].as<std::string>();
+    add_context(config, from, name, name + "-admin");
+    YAML::Emitter out;
+    emit(out, config);
+    return std::string(out.c_str()) + "\n";
+  } catch (const YAML::Exception&) {
+    return Status(Code::invalid, "the node has answered with a malformed kubeconfig");
+  }
+}
+
 Result<std::string> merge_kubeconfig(const std::string& present, const std::string& issued,
                                      const std::string& name) {
   try {
@@ -72,12 +107,7 @@ Result<std::string> merge_kubeconfig(const std::string& present, const std::stri
     if (config.IsNull()) config = YAML::Load("{apiVersion: v1, kind: Config}");
     if (!config.IsMap() || config["kind"].as<std::string>("Config") != "Config")
       return Status(Code::invalid, "it is not a kubeconfig");
-    entry_of(config, "clusters", name)["cluster"] = from["clusters"][0]["cluster"];
-    entry_of(config, "users", name)["user"] = from["users"][0]["user"];
-    YAML::Node context = entry_of(config, "contexts", name)["context"];
-    context["cluster"] = name;
-    context["user"] = name;
-    config["current-context"] = name;
+    add_context(config, from, name, name);
     YAML::Emitter out;
     emit(out, config);
     return std::string(out.c_str()) + "\n";

@@ -16,7 +16,12 @@ std::string default_kubeconfig_path();
 // Returns an error if the file could not be changed. Changes nothing.
 Status check_kubeconfig(const std::string& path);
 
-// Adds the only cluster and user of `issued` to `present` as the current context `name`, or
+// Rewrites a kubeconfig that a node has issued, with only the address and the embedded credentials
+// of its first cluster and user. Other fields could make kubectl run a program or send a file of
+// the workstation. Pure.
+Result<std::string> plain_kubeconfig(const std::string& issued);
+
+// Adds the same fields of `issued` to `present` as the current context `name`, or
 // replaces them. Everything else stays, except for comments. Pure.
 Result<std::string> merge_kubeconfig(const std::string& present, const std::string& issued,
                                      const std::string& name);

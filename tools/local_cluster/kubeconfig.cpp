@@ -93,7 +93,8 @@ Result<std::string> host_kubeconfig(const std::string& admin, const ClusterPlan&
     }
     YAML::Node entry;
     entry["name"] = user;
-    entry["user"] = from["users"][0]["user"];
+    for (const char* key : {certificate_key, private_key_key})
+      entry["user"][key] = from["users"][0]["user"][key].as<std::string>();
     out["users"].push_back(entry);
     return YAML::Dump(out) + "\n";
   } catch (const YAML::Exception& error) {
