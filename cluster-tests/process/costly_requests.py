@@ -154,9 +154,9 @@ def other_kinds():
 
     addresses = each(10_000, lambda i: f"10.1.{i // 250}.{i % 250 + 1}")
     ports = each(4000, lambda i: {"name": f"p{i}", "port": i + 1})
-    yield dry("Service, ports", CORE + "services", spec={"ports": ports, "externalIPs": addresses})
+    yield dry("Service, ports", CORE + "services", 422, spec={"ports": ports, "externalIPs": addresses})
     yield post("Service, node ports", CORE + "services", named("x", spec={"type": "NodePort", "ports": ports}), status=500)
-    yield dry("Endpoints", CORE + "endpoints", subsets=[{"addresses": [{"ip": ip} for ip in addresses], "ports": ports}])
+    yield dry("Endpoints", CORE + "endpoints", 422, subsets=[{"addresses": [{"ip": ip} for ip in addresses], "ports": ports}])
     yield dry("EndpointSlice", "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices", addressType="IPv4",
               endpoints=[{"addresses": addresses[:90]}] * 1000, ports=ports)
     yield dry("NetworkPolicy", NETWORKING + "networkpolicies", spec={"podSelector": {}, "ingress": [{

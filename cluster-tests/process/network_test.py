@@ -266,8 +266,8 @@ class Network(WithPods, NameServerChecks):
         self.assertRegex(table(), rf"set clients-{ip}-[^}}]* {self.ips['c']} timeout 2h5")
 
     def test_objects_over_the_limits_get_events(self):
-        ports = [{"name": f"p{port}", "port": port} for port in range(1, 1000)]
-        self.service("huge", None, ports=ports, externalIPs=[f"192.0.2.{n}" for n in range(1, 250)])
+        ports = [{"name": f"p{port}", "port": port} for port in range(1, 1025)]
+        self.service("huge", None, ports=ports, sessionAffinity="ClientIP", externalIPs=[f"192.0.2.{n}" for n in range(1, 5)])
         self.cluster.wait_for_event("huge", "LimitExceeded: The Service gets no traffic")
         self.policy("c", ingress=[{}] * 1001)
         self.cluster.wait_for_event("c", "LimitExceeded: The policy is too large")

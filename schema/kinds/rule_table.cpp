@@ -47,6 +47,7 @@ std::vector<schema::Rules> all_rules() {
       rules_of<core::WeightedPodAffinityTerm, nullptr, validate_weighted_term>(),
       rules_of<core::Service, default_service, validate_service>(),
       rules_of<core::ServiceSpec, default_service_spec, validate_service_spec>(),
+      rules_of<core::Endpoints, nullptr, validate_endpoints>(),
       rules_of<core::EndpointSubset, nullptr, validate_endpoint_subset>(),
       rules_of<discovery::EndpointSlice, nullptr, validate_endpoint_slice>(),
       rules_of<core::Namespace, default_namespace, nullptr>(),

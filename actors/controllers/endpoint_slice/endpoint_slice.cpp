@@ -67,8 +67,16 @@ objects::Plan EndpointSliceController::reconcile(const Observed& observed, const
   const auto& service = *observed.behind.service;
   if (!service.metadata.deletionTimestamp.is_zero()) return {};
   objects::Plan plan;
+  auto groups = wanted_groups(observed.behind);
+  size_t left_out = observed.behind.pods.size();
+  for (const auto& group : groups) left_out -= group.endpoints.size();
+  if (left_out > 0)
+    plan.reports.push_back({true, "LimitExceeded",
+                            std::to_string(left_out) +
+                                " pods get no endpoints, because the named ports of the pods "
+                                "differ in too many ways. Give the Service fewer ports"});
   plan_slices(
-      wanted_groups(observed.behind), observed.slices, service.metadata, "IPv4",
+      std::move(groups), observed.slices, service.metadata, "IPv4",
       [&](EndpointSlice& slice) { dress(service, slice); }, plan);
   return plan;
 }

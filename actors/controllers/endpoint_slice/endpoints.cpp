@@ -4,6 +4,7 @@
 
 #include "actors/controllers/endpoint_slice/port_groups.hpp"
 #include "actors/controllers/endpoint_slice/slice_names.hpp"
+#include "schema/kinds/discovery/validation.hpp"
 #include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
@@ -35,6 +36,7 @@ bool fill(const ServicePods& behind, std::vector<core::EndpointSubset>& subsets)
   for (const auto& pod : behind.pods) {
     if (pod.terminating && !published) continue;
     if (count++ == endpoints_addresses_max) return false;
+    if (count * service.spec.ports.size() > endpoint_combinations_max) return false;
     const auto group = ports.add(*pod.pod);
     if (!group) return false;
     if (*group == subsets.size())

@@ -2,6 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/controllers/endpoint_slice/endpoint_slice.hpp"
+#include "actors/controllers/endpoint_slice/slice_mirror.hpp"
+
 namespace shoal::controllers {
 namespace {
 
@@ -72,6 +75,7 @@ TEST(Slices, an_endpoint_of_two_slices_stays_in_one) {
 
 TEST(Slices, pods_with_thousands_of_named_ports_form_a_limited_number_of_groups) {
   core::Service service;
+  service.spec.selector["app"] = "a";
   core::Pod pod;
   auto& offered = pod.spec.containers.emplace_back().ports;
   for (int i = 0; i < 4000; ++i) {
@@ -89,6 +93,24 @@ TEST(Slices, pods_with_thousands_of_named_ports_form_a_limited_number_of_groups)
   ASSERT_EQ(groups.size(), 25u);
   EXPECT_EQ(groups[7].ports.back().port, 7);
   EXPECT_EQ(groups[7].endpoints.size(), 2u);
+  const auto plan = EndpointSliceController::reconcile({behind, {}}, {});
+  ASSERT_EQ(plan.reports.size(), 1u);
+  EXPECT_TRUE(plan.reports[0].message.starts_with("10 pods get no endpoints"));
+}
+
+TEST(Slices, mirror_all_addresses_of_a_large_subset) {
+  core::Endpoints endpoints;
+  auto& addresses = endpoints.subsets.emplace_back().addresses;
+  for (int i = 0; i < 1001; ++i)
+    addresses.emplace_back().ip = "10.1." + std::to_string(i / 250) + "." + std::to_string(i % 250);
+  EndpointSliceMirror::Observed observed;
+  observed.endpoints.value = std::make_shared<const core::Endpoints>(endpoints);
+  observed.is_mirrored = true;
+  size_t mirrored = 0;
+  for (const auto& unit : EndpointSliceMirror::reconcile(observed, {}).units)
+    for (const auto& operation : unit.operations)
+      mirrored += operation.object.as<EndpointSlice>().endpoints.size();
+  EXPECT_EQ(mirrored, addresses.size());
 }
 
 TEST(Slices, an_empty_slice_is_deleted) {

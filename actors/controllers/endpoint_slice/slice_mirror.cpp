@@ -64,8 +64,7 @@ std::vector<SliceContent> groups_of(const core::Endpoints& endpoints, bool ipv6)
     SliceContent content{ports_of(subset), {}};
     const auto add = [&](const std::vector<core::EndpointAddress>& addresses, bool ready) {
       for (const auto& address : addresses)
-        if ((address.ip.find(':') != std::string::npos) == ipv6 &&
-            content.endpoints.size() < mirrored_addresses_max)
+        if ((address.ip.find(':') != std::string::npos) == ipv6)
           content.endpoints.push_back(endpoint_of(address, ready));
     };
     add(subset.addresses, true);

@@ -10,9 +10,6 @@
 
 namespace shoal::controllers {
 
-// Further addresses of a subset are not copied.
-inline constexpr size_t mirrored_addresses_max = 1000;
-
 struct EndpointSliceMirror {
   static constexpr std::string_view name = "endpointslicemirroring";
   using Primary = core::Endpoints;

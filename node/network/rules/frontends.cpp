@@ -10,7 +10,7 @@ namespace {
 
 constexpr int32_t default_affinity_s = 3 * 60 * 60;
 // Each port, address and endpoint of a Service multiplies its rules.
-constexpr size_t combinations_max = 200'000;
+constexpr size_t combinations_max = 50'000;
 // With session affinity, each combination needs a set and two rules instead of an element of a map.
 constexpr size_t affinity_weight = 10;
 // Each port of a Service is compared with all ports of its slices.
@@ -143,7 +143,8 @@ void avoid_own_api_server(const IndexedService& entry, const LocalNode& node, Fr
 bool is_too_large(const IndexedService& entry) {
   const auto& spec = entry.service->spec;
   const size_t addresses =
-      2 + spec.externalIPs.size() + entry.service->status.loadBalancer.ingress.size();
+      (spec.type == "ClusterIP" ? 1 : 2) +  // the cluster IP, and the address for node ports
+      spec.externalIPs.size() + entry.service->status.loadBalancer.ingress.size();
   return parse_ipv4(spec.clusterIP) &&
          combinations_of(entry, addresses, 1 + source_ranges_of(*entry.service).size(),
                          spec.sessionAffinity == "ClientIP" ? affinity_weight : 1) >

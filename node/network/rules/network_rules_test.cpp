@@ -107,6 +107,9 @@ TEST_F(NetworkRules, limit_session_affinity_and_the_ports_of_slices) {
   entry.service = std::make_shared<const core::Service>(service);
   entry.slices["a"].endpoints.resize(1000);
   EXPECT_FALSE(is_too_large(entry));
+  entry.slices["b"].endpoints.resize(1500);
+  EXPECT_TRUE(is_too_large(entry));
+  entry.slices.erase("b");
   entry.slices["b"].ports.resize(1'000'000);
   EXPECT_TRUE(is_too_large(entry));
   entry.slices.erase("b");

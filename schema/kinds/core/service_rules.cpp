@@ -155,6 +155,19 @@ void validate_affinity(const core::ServiceSpec& spec, const std::string& path,
                                      "must be greater than 0 and less than 86400"));
 }
 
+// Every node needs rules for each port at each address.
+void limit_external_frontends(const core::Service& service, FieldErrors& errors) {
+  constexpr size_t frontends_max = 4096;
+  const size_t count = service.spec.ports.size() * (service.spec.externalIPs.size() +
+                                                    service.status.loadBalancer.ingress.size());
+  if (count <= frontends_max) return;
+  errors.push_back(schema::forbidden(
+      "spec.ports", "the Service has " + std::to_string(count) +
+                        " combinations of a port and an external or load balancer address, but "
+                        "shoal allows at most " +
+                        std::to_string(frontends_max) + "; use fewer ports or addresses"));
+}
+
 }  // namespace
 
 void validate_service_spec(const core::ServiceSpec& spec, const std::string& path,
@@ -175,6 +188,7 @@ void validate_service(const core::Service& service, const std::string&, FieldErr
   constexpr std::string_view of_mode = "service.kubernetes.io/topology-mode",
                              of_hints = "service.kubernetes.io/topology-aware-hints",
                              of_ranges = "service.beta.kubernetes.io/load-balancer-source-ranges";
+  limit_external_frontends(service, errors);
   const Labels& annotations = service.metadata.annotations;
   const std::string *mode = annotations.get(of_mode), *hints = annotations.get(of_hints);
   if (mode && hints && *mode != *hints)

@@ -80,10 +80,26 @@ void validate_endpoint(const discovery::Endpoint& endpoint, const std::string& p
                  path + ".hints.forNodes", errors);
 }
 
+void limit_endpoint_combinations(size_t count, const std::string& path, FieldErrors& errors) {
+  if (count <= endpoint_combinations_max) return;
+  errors.push_back(schema::forbidden(
+      path, "the object has " + std::to_string(count) +
+                " combinations of a port and an address, but shoal allows at most " +
+                std::to_string(endpoint_combinations_max) + "; split the Service"));
+}
+
 }  // namespace
+
+void validate_endpoints(const core::Endpoints& endpoints, const std::string&, FieldErrors& errors) {
+  size_t count = 0;
+  for (const auto& subset : endpoints.subsets)
+    count += subset.ports.size() * (subset.addresses.size() + subset.notReadyAddresses.size());
+  limit_endpoint_combinations(count, "subsets", errors);
+}
 
 void validate_endpoint_slice(const discovery::EndpointSlice& slice, const std::string&,
                              FieldErrors& errors) {
+  limit_endpoint_combinations(slice.ports.size() * slice.endpoints.size(), "endpoints", errors);
   const std::string& type = slice.addressType;
   const bool known = type == "IPv4" || type == "IPv6" || type == "FQDN";
   for (size_t i = 0; known && i < slice.endpoints.size(); ++i) {

@@ -10,7 +10,13 @@
 
 namespace shoal {
 
+// Ports times addresses in one EndpointSlice or Endpoints object. A slice of the controller, with
+// 100 endpoints, is within this limit for any Service.
+inline constexpr size_t endpoint_combinations_max = 500'000;
+
 // endpoint_rules.cpp
+void validate_endpoints(const core::Endpoints& endpoints, const std::string& path,
+                        FieldErrors& errors);
 void validate_endpoint_slice(const discovery::EndpointSlice& slice, const std::string& path,
                              FieldErrors& errors);
 void validate_endpoint_subset(const core::EndpointSubset& subset, const std::string& path,
