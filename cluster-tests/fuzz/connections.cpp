@@ -83,8 +83,7 @@ ServedConnection::~ServedConnection() {
   protocol_->disconnected();
   protocol_.reset();
   run_ready_handlers();
-  require(context_->incoming_bytes == 0 && *context_->server_incoming_bytes == 0,
-          "a closed connection counts against no memory limit");
+  require(context_->incoming_bytes == 0, "a closed connection counts against no memory limit");
 }
 
 void ServedConnection::receive(std::string_view bytes) {

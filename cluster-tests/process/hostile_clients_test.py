@@ -9,6 +9,7 @@ import http.client
 import json
 import pathlib
 import re
+import resource
 import shutil
 import signal
 import socket
@@ -25,7 +26,8 @@ MIB = 1 << 20
 DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 POLICIES = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies"
 YAML, JSON_PATCH = "application/yaml", "application/json-patch+json"
-H2_STREAMS_MAX = 250
+H2_STREAMS_MAX, ANONYMOUS_CONNECTIONS_MAX = 250, 1024
+H2_PREFACE, H2_INITIAL_WINDOW_SIZE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", 4
 H2_HEADERS, H2_SETTINGS, H2_END_STREAM, H2_END_HEADERS = 1, 4, 1, 4
 
 
@@ -97,7 +99,7 @@ class HostileClientsTest(unittest.TestCase):
         """Opens `count` watches on one HTTP/2 connection, and never reads their events."""
         tls = api.tls_of(self.node.data / "admin.kubeconfig")
         tls.set_alpn_protocols(["h2"])
-        self.connect(tls).sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + h2_frame(H2_SETTINGS, 0, 0) +
+        self.connect(tls).sendall(H2_PREFACE + h2_frame(H2_SETTINGS, 0, 0) +
                                   b"".join(h2_get(2 * i + 1, path) for i in range(count)))
 
     def await_watches(self, count):
@@ -135,11 +137,25 @@ class HostileClientsTest(unittest.TestCase):
                 links[-1].sendall(request + bytes(3 * MIB - 1))
             except OSError:
                 pass  # refused while it was sending
-        self.check_unharmed(450)
-        for link in links:
-            link.close()
         large = {"metadata": {"name": "large"}, "data": {"a": "x" * 1_000_000}}
-        self.node.until(lambda: self.client.call("POST", MAPS, large))
+        self.assertEqual(self.ask("POST", MAPS, json.dumps(large)).status, 201)
+        self.check_unharmed(100)
+
+    def test_anonymous_connections_that_read_nothing(self):
+        resource.setrlimit(resource.RLIMIT_NOFILE, [resource.getrlimit(resource.RLIMIT_NOFILE)[1]] * 2)
+        tls = ssl._create_unverified_context()
+        tls.set_alpn_protocols(["h2"])
+        no_window = h2_frame(H2_SETTINGS, 0, 0, struct.pack(">HI", H2_INITIAL_WINDOW_SIZE, 0))
+        for _ in range(ANONYMOUS_CONNECTIONS_MAX + 50):
+            self.connect(tls).sendall(H2_PREFACE + no_window + h2_get(1, "/version"))
+        self.check_unharmed(150)
+
+    def test_one_connection_that_reads_no_large_objects(self):
+        self.client.call("POST", MAPS, {"metadata": {"name": "large"}, "data": {"a": "x" * 1_000_000}})
+        self.open_watches(MAPS + "/large", H2_STREAMS_MAX)
+        self.open_watches(MAPS + "?watch=1", H2_STREAMS_MAX)
+        self.await_watches(H2_STREAMS_MAX)
+        self.check_unharmed(200)
 
     def test_huge_headers(self):
         self.assertEqual(self.ask("GET", MAPS, headers={"X-Large": "x" * 70_000}).status, 431)

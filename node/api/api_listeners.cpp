@@ -13,11 +13,9 @@ namespace shoal::node {
 namespace {
 
 constexpr Duration open_requests_grace = std::chrono::seconds(1);
-// The kubelet API has only a few clients, and they send no bodies.
-constexpr http::ServerLimits kubelet_limits{.body_bytes_max = 64 * 1024,
-                                            .connections_max = 256,
-                                            .streams_max = 25,
-                                            .server_body_bytes_max = 16 << 20};
+// The clients of the kubelet API send no bodies.
+constexpr http::ServerLimits kubelet_limits{
+    .body_bytes_max = 64 * 1024, .streams_max = 25, .server_body_bytes_max = 16 << 20};
 
 bool is_taken(const Endpoint& endpoint) {
   const auto ip = parse_ipv4(endpoint.host);

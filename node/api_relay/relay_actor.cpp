@@ -12,14 +12,15 @@ constexpr Duration start_check_gap_max = 250ms;
 
 }  // namespace
 
-// The buffers of all connections take at most 64 MiB.
+// Only the replica sees who uses a connection, so it must be the one that chooses which to close.
+// The relay therefore takes more connections than a replica. Their buffers take at most 80 MiB.
 http::ForwarderOptions relay_options(const Endpoint& listen, std::shared_ptr<IoLoop> loop) {
   return {.address = listen.host,
           .port = listen.port,
           .connect_timeout = 1s,
           .dead_for = 5s,
-          .connections_max = 2048,
-          .buffer_bytes = 16 * 1024,
+          .connections_max = 5120,
+          .buffer_bytes = 8 * 1024,
           .loop = std::move(loop),
           .linger_max = 10s};
 }

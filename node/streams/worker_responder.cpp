@@ -16,6 +16,10 @@ bool is_below(std::string_view path, std::string_view top) {
   return path.starts_with(top) && (path.size() == top.size() || path[top.size()] == '/');
 }
 
+bool is_health_path(std::string_view path) {
+  return is_below(path, "/readyz") || is_below(path, "/livez");
+}
+
 void respond_with_error(http::Exchange& exchange, const Status& status) {
   api::respond(exchange, api::status_answer(status, {}));
 }
@@ -39,12 +43,22 @@ bool is_admitted_stream(const api::Call& call) {
 }  // namespace
 
 void WorkerResponder::handle(http::Request&& request, std::shared_ptr<http::Exchange> exchange) {
-  if (is_below(request.path, "/readyz") || is_below(request.path, "/livez"))
+  if (is_health_path(request.path))
     return api::answer_health(
         setup_.health, request.path, request.query.parameters(),
         [exchange](api::Answer answer) { api::respond(*exchange, std::move(answer)); });
   if (is_below(request.path, "/api")) return serve_replica(std::move(request), std::move(exchange));
   serve_kubelet_api(request, std::move(exchange));
+}
+
+// A replica says only whether a caller may use the kubelet API, so all of these count as one user.
+void WorkerResponder::identify(const http::Request& head, Identified done) {
+  if (const auto replica = replica_of(head); replica.ok()) return done(replica->user);
+  if (is_health_path(head.path) || is_below(head.path, "/api")) return done("");
+  const Reply<Done> checked([done = std::move(done)](const Result<Done>& allowed) {
+    done(allowed.ok() ? "clients of the kubelet API" : "");
+  });
+  setup_.check_caller(api::credentials_of(head), head.method, head.path, checked);
 }
 
 void WorkerResponder::serve_kubelet_api(const http::Request& request,

@@ -10,7 +10,7 @@
 
 #include "actors/apiserver/server/health.hpp"
 #include "actors/apiserver/server/setup.hpp"
-#include "actors/net/http/exchange.hpp"
+#include "actors/net/http/identifying_responder.hpp"
 #include "storage/replica/handles.hpp"
 
 namespace shoal::node {
@@ -28,11 +28,12 @@ struct WorkerResponderSetup {
       check_caller;
 };
 
-class WorkerResponder final : public http::Responder,
+class WorkerResponder final : public http::IdentifyingResponder,
                               public std::enable_shared_from_this<WorkerResponder> {
  public:
   explicit WorkerResponder(WorkerResponderSetup setup) : setup_(std::move(setup)) {}
   void handle(http::Request&& request, std::shared_ptr<http::Exchange> exchange) override;
+  void identify(const http::Request& head, Identified done) override;
 
  private:
   void serve_kubelet_api(const http::Request& request, std::shared_ptr<http::Exchange> exchange);

@@ -36,10 +36,13 @@ class KubeletPort : public testing::Test, public api::Streams {
                              .later = [](Duration, const auto& job) { job(); },
                              .check_caller = check_caller});
     const auto answered = std::make_shared<api::testing::Answered>();
+    responder->identify({.method = "GET", .path = path, .peer = peer},
+                        [this](const std::string& user) { identified_ = !user.empty(); });
     responder->handle({.method = "GET", .path = path, .peer = std::move(peer)}, answered);
     return answered->status;
   }
 
+  bool identified_ = false;  // the user of the last request
   const tls::Identity replica_{"system:node:n1", {"system:nodes", "system:masters"}};
   const std::string pod_ = "/api/v1/namespaces/a/pods/b";
 };
@@ -49,6 +52,17 @@ TEST_F(KubeletPort, serves_streams_only_to_replicas) {
   EXPECT_EQ(status_of(pod_ + "/log"), 401);
   EXPECT_EQ(status_of(pod_ + "/log", tls::Identity{"ann"}), 403);
   EXPECT_EQ(status_of(pod_ + "/log", tls::Identity{"system:node:x", {"system:nodes"}}), 403);
+}
+
+TEST_F(KubeletPort, takes_callers_without_a_permission_for_anonymous) {
+  const auto is_known = [&](const std::string& path, const tls::Identity& peer) {
+    status_of(path, peer);
+    return identified_;
+  };
+  EXPECT_TRUE(is_known(pod_ + "/log", replica_));
+  EXPECT_TRUE(is_known("/metrics", {"ann"}));
+  EXPECT_FALSE(is_known("/metrics", {"bob"}));
+  EXPECT_FALSE(is_known("/readyz", {"bob"}));
 }
 
 TEST_F(KubeletPort, serves_nothing_else_of_the_api) {

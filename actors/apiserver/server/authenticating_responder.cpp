@@ -3,6 +3,7 @@
 #include "actors/access/auth/bearer_token.hpp"
 #include "actors/access/auth/client_trust.hpp"
 #include "actors/access/auth/external_tokens.hpp"
+#include "actors/access/auth/tenant.hpp"
 #include "actors/apiserver/server/answer.hpp"
 #include "actors/apiserver/streams/websocket_reads.hpp"
 #include "actors/runtime/services/skewed_clock.hpp"
@@ -40,7 +41,7 @@ Credentials credentials_of(const http::Request& request) {
   return credentials;
 }
 
-Authentication AuthenticatingResponder::identify(const http::Request& request) const {
+Authentication AuthenticatingResponder::check_credentials(const http::Request& request) const {
   return authenticate(credentials_of(request), [this](std::string_view token) {
     if (!setup_->tokens) return TokenAnswer();
     return check_token(*setup_->tokens, setup_->view(), true_clock_of(*setup_->clock).wall(),
@@ -50,36 +51,50 @@ Authentication AuthenticatingResponder::identify(const http::Request& request) c
 
 void AuthenticatingResponder::handle(http::Request&& request,
                                      std::shared_ptr<http::Exchange> exchange) {
+  find_caller(std::move(request), [self = shared_from_this(), exchange = std::move(exchange)](
+                                      Authentication who, const http::Request& checked) {
+    self->handle_from(std::move(who), checked, exchange);
+  });
+}
+
+void AuthenticatingResponder::identify(const http::Request& head, Identified done) {
+  find_caller(head, [done = std::move(done)](const Authentication& who, const http::Request&) {
+    const bool known = who.status.ok() && who.caller.in_group(group_authenticated);
+    done(known ? tenant_of(who.caller.user) : "");
+  });
+}
+
+void AuthenticatingResponder::find_caller(http::Request request, Authenticated done) {
   streams::move_token_to_header(request);
   if (auto proxied =
           setup_->client_trust ? apply_trust(*setup_->client_trust(), request) : std::nullopt)
-    return handle_from({{}, std::move(*proxied)}, request, std::move(exchange));
-  auto who = identify(request);
+    return done({{}, std::move(*proxied)}, request);
+  auto who = check_credentials(request);
   if (!who.from_state || setup_->leadership->sole_replica())
-    return handle_known(std::move(who), std::move(request), std::move(exchange));
+    return ask_issuers(std::move(who), std::move(request), done);
   // The service account of the token may be newer than this replica.
-  const Reply<Done> identify_again(
-      [self = shared_from_this(), exchange,
+  const Reply<Done> check_again(
+      [self = shared_from_this(), done = std::move(done),
        waiting = std::make_shared<http::Request>(std::move(request))](const Result<Done>& current) {
-        auto known = current.ok() ? self->identify(*waiting) : Authentication{current.status(), {}};
-        self->handle_known(std::move(known), std::move(*waiting), exchange);
+        auto known =
+            current.ok() ? self->check_credentials(*waiting) : Authentication{current.status(), {}};
+        self->ask_issuers(std::move(known), std::move(*waiting), done);
       });
-  if (Status sent = send_to_actor(AwaitCurrent{identify_again}); !sent.ok())
-    identify_again.answer(std::move(sent));
+  if (Status sent = send_to_actor(AwaitCurrent{check_again}); !sent.ok())
+    check_again.answer(std::move(sent));
 }
 
 // A token that this cluster has not issued may be that of another issuer.
-void AuthenticatingResponder::handle_known(Authentication who, http::Request&& request,
-                                           std::shared_ptr<http::Exchange> exchange) {
+void AuthenticatingResponder::ask_issuers(Authentication who, http::Request&& request,
+                                          const Authenticated& done) {
   if (who.status.code() != Code::unauthorized || !setup_->external_tokens)
-    return handle_from(std::move(who), request, std::move(exchange));
+    return done(std::move(who), request);
   const std::string token(bearer_token(request.headers.find("authorization")));
-  if (token.empty()) return handle_from(std::move(who), request, std::move(exchange));
+  if (token.empty()) return done(std::move(who), request);
   auto waiting = std::make_shared<const http::Request>(std::move(request));
-  setup_->external_tokens->check(token, [self = shared_from_this(), waiting,
-                                         exchange](const TokenAnswer& answer) {
-    auto known = authenticate(credentials_of(*waiting), [&](std::string_view) { return answer; });
-    self->handle_from(std::move(known), *waiting, exchange);
+  setup_->external_tokens->check(token, [waiting, done](const TokenAnswer& answer) {
+    done(authenticate(credentials_of(*waiting), [&](std::string_view) { return answer; }),
+         *waiting);
   });
 }
 

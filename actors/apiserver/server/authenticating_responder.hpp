@@ -9,7 +9,7 @@
 #include "actors/apiserver/server/request_actor.hpp"
 #include "actors/apiserver/server/setup.hpp"
 #include "actors/apiserver/server/watch_actor.hpp"
-#include "actors/net/http/exchange.hpp"
+#include "actors/net/http/identifying_responder.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 
 namespace shoal::api {
@@ -23,10 +23,11 @@ struct ApiActors {
 
 Credentials credentials_of(const http::Request& request);
 
-class AuthenticatingResponder : public http::Responder,
+class AuthenticatingResponder : public http::IdentifyingResponder,
                                 public std::enable_shared_from_this<AuthenticatingResponder> {
  public:
   void handle(http::Request&& request, std::shared_ptr<http::Exchange> exchange) final;
+  void identify(const http::Request& head, Identified done) final;
 
  protected:
   AuthenticatingResponder(std::shared_ptr<const ApiSetup> setup, ApiActors actors)
@@ -41,9 +42,10 @@ class AuthenticatingResponder : public http::Responder,
   const std::shared_ptr<const ApiSetup> setup_;
 
  private:
-  Authentication identify(const http::Request& request) const;
-  void handle_known(Authentication who, http::Request&& request,
-                    std::shared_ptr<http::Exchange> exchange);
+  using Authenticated = std::function<void(Authentication, const http::Request&)>;
+  void find_caller(http::Request request, Authenticated done);
+  Authentication check_credentials(const http::Request& request) const;
+  void ask_issuers(Authentication who, http::Request&& request, const Authenticated& done);
 
   ApiActors actors_;
   std::atomic<uint64_t> next_{0};

@@ -324,6 +324,25 @@ TEST_F(RequestActorTest, a_watch_that_resumes_waits_for_nothing) {
   EXPECT_EQ(group_.questions, 0u);
 }
 
+TEST_F(RequestActorTest, the_service_accounts_of_a_namespace_get_half_of_the_watches) {
+  Call watch = call("GET", maps, "", {{"watch", "true"}, {"resourceVersion", "100000"}});
+  const auto open_as = [&](const std::string& user) {
+    watch.caller.user = user;
+    const auto answered = std::make_shared<Answered>();
+    (void)watches_.send(OpenWatch{watch, answered});
+    system_->run_ready();
+    return answered;
+  };
+  const auto first = open_as("system:serviceaccount:a:first");
+  for (size_t i = 0; i < watches_max / 2; ++i)
+    ASSERT_EQ(open_as("system:serviceaccount:a:s" + std::to_string(i))->status, 200);
+  EXPECT_EQ(open_as("system:serviceaccount:a:last")->status, 429);
+  first->tell_closed();
+  system_->run_ready();
+  EXPECT_EQ(open_as("system:serviceaccount:a:last")->status, 200);
+  EXPECT_EQ(open_as("system:serviceaccount:b:other")->status, 200);
+}
+
 TEST_F(RequestActorTest, a_write_waits_for_its_webhook_and_nothing_else_does) {
   group_.log.write(
       call("POST", "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations",

@@ -94,6 +94,8 @@ void RequestWork::continue_list(const ListPtr& list) {
 size_t RequestWork::step(const ListPtr& list) {
   ListWriter& writer = *list->writer;
   http::Exchange& exchange = *list->exchange;
+  list->waits = list->streams && !exchange.write({});  // the connection may be full
+  if (list->waits) return 0;
   Status status = list->unsent.empty() ? writer.step() : Status();
   const size_t size = writer.output_bytes();
   if (!list->streams && status.ok() && !writer.done() && size < whole_list_bytes_max)
@@ -113,7 +115,7 @@ size_t RequestWork::step(const ListPtr& list) {
   if (size > 0)
     list->unsent = http::Response{.body = Bytes::copy(output.body), .rest = std::move(output.rest)}
                        .whole_body();
-  list->waits = !exchange.write(list->unsent);
+  list->waits = !list->unsent.empty() && !exchange.write(list->unsent);
   if (list->waits) return 0;
   writer.done() ? exchange.finish() : continue_list(list);
   return std::exchange(list->unsent, {}).size();

@@ -1,5 +1,6 @@
 #include "actors/apiserver/server/watch_actor.hpp"
 
+#include "actors/access/auth/tenant.hpp"
 #include "actors/access/request/errors.hpp"
 #include "actors/apiserver/rest/warnings.hpp"
 #include "actors/apiserver/server/answer.hpp"
@@ -47,9 +48,6 @@ void WatchActor::check_later() {
 }
 
 void WatchActor::on(const OpenWatch& m) {
-  if (watches_.size() >= watches_max)
-    return respond(*m.exchange, status_answer({Code::too_many_requests, "too many watches"},
-                                              m.call.response_format));
   // Set this before reading the view, so that this actor is notified about all later changes.
   setup_->watches->store(watches_.size() + 1);
   if (!needs_conversion(*setup_, m.call)) return open(m, setup_->view(), nullptr);
@@ -67,6 +65,9 @@ void WatchActor::open(const OpenWatch& m, const objects::View& view,
                             [this, m, view, webhook_calls] { open(m, view, webhook_calls); });
   if (webhook_calls && !webhook_calls->conversions()->failure().ok())
     session = webhook_calls->conversions()->failure();
+  if (session.ok() && !places_.take(tenant_of(m.call.caller.user), 1))
+    session = Status(Code::too_many_requests,
+                     "this node has no room for another watch of this user; close some watches");
   if (!session.ok())
     return respond(*m.exchange, status_answer(session.status(), m.call.response_format));
   if (webhook_calls) session->set_kind(custom::as_custom(*m.call.kind)->origin);
@@ -100,7 +101,7 @@ void WatchActor::on(const Changed& m) {
 
 bool WatchActor::pump_all() {
   for (auto& [id, watch] : watches_) pump(id, watch);
-  for (uint64_t id : closed_) watches_.erase(id);
+  for (uint64_t id : closed_) close(id);
   closed_.clear();
   setup_->watches->store(watches_.size());
   return !watches_.empty();
@@ -145,6 +146,9 @@ void WatchActor::pump(uint64_t id, Watch& watch) {
       watch.full = true;
       return context().reentry().post([this, id] { resume(id); }, "resume");
     }
+    // The watches of a connection must not each keep a chunk that the client does not read.
+    watch.full = watch.unsent.empty() && !watch.exchange->write({});
+    if (watch.full) return;
     if (watch.unsent.empty() && !prepare_chunk(id, watch)) return;
     // A refused chunk is sent again when the client has read more.
     watch.full = !watch.exchange->write(watch.unsent);
@@ -178,7 +182,8 @@ bool WatchActor::prepare_chunk(uint64_t id, Watch& watch) {
 }
 
 void WatchActor::close(uint64_t id) {
-  watches_.erase(id);
+  if (const auto watch = watches_.extract(id))
+    places_.give_back(tenant_of(watch.mapped().session.call().caller.user), 1);
   setup_->watches->store(watches_.size());
 }
 

@@ -11,6 +11,7 @@
 #include "actors/apiserver/server/apiserver.capnp.hpp"
 #include "actors/apiserver/server/setup.hpp"
 #include "actors/apiserver/server/watch_session.hpp"
+#include "actors/net/http/shared_limit.hpp"
 #include "schema/actor/actor.hpp"
 
 namespace shoal::metrics {
@@ -19,7 +20,7 @@ class Counter;
 
 namespace shoal::api {
 
-inline constexpr size_t watches_max = 20'000;  // of one node
+inline constexpr size_t watches_max = 20'000;  // of one node; one user gets half of them
 inline constexpr size_t watch_chunk_bytes = 256u << 10;
 
 class WatchActor final : public Actor<WatchActor, WatchMail> {
@@ -58,6 +59,7 @@ class WatchActor final : public Actor<WatchActor, WatchMail> {
 
   std::shared_ptr<const ApiSetup> setup_;
   std::map<uint64_t, Watch> watches_;
+  http::SharedLimit places_{watches_max};
   std::vector<uint64_t> closed_;
   uint64_t next_id_ = 1;
   Revision seen_;

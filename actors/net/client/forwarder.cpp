@@ -17,6 +17,10 @@ using boost::system::error_code;
 
 namespace {
 
+using SpliceClock = asio::steady_timer::clock_type;
+constexpr Duration splice_wait_max = std::chrono::seconds(1);
+constexpr Duration splice_room_retry = std::chrono::milliseconds(100);
+
 // Connects one accepted connection with a backend. Each direction reads new data only after the
 // previous data was written, so a slow reader slows down only its own sender.
 class Splice : public std::enable_shared_from_this<Splice> {
@@ -40,6 +44,9 @@ class Splice : public std::enable_shared_from_this<Splice> {
   }
   void close();
   void keep_only(const std::vector<Backend>& backends);
+  bool is_stuck() const {
+    return waits_since_ && SpliceClock::now() - *waits_since_ > splice_wait_max;
+  }
 
  private:
   void linger();
@@ -54,6 +61,7 @@ class Splice : public std::enable_shared_from_this<Splice> {
   std::vector<Backend> backends_;
   Duration timeout_{};
   std::optional<Duration> linger_max_;
+  std::optional<SpliceClock::time_point> waits_since_;  // for the client to read or to close
   bool connected_ = false;
   std::function<void(const Backend&)> on_refused_;
   size_t tried_ = 0;
@@ -112,6 +120,7 @@ void Splice::connected() {
 void Splice::pump(tcp::socket& from, tcp::socket& to, std::string& buffer) {
   from.async_read_some(asio::buffer(buffer), [self = shared_from_this(), &from, &to, &buffer](
                                                  error_code error, size_t size) {
+    if (&to == &self->client_) self->waits_since_ = SpliceClock::now();
     if (error) {
       // The other direction may still transfer data, so only this direction is closed.
       error_code failed;
@@ -123,6 +132,7 @@ void Splice::pump(tcp::socket& from, tcp::socket& to, std::string& buffer) {
     asio::async_write(to, asio::buffer(buffer.data(), size),
                       [self, &from, &to, &buffer](error_code e, size_t) {
                         if (e) return self->close();
+                        if (&to == &self->client_) self->waits_since_.reset();
                         self->pump(from, to, buffer);
                       });
   });
@@ -153,6 +163,7 @@ class Forwarder::Impl : public std::enable_shared_from_this<Impl> {
   const ForwarderOptions options_;
   const std::shared_ptr<IoLoop> loop_ = options_.loop ? options_.loop : std::make_shared<IoLoop>();
   tcp::acceptor acceptor_{loop_->context()};
+  asio::steady_timer room_timer_{loop_->context()};
   uint16_t port_ = 0;
   std::atomic<size_t> connections_{0};
   std::atomic<bool> stopping_{false};
@@ -166,6 +177,7 @@ class Forwarder::Impl : public std::enable_shared_from_this<Impl> {
  private:
   std::vector<Backend> in_order() const;
   void adopt(tcp::socket socket);
+  void make_room_later();
 };
 
 Status Forwarder::Impl::listen() {
@@ -194,8 +206,20 @@ std::vector<Backend> Forwarder::Impl::in_order() const {
   return order;
 }
 
+void Forwarder::Impl::make_room_later() {
+  room_timer_.expires_after(splice_room_retry);
+  room_timer_.async_wait([weak = weak_from_this()](error_code error) {
+    const auto self = weak.lock();
+    if (error || !self || self->splices_.size() < self->options_.connections_max) return;
+    for (const auto& [key, splice] : std::map(self->splices_))
+      if (splice->is_stuck()) splice->close();
+    self->accept();
+  });
+}
+
 void Forwarder::Impl::accept() {
-  if (accepting_ || stopped_ || splices_.size() >= options_.connections_max) return;
+  if (accepting_ || stopped_) return;
+  if (splices_.size() >= options_.connections_max) return make_room_later();
   accepting_ = true;
   acceptor_.async_accept([self = shared_from_this()](error_code error, tcp::socket socket) {
     self->accepting_ = false;
@@ -237,6 +261,7 @@ void Forwarder::Impl::stop() {
     stopped_ = true;
     error_code ignored;
     acceptor_.close(ignored);
+    room_timer_.cancel();
     close_splices();
   });
   if (!options_.loop) loop_->stop();
@@ -265,7 +290,10 @@ size_t Forwarder::connections() const {
 }
 void Forwarder::close_connections() {
   if (impl_->stopping_) return;
-  impl_->loop_->post([impl = impl_] { impl->close_splices(), impl->accept(); });
+  impl_->loop_->post([impl = impl_] {
+    impl->close_splices();
+    impl->accept();
+  });
 }
 void Forwarder::set_backends(std::vector<Backend> backends) {
   if (impl_->stopping_) return;

@@ -30,6 +30,8 @@ struct ForwarderOptions {
   std::vector<Backend> backends;
   Duration connect_timeout = std::chrono::milliseconds(500);
   Duration dead_for = std::chrono::seconds(2);  // how long a backend that refused is tried last
+  // At this number, the forwarder closes the connections whose client has not read for a second, or
+  // whose backend has ended its output that long ago. Further connections wait.
   size_t connections_max = 1024;
   size_t buffer_bytes = 64 * 1024;  // for each direction of a connection
   std::shared_ptr<IoLoop> loop;     // null: the forwarder starts its own

@@ -128,7 +128,7 @@ class ProxySession final : public std::enable_shared_from_this<ProxySession> {
   }
 
   void take(std::string_view piece) {
-    if (waiting_.empty() && client_->write(Bytes::copy(piece))) return;
+    if (waiting_.empty() && client_->write({}) && client_->write(Bytes::copy(piece))) return;
     waiting_ += piece;
     call_->hold(true);
   }

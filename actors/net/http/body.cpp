@@ -5,6 +5,8 @@ namespace {
 
 std::string_view reason_of(int status) {
   switch (status) {
+    case 401:
+      return "Unauthorized";
     case 408:
       return "Timeout";
     case 413:

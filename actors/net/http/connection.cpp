@@ -40,8 +40,9 @@ class SocketConnection final : public Connection,
   void tick(MonoTime now) override {
     contain([this, now] { check_timeouts(now); });
   }
-  std::optional<MonoTime> idle_since(MonoTime now) const override;
-  bool receiving() const override { return protocol_ && protocol_->receiving(); }
+  Activity activity(MonoTime now) const override;
+  MonoTime last_output() const override { return last_output_; }
+  const std::string& user() const override { return context_->user; }
   void shut_down() override;
   void close() override;
 
@@ -247,6 +248,7 @@ void SocketConnection::write_rest() {
     self->writing_ = false;
     if (error) return self->close();
     if (self->write_some()) self->contain([&] { self->flush(); });
+    self->wait_readable();
   });
 }
 
@@ -304,10 +306,11 @@ void SocketConnection::check_timeouts(MonoTime now) {
   if (protocol_->done()) wake();
 }
 
-std::optional<MonoTime> SocketConnection::idle_since(MonoTime now) const {
-  if (writing_ || now - accepted_ < first_request_grace || (protocol_ && protocol_->answering()))
-    return std::nullopt;
-  return last_output_;
+Connection::Activity SocketConnection::activity(MonoTime now) const {
+  if (user().empty())
+    return now - accepted_ < first_request_grace ? Activity::starting : Activity::anonymous;
+  if (writing_ || protocol_->answering()) return Activity::answering;
+  return protocol_->receiving() ? Activity::receiving : Activity::idle;
 }
 
 void SocketConnection::shut_down() {
@@ -321,6 +324,7 @@ void SocketConnection::close() {
   error_code ignored;
   socket_.close(ignored);
   if (protocol_) protocol_->disconnected();
+  context_->on_identified = [] {};  // the server has stopped counting this connection
   auto on_closed = std::exchange(on_closed_, nullptr);
   if (on_closed) on_closed(this);
 }

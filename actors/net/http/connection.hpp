@@ -16,11 +16,17 @@ class Connection {
   virtual ~Connection() = default;
   virtual void start() = 0;
   virtual void tick(MonoTime now) = 0;
-  // Returns the time of the last output. Returns nothing while a request is being answered, and
-  // while a new client has had no time to send one.
-  virtual std::optional<MonoTime> idle_since(MonoTime now) const = 0;
-  // Whether an idle connection has received a part of a request.
-  virtual bool receiving() const = 0;
+  // Says how much a client would lose if its connection were closed.
+  enum class Activity : uint8_t {
+    starting,  // it is anonymous, but has had no time to present credentials
+    anonymous,
+    idle,
+    receiving,  // a part of a request has arrived
+    answering
+  };
+  virtual Activity activity(MonoTime now) const = 0;
+  virtual MonoTime last_output() const = 0;
+  virtual const std::string& user() const = 0;  // empty: anonymous
   virtual void shut_down() = 0;  // finishes open requests first
   virtual void close() = 0;      // at once
 };

@@ -30,8 +30,8 @@ class Exchange {
   // write.
   virtual void compress() {}
   virtual void start(int status, Headers headers) = 0;
-  // Returns false if the client has disconnected or if the stream's buffer is over its limit. The
-  // chunk was then not accepted.
+  // Returns false, and drops the chunk, if the client has left or the stream's buffer is full. An
+  // empty chunk asks whether to produce more: it is also refused while the connection is full.
   virtual bool write(Bytes chunk) = 0;
   virtual void finish() = 0;
   // Ends the stream such that the client sees an error and not a complete body.

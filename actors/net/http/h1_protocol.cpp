@@ -29,7 +29,8 @@ class H1Protocol final : public Protocol, public StreamHost {
   void tick(MonoTime now) override;
   void shut_down() override;
   bool wants_input() const override {
-    return input_.size() < input_bytes_max() && !(stream_ && stream_->input_held());
+    return input_.size() < input_bytes_max() && !(stream_ && stream_->input_held()) &&
+           !context_->identifying;
   }
   bool upgraded() const override { return upgraded_; }
   bool answering() const override { return stream_ != nullptr; }
@@ -44,7 +45,6 @@ class H1Protocol final : public Protocol, public StreamHost {
   void parse(MonoTime now);
   void on_head(MonoTime now);
   void on_message(MonoTime now);
-  void dispatch(Request request);
   void refuse(int status, const std::string& why);
   void write_head(std::string& out, Stream::Head head);
   void write_body(std::string& out, size_t bytes_max, MonoTime now);
@@ -58,7 +58,8 @@ class H1Protocol final : public Protocol, public StreamHost {
   std::unique_ptr<H1Parser> parser_;
   std::string input_;  // received but not parsed yet
   IncomingRequest incoming_{*context_};
-  bool out_of_memory_ = false;      // a piece of the body was dropped
+  Request request_;                 // whose body is being received
+  int body_refused_ = 0;            // the status, if a piece of the body was dropped
   std::string prepared_;            // output that belongs to no stream: 100 Continue, refusals
   std::shared_ptr<Stream> stream_;  // the request being answered
   MonoTime since_;                  // start of the current wait
@@ -76,7 +77,9 @@ void H1Protocol::next_message() {
   const ServerLimits& limits = context_->limits;
   parser_ = std::make_unique<H1Parser>(
       H1Parser::Kind::request, H1Parser::Limits{limits.header_bytes_max, limits.body_bytes_max},
-      [this](std::string_view piece) { out_of_memory_ |= !incoming_.append(piece); });
+      [this](std::string_view piece) {
+        if (!body_refused_) body_refused_ = incoming_.append(piece);
+      });
 }
 
 void H1Protocol::receive(std::string_view bytes, MonoTime now) {
@@ -96,7 +99,9 @@ void H1Protocol::feed_upgraded() {
 }
 
 void H1Protocol::parse(MonoTime now) {
-  while (!input_.empty() && !stream_ && !done_) {
+  while (!stream_ && !done_ && !context_->identifying) {
+    if (parser_->done()) return on_message(now);
+    if (input_.empty()) return;
     bool head_was_done = parser_->head_done();
     auto used = parser_->put(input_);
     if (!used) {
@@ -104,20 +109,15 @@ void H1Protocol::parse(MonoTime now) {
       int status = !too_large ? 400 : parser_->header_too_large() ? 431 : 413;
       return refuse(status, used.status().message());
     }
-    if (out_of_memory_) return refuse(429, "too many large requests are being received");
+    if (body_refused_) return refuse(body_refused_, std::string(reason_phrase(body_refused_)));
     input_.erase(0, *used);
     if (parser_->head_done() && !head_was_done) on_head(now);
-    if (done_) return;
-    if (parser_->done()) {
-      on_message(now);
-    } else if (*used == 0) {
-      return;
-    }
+    if (*used == 0 && !parser_->done()) return;
   }
 }
 
 void H1Protocol::on_head(MonoTime now) {
-  const H1Head& head = parser_->head();
+  H1Head& head = parser_->head();
   since_ = now;
   http1_0_ = head.http1_0;
   if (head.content_length && *head.content_length > context_->limits.body_bytes_max) {
@@ -130,34 +130,28 @@ void H1Protocol::on_head(MonoTime now) {
   if (!encodings.empty() &&
       (http1_0_ || encodings.size() > 1 || to_lower(std::string(encodings[0])) != "chunked"))
     return refuse(400, "the only supported transfer encoding is chunked");
+  request_ = {};
+  if (Status status = parse_target(head.target, request_); !status.ok()) {
+    return refuse(400, status.message());
+  }
   std::string_view expect = head.headers.find("expect");
-  if (expect.empty() || !head.has_body || http1_0_) return;
-  if (expect != "100-continue") return refuse(400, "an unknown expectation");
-  prepared_ += "HTTP/1.1 100 Continue\r\n\r\n";
-  context_->wake();
+  if (!expect.empty() && head.has_body && !http1_0_) {
+    if (expect != "100-continue") return refuse(400, "an unknown expectation");
+    prepared_ += "HTTP/1.1 100 Continue\r\n\r\n";
+    context_->wake();
+  }
+  request_.method = std::move(head.method);
+  request_.headers = std::move(head.headers);
+  request_.version = http1_0_ ? Version::http1_0 : Version::http1_1;
+  request_.authority = request_.headers.find("host");
+  context_->identify(request_);
 }
 
 void H1Protocol::on_message(MonoTime now) {
-  H1Head& head = parser_->head();
-  keep_alive_ = head.keep_alive;
-  Request request;
-  request.method = std::move(head.method);
-  request.headers = std::move(head.headers);
-  request.version = http1_0_ ? Version::http1_0 : Version::http1_1;
-  request.authority = request.headers.find("host");
-  if (Status status = parse_target(head.target, request); !status.ok()) {
-    return refuse(400, status.message());
-  }
+  keep_alive_ = parser_->head().keep_alive;
+  Request request = std::move(request_);
   request.body = Bytes::copy(incoming_.body());
   since_ = now;
-  dispatch(std::move(request));
-}
-
-void H1Protocol::dispatch(Request request) {
-  request.peer = context_->peer;
-  request.peer_error = context_->peer_error;
-  request.remote_address = context_->remote_address;
-  request.remote_port = context_->remote_port;
   next_message();
   head_sent_ = false;
   chunked_ = false;
@@ -238,6 +232,7 @@ void H1Protocol::end_response(MonoTime now) {
 }
 
 void H1Protocol::pull(std::string& out, size_t bytes_max, MonoTime now) {
+  if (parser_->head_done()) parse(now);  // the request may have waited for its user
   out += std::exchange(prepared_, {});
   while (stream_ && out.size() < bytes_max) {
     if (stream_->aborted()) {

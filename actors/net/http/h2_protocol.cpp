@@ -18,6 +18,7 @@ namespace {
 constexpr int32_t stream_window_bytes = 256 * 1024;
 constexpr int32_t connection_window_bytes = 1024 * 1024;
 constexpr size_t field_overhead_bytes = 32;  // overhead of a header field according to RFC 9113
+constexpr size_t unsent_frames_max = 1024;   // a client that reads nothing can cause no more
 
 struct Session {
   void operator()(nghttp2_session* session) const { nghttp2_session_del(session); }
@@ -26,12 +27,15 @@ struct Session {
 struct H2Stream {
   explicit H2Stream(ConnectionContext& context) : incoming(context) {}
   Request request;
-  std::string path;  // the value of :path, parsed when the request is complete
+  std::string path;  // the value of :path, parsed when the header is complete
   IncomingRequest incoming;
   size_t header_bytes = 0;
   std::shared_ptr<Stream> exchange;  // set when the request is complete
   MonoTime since;                    // last progress of the request, later of the response
   int refused = 0;                   // status of a refusal that was already decided
+  std::string why;                   // its message, unless the status says enough
+  bool has_head = false;             // further fields are trailers, which are dropped
+  bool ended = false;                // the client has sent everything
   bool answered = false;             // the response header was passed to nghttp2
 };
 
@@ -44,7 +48,10 @@ class H2Protocol final : public Protocol, public StreamHost {
   void pull(std::string& out, size_t bytes_max, MonoTime now) override;
   void tick(MonoTime now) override;
   void shut_down() override;
-  bool wants_input() const override { return true; }
+  bool wants_input() const override {
+    return !context_->identifying &&
+           nghttp2_session_get_outbound_queue_size(session_.get()) < unsent_frames_max;
+  }
   bool answering() const override {
     for (const auto& [id, stream] : streams_)
       if (stream.exchange && !stream.refused) return true;
@@ -70,8 +77,9 @@ class H2Protocol final : public Protocol, public StreamHost {
  private:
   H2Stream* find(int32_t id);
   void pseudo_header(H2Stream& stream, std::string_view name, std::string_view value);
+  void complete_head(H2Stream& stream);
   void complete(int32_t id, H2Stream& stream);
-  void dispatch(int32_t id, H2Stream& stream);
+  void resume_streams();
   void submit(int32_t id, H2Stream& stream, Stream::Head head);
   bool spend(uint32_t& used, uint32_t per_second);
   void fail();
@@ -79,12 +87,13 @@ class H2Protocol final : public Protocol, public StreamHost {
   const std::shared_ptr<ConnectionContext> context_;
   std::unique_ptr<nghttp2_session, Session> session_;
   std::map<int32_t, H2Stream> streams_;
-  std::string prepared_;  // output of nghttp2 that exceeded the requested amount
+  const std::shared_ptr<ConnectionBuffer> buffer_ = std::make_shared<ConnectionBuffer>();
   MonoTime now_;
   MonoTime idle_since_;
   MonoTime window_began_;  // start of the current second for the counters below
   uint32_t controls_ = 0;
   uint32_t resets_ = 0;
+  bool has_waiting_ = false;  // complete requests wait for the user of the connection
   bool failed_ = false;
   bool stopping_ = false;
 };
@@ -189,7 +198,7 @@ int H2Protocol::begin_headers(const nghttp2_frame& frame) {
 
 int H2Protocol::header(int32_t id, std::string_view name, std::string_view value) {
   H2Stream* stream = find(id);
-  if (!stream || stream->exchange) return 0;
+  if (!stream || stream->has_head) return 0;
   stream->header_bytes += name.size() + value.size() + field_overhead_bytes;
   if (stream->header_bytes > context_->limits.header_bytes_max) {
     stream->refused = 431;  // further fields are ignored
@@ -221,8 +230,8 @@ int H2Protocol::data(int32_t id, std::string_view bytes) {
   const ServerLimits& limits = context_->limits;
   if (stream->incoming.body().size() + bytes.size() > limits.body_bytes_max)
     stream->refused = 413;
-  else if (!stream->incoming.append(bytes))
-    stream->refused = 429;
+  else
+    stream->refused = stream->incoming.append(bytes);
   // Answer now, because some clients read the response only after they have sent the whole body.
   if (stream->refused) complete(id, *stream);
   return 0;
@@ -250,45 +259,56 @@ int H2Protocol::frame_received(const nghttp2_frame& frame) {
   }
   H2Stream* stream = find(frame.hd.stream_id);
   if (!stream || stream->exchange) return 0;
-  if ((frame.hd.flags & NGHTTP2_FLAG_END_STREAM) || stream->refused) {
+  if (!std::exchange(stream->has_head, true) && !stream->refused) complete_head(*stream);
+  if (frame.hd.flags & NGHTTP2_FLAG_END_STREAM) stream->ended = true;
+  if (stream->refused || (stream->ended && !context_->identifying))
     complete(frame.hd.stream_id, *stream);
-  }
+  has_waiting_ |= context_->identifying;
+  if (context_->lacks_credentials() && !context_->identifying &&
+      streams_.size() >= limits.anonymous_streams_max)
+    shut_down();
   return 0;
 }
 
-void H2Protocol::complete(int32_t id, H2Stream& stream) {
+void H2Protocol::complete_head(H2Stream& stream) {
   Request& request = stream.request;
-  std::string why = stream.refused ? std::string(reason_phrase(stream.refused)) : "";
-  if (!stream.refused) {
-    Status status = parse_target(stream.path, request);
-    request.body = Bytes::copy(stream.incoming.body());
-    if (!status.ok()) stream.refused = code_facts(status.code()).http;
-    why = status.message();
-  }
+  if (request.authority.empty()) request.authority = request.headers.find("host");
+  const Status parsed = parse_target(std::exchange(stream.path, {}), request);
+  if (parsed.ok()) return context_->identify(request);
+  stream.refused = code_facts(parsed.code()).http;
+  stream.why = parsed.message();
+}
+
+void H2Protocol::complete(int32_t id, H2Stream& stream) {
+  const ServerLimits& limits = context_->limits;
+  Request request = std::exchange(stream.request, {});  // the client decides how long streams stay
+  if (!stream.refused) request.body = Bytes::copy(stream.incoming.body());
+  buffer_->bytes_max =
+      context_->lacks_credentials() ? limits.connection_bytes_min : limits.connection_buffer_bytes;
   stream.exchange =
-      std::make_shared<Stream>(context_->loop, this, context_->limits.stream_buffer_bytes, request);
+      std::make_shared<Stream>(context_->loop, this, limits.stream_buffer_bytes, request, buffer_);
   stream.exchange->id = id;
   stream.since = now_;
   stream.incoming.clear();
-  if (stream.refused) {
-    request = {};  // the client decides how long this stream stays
-    context_->on_refused();
-    if (stream.refused == 413) why = too_large(context_->limits.body_bytes_max);
-    stream.exchange->respond(refusal(stream.refused, why));
-  } else {
-    dispatch(id, stream);
+  if (!stream.refused) {
+    context_->on_request();
+    return context_->responder->handle(std::move(request), stream.exchange->caller_end());
   }
+  context_->on_refused();
+  if (stream.refused == 413) stream.why = too_large(limits.body_bytes_max);
+  if (stream.why.empty()) stream.why = reason_phrase(stream.refused);
+  stream.exchange->respond(refusal(stream.refused, stream.why));
 }
 
-void H2Protocol::dispatch(int32_t, H2Stream& stream) {
-  Request& request = stream.request;
-  if (request.authority.empty()) request.authority = request.headers.find("host");
-  request.peer = context_->peer;
-  request.peer_error = context_->peer_error;
-  request.remote_address = context_->remote_address;
-  request.remote_port = context_->remote_port;
-  context_->on_request();
-  context_->responder->handle(std::move(request), stream.exchange->caller_end());
+// Continues with the requests that have waited for the user, and the responses that have waited for
+// room in the buffer of the connection.
+void H2Protocol::resume_streams() {
+  if (!context_->identifying && std::exchange(has_waiting_, false))
+    for (auto& [id, stream] : streams_)
+      if (stream.ended && !stream.exchange) complete(id, stream);
+  if (!buffer_->full() && buffer_->awaited.exchange(false))
+    for (auto& [id, stream] : streams_)
+      if (stream.exchange) stream.exchange->report_drained();
 }
 
 void H2Protocol::on_ready(Stream& ready) {
@@ -372,6 +392,7 @@ int H2Protocol::stream_closed(int32_t id) {
 
 void H2Protocol::pull(std::string& out, size_t bytes_max, MonoTime now) {
   now_ = now;
+  resume_streams();
   while (out.size() < bytes_max) {
     const uint8_t* data = nullptr;
     ssize_t size = nghttp2_session_mem_send(session_.get(), &data);
@@ -397,7 +418,7 @@ void H2Protocol::tick(MonoTime now) {
   for (int32_t id : late) {
     nghttp2_submit_rst_stream(session_.get(), NGHTTP2_FLAG_NONE, id, NGHTTP2_CANCEL);
   }
-  if (!late.empty() || stopping_) context_->wake();
+  if (!late.empty() || stopping_ || buffer_->awaited) context_->wake();
 }
 
 void H2Protocol::shut_down() {

@@ -2,6 +2,8 @@
 #include <gtest/gtest.h>
 #include <nghttp2/nghttp2.h>
 
+#include <boost/asio/io_context.hpp>
+
 #include "actors/net/http/protocol.hpp"
 #include "actors/net/testing/test_server.hpp"
 
@@ -20,11 +22,18 @@ nghttp2_nv field(const char* name, const std::string& value) {
           0};
 }
 
+// Keeps the question for the user until a test answers it.
+struct LateIdentifier final : IdentifyingResponder {
+  void handle(Request&&, std::shared_ptr<Exchange>) override {}
+  void identify(const Request&, Identified done) override { answer = std::move(done); }
+  Identified answer;
+};
+
 class H2 : public testing::Test {
  protected:
   H2() {
     context_->loop = std::make_shared<IoLoop>();
-    context_->wake = [] {};
+    context_->wake = context_->on_identified = [] {};
     context_->on_request = [this] { ++requests_; };
     context_->on_refused = [this] { ++refused_; };
     nghttp2_session_callbacks* table = nullptr;
@@ -75,6 +84,30 @@ class H2 : public testing::Test {
                            field("x-extra", extra)};
     size_t count = extra.empty() ? 4 : 5;
     return nghttp2_submit_request(client_, nullptr, fields, count, nullptr, nullptr);
+  }
+  // Sends `body` and then a trailer.
+  int32_t post(std::string& body) {
+    const std::string post = "POST", scheme = "https", host = "x", path = "/";
+    const nghttp2_nv fields[] = {field(":method", post), field(":scheme", scheme),
+                                 field(":authority", host), field(":path", path)};
+    nghttp2_data_provider provider{};
+    provider.source.ptr = &body;
+    provider.read_callback = [](nghttp2_session* session, int32_t id, uint8_t* out, size_t length,
+                                uint32_t* flags, nghttp2_data_source* source, void*) -> ssize_t {
+      auto& rest = *static_cast<std::string*>(source->ptr);
+      const size_t size = rest.copy(reinterpret_cast<char*>(out), length);
+      if (!rest.erase(0, size).empty()) return ssize_t(size);
+      *flags |= NGHTTP2_DATA_FLAG_EOF | NGHTTP2_DATA_FLAG_NO_END_STREAM;
+      const std::string group = "system:masters";
+      const nghttp2_nv trailer = field("impersonate-group", group);
+      nghttp2_submit_trailer(session, id, &trailer, 1);
+      return ssize_t(size);
+    };
+    return nghttp2_submit_request(client_, nullptr, fields, 4, &provider, nullptr);
+  }
+  void set_window(uint32_t bytes) {
+    const nghttp2_settings_entry window{NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, bytes};
+    nghttp2_submit_settings(client_, 0, &window, 1);
   }
   // Transfers data between client and server until neither has any output.
   void exchange() {
@@ -139,8 +172,7 @@ TEST_F(H2, a_peer_without_window_fills_the_stream_bound_and_is_reset_in_the_end)
     exchange->start(200, {});
     held = std::move(exchange);
   });
-  nghttp2_settings_entry none{NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, 0};
-  nghttp2_submit_settings(client_, 0, &none, 1);
+  set_window(0);
   int32_t id = get("/watch");
   exchange();
   bool closed = false;
@@ -154,6 +186,92 @@ TEST_F(H2, a_peer_without_window_fills_the_stream_bound_and_is_reset_in_the_end)
   exchange();
   EXPECT_EQ(answers_[id].error, uint32_t(NGHTTP2_CANCEL));
   EXPECT_TRUE(closed);
+}
+
+TEST_F(H2, trailers_are_not_headers) {
+  serve([](Request&& request, std::shared_ptr<Exchange> exchange) {
+    exchange->respond({request.headers.has("impersonate-group") ? 403 : 200, {}, request.body});
+  });
+  std::string body = "body";
+  const int32_t id = post(body);
+  exchange();
+  EXPECT_EQ(answers_[id].status + answers_[id].body, "200body");
+}
+
+TEST_F(H2, a_connection_holds_few_unread_responses) {
+  context_->limits.connection_buffer_bytes = 250'000;
+  serve([](Request&& request, std::shared_ptr<Exchange> exchange) {
+    exchange->respond({200, {}, Bytes::copy(std::string(request.path == "/" ? 100'000 : 1, 'x'))});
+  });
+  set_window(0);
+  for (int i = 0; i < 10; ++i) get("/");
+  std::string body = "body";
+  const int32_t small = get("/small"), write = post(body);
+  exchange();
+  for (int i = 0; i < 10; ++i) EXPECT_EQ(answers_[1 + 2 * i].status, i < 3 ? "200" : "429");
+  EXPECT_EQ(answers_[small].status, "200");
+  EXPECT_EQ(answers_[write].error, uint32_t(NGHTTP2_INTERNAL_ERROR)) << "it must not be repeated";
+  set_window(1 << 20);
+  exchange();
+  const int32_t later = get("/");
+  exchange();
+  EXPECT_EQ(answers_[later].body.size(), 100'000u);
+}
+
+TEST_F(H2, long_responses_pause_while_their_connection_is_full) {
+  context_->limits.connection_buffer_bytes = 1000;
+  std::vector<std::shared_ptr<Exchange>> watches;
+  serve([&](Request&&, std::shared_ptr<Exchange> exchange) {
+    exchange->start(200, {});
+    watches.push_back(std::move(exchange));
+  });
+  set_window(0);
+  const int32_t first = get("/");
+  get("/");
+  exchange();
+  bool drained = false;
+  watches.at(1)->on_drained([&] { drained = true; });
+  EXPECT_TRUE(watches[1]->write({}));
+  EXPECT_TRUE(watches[0]->write(Bytes::copy(std::string(1000, 'x'))));
+  EXPECT_FALSE(watches[1]->write({}));
+  nghttp2_submit_rst_stream(client_, 0, first, NGHTTP2_CANCEL);
+  exchange();
+  context_->loop->context().restart();
+  context_->loop->context().poll();
+  EXPECT_TRUE(drained);
+  EXPECT_TRUE(watches[1]->write({}));
+}
+
+TEST_F(H2, requests_and_input_wait_for_the_user) {
+  const auto identifier = std::make_shared<LateIdentifier>();
+  context_->identifier = identifier;
+  serve(hello);
+  for (int i = 0; i < 50; ++i) get("/");
+  exchange();
+  EXPECT_EQ(requests_, 0);
+  EXPECT_FALSE(server_->wants_input());
+  identifier->answer("ann");
+  exchange();
+  EXPECT_EQ(requests_, 50);
+  EXPECT_TRUE(server_->wants_input());
+  EXPECT_FALSE(server_->done());
+}
+
+TEST_F(H2, an_anonymous_connection_has_few_streams_and_small_bodies) {
+  struct Nobody final : IdentifyingResponder {
+    void handle(Request&&, std::shared_ptr<Exchange>) override {}
+    void identify(const Request&, Identified done) override { done(""); }
+  };
+  context_->identifier = std::make_shared<Nobody>();
+  serve(hello);
+  std::string body(context_->limits.connection_bytes_min, 'x');
+  const int32_t id = post(body);
+  exchange();
+  EXPECT_EQ(answers_[id].status, "401");
+  set_window(0);
+  for (int i = 0; i < 100; ++i) get("/");
+  exchange();
+  EXPECT_EQ(requests_, int(context_->limits.anonymous_streams_max));
 }
 
 TEST_F(H2, oversized_headers_get_431_and_the_connection_stays_open) {

@@ -3,36 +3,43 @@
 // passed in, output is pulled. Implemented for HTTP/1.1 and HTTP/2 and tested without a network.
 // Used only on one I/O thread.
 
-#include <atomic>
 #include <memory>
 #include <string>
 #include <string_view>
 
-#include "actors/net/http/exchange.hpp"
+#include "actors/net/http/identifying_responder.hpp"
 #include "actors/net/http/server.hpp"
+#include "actors/net/http/shared_limit.hpp"
 #include "actors/runtime/services/io_loop.hpp"
 #include "schema/base/time.hpp"
 
 namespace shoal::http {
 
 // The state that all requests of a connection share.
-struct ConnectionContext {
+struct ConnectionContext : std::enable_shared_from_this<ConnectionContext> {
   std::shared_ptr<IoLoop> loop;
   std::shared_ptr<Responder> responder;
+  std::shared_ptr<IdentifyingResponder> identifier;  // null if the responder knows no users
   ServerLimits limits;
   std::optional<tls::Identity> peer;
   std::string peer_error;
   std::string remote_address;
   uint16_t remote_port = 0;
   bool tls = false;
-  // Memory of the incomplete requests of this connection, and of all connections.
-  size_t incoming_bytes = 0;
-  std::shared_ptr<std::atomic<size_t>> server_incoming_bytes =
-      std::make_shared<std::atomic<size_t>>();
+  std::string user;           // of the first request with valid credentials; it never changes
+  bool identifying = false;   // requests and input wait for the identifier; wake() follows
+  size_t incoming_bytes = 0;  // the memory of incomplete requests
+  // Counts the part of incoming_bytes that exceeds the minimum, for all connections.
+  std::shared_ptr<SharedLimit> server_incoming_bytes;
   std::function<void()> wake;        // there is output; call pull() soon
   std::function<void()> on_request;  // updates a counter
   std::function<void()> on_refused;
+  std::function<void()> on_identified;  // `user` was set
 
+  // Call this when the header of a request is complete. Adds what the connection knows about the
+  // client to the request, and asks for its user if the connection is anonymous.
+  void identify(Request& head);
+  bool lacks_credentials() const { return identifier && user.empty(); }
   // Only the handshake checks the client's certificate, and the server may trust its authority a
   // moment later. A client whose certificate has caused a 401 must therefore connect again.
   bool closes_after(int status) const { return status == 401 && !peer_error.empty(); }
@@ -48,7 +55,7 @@ class Protocol {
   virtual void tick(MonoTime now) = 0;
   // Accepts no new requests; the connection ends when the open ones have finished.
   virtual void shut_down() = 0;
-  // False while input that the client sent ahead fills its buffer, or while input is held.
+  // False while input that the client sent ahead fills its buffer, or while input must wait.
   virtual bool wants_input() const = 0;
   // Whether the connection has switched to another protocol (status 101).
   virtual bool upgraded() const { return false; }

@@ -9,6 +9,7 @@
 #include <cstring>
 #include <map>
 #include <mutex>
+#include <tuple>
 #include <vector>
 
 #include "actors/net/http/connection.hpp"
@@ -20,6 +21,7 @@ using boost::system::error_code;
 
 namespace {
 constexpr Duration accept_retry = std::chrono::milliseconds(100);
+constexpr Duration make_room_retry = std::chrono::milliseconds(100);
 
 tcp::endpoint local_end(int socket) {
   tcp::endpoint endpoint;
@@ -74,6 +76,7 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
  public:
   Impl(ServerOptions options, std::shared_ptr<Responder> responder)
       : options_(std::move(options)),
+        identifier_(std::dynamic_pointer_cast<IdentifyingResponder>(responder)),
         responder_(std::make_shared<ContainedResponder>(std::move(responder))) {}
 
   Status listen();
@@ -86,7 +89,11 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
   void stop(Duration drain);
 
  private:
-  bool full() const { return open_ >= options_.limits.connections_max; }
+  bool full() const {
+    return open_ >= options_.limits.connections_max ||
+           anonymous_ >= options_.limits.anonymous_connections_max;
+  }
+  void count_down(std::atomic<uint64_t>& connections, size_t limit);
   void accept();
   void adopt(Shard& shard, tcp::socket socket);
   void tick(Shard& shard);
@@ -97,6 +104,7 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
   void on_each_loop(const std::function<void(Shard&)>& job);
 
   const ServerOptions options_;
+  const std::shared_ptr<IdentifyingResponder> identifier_;
   const std::shared_ptr<Responder> responder_;
   std::vector<std::unique_ptr<Shard>> shards_;
   std::unique_ptr<tcp::acceptor> acceptor_;
@@ -108,9 +116,10 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
   std::mutex mutex_;  // guards tls_ and the wait for open connections
   std::condition_variable all_closed_;
   std::shared_ptr<const TlsContext> tls_;
-  std::shared_ptr<std::atomic<size_t>> incoming_bytes_ = std::make_shared<std::atomic<size_t>>();
+  const std::shared_ptr<SharedLimit> incoming_bytes_ =
+      std::make_shared<SharedLimit>(options_.limits.server_body_bytes_max);
   std::atomic<bool> stopping_{false};
-  std::atomic<uint64_t> accepted_{0}, open_{0}, requests_{0}, refused_{0};
+  std::atomic<uint64_t> accepted_{0}, open_{0}, anonymous_{0}, requests_{0}, refused_{0};
 };
 
 Status Server::Impl::set_certificate(const tls::KeyPair& certificate,
@@ -161,6 +170,7 @@ void Server::Impl::accept() {
     }
     ++self->accepted_;
     ++self->open_;
+    ++self->anonymous_;
     auto moved = std::make_shared<tcp::socket>(std::move(socket));
     shard.loop->post([self, &shard, moved] { self->adopt(shard, std::move(*moved)); });
     self->accept();
@@ -172,6 +182,7 @@ std::shared_ptr<ConnectionContext> Server::Impl::new_context(const Shard& shard,
   auto context = std::make_shared<ConnectionContext>();
   context->loop = shard.loop;
   context->responder = responder_;
+  context->identifier = identifier_;
   context->limits = options_.limits;
   context->remote_address = peer.address().to_string();
   context->remote_port = peer.port();
@@ -179,6 +190,9 @@ std::shared_ptr<ConnectionContext> Server::Impl::new_context(const Shard& shard,
   context->server_incoming_bytes = incoming_bytes_;
   context->on_request = [this] { ++requests_; };
   context->on_refused = [this] { ++refused_; };
+  context->on_identified = [this] {
+    count_down(anonymous_, options_.limits.anonymous_connections_max);
+  };
   return context;
 }
 
@@ -205,32 +219,47 @@ void Server::Impl::adopt(Shard& shard, tcp::socket socket) {
   make_room(shard);
 }
 
-// A full server closes the connection that has been idle for the longest time, so that idle clients
-// cannot keep new ones out. Connections with an incomplete request are closed last.
+// A full server closes its anonymous connections, whatever they are doing. If that is not enough,
+// it closes one of a user who has more than a quarter of all, or else one that is not answering a
+// request. Among those, it chooses the least active one.
 void Server::Impl::make_room(Shard& shard) {
+  using Activity = Connection::Activity;
   if (!full()) return;
   const MonoTime now = shard.loop->now();
-  std::pair lowest(true, MonoTime::max());
+  std::vector<Connection*> anonymous;
+  for (const auto& [connection, owner] : shard.connections)
+    if (connection->activity(now) == Activity::anonymous) anonymous.push_back(connection);
+  for (Connection* connection : anonymous) connection->close();
+  if (open_ < options_.limits.connections_max) return;
+  std::map<std::string_view, size_t> of_user;
+  for (const auto& [connection, owner] : shard.connections) ++of_user[connection->user()];
+  const size_t modest_max = std::max<size_t>(1, shard.connections.size() / 4);
+  std::tuple lowest(true, Activity::answering, MonoTime::min());
   Connection* chosen = nullptr;
   for (const auto& [connection, owner] : shard.connections) {
-    const auto since = connection->idle_since(now);
-    if (!since) continue;
-    if (const std::pair rank(connection->receiving(), *since); rank < lowest) {
-      lowest = rank;
-      chosen = connection;
-    }
+    const std::tuple rank(of_user[connection->user()] <= modest_max, connection->activity(now),
+                          connection->last_output());
+    if (connection->user().empty() || rank >= lowest) continue;
+    lowest = rank;
+    chosen = connection;
   }
   if (chosen) chosen->close();
 }
 
+void Server::Impl::count_down(std::atomic<uint64_t>& connections, size_t limit) {
+  if (connections-- >= limit)
+    shards_[0]->loop->post([self = shared_from_this()] { self->accept(); });
+}
+
 void Server::Impl::on_closed(Shard& shard, Connection* connection) {
   shard.close_at.erase(connection);
+  if (!connection || connection->user().empty())
+    count_down(anonymous_, options_.limits.anonymous_connections_max);
   if (auto node = shard.connections.extract(connection)) {
     // The connection is calling this function, so it is destroyed later.
     shard.loop->post([last = std::move(node.mapped())] {});
   }
-  bool was_full = open_-- >= options_.limits.connections_max;
-  if (was_full) shards_[0]->loop->post([self = shared_from_this()] { self->accept(); });
+  count_down(open_, options_.limits.connections_max);
   std::lock_guard lock(mutex_);
   all_closed_.notify_all();
 }
@@ -250,7 +279,7 @@ void Server::Impl::tick(Shard& shard) {
   for (const auto& [connection, deadline] : std::map(shard.close_at))
     if (now >= deadline) connection->close();
   make_room(shard);
-  shard.timer.expires_after(tick_every());
+  shard.timer.expires_after(full() ? std::min(tick_every(), make_room_retry) : tick_every());
   shard.timer.async_wait([weak = weak_from_this(), &shard](error_code error) {
     auto self = weak.lock();
     if (!error && self) self->tick(shard);

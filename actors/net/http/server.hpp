@@ -25,20 +25,29 @@ namespace shoal::http {
 
 class TlsContext;
 
+// A connection is anonymous until one of its requests has had valid credentials. Only an
+// IdentifyingResponder knows credentials; with others, the limits for the requests of anonymous
+// connections do not apply.
 struct ServerLimits {
   size_t header_bytes_max = 64 * 1024;  // names and values of one request
   // The size limit for the decompressed body of a request; larger bodies get status 413.
   size_t body_bytes_max = 3 * 1024 * 1024;
-  size_t connections_max = 4096;  // further connections wait in the kernel's queue
-  uint32_t streams_max = 250;     // concurrent streams of one HTTP/2 connection
+  // At either limit, further connections wait in the kernel's queue until the server has made room.
+  size_t connections_max = 4096;
+  size_t anonymous_connections_max = 1024;
+  uint32_t streams_max = 250;           // concurrent streams of one HTTP/2 connection
+  uint32_t anonymous_streams_max = 32;  // at this number, the server sends GOAWAY
   // Output buffered for one stream before write() refuses more.
   size_t stream_buffer_bytes = 1024 * 1024;
-  // Total size of the request bodies that one connection may have in memory.
+  // Output buffered for all streams of an HTTP/2 connection; see Stream for what happens beyond it.
+  size_t connection_buffer_bytes = 32 * 1024 * 1024;
+  // Total size of the incomplete requests that one connection may have in memory.
   size_t connection_body_bytes_max = 16 * 1024 * 1024;
-  // The same for all connections together; further requests get status 429. A connection can always
-  // use the minimum, so that small requests are still served.
+  // The same for all connections together, as a SharedLimit; further requests get status 429.
   size_t server_body_bytes_max = 256 * 1024 * 1024;
-  size_t connection_body_bytes_min = 128 * 1024;
+  // What a connection can always use for incomplete requests. An anonymous one gets no more for
+  // them, and no more for its output.
+  size_t connection_bytes_min = 128 * 1024;
   Duration handshake_timeout = std::chrono::seconds(10);
   Duration header_timeout = std::chrono::seconds(10);  // from the first byte to the complete header
   // From the complete header to the complete body.

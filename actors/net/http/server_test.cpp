@@ -1,7 +1,4 @@
-#include <arpa/inet.h>
 #include <gtest/gtest.h>
-#include <poll.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 #include <condition_variable>
@@ -12,6 +9,7 @@
 #include "actors/net/http/gzip.hpp"
 #include "actors/net/http/listener.hpp"
 #include "actors/net/http/websocket.hpp"
+#include "actors/net/testing/raw_peer.hpp"
 #include "actors/net/testing/test_server.hpp"
 #include "actors/net/tls/foreign_certificates.hpp"
 #include "actors/runtime/services/io_loop.hpp"
@@ -26,38 +24,6 @@ void echo(Request&& request, std::shared_ptr<Exchange> exchange) {
   text += " " + std::to_string(request.body.size());
   exchange->respond({200, {{"content-type", "text/plain"}}, Bytes::copy(text)});
 }
-
-// A plain TCP client that can send anything.
-class RawPeer {
- public:
-  explicit RawPeer(uint16_t port) : fd_(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
-    sockaddr_in to{};
-    to.sin_family = AF_INET;
-    to.sin_port = htons(port);
-    to.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    connected_ = connect(fd_, reinterpret_cast<sockaddr*>(&to), sizeof to) == 0;
-  }
-  ~RawPeer() { close(fd_); }
-  void send(std::string_view text) { (void)!::send(fd_, text.data(), text.size(), MSG_NOSIGNAL); }
-  // Reads until it finds `mark`, the server closes the connection, or five seconds have passed.
-  std::string read_until(std::string_view mark) {
-    std::string got;
-    while (mark.empty() || got.find(mark) == std::string::npos) {
-      pollfd wait{fd_, POLLIN, 0};
-      char chunk[4096];
-      if (poll(&wait, 1, 5000) <= 0) return got + "<time-out>";
-      ssize_t n = recv(fd_, chunk, sizeof chunk, 0);
-      if (n <= 0) return got + "<closed>";
-      got.append(chunk, static_cast<size_t>(n));
-    }
-    return got;
-  }
-  std::string read_to_close() { return read_until(""); }
-
- private:
-  int fd_;
-  bool connected_ = false;
-};
 
 Result<Response> get(Client& client, std::string target) {
   ClientRequest request;
@@ -507,37 +473,17 @@ TEST(Server, stopping_lets_an_open_request_end) {
   EXPECT_EQ(stopped.wait_for(4s), std::future_status::ready);
 }
 
-TEST(Server, closes_idle_connections_for_new_clients) {
-  std::promise<std::shared_ptr<Exchange>> watch;
-  TestServer test(
-      [&](Request&& request, std::shared_ptr<Exchange> exchange) {
-        request.path == "/watch" ? watch.set_value(exchange) : echo(std::move(request), exchange);
+TEST(Server, trailers_are_not_headers) {
+  const TestServer test(
+      [](Request&& request, std::shared_ptr<Exchange> exchange) {
+        exchange->respond({request.headers.has("impersonate-group") ? 403 : 200, {}, {}});
       },
-      {.connections_max = 3, .header_timeout = 180s}, true);
-  RawPeer busy(test.server->port());
-  busy.send("GET /watch HTTP/1.1\r\nhost: a\r\n\r\n");
-  const auto exchange = watch.get_future().get();
-  RawPeer slow(test.server->port()), idle(test.server->port());
-  idle.send("GET / HTTP/1.1\r\nhost: a\r\n\r\n");
-  slow.send("GET / HT");
-  Client client({.port = test.server->port(), .tls = false});
-  EXPECT_TRUE(get(client, "/new").ok());
-  EXPECT_TRUE(idle.read_to_close().ends_with("<closed>"));
-  EXPECT_EQ(slow.read_to_close(), "<closed>");
-  EXPECT_FALSE(exchange->closed());
-}
-
-TEST(FullServer, closes_an_idle_connection_before_an_older_upload) {
-  TestServer test(echo, {.connections_max = 3}, true);
-  RawPeer upload(test.server->port()), idle(test.server->port());
-  upload.send("POST / HTTP/1.1\r\nhost: a\r\ncontent-length: 2\r\n\r\na");
-  idle.send("GET / HTTP/1.1\r\nhost: a\r\n\r\n");
-  idle.read_until("200");
-  std::this_thread::sleep_for(1100ms);  // new connections are never closed
-  const RawPeer third(test.server->port());
-  EXPECT_TRUE(idle.read_to_close().ends_with("<closed>"));
-  upload.send("b");
-  EXPECT_TRUE(upload.read_until("200").starts_with("HTTP/1.1 200"));
+      {}, true);
+  RawPeer peer(test.server->port());
+  peer.send(
+      "POST / HTTP/1.1\r\nhost: x\r\ntransfer-encoding: chunked\r\ntrailer: impersonate-group\r\n"
+      "\r\n1\r\na\r\n0\r\nimpersonate-group: system:masters\r\n\r\n");
+  EXPECT_TRUE(peer.read_until("\r\n\r\n").starts_with("HTTP/1.1 200"));
 }
 
 }  // namespace

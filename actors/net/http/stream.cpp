@@ -3,9 +3,12 @@
 #include <algorithm>
 #include <charconv>
 
+#include "actors/net/http/body.hpp"
 
 namespace shoal::http {
 namespace {
+
+constexpr size_t small_response_bytes_max = 16 * 1024;  // is sent even if the connection is full
 
 std::optional<size_t> announced_size(const Headers& headers) {
   const auto text = headers.find("content-length");
@@ -17,11 +20,13 @@ std::optional<size_t> announced_size(const Headers& headers) {
 }  // namespace
 
 Stream::Stream(std::shared_ptr<IoLoop> loop, StreamHost* host, size_t buffer_bytes,
-               const Request& request)
+               const Request& request, std::shared_ptr<ConnectionBuffer> shared)
     : loop_(std::move(loop)),
       host_(host),
       buffer_bytes_(buffer_bytes),
+      shared_(std::move(shared)),
       gzip_(accepts_gzip(request.headers.find("accept-encoding"))),
+      get_request_(request.method == "GET"),
       head_request_(request.method == "HEAD") {}
 
 std::shared_ptr<Exchange> Stream::caller_end() {
@@ -58,7 +63,22 @@ void Stream::pack(Response& response) const {
   response.headers.add("vary", "Accept-Encoding");
 }
 
+void Stream::push(Bytes chunk) {
+  buffered_ += chunk.size();
+  shared_->bytes += chunk.size();
+  if (!chunk.empty()) chunks_.push_back(std::move(chunk));
+}
+
+void Stream::drop_chunks() {
+  chunks_.clear();
+  shared_->bytes -= std::exchange(buffered_, 0);
+}
+
 void Stream::respond(Response response) {
+  if (shared_->full() && !head_request_ && response.body_size() > small_response_bytes_max) {
+    if (!get_request_) return abort();
+    response = refusal(429, "this connection has too many unread responses; try again");
+  }
   pack(response);
   bool bodiless = head_request_ || response.status == 204 || response.status == 304;
   {
@@ -68,10 +88,8 @@ void Stream::respond(Response response) {
     const size_t size = response.body_size();
     head_ = Head{response.status, std::move(response.headers), size, bodiless};
     if (!bodiless) {
-      buffered_ += size;
-      if (!response.body.empty()) chunks_.push_back(std::move(response.body));
-      for (Bytes& piece : response.rest)
-        if (!piece.empty()) chunks_.push_back(std::move(piece));
+      push(std::move(response.body));
+      for (Bytes& piece : response.rest) push(std::move(piece));
     }
   }
   wake();
@@ -88,10 +106,7 @@ bool Stream::write_compressed(std::string_view plain, bool last) {
   {
     std::lock_guard lock(mutex_);
     if (state_ != State::started || closed_) return false;
-    for (Bytes& buffer : *packed) {
-      buffered_ += buffer.size();
-      if (!buffer.empty()) chunks_.push_back(std::move(buffer));
-    }
+    for (Bytes& buffer : *packed) push(std::move(buffer));
   }
   wake();
   return true;
@@ -123,11 +138,13 @@ bool Stream::write(Bytes chunk) {
       refused_ = true;
       return false;
     }
-    if (chunk.empty() || head_request_) return true;
-    if (!deflation_) {
-      buffered_ += chunk.size();
-      chunks_.push_back(std::move(chunk));
+    if (chunk.empty() && shared_->full()) {
+      refused_ = true;
+      shared_->awaited = true;
+      return false;
     }
+    if (chunk.empty() || head_request_) return true;
+    if (!deflation_) push(std::move(chunk));
   }
   if (deflation_) return write_compressed(chunk.view(), false);
   wake();
@@ -150,8 +167,7 @@ void Stream::abort() {
     std::lock_guard lock(mutex_);
     if (closed_) return;
     state_ = State::aborted;
-    chunks_.clear();
-    buffered_ = 0;
+    drop_chunks();
   }
   wake();
 }
@@ -210,7 +226,6 @@ std::optional<Stream::Head> Stream::take_head() {
 
 Bytes Stream::take(size_t bytes_max) {
   Bytes taken;
-  std::function<void()> drained;
   {
     std::lock_guard lock(mutex_);
     if (chunks_.empty()) return taken;
@@ -223,17 +238,21 @@ Bytes Stream::take(size_t bytes_max) {
       front = front.slice(size, front.size() - size);
     }
     buffered_ -= size;
-    if (refused_ && buffered_ <= buffer_bytes_ / 2) {
-      refused_ = false;
-      drained = on_drained_;
-    }
+    shared_->bytes -= size;
   }
-  // Called later, because the protocol is still running this function.
-  if (drained)
-    loop_->post([self = shared_from_this(), drained = std::move(drained)] {
-      if (!run_contained(drained).ok()) self->abort();
-    });
+  report_drained();
   return taken;
+}
+
+void Stream::report_drained() {
+  const std::lock_guard lock(mutex_);
+  if (!refused_ || buffered_ > buffer_bytes_ / 2) return;
+  refused_ = false;
+  if (!on_drained_) return;
+  // Called later, because the protocol is still running.
+  loop_->post([self = shared_from_this(), drained = on_drained_] {
+    if (!run_contained(drained).ok()) self->abort();
+  });
 }
 
 bool Stream::at_end() const {
@@ -263,8 +282,7 @@ void Stream::close() {
     std::lock_guard lock(mutex_);
     if (closed_) return;
     closed_ = true;
-    chunks_.clear();
-    buffered_ = 0;
+    drop_chunks();
     callbacks.swap(on_close_);
     drained.swap(on_drained_);
     input.swap(on_input_);

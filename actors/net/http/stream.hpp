@@ -2,6 +2,10 @@
 // Stream implements Exchange. It connects the caller, on any thread, with the protocol on the I/O
 // thread. The caller fills a bounded queue, and the protocol sends from it as fast as the client
 // reads.
+//
+// The streams of an HTTP/2 connection also share a limit. While they exceed it, write() refuses
+// empty chunks, so that long responses pause, and respond() drops large responses: a GET is
+// answered with status 429, and other requests, which may have had an effect, are reset.
 
 #include <atomic>
 #include <deque>
@@ -26,10 +30,19 @@ class StreamHost {
   virtual void on_ready(Stream& stream) = 0;
 };
 
+// The output that all streams of one connection hold.
+struct ConnectionBuffer {
+  std::atomic<size_t> bytes = 0;
+  std::atomic<size_t> bytes_max = SIZE_MAX;
+  std::atomic<bool> awaited = false;  // a stream has paused because it is full
+  bool full() const { return bytes >= bytes_max; }
+};
+
 class Stream final : public Exchange, public std::enable_shared_from_this<Stream> {
  public:
   Stream(std::shared_ptr<IoLoop> loop, StreamHost* host, size_t buffer_bytes,
-         const Request& request);
+         const Request& request,
+         std::shared_ptr<ConnectionBuffer> shared = std::make_shared<ConnectionBuffer>());
 
   // Returns the object for the caller. If it is dropped without an answer, the stream answers with
   // status 500 or is reset.
@@ -59,6 +72,7 @@ class Stream final : public Exchange, public std::enable_shared_from_this<Stream
   Bytes take(size_t bytes_max);     // empty if nothing waits
   bool at_end() const;              // finished, and everything was taken
   bool aborted() const;
+  void report_drained();                 // if a write was refused, and the stream has room now
   void receive(std::string_view bytes);  // passes on input after an upgrade
   bool input_held() const { return input_held_; }
   void close();    // calls the on_close callbacks and forgets the host
@@ -68,13 +82,17 @@ class Stream final : public Exchange, public std::enable_shared_from_this<Stream
   enum class State : uint8_t { unanswered, started, finished, aborted };
   void wake();
   void abandon();
+  void push(Bytes chunk);  // these two need the lock
+  void drop_chunks();
   void pack(Response& response) const;
   bool write_compressed(std::string_view plain, bool last);
 
   const std::shared_ptr<IoLoop> loop_;
   StreamHost* host_;  // used on the I/O thread only; null once closed
   const size_t buffer_bytes_;
+  const std::shared_ptr<ConnectionBuffer> shared_;
   const bool gzip_;
+  const bool get_request_;
   const bool head_request_;
   std::atomic<bool> input_held_ = false;
   std::unique_ptr<Deflation> deflation_;  // used by the caller only

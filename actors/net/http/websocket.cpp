@@ -64,6 +64,7 @@ class WebSocketExchange final : public ForwardingExchange,
     std::lock_guard lock(mutex_);
     if (state_ == State::http) return ForwardingExchange::write(std::move(chunk));
     if (state_ != State::open || !unsent_.empty()) return false;
+    if (chunk.empty()) return true;
     Subprotocol::Output out;
     subprotocol_->from_producer(chunk.view(), out);
     carry_out(out);

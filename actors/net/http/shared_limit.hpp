@@ -1,0 +1,36 @@
+#pragma once
+// SharedLimit is a limit that one user cannot use up: a user gets more only while it holds no more
+// than is still free. So one user gets about half, the next a quarter, and so on. Thread safe.
+
+#include <map>
+#include <mutex>
+#include <string>
+
+namespace shoal::http {
+
+class SharedLimit {
+ public:
+  explicit SharedLimit(size_t total) : free_(total) {}
+
+  [[nodiscard]] bool take(const std::string& user, size_t amount) {
+    const std::lock_guard lock(mutex_);
+    const auto held = held_.find(user);
+    if (amount > free_ || (held != held_.end() && held->second > free_)) return false;
+    held_[user] += amount;
+    free_ -= amount;
+    return true;
+  }
+
+  void give_back(const std::string& user, size_t amount) {
+    const std::lock_guard lock(mutex_);
+    free_ += amount;
+    if ((held_[user] -= amount) == 0) held_.erase(user);
+  }
+
+ private:
+  std::mutex mutex_;
+  size_t free_;
+  std::map<std::string, size_t> held_;
+};
+
+}  // namespace shoal::http
