@@ -94,6 +94,23 @@ class Witness(unittest.TestCase):
         n1.end(signal.SIGKILL)
         self.start("n2").until(lambda: "missed" in self.names(link))
 
+    def test_a_voter_catches_up_after_its_disk_was_rolled_back(self):
+        def leader():
+            return next((one["metadata"]["name"] for one in self.link("n1").get(RAFT)["items"]
+                         if one["status"].get("role") == "Leader"), None)
+
+        leads = self.nodes["n1"].until(leader)
+        name = "n2" if leads == "n1" else "n1"
+        node, copy = self.nodes[name], os.path.join(self.folder, "copy")
+        node.end(signal.SIGKILL)
+        subprocess.run(["cp", "-a", node.data, copy], check=True)
+        self.write(self.link(leads), "forgotten")
+        self.start(name).until(lambda: "forgotten" in self.names(self.link(name)))
+        node.end(signal.SIGKILL)
+        shutil.rmtree(node.data)
+        os.rename(copy, node.data)
+        self.start(name).until(lambda: "forgotten" in self.names(self.link(name)))
+
     def own_status(self, words):
         output = self.shoal(*words)
         self.assertIn(output.returncode, (0, 1), output.stderr)  # the witness may or may not know a leader

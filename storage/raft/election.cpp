@@ -84,6 +84,12 @@ VoteResult votes_so_far(const RaftState& core) {
   });
 }
 
+// Such a log cannot win an election while all voters keep what they have acknowledged. A voter whose
+// disk was rolled back has not, and would otherwise help to elect it.
+bool lacks_committed_entry(const RaftState& core, Term last_term, LogIndex last) {
+  return std::pair(last_term, last) < core.known_commit;
+}
+
 void count_votes(RaftState& core) {
   const VoteResult result = votes_so_far(core);
   if (result == VoteResult::lost) {
@@ -92,6 +98,7 @@ void count_votes(RaftState& core) {
     if (candidate) note_split(core);
   }
   if (result != VoteResult::won) return;
+  if (lacks_committed_entry(core, core.log.last_term(), core.log.last_index())) return;
   if (core.role == Role::pre_candidate) {
     become_candidate(core, Election::ordinary);
   } else {
@@ -215,6 +222,8 @@ void handle_vote_request(RaftState& core, const Message& message) {
   const bool free = core.vote == message.from || (!core.vote && !core.leader) ||
                     (pre && message.term > core.term);
   const bool granted = free && core.log.up_to_date(message.index, message.log_term);
+  // A rejection could end a candidacy that is about to get the entries and ask again (catch_up.cpp).
+  if (granted && !pre && lacks_committed_entry(core, message.log_term, message.index)) return;
   Message reply =
       to_peer(core, pre ? MessageType::pre_vote_reply : MessageType::vote_reply, message.from);
   reply.reject = !granted;

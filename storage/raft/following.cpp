@@ -93,9 +93,17 @@ void handle_append(RaftState& core, const Message& message) {
   if (message.context != no_acknowledgement) acknowledge(core, message.from, last);
 }
 
+// The disk of this member may have been rolled back, so the leader may be wrong about its log. Only
+// a log that ends in the leader's term is known to be a prefix of the leader's log.
 void handle_heartbeat(RaftState& core, const Message& message) {
   hear_leader(core, message.from);
-  core.log.commit_to(std::min(message.commit, core.log.last_index()));
+  core.known_commit = std::max(core.known_commit, {message.log_term, message.index});
+  if (core.log.last_term() == message.term)
+    core.log.commit_to(std::min(message.commit, core.log.last_index()));
+  // The leader believes that this member has all committed entries, so it may send no append.
+  if (message.commit == message.index && message.index > core.log.committed() &&
+      !core.log.matches(message.index, message.log_term))
+    refuse(core, message);
   Message reply = to_peer(core, MessageType::heartbeat_reply, message.from);
   reply.context = message.context;
   core.send_now.push_back(std::move(reply));

@@ -63,8 +63,14 @@ bool Progress::acknowledge(LogIndex index) {
 }
 
 bool Progress::refuse(LogIndex refused, LogIndex hint) {
+  // The follower has lost entries that it had acknowledged, or the refusal is a late copy. It is
+  // safe to search again in both cases, because a lower `match` never commits anything.
+  if (refused <= match && state != ReplicaState::snapshot) {
+    match = calm_at = {};
+    become_probe();
+    next = refused.next();
+  }
   if (state == ReplicaState::replicate) {
-    if (refused <= match) return false;
     next = match.next();
     sent_commit = std::min(sent_commit, match);
     return true;

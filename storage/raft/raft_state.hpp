@@ -49,6 +49,8 @@ struct RaftState {
   MemberId leader;
   bool vote_fresh = false;  // the vote went to a candidate that has not yet been heard as leader
   std::map<MemberId, bool> votes;
+  // The newest entry that a leader has reported as committed. This log may lack it.
+  std::pair<Term, LogIndex> known_commit;
   bool election_forced = false;  // this candidacy was requested by the leader (Election::handover)
   // The leader's control connection was closed and a reconnect was refused.
   bool leader_refused = false;

@@ -125,7 +125,9 @@ void broadcast_append(RaftState& core) {
 
 void send_heartbeat(RaftState& core, MemberId to, const Progress& peer) {
   Message message = to_peer(core, MessageType::heartbeat, to);
-  message.commit = std::min(peer.match, core.log.committed());
+  message.index = core.log.committed();
+  message.log_term = core.log.term(message.index).value_or(Term{});
+  message.commit = std::min(peer.match, message.index);
   message.context = core.reads.round;
   core.send_now.push_back(std::move(message));
 }

@@ -46,7 +46,9 @@ Message RepeatedHeartbeat::heartbeat() const {
   message.from = leader;
   message.to = follower;
   message.term = term;
-  message.commit = commit;
+  // A leader repeats heartbeats only when it has committed its whole log, which ends in its term.
+  message.index = message.commit = commit;
+  message.log_term = term;
   message.context = round;
   return message;
 }

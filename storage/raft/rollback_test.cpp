@@ -1,0 +1,139 @@
+// A voter returns with an old copy of its disk, as after the restore of a virtual machine.
+#include <gtest/gtest.h>
+
+#include "storage/raft/testing/network.hpp"
+
+namespace shoal::raft {
+namespace {
+
+constexpr MemberId old_leader{1}, restored{2}, bystander{3};
+
+struct RollbackGroup : testing::Network {
+  explicit RollbackGroup(bool witness) {
+    Membership all{{old_leader, restored, bystander}, {}, {}, {}, {}, false};
+    if (witness) all.witnesses = {bystander};
+    for (MemberId id : all.voters) add({.id = id, .seed = id.value}, all);
+  }
+  Raft& raft(MemberId id) { return *node(id).raft; }
+  void run(int ticks) {
+    for (int i = 0; i < ticks; ++i) {
+      for (auto& [id, each] : nodes()) {
+        if (each.raft) each.raft->tick();
+        turn(id);
+      }
+      for (int delivered = 0; !in_flight().empty(); ++delivered) {
+        ASSERT_LT(delivered, 1000) << "the members answer each other without end";
+        deliver_first();
+      }
+    }
+  }
+  void deliver_first() {
+    const Message message = in_flight().front();
+    in_flight().pop_front();
+    deliver(message);
+  }
+  void elect(MemberId id) {
+    raft(id).campaign();
+    run(2);
+    ASSERT_TRUE(raft(id).is_leader());
+  }
+  void write(MemberId id, int entries) {
+    for (int i = 0; i < entries; ++i) ASSERT_TRUE(raft(id).propose(Bytes::copy("x")).ok());
+    run(2);
+  }
+  void copy_disk() {
+    disk = node(restored).disk;
+    state = node(restored).applied;
+  }
+  void roll_back() {
+    crash(restored);
+    node(restored).disk = disk;
+    node(restored).applied = state;
+    restart(restored);
+  }
+  // The restored member gets one heartbeat, and its answers are lost.
+  void one_heartbeat() {
+    raft(old_leader).tick();
+    turn(old_leader);
+    for (size_t left = in_flight().size(); left > 0; --left) deliver_first();
+    in_flight().clear();
+  }
+  // Entries are committed with the help of the restored member, which then loses them.
+  void lose_acknowledged_entries() {
+    elect(old_leader);
+    copy_disk();
+    write(old_leader, 3);
+    committed = raft(old_leader).committed();
+    roll_back();
+  }
+
+  testing::MemoryDisk disk;
+  SnapshotMeta state;
+  LogIndex committed;
+};
+
+TEST(Rollback, the_voter_catches_up_with_the_same_leader) {
+  for (int variant = 0; variant < 16; ++variant) {
+    RollbackGroup group(variant & 1);
+    group.lose_acknowledged_entries();
+    const Term term = group.raft(old_leader).term();
+    if (variant & 2) group.raft(old_leader).report_unreachable(restored);
+    if (variant & 4) group.compact(old_leader, group.committed);
+    if (variant & 8) group.write(old_leader, 1);
+    group.run(3);
+    EXPECT_EQ(group.node(restored).applied.index, group.raft(old_leader).committed()) << variant;
+    EXPECT_EQ(group.raft(old_leader).term(), term) << variant;
+    EXPECT_EQ(group.violation(), "") << variant;
+  }
+}
+
+TEST(Rollback, the_voter_elects_no_log_that_lacks_the_lost_entries) {
+  for (const bool witness : {false, true}) {
+    RollbackGroup group(witness);
+    group.cut(old_leader, bystander);
+    group.lose_acknowledged_entries();
+    group.one_heartbeat();
+    group.crash(old_leader);
+    for (int i = 0; i < 300; ++i) {
+      group.run(1);
+      ASSERT_FALSE(group.raft(restored).is_leader() || group.raft(bystander).is_leader());
+    }
+    group.restart(old_leader);  // it still reaches only the restored member
+    group.run(1000);
+    EXPECT_GT(group.node(restored).applied.index, group.committed);
+    EXPECT_EQ(group.violation(), "");
+  }
+}
+
+TEST(Rollback, the_group_survives_the_leader_if_the_third_voter_has_the_entries) {
+  for (const bool witness : {false, true}) {
+    RollbackGroup group(witness);
+    group.lose_acknowledged_entries();
+    group.one_heartbeat();
+    group.crash(old_leader);
+    group.run(100);
+    EXPECT_GT(group.node(restored).applied.index, group.committed);
+    EXPECT_EQ(group.violation(), "");
+  }
+}
+
+TEST(Rollback, a_heartbeat_does_not_commit_entries_that_were_replaced_after_the_copy) {
+  RollbackGroup group(false);
+  group.elect(restored);
+  group.cut(restored, old_leader);
+  group.cut(restored, bystander);
+  group.write(restored, 5);
+  group.copy_disk();
+  group.raft(bystander).forget_leader();
+  group.elect(old_leader);
+  group.heal();
+  group.write(old_leader, 2);
+  ASSERT_EQ(group.node(restored).applied.index, group.raft(old_leader).committed());
+  group.roll_back();
+  group.run(3);
+  EXPECT_EQ(group.violation(), "");
+  EXPECT_EQ(group.node(restored).applied, group.node(old_leader).applied);
+}
+
+}  // namespace
+}  // namespace shoal::raft
