@@ -99,6 +99,7 @@ struct Options {
   Duration not_ready_toleration = std::chrono::minutes(5);
   Duration unreachable_toleration = std::chrono::minutes(5);
   Duration early_replacement = std::chrono::seconds(3);
+  Duration election_timeout = std::chrono::milliseconds(200);
   Duration scrub_interval = std::chrono::hours(24);  // between checks for damage; 0: never
   Duration history = std::chrono::minutes(5);        // how far back watches can begin
   Duration event_ttl = std::chrono::hours(1);        // of Events, since they were last written

@@ -12,6 +12,13 @@ std::string refused(std::vector<std::string> arguments) {
   return result.ok() ? "accepted" : result.status().message();
 }
 
+TEST(Options, the_election_timeout_is_bounded) {
+  EXPECT_EQ(parse({"--name=a", "--election-timeout-ms=1000"})->options.election_timeout,
+            std::chrono::seconds(1));
+  for (auto* flag : {"--election-timeout-ms=199", "--election-timeout-ms=5001"})
+    EXPECT_TRUE(refused({"--name=a", flag}).starts_with("--election-timeout-ms: ")) << flag;
+}
+
 TEST(Options, further_names_of_the_certificate_are_checked) {
   const auto run = parse({"--name=a", "--tls-san=api.test,10.0.0.9", "--tls-san=*.b.test,::1"});
   ASSERT_TRUE(run.ok());

@@ -24,6 +24,10 @@ void add_range_flags(po::options_description& flags) {
   add("cluster-cidr", po::value<std::string>(),
       "range from which each node gets 256 addresses for its pods. A cluster keeps the range that "
       "it was created with (default: 10.244.0.0/14)");
+  add("election-timeout-ms", po::value<int64_t>(),
+      "how long a silent leader is waited for, at least. On a slow network, choose five round "
+      "trips; the limits for dead and stalled nodes grow by as much. Give every node and the "
+      "witness the same value (default: 200)");
   add("open-firewall", po::value<bool>(),
       "with --manage-network, add a rule for the traffic of the cluster to firewalls that drop "
       "packets by default, such as those of Docker, ufw and firewalld (default: true)");
@@ -35,6 +39,11 @@ Status set_range_options(const po::variables_map& given, Options& o) {
   const Ipv4Range services = o.service_range.value_or(*parse_ipv4_range("10.96.0.0/16"));
   if (o.cluster_cidr && o.cluster_cidr->overlaps(services))
     return wrong("cluster-cidr", "overlaps the range of Services, " + services.to_string());
+  if (given.count("election-timeout-ms")) {
+    const int64_t ms = given["election-timeout-ms"].as<int64_t>();
+    if (ms < 200 || ms > 5000) return wrong("election-timeout-ms", "must be between 200 and 5000");
+    o.election_timeout = std::chrono::milliseconds(ms);
+  }
   if (given.count("open-firewall")) o.open_firewall = given["open-firewall"].as<bool>();
   if (given.count("open-firewall") && !given["manage-network"].as<bool>())
     return wrong("open-firewall", "needs --manage-network");

@@ -24,6 +24,21 @@ namespace {
 // Small, because a witness sends no entries to others.
 constexpr size_t witness_cache_bytes = 1u << 20;
 
+// How much longer than by default a node waits for answers.
+Duration extra_patience(const Options& options) {
+  const replica::RaftTiming usual;
+  return options.election_timeout - usual.tick * usual.election_ticks;
+}
+
+replica::RaftTiming raft_timing(const Options& options) {
+  replica::RaftTiming timing;
+  const auto ticks = static_cast<int>((options.election_timeout - 1ns) / timing.tick) + 1;
+  timing.election_retry_ms = timing.election_retry_ms * ticks / timing.election_ticks;
+  timing.election_ticks = ticks;
+  timing.disk_stall += extra_patience(options);
+  return timing;
+}
+
 // A witness has none of these.
 void connect_to_state(Parts& node, cluster::ClusterSetup& setup) {
   setup.catch_up = node.catch_up();
@@ -87,6 +102,7 @@ Status open_links(Parts& node) {
   setup.self = state.self();
   setup.cluster_cidr = node.options.cluster_cidr;
   setup.worker_simulated_nodes_max = node.options.worker_simulated_nodes_max;
+  setup.extra_patience = extra_patience(node.options);
   setup.clock = &node.clock;
   setup.disk = &state.disk();
   setup.raft = node.raft;
@@ -127,6 +143,7 @@ Status add_raft(Parts& node) {
   State& state = *node.state;
   auto setup = std::make_shared<replica::RaftSetup>();
   setup->id = state.member();
+  setup->timing = raft_timing(node.options);
   setup->cache_bytes_max =
       node.options.witness ? witness_cache_bytes : node.environment.tuning().raft_cache_bytes;
   setup->disk = &state.disk();

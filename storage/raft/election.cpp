@@ -10,6 +10,9 @@ namespace {
 
 constexpr int election_rank_max = 4;
 constexpr int held_timeout = 5;  // in election timeouts without a leader
+// Each second election after the first two doubles the timeout.
+constexpr int backoff_elections_max = 8;
+constexpr int backoff_calm_timeouts = 150;  // after this time in one term, one election is forgotten
 
 void restart_election_timer(RaftState& core) {
   const int rank = std::clamp(core.config.election_rank, 0, election_rank_max);
@@ -71,6 +74,7 @@ void become_candidate(RaftState& core, Election kind) {
   core.vote = core.config.id;
   core.own_vote_pending = true;
   core.election_forced = kind == Election::handover;
+  if (core.election_forced) core.backoff.term = core.term;
   core.catching_up = kind == Election::catch_up;
   ask_for_votes(core, MessageType::vote, core.term, core.send_after_save);
 }
@@ -134,6 +138,21 @@ bool promotable(const RaftState& core) {
   return core.membership().is_voter(id) && !core.membership().is_witness(id) && !core.stalled &&
          !core.save_stalled && !core.log.restoring() && !core.log.state_missing() &&
          !lets_others_lead(core);
+}
+
+// Starved machines and slow networks cause elections that replace a living leader. Transfers of
+// leadership do not count, and note_reached() takes back the election for a voter that was away.
+void count_elections(RaftState& core) {
+  ElectionBackoff& backoff = core.backoff;
+  if (core.term > backoff.term) {
+    backoff = {core.term, std::min(backoff.elections + 1, backoff_elections_max)};
+  } else if (++backoff.calm_ticks >= backoff_calm_timeouts * core.config.election_ticks) {
+    backoff = {core.term, std::max(backoff.elections - 1, 0)};
+  }
+}
+
+int timeout_factor(const RaftState& core) {
+  return 1 << std::max(core.backoff.elections / 2 - 1, 0);
 }
 
 void ask_again(RaftState& core) {

@@ -108,6 +108,64 @@ TEST(ElectionTime, an_immediate_restart_of_the_leader_does_not_delay_the_electio
   }
 }
 
+// Cuts the leader off for this time, as if it got no CPU.
+void starve_leader(Clockwork& group, int ms) {
+  const MemberId leader = group.working_leader();
+  for (uint64_t id = 1; id <= 3; ++id) group.network().cut(leader, {id});
+  group.run_for(ms);
+  group.network().heal();
+}
+
+int time_to_replace_leader(Clockwork& group) {
+  const MemberId leader = group.working_leader();
+  EXPECT_TRUE(leader);
+  group.kill(leader);
+  const int took = elected_within(group, 10'000);
+  group.restart_at(leader, 1000);
+  group.run_for(1100);
+  for (auto& [id, node] : group.network().nodes())
+    if (id != leader) node.raft->peer_link_up(leader);
+  return took;
+}
+
+TEST(ElectionTime, the_timeout_grows_while_elections_repeat_and_shrinks_afterwards) {
+  for (uint64_t seed = 1; seed <= 5; ++seed) {
+    Clockwork group(3, seed, {});
+    for (int i = 0; i < 120; ++i) {
+      group.run_for(3400);
+      starve_leader(group, 600);
+    }
+    EXPECT_LT(group.highest_term().value, 25u) << "seed " << seed;
+    group.run_for(160'000);
+    EXPECT_LT(time_to_replace_leader(group), 480) << "seed " << seed;
+  }
+}
+
+TEST(ElectionTime, real_failures_and_transfers_do_not_slow_the_next_failover) {
+  for (uint64_t seed = 1; seed <= 10; ++seed) {
+    Clockwork group(3, seed, {});
+    group.run_for(1000);
+    for (int i = 0; i < 10; ++i) {
+      const MemberId leader = group.working_leader();
+      Raft& raft = *group.network().node(leader).raft;
+      ASSERT_TRUE(raft.transfer_leadership({leader.value % 3 + 1}).ok());
+      group.run_for(500);
+      EXPECT_LT(time_to_replace_leader(group), 480) << "seed " << seed << ", failure " << i;
+    }
+  }
+}
+
+TEST(ElectionTime, a_network_that_is_slower_than_the_timeout_gets_a_stable_leader) {
+  for (uint64_t seed = 1; seed <= 20; ++seed) {
+    Clockwork group(3, seed, {.message_max = 400, .save_max = 50});
+    group.run_for(30'000);
+    const Term term = group.highest_term();
+    group.run_for(60'000);
+    EXPECT_LE(group.highest_term().value, term.value + 4) << "seed " << seed;
+    EXPECT_LT(elected_within(group, 10'000), 10'000) << "seed " << seed;
+  }
+}
+
 TEST(ElectionTime, one_broken_link_never_deposes_a_leader) {
   for (uint64_t seed = 1; seed <= 50; ++seed) {
     const int size = seed % 2 ? 3 : 5;

@@ -43,7 +43,8 @@ uint64_t turn(const RaftState& core) {
 }
 
 uint64_t pause(RaftState& core) {
-  const uint64_t base = std::max<uint64_t>(core.config.election_retry_ms, 1);
+  const uint64_t base = std::max<uint64_t>(core.config.election_retry_ms, 1) *
+ static_cast<uint64_t>(timeout_factor(core));
   const auto grown =
       base * static_cast<uint64_t>(1 + core.fast_election.tries_made / backoff_tries);
   return grown + core.random.below(base);
@@ -99,6 +100,8 @@ void note_refused(RaftState& core, MemberId peer) {
 // term is dead, even if its successor accepts connections.
 void note_reached(RaftState& core, MemberId peer) {
   core.refused.erase(peer);
+  // Its outage explains one election, which a longer timeout would not have avoided.
+  if (core.membership().is_voter(peer) && core.backoff.elections > 0) --core.backoff.elections;
 }
 
 // A leader that requests votes for a higher term was restarted, so it no longer leads.

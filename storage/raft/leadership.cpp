@@ -34,7 +34,7 @@ bool may_lead(const RaftState& core, MemberId id) {
 }
 
 void tick_leader(RaftState& core) {
-  if (++core.election_elapsed >= core.config.election_ticks) {
+  if (++core.election_elapsed >= core.config.election_ticks * timeout_factor(core)) {
     core.election_elapsed = 0;
     core.transferee = {};  // a transfer that takes an election timeout is given up
     if (core.config.check_quorum && !quorum_is_active(core)) {

@@ -56,6 +56,7 @@ bool settle_term(RaftState& core, const Message& message) {
     hold(core, message);
     return false;
   }
+  if (message.type == MessageType::vote && message.force) core.backoff.term = message.term;
   const bool hypothetical = message.type == MessageType::pre_vote ||
                             (message.type == MessageType::pre_vote_reply && !message.reject);
   if (!hypothetical)
@@ -145,6 +146,7 @@ void Raft::step(const Message& message) {
 
 void Raft::tick() {
   RaftState& core = *core_;
+  count_elections(core);
   watch_saves(core);
   if (core.is_leader()) return tick_leader(core);
   tick_reads(core);
@@ -152,7 +154,7 @@ void Raft::tick() {
   ++core.election_elapsed;
   if (!core.leader) ++core.leaderless;
   answer_held(core);
-  if (core.election_elapsed < core.election_timeout) return;
+  if (core.election_elapsed < core.election_timeout * timeout_factor(core)) return;
   if (raft::promotable(core))
     raft::campaign(core, Election::ordinary);
   else if (core.leader)
@@ -164,14 +166,14 @@ int Raft::idle_ticks() const {
   const int elapsed = core.election_elapsed;
   int left = core.config.election_ticks;
   if (core.is_leader()) {
-    left -= elapsed;
+    left = left * timeout_factor(core) - elapsed;
     if (!at_rest(core)) left = std::min(left, core.config.heartbeat_ticks - core.heartbeat_elapsed);
   } else if (!core.reads.asked.empty() || !core.held.empty() || core.log.wants_state())
     left = 1;
   else if (raft::promotable(core))
-    left = core.election_timeout - elapsed;
-  if (!core.repeated_heartbeats.empty()) left = std::min(left, 2 * core.config.election_ticks - 1);
-  return std::max(left, 1);
+    left = core.election_timeout * timeout_factor(core) - elapsed;
+  // The owner takes a longer gap for a pause, and ends its repeated heartbeats.
+  return std::clamp(left, 1, 2 * core.config.election_ticks - 1);
 }
 
 Result<Proposed> Raft::propose(Bytes data) {

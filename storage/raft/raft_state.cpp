@@ -22,6 +22,7 @@ RaftState::RaftState(const Config& given, const Start& start, const LogReader& r
   SHOAL_CHECK(config.election_ticks > config.heartbeat_ticks && config.heartbeat_ticks > 0,
               "an election time-out must leave room for heartbeats");
   log.hold_from(start.held_at);
+  backoff.term = term;
   handed_out = {term, vote, log.committed()};
   reads.next_attempt = random.next();
   load_memberships(*this, start.membership_as_of);

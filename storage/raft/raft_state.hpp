@@ -35,6 +35,13 @@ struct FastElection {
   int yields = 0;  // how often it gave way in that term
 };
 
+// Lengthens the election timeout while elections repeat (election.cpp).
+struct ElectionBackoff {
+  Term term;           // the last one that was counted or excused
+  int elections = 0;   // recent ones that a longer timeout might have avoided
+  int calm_ticks = 0;  // since `elections` was last raised or lowered by time
+};
+
 struct RaftState {
   RaftState(const Config& config, const Start& start, const LogReader& reader);
 
@@ -59,6 +66,7 @@ struct RaftState {
   // Vote requests whose answer is postponed; at most one for each voter.
   std::map<MemberId, Message> held;
   FastElection fast_election;
+  ElectionBackoff backoff;
   std::set<MemberId> newer;  // voters that rejected this candidacy because their log is newer
   // This candidacy requests missing entries from those voters (catch_up.cpp).
   bool catching_up = false;
@@ -116,6 +124,8 @@ void ask_again(RaftState& core);  // repeats the requests to voters that have no
 void recount_votes(RaftState& core);  // to be called when more is known about the voters
 void count_own_vote(RaftState& core);
 bool promotable(const RaftState& core);
+void count_elections(RaftState& core);      // called on each tick
+int timeout_factor(const RaftState& core);  // 1, or up to 8 while elections repeat
 // Returns true if vote requests must be refused because a leader is active.
 bool defends_leader(const RaftState& core);
 // Returns true if a pre-vote request must wait because the current election may still succeed.

@@ -144,7 +144,7 @@ void fail_reads(RaftState& core) {
 void tick_reads(RaftState& core) {
   auto& asked = core.reads.asked;
   for (Reads::Asked& question : asked) ++question.age;
-  while (!asked.empty() && asked.front().age > core.config.election_ticks) {
+  while (!asked.empty() && asked.front().age > core.config.election_ticks * timeout_factor(core)) {
     answer_asked(core, asked.front(), {}, true);
     asked.pop_front();
   }

@@ -73,6 +73,7 @@ struct ClusterSetup {
   replica::Leadership* leadership = nullptr;
   std::shared_ptr<HostedShards> shards = std::make_shared<HostedShards>();
   Duration spread_after = cluster::spread_after;
+  Duration extra_patience{};  // for slow networks: added to the limits for dead and stalled nodes
   uint32_t worker_simulated_nodes_max = 0;  // that this replica grants to each worker
   Retention retention;
   // Reports the cluster's feature level to a witness, which cannot read it from its own state.

@@ -30,6 +30,14 @@ std::set<NodeName> workers_without_node(const Members& members, const store::Sna
   return joining;
 }
 
+StallDetector stall_detector(Duration extra_patience) {
+  StallRules rules;
+  for (Duration* limit : {&rules.held_state, &rules.lag_max, &rules.keeps_up_lag,
+                          &rules.worker_lag_max, &rules.worker_keeps_up_lag})
+    *limit += extra_patience;
+  return StallDetector(rules);
+}
+
 }  // namespace
 
 FailureDetectorActor::FailureDetectorActor(Context& context, ClusterContextPtr cluster)
@@ -56,7 +64,7 @@ void FailureDetectorActor::reconcile() {
   if (tenure_ && tenure_->term != cluster_->setup.leadership->term()) tenure_.reset();
   if (tenure_ && tenure_->leader.running_since != running_since) {
     tenure_->leader.running_since = running_since;
-    tenure_->stalls = StallDetector();
+    tenure_->stalls = stall_detector(cluster_->setup.extra_patience);
   }
   if (tenure_) judge();
   if (std::exchange(asking_raft_, true)) return;
@@ -72,7 +80,8 @@ void FailureDetectorActor::take_status(const raft::RaftStatus& status) {
   if (status.role != raft::Role::leader) return tenure_.reset();
   if (!tenure_ || tenure_->term != status.term) {
     const MonoTime running_since = cluster_->peer_observations.running_since(context().now());
-    tenure_ = Tenure{status.term, {cluster_->name(), {}, running_since}};
+    tenure_ = Tenure{status.term, {cluster_->name(), {}, running_since},
+ stall_detector(cluster_->setup.extra_patience)};
     rounds_.soon();
   }
   tenure_->leader.group = status.membership;
@@ -87,8 +96,10 @@ void FailureDetectorActor::judge() {
   const Members& members = stored->all;
   const auto seen = cluster_->peer_observations.seen();
   const auto restarts = tenure_->restarts.decide(nodes_.announced_restarts(view), now);
-  const DeathRules rules{.planned_restarts = restarts.valid,
+  DeathRules rules{.planned_restarts = restarts.valid,
                          .joining = workers_without_node(members, view.snapshot())};
+  rules.grace_silent += cluster_->setup.extra_patience;
+  rules.reconnect += cluster_->setup.extra_patience;
   const auto deaths = decide_deaths(members, seen, tenure_->leader, now, rules);
   const auto stalls = tenure_->stalls.decide(members, deaths.suspected, now);
   Members wanted = members;
@@ -123,7 +134,7 @@ void FailureDetectorActor::ask(const NodeName& name) {
             },
             "position");
       });
-  cluster_->inspect(name, GetNodeStatus{reply}, member_ask_deadline);
+  cluster_->inspect(name, GetNodeStatus{reply}, member_ask_deadline + cluster_->setup.extra_patience);
 }
 
 // In an idle cluster, a disk may hang unnoticed. An empty transaction reveals that during the grace

@@ -38,7 +38,7 @@ class FailureDetectorActor final : public Actor<FailureDetectorActor, FailureDet
   struct Tenure {
     Term term;
     ObservingLeader leader;
-    StallDetector stalls = StallDetector();
+    StallDetector stalls;
     PlannedRestarts restarts = PlannedRestarts();
     std::map<NodeName, Writes> writes = {};
     std::map<NodeName, MonoTime> asked = {};
