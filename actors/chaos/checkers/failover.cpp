@@ -18,7 +18,8 @@ void FailoverChecker::sample(const ClusterSample& sample) {
     if (node.health == Health::dead &&
         stable >= (impaired ? limits_.progress : limits_.dead_noticed))
       check_dead(node);
-    if (node.health == Health::healthy && stable >= limits_.return_noticed) check_living(node);
+    const Duration delay = verdicts_[node.name] >= 3 ? flapping_delay_max : Duration();
+    if (node.health == Health::healthy && stable >= limits_.return_noticed + delay) check_living(node);
   }
   check_progress(sample);
 }
@@ -53,6 +54,7 @@ void FailoverChecker::check_living(const NodeSample& node) {
 }
 
 void FailoverChecker::declared_dead(const std::string& node, Duration now) {
+  ++verdicts_[node];
   const auto known = nodes_.find(node);
   if (known == nodes_.end() || known->second.health != Health::healthy) return;
   const Duration healthy_for = now - known->second.since;

@@ -22,6 +22,8 @@ namespace shoal::chaos {
 
 inline constexpr Duration dead_noticed_max = 3s;
 inline constexpr Duration return_noticed_max = 5s;
+// A node that was declared dead three times may count as flapping, and then returns later.
+inline constexpr Duration flapping_delay_max = 10s;
 // A verdict about a node that has just returned may still be committed for this long.
 inline constexpr Duration late_verdict_max = 2s;
 // Shards leave a stalled node within 3 s. Their new host then has to start and do the work.
@@ -87,6 +89,7 @@ class FailoverChecker {
   Violations& violations_;
   FailoverLimits limits_;
   std::map<std::string, Known> nodes_;
+  std::map<std::string, int> verdicts_;  // how often each node was declared dead
   std::map<std::string, Duration> waiting_since_;
   Duration now_{0};
   Duration stable_since_{0};

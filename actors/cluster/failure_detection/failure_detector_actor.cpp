@@ -60,6 +60,7 @@ void FailureDetectorActor::reconcile() {
   // All actors that poll do so at multiples of their period, so that the process wakes up less.
   rounds_.check(now + watch_round - now.time_since_epoch() % watch_round);
   const MonoTime running_since = cluster_->peer_observations.note_running(now);
+  flaps_.follow(*cluster_->directory.members(), now);
   if (!cluster_->leads()) return tenure_.reset();
   if (tenure_ && tenure_->term != cluster_->setup.leadership->term()) tenure_.reset();
   if (tenure_ && tenure_->leader.running_since != running_since) {
@@ -100,7 +101,8 @@ void FailureDetectorActor::judge() {
                          .joining = workers_without_node(members, view.snapshot())};
   rules.grace_silent += cluster_->setup.extra_patience;
   rules.reconnect += cluster_->setup.extra_patience;
-  const auto deaths = decide_deaths(members, seen, tenure_->leader, now, rules);
+  auto deaths = decide_deaths(members, seen, tenure_->leader, now, rules);
+  flaps_.hold_back(deaths, cluster_->name(), now);
   const auto stalls = tenure_->stalls.decide(members, deaths.suspected, now);
   Members wanted = members;
   for (const auto& name : deaths.dead) wanted.at(name).dead = true;

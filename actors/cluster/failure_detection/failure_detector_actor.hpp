@@ -62,6 +62,7 @@ class FailureDetectorActor final : public Actor<FailureDetectorActor, FailureDet
   ClusterContextPtr cluster_;
   std::shared_ptr<objects::Cache> cache_;
   NodeLiveness nodes_;
+  FlapDamping flaps_;
   std::optional<Tenure> tenure_;
   bool asking_raft_ = false;
   CheckTimer rounds_;

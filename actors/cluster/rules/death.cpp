@@ -98,6 +98,7 @@ Verdict decide_deaths(const Members& members, const Observations& seen,
     if (self && planted::on(planted::Bug::verdict_after_own_pause)) continue;
     const ObservedHealth* mine = sighted(seen, name, leader.name);
     if (member.dead && (self || heard(mine))) verdict.back.push_back(name);
+    if (member.dead && gone(mine) && ripe(*mine, rules) <= now) verdict.still_dead.push_back(name);
     if (member.dead || self || !gone(mine)) continue;
     const auto confirmed = confirmed_at(name, leader.name, observers, seen);
     if (!confirmed) {
@@ -119,6 +120,29 @@ Verdict decide_deaths(const Members& members, const Observations& seen,
       verdict.ask_again = std::min(verdict.ask_again.value_or(due), due);
   }
   return verdict;
+}
+
+void FlapDamping::follow(const Members& members, MonoTime now) {
+  for (const auto& [name, member] : members) {
+    if (!member.dead && !recent_.contains(name)) continue;
+    History& history = recent_[name];
+    if (history.dead != member.dead) history = {history.deaths + member.dead, member.dead, now};
+  }
+  std::erase_if(recent_, [&](const auto& each) {
+    return !members.contains(each.first) ||
+           (!each.second.dead && now - each.second.since >= stable_after);
+  });
+}
+
+void FlapDamping::hold_back(Verdict& verdict, const NodeName& leader, MonoTime now) {
+  constexpr int flapping_deaths = 3;
+  for (const auto& name : verdict.still_dead)
+    if (const auto found = recent_.find(name); found != recent_.end()) found->second.since = now;
+  std::erase_if(verdict.back, [&](const NodeName& name) {
+    const auto found = recent_.find(name);
+    return name != leader && found != recent_.end() && found->second.deaths >= flapping_deaths &&
+           now - found->second.since < stable_after;
+  });
 }
 
 }  // namespace shoal::cluster

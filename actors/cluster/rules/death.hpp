@@ -49,6 +49,7 @@ struct ObservingLeader {
 struct Verdict {
   std::vector<NodeName> dead;  // nodes to declare dead now
   std::vector<NodeName> back;  // nodes declared dead that the leader hears, or the leader itself
+  std::vector<NodeName> still_dead;  // nodes declared dead whose grace period has ended again
   // Nodes that the leader does not hear, and that will be declared dead if nothing changes.
   std::set<NodeName> suspected;
   bool disputed = false;  // other nodes hear a node that the leader does not hear
@@ -60,5 +61,26 @@ struct Verdict {
 // The leader never declares itself dead.
 Verdict decide_deaths(const Members& members, const Observations& seen,
                       const ObservingLeader& leader, MonoTime now, const DeathRules& rules = {});
+
+// FlapDamping keeps a node dead that keeps coming and going, because each return moves duties and
+// endpoints twice. A node flaps from its third death in a row, each within `stable_after` of its
+// return. It then comes back only when it has not failed for that time.
+class FlapDamping {
+ public:
+  static constexpr Duration stable_after = std::chrono::seconds(10);
+
+  // Call this regularly on every replica, so that a new leader knows the past too.
+  void follow(const Members& members, MonoTime now);
+  // Removes the flapping nodes from `verdict.back`, except for the leader.
+  void hold_back(Verdict& verdict, const NodeName& leader, MonoTime now);
+
+ private:
+  struct History {
+    int deaths = 0;
+    bool dead = false;
+    MonoTime since{};  // its last failure if it is dead, otherwise its return
+  };
+  std::map<NodeName, History> recent_;
+};
 
 }  // namespace shoal::cluster

@@ -54,5 +54,31 @@ TEST(Verdict, about_a_killed_leader_takes_less_than_a_second) {
   }
 }
 
+TEST(Verdict, about_a_flapping_node_stays_until_it_is_stable) {
+  SimCluster sim(1, 3);
+  Administrator administrator(sim);
+  sim.start();
+  administrator.register_members();
+  sim.run_for(5s);
+  SimNode& leader = *sim.leader();
+  SimNode& flapping = sim.node(&leader == &sim.node(0) ? 1 : 0);
+  const auto is_dead = [&] { return leader.cluster().members().at(flapping.name()).dead; };
+  int returns = 0;
+  for (int round = 0; round < 8; ++round) {
+    flapping.pause(2s);
+    sim.run_for(2s);
+    EXPECT_TRUE(is_dead()) << round;
+    sim.run_for(3s);
+    returns += !is_dead();
+  }
+  EXPECT_EQ(returns, 2);
+  flapping.pause(500ms);  // too short for a verdict, so it does not delay the return
+  EXPECT_TRUE(sim.run_until(8s, [&] { return !is_dead(); }));
+  sim.run_for(11s);
+  flapping.pause(2s);
+  sim.run_for(3s);
+  EXPECT_FALSE(is_dead());
+}
+
 }  // namespace
 }  // namespace shoal::sim
