@@ -103,7 +103,7 @@ Result<std::unique_ptr<Syncs>> open_syncs(const Options& options, const SyncSetu
     if (!state.self().worker)
       specs.push_back(
           network::api_address_sync({node, options.listen_api.port, public_ports(options),
-                                     &state.leadership(), setup.catch_up, api_address}));
+                                     state.member(), &state.leadership(), setup.catch_up, api_address}));
     specs.push_back(dns::dns_sync({node.dns_ip, options.data_dir, options.resolv_conf, writer,
                                    &state.store().window(), setup.metrics}));
   } else {

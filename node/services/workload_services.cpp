@@ -132,6 +132,7 @@ Status add_controller_sessions(Parts& node) {
 Status add_machine(Parts& node) {
   const SyncSetup setup{node.state.get(), node.catch_up(), &node.metrics};
   const auto address = node.api_address = std::make_shared<network::ApiAddress>();
+  address->partly_cut_off = std::bind_front(&cluster::Cluster::partly_cut_off, node.cluster.get());
   std::vector<SyncSpec> others;
   if (node.images && node.state->self().worker)
     others.push_back(downloads_sync(node.images));

@@ -164,6 +164,8 @@ class Cluster : public replica::LeaderRoute {
   // All members, sorted by name. The node's own record contains its range of pod addresses.
   virtual Members members() const = 0;
   virtual bool connected(const NodeName& node) const = 0;
+  // Whether this node misses a replica that a member which it hears does not miss.
+  virtual bool partly_cut_off() const = 0;
 
   // Names the other members whose disks are too full to create objects, in the format of
   // disk_pressure::refusal. Empty if there are none.

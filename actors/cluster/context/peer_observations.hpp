@@ -56,6 +56,10 @@ class PeerObservations {
         unheard.push_back({peer, by->second.health});
     return unheard;
   }
+  bool partly_cut_off(const NodeName& self, const Members& group) const {
+    std::lock_guard lock(mutex_);
+    return is_partly_cut_off(self, group, all_);
+  }
   Observations seen() const {
     std::lock_guard lock(mutex_);
     return all_;

@@ -122,6 +122,15 @@ Verdict decide_deaths(const Members& members, const Observations& seen,
   return verdict;
 }
 
+bool is_partly_cut_off(const NodeName& self, const Members& group, const Observations& seen) {
+  for (const auto& [name, member] : group) {
+    if (!member.has_replica() || !gone(sighted(seen, name, self))) continue;
+    for (const auto& [peer, unused] : group)
+      if (heard(sighted(seen, peer, self)) && heard(sighted(seen, name, peer))) return true;
+  }
+  return false;
+}
+
 void FlapDamping::follow(const Members& members, MonoTime now) {
   for (const auto& [name, member] : members) {
     if (!member.dead && !recent_.contains(name)) continue;

@@ -62,6 +62,9 @@ struct Verdict {
 Verdict decide_deaths(const Members& members, const Observations& seen,
                       const ObservingLeader& leader, MonoTime now, const DeathRules& rules = {});
 
+// Whether `self` misses a replica that a member of `group` which it hears does not miss.
+bool is_partly_cut_off(const NodeName& self, const Members& group, const Observations& seen);
+
 // FlapDamping keeps a node dead that keeps coming and going, because each return moves duties and
 // endpoints twice. A node flaps from its third death in a row, each within `stable_after` of its
 // return. It then comes back only when it has not failed for that time.

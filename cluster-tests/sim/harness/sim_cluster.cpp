@@ -18,7 +18,7 @@ constexpr size_t scan_bytes_max = 4 << 20;
 
 }  // namespace
 
-SimCluster::SimCluster(uint64_t seed, size_t nodes, size_t spares, size_t workers)
+SimCluster::SimCluster(uint64_t seed, size_t nodes, size_t spares, size_t workers, bool witness)
     : random_(seed), founders_(nodes) {
   std::vector<cluster::Member> members;
   std::vector<NodeName> names;
@@ -30,6 +30,7 @@ SimCluster::SimCluster(uint64_t seed, size_t nodes, size_t spares, size_t worker
     member.id = {random_.next() | 1};
     member.pin = std::string(cluster::pin_bytes, static_cast<char>('1' + i));
     member.worker = i >= nodes + spares;
+    member.witness = witness && i + 1 == nodes;
     member.host = "10.0.0." + std::to_string(i + 1);
     member.port = 7443;
     member.zone = std::string(1, static_cast<char>('a' + std::min(i / 2, size_t{2})));
@@ -41,6 +42,7 @@ SimCluster::SimCluster(uint64_t seed, size_t nodes, size_t spares, size_t worker
     if (i >= nodes) continue;
     first.emplace(member.name, member);
     voters.voters.push_back(member.id);
+    if (member.witness) voters.witnesses.push_back(member.id);
   }
   std::sort(voters.voters.begin(), voters.voters.end());
   replicas_.began_with(voters);
@@ -177,7 +179,7 @@ SimNode* SimCluster::leader() {
 
 std::optional<objects::View> SimCluster::newest_view() {
   for (auto& node : nodes_)
-    if (node->up() && !node->worker() && node->store().applied() >= committed_)
+    if (node->serves() && node->store().applied() >= committed_)
       return objects::View(node->store().snapshot(), cache_);
   return std::nullopt;
 }

@@ -61,7 +61,7 @@ void SimNode::start() {
   if (status.ok()) {
     failed_starts_ = 0;
     log_info("serving", {{"node", name()}});
-    if (!worker()) parts_.events.has_state(self(), store().snapshot());
+    if (self().has_replica()) parts_.events.has_state(self(), store().snapshot());
     return parts_.events.started(name());
   }
   // The guard tries again; a disk that failed once may work.

@@ -69,8 +69,8 @@ class SimNode {
   const cluster::Member& self() const { return parts_.self; }
   bool worker() const { return parts_.self.worker; }
   bool up() const { return process_ != nullptr; }
-  // Whether clients can use it. A worker has no API server and no proposer.
-  bool serves() const { return up() && !worker(); }
+  // Whether clients can use it. Only replicas have an API server and a proposer.
+  bool serves() const { return up() && self().has_replica(); }
   // Whether the node should be a member. Other nodes stay down.
   bool wanted() const { return wanted_; }
   void want(bool member) { wanted_ = member; }

@@ -41,6 +41,7 @@ node::Options options_of_member(const cluster::Member& self) {
   options.name = self.name;
   options.advertise = self.host;
   options.zone = self.zone;
+  options.witness = self.witness;
   options.pod_cidr = self.pod_cidr;
   options.runtime = node::RuntimeChoice::simulated;
   return options;
@@ -50,6 +51,7 @@ node::Options options_of_member(const cluster::Member& self) {
 
 Status SimProcess::start() {
   SHOAL_ASSIGN(node_, node::Node::start(options_of_member(machine_.self()), *this));
+  if (machine_.self().witness) return {};  // it has no state to check
   // No actor has run yet, so the checkers miss nothing.
   node::State& state = *parts().state;
   state.on_applied(std::bind_front(&SimNode::applied, &machine_));
@@ -116,8 +118,12 @@ Result<std::unique_ptr<node::State>> SimProcess::open_state(metrics::Registry&) 
   disk.state = std::make_unique<store::StateStore>(std::move(state_engine));
   auto& voters = disk.first_membership.voters;
   if (machine_.founder_)
-    for (const auto& [name, member] : machine_.parts_.first) voters.push_back(member.id);
+    for (const auto& [name, member] : machine_.parts_.first) {
+      voters.push_back(member.id);
+      if (member.witness) disk.first_membership.witnesses.push_back(member.id);
+    }
   std::sort(voters.begin(), voters.end());
+  disk.witness = machine_.self().witness;
   disk.flush_due_bytes = flush_due;
   disk.log_kept.entries = entries_kept;
   disk.levels = machine_.self().levels();

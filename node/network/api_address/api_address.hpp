@@ -17,6 +17,7 @@ struct ApiAddress {
   void hand_over();
 
   const node::SyncWaker wake;
+  std::function<bool()> partly_cut_off;  // see Standing; set before the Sync starts
   std::atomic<bool> serves{false};
   std::atomic<bool> owns{false};
   std::atomic<bool> has_standby{false};  // another node could take the address from this one
@@ -27,6 +28,7 @@ struct ApiAddressSetup {
   LocalNode node;
   uint16_t api_port = 0;
   std::vector<uint16_t> ports;  // that are open at the address, with api_port
+  MemberId member;
   const replica::Leadership* leadership = nullptr;
   replica::CatchUp catch_up;
   std::shared_ptr<ApiAddress> shared;

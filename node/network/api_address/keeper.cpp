@@ -54,7 +54,9 @@ class EthernetKeeper final : public AddressKeeper {
   }
 
   void set_place(size_t rank, bool alone) override {
-    loop_.post([=, this] { standing_.rank = rank, standing_.alone = alone; });
+    loop_.post([=, this] {
+ standing_.rank = rank;
+ standing_.alone = alone; });
   }
 
  private:
@@ -100,6 +102,8 @@ class EthernetKeeper final : public AddressKeeper {
     receive_arp(waiting_in(arp_));
     standing_.serves = setup_.shared->serves;
     standing_.fit = keeps_up() && standing_.serves && setup_.leadership->leader();
+    standing_.leads = setup_.leadership->leader() == setup_.member;
+    standing_.partly_cut_off = !standing_.fit && setup_.shared->partly_cut_off();
     const auto tick = election_.tick(standing_);
     send(tick.send);
     if (tick.rescue) rescue_.rescue();

@@ -8,6 +8,9 @@ constexpr uint64_t silence_max = 5, wait_per_rank = 2, wait_if_unfit = 3;
 constexpr uint64_t unicast_silence_max = 2;  // then the owner may be another machine
 constexpr uint64_t contest_ticks = 3;        // claims that are this close count as simultaneous
 constexpr uint64_t announce_every = 40, owner_probe_every = 4, standby_silence_max = 20;
+constexpr uint64_t leader_announce_every = 10;
+// After the death of a node, its peers need some time until they all miss it.
+constexpr uint64_t cut_off_owner_max = 10;
 
 constexpr size_t standbys_max = 16;
 
@@ -16,6 +19,8 @@ constexpr size_t standbys_max = 16;
 AddressElection::Tick AddressElection::tick(const Standing& standing) {
   standing_ = standing;
   ++quiet_ticks_;
+  cut_off_ticks_ = standing.partly_cut_off && !standing.fit ? cut_off_ticks_ + 1 : 0;
+  if (owns_ && cut_off_ticks_ > cut_off_owner_max) give_up();
   if (owns_) {
     ++owned_ticks_;
     return tick_as_owner();
@@ -25,7 +30,7 @@ AddressElection::Tick AddressElection::tick(const Standing& standing) {
     return {};
   }
   const uint64_t wait = wait_per_rank * standing.rank + (standing.fit ? 0 : wait_if_unfit);
-  if (quiet_ticks_ <= silence_max + wait) {
+  if (quiet_ticks_ <= silence_max + wait || cut_off_ticks_ > 0) {
     const Mac to = owner_ && quiet_ticks_ <= unicast_silence_max ? *owner_ : every_mac;
     return {{probe(to, standing.fit ? Prober::fit : Prober::unfit)}};
   }
@@ -36,13 +41,16 @@ AddressElection::Tick AddressElection::tick(const Standing& standing) {
 }
 
 // An owner that nobody probes may have been cut off or paused, and then replaced. So it asks
-// whether another node has the address, instead of announcing it.
+// whether another node has the address, instead of announcing it. If it gets no answer
+// and leads, it is on the side of the majority, and an owner that it cannot hear has misled clients.
 AddressElection::Tick AddressElection::tick_as_owner() {
   std::erase_if(standbys_,
                 [&](const auto& each) { return owned_ticks_ - each.second > standby_silence_max; });
   Tick tick{.rescue = owned_ticks_ == 0 || owned_ticks_ == 2 || owned_ticks_ == 4};
   const bool regular = owned_ticks_ % announce_every == 0 && (quiet_ticks_ <= 1 || standing_.alone);
-  if (std::exchange(announce_, false) || tick.rescue || (regular && standing_.serves))
+  const bool reclaims = standing_.leads && standing_.fit && !standing_.alone &&
+                        quiet_ticks_ > 0 && quiet_ticks_ % leader_announce_every == 0;
+  if (std::exchange(announce_, false) || tick.rescue || reclaims || (regular && standing_.serves))
     tick.send.push_back({every_mac, {true, mac_, address_, {}, address_}});
   if (!is_confirmed() && owned_ticks_ % owner_probe_every == 0)
     tick.send.push_back(probe(every_mac, Prober::owner));
@@ -82,11 +90,15 @@ void AddressElection::hear_rival(const ArpPacket& packet) {
     announce_ = true;
     return;
   }
+  give_up();
+  owner_ = packet.sender_mac;
+  stranger_ = packet.from_node ? std::nullopt : owner_;
+}
+
+void AddressElection::give_up() {
   owns_ = announce_ = false;
   quiet_ticks_ = 0;
   standbys_.clear();
-  owner_ = packet.sender_mac;
-  stranger_ = packet.from_node ? std::nullopt : owner_;
 }
 
 // The owner passes the address on by ignoring the probes of nodes that would serve better.

@@ -1,5 +1,5 @@
 #pragma once
-// AddressElection decides whether this node owns the API address. It uses only ARP, so it works
+// AddressElection decides whether this node owns the API address. It sends only ARP, so it works
 // without a leader, and the same packets move the clients (docs/internals/api-address.md).
 //
 // Each node that stands by probes the address at every tick. If several probes in a row get no
@@ -20,6 +20,9 @@ struct Standing {
   bool fit = false;     // it also has a leader, and keeps up with the log
   size_t rank = 0;      // among the candidates; nodes with a higher one wait longer
   bool alone = false;   // there is no other candidate
+  bool leads = false;   // it is the leader
+  // It does not reach a candidate that its peers reach. ARP may then hide a better owner from it.
+  bool partly_cut_off = false;
 };
 
 class AddressElection {
@@ -55,6 +58,7 @@ class AddressElection {
  private:
   Tick tick_as_owner();
   void hear_rival(const ArpPacket& packet);
+  void give_up();
   bool answers(Prober prober) const;
   bool is_confirmed() const;
   Frame probe(const Mac& to, Prober prober) const;
@@ -65,6 +69,7 @@ class AddressElection {
   bool owns_ = false;
   uint64_t owned_ticks_ = 0;
   uint64_t quiet_ticks_ = 0;  // since the owner has answered; for the owner: since it was probed
+  uint64_t cut_off_ticks_ = 0;  // since this node has been both unfit and partly cut off
   bool announce_ = false;     // at the next tick, because a rival may have misled clients
   std::optional<Mac> owner_, stranger_;
   std::map<Mac, uint64_t> standbys_;  // with owned_ticks_ at their last probe
