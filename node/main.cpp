@@ -12,6 +12,7 @@
 #include "actors/runtime/services/log_thread.hpp"
 #include "node/agent/resources/eviction/shutdown.hpp"
 #include "node/daemon/fsync.hpp"
+#include "node/daemon/own_address.hpp"
 #include "node/daemon/real_environment.hpp"
 #include "node/guard/decide.hpp"
 #include "node/guard/watchdog/watchdog.hpp"
@@ -51,16 +52,16 @@ sigset_t block_stop_signals() {
   return signals;
 }
 
-// The main thread has nothing else to do, so it also watches the heap.
-int wait_for_signal(const sigset_t& signals) {
-  constexpr timespec check_heap_every{.tv_sec = 5};
-  while (!allow_huge_pages_if_large())
-    if (const int signal = sigtimedwait(&signals, nullptr, &check_heap_every); signal > 0)
-      return signal;
-  int signal = 0;
-  while (sigwait(&signals, &signal) != 0) {
+// The main thread has nothing else to do, so it also watches the heap and the machine's address.
+// Returns 0 if the address is lost.
+int wait_for_signal(const sigset_t& signals, const Options& options) {
+  constexpr timespec check_every{.tv_sec = 3};
+  bool huge_pages = false;
+  while (!has_lost_own_address(options)) {
+    huge_pages = huge_pages || allow_huge_pages_if_large();
+    if (const int signal = sigtimedwait(&signals, nullptr, &check_every); signal > 0) return signal;
   }
-  return signal;
+  return 0;
 }
 
 // Only a build with planted bugs reads this variable (docs/reference/chaos.md).
@@ -96,7 +97,11 @@ Status serve(const Options& options, const sigset_t& signals) {
   else
     log_info("serving", {{"node", options.name},
                          {"api", Endpoint{options.listen_api.host, node->api_port()}.to_string()}});
-  const int signal = wait_for_signal(signals);
+  const int signal = wait_for_signal(signals, options);
+  if (signal == 0) {
+    node->stop();
+    return {Code::unavailable, "this machine has lost its address " + options.advertise};
+  }
   log_info("stopping", {{"signal", std::string("SIG") + sigabbrev_np(signal)}});
   if (signal == SIGPWR) node->stop_pods();
   node->stop();
@@ -120,6 +125,7 @@ Status run(int argc, char** argv) {
   log_thread();
   log_to_stderr(options.log_level);
   log_restarts(options.data_dir);
+  SHOAL_TRY(follow_own_address(options));
   prepare_machine(options);
   return serve(options, signals);
 }

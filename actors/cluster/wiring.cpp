@@ -105,7 +105,8 @@ class RealCluster final : public Cluster {
   Members members() const override { return *cluster_->directory.members(); }
   bool connected(const NodeName& node) const override { return cluster_->is_up(node); }
   bool partly_cut_off() const override {
-    return cluster_->peer_observations.partly_cut_off(cluster_->name(), *cluster_->directory.group());
+    return cluster_->peer_observations.partly_cut_off(cluster_->name(),
+                                                      *cluster_->directory.group());
   }
 
   std::string full_disks() const override { return cluster_->disks.full_disks(); }

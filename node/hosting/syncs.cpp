@@ -101,9 +101,9 @@ Result<std::unique_ptr<Syncs>> open_syncs(const Options& options, const SyncSetu
                                 setup.replica, setup.catch_up, own.policy_gate},
                                options);
     if (!state.self().worker)
-      specs.push_back(
-          network::api_address_sync({node, options.listen_api.port, public_ports(options),
-                                     state.member(), &state.leadership(), setup.catch_up, api_address}));
+      specs.push_back(network::api_address_sync(
+          {node, options.listen_api.host, options.listen_api.port, public_ports(options),
+           state.member(), &state.leadership(), setup.catch_up, api_address}));
     specs.push_back(dns::dns_sync({node.dns_ip, options.data_dir, options.resolv_conf, writer,
                                    &state.store().window(), setup.metrics}));
   } else {

@@ -52,7 +52,7 @@ Status set_tls_names(const po::variables_map& given, Options& options);
 // replica_flags.cpp. Options::worker must be set before.
 Status note_replica_flags(const po::variables_map& given, Options& options);
 
-// range_flags.cpp: the ranges of pods and Services, and --open-firewall.
+// range_flags.cpp: the ranges of pods and Services, --election-timeout-ms and --open-firewall.
 void add_range_flags(po::options_description& flags);
 Status set_range_options(const po::variables_map& given, Options& options);
 

@@ -25,7 +25,7 @@ void add_range_flags(po::options_description& flags) {
       "range from which each node gets 256 addresses for its pods. A cluster keeps the range that "
       "it was created with (default: 10.244.0.0/14)");
   add("election-timeout-ms", po::value<int64_t>(),
-      "how long a silent leader is waited for, at least. On a slow network, choose five round "
+      "how long a node waits for a silent leader, at least. On a slow network, choose five round "
       "trips; the limits for dead and stalled nodes grow by as much. Give every node and the "
       "witness the same value (default: 200)");
   add("open-firewall", po::value<bool>(),

@@ -12,7 +12,8 @@ constexpr int election_rank_max = 4;
 constexpr int held_timeout = 5;  // in election timeouts without a leader
 // Each second election after the first two doubles the timeout.
 constexpr int backoff_elections_max = 8;
-constexpr int backoff_calm_timeouts = 150;  // after this time in one term, one election is forgotten
+constexpr int backoff_calm_timeouts =
+    150;  // after this time in one term, one election is forgotten
 
 void restart_election_timer(RaftState& core) {
   const int rank = std::clamp(core.config.election_rank, 0, election_rank_max);

@@ -19,7 +19,8 @@ void FailoverChecker::sample(const ClusterSample& sample) {
         stable >= (impaired ? limits_.progress : limits_.dead_noticed))
       check_dead(node);
     const Duration delay = verdicts_[node.name] >= 3 ? flapping_delay_max : Duration();
-    if (node.health == Health::healthy && stable >= limits_.return_noticed + delay) check_living(node);
+    if (node.health == Health::healthy && stable >= limits_.return_noticed + delay)
+      check_living(node);
   }
   check_progress(sample);
 }

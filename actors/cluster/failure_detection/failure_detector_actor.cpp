@@ -81,8 +81,9 @@ void FailureDetectorActor::take_status(const raft::RaftStatus& status) {
   if (status.role != raft::Role::leader) return tenure_.reset();
   if (!tenure_ || tenure_->term != status.term) {
     const MonoTime running_since = cluster_->peer_observations.running_since(context().now());
-    tenure_ = Tenure{status.term, {cluster_->name(), {}, running_since},
- stall_detector(cluster_->setup.extra_patience)};
+    tenure_ = Tenure{status.term,
+                     {cluster_->name(), {}, running_since},
+                     stall_detector(cluster_->setup.extra_patience)};
     rounds_.soon();
   }
   tenure_->leader.group = status.membership;
@@ -98,7 +99,7 @@ void FailureDetectorActor::judge() {
   const auto seen = cluster_->peer_observations.seen();
   const auto restarts = tenure_->restarts.decide(nodes_.announced_restarts(view), now);
   DeathRules rules{.planned_restarts = restarts.valid,
-                         .joining = workers_without_node(members, view.snapshot())};
+                   .joining = workers_without_node(members, view.snapshot())};
   rules.grace_silent += cluster_->setup.extra_patience;
   rules.reconnect += cluster_->setup.extra_patience;
   auto deaths = decide_deaths(members, seen, tenure_->leader, now, rules);
@@ -136,7 +137,8 @@ void FailureDetectorActor::ask(const NodeName& name) {
             },
             "position");
       });
-  cluster_->inspect(name, GetNodeStatus{reply}, member_ask_deadline + cluster_->setup.extra_patience);
+  cluster_->inspect(name, GetNodeStatus{reply},
+                    member_ask_deadline + cluster_->setup.extra_patience);
 }
 
 // In an idle cluster, a disk may hang unnoticed. An empty transaction reveals that during the grace

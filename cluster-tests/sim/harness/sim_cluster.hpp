@@ -20,7 +20,8 @@ class SimCluster {
  public:
   // The first `nodes` machines found the cluster; spare ones may join it. `workers` further
   // machines join at once as workers. With `witness`, the last founder is a witness.
-  SimCluster(uint64_t seed, size_t nodes, size_t spares = 0, size_t workers = 0, bool witness = false);
+  SimCluster(uint64_t seed, size_t nodes, size_t spares = 0, size_t workers = 0,
+             bool witness = false);
   ~SimCluster();
 
   EventLoop& loop() { return loop_; }

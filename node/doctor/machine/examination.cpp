@@ -69,7 +69,7 @@ Findings check_programs(const node::Options& options) {
 
 Finding check_memory(const node::Options& options) {
   constexpr int64_t mib = 1 << 20, enough_mib = 900;
-  struct sysinfo machine {};
+  struct sysinfo machine{};
   sysinfo(&machine);
   const int64_t total_mib = int64_t(machine.totalram) * machine.mem_unit / mib;
   const std::string amounts =
@@ -155,16 +155,26 @@ std::vector<PeerTest> test_peers(const node::Options& options, const std::vector
   return tests;
 }
 
-Finding find_address(const node::Options& options, const std::vector<uint32_t>& peers,
-                     const std::vector<network::Card>& cards, Examination& result) {
+Finding find_address(const node::Options& options, bool is_running,
+                     const std::vector<uint32_t>& peers, const std::vector<network::Card>& cards,
+                     Examination& result) {
   constexpr uint32_t far_away = 198u << 24 | 51u << 16 | 100u << 8 | 1u;
   const auto route = network::route_to(peers.empty() ? far_away : peers.front());
   if (!options.advertise.starts_with("127."))
     result.address = parse_ipv4(options.advertise).value_or(0);
   else if (route.ok())
     result.address = route->source;
+  const uint32_t configured = result.address;
+  if (const uint32_t present = network::address_in_place_of(configured, cards);
+      is_running && present)
+    result.address = present;
   const network::Card card = card_with(result.address, cards);
   result.mtu = card.mtu;
+  if (result.address != configured)
+    return {
+        "address", Level::warning,
+        "The address has changed from " + options.advertise + " to " + print_ipv4(result.address),
+        "give this machine a fixed address"};
   if (result.address == 0)
     return {"address", Level::note, "This machine has no default route, so it needs --advertise"};
   if (card.name.empty())
@@ -207,7 +217,7 @@ Result<Examination> examine(const node::Options& options, bool is_running,
   Findings& findings = result.findings;
   findings = check_programs(options);
   findings.push_back(check_memory(options));
-  findings.push_back(find_address(options, peers, cards, result));
+  findings.push_back(find_address(options, is_running, peers, cards, result));
   if (!is_running) append(findings, check_ports(options));
   if (options.manage_network) {
     if (!is_running) append(findings, check_planned_ranges(options, used, result.networks));

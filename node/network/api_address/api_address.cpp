@@ -41,6 +41,9 @@ class ApiAddressSync final : public node::Sync {
       keeper_.reset();
       return {};
     }
+    if (const auto ip = parse_ipv4(setup_.api_host); ip && *ip != 0 && *ip != setup_.node.ip)
+      return {Code::conflict, "this node cannot serve the API address, which leads to " +
+                                  print_ipv4(setup_.node.ip) + "; change --listen-api"};
     if (verify || !keeper_) {
       SHOAL_ASSIGN(const auto ethernet, ethernet_for(*address_));
       if (std::exchange(ethernet_, ethernet) != ethernet) keeper_.reset();

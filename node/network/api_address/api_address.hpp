@@ -26,6 +26,7 @@ struct ApiAddress {
 
 struct ApiAddressSetup {
   LocalNode node;
+  std::string api_host;  // of --listen-api
   uint16_t api_port = 0;
   std::vector<uint16_t> ports;  // that are open at the address, with api_port
   MemberId member;

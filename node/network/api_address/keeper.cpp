@@ -55,8 +55,9 @@ class EthernetKeeper final : public AddressKeeper {
 
   void set_place(size_t rank, bool alone) override {
     loop_.post([=, this] {
- standing_.rank = rank;
- standing_.alone = alone; });
+      standing_.rank = rank;
+      standing_.alone = alone;
+    });
   }
 
  private:

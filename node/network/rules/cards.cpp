@@ -29,6 +29,16 @@ std::vector<Ipv4Range> attached_networks(std::span<const Card> cards) {
   return networks;
 }
 
+uint32_t address_in_place_of(uint32_t wanted, std::span<const Card> cards) {
+  uint32_t other = 0;
+  for (const auto& card : cards) {
+    if (card.has_address(wanted)) return wanted;
+    for (const auto& ip : card.ips)
+      if (!other && can_announce(card) && contains(ip.network, wanted)) other = ip.address;
+  }
+  return other;
+}
+
 std::vector<Card> cards_for(uint32_t ip, std::span<const Card> cards, uint32_t node_ip) {
   std::vector<Card> attached, others;
   for (const auto& card : cards) {

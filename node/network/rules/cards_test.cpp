@@ -32,5 +32,17 @@ TEST(Cards, an_address_is_announced_in_its_network_or_else_on_all_real_cards) {
   EXPECT_EQ(attached_networks(cards).size(), 2u);
 }
 
+TEST(Cards, a_lost_address_is_replaced_only_in_its_own_network) {
+  const std::vector<Card> cards{linked_card("eth0", "192.0.2.1/24"),
+                                linked_card("eth1", "10.0.0.7/24"),
+                                linked_card("eth2", "10.0.0.8/24")};
+  const auto chosen = [&](const char* ip) {
+    return print_ipv4(address_in_place_of(*parse_ipv4(ip), cards));
+  };
+  EXPECT_EQ(chosen("10.0.0.8"), "10.0.0.8");
+  EXPECT_EQ(chosen("10.0.0.1"), "10.0.0.7");
+  EXPECT_EQ(chosen("10.0.1.1"), "0.0.0.0");
+}
+
 }  // namespace
 }  // namespace shoal::network

@@ -68,9 +68,9 @@ class AddressElection {
   Standing standing_;
   bool owns_ = false;
   uint64_t owned_ticks_ = 0;
-  uint64_t quiet_ticks_ = 0;  // since the owner has answered; for the owner: since it was probed
+  uint64_t quiet_ticks_ = 0;    // since the owner has answered; for the owner: since it was probed
   uint64_t cut_off_ticks_ = 0;  // since this node has been both unfit and partly cut off
-  bool announce_ = false;     // at the next tick, because a rival may have misled clients
+  bool announce_ = false;       // at the next tick, because a rival may have misled clients
   std::optional<Mac> owner_, stranger_;
   std::map<Mac, uint64_t> standbys_;  // with owned_ticks_ at their last probe
 };
