@@ -12,8 +12,8 @@ constexpr int election_rank_max = 4;
 constexpr int held_timeout = 5;  // in election timeouts without a leader
 // Each second election after the first two doubles the timeout.
 constexpr int backoff_elections_max = 8;
-constexpr int backoff_calm_timeouts =
-    150;  // after this time in one term, one election is forgotten
+// After this many election timeouts in one term, one election is forgotten.
+constexpr int backoff_calm_timeouts = 150;
 
 void restart_election_timer(RaftState& core) {
   const int rank = std::clamp(core.config.election_rank, 0, election_rank_max);
@@ -89,8 +89,8 @@ VoteResult votes_so_far(const RaftState& core) {
   });
 }
 
-// Such a log cannot win an election while all voters keep what they have acknowledged. A voter whose
-// disk was rolled back has not, and would otherwise help to elect it.
+// Such a log cannot win an election while all voters keep what they have acknowledged. A voter
+// whose disk was rolled back has not, and would otherwise help to elect it.
 bool lacks_committed_entry(const RaftState& core, Term last_term, LogIndex last) {
   return std::pair(last_term, last) < core.known_commit;
 }
@@ -242,7 +242,7 @@ void handle_vote_request(RaftState& core, const Message& message) {
   const bool free = core.vote == message.from || (!core.vote && !core.leader) ||
                     (pre && message.term > core.term);
   const bool granted = free && core.log.up_to_date(message.index, message.log_term);
-  // A rejection could end a candidacy that is about to get the entries and ask again (catch_up.cpp).
+  // A rejection could end a candidacy that is about to get the entries (catch_up.cpp).
   if (granted && !pre && lacks_committed_entry(core, message.log_term, message.index)) return;
   Message reply =
       to_peer(core, pre ? MessageType::pre_vote_reply : MessageType::vote_reply, message.from);

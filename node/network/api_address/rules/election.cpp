@@ -41,8 +41,8 @@ AddressElection::Tick AddressElection::tick(const Standing& standing) {
 }
 
 // An owner that nobody probes may have been cut off or paused, and then replaced. So it asks
-// whether another node has the address, instead of announcing it. If it gets no answer
-// and leads, it is on the side of the majority, and an owner that it cannot hear has misled clients.
+// whether another node has the address, instead of announcing it. A leader that gets no answer
+// announces it too, because an owner that it cannot hear may have misled the clients.
 AddressElection::Tick AddressElection::tick_as_owner() {
   std::erase_if(standbys_,
                 [&](const auto& each) { return owned_ticks_ - each.second > standby_silence_max; });
