@@ -10,6 +10,10 @@ namespace {
 
 constexpr int election_rank_max = 4;
 constexpr int held_timeout = 5;  // in election timeouts without a leader
+// Each second election after the first two doubles the timeout.
+constexpr int backoff_elections_max = 8;
+// After this many election timeouts in one term, one election is forgotten.
+constexpr int backoff_calm_timeouts = 150;
 
 void restart_election_timer(RaftState& core) {
   const int rank = std::clamp(core.config.election_rank, 0, election_rank_max);
@@ -71,6 +75,7 @@ void become_candidate(RaftState& core, Election kind) {
   core.vote = core.config.id;
   core.own_vote_pending = true;
   core.election_forced = kind == Election::handover;
+  if (core.election_forced) core.backoff.term = core.term;
   core.catching_up = kind == Election::catch_up;
   ask_for_votes(core, MessageType::vote, core.term, core.send_after_save);
 }
@@ -84,6 +89,12 @@ VoteResult votes_so_far(const RaftState& core) {
   });
 }
 
+// Such a log cannot win an election while all voters keep what they have acknowledged. A voter
+// whose disk was rolled back has not, and would otherwise help to elect it.
+bool lacks_committed_entry(const RaftState& core, Term last_term, LogIndex last) {
+  return std::pair(last_term, last) < core.known_commit;
+}
+
 void count_votes(RaftState& core) {
   const VoteResult result = votes_so_far(core);
   if (result == VoteResult::lost) {
@@ -92,6 +103,7 @@ void count_votes(RaftState& core) {
     if (candidate) note_split(core);
   }
   if (result != VoteResult::won) return;
+  if (lacks_committed_entry(core, core.log.last_term(), core.log.last_index())) return;
   if (core.role == Role::pre_candidate) {
     become_candidate(core, Election::ordinary);
   } else {
@@ -127,6 +139,21 @@ bool promotable(const RaftState& core) {
   return core.membership().is_voter(id) && !core.membership().is_witness(id) && !core.stalled &&
          !core.save_stalled && !core.log.restoring() && !core.log.state_missing() &&
          !lets_others_lead(core);
+}
+
+// Starved machines and slow networks cause elections that replace a living leader. Transfers of
+// leadership do not count, and note_reached() takes back the election for a voter that was away.
+void count_elections(RaftState& core) {
+  ElectionBackoff& backoff = core.backoff;
+  if (core.term > backoff.term) {
+    backoff = {core.term, std::min(backoff.elections + 1, backoff_elections_max)};
+  } else if (++backoff.calm_ticks >= backoff_calm_timeouts * core.config.election_ticks) {
+    backoff = {core.term, std::max(backoff.elections - 1, 0)};
+  }
+}
+
+int timeout_factor(const RaftState& core) {
+  return 1 << std::max(core.backoff.elections / 2 - 1, 0);
 }
 
 void ask_again(RaftState& core) {
@@ -215,6 +242,8 @@ void handle_vote_request(RaftState& core, const Message& message) {
   const bool free = core.vote == message.from || (!core.vote && !core.leader) ||
                     (pre && message.term > core.term);
   const bool granted = free && core.log.up_to_date(message.index, message.log_term);
+  // A rejection could end a candidacy that is about to get the entries (catch_up.cpp).
+  if (granted && !pre && lacks_committed_entry(core, message.log_term, message.index)) return;
   Message reply =
       to_peer(core, pre ? MessageType::pre_vote_reply : MessageType::vote_reply, message.from);
   reply.reject = !granted;

@@ -73,6 +73,7 @@ struct ClusterSetup {
   replica::Leadership* leadership = nullptr;
   std::shared_ptr<HostedShards> shards = std::make_shared<HostedShards>();
   Duration spread_after = cluster::spread_after;
+  Duration extra_patience{};  // for slow networks: added to the limits for dead and stalled nodes
   uint32_t worker_simulated_nodes_max = 0;  // that this replica grants to each worker
   Retention retention;
   // Reports the cluster's feature level to a witness, which cannot read it from its own state.
@@ -163,6 +164,8 @@ class Cluster : public replica::LeaderRoute {
   // All members, sorted by name. The node's own record contains its range of pod addresses.
   virtual Members members() const = 0;
   virtual bool connected(const NodeName& node) const = 0;
+  // Whether this node misses a replica that a member which it hears does not miss.
+  virtual bool partly_cut_off() const = 0;
 
   // Names the other members whose disks are too full to create objects, in the format of
   // disk_pressure::refusal. Empty if there are none.

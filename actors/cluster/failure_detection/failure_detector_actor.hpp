@@ -38,7 +38,7 @@ class FailureDetectorActor final : public Actor<FailureDetectorActor, FailureDet
   struct Tenure {
     Term term;
     ObservingLeader leader;
-    StallDetector stalls = StallDetector();
+    StallDetector stalls;
     PlannedRestarts restarts = PlannedRestarts();
     std::map<NodeName, Writes> writes = {};
     std::map<NodeName, MonoTime> asked = {};
@@ -62,6 +62,7 @@ class FailureDetectorActor final : public Actor<FailureDetectorActor, FailureDet
   ClusterContextPtr cluster_;
   std::shared_ptr<objects::Cache> cache_;
   NodeLiveness nodes_;
+  FlapDamping flaps_;
   std::optional<Tenure> tenure_;
   bool asking_raft_ = false;
   CheckTimer rounds_;
