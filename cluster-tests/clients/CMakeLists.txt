@@ -26,7 +26,7 @@ set_tests_properties(clients_up PROPERTIES FIXTURES_SETUP clients TIMEOUT 600)
 set_tests_properties(clients_down PROPERTIES FIXTURES_CLEANUP clients TIMEOUT 300)
 set(stories ${CMAKE_CURRENT_SOURCE_DIR}/stories)
 file(GLOB kubectl_stories CONFIGURE_DEPENDS ${stories}/*.txt)
-list(FILTER kubectl_stories EXCLUDE REGEX "/(helm|javascript|python)\\.txt$")
+list(FILTER kubectl_stories EXCLUDE REGEX "/(helm|java|javascript|python)\\.txt$")
 foreach(file IN LISTS kubectl_stories)
   get_filename_component(name ${file} NAME_WE)
   add_test(NAME kubectl_${name} COMMAND ${story} run ${file})
@@ -44,7 +44,10 @@ add_test(NAME python_build CONFIGURATIONS Clients
 add_test(NAME javascript_build CONFIGURATIONS Clients
          COMMAND npm install --silent --install-links --prefix ${bin}/javascript
                  ${CMAKE_CURRENT_SOURCE_DIR}/javascript_client)
-foreach(name javascript python)
+add_test(NAME java_build CONFIGURATIONS Clients
+         COMMAND mvn --quiet --batch-mode --file ${CMAKE_CURRENT_SOURCE_DIR}/java_client/pom.xml
+                 dependency:copy-dependencies -DoutputDirectory=${bin}/java)
+foreach(name java javascript python)
   set_tests_properties(${name}_build PROPERTIES FIXTURES_SETUP libraries TIMEOUT 900)
   add_test(NAME client_${name} CONFIGURATIONS Clients COMMAND ${story} run ${stories}/${name}.txt)
   list(APPEND tests client_${name})
@@ -67,7 +70,7 @@ add_test(NAME client_leader_kills CONFIGURATIONS Clients
                  ${stories}/python.txt)
 set_tests_properties(leader_kills PROPERTIES TIMEOUT 600)
 set_tests_properties(client_leader_kills PROPERTIES TIMEOUT 1800)
-set_tests_properties(client_javascript client_python client_leader_kills
+set_tests_properties(client_java client_javascript client_python client_leader_kills
                      PROPERTIES FIXTURES_REQUIRED "clients;libraries")
 
 set_tests_properties(clients_up clients_down ${tests} leader_kills client_leader_kills PROPERTIES ENVIRONMENT

@@ -141,7 +141,12 @@ Result<std::string> Authority::sign_request(const SigningOrder& order) const {
 Result<KeyPair> Authority::issue(const LeafRequest& request, WallTime now) const {
   SHOAL_ASSIGN(PrivateKey key, PrivateKey::generate());
   SHOAL_ASSIGN(std::string certificate, sign(request, key.public_key(), now));
-  return KeyPair{std::move(certificate), key.to_pem()};
+  // Not PKCS #8: the Java client fabric8 takes every "BEGIN PRIVATE KEY" for an RSA key.
+  const BioPtr pem(BIO_new(BIO_s_secmem()));
+  if (!PEM_write_bio_PrivateKey_traditional(pem.get(), key.impl().key.get(), nullptr, nullptr, 0,
+                                            nullptr, nullptr))
+    return openssl_error(Code::internal, "writing a key");
+  return KeyPair{std::move(certificate), bio_text(pem.get())};
 }
 
 Result<KeyPair> Authority::issue_server(std::string_view common_name, ServerNames names,

@@ -36,6 +36,12 @@ TEST(Authority, a_client_leaf_carries_user_groups_and_dates) {
   EXPECT_FALSE(leaf->verified_by(ca.certificate(), Use::server, now).ok());
 }
 
+TEST(Authority, the_label_of_an_issued_key_names_its_algorithm) {
+  const std::string pem = authority().issue_client("alice", {}, now)->key_pem;
+  EXPECT_TRUE(pem.starts_with("-----BEGIN EC PRIVATE KEY-----\n"));
+  EXPECT_TRUE(PrivateKey::from_pem(pem).ok());
+}
+
 std::string der(char tag, const std::string& content) {
   return std::string{tag, '\x82', char(content.size() >> 8), char(content.size())} + content;
 }
