@@ -62,6 +62,14 @@ class NodeFlagsTest(group.Group):
                          ["ssd", "metal://7", "42"])
         self.assertIn({"key": "gpu", "value": "a100", "effect": "NoSchedule"}, node["spec"]["taints"])
 
+    def test_only_replicas_have_the_label_of_the_control_plane(self):
+        self.grow(2, "--simulated-nodes=1")
+        self.start("worker", "--worker", *self.nodes["n1"].join_flags())
+        until("all nodes are registered", lambda: len(self.client.get("/api/v1/nodes")["items"]) == 4)
+        labelled = self.client.get("/api/v1/nodes?labelSelector=node-role.kubernetes.io/control-plane")["items"]
+        self.assertEqual([node["metadata"]["name"] for node in labelled], ["n1", "n2"])
+        self.assertNotIn("control-plane", str([node["spec"] for node in labelled]))
+
     def test_a_node_that_joins_has_a_certificate_for_the_cluster_ip_of_the_api(self):
         founder = self.start("founder", "--init", "--service-cluster-ip-range=10.50.0.0/16")
         founder.ready()

@@ -26,6 +26,7 @@
 #include "node/runtime/host/files.hpp"
 #include "node/runtime/process/process_runtime.hpp"
 #include "schema/base/log/logging.hpp"
+#include "schema/kinds/core/node_labels.hpp"
 #include "storage/replica/outbox.hpp"
 
 namespace shoal::node {
@@ -54,6 +55,7 @@ std::shared_ptr<agent::AgentSetup> common_setup(const Options& options, const Ag
   setup->facts.hostname = options.name;
   if (!options.zone.empty())
     setup->facts.labels.emplace_back("topology.kubernetes.io/zone", options.zone);
+  if (!common.writer.on_worker()) setup->facts.labels.emplace_back(core::control_plane_label, "");
   if (options.serves_ingress())
     setup->facts.labels.emplace_back(routing::ingress_node_label, "true");
   for (const auto& [port, secure] : options.gateway_ports)
@@ -249,7 +251,7 @@ Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSet
     host.facts.memory = api::Quantity::bytes(cpus * (int64_t{8} << 30));
   }
   std::erase_if(host.facts.labels, [&](const auto& label) {
-    return routing::is_ingress_label(label.first) ||
+    return routing::is_ingress_label(label.first) || label.first == core::control_plane_label ||
            options.registration.labels.contains(label.first);
   });
   for (uint32_t n = 0; n < options.simulated_nodes; ++n) {

@@ -153,6 +153,7 @@ TEST_F(HostileWorker, cannot_improve_its_node) {
       [](Node& n) { n.spec.podCIDRs = {n.spec.podCIDR = "10.244.2.0/24"}; },
       [](Node& n) { n.spec.podCIDRs = {"10.244.2.0/24"}; },
       [](Node& n) { n.metadata.labels["node-restriction.kubernetes.io/trusted"] = "true"; },
+      [](Node& n) { n.metadata.labels["node-role.kubernetes.io/control-plane"] = ""; },
       [](Node& n) { n.metadata.labels["kubernetes.io/hostname"] = "n2"; },
       [](Node& n) { n.metadata.labels["shoal.dev/ingress"] = "true"; },
       [](Node& n) { n.metadata.annotations["shoal.dev/hosted-by"] = "n2"; },

@@ -7,6 +7,7 @@
 #include "schema/base/log/logging.hpp"
 #include "schema/codec/capnp/message.hpp"
 #include "schema/kinds/common/meta.hpp"
+#include "schema/kinds/core/node_labels.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
 
@@ -107,7 +108,10 @@ Result<std::optional<NodeWrite>> NodeWriter::plan(const NodeName& node, NodeEpoc
     act_as_node(node, context);
     context.now = now;
     context.seed = seed;
-    if (on_worker()) context.disabled_plugins = all_but_node_restriction();
+    if (on_worker())
+      context.disabled_plugins = all_but_node_restriction();
+    else
+      context.caller.groups.emplace_back(core::replicas_group);
     SHOAL_ASSIGN(auto planned, plan_at_epoch(context, node, epoch, view, operation));
     if (planned.unchanged) return write;
     if (!on_worker()) return std::optional(NodeWrite{std::move(planned.transaction), nullptr});

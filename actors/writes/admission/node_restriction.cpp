@@ -20,9 +20,11 @@ namespace {
 constexpr std::string_view lease_namespace = "kube-node-lease";
 
 // Returns the labels that differ and that a node may not change, separated by commas.
-std::string forbidden_labels(const schema::Labels& next, const schema::Labels& old) {
+std::string forbidden_labels(const Caller& caller, const schema::Labels& next,
+                             const schema::Labels& old) {
   std::string out;
   const auto add = [&](const std::string& label) {
+    if (label == core::control_plane_label && caller.in_group(core::replicas_group)) return;
     if (!core::node_may_set_label(label)) out += (out.empty() ? "" : ", ") + label;
   };
   schema::Labels changed;
@@ -117,7 +119,8 @@ std::string Restricted::pod() const {
 
 std::string Restricted::changed_node(const core::Node& next, const core::Node& old) const {
   if (!(next.spec.taints == old.spec.taints)) return node + " is not allowed to modify taints";
-  const auto labels = forbidden_labels(next.metadata.labels, old.metadata.labels);
+  const auto labels =
+      forbidden_labels(request.context.caller, next.metadata.labels, old.metadata.labels);
   if (!labels.empty()) return node + " is not allowed to modify labels: " + labels;
   if (!(next.metadata.ownerReferences == old.metadata.ownerReferences))
     return node + " is not allowed to modify ownerReferences";
@@ -126,7 +129,8 @@ std::string Restricted::changed_node(const core::Node& next, const core::Node& o
 
 std::string Restricted::own_node() const {
   if (request.action == Action::create) {
-    const auto labels = forbidden_labels(request.object->as<core::Node>().metadata.labels, {});
+    const auto labels = forbidden_labels(request.context.caller,
+                                         request.object->as<core::Node>().metadata.labels, {});
     if (!labels.empty()) return node + " is not allowed to set the following labels: " + labels;
   }
   if (request.name != name)

@@ -7,6 +7,11 @@
 
 namespace shoal::core {
 
+// A node with a replica gives itself this label. It may do so because its writes have this group,
+// which those of a worker lack.
+inline constexpr std::string_view control_plane_label = "node-role.kubernetes.io/control-plane";
+inline constexpr std::string_view replicas_group = "system:shoal:replicas";
+
 inline constexpr std::string_view restricted_label_domain = "node-restriction.kubernetes.io";
 // Labels of Kubernetes that a node may set on its own Node object.
 inline constexpr std::string_view own_node_labels[] = {"beta.kubernetes.io/arch",
