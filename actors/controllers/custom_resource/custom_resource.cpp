@@ -166,13 +166,21 @@ void enqueue_refused(const ObjectChange& seen, const objects::View& view,
 
 }  // namespace
 
+std::vector<const schema::Kind*> CustomResourceController::primaries() {
+  return {&objects::View::kind_of<CustomResourceDefinition>(),
+          &objects::View::kind_of<apiregistration::APIService>()};
+}
+
 std::vector<Watch> CustomResourceController::watches() {
-  return {watch<CustomResourceDefinition>(enqueue_refused)};
+  return {watch<CustomResourceDefinition>(enqueue_refused),
+          watch<CustomResourceDefinition>(enqueue_api_services)};
 }
 
 CustomResourceController::Observed CustomResourceController::observe(const objects::View& view,
                                                                      const ObjectName& object) {
   Observed observed;
+  observed.api_services = observe_api_services(view, object);
+  if (object.kind.get() != &objects::View::kind_of<CustomResourceDefinition>()) return observed;
   observed.definition = view.get<CustomResourceDefinition>("", object.name);
   if (!observed.definition) return observed;
   const auto& definition = *observed.definition;
@@ -194,11 +202,12 @@ CustomResourceController::Observed CustomResourceController::observe(const objec
 
 objects::Plan CustomResourceController::reconcile(const Observed& observed, const Inputs& inputs) {
   objects::Plan plan;
-  if (!observed.definition) return plan;
-  if (observed.definition->metadata.deletionTimestamp.is_zero())
-    establish(observed, inputs, plan);
-  else
+  if (observed.definition && !observed.definition->metadata.deletionTimestamp.is_zero()) {
     remove_instances(observed, inputs, plan);
+    return plan;
+  }
+  plan_api_services(observed.api_services, plan);
+  if (observed.definition) establish(observed, inputs, plan);
   return plan;
 }
 

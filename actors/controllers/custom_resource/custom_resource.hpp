@@ -3,11 +3,13 @@
 // removes them. A new definition is established as soon as no other definition of its group uses
 // its names; from then on each node serves the kind. When a definition is deleted, the controller
 // first deletes all objects of the kind. No objects can be created meanwhile, because such
-// transactions are refused when they are applied. Pure.
+// transactions are refused when they are applied. The controller also keeps the APIServices of the
+// definitions. Pure.
 
 #include <vector>
 
 #include "actors/controllers/custom_resource/accepted_names.hpp"
+#include "actors/controllers/custom_resource/api_services.hpp"
 #include "actors/controllers/framework/controller.hpp"
 #include "actors/controllers/garbage_collector/garbage_collector.hpp"
 
@@ -19,8 +21,9 @@ inline constexpr Duration instances_check_every = std::chrono::milliseconds(500)
 
 struct CustomResourceController {
   static constexpr std::string_view name = "custom-resource";
-  using Primary = apiextensions::CustomResourceDefinition;
+  static std::vector<const schema::Kind*> primaries();
   struct Observed {
+    ApiServiceChanges api_services;
     objects::Typed<apiextensions::CustomResourceDefinition> definition;
     NamesInUse in_use;
     // Only if the definition is being deleted:
