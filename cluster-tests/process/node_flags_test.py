@@ -2,6 +2,7 @@
 
     node_flags_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
+import contextlib
 import os
 import socket
 import ssl
@@ -61,6 +62,23 @@ class NodeFlagsTest(group.Group):
         self.assertEqual([node["metadata"]["labels"]["disk"], node["spec"]["providerID"], node["status"]["allocatable"]["pods"]],
                          ["ssd", "metal://7", "42"])
         self.assertIn({"key": "gpu", "value": "a100", "effect": "NoSchedule"}, node["spec"]["taints"])
+
+    def test_the_api_of_replicas_and_workers_listens_on_both_families(self):
+        tls = api.tls_of(self.nodes["n1"].data / "admin.kubeconfig")
+        for name, *flags in (["replica"], ["worker", "--worker"]):
+            node = shoald_node.Node(self.folder, name)
+            self.addCleanup(node.end)
+            words = [word.replace(f"127.0.0.1:{node.api_port}", f"0.0.0.0:{node.api_port}") for word in node.command()]
+            node.command = lambda *more: [*words, *more]
+            node.start(*flags, *self.nodes["n1"].join_flags())
+            for host in ("127.0.0.1", "[::1]"):
+                with contextlib.closing(api.Api(f"https://{host}:{node.api_port}", tls)) as client:
+                    node.until(lambda: client.get("/api/v1/namespaces/default"))
+        kubeconfig = f"{self.folder}/ipv6.kubeconfig"
+        with open(kubeconfig, "w") as file:
+            subprocess.run([group.SHOAL, "kubeconfig", "--data-dir", self.nodes["n1"].data, "--server", f"[::1]:{node.api_port}"],
+                           stdout=file, check=True)
+        subprocess.run([KUBECTL, "--kubeconfig", kubeconfig, "get", "nodes"], stdout=subprocess.DEVNULL, check=True)
 
     def test_only_replicas_have_the_label_of_the_control_plane(self):
         self.grow(2, "--simulated-nodes=1")

@@ -46,7 +46,7 @@ Status ApiListeners::install(const tls::KeyPair& certificate, Renewed::Source so
     });
   }
   if (api_server_) return api_server_->set_certificate(certificate, client_ca_pem);
-  serve.address = options_.listen_api.host;
+  serve.address = options_.listen_api.host == "0.0.0.0" ? "::" : options_.listen_api.host;
   serve.port = options_.listen_api.port;
   serve.certificate = certificate;
   serve.client_ca_pem = client_ca_pem;

@@ -14,7 +14,7 @@ constexpr Duration start_check_gap_max = 250ms;
 
 // The buffers of all connections take at most 64 MiB.
 http::ForwarderOptions relay_options(const Endpoint& listen, std::shared_ptr<IoLoop> loop) {
-  return {.address = listen.host,
+  return {.address = listen.host == "0.0.0.0" ? "::" : listen.host,
           .port = listen.port,
           .connect_timeout = 1s,
           .dead_for = 5s,

@@ -1,5 +1,7 @@
 #include "node/identity/credentials.hpp"
 
+#include <arpa/inet.h>
+
 #include <algorithm>
 #include <map>
 #include <sstream>
@@ -48,6 +50,13 @@ Result<std::string> read_user_file(const std::string& path) {
   std::string text = read_file(path);
   if (text.empty()) return Status(Code::not_found, path + ": cannot be read, or is empty");
   return text;
+}
+
+// Such as [2001:db8::1].
+bool is_ipv6_host(const std::string& host) {
+  in6_addr ignored{};
+  return host.starts_with('[') && host.ends_with(']') && host.find('\0') == host.npos &&
+         inet_pton(AF_INET6, host.substr(1, host.size() - 2).c_str(), &ignored) == 1;
 }
 
 // An empty host stands for this node.
@@ -148,12 +157,14 @@ Result<std::string> issue_kubeconfig(const tls::Authority& authority,
                                      int64_t seconds, const std::string& server, WallTime now) {
   if (seconds < 1 || seconds > admin_life_max / std::chrono::seconds(1))
     return Status(Code::bad_request, "the lifetime of a kubeconfig must be between 1s and 365d");
-  const size_t colon = server.find(':');
+  const size_t colon = server.find(':', server.starts_with('[') ? server.find(']') : 0);
   const std::string host = server.substr(0, colon);
   const auto port =
       colon == server.npos ? options.listen_api : parse_endpoint("0.0.0.0" + server.substr(colon));
-  if (!port.ok() || (!server.empty() && !is_host_name(host)))
-    return Status(Code::bad_request, "the server of a kubeconfig must be HOST or HOST:PORT");
+  if (!port.ok() || (!server.empty() && !is_host_name(host) && !is_ipv6_host(host)))
+    return Status(
+        Code::bad_request,
+        "the server of a kubeconfig must be HOST or HOST:PORT, with an IPv6 address in brackets");
   SHOAL_ASSIGN(const auto admin, admin_certificate(authority, now, std::chrono::seconds(seconds)));
   return kubeconfig_for(trusted_pem, admin, options, host, port->port);
 }

@@ -1,4 +1,5 @@
 #include "actors/net/client/forwarder.hpp"
+#include "actors/net/http/server.hpp"
 #include "actors/runtime/services/io_loop.hpp"
 
 #include <algorithm>
@@ -169,18 +170,17 @@ class Forwarder::Impl : public std::enable_shared_from_this<Impl> {
 };
 
 Status Forwarder::Impl::listen() {
+  ServerOptions opened{.address = options_.address, .port = options_.port};
+  SHOAL_TRY(open_port(opened));
+  port_ = opened.port;
+  tcp::endpoint local;
+  auto size = static_cast<socklen_t>(local.capacity());
+  getsockname(opened.listener, local.data(), &size);
   error_code error;
-  tcp::endpoint endpoint(asio::ip::make_address(options_.address, error), options_.port);
-  if (!error) acceptor_.open(endpoint.protocol(), error);
-  if (!error) acceptor_.set_option(tcp::acceptor::reuse_address(true), error);
-  if (!error) acceptor_.bind(endpoint, error);
-  if (!error) acceptor_.listen(asio::socket_base::max_listen_connections, error);
-  if (error) {
-    return Status(Code::unavailable, "listening on " + options_.address + ":" +
-                                         std::to_string(options_.port) + ": " + error.message());
-  }
-  port_ = acceptor_.local_endpoint(error).port();
-  return Status();
+  acceptor_.assign(local.protocol(), opened.listener, error);
+  if (!error) return Status();
+  ::close(opened.listener);
+  return Status(Code::unavailable, "cannot accept connections: " + error.message());
 }
 
 // Returns the backends in their order, with those that refused recently at the end.

@@ -62,6 +62,20 @@ TEST(Forwarder, ends_only_the_connections_to_a_backend_that_was_removed) {
   EXPECT_NE(answer.get().find("ServiceUnavailable"), std::string::npos);
 }
 
+TEST(Forwarder, a_server_for_both_families_sees_the_plain_address_of_an_ipv4_client) {
+  ServerOptions options{.address = "::"};
+  options.plain = true;
+  const auto server = Server::start(
+      options, std::make_shared<FunctionResponder>([](Request&& request, auto exchange) {
+        exchange->respond({200, {}, Bytes::copy(request.remote_address)});
+      }));
+  ASSERT_TRUE(server.ok()) << server.status().to_string();
+  EXPECT_EQ(ask((*server)->port()), "127.0.0.1");
+  auto forwarder = Forwarder::start({.address = "::", .backends = {{"::1", (*server)->port()}}});
+  ASSERT_TRUE(forwarder.ok()) << forwarder.status().to_string();
+  EXPECT_EQ(ask((*forwarder)->port()), "::1");
+}
+
 TEST(Forwarder, closes_a_connection_that_no_backend_accepts) {
   auto forwarder = Forwarder::start({});
   ASSERT_TRUE(forwarder.ok());

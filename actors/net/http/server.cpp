@@ -28,6 +28,12 @@ tcp::endpoint local_end(int socket) {
   return endpoint;
 }
 
+// A socket for both families shows a client of IPv4 as ::ffff:192.0.2.1.
+asio::ip::address unmapped(const asio::ip::address& address) {
+  if (!address.is_v6() || !address.to_v6().is_v4_mapped()) return address;
+  return asio::ip::make_address_v4(asio::ip::v4_mapped, address.to_v6());
+}
+
 // After an exception, the exchange is dropped, which answers with status 500.
 class ContainedResponder final : public Responder {
  public:
@@ -46,9 +52,16 @@ class ContainedResponder final : public Responder {
 Status open_port(ServerOptions& options) {
   if (options.listener < 0) {
     error_code error;
-    const tcp::endpoint endpoint(asio::ip::make_address(options.address, error), options.port);
+    tcp::endpoint endpoint(asio::ip::make_address(options.address, error), options.port);
     if (error) return Status(Code::bad_request, "not an IP address: " + options.address);
-    const int fd = socket(endpoint.protocol().family(), SOCK_STREAM | SOCK_CLOEXEC, 0), yes = 1;
+    const int yes = 1, no = 0;
+    int fd = socket(endpoint.protocol().family(), SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (options.address == "::" && fd >= 0) {
+      setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &no, sizeof no);
+    } else if (options.address == "::") {  // the kernel has no IPv6
+      endpoint = {tcp::v4(), options.port};
+      fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    }
     if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) != 0 ||
         bind(fd, endpoint.data(), endpoint.size()) != 0 || listen(fd, SOMAXCONN) != 0) {
       const std::string why = std::strerror(errno);
@@ -105,7 +118,7 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
   bool accepting_ = false;  // used on the first loop
 
   std::mutex stop_mutex_;  // a second stop() waits for the first
-  std::mutex mutex_;  // guards tls_ and the wait for open connections
+  std::mutex mutex_;       // guards tls_ and the wait for open connections
   std::condition_variable all_closed_;
   std::shared_ptr<const TlsContext> tls_;
   std::shared_ptr<std::atomic<size_t>> incoming_bytes_ = std::make_shared<std::atomic<size_t>>();
@@ -173,7 +186,7 @@ std::shared_ptr<ConnectionContext> Server::Impl::new_context(const Shard& shard,
   context->loop = shard.loop;
   context->responder = responder_;
   context->limits = options_.limits;
-  context->remote_address = peer.address().to_string();
+  context->remote_address = unmapped(peer.address()).to_string();
   context->remote_port = peer.port();
   context->tls = !options_.plain;
   context->server_incoming_bytes = incoming_bytes_;

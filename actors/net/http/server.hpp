@@ -67,7 +67,7 @@ struct ServerOptions {
 };
 
 // Sets `listener` to a new socket for `address` and `port`, unless it is set, and `port` to its
-// port.
+// port. The address "::" accepts IPv4, and also IPv6 if the kernel has it.
 Status open_port(ServerOptions& options);
 
 struct ServerCounters {
