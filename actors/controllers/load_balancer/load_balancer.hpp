@@ -1,7 +1,9 @@
 #pragma once
 // Assigns addresses to Services of type LoadBalancer, from the pool in the ConfigMap
 // kube-system/shoal-load-balancers. An IPAddress object records each assignment. Its name is the
-// address, so two Services cannot get the same one. Pure.
+// address, so two Services get the same one only if they ask to share it (annotations.hpp). The
+// annotation shoal.dev/services of the IPAddress then lists them in the order of their arrival.
+// Pure.
 
 #include <map>
 
@@ -31,6 +33,10 @@ struct LoadBalancerController {
     Result<std::string> wanted = std::string();
     // The status has the address of another Service. A race with a release can leave it there.
     bool shows_lost_address = false;
+    std::string name;  // of the Service, which may have been deleted
+    // The Service can no longer share `assigned` with those that had it earlier.
+    bool must_leave = false;
+    objects::Typed<networking::IPAddress> shared;  // `wanted`, if other Services have it
   };
   static Observed observe(const objects::View& view, const ObjectName& object);
   static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);

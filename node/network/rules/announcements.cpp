@@ -63,6 +63,7 @@ Announcements announced_by(const std::string& node, const objects::View& view,
   const auto live = view.derived<LiveNodes>();
   const auto networks = view.derived<NodeNetworks>();
   const auto assigned = view.derived<controllers::LoadBalancerAddresses>();
+  std::set<uint32_t> placed;  // several Services can share an address
   for (const auto& [id, ip] : assigned->by_service) {
     const auto* entry = services.find(id);
     if (!entry) continue;
@@ -76,7 +77,7 @@ Announcements announced_by(const std::string& node, const objects::View& view,
       const auto& serving = ready.empty() ? draining : ready;
       std::erase_if(candidates, [&](const auto& name) { return !serving.contains(name); });
     }
-    if (candidates.empty()) continue;
+    if (candidates.empty() || !placed.insert(ip).second) continue;
     networks->keep_attached(ip, candidates);
     candidates = cluster::prefer_unstalled(std::move(candidates), live->members);
     const NodeName owner = cluster::host_of(print_ipv4(ip), candidates);
