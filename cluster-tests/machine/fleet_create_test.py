@@ -252,6 +252,16 @@ class InitJoinReset(BareMachines):
             self.b.run(line)
         self.assertEqual(len(json.loads(self.a.run("shoal status -o json"))["nodes"]), 2)
 
+    def test_a_witness_needs_only_its_token(self):
+        self.fleet.shoal("create", "root@a", "root@b")
+        self.install(self.c)
+        line = "shoal join a --token " + self.a.run("shoal token create --role witness")
+        for _ in range(2):
+            self.assertIn("the witness c is ready", self.c.run(line))
+        until("the witness votes", lambda: "witnesses c" in self.a.run("shoal raft status"))
+        self.b.power_off()
+        until("a write succeeds", lambda: self.a.attempt("shoal token create").returncode == 0)
+
     def test_a_node_whose_data_is_not_mounted(self):
         self.fleet.shoal("create", "root@a", "root@b")
         self.b.run("systemctl stop shoal; mv /var/lib/shoal /var/lib/unmounted")

@@ -30,13 +30,15 @@ Result<std::string> own_name() {
   return cluster.own_node();
 }
 
-// A worker has no credentials for the API, so it answers from its own state.
-Status check_ready(bool& worker) {
+// A worker and a witness have no credentials for the API, so they answer from their own state.
+Status check_ready(bool witness, bool& worker) {
   SHOAL_ASSIGN(auto link, link_to_node(of_own_node()));
   // An older shoald does not know the request, and is no worker.
   const auto own = cluster::ask_node(*link, cluster::GetReadiness{}, request_timeout);
   worker = own.ok() && own->worker;
-  if (worker) return own->problem.empty() ? Status() : Status(Code::unavailable, own->problem);
+  if (witness) SHOAL_TRY(own);
+  if (worker || witness)
+    return own->problem.empty() ? Status() : Status(Code::unavailable, own->problem);
   SHOAL_ASSIGN(const auto name, own_name());
   SHOAL_ASSIGN(auto session, ApiSession::open(of_own_node()));
   session.set_timeout(request_timeout);
@@ -107,10 +109,10 @@ Result<bool> enter(install::OwnMachine& machine, install::Entry entry, const Arg
   entry.skip_checks = arguments.has("skip-checks");
   bool worker = false;
   SHOAL_TRY(machine.enter(entry, [&] {
-    const Status ready = check_ready(worker);
+    const Status ready = check_ready(install::is_witness(machine.settings()), worker);
     return ready.ok() ? ready : Status(Code::unavailable, ready.message());
   }));
-  if (!worker)
+  if (!worker && !install::is_witness(machine.settings()))
     SHOAL_TRY(install::retry(write_patience, [&] { return write_objects(arguments, wishes); }));
   return worker;
 }
@@ -208,6 +210,7 @@ Status read_join_token(const Arguments& arguments, install::Entry& entry) {
   if (!token.ok()) return {Code::bad_request, token.status().message()};
   entry.token = cluster::print_token(*token);
   entry.cluster = token->cluster;
+  if (token->for_witness) entry.settings.push_back({"witness", "true"});
   return {};
 }
 
@@ -227,11 +230,13 @@ Status run_join(const Arguments& arguments) {
   SHOAL_ASSIGN(entry.join_address, reachable_member(arguments.words().front()));
   SHOAL_ASSIGN(const bool worker, enter(*machine, entry, arguments, {}));
   SHOAL_ASSIGN(const auto name, own_name());
-  print(arguments.json() ? json::print(json::Members{
-                               {"cluster", entry.cluster}, {"node", name}, {"worker", worker}}) +
-                               "\n"
-                         : fmt::format("the {} {} is ready in the cluster {:.8}\n",
-                                       worker ? "worker" : "node", name, entry.cluster));
+  const bool witness = install::is_witness(machine->settings());
+  const json::Value all(json::Members{
+      {"cluster", entry.cluster}, {"node", name}, {"worker", worker}, {"witness", witness}});
+  const char* role = worker ? "worker" : witness ? "witness" : "node";
+  print(arguments.json()
+            ? json::print(all) + "\n"
+            : fmt::format("the {} {} is ready in the cluster {:.8}\n", role, name, entry.cluster));
   return {};
 }
 
@@ -240,7 +245,7 @@ std::vector<Option> with_own_options(std::vector<Option> own) {
       own.end(),
       {{"advertise", "IP", "the address at which other nodes reach this one (default: chosen)"},
        {"node-name", "NAME", "the name of the node (default: the host name)"},
-       {"reached-as", "USER@HOST", "how `shoal upgrade apply` logs in here (not for workers)"}});
+       {"reached-as", "USER@HOST", "how `shoal upgrade apply` logs in here (only for replicas)"}});
   return own;
 }
 
@@ -271,7 +276,8 @@ Command join_command() {
       "line, with the settings that all nodes must share. The command checks the machine, starts\n"
       "the service, and waits until the node is ready. After any failure, repeat it.\n"
       "A machine that is a node already needs no token.\n"
-      "With a token of `shoal token create --role worker`, the machine becomes a worker.\n\n"
+      "The token decides whether the machine becomes a replica, a worker or a witness; see\n"
+      "`shoal token --help`.\n\n"
       "  shoal join 10.0.0.1:7443 --token shoal-join-1.0d089c44...\n",
       with_node_options(with_own_options(
           {{"token", "TOKEN", "a join token; other users of this machine can see it"},

@@ -41,14 +41,10 @@ Status run_token_create(const Arguments& arguments) {
     return {};
   }
   print_secret(made.token + "\n");
-  const std::string command =
-      role == "witness"
-          ? fmt::format("shoald --witness --join {} --token-file FILE --advertise ITS-ADDRESS",
-                        made.join)
-          : fmt::format("shoal join {} --token-file FILE", made.join);
   say(fmt::format(
-      "token {} is valid until {}. On the new machine, save it in a private FILE and run:\n  {}",
-      made.listed.id, expiry_of(made.listed), command));
+      "token {} is valid until {}. On the new machine, save it in a private FILE and run:\n"
+      "  shoal join {} --token-file FILE",
+      made.listed.id, expiry_of(made.listed), made.join));
   return {};
 }
 

@@ -132,6 +132,7 @@ bool OwnMachine::has_traces() const {
 Result<Settings> OwnMachine::settings_of_new_node(const Entry& entry, const Survey& survey) {
   Settings added = entry.settings;
   SHOAL_TRY(add_name_and_address(survey, entry, added));
+  if (is_witness(added)) added.push_back({"manage-network", "false"});
   const bool founds = entry.join_address.empty();
   Settings all = settings_in(with_settings(read_file(config_file), added));
   if (!exists(setup_folder)) SHOAL_TRY(check_own_folders(all));
@@ -174,7 +175,8 @@ Status OwnMachine::start(const Settings& added, const Entry& entry,
                          const std::function<Status()>& is_ready) {
   SHOAL_TRY(remember_original_state());
   std::string file = with_settings(without_entry_settings(read_file(config_file)), added);
-  if (value_of(settings_in(file), "runtime", "cri") == "cri") {
+  const Settings all = settings_in(file);
+  if (value_of(all, "runtime", "cri") == "cri" && !is_witness(all)) {
     SHOAL_ASSIGN(const bool systemd_cgroups, prepare_containerd(say_));
     if (systemd_cgroups) file = with_settings(file, {{"cgroup-driver", "systemd"}});
   }

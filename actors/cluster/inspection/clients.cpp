@@ -13,7 +13,8 @@ namespace shoal::cluster {
 namespace {
 
 std::string why_not_ready(const ClusterContext& cluster) {
-  if (cluster.witness()) return "a witness has no Node";
+  if (cluster.witness())  // it has no Node
+    return cluster.linked_replicas().empty() ? "it is connected to no replica" : "";
   const objects::View view(cluster.snapshot(), std::make_shared<objects::Cache>());
   if (const auto node = view.get<core::Node>("", cluster.name()))
     for (const auto& condition : node->status.conditions)

@@ -26,7 +26,8 @@ Result<NewToken> new_token(const ClusterContext& cluster, Duration lifetime, Joi
   if (valid_tokens(state, validity).size() >= join_tokens_max)
     return Status(Code::conflict, "there are too many join tokens; use `shoal token revoke`");
   const JoinToken token{cluster.setup.identity.secrets.cluster, tls::random_token(token_id_length),
-                        tls::random_token(token_secret_length), validity.issuer};
+                        tls::random_token(token_secret_length), validity.issuer,
+                        role == JoinRole::witness};
   return NewToken{token,
                   {sha256_hex(token.secret), validity.now + lifetime, validity.issuer, role}};
 }

@@ -11,6 +11,7 @@ namespace shoal::cluster {
 namespace {
 
 constexpr std::string_view token_head = "shoal-join-1";
+constexpr std::string_view witness_ending = ".witness";
 constexpr size_t issuer_digits = 64;
 constexpr std::string_view join_role_names[] = {"node", "worker", "witness"};
 
@@ -54,21 +55,23 @@ std::optional<JoinRole> parse_join_role(std::string_view name) {
 std::string print_token(const JoinToken& token) {
   std::string out(token_head);
   for (const auto& part : {token.cluster, token.id, token.secret, token.issuer}) out += "." + part;
+  if (token.for_witness) out += witness_ending;
   return out;
 }
 
 Result<JoinToken> parse_token(std::string_view text) {
   const Status malformed(Code::bad_request,
                          "this is not a join token of shoal; `shoal token create` prints one");
-  constexpr std::string_view blanks = " \t\r\n";
-  size_t first = text.find_first_not_of(blanks);
-  if (first == text.npos || text.size() > join_token_max) return malformed;
-  const auto parts = split_at(text.substr(first, text.find_last_not_of(blanks) - first + 1), '.');
+  if (text.size() > join_token_max) return malformed;
+  text = trim(text);
+  const bool for_witness = text.ends_with(witness_ending);
+  if (for_witness) text.remove_suffix(witness_ending.size());
+  const auto parts = split_at(text, '.');
   if (parts.size() != 5 || parts[0] != token_head || parts[4].size() != issuer_digits ||
       !std::all_of(parts.begin() + 1, parts.end(), is_word))
     return malformed;
   return JoinToken{std::string(parts[1]), std::string(parts[2]), std::string(parts[3]),
-                   std::string(parts[4])};
+                   std::string(parts[4]), for_witness};
 }
 
 std::string token_key(std::string_view id) {

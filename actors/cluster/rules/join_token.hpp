@@ -31,6 +31,8 @@ struct JoinToken {
   std::string id;
   std::string secret;
   std::string issuer;
+  // The text ends with ".witness", which tells `shoal join` what to set up. It grants nothing.
+  bool for_witness = false;
   bool operator==(const JoinToken&) const = default;
 };
 std::string print_token(const JoinToken& token);

@@ -151,6 +151,9 @@ TEST(Join, a_token_survives_a_round_trip_and_garbage_is_refused) {
   for (size_t cut = 0; cut < text.size(); ++cut)
     EXPECT_FALSE(parse_token(text.substr(0, cut)).ok()) << cut;
   EXPECT_FALSE(parse_token(text + "0").ok());
+  token.for_witness = true;
+  EXPECT_EQ(print_token(token), text + ".witness");
+  EXPECT_EQ(*parse_token(text + ".witness\n"), token);
 }
 
 TEST(NodeMessages, a_large_transaction_gets_its_own_message) {

@@ -206,7 +206,7 @@ Result<Examination> examine(const node::Options& options, bool is_running,
   for (const auto& each : used) result.networks.push_back(each.range);
   Findings& findings = result.findings;
   findings = check_programs(options);
-  findings.push_back(check_memory(options));
+  if (!options.witness) findings.push_back(check_memory(options));
   findings.push_back(find_address(options, peers, cards, result));
   if (!is_running) append(findings, check_ports(options));
   if (options.manage_network) {

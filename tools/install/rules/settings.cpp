@@ -71,6 +71,10 @@ std::string value_of(const Settings& settings, std::string_view name, std::strin
   return std::string(otherwise);
 }
 
+bool is_witness(const Settings& settings) {
+  return value_of(settings, "witness") == "true";
+}
+
 Settings shared_settings(const Settings& settings) {
   Settings shared;
   for (const auto& setting : settings)

@@ -21,6 +21,7 @@ Result<Setting> parse_setting(std::string_view text);
 Settings settings_in(std::string_view file);
 std::string value_of(const Settings& settings, std::string_view name,
                      std::string_view otherwise = "");
+bool is_witness(const Settings& settings);
 // Returns those that all nodes of a cluster must have in common.
 Settings shared_settings(const Settings& settings);
 
