@@ -303,6 +303,30 @@ class InitJoinReset(BareMachines):
         self.assertEqual(self.a.run("""dpkg --purge shoal > /dev/null; grep shoal /etc/passwd /etc/group || true
                                        find / -xdev -iname '*shoal*'"""), "")
 
+    def test_going_back_to_a_backup_keeps_pods_volumes_and_roles(self):
+        self.fleet.create("--workers", 1)
+        self.fleet.shoal("deploy", self.fleet.busybox_archive("app:1", PAGE), "--host", "app.example.com", "--port", 8080)
+        self.start_pod_with_volume_and_host_port()
+        self.fleet.shoal("backup", "now")
+        backup = self.b.run("ls -t /var/lib/shoal/backups | head -1")
+        self.fleet.kubectl("exec", "busy", "--", "sh", "-c", "echo later > /tmp/file")
+        self.fleet.kubectl("create", "configmap", "later")
+        machines = "root@b", "root@c", "root@a"  # in the order of joining, c and a would swap their pod ranges
+
+        def facts():
+            return (self.fleet.kubectl("get", "nodes", "-o", "jsonpath={.items[*].spec.podCIDR}"),
+                    self.fleet.kubectl("get", "pod/busy", "-o", "jsonpath={.status.podIP} {..restartCount}"))
+        before = facts()
+        self.assert_fails(self.fleet.try_shoal("create", *machines, "--from-backup", "missing"), "No machine was changed")
+        self.assert_fails(self.fleet.try_shoal("create", *machines[:2], "--from-backup", backup), "the node a is not named")
+        self.fleet.shoal("create", *machines, "--from-backup", backup)
+        self.fleet.wait_ready()
+        self.assert_cluster()
+        self.assertNotIn("later", self.fleet.kubectl("get", "configmaps"))
+        until("the pod is back", facts, before.__eq__)
+        self.assertEqual(self.fleet.kubectl("exec", "busy", "--", "cat", "/tmp/file").strip(), "later")
+        self.assertNotIn("data.key", self.c.run("ls /var/lib/shoal/identity"))
+
     def start_pod_with_volume_and_host_port(self):
         image = self.fleet.kubectl("get", "deployment", "-o", "jsonpath={.items[0].spec.template.spec.containers[0].image}")
         claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Mi"}}}

@@ -243,6 +243,29 @@ class Snapshot(group.Group):
         self.assertEqual(0, shoal("snapshot", "save", file, "--data-dir", self.nodes["n2"].data).returncode)
         self.assertEqual(0, shoal("snapshot", "verify", file).returncode)
 
+    def test_former_members_return_to_a_restored_cluster_with_their_pod_ranges(self):
+        """These are the steps of `shoal create --from-backup`."""
+        def ranges():
+            return {node["metadata"]["name"]: node["spec"].get("podCIDR") for node in self.link("n1").get("/api/v1/nodes")["items"]}
+
+        def must(*words):
+            done = shoal(*words)
+            self.assertEqual(done.returncode, 0, done.stderr)
+        self.grow(3)
+        self.until("all nodes have a range", lambda: len(set(ranges().values()) - {None}) == 3)
+        before, first, backup = ranges(), self.nodes["n1"], f"{self.folder}/backup"
+        must("snapshot", "save", backup, "--data-dir", first.data)
+        for node in self.nodes.values():
+            node.end()
+            for part in ("log", "state"):
+                shutil.rmtree(node.data / part)
+        must("backup", "restore", backup, "--data-dir", first.data)
+        self.start("n1").ready()
+        for name in ("n3", "n2"):
+            self.start(name, *first.join_flags()).ready()
+        self.until("all nodes vote", lambda: self.voters() == ["n1", "n2", "n3"])
+        self.until("the nodes have their ranges", lambda: ranges() == before)
+
 
 if __name__ == "__main__":
     group.main()

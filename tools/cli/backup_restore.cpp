@@ -178,7 +178,8 @@ Command backup_restore_verb() {
           "Run it on a machine that has no node. From a folder or a bucket, it takes the newest\n"
           "good backup. It checks the file, the key and the free space first, and changes nothing\n"
           "if it refuses. Then start the node with `shoal init`, and join the other machines.\n"
-          "A bucket needs $AWS_ACCESS_KEY_ID and $AWS_SECRET_ACCESS_KEY.\n\n"
+          "A bucket needs $AWS_ACCESS_KEY_ID and $AWS_SECRET_ACCESS_KEY.\n"
+          "To go back to a backup on the same machines, use `shoal create --from-backup`.\n\n"
           "  shoal backup restore s3://backups/prod --recovery-key recovery.key\n",
           with_s3_options({{"recovery-key", "KEY", "the file that `shoal backup key` has printed"},
                            {"data-dir", "DIR", "the data directory to fill"},

@@ -33,6 +33,22 @@ Status read_settings(const Arguments& arguments, install::CreateRequest& request
   return {};
 }
 
+Status read_backup_options(const Arguments& arguments, install::CreateRequest& request) {
+  request.backup = arguments.get("from-backup");
+  if (request.backup.empty() && (arguments.has("from-backup") || arguments.has("recovery-key")))
+    return {Code::bad_request, "name a backup with --from-backup"};
+  if (request.backup.empty()) return {};
+  if (request.add || request.workers > 0 || !request.package.empty() ||
+      !request.init_words.empty() || !request.cluster_settings.empty() ||
+      !request.node_settings.empty())
+    return {Code::bad_request,
+            "with --from-backup, the machines keep their roles and settings; omit the options "
+            "for new nodes and clusters"};
+  if (!arguments.has("recovery-key")) return {};
+  SHOAL_ASSIGN(request.recovery_key, read_file_or_input(arguments.get("recovery-key")));
+  return {};
+}
+
 Result<install::CreateRequest> request_of(const Arguments& arguments) {
   install::CreateRequest request;
   request.destinations = arguments.words();
@@ -57,6 +73,7 @@ Result<install::CreateRequest> request_of(const Arguments& arguments) {
   request.workers = static_cast<size_t>(workers);
   request.add = arguments.has("add");
   request.skip_checks = arguments.has("skip-checks");
+  SHOAL_TRY(read_backup_options(arguments, request));
   return request;
 }
 
@@ -110,11 +127,14 @@ Command create_command() {
       "root, or as a user who may use sudo without a password.\n"
       "The command checks all machines before it changes any. Then it installs the package,\n"
       "starts the nodes, and adds a context to your kubeconfig, which becomes the current one.\n"
-      "After any failure or interruption, repeat it. To add machines, repeat it with them.\n\n"
+      "After any failure or interruption, repeat it. To add machines, repeat it with them.\n"
+      "With --from-backup, it takes an existing cluster back to a backup of the first machine.\n"
+      "All later changes of objects are lost. Volumes stay as they are.\n\n"
       "  shoal create root@a root@b root@c --api-address 10.0.0.100\n"
       "  shoal create root@a root@b root@c --api-address k8s.example.com \\\n"
       "      --acme-email admin@example.com\n"
-      "  shoal create root@a root@d --add        d joins the cluster of a\n",
+      "  shoal create root@a root@d --add        d joins the cluster of a\n"
+      "  shoal create root@a root@b root@c --from-backup NAME\n",
       with_ssh_options(with_new_cluster_options(
           {{"package", "FILE",
             "the package (default: shoal.deb near this program or in this folder, or else the "
@@ -122,6 +142,9 @@ Command create_command() {
            {"kubeconfig", "FILE", "write to this file (default: $KUBECONFIG or ~/.kube/config)"},
            {"network", "RANGE", "the network between the nodes (default: one that they share)"},
            {"workers", "K", "the last K machines join as workers, which get no keys", "0"},
+           {"from-backup", "NAME",
+            "go back to this backup of `shoal backup list`, or to a path on the first machine"},
+           {"recovery-key", "FILE", "for a backup from a bucket, or from before a key rotation"},
            {"add", "", "join the first machine's cluster although it has other nodes, too"}})),
       run_create};
 }

@@ -5,12 +5,14 @@
 
 #include <algorithm>
 #include <atomic>
+#include <map>
 
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/text.hpp"
 #include "tools/install/doctor_report.hpp"
 #include "tools/install/hand_over.hpp"
 #include "tools/install/package_source.hpp"
+#include "tools/install/restoration.hpp"
 #include "tools/install/rules/machine_checks.hpp"
 #include "tools/install/user_kubeconfig.hpp"
 
@@ -93,6 +95,7 @@ class Creation {
     SHOAL_TRY(survey());
     SHOAL_TRY(check_machines(surveys_, request_.add));
     SHOAL_TRY(check_cluster_options());
+    if (restores()) SHOAL_TRY(check_restoration(*machines_.front(), surveys_, request_));
     // A minimal system gets the program `ip` with the package.
     if (std::ranges::none_of(surveys_, [](auto& each) { return each.addresses.empty(); }))
       SHOAL_TRY(plan_network());
@@ -103,7 +106,7 @@ class Creation {
   }
 
   Status build() {
-    SHOAL_TRY(in_parallel([&](size_t i) { return install(i); }));
+    SHOAL_TRY(restores() ? restore() : in_parallel([&](size_t i) { return install(i); }));
     if (addresses_.empty()) {
       SHOAL_TRY(survey());
       SHOAL_TRY(plan_network());
@@ -111,6 +114,7 @@ class Creation {
     SHOAL_TRY(examine());
     SHOAL_TRY(start_nodes());
     SHOAL_TRY(wait_for_votes());
+    if (restores()) SHOAL_TRY(finish_restoration(*machines_.front()));
     return hand_over(*machines_.front(), request_, say_, cluster_);
   }
 
@@ -120,6 +124,7 @@ class Creation {
   std::string about(size_t i, const std::string& text) const {
     return request_.destinations[i] + ": " + text;
   }
+  bool restores() const { return !request_.backup.empty(); }
   bool is_new(size_t i) const { return surveys_[i].cluster.empty(); }
   // A node that was restored from a backup is neither new nor configured.
   bool is_configured(size_t i) const { return !is_new(i) && !surveys_[i].advertise.empty(); }
@@ -197,6 +202,15 @@ class Creation {
                                package_->release, surveys_[i].release));
   }
 
+  // No old log may remain when the new cluster starts, or a majority could continue the old one.
+  Status restore() {
+    SHOAL_ASSIGN(former_roles_, former_roles(*machines_.front(), surveys_));
+    say_("stopping the nodes; their old logs and states stay in DATA/before-restore-TIME");
+    SHOAL_TRY(in_parallel([&](size_t i) { return set_state_aside(*machines_[i]); }));
+    say_(about(0, "restoring " + request_.backup));
+    return restore_first_node(*machines_.front(), request_);
+  }
+
   Result<DoctorReport> ask_doctor(size_t i) {
     Settings settings = settings_;
     settings.insert(settings.end(), request_.node_settings.begin(), request_.node_settings.end());
@@ -271,14 +285,15 @@ class Creation {
     init.insert(init.end(), request_.init_words.begin(), request_.init_words.end());
     SHOAL_ASSIGN(const auto founded, start_node(0, init, settings_, request_.init_input));
     cluster_.id = json::text_at(founded, "cluster");
-    json::Value for_workers;
-    const Status joined = join_nodes(founded, for_workers);
-    for (const auto& id : {json::text_at(founded, "tokenId"), json::text_at(for_workers, "id")})
-      if (!id.empty()) (void)machines_.front()->run(shell_line({"shoal", "token", "revoke", id}));
+    tokens_[TokenRole::node] = {json::text_at(founded, "tokenId"), json::text_at(founded, "token")};
+    const Status joined = join_nodes(founded);
+    for (const auto& [role, token] : tokens_)
+      (void)machines_.front()->run(shell_line({"shoal", "token", "revoke", token.id}));
     return joined;
   }
 
   Result<std::vector<TokenRole>> choose_tokens() {
+    if (restores()) return former_roles_;
     std::vector<TokenRole> roles(machines_.size(), TokenRole::none);
     if (std::all_of(surveys_.begin() + 1, surveys_.end(),
                     [](auto& each) { return !each.cluster.empty(); }))
@@ -297,35 +312,42 @@ class Creation {
     return roles;
   }
 
-  // `founded` has a token for nodes. `for_workers` receives another token when one is needed.
-  Status join_nodes(const json::Value& founded, json::Value& for_workers) {
+  Result<std::string> token_for(TokenRole role) {
+    if (!tokens_.contains(role)) {
+      SHOAL_ASSIGN(const auto printed, machines_.front()->run(fmt::format(
+                                           "shoal token create --role {} --ttl 1h -o json",
+                                           role == TokenRole::witness ? "witness" : "worker")));
+      SHOAL_ASSIGN(const auto made, json::parse(printed));
+      tokens_[role] = {json::text_at(made, "id"), json::text_at(made, "token")};
+    }
+    return tokens_[role].text;
+  }
+
+  Status join_nodes(const json::Value& founded) {
     Settings shared;
     for (const auto& text : json::list_at(founded, "settings")) {
       SHOAL_ASSIGN(shared.emplace_back(), parse_setting(text.text_or_empty()));
     }
     SHOAL_ASSIGN(const auto roles, choose_tokens());
     for (size_t i = 1; i < machines_.size(); ++i) {
-      if (roles[i] == TokenRole::worker && for_workers.is_null()) {
-        SHOAL_ASSIGN(const auto made,
-                     machines_.front()->run("shoal token create --role worker --ttl 1h -o json"));
-        SHOAL_ASSIGN(for_workers, json::parse(made));
-      }
       std::vector<std::string> join = {"shoal", "join", json::text_at(founded, "join")};
       std::string token;
       if (roles[i] != TokenRole::none) {
         say_(about(i, "joining"));
         join.push_back("--token-file=-");
-        token = json::text_at(roles[i] == TokenRole::node ? founded : for_workers, "token");
+        SHOAL_ASSIGN(token, token_for(roles[i]));
       }
       SHOAL_ASSIGN(const auto joined, start_node(i, join, is_new(i) ? shared : Settings(), token));
       cluster_.nodes.back().worker = json::at(joined, "worker") == json::Value(true);
+      cluster_.nodes.back().witness = json::at(joined, "witness") == json::Value(true);
     }
     return {};
   }
 
   // Until then, the loss of the first machine would stop the cluster.
   Status wait_for_votes() {
-    if (std::ranges::count(cluster_.nodes, false, &CreatedNode::worker) < 3) return {};
+    const auto has_replica = [](const CreatedNode& node) { return !node.worker && !node.witness; };
+    if (std::ranges::count_if(cluster_.nodes, has_replica) < 3) return {};
     return retry(votes_patience, [&]() -> Status {
       SHOAL_ASSIGN(const auto status, machines_.front()->attempt("shoal status -o json"));
       const json::Value tree = json::parse_or_null(status.out);
@@ -346,6 +368,11 @@ class Creation {
   std::vector<std::unique_ptr<remote::Machine>> machines_;
   std::vector<Survey> surveys_;
   std::vector<std::string> addresses_;
+  std::vector<TokenRole> former_roles_;  // only if restores()
+  struct Token {
+    std::string id, text;
+  };
+  std::map<TokenRole, Token> tokens_;  // revoked at the end
   CreatedCluster cluster_;
 };
 

@@ -21,13 +21,16 @@ struct CreateRequest {
   std::vector<std::string> init_words;  // further arguments of `shoal init`
   std::string init_input;
   size_t workers = 0;  // the last destinations, which get a token for workers
+  // Takes an existing cluster back to this backup of the first machine: a name or an absolute path.
+  std::string backup;
+  std::string recovery_key;  // PEM; may be empty
   bool add = false;
   bool skip_checks = false;
 };
 
 struct CreatedNode {
   std::string name, address, destination;
-  bool worker = false;
+  bool worker = false, witness = false;
 };
 
 struct CreatedCluster {

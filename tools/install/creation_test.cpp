@@ -27,6 +27,11 @@ case $last in
   *'shoal init'*) echo '{"join":"10.0.0.97:7443","token":"node","tokenId":"1"}' ;;
   *'shoal status'*) cat status ;;
   *'token create --role worker'*) echo '{"token":"worker","id":"2"}' ;;
+  *'token create --role witness'*) echo '{"token":"witness","id":"3"}' ;;
+  *'backup restore'*'PWD/restore-trial'*) ! grep shoal: refusal >&2 ;;
+  *'backup restore'*) printf 'restore ' >> steps ;;
+  *'cp identity/members'*) base64 -w 0 members ;;
+  *before-restore*) printf 'stop ' >> steps ;;
   *'token revoke'*) printf 'revoke ' >> steps ;;
   *'shoal join'*) printf '%s ' "$host=$(cat)" >> steps; echo '{"worker":true}' ;;
   *'shoal kubeconfig'*) printf done >> steps; exit 1 ;;
@@ -126,6 +131,28 @@ TEST_F(CreationTest, an_interrupted_join_is_repeated) {
   set_machine('b', "key=yes");
   set_machine('c', "key=yes");
   EXPECT_EQ(create("abc", 1), "b=worker c=worker revoke revoke done") << error;
+}
+
+TEST_F(CreationTest, after_a_restore_the_first_machine_decides_who_gets_keys) {
+  set_cluster("aLeader bVoter cWorker dWitness");
+  set_machine('a', "cluster=1\nadvertise=10.0.0.97\nmember=b\nmember=c\nmember=d");
+  cluster::Members members;
+  for (const std::string name : {"a", "b", "d"})
+    members[name] = {.name = name, .id = MemberId{1}, .pin = std::string(cluster::pin_bytes, 'p')};
+  members["d"].witness = true;
+  write("members", cluster::encode(members).view());
+  request.backup = "yesterday";
+  EXPECT_EQ(create("abcd"),
+            "stop stop stop stop restore b=node c=worker d=witness revoke revoke revoke done")
+      << error;
+
+  EXPECT_EQ(create("abd"), "");
+  EXPECT_TRUE(error_has("the node c is not named")) << error;
+  EXPECT_EQ(create("abcde"), "");
+  EXPECT_TRUE(error_has("e: it is no node")) << error;
+  write("refusal", "shoal: the file is damaged");
+  EXPECT_EQ(create("abcd"), "");
+  EXPECT_TRUE(error_has("damaged") && error_has("No machine was changed")) << error;
 }
 
 TEST_F(CreationTest, add_founds_no_cluster) {

@@ -146,8 +146,7 @@ Result<Settings> OwnMachine::settings_of_new_node(const Entry& entry, const Surv
   const size_t given = all.size();
   if (founds) SHOAL_TRY(add_free_ranges(report.networks, all));
   added.insert(added.end(), all.begin() + given, all.end());
-  added.push_back(founds ? Setting{"init", "true"} : Setting{"join", entry.join_address});
-  if (!founds) added.push_back({"token-file", token_file});
+  if (founds) added.push_back({"init", "true"});
   return added;
 }
 
@@ -204,8 +203,11 @@ Status OwnMachine::enter(const Entry& entry, const std::function<Status()>& is_r
   if (entry.api_address && !entry.skip_checks)
     SHOAL_TRY(check_api_address({&survey, 1}, *entry.api_address));
   const bool is_new = cluster().empty();
-  SHOAL_ASSIGN(const auto added,
+  SHOAL_ASSIGN(auto added,
                is_new ? settings_of_new_node(entry, survey) : settings_of_member(entry, survey));
+  // A member uses the token only if it has lost its log.
+  if (is_new ? !entry.join_address.empty() : !entry.token.empty())
+    added.insert(added.end(), {{"join", entry.join_address}, {"token-file", token_file}});
   if (is_new)
     say_(fmt::format("starting the node {} at {}", survey.name(), value_of(added, "advertise")));
   const std::string before = read_file(config_file);

@@ -170,11 +170,18 @@ Status enter_by_answer(const EntryOptions& options, const Files& files, const Jo
 }
 
 Status enter_by_token(const EntryOptions& options, const Files& files, const NodeKey& key,
-                      const JoinToken& token, const Clock& clock) {
-  SHOAL_ASSIGN(
-      auto answer,
-      ask_to_join({options.self, token, {{options.join, {}}}, options.timeout}, key, clock));
-  return enter_by_answer(options, files, token, answer);
+                      const JoinToken& token, const Members& known, const Clock& clock) {
+  JoinOptions asking{options.self, token, {{options.join, {}}}, options.timeout};
+  // After a restore, the pods of a former member still run, so it prefers their addresses.
+  const auto* former = options.self.pod_cidr.empty() ? find_pin(known, key.pin) : nullptr;
+  if (former) asking.self.pod_cidr = former->pod_cidr;
+  auto answer = ask_to_join(asking, key, clock);
+  if (former && answer.status().code() == Code::conflict) {
+    asking.self.pod_cidr.clear();
+    answer = ask_to_join(asking, key, clock);
+  }
+  SHOAL_TRY(answer);
+  return enter_by_answer(options, files, token, *answer);
 }
 
 bool awaits_keys(const EntryOptions& options, const Files& files, const Members& known) {
@@ -272,11 +279,17 @@ Status enter(const EntryOptions& options, const Files& files, const NodeKey& key
   if (cluster && registered(options, files, known) && !moved && !awaits_keys(options, files, known))
     return {};
   const bool others = others_in_group(options.data_dir, options.self.name) > 0;
+  if (cluster && others && token) {
+    // After a restore, rejoin() would wait for old members that have not returned yet.
+    EntryOptions once = options;
+    once.timeout = {};
+    if (enter_by_token(once, files, key, *token, known, clock).ok()) return {};
+  }
   if (cluster && others) {
     auto back = rejoin(options, files, key, *cluster, known, clock);
     if (back.ok() || !token) return back;
   }
-  if (token) return enter_by_token(options, files, key, *token, clock);
+  if (token) return enter_by_token(options, files, key, *token, known, clock);
   SHOAL_TRY(options.token_problem);
   if (options.self.witness) return {Code::invalid, "a witness needs --join and --token-file"};
   if (cluster)

@@ -34,7 +34,7 @@ struct ListedMember {
   uint32_t address = 0;
   bool says_worker = false;  // each node reports its own role, so false proves nothing
 };
-enum class TokenRole { none, worker, node };
+enum class TokenRole { none, worker, witness, node };
 // Chooses the join token of a machine. A token for nodes opens all keys, so no member gets one,
 // whatever its survey says. `resolved` are the addresses of the name that ssh has connected to.
 Result<TokenRole> choose_token(const Survey& machine, bool as_worker,
