@@ -2,6 +2,7 @@
 
     node_flags_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
+import contextlib
 import os
 import socket
 import ssl
@@ -61,6 +62,31 @@ class NodeFlagsTest(group.Group):
         self.assertEqual([node["metadata"]["labels"]["disk"], node["spec"]["providerID"], node["status"]["allocatable"]["pods"]],
                          ["ssd", "metal://7", "42"])
         self.assertIn({"key": "gpu", "value": "a100", "effect": "NoSchedule"}, node["spec"]["taints"])
+
+    def test_the_api_of_replicas_and_workers_listens_on_both_families(self):
+        tls = api.tls_of(self.nodes["n1"].data / "admin.kubeconfig")
+        for name, *flags in (["replica"], ["worker", "--worker"]):
+            node = shoald_node.Node(self.folder, name)
+            self.addCleanup(node.end)
+            words = [word.replace(f"127.0.0.1:{node.api_port}", f"0.0.0.0:{node.api_port}") for word in node.command()]
+            node.command = lambda *more: [*words, *more]
+            node.start(*flags, *self.nodes["n1"].join_flags())
+            for host in ("127.0.0.1", "[::1]"):
+                with contextlib.closing(api.Api(f"https://{host}:{node.api_port}", tls)) as client:
+                    node.until(lambda: client.get("/api/v1/namespaces/default"))
+        kubeconfig = f"{self.folder}/ipv6.kubeconfig"
+        with open(kubeconfig, "w") as file:
+            subprocess.run([group.SHOAL, "kubeconfig", "--data-dir", self.nodes["n1"].data, "--server", f"[::1]:{node.api_port}"],
+                           stdout=file, check=True)
+        subprocess.run([KUBECTL, "--kubeconfig", kubeconfig, "get", "nodes"], stdout=subprocess.DEVNULL, check=True)
+
+    def test_only_replicas_have_the_label_of_the_control_plane(self):
+        self.grow(2, "--simulated-nodes=1")
+        self.start("worker", "--worker", *self.nodes["n1"].join_flags())
+        until("all nodes are registered", lambda: len(self.client.get("/api/v1/nodes")["items"]) == 4)
+        labelled = self.client.get("/api/v1/nodes?labelSelector=node-role.kubernetes.io/control-plane")["items"]
+        self.assertEqual([node["metadata"]["name"] for node in labelled], ["n1", "n2"])
+        self.assertNotIn("control-plane", str([node["spec"] for node in labelled]))
 
     def test_a_node_that_joins_has_a_certificate_for_the_cluster_ip_of_the_api(self):
         founder = self.start("founder", "--init", "--service-cluster-ip-range=10.50.0.0/16")

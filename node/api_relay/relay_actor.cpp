@@ -15,7 +15,7 @@ constexpr Duration start_check_gap_max = 250ms;
 // Only the replica sees who uses a connection, so it must be the one that chooses which to close.
 // The relay therefore takes more connections than a replica. Their buffers take at most 80 MiB.
 http::ForwarderOptions relay_options(const Endpoint& listen, std::shared_ptr<IoLoop> loop) {
-  return {.address = listen.host,
+  return {.address = listen.host == "0.0.0.0" ? "::" : listen.host,
           .port = listen.port,
           .connect_timeout = 1s,
           .dead_for = 5s,
