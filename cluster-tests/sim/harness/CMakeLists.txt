@@ -1,5 +1,5 @@
 # One machine per node, the network between them, clients and faults, moved by one loop.
 shoal_module(sim_harness
              LINKS sim_checkers base actor engine engine_discarding log store replica cluster supervision planted
-               cluster_rules tls apiserver objects json kinds node_services logging recovery
+               cluster_rules tls apiserver objects json kinds node_services logging recovery registry
              EXTERNAL fmt xxhash)

@@ -5,6 +5,7 @@
 
 #include "cluster-tests/sim/harness/api_watchers.hpp"
 #include "cluster-tests/sim/harness/failover_monitor.hpp"
+#include "cluster-tests/sim/harness/hostile_tenant.hpp"
 #include "cluster-tests/sim/harness/rollouts.hpp"
 #include "cluster-tests/sim/harness/show.hpp"
 #include "cluster-tests/sim/harness/trial.hpp"
@@ -67,12 +68,6 @@ bool agree(Operated& scene) {
   return false;
 }
 
-// Heartbeats of nodes and Events are the only writes of an idle cluster.
-bool is_routine(const std::string& key) {
-  return key.starts_with("coordination.k8s.io/leases/") || key.starts_with("/events/") ||
-         key.starts_with("events.k8s.io/") || key.starts_with("/nodes/");
-}
-
 void stays_settled(Operated& scene) {
   auto& cluster = scene.cluster;
   cluster.run_for(last_words);
@@ -80,7 +75,7 @@ void stays_settled(Operated& scene) {
   cluster.run_for(still_for);
   const auto& history = cluster.replicas().history();
   for (auto it = history.upper_bound(settled.value); it != history.end(); ++it)
-    if (!is_routine(it->second.key))
+    if (!is_routine_write(it->second.key))
       return cluster.violations().add("stays_settled",
                                       it->second.key + " was written at revision " +
                                           std::to_string(it->first) +
@@ -129,6 +124,7 @@ void converges_when_quiet(Scene& scene) {
   if (!cluster.run_until(quiet_max, [&] { return cluster.converged() && caught_up(); }))
     fail(scene, "some replicas or watches do not catch up");
   workloads_settle(scene);
+  if (cluster.violations().empty()) attack_as_tenant(cluster);
 }
 
 // A run in which nothing happened proves nothing.
