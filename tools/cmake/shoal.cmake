@@ -128,18 +128,22 @@ endfunction()
 
 # Sources are compiled in batches, because neighbours parse the same headers and instantiate the same templates. Sources
 # that share a batch also share their unnamed namespaces; `tools/tidy` names clashes before the compiler does.
-set(SHOAL_BATCH_KB 160 CACHE STRING "Sources compiled together, in KiB; 0: each file alone")
+set(SHOAL_BATCH_KB 176 CACHE STRING "Sources compiled together, in KiB; 0: each file alone")
 
 # shoal_add_batches(TARGET source...): compiles the sources as a part of the target. Batches include their sources
 # relative to the repository's root, so that ccache finds them from any clone.
 function(shoal_add_batches TARGET)
+  set(kb ${SHOAL_BATCH_KB})
+  if("${TARGET}" STREQUAL libcontrollers)
+    math(EXPR kb "${kb} / 2")  # after a change to a controller, its test runs within 30 s
+  endif()
   set(total 0)
   foreach(source IN LISTS ARGN)
     shoal_weight(size ${source})
     math(EXPR total "${total} + ${size}")
   endforeach()
   # The batches get about the same size. Rounding keeps their boundaries in place while files grow a little.
-  math(EXPR count "${total} / (${SHOAL_BATCH_KB} * 1024 + 1) + 1")
+  math(EXPR count "${total} / (${kb} * 1024 + 1) + 1")
   math(EXPR limit "(${total} / ${count} + 16383) / 16384 * 16384")
   set(number 0)
   set(filled 0)
