@@ -17,7 +17,7 @@ Query one_query(std::string_view url) {
   return {{std::string(pair.substr(0, equals)), std::string(pair.substr(equals + 1))}};
 }
 
-class Targets : public testing::TestWithParam<Row> {};
+class Targets : public ::testing::TestWithParam<Row> {};
 
 TEST_P(Targets, say_what_is_asked) {
   const Row& row = GetParam();
@@ -33,7 +33,7 @@ TEST_P(Targets, say_what_is_asked) {
 
 INSTANTIATE_TEST_SUITE_P(
     Paths, Targets,
-    testing::Values(
+    ::testing::Values(
         Row{"GET", "/api/v1/namespaces", "list", "", "v1", "", "namespaces", "", ""},
         Row{"GET", "/api/v1/namespaces?watch=true", "watch", "", "v1", "", "namespaces", "", ""},
         Row{"GET", "/api/v1/namespaces/a", "get", "", "v1", "a", "namespaces", "a", ""},

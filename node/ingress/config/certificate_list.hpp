@@ -20,7 +20,6 @@ struct CertificateEntry {
   std::string namespace_;  // that has written the certificate, and is to blame for a bad one
   std::string filters;     // the names that it serves, as in a crt-list
   std::string pem;         // the chain and the key, without empty lines
-};                         // the namespace of the Ingress or Gateway
 };
 
 // By the name of the file, which changes with the filters.

@@ -10,7 +10,8 @@ namespace {
 
 TEST(YamlPrint, uses_blocks_and_sorts_keys) {
   const auto tree = json::parse(R"({"b":[{"y":1,"x":[]},"true"],"a":{"text":"one\ntwo\n"}})");
-  EXPECT_EQ(print(*tree), "a:\n  text: |\n    one\n    two\nb:\n- x: []\n  \"y\": 1\n- \"true\"\n");
+  EXPECT_EQ(yaml::print(*tree),
+            "a:\n  text: |\n    one\n    two\nb:\n- x: []\n  \"y\": 1\n- \"true\"\n");
 }
 
 TEST(YamlPrint, any_text_is_read_back_as_it_was) {
@@ -22,8 +23,8 @@ TEST(YamlPrint, any_text_is_read_back_as_it_was) {
                                 "12:30", "{}", "---", "\xc3\xa4", words,   words + "x"}) {
     json::Value tree = json::Value::object();
     tree.set(text.substr(0, 20), json::Array{text});
-    const auto read = parse(print(tree));
-    EXPECT_TRUE(read.ok() && *read == tree) << print(tree);
+    const auto read = parse(yaml::print(tree));
+    EXPECT_TRUE(read.ok() && *read == tree) << yaml::print(tree);
   }
 }
 
@@ -34,8 +35,8 @@ TEST(YamlPrint, escapes_control_characters_and_marks_long_keys) {
     json::Value inner = json::Value::object(), tree = json::Value::object();
     inner.set(text, json::Array{text});
     tree.set(text, json::Array{inner});
-    const auto read = parse(print(tree));
-    EXPECT_TRUE(read.ok() && *read == tree) << print(tree);
+    const auto read = parse(yaml::print(tree));
+    EXPECT_TRUE(read.ok() && *read == tree) << yaml::print(tree);
   }
 }
 
