@@ -116,8 +116,17 @@ class Rules(unittest.TestCase):
         self.assertEqual(0, clashes("struct A {};", "struct A {};", ("x/a.cpp", "x/b_test.cpp")))
         self.assertEqual(0, clashes("struct A {};", "struct A {};", ("x/a.cpp", "y/b.cpp")))
         header = ("x/c.hpp", "namespace s {\nusing Faults = int;\n}\n")
-        own = ("x/a.cpp", "namespace s {\nnamespace {\nclass Faults {};\n}\n}\n")
-        self.assertEqual(1, len(faults(batches.clashing_names, header, own)))
+        own = ("x/a.cpp", "namespace s::inner {\nnamespace {\nclass Faults {};\n}\n}\n")
+        neighbour = ("x/b.cpp", '#include "x/c.hpp"\n')
+        self.assertEqual(1, len(faults(batches.clashing_names, header, own, neighbour)))
+        self.assertEqual(0, len(faults(batches.clashing_names, header, own)))
+
+    def test_the_folders_of_a_library_share_names(self):
+        table = ("tools/cmake/libraries.cmake", 'set(SHOAL_LIBRARIES\n    "one   x y"\n    "two   y/z")\n')
+        text = "namespace {\nstruct A {};\n}\nTEST(Suite, name) {}\n"
+        for rule in (batches.clashing_names, batches.clashing_suites):
+            self.assertEqual(1, len(faults(rule, table, ("x/a_test.cpp", text), ("y/deep/b_test.cpp", text))))
+            self.assertEqual(0, len(faults(rule, table, ("x/a_test.cpp", text), ("y/z/b_test.cpp", text))))
 
     def test_variables_of_headers_have_one_definition(self):
         def clashes(first, second):
