@@ -175,6 +175,29 @@ TEST_F(NetworkRules, ignore_an_external_ip_that_becomes_the_api_address) {
                       script());
 }
 
+TEST_F(NetworkRules, give_an_assigned_address_only_to_its_service) {
+  const std::string status = "\nstatus: {loadBalancer: {ingress: [{ip: 192.0.2.1}]}}";
+  stage_.run(
+      "given\nkind: Service\nmetadata: {name: a}\n"
+      "spec: {clusterIP: 10.96.0.5, ports: [{port: 1}], externalIPs: [192.0.2.1]}\n---\n"
+      "kind: Service\nmetadata: {name: b}\nspec: {clusterIP: 10.96.0.6, ports: [{port: 2}]}" +
+      status +
+      "\n---\nkind: Service\nmetadata: {name: c}\nspec: {clusterIP: 10.96.0.7, ports: [{port: "
+      "3}]}" +
+      status);
+  script();
+  stage_.run(
+      "given\nkind: IPAddress\nmetadata: {name: 192.0.2.1, labels: "
+      "{ipaddress.kubernetes.io/managed-by: load-balancer.shoal.dev}}\n"
+      "spec: {parentRef: {resource: services, namespace: default, name: c}}");
+  const std::string changes = script();
+  for (const int port : {1, 2, 3}) {
+    const auto removal =
+        fmt::format("delete element ip shoal cluster-services {{ 192.0.2.1 . tcp . {} }}", port);
+    EXPECT_EQ(changes.find(removal) != changes.npos, port != 3) << changes;
+  }
+}
+
 TEST_F(NetworkRules, ignore_addresses_and_node_ports_that_were_never_allocated) {
   script();
   stage_.run(

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "actors/controllers/load_balancer/load_balancer.hpp"
 #include "node/network/rules/address_set.hpp"
 
 namespace shoal::network {
@@ -256,8 +257,13 @@ void ServiceRules::set_api_address(std::optional<uint32_t> address) {
 
 // Any user who may write a Service chooses its external IPs. The address of a load balancer comes
 // from a controller, which may use the addresses of nodes.
-std::optional<uint32_t> ServiceRules::drop_protected(std::vector<Frontend>& frontends) const {
+std::optional<uint32_t> ServiceRules::drop_protected(const std::string& id,
+                                                     std::vector<Frontend>& frontends) const {
+  const auto& assigned = assigned_->by_service;
   const auto is_protected = [&](uint32_t ip, Frontend::Origin origin) {
+    const bool is_own = assigned.contains(id) && assigned.at(id) == ip;
+    if (!is_own && std::ranges::any_of(assigned, [&](auto& each) { return each.second == ip; }))
+      return true;
     const auto owns = [&](const ClusterRanges::Node& node) {
       return (node.pods && contains(*node.pods, ip)) ||
              (node.ip == ip && origin == Frontend::external);
@@ -282,6 +288,8 @@ std::vector<ServiceProblem> ServiceRules::update(const objects::View& view,
                                                  const store::WatchWindow& window) {
   std::vector<ServiceProblem> problems;
   auto changed = index_.update(view, window);
+  const auto assigned = view.derived<controllers::LoadBalancerAddresses>();
+  ranges_changed_ |= std::exchange(assigned_, assigned) != assigned;
   if (std::exchange(ranges_changed_, false)) changed.merge(with_chosen_addresses_);
   for (const auto& id : changed) {
     const WorkMark mark = index_.mark(id);
@@ -294,11 +302,11 @@ std::vector<ServiceProblem> ServiceRules::update(const objects::View& view,
     with_chosen_addresses_.erase(id);
     if (std::ranges::any_of(frontends, [](auto& f) { return f.origin != Frontend::allocated; }))
       with_chosen_addresses_.insert(id);
-    if (const auto ip = drop_protected(frontends))
+    if (const auto ip = drop_protected(id, frontends))
       problems.push_back(
           {entry->service, "AddressProtected",
            "The Service gets no traffic at " + print_ipv4(*ip) +
-               ", because that address belongs to the API, nodes, pods or Services of "
+               ", because that address belongs to the API, nodes, pods, Services or Gateways of "
                "the cluster. Use another address, a node port or a load balancer"});
     Items items[Frontend::origins];
     for (const auto& frontend : frontends)

@@ -6,6 +6,10 @@
 #include "node/network/rules/frontends.hpp"
 #include "node/network/rules/table.hpp"
 
+namespace shoal::controllers {
+struct LoadBalancerAddresses;
+}
+
 namespace shoal::network {
 
 struct ClusterRanges {
@@ -52,12 +56,14 @@ class ServiceRules {
 
  private:
   // Removes the frontends at addresses of the cluster, and returns one of these addresses.
-  std::optional<uint32_t> drop_protected(std::vector<Frontend>& frontends) const;
+  std::optional<uint32_t> drop_protected(const std::string& id,
+                                         std::vector<Frontend>& frontends) const;
   void note_udp(const std::string& id, const std::vector<Frontend>& frontends);
 
   LocalNode node_;
   ClusterRanges ranges_;
   std::optional<uint32_t> api_address_;
+  std::shared_ptr<const controllers::LoadBalancerAddresses> assigned_;
   bool ranges_changed_ = false;
   std::set<std::string> with_chosen_addresses_;  // Services whose rules depend on ranges_
   ServiceIndex index_;
