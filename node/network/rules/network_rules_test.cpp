@@ -137,6 +137,22 @@ TEST_F(NetworkRules, limit_session_affinity_and_the_ports_of_slices) {
   EXPECT_TRUE(is_too_large(entry));
 }
 
+TEST_F(NetworkRules, open_a_health_port_only_if_a_load_balancer_may_use_it) {
+  const auto has_port = [&](const std::string& rest) {
+    stage_.run(
+        "given\nkind: Service\nmetadata: {name: a}\nspec: {type: LoadBalancer, clusterIP: "
+        "10.96.0.5,"
+        " ports: [{port: 1}], externalTrafficPolicy: Local, healthCheckNodePort: 30001" +
+        rest);
+    script();
+    return !services_.health_checks().empty();
+  };
+  const std::string status = "}\nstatus: {loadBalancer: {ingress: [{ip: 192.0.2.1}]}}";
+  EXPECT_FALSE(has_port("}"));
+  EXPECT_TRUE(has_port(status));
+  EXPECT_FALSE(has_port(", loadBalancerClass: shoal.dev/load-balancer" + status));
+}
+
 TEST_F(NetworkRules, do_not_admit_a_witness_to_the_tunnel) {
   services_.set_ranges({{{*parse_ipv4("10.0.0.2"), parse_ipv4_range("10.244.2.0/24"), 1},
                          {*parse_ipv4("10.0.0.9"), std::nullopt, 1}}});

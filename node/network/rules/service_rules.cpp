@@ -213,6 +213,12 @@ class FrontendItems {
   const std::string key_;
 };
 
+// These ports are few, and the load balancer of shoal does not use them.
+bool needs_health_port(const core::Service& service) {
+  return service.spec.healthCheckNodePort != 0 && !service.status.loadBalancer.ingress.empty() &&
+         service.spec.loadBalancerClass != "shoal.dev/load-balancer";
+}
+
 HealthCheck health_check_of(const IndexedService& entry, const LocalNode& node) {
   std::set<uint32_t> ready;
   for (const auto& [key, slice] : entry.slices)
@@ -315,7 +321,7 @@ std::vector<ServiceProblem> ServiceRules::update(const objects::View& view,
       table_.put(fmt::format("{} {}", origin, id), std::move(items[origin]));
     note_udp(id, frontends);
     health_checks_.erase(id);
-    if (!frontends.empty() && entry->service->spec.healthCheckNodePort != 0)
+    if (!frontends.empty() && needs_health_port(*entry->service))
       health_checks_[id] = health_check_of(*entry, node_);
   }
   return problems;
