@@ -267,8 +267,11 @@ class Network(WithPods, NameServerChecks):
 
     def test_objects_over_the_limits_get_events(self):
         ports = [{"name": f"p{port}", "port": port} for port in range(1, 1025)]
-        self.service("huge", None, ports=ports, sessionAffinity="ClientIP", externalIPs=[f"192.0.2.{n}" for n in range(1, 5)])
-        self.cluster.wait_for_event("huge", "LimitExceeded: The Service gets no traffic")
+        self.service("huge", None, ports=ports, sessionAffinity="ClientIP")
+        self.cluster.api.call("POST", "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices", {
+            "metadata": {"name": "huge", "labels": {"kubernetes.io/service-name": "huge"}}, "addressType": "IPv4",
+            "endpoints": [{"addresses": [f"192.0.2.{n}"]} for n in range(1, 5)]})
+        self.cluster.wait_for_event("huge", "LimitExceeded: Nodes omit endpoints")
         self.policy("c", ingress=[{}] * 1001)
         self.cluster.wait_for_event("c", "LimitExceeded: The policy is too large")
 

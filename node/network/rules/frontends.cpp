@@ -5,15 +5,13 @@
 
 #include "actors/routing/node_label.hpp"
 #include "schema/kinds/core/node_port_range.hpp"
+#include "schema/kinds/core/service_size.hpp"
 
 namespace shoal::network {
 namespace {
 
 constexpr int32_t default_affinity_s = 3 * 60 * 60;
-// Each port, address and endpoint of a Service multiplies its rules.
-constexpr size_t combinations_max = 50'000;
-// With session affinity, each combination needs a set and two rules instead of an element of a map.
-constexpr size_t affinity_weight = 10;
+constexpr size_t backend_combinations_max = 200'000;
 // Each port of a Service is compared with all ports of its slices.
 constexpr size_t slice_ports_per_combination = 100;
 
@@ -29,15 +27,39 @@ std::vector<std::string> source_ranges_of(const core::Service& service) {
   return ranges;
 }
 
-size_t combinations_of(const IndexedService& entry, size_t addresses, size_t other_targets,
-                       size_t weight) {
-  size_t targets = other_targets, slice_ports = 0;
-  for (const auto& [key, slice] : entry.slices) {
-    targets += slice.endpoints.size();
-    slice_ports += 1 + slice.ports.size();
-  }
-  return entry.service->spec.ports.size() *
-         (addresses * targets * weight + slice_ports / slice_ports_per_combination);
+size_t count_endpoints(const IndexedService& entry) {
+  size_t count = 0;
+  for (const auto& [key, slice] : entry.slices) count += slice.endpoints.size();
+  return count;
+}
+
+size_t combinations_of_slices(const IndexedService& entry) {
+  size_t ports = 0;
+  for (const auto& [key, slice] : entry.slices) ports += 1 + slice.ports.size();
+  return entry.service->spec.ports.size() * (ports / slice_ports_per_combination);
+}
+
+size_t room_for_endpoints(const IndexedService& entry) {
+  const size_t each = std::max<size_t>(core::combinations_per_endpoint(*entry.service), 1);
+  const size_t used =
+      each * (1 + source_ranges_of(*entry.service).size()) + combinations_of_slices(entry);
+  return (core::service_combinations_max - std::min(used, core::service_combinations_max)) / each;
+}
+
+// Keeps the endpoints that fit. Ready ones come first, and among them those of this node.
+IndexedService with_fewer_endpoints(const IndexedService& entry, const LocalNode& node) {
+  IndexedService fewer{entry.service};
+  size_t room = room_for_endpoints(entry);
+  for (const int rank : {0, 1, 2, 3})
+    for (const auto& [key, slice] : entry.slices)
+      for (const auto& endpoint : slice.endpoints) {
+        if (slice.headless || (!endpoint.ready && !endpoint.draining)) continue;
+        if ((endpoint.ready ? 0 : 2) + (endpoint.node == node.name ? 0 : 1) != rank) continue;
+        if (room-- == 0) return fewer;
+        if (!fewer.slices.contains(key)) fewer.slices[key].ports = slice.ports;
+        fewer.slices[key].endpoints.push_back(endpoint);
+      }
+  return fewer;
 }
 
 // The endpoints of one port of a Service.
@@ -160,18 +182,13 @@ std::vector<Frontend> gateway_frontends(const core::Service& service, const Loca
 }  // namespace
 
 bool is_too_large(const IndexedService& entry) {
-  const auto& spec = entry.service->spec;
-  const size_t addresses =
-      (spec.type == "ClusterIP" ? 1 : 2) +  // the cluster IP, and the address for node ports
-      spec.externalIPs.size() + entry.service->status.loadBalancer.ingress.size();
-  return parse_ipv4(spec.clusterIP) &&
-         combinations_of(entry, addresses, 1 + source_ranges_of(*entry.service).size(),
-                         spec.sessionAffinity == "ClientIP" ? affinity_weight : 1) >
-             combinations_max;
+  return parse_ipv4(entry.service->spec.clusterIP) &&
+         std::max<size_t>(count_endpoints(entry), 1) > room_for_endpoints(entry);
 }
 
 bool has_too_many_backends(const IndexedService& entry) {
-  return combinations_of(entry, 1, 0, 1) > combinations_max;
+  return entry.service->spec.ports.size() * count_endpoints(entry) + combinations_of_slices(entry) >
+         backend_combinations_max;
 }
 
 std::vector<Address> backends_of(const IndexedService& entry, const core::ServicePort& port,
@@ -182,7 +199,8 @@ std::vector<Address> backends_of(const IndexedService& entry, const core::Servic
 
 bool has_frontends(const IndexedService& entry) {
   const auto& spec = entry.service->spec;
-  return spec.type != "ExternalName" && parse_ipv4(spec.clusterIP) && !is_too_large(entry) &&
+  return spec.type != "ExternalName" && parse_ipv4(spec.clusterIP) &&
+         room_for_endpoints(entry) > 0 &&
          !entry.service->metadata.labels.contains("service.kubernetes.io/service-proxy-name");
 }
 
@@ -190,6 +208,7 @@ std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode&
   if (!has_frontends(entry)) return {};
   if (entry.service->metadata.labels.contains(routing::gateway_service_label))
     return gateway_frontends(*entry.service, node);
+  if (is_too_large(entry)) return frontends_of(with_fewer_endpoints(entry, node), node);
   const auto& spec = entry.service->spec;
   const auto cluster_ip = parse_ipv4(spec.clusterIP);
   const auto sources = allowed_sources_of(*entry.service);

@@ -23,11 +23,11 @@ struct Frontend {
   int32_t affinity_s = 0;                                 // 0: no session affinity
 };
 
-// Whether the rules of the Service would take too much memory.
+// Whether the rules of the Service would take too much memory. It then gets fewer endpoints.
 bool is_too_large(const IndexedService& entry);
 
 // False for headless Services, for ExternalName, for Services of another proxy, and for those that
-// are too large.
+// have no room for any endpoint.
 bool has_frontends(const IndexedService& entry);
 std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode& node);
 

@@ -137,6 +137,21 @@ TEST_F(NetworkRules, limit_session_affinity_and_the_ports_of_slices) {
   EXPECT_TRUE(is_too_large(entry));
 }
 
+TEST_F(NetworkRules, use_the_endpoints_that_fit_and_prefer_those_of_this_node) {
+  auto service = std::make_shared<core::Service>();
+  service->spec.type = "ClusterIP";
+  service->spec.clusterIP = "10.96.0.5";
+  service->spec.sessionAffinity = "ClientIP";
+  service->spec.ports.resize(1000);
+  for (auto& port : service->spec.ports) port.protocol = "TCP";
+  IndexedService entry{service};
+  entry.slices["a"].ports = {{"", "tcp", 80}};
+  for (uint32_t ip = 1; ip <= 20; ++ip)
+    entry.slices["a"].endpoints.push_back({ip, ip != 1, false, ip == 20 ? "n1" : "n2"});
+  EXPECT_EQ(frontends_of(entry, node_).at(0).backends,
+            (std::vector<Address>{{2, 80}, {3, 80}, {4, 80}, {20, 80}}));
+}
+
 TEST_F(NetworkRules, open_a_health_port_only_if_a_load_balancer_may_use_it) {
   const auto has_port = [&](const std::string& rest) {
     stage_.run(

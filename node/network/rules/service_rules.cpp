@@ -302,9 +302,10 @@ std::vector<ServiceProblem> ServiceRules::update(const objects::View& view,
     const auto* entry = index_.find(id);
     auto frontends = entry ? frontends_of(*entry, node_) : std::vector<Frontend>();
     if (entry && is_too_large(*entry))
-      problems.push_back({entry->service, "LimitExceeded",
-                          "The Service gets no traffic, because it has too many combinations of "
-                          "ports, addresses and endpoints. Split it into several Services"});
+      problems.push_back(
+          {entry->service, "LimitExceeded",
+           "Nodes omit endpoints of the Service, because it has too many combinations of "
+           "ports, addresses and endpoints. Split it into several Services"});
     with_chosen_addresses_.erase(id);
     if (std::ranges::any_of(frontends, [](auto& f) { return f.origin != Frontend::allocated; }))
       with_chosen_addresses_.insert(id);

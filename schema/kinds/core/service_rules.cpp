@@ -3,6 +3,7 @@
 #include "schema/base/text.hpp"
 #include "schema/kinds/common/addresses.hpp"
 #include "schema/kinds/common/paths.hpp"
+#include "schema/kinds/core/service_size.hpp"
 #include "schema/kinds/core/validation.hpp"
 
 namespace shoal {
@@ -155,17 +156,20 @@ void validate_affinity(const core::ServiceSpec& spec, const std::string& path,
                                      "must be greater than 0 and less than 86400"));
 }
 
-// Every node needs rules for each port at each address.
+// Nodes must have room for an endpoint and for its replacement.
 void limit_external_frontends(const core::Service& service, FieldErrors& errors) {
-  constexpr size_t frontends_max = 4096;
-  const size_t count = service.spec.ports.size() * (service.spec.externalIPs.size() +
-                                                    service.status.loadBalancer.ingress.size());
-  if (count <= frontends_max) return;
-  errors.push_back(schema::forbidden(
-      "spec.ports", "the Service has " + std::to_string(count) +
-                        " combinations of a port and an external or load balancer address, but "
-                        "shoal allows at most " +
-                        std::to_string(frontends_max) + "; use fewer ports or addresses"));
+  constexpr size_t frontends_max = 4096, endpoints_min = 2;
+  const auto& spec = service.spec;
+  const size_t external =
+      spec.ports.size() * (spec.externalIPs.size() + service.status.loadBalancer.ingress.size());
+  const size_t all = core::combinations_per_endpoint(service) *
+                     (1 + spec.loadBalancerSourceRanges.size() + endpoints_min);
+  const bool has_rules = spec.clusterIP != "None" && spec.type != "ExternalName";
+  if (external > frontends_max || (has_rules && all > core::service_combinations_max))
+    errors.push_back(schema::forbidden(
+        "spec.ports",
+        "the Service has too many combinations of ports, addresses and source ranges; split it, or "
+        "turn off its session affinity"));
 }
 
 }  // namespace

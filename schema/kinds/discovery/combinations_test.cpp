@@ -24,6 +24,16 @@ TEST(Combinations, of_a_service_include_the_addresses_of_its_load_balancer) {
   EXPECT_TRUE(has_too_many_combinations(validate_service, service));
 }
 
+TEST(Combinations, of_a_service_leave_room_for_endpoints) {
+  core::Service service;
+  service.spec.type = "LoadBalancer";
+  service.spec.sessionAffinity = "ClientIP";
+  service.spec.ports.resize(555);
+  EXPECT_FALSE(has_too_many_combinations(validate_service, service));
+  service.spec.ports.resize(556);
+  EXPECT_TRUE(has_too_many_combinations(validate_service, service));
+}
+
 TEST(Combinations, of_endpoints_are_those_of_all_subsets) {
   core::Endpoints endpoints;
   endpoints.subsets.resize(2);

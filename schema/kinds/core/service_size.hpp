@@ -1,0 +1,23 @@
+#pragma once
+// Each port, address and endpoint of a Service multiplies its rules on every node. Pure.
+
+#include <algorithm>
+
+#include "schema/kinds/core/service.hpp"
+
+namespace shoal::core {
+
+inline constexpr size_t service_combinations_max = 50'000;
+
+// Returns the combinations that each endpoint or source range adds. The Service counts as one too.
+inline size_t combinations_per_endpoint(const Service& service) {
+  const auto& spec = service.spec;
+  const size_t addresses =
+      (spec.type == "ClusterIP" ? 1 : 2) +  // the cluster IP, and the address for node ports
+      spec.externalIPs.size() +
+      std::max<size_t>(service.status.loadBalancer.ingress.size(), spec.type == "LoadBalancer");
+  // With session affinity, each needs a set and two rules instead of an element of a map.
+  return spec.ports.size() * addresses * (spec.sessionAffinity == "ClientIP" ? 10 : 1);
+}
+
+}  // namespace shoal::core
