@@ -185,8 +185,7 @@ po::options_description described() {
       "data-dir", text(), "directory for the data of this node (default: /var/lib/shoal)")(
       "identity-dir", text(), "directory for the key of this node (default: DATA/identity)")(
       "zone", text(), "failure zone of this node; voters and pods are spread over zones")(
-      "listen-api", text(),
-      "address:port of the Kubernetes API; 0.0.0.0 includes IPv6 (default: 0.0.0.0:6443)")(
+      "listen-api", text(), "address:port of the API (default: 0.0.0.0:6443, including IPv6)")(
       "listen-peer", text(), "address:port for other nodes (default: 0.0.0.0:7443)")(
       "listen-kubelet", text(),
       "address:port of the kubelet API, or none (default: port 10250 at the address of "
