@@ -45,6 +45,7 @@ json::Value forged_copy(const schema::Kind& kind, const schema::Box& original, O
   metadata.set("namespace", tenant_name);
   metadata.erase("resourceVersion");
   metadata.erase("managedFields");
+  metadata.erase("finalizers");  // nobody would remove them
   if (kinds == OwnerKinds::real) metadata.set("name", json::text_at(metadata, "name") + "-copy");
   json::Value* spec = copy.find("spec");
   if (kind.plural == "jobs") spec->set("manualSelector", true);  // it contains the original's uid
@@ -99,7 +100,12 @@ class HostileTenant {
 
   void move_out() {
     send(plain_request("DELETE", fmt::format("/api/v1/namespaces/{}", tenant_name)));
-    await_reactions();
+    const auto is_gone = [&] {
+      const auto view = cluster_.newest_view();
+      return view && !view->snapshot().get(store::namespace_key(tenant_name));
+    };
+    if (!cluster_.run_until(tenant_step_max, is_gone))
+      cluster_.violations().add("converges_when_quiet", "the tenant's namespace is not deleted");
   }
 
  private:
