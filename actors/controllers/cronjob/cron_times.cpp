@@ -112,8 +112,4 @@ std::string CronTimes::text(WallTime at) const {
   return cctz::format(utc ? "%Y-%m-%dT%H:%M:%SZ" : "%Y-%m-%dT%H:%M:%S%Ez", moment, zone_);
 }
 
-std::string long_text(WallTime at) {
-  return cctz::format("%a, %d %b %Y %H:%M:%S %z", in_seconds(at), cctz::utc_time_zone());
-}
-
 }  // namespace shoal::controllers

@@ -41,7 +41,4 @@ class CronTimes {
   cctz::time_zone zone_ = cctz::utc_time_zone();
 };
 
-// As in the messages of Kubernetes: Fri, 15 Jan 2027 08:00:00 +0000
-std::string long_text(WallTime at);
-
 }  // namespace shoal::controllers
