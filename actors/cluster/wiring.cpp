@@ -105,8 +105,11 @@ class RealCluster final : public Cluster {
   Members members() const override { return *cluster_->directory.members(); }
   bool connected(const NodeName& node) const override { return cluster_->is_up(node); }
   bool partly_cut_off() const override {
-    return cluster_->peer_observations.partly_cut_off(cluster_->name(),
-                                                      *cluster_->directory.group());
+    const PeerObservations& seen = cluster_->peer_observations;
+    const auto leader = cluster_->directory.find(cluster_->setup.leadership->leader());
+    if (!leader) return seen.partly_cut_off(cluster_->name(), *cluster_->directory.group());
+    return std::ranges::count(seen.unheard_by(leader->name), cluster_->name(), &Observation::peer) >
+           0;
   }
 
   std::string full_disks() const override { return cluster_->disks.full_disks(); }

@@ -116,9 +116,10 @@ Result<std::unique_ptr<Syncs>> open_syncs(const Options& options, const SyncSetu
   const auto of_ingress = std::make_shared<doctor::SharedFindings>();
   if (options.manage_network) {
     SHOAL_ASSIGN(const auto node, local_node(options, own.pod_cidr));
-    specs = network_and_doctor({node, &state.store().window(), writer, own.runtime.ref,
-                                setup.replica, setup.catch_up, own.policy_gate},
-                               options, of_ingress);
+    specs =
+        network_and_doctor({node, &state.store().window(), writer, own.runtime.ref, setup.replica,
+                            setup.catch_up, own.policy_gate, api_address->partly_cut_off},
+                           options, of_ingress);
     if (!state.self().worker)
       specs.push_back(network::api_address_sync(
           {node, options.listen_api.host, options.listen_api.port, public_ports(options),

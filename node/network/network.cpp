@@ -227,7 +227,7 @@ class AnnouncementSync final : public node::Sync {
   // Returns the addresses to announce. Without a leader, it may be this node that is cut off.
   std::set<uint32_t> answer_for_own(const objects::View& view, bool has_leader) {
     index_.update(view, *setup_.window);
-    const auto all = announced_by(setup_.node.name, view, index_);
+    const auto all = announced_by(setup_.node.name, view, index_, setup_.partly_cut_off());
     std::set<uint32_t> owners, wanted = all.own, answered = all.own;
     for (const auto& [ip, owner] : all.standby) owners.insert(owner);
     const auto gone = responder_->watch(owners);

@@ -45,6 +45,7 @@ struct NetworkSetup {
   // Is updated whenever the kernel has the current rules for NetworkPolicies. Null if the pods are
   // simulated.
   std::shared_ptr<agent::PolicyGate> policy_gate;
+  std::function<bool()> partly_cut_off;  // that of cluster::Cluster
   std::shared_ptr<MeasuredPaths> paths = std::make_shared<MeasuredPaths>();
 };
 

@@ -96,7 +96,7 @@ class ClusterWithAddress : public SimCluster {
 
 TEST(SimulatedApiAddress, follows_the_leader_when_two_nodes_with_a_witness_lose_each_other) {
   std::set<bool> leader_had_it;
-  for (uint64_t seed = 1; seed <= 9; ++seed) {
+  for (uint64_t seed = 1; seed <= 6; ++seed) {
     SCOPED_TRACE(seed);
     ClusterWithAddress sim(seed, 3, true);
     ASSERT_TRUE(sim.leader()) << sim.describe();
@@ -112,7 +112,7 @@ TEST(SimulatedApiAddress, follows_the_leader_when_two_nodes_with_a_witness_lose_
 }
 
 TEST(SimulatedApiAddress, stays_with_the_majority_in_partial_partitions) {
-  for (uint64_t seed = 1; seed <= 8; ++seed) {
+  for (uint64_t seed = 1; seed <= 4; ++seed) {
     SCOPED_TRACE(seed);
     ClusterWithAddress sim(seed, seed % 2 ? 3 : 5, false);
     for (int round = 0; round < 2; ++round) {

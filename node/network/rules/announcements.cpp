@@ -58,7 +58,7 @@ struct NodeNetworks {
 }  // namespace
 
 Announcements announced_by(const std::string& node, const objects::View& view,
-                           const ServiceIndex& services) {
+                           const ServiceIndex& services, bool cut_off) {
   Announcements out;
   const auto live = view.derived<LiveNodes>();
   const auto networks = view.derived<NodeNetworks>();
@@ -79,6 +79,7 @@ Announcements announced_by(const std::string& node, const objects::View& view,
     }
     if (candidates.empty() || !placed.insert(ip).second) continue;
     networks->keep_attached(ip, candidates);
+    if (cut_off && candidates.size() > 1) continue;
     candidates = cluster::prefer_unstalled(std::move(candidates), live->members);
     const NodeName owner = cluster::host_of(print_ipv4(ip), candidates);
     std::erase(candidates, owner);

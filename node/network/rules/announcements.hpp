@@ -13,8 +13,9 @@ struct Announcements {
 
 // Returns the addresses of `node`. All nodes that have the same view agree. An address moves only
 // if its node dies, stalls or loses the endpoints that it needs, or if a node joins or returns.
-// Nodes with a card in the network of an address are preferred.
+// Nodes with a card in the network of an address are preferred. A node that is `cut_off` from the
+// leader keeps only the addresses that no other node can take, because its view is outdated.
 Announcements announced_by(const std::string& node, const objects::View& view,
-                           const ServiceIndex& services);
+                           const ServiceIndex& services, bool cut_off = false);
 
 }  // namespace shoal::network

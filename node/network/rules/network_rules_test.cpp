@@ -329,7 +329,7 @@ TEST_F(NetworkRules, move_an_address_off_a_stalled_node_unless_all_are_stalled) 
                        "spec: {parentRef: {resource: services, namespace: default, name: a}}"),
             "");
   auto& model = stage_.world().model();
-  const auto owners = [&](const std::set<NodeName>& stalled) {
+  const auto owners = [&](const std::set<NodeName>& stalled, bool cut_off = false) {
     log::Transaction transaction;
     for (const NodeName name : {"n1", "n2"}) {
       cluster::Member member{name, {1}, std::string(cluster::pin_bytes, 'p')};
@@ -342,12 +342,13 @@ TEST_F(NetworkRules, move_an_address_off_a_stalled_node_unless_all_are_stalled) 
     index.update(model.view(), model.store().window());
     std::string names;
     for (const NodeName name : {"n1", "n2"})
-      if (!announced_by(name, model.view(), index).own.empty()) names += name;
+      if (!announced_by(name, model.view(), index, cut_off).own.empty()) names += name;
     return names;
   };
   EXPECT_EQ(owners({"n1"}), "n2");
   EXPECT_EQ(owners({"n2"}), "n1");
   EXPECT_EQ(owners({"n1", "n2"}).size(), 2u);
+  EXPECT_EQ(owners({"n1"}, true), "") << "a node that is cut off leaves the address to the other";
 }
 
 TEST_F(NetworkRules, limit_the_size_of_a_policy) {

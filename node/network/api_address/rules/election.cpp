@@ -19,7 +19,7 @@ constexpr size_t standbys_max = 16;
 AddressElection::Tick AddressElection::tick(const Standing& standing) {
   standing_ = standing;
   ++quiet_ticks_;
-  cut_off_ticks_ = standing.partly_cut_off && !standing.fit ? cut_off_ticks_ + 1 : 0;
+  cut_off_ticks_ = standing.partly_cut_off ? cut_off_ticks_ + 1 : 0;
   if (owns_ && cut_off_ticks_ > cut_off_owner_max) give_up();
   if (owns_) {
     ++owned_ticks_;

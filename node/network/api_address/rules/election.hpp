@@ -21,7 +21,7 @@ struct Standing {
   size_t rank = 0;      // among the candidates; nodes with a higher one wait longer
   bool alone = false;   // there is no other candidate
   bool leads = false;   // it is the leader
-  // It does not reach a candidate that its peers reach. ARP may then hide a better owner from it.
+  // It does not reach the leader, but its peers may. ARP may then hide a better owner from it.
   bool partly_cut_off = false;
 };
 
@@ -69,7 +69,7 @@ class AddressElection {
   bool owns_ = false;
   uint64_t owned_ticks_ = 0;
   uint64_t quiet_ticks_ = 0;    // since the owner has answered; for the owner: since it was probed
-  uint64_t cut_off_ticks_ = 0;  // since this node has been both unfit and partly cut off
+  uint64_t cut_off_ticks_ = 0;  // since this node has been partly cut off
   bool announce_ = false;       // at the next tick, because a rival may have misled clients
   std::optional<Mac> owner_, stranger_;
   std::map<Mac, uint64_t> standbys_;  // with owned_ticks_ at their last probe
