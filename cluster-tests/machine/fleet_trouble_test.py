@@ -101,9 +101,7 @@ class OtherAddress(Trouble):
 class TwoNodesAndAWitness(Trouble):
     def replace_with_witness(self, machine, node):
         self.fleet.shoal("node", "remove", machine.name, "--reset")
-        machine.run("umask 077; cat > /root/token", input=node.run("shoal token create --role witness"))
-        machine.run(f"""systemd-run --unit=witness shoald --witness --data-dir /var/lib/witness \
-            --advertise {machine.address} --join {node.address}:7443 --token-file /root/token""")
+        machine.run(f"shoal join {node.address} --token " + node.run("shoal token create --role witness"))
         until("the witness votes", lambda: self.get("/apis/shoal.dev/v1alpha1/raftstatuses")["items"],
               lambda items: all(len(each["status"]["configuration"]["voters"]) == 3 for each in items))
 
