@@ -255,7 +255,7 @@ class InitJoinReset(BareMachines):
     def test_a_witness_needs_only_its_token(self):
         self.fleet.shoal("create", "root@a", "root@b")
         self.install(self.c)
-        line = "shoal join a --token " + self.a.run("shoal token create --role witness")
+        line = f"shoal join {self.a.address} --token " + self.a.run("shoal token create --role witness")
         for _ in range(2):
             self.assertIn("the witness c is ready", self.c.run(line))
         until("the witness votes", lambda: "witnesses c" in self.a.run("shoal raft status"))
