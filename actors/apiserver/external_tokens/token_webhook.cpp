@@ -123,7 +123,10 @@ void TokenWebhook::check(const std::string& token, ExternalTokens::Done done) {
     std::lock_guard lock(mutex_);
     const TokenAnswer* known = find(hash);
     if (known) now = *known;
-    if (!known && client_ && under_way_ < reviews_under_way_max) {
+    // Anybody can make up tokens. They must not take the places of those that were valid before.
+    const auto earlier = known_.find(hash);
+    const bool was_valid = earlier != known_.end() && earlier->second.answer.caller;
+    if (!known && client_ && under_way_ < reviews_under_way_max * (was_valid ? 2 : 1)) {
       ++under_way_;
       http::ClientRequest request;
       request.method = "POST";
@@ -161,10 +164,14 @@ TokenAnswer TokenWebhook::finish(const std::string& hash, const Result<std::stri
     }
     // An error may be gone at the next request.
     if (answer.ok() && (answer->caller || answer->error.empty())) {
+      known_.erase(hash);
       if (known_.size() >= reviews_kept_max)
-        std::erase_if(known_, [&](const auto& one) { return now >= one.second.until; });
-      if (known_.size() >= reviews_kept_max) known_.erase(known_.begin());
-      known_[hash] = {*answer, now + setup_.kept_for};
+        std::erase_if(known_, [](const auto& one) { return !one.second.answer.caller; });
+      // Only a valid token displaces another one.
+      if (known_.size() >= reviews_kept_max && answer->caller)
+        known_.erase(
+            std::ranges::min_element(known_, {}, [](const auto& one) { return one.second.until; }));
+      if (known_.size() < reviews_kept_max) known_[hash] = {*answer, now + setup_.kept_for};
     }
   }
   if (answer.ok()) return std::move(*answer);
