@@ -155,8 +155,7 @@ void H1Protocol::on_message(MonoTime now) {
   next_message();
   head_sent_ = false;
   chunked_ = false;
-  stream_ =
-      std::make_shared<Stream>(context_->loop, this, context_->limits.stream_buffer_bytes, request);
+  stream_ = std::make_shared<Stream>(*context_, this, request);
   context_->on_request();
   context_->responder->handle(std::move(request), stream_->caller_end());
 }
@@ -254,6 +253,7 @@ void H1Protocol::tick(MonoTime now) {
   if (done_) return;
   const ServerLimits& limits = context_->limits;
   Duration waited = now - since_;
+  if (stream_ && !context_->user_buffer->full()) stream_->report_drained();
   if (upgraded_) {
     done_ = waited > limits.upgraded_idle_timeout;
     return;

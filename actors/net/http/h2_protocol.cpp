@@ -87,7 +87,6 @@ class H2Protocol final : public Protocol, public StreamHost {
   const std::shared_ptr<ConnectionContext> context_;
   std::unique_ptr<nghttp2_session, Session> session_;
   std::map<int32_t, H2Stream> streams_;
-  const std::shared_ptr<ConnectionBuffer> buffer_ = std::make_shared<ConnectionBuffer>();
   MonoTime now_;
   MonoTime idle_since_;
   MonoTime window_began_;  // start of the current second for the counters below
@@ -283,10 +282,9 @@ void H2Protocol::complete(int32_t id, H2Stream& stream) {
   const ServerLimits& limits = context_->limits;
   Request request = std::exchange(stream.request, {});  // the client decides how long streams stay
   if (!stream.refused) request.body = Bytes::copy(stream.incoming.body());
-  buffer_->bytes_max =
+  context_->buffer->bytes_max =
       context_->lacks_credentials() ? limits.connection_bytes_min : limits.connection_buffer_bytes;
-  stream.exchange =
-      std::make_shared<Stream>(context_->loop, this, limits.stream_buffer_bytes, request, buffer_);
+  stream.exchange = std::make_shared<Stream>(*context_, this, request);
   stream.exchange->id = id;
   stream.since = now_;
   stream.incoming.clear();
@@ -301,12 +299,13 @@ void H2Protocol::complete(int32_t id, H2Stream& stream) {
 }
 
 // Continues with the requests that have waited for the user, and the responses that have waited for
-// room in the buffer of the connection.
+// room in a shared buffer.
 void H2Protocol::resume_streams() {
   if (!context_->identifying && std::exchange(has_waiting_, false))
     for (auto& [id, stream] : streams_)
       if (stream.ended && !stream.exchange) complete(id, stream);
-  if (!buffer_->full() && buffer_->awaited.exchange(false))
+  SharedBuffer& buffer = *context_->buffer;
+  if (!buffer.full() && !context_->user_buffer->full() && buffer.awaited.exchange(false))
     for (auto& [id, stream] : streams_)
       if (stream.exchange) stream.exchange->report_drained();
 }
@@ -418,7 +417,7 @@ void H2Protocol::tick(MonoTime now) {
   for (int32_t id : late) {
     nghttp2_submit_rst_stream(session_.get(), NGHTTP2_FLAG_NONE, id, NGHTTP2_CANCEL);
   }
-  if (!late.empty() || stopping_ || buffer_->awaited) context_->wake();
+  if (!late.empty() || stopping_ || context_->buffer->awaited) context_->wake();
 }
 
 void H2Protocol::shut_down() {

@@ -22,12 +22,14 @@ class Believer final : public IdentifyingResponder {
     issuer_.post([done, user = std::string(head.headers.find("user"))] { done(user); });
   }
   void handle(Request&& request, std::shared_ptr<Exchange> exchange) override {
+    if (request.path == "/large") return exchange->respond({200, {}, large_});
     if (request.path != "/watch") return exchange->respond({200, {}, {}});
     exchange->start(200, {});
     watches_.push_back(std::move(exchange));
   }
 
  private:
+  const Bytes large_ = Bytes::copy(std::string(32 << 20, 'x'));  // more than the kernel buffers
   IoLoop issuer_;
   std::vector<std::shared_ptr<Exchange>> watches_;
 };
@@ -103,6 +105,17 @@ TEST_F(Lockout, unfinished_bodies_leave_room_for_other_users) {
   EXPECT_EQ(status_of(send("greedy", "/", 3'000'000, 1)), "429");
   send("greedy", "/", 2'000'000, 1);
   EXPECT_EQ(status_of(send("ann", "/", 900'000)), "200");
+}
+
+TEST_F(Lockout, the_connections_of_a_user_share_a_limit_for_unread_responses) {
+  serve({.connection_buffer_bytes = 1000});
+  const auto get_large = [&](const std::string& user) {
+    peers_.emplace_back(port_).send("GET /large HTTP/1.1\r\nhost: a\r\nuser: " + user + "\r\n\r\n");
+    return status_of(peers_.back());
+  };
+  EXPECT_EQ(get_large("greedy"), "200");
+  EXPECT_EQ(get_large("greedy"), "429");
+  EXPECT_EQ(get_large("ann"), "200");
 }
 
 TEST_F(Lockout, a_full_relay_closes_what_the_server_has_closed) {

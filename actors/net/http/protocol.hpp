@@ -3,6 +3,7 @@
 // passed in, output is pulled. Implemented for HTTP/1.1 and HTTP/2 and tested without a network.
 // Used only on one I/O thread.
 
+#include <atomic>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -14,6 +15,14 @@
 #include "schema/base/time.hpp"
 
 namespace shoal::http {
+
+// The unread output of the streams of one connection, or of one user. See Stream.
+struct SharedBuffer {
+  std::atomic<size_t> bytes = 0;
+  std::atomic<size_t> bytes_max = SIZE_MAX;
+  std::atomic<bool> awaited = false;  // a stream has paused because it is full
+  bool full() const { return bytes >= bytes_max; }
+};
 
 // The state that all requests of a connection share.
 struct ConnectionContext : std::enable_shared_from_this<ConnectionContext> {
@@ -31,10 +40,12 @@ struct ConnectionContext : std::enable_shared_from_this<ConnectionContext> {
   size_t incoming_bytes = 0;  // the memory of incomplete requests
   // Counts the part of incoming_bytes that exceeds the minimum, for all connections.
   std::shared_ptr<SharedLimit> server_incoming_bytes;
+  const std::shared_ptr<SharedBuffer> buffer = std::make_shared<SharedBuffer>();
+  std::shared_ptr<SharedBuffer> user_buffer = std::make_shared<SharedBuffer>();
   std::function<void()> wake;        // there is output; call pull() soon
   std::function<void()> on_request;  // updates a counter
   std::function<void()> on_refused;
-  std::function<void()> on_identified;  // `user` was set
+  std::function<void()> on_identified;  // `user` was set; may replace `user_buffer`
 
   // Call this when the header of a request is complete. Adds what the connection knows about the
   // client to the request, and asks for its user if the connection is anonymous.

@@ -21,6 +21,7 @@ using boost::system::error_code;
 
 namespace {
 constexpr Duration accept_retry = std::chrono::milliseconds(100);
+constexpr size_t full_connections_of_user_max = 4;  // times ServerLimits::connection_buffer_bytes
 constexpr Duration make_room_retry = std::chrono::milliseconds(100);
 
 tcp::endpoint local_end(int socket) {
@@ -107,6 +108,7 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
            anonymous_ >= options_.limits.anonymous_connections_max;
   }
   void count_down(std::atomic<uint64_t>& connections, size_t limit);
+  std::shared_ptr<SharedBuffer> buffer_of(const std::string& user);
   void accept();
   void adopt(Shard& shard, tcp::socket socket);
   void tick(Shard& shard);
@@ -126,9 +128,10 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
   bool accepting_ = false;  // used on the first loop
 
   std::mutex stop_mutex_;  // a second stop() waits for the first
-  std::mutex mutex_;       // guards tls_ and the wait for open connections
+  std::mutex mutex_;       // guards tls_, user_buffers_ and the wait for open connections
   std::condition_variable all_closed_;
   std::shared_ptr<const TlsContext> tls_;
+  std::map<std::string, std::shared_ptr<SharedBuffer>> user_buffers_;
   const std::shared_ptr<SharedLimit> incoming_bytes_ =
       std::make_shared<SharedLimit>(options_.limits.server_body_bytes_max);
   std::atomic<bool> stopping_{false};
@@ -203,10 +206,21 @@ std::shared_ptr<ConnectionContext> Server::Impl::new_context(const Shard& shard,
   context->server_incoming_bytes = incoming_bytes_;
   context->on_request = [this] { ++requests_; };
   context->on_refused = [this] { ++refused_; };
-  context->on_identified = [this] {
+  context->on_identified = [this, &own = *context] {
+    own.user_buffer = buffer_of(own.user);
     count_down(anonymous_, options_.limits.anonymous_connections_max);
   };
   return context;
+}
+
+std::shared_ptr<SharedBuffer> Server::Impl::buffer_of(const std::string& user) {
+  const std::lock_guard lock(mutex_);
+  if (const auto known = user_buffers_.find(user); known != user_buffers_.end())
+    return known->second;
+  std::erase_if(user_buffers_, [](const auto& each) { return each.second.use_count() == 1; });
+  const auto buffer = std::make_shared<SharedBuffer>();
+  buffer->bytes_max = full_connections_of_user_max * options_.limits.connection_buffer_bytes;
+  return user_buffers_[user] = buffer;
 }
 
 void Server::Impl::adopt(Shard& shard, tcp::socket socket) {

@@ -8,7 +8,7 @@
 namespace shoal::http {
 namespace {
 
-constexpr size_t small_response_bytes_max = 16 * 1024;  // is sent even if the connection is full
+constexpr size_t small_response_bytes_max = 16 * 1024;  // is sent even if the buffers are full
 
 std::optional<size_t> announced_size(const Headers& headers) {
   const auto text = headers.find("content-length");
@@ -19,12 +19,12 @@ std::optional<size_t> announced_size(const Headers& headers) {
 
 }  // namespace
 
-Stream::Stream(std::shared_ptr<IoLoop> loop, StreamHost* host, size_t buffer_bytes,
-               const Request& request, std::shared_ptr<ConnectionBuffer> shared)
-    : loop_(std::move(loop)),
+Stream::Stream(const ConnectionContext& context, StreamHost* host, const Request& request)
+    : loop_(context.loop),
       host_(host),
-      buffer_bytes_(buffer_bytes),
-      shared_(std::move(shared)),
+      buffer_bytes_(context.limits.stream_buffer_bytes),
+      of_connection_(context.buffer),
+      of_user_(context.user_buffer),
       gzip_(accepts_gzip(request.headers.find("accept-encoding"))),
       get_request_(request.method == "GET"),
       head_request_(request.method == "HEAD") {}
@@ -65,19 +65,26 @@ void Stream::pack(Response& response) const {
 
 void Stream::push(Bytes chunk) {
   buffered_ += chunk.size();
-  shared_->bytes += chunk.size();
+  of_connection_->bytes += chunk.size();
+  of_user_->bytes += chunk.size();
   if (!chunk.empty()) chunks_.push_back(std::move(chunk));
+}
+
+void Stream::count_out(size_t bytes) {
+  buffered_ -= bytes;
+  of_connection_->bytes -= bytes;
+  of_user_->bytes -= bytes;
 }
 
 void Stream::drop_chunks() {
   chunks_.clear();
-  shared_->bytes -= std::exchange(buffered_, 0);
+  count_out(buffered_);
 }
 
 void Stream::respond(Response response) {
-  if (shared_->full() && !head_request_ && response.body_size() > small_response_bytes_max) {
+  if (shared_buffer_full() && !head_request_ && response.body_size() > small_response_bytes_max) {
     if (!get_request_) return abort();
-    response = refusal(429, "this connection has too many unread responses; try again");
+    response = refusal(429, "this client has too many unread responses; try again");
   }
   pack(response);
   bool bodiless = head_request_ || response.status == 204 || response.status == 304;
@@ -138,9 +145,9 @@ bool Stream::write(Bytes chunk) {
       refused_ = true;
       return false;
     }
-    if (chunk.empty() && shared_->full()) {
+    if (chunk.empty() && shared_buffer_full()) {
       refused_ = true;
-      shared_->awaited = true;
+      of_connection_->awaited = true;
       return false;
     }
     if (chunk.empty() || head_request_) return true;
@@ -237,8 +244,7 @@ Bytes Stream::take(size_t bytes_max) {
     } else {
       front = front.slice(size, front.size() - size);
     }
-    buffered_ -= size;
-    shared_->bytes -= size;
+    count_out(size);
   }
   report_drained();
   return taken;

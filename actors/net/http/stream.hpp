@@ -3,9 +3,9 @@
 // thread. The caller fills a bounded queue, and the protocol sends from it as fast as the client
 // reads.
 //
-// The streams of an HTTP/2 connection also share a limit. While they exceed it, write() refuses
-// empty chunks, so that long responses pause, and respond() drops large responses: a GET is
-// answered with status 429, and other requests, which may have had an effect, are reset.
+// The streams of an HTTP/2 connection share a limit, and so do those of a user. Beyond either,
+// write() refuses empty chunks, so that long responses pause, and respond() drops large responses:
+// a GET is answered with status 429, and other requests, which may have had an effect, are reset.
 
 #include <atomic>
 #include <deque>
@@ -16,6 +16,7 @@
 
 #include "actors/net/http/exchange.hpp"
 #include "actors/net/http/gzip.hpp"
+#include "actors/net/http/protocol.hpp"
 #include "actors/runtime/services/io_loop.hpp"
 
 namespace shoal::http {
@@ -30,19 +31,9 @@ class StreamHost {
   virtual void on_ready(Stream& stream) = 0;
 };
 
-// The output that all streams of one connection hold.
-struct ConnectionBuffer {
-  std::atomic<size_t> bytes = 0;
-  std::atomic<size_t> bytes_max = SIZE_MAX;
-  std::atomic<bool> awaited = false;  // a stream has paused because it is full
-  bool full() const { return bytes >= bytes_max; }
-};
-
 class Stream final : public Exchange, public std::enable_shared_from_this<Stream> {
  public:
-  Stream(std::shared_ptr<IoLoop> loop, StreamHost* host, size_t buffer_bytes,
-         const Request& request,
-         std::shared_ptr<ConnectionBuffer> shared = std::make_shared<ConnectionBuffer>());
+  Stream(const ConnectionContext& context, StreamHost* host, const Request& request);
 
   // Returns the object for the caller. If it is dropped without an answer, the stream answers with
   // status 500 or is reset.
@@ -82,7 +73,9 @@ class Stream final : public Exchange, public std::enable_shared_from_this<Stream
   enum class State : uint8_t { unanswered, started, finished, aborted };
   void wake();
   void abandon();
-  void push(Bytes chunk);  // these two need the lock
+  bool shared_buffer_full() const { return of_connection_->full() || of_user_->full(); }
+  void push(Bytes chunk);  // these three need the lock
+  void count_out(size_t bytes);
   void drop_chunks();
   void pack(Response& response) const;
   bool write_compressed(std::string_view plain, bool last);
@@ -90,7 +83,7 @@ class Stream final : public Exchange, public std::enable_shared_from_this<Stream
   const std::shared_ptr<IoLoop> loop_;
   StreamHost* host_;  // used on the I/O thread only; null once closed
   const size_t buffer_bytes_;
-  const std::shared_ptr<ConnectionBuffer> shared_;
+  const std::shared_ptr<SharedBuffer> of_connection_, of_user_;
   const bool gzip_;
   const bool get_request_;
   const bool head_request_;
