@@ -30,6 +30,7 @@ class SecretOfAHost : public ::testing::Test {
   const WallTime now_ = system_clock().wall();
   const tls::Authority authority_ = *tls::Authority::create("test", now_);
   const tls::KeyPair leaf_ = *authority_.issue_server("a", {.dns = {"a.test"}}, now_, 1h);
+  const std::string key_ = tls::PrivateKey::from_pem(leaf_.key_pem)->to_pem();
   const std::string issuer_ = authority_.certificate().to_pem();
 };
 
@@ -37,13 +38,13 @@ TEST_F(SecretOfAHost, gives_each_certificate_once) {
   std::string chain;
   for (int i = 0; i < 100; ++i) chain += "-----BEGIN CERTIFICATE-----x\n";
   EXPECT_EQ(served_for(chain + leaf_.certificate_pem + "a comment\n" + issuer_),
-            leaf_.certificate_pem + issuer_ + leaf_.key_pem);
+            leaf_.certificate_pem + issuer_ + key_);
 }
 
 TEST_F(SecretOfAHost, has_at_most_ten_certificates) {
   std::string chain = leaf_.certificate_pem;
   for (int i = 1; i < 10; ++i) chain += issuer_;
-  EXPECT_EQ(served_for(chain), chain + leaf_.key_pem);
+  EXPECT_EQ(served_for(chain), chain + key_);
   EXPECT_EQ(served_for(chain + issuer_), "");
 }
 

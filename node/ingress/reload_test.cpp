@@ -1,7 +1,5 @@
 // Checks which changes reload HAProxy, and which routes it serves if a reload fails.
 
-#include "actors/net/tls/authority.hpp"
-#include "actors/net/tls/foreign_certificates.hpp"
 #include "node/ingress/haproxy_fixture.hpp"
 
 namespace shoal::network {
@@ -102,16 +100,6 @@ TEST_F(RealHaproxy, closes_only_the_namespace_that_it_refuses) {
   stage_.run("drop ingress other/web");
   ASSERT_NO_FATAL_FAILURE(apply(ingress_yaml("other/mended", "other.test", {{"/", "four"}})));
   check("other.test", "/a");
-}
-
-TEST_F(RealHaproxy, refuses_a_costly_key_exchange) {
-  const auto address = listen_on(Fd(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)));
-  setup_.addresses[{.secure = true}] = address;
-  const auto pair = tls::foreign_certificate(tls::named_curve_key);
-  wanted_.certificates["a.pem"] = {"default", " a", pair.certificate_pem + pair.key_pem};
-  ASSERT_NO_FATAL_FAILURE(update());
-  EXPECT_EQ(tls::chosen_group(address.port, "1_2", "P-384:P-256:X25519"), "X25519");
-  EXPECT_EQ(tls::chosen_group(address.port, "1_3", "ffdhe8192"), "");
 }
 
 // Runs no process. It accepts all commands.

@@ -89,7 +89,8 @@ TEST_F(Rendering, closes_the_rules_beyond_the_limit_of_an_object) {
                                   [](const auto& each) { return !each.second.service.empty(); }),
             1001);
   EXPECT_EQ(std::ranges::count(map_of(config, "exact"), '\n'), 2 * 1001) << "for both ports";
-  const auto sections = Servers(config, services_, 0).render(config);
+  auto sections = Servers(config, services_, 0).render(config);
+  sections.resize(sections.find("\nbackend spare"));
   EXPECT_NE(sections.find("server s15 "), sections.npos);
   EXPECT_EQ(sections.find("server s16 "), sections.npos);
 }

@@ -292,12 +292,11 @@ std::string render_sites(const routing::Table& table, const objects::View& view,
   // A tenant could claim any address in the status of a Service, so this does not read that.
   const auto assigned = view.derived<controllers::LoadBalancerAddresses>();
   std::set<std::string> services{""};
-  for (const auto& [id, gateway] : table.hosts().gateways)
-    if (assigned->by_service.contains(gateway.service)) services.insert(gateway.service);
   // The Service of a deleted Gateway may remain. Its address must not lead to the shared routes.
   for (const auto& [id, ip] : assigned->by_service)
-    if (id.substr(id.find('/') + 1).starts_with(routing::gateway_service_prefix))
-      config.addresses.emplace(ip, id);
+    if (id.substr(id.find('/') + 1).starts_with(routing::gateway_service_prefix) &&
+        config.addresses.emplace(ip, id).second)
+      services.insert(id);
   SiteRenderer renderer(table, settings, closed, actions, config);
   const auto distinct = table.distinct_hosts();
   std::vector<std::string> hosts(distinct.begin(), distinct.end());
