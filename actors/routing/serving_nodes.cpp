@@ -8,7 +8,9 @@
 
 namespace shoal::routing {
 
-std::optional<std::string> serving_address(const objects::BoxPtr& box) {
+namespace {
+
+std::optional<std::string> address_if_ready(const objects::BoxPtr& box) {
   const auto* node = box ? &box->as<core::Node>() : nullptr;
   if (!node || !node->metadata.labels.contains(ingress_node_label)) return std::nullopt;
   const bool ready = std::ranges::any_of(node->status.conditions, [](const auto& condition) {
@@ -17,6 +19,19 @@ std::optional<std::string> serving_address(const objects::BoxPtr& box) {
   for (const auto& address : node->status.addresses)
     if (ready && address.type == "InternalIP") return address.address;
   return "";
+}
+
+bool has_ingress_problem(const objects::BoxPtr& box) {
+  return std::ranges::any_of(box->as<core::Node>().status.conditions, [](const auto& condition) {
+    return condition.reason == "IngressProblem" && condition.status == "True";
+  });
+}
+
+}  // namespace
+
+std::optional<std::string> serving_address(const objects::BoxPtr& box) {
+  const auto address = address_if_ready(box);
+  return address && has_ingress_problem(box) ? "" : address;
 }
 
 std::set<std::string> ingress_labels(const objects::BoxPtr& box) {
@@ -29,7 +44,7 @@ std::set<std::string> ingress_labels(const objects::BoxPtr& box) {
 
 ServingNodes ServingNodes::derive(const objects::View& view) {
   constexpr size_t addresses_max = 32;
-  ServingNodes nodes;
+  ServingNodes healthy, troubled;  // the latter may still serve some ports
   std::optional<cluster::Members> members;
   const auto is_of_worker = [&](const std::string& node) {
     if (!members) members = cluster::members_of(view.snapshot());
@@ -38,16 +53,17 @@ ServingNodes ServingNodes::derive(const objects::View& view) {
     });
   };
   view.each(objects::View::kind_of<core::Node>(), "", [&](const objects::BoxPtr& box) {
-    const auto address = serving_address(box);
+    const auto address = address_if_ready(box);
     if (!address || is_of_worker(box->as<core::Node>().metadata.name)) return true;
-    nodes.exist = true;
-    if (address->empty()) return true;
+    healthy.exist = troubled.exist = true;
+    ServingNodes& nodes = has_ingress_problem(box) ? troubled : healthy;
+    if (address->empty() || nodes.addresses.size() == addresses_max) return true;
     nodes.names.push_back(box->as<core::Node>().metadata.name);
     nodes.addresses.push_back(*address);
     nodes.labels.merge(ingress_labels(box));
-    return nodes.addresses.size() < addresses_max;
+    return healthy.addresses.size() < addresses_max;
   });
-  return nodes;
+  return healthy.addresses.empty() ? troubled : healthy;
 }
 
 }  // namespace shoal::routing

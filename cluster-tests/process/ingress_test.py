@@ -426,6 +426,23 @@ class Ingress(WithBackend):
             client.request("GET", "/app", headers={"Host": host})
             return client.getresponse().status
 
+    def check_api_address_leaves(self, troubled, healthy):
+        def owns(node):
+            with contextlib.suppress(OSError, api.Refused):
+                return "shoal_api_address_owned 1" in cluster.client(node).get("/metrics")
+
+        cluster = self.cluster
+        cluster.api.call("POST", "/api/v1/namespaces/kube-system/configmaps", {
+            "metadata": {"name": "shoal-api"}, "data": {"address": cluster.ips["n1"].rpartition(".")[0] + ".201"}})
+        until(f"{healthy} has the API address", lambda: owns(healthy))
+        cluster.client(troubled, 60).get("/api/v1/namespaces/kube-system/configmaps/shoal-api")
+        with cluster.without_shoald(healthy):
+            until(f"{troubled} stands in", lambda: owns(troubled))
+        until(f"{healthy} takes it back", lambda: owns(healthy) and not owns(troubled))
+        cluster.api = cluster.client(healthy, 60)
+        for node in cluster.nodes:
+            until(f"{node} is ready", lambda: "taints" not in cluster.api.get(f"/api/v1/nodes/{node}")["spec"])
+
     def test_a_taken_port_is_a_problem_of_the_node(self):
         def problem():
             conditions = self.cluster.api.get("/api/v1/nodes/n2")["status"]["conditions"]
@@ -442,6 +459,9 @@ class Ingress(WithBackend):
         until("n2 serves HTTPS", lambda: self.ask(host, node="n2", tls=self.trusts_cluster)[0] == 200)
         self.cluster.api = self.cluster.client("n1", 60)
         until("the Node reports it", lambda: "cannot listen at 0.0.0.0:80" in problem())
+        until("only n1 is listed", lambda: self.cluster.api.get(f"{NETWORKING}/ingresses/taken")["status"]["loadBalancer"]["ingress"]
+              == [{"ip": self.cluster.ips["n1"]}])
+        self.check_api_address_leaves("n2", "n1")
         other_program.close()
         self.expect(308, host, node="n2")
         until("the problem is gone", lambda: "cannot listen" not in problem())

@@ -79,7 +79,9 @@ class CheckupSync final : public node::Sync {
     warn_of_unused_flag(view);
     SHOAL_TRY(test_network(neighbours->peers, card_with(setup_.node.ip, cards).mtu));
     SHOAL_ASSIGN(const auto networks, read_used_networks(cards, setup_.resolv_conf));
-    Findings findings = check_ranges(neighbours->ranges, networks);
+    // The first error gives the reason, and ServingNodes looks for that of the Ingress.
+    Findings findings = setup_.of_ingress->get();
+    append(findings, check_ranges(neighbours->ranges, networks));
     if (!setup_.cni_config_dir.empty()) {
       append(findings, check_cni(setup_.cni_config_dir, setup_.node.pod_range.to_string(), true));
       append(findings, check_pod_addresses(view, setup_.node));
@@ -88,7 +90,6 @@ class CheckupSync final : public node::Sync {
     const Findings failures = explain(prober_.failures(), setup_.node);
     if (!failures.empty() || !prober_.has_probe()) append(findings, closed_->get());
     append(findings, failures);
-    append(findings, setup_.of_ingress->get());
     // The tests take time, and a write needs the current Node.
     return publish(setup_.replica->view(), cards, condition_of(findings));
   }

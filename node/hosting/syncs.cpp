@@ -132,7 +132,8 @@ Result<std::unique_ptr<Syncs>> open_syncs(const Options& options, const SyncSetu
   }
   if (!state.self().worker) specs.push_back(acme::issuer_sync(writer));
   if (options.serves_ingress()) {
-    const auto on_result = [of_ingress](const auto& port_errors, const Status& start) {
+    const auto on_result = [=](const auto& port_errors, const Status& start) {
+      if (api_address) api_address->ingress_fails = !port_errors.empty() || !start.ok();
       of_ingress->set(ingress_findings(port_errors, start));
     };
     specs.push_back(network::ingress_sync({ingress_addresses(options),

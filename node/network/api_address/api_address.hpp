@@ -19,6 +19,7 @@ struct ApiAddress {
   const node::SyncWaker wake;
   std::function<bool()> partly_cut_off;  // see Standing; set before the Sync starts
   std::atomic<bool> serves{false};
+  std::atomic<bool> ingress_fails{false};  // the address also carries the ports of the Ingress
   std::atomic<bool> owns{false};
   std::atomic<bool> has_standby{false};  // another node could take the address from this one
   std::atomic<bool> keeps_local_clients{false};  // as the rules in the kernel say
