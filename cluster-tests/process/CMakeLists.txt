@@ -12,7 +12,7 @@ foreach(story api_address chaos_run workers fencing host_faults push short_cut)
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(${story} PROPERTIES TIMEOUT 900)
 endforeach()
-foreach(topic ingress ingress_annotations network volumes)
+foreach(topic ingress ingress_acme ingress_annotations network volumes)
   add_test(NAME ${topic} COMMAND ${Python3_EXECUTABLE} -B ${topic}_test.py $<TARGET_FILE:shoal>
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(${topic} PROPERTIES TIMEOUT 1200 RUN_SERIAL TRUE)

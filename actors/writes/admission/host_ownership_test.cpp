@@ -1,4 +1,4 @@
-// Races between updates, limits and warnings. The stories of the Ingress controller test single updates.
+// Limits, warnings and races. The stories of the Ingress controller test single updates.
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// The protocol is tested against Pebble, in cluster-tests/process/ingress_test.py.
+// The protocol is tested against Pebble, in cluster-tests/process/ingress_acme_test.py.
 
 #include <gtest/gtest.h>
 

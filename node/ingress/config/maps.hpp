@@ -21,8 +21,8 @@ struct MapTexts {
   bool operator==(const MapTexts&) const = default;
 };
 
-// Returns lines for the frontend. They read sess.destination, txn.host and txn.path, and set txn.target, txn.rank and
-// txn.group.
+// Returns lines for the frontend. They read sess.destination, txn.host and txn.path,
+// and set txn.target, txn.rank and txn.group.
 std::string lookup_lines();
 
 class Maps {

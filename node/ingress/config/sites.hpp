@@ -8,7 +8,7 @@
 
 namespace shoal::haproxy {
 
-// The name of the port's socket in HAProxy, such as "https-443", followed by the tag of its address.
+// The name of the port's socket in HAProxy, such as "https-443", and the tag of its address.
 std::string name_of(const routing::ListenerPort& port);
 // Stands for the address of a Gateway in the keys of the maps. Empty if `service` is.
 std::string address_tag(const std::string& service);
