@@ -18,6 +18,7 @@ import unittest
 from harness import api, shoald_node
 from harness.live_files import files_with
 from harness.shoald_node import MAPS, Node, RAFT, USAGE
+from harness.waiting import until
 
 SHOAL = ""
 WRITES_BEFORE, WRITES_MEANWHILE = 300, 200
@@ -99,7 +100,7 @@ class Witness(unittest.TestCase):
             return next((one["metadata"]["name"] for one in self.link("n1").get(RAFT)["items"]
                          if one["status"].get("role") == "Leader"), None)
 
-        leads = self.nodes["n1"].until(leader)
+        leads = until("a leader", leader)
         name = "n2" if leads == "n1" else "n1"
         node, copy = self.nodes[name], os.path.join(self.folder, "copy")
         node.end(signal.SIGKILL)
