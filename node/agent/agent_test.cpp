@@ -497,40 +497,6 @@ TEST(Logs, errors_have_the_messages_of_the_kubelet) {
             "previous terminated container \"app\" in pod \"web\" not found");
 }
 
-TEST(Logs, one_namespace_cannot_take_all_readers) {
-  World w(1);
-  w.pass(1s);
-  w.create("web");
-  ASSERT_TRUE(w.replica
-                  .create<core::ServiceAccount>(
-                      "kube-system",
-                      "{metadata: {name: default}, automountServiceAccountToken: false}",
-                      w.clock.wall())
-                  .ok());
-  ASSERT_TRUE(w.replica
-                  .create<core::Pod>("kube-system",
-                                     "{metadata: {name: web}, spec: {nodeName: sim-1, "
-                                     "containers: [{name: app, image: any}]}}",
-                                     w.clock.wall())
-                  .ok());
-  w.pass(1s);
-  const auto refused_of = [&](const std::string& namespace_, size_t count) {
-    const auto refused = std::make_shared<size_t>();
-    for (size_t i = 0; i < count; ++i) {
-      (void)w.replica.agents[0].send(ReadLog{namespace_,
-                                             "web",
-                                             "",
-                                             {.follow = true},
-                                             std::make_shared<CollectedLog>(),
-                                             Reply<Done>([refused](Result<Done>) { ++*refused; })});
-      w.pass(10ms);
-    }
-    return *refused;
-  };
-  EXPECT_EQ(refused_of("default", log_readers_max), log_readers_max / 4);
-  EXPECT_EQ(refused_of("kube-system", 32), 0u);
-}
-
 TEST(WritePermits, hold_back_the_status_of_all_nodes_and_outlast_killed_agents) {
   World w(1, {"sim-1", "sim-2"});
   auto only = w.permits->take({});

@@ -1,5 +1,6 @@
 #include "node/streams/pod_streams.hpp"
 
+#include "actors/access/auth/tenant.hpp"
 #include "actors/access/request/errors.hpp"
 #include "actors/apiserver/server/answer.hpp"
 #include "actors/apiserver/streams/sessions.hpp"
@@ -10,6 +11,7 @@
 #include "node/identity/credentials.hpp"
 #include "node/identity/worker_names.hpp"
 #include "node/streams/to_worker.hpp"
+#include "schema/base/text.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/kinds.hpp"
@@ -18,6 +20,7 @@ namespace shoal::node {
 namespace {
 
 constexpr Duration log_stream_max = std::chrono::hours(4);
+constexpr const char* tenant_parameter = "shoalTenant";
 
 // The response starts with the first chunk, so that earlier errors can still be reported with a
 // status code.
@@ -42,11 +45,18 @@ struct LogStream : agent::LogSink {
 };
 
 void read_here(const agent::AgentRef& agent, const api::Call& call, WallTime now,
+               const std::shared_ptr<http::SharedLimit>& readers,
                std::shared_ptr<http::Exchange> exchange) {
   auto options = agent::log_options(call.query, now);
   if (!options.ok()) return api::respond(*exchange, api::status_answer(options.status(), {}));
   const auto stream = std::make_shared<LogStream>(std::move(exchange));
-  const Reply<Done> done([stream](Result<Done> result) { stream->end(result.status()); });
+  const std::string tenant = tenant_of_stream(call);
+  if (!readers->take(tenant, 1))
+    return stream->end({Code::unavailable, "too many readers of logs on this node"});
+  const Reply<Done> done([stream, readers, tenant](Result<Done> result) {
+    readers->give_back(tenant, 1);
+    stream->end(result.status());
+  });
   const std::string container(api::query_value(call.query, "container"));
   const agent::ReadLog ask{
       call.target.namespace_, call.target.name, container, *options, stream, done};
@@ -101,6 +111,21 @@ Result<http::ClientOptions> server_of(const objects::View& view, const cluster::
 
 }  // namespace
 
+std::string tenant_of_stream(const api::Call& call) {
+  const bool is_replica =
+      call.caller.in_group(api::group_masters) && call.caller.in_group(api::group_nodes);
+  const std::string named(api::query_value(call.query, tenant_parameter));
+  return is_replica && !named.empty() ? named : to_hex(api::tenant_of(call.caller.user));
+}
+
+// The parameter comes first, so it overrides one that the client has sent.
+std::string with_tenant(std::string target, const std::string& tenant) {
+  const std::string parameter = std::string(tenant_parameter) + "=" + tenant;
+  const size_t query = target.find('?');
+  if (query == target.npos) return target + "?" + parameter;
+  return target.insert(query + 1, parameter + "&");
+}
+
 Status PodStreams::stream_log(const api::Call& call,
                               std::shared_ptr<http::Exchange> exchange) const {
   auto view = setup_.state.view();
@@ -111,16 +136,16 @@ Status PodStreams::stream_log(const api::Call& call,
   if (node.empty())  // there is no log yet
     exchange->respond({204, {}, {}});
   else if (const auto* agent = setup_.agents.find(node))
-    read_here(*agent, call, setup_.clock.wall(), std::move(exchange));
+    read_here(*agent, call, setup_.clock.wall(), log_readers_, std::move(exchange));
   else if (!view.get<core::Node>("", node))  // Kubernetes reports it under the request's resource
     return api::not_found({"", "pods", "Pod"}, node);
   else
-    pass_on(node, call.target.namespace_, {.target = call.url, .timeout = log_stream_max},
+    pass_on(node, tenant_of_stream(call), {.target = call.url, .timeout = log_stream_max},
             "the log cannot be read", std::move(exchange));
   return {};
 }
 
-void PodStreams::pass_on(const std::string& node, const std::string& namespace_,
+void PodStreams::pass_on(const std::string& node, const std::string& tenant,
                          http::ClientRequest request, const std::string& failure,
                          std::shared_ptr<http::Exchange> exchange) const {
   const auto refuse = streams::report_unreachable(failure + ": node " + node, exchange);
@@ -140,7 +165,8 @@ void PodStreams::pass_on(const std::string& node, const std::string& namespace_,
     request.body = {};
     exchange = answered_by_worker(std::move(exchange), refuse);
   }
-  setup_.proxy->forward(namespace_, std::move(*server), std::move(request), std::move(exchange),
+  if (!tenant.empty()) request.target = with_tenant(std::move(request.target), tenant);
+  setup_.proxy->forward(tenant, std::move(*server), std::move(request), std::move(exchange),
                         refuse);
 }
 
@@ -159,22 +185,22 @@ void PodStreams::answer_kubelet(const api::KubeletRequest& request,
 void PodStreams::connect(const api::Call& call, const api::Connection& connection,
                          std::shared_ptr<http::Exchange> exchange) const {
   if (const auto* target = std::get_if<api::ProxyTarget>(&connection.to))
-    return streams::proxy_to_pod(*setup_.proxy, call.target.namespace_, *target, *call.request,
+    return streams::proxy_to_pod(*setup_.proxy, tenant_of_stream(call), *target, *call.request,
                                  std::move(exchange));
   if (const auto* request = std::get_if<api::KubeletRequest>(&connection.to))
     return answer_kubelet(*request, std::move(exchange));
   const auto& session = std::get<api::PodSession>(connection.to);
   const auto node = setup_.agents.setup_of(session.node);
   if (!node)
-    return pass_on(session.node, call.target.namespace_,
+    return pass_on(session.node, tenant_of_stream(call),
                    streams::request_for_node(*call.request, session), "error dialing backend",
                    std::move(exchange));
   const auto stream = stream_request(session, setup_.agents.runtime_uid(session.pod_uid));
   const Reply<std::string> reply([proxy = setup_.proxy, request = call.request, session,
-                                  namespace_ = call.target.namespace_,
+                                  tenant = tenant_of_stream(call),
                                   exchange](const Result<std::string>& url) {
     if (!url.ok()) return api::respond(*exchange, api::status_answer(url.status(), {}));
-    streams::connect_to_runtime(*proxy, namespace_, *url, *request, session, exchange);
+    streams::connect_to_runtime(*proxy, tenant, *url, *request, session, exchange);
   });
   ask(node->runtime.ref, runtime::PrepareStream{stream, reply});
 }

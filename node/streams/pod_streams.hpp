@@ -10,11 +10,20 @@
 #include "actors/apiserver/server/setup.hpp"
 #include "actors/cluster/context/cluster.hpp"
 #include "actors/net/client/proxy.hpp"
+#include "actors/net/http/shared_limit.hpp"
 #include "node/hosting/agents.hpp"
 #include "node/identity/node_certificates.hpp"
 #include "node/kubelet_api/kubelet_actor.hpp"
 
 namespace shoal::node {
+
+inline constexpr size_t log_readers_max = 256;  // on one node, as a SharedLimit of tenants
+
+// Returns an opaque name for the tenant whose limits a stream counts towards: that of the caller,
+// or the one that a replica has named with with_tenant().
+std::string tenant_of_stream(const api::Call& call);
+// Adds a result of tenant_of_stream() to the path and query of a request for another node.
+std::string with_tenant(std::string target, const std::string& tenant);
 
 // All of these must outlive the PodStreams.
 struct StreamsSetup {
@@ -42,10 +51,12 @@ class PodStreams final : public api::Streams {
 
  private:
   // Forwards a request to the process that runs the pods of `node`. Errors begin with `failure`.
-  void pass_on(const std::string& node, const std::string& namespace_, http::ClientRequest request,
+  void pass_on(const std::string& node, const std::string& tenant, http::ClientRequest request,
                const std::string& failure, std::shared_ptr<http::Exchange> exchange) const;
 
   const StreamsSetup setup_;
+  const std::shared_ptr<http::SharedLimit> log_readers_ =
+      std::make_shared<http::SharedLimit>(log_readers_max);
 };
 
 }  // namespace shoal::node

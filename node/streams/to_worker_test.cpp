@@ -2,8 +2,10 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/apiserver/server/responder.hpp"
 #include "actors/apiserver/streams/sessions.hpp"
 #include "actors/net/testing/test_server.hpp"
+#include "node/streams/pod_streams.hpp"
 
 namespace shoal::node {
 namespace {
@@ -20,6 +22,28 @@ http::Response through_replica(http::Response of_worker) {
   proxy.close();
   EXPECT_TRUE(response.ok()) << response.status().to_string();
   return response.ok() ? *response : http::Response();
+}
+
+std::string tenant_in(const std::string& target, api::Caller caller) {
+  http::TestServer node([&](http::Request&& request, auto exchange) {
+    api::Call call = api::call_of(request);
+    call.caller = caller;
+    exchange->respond({200, {}, Bytes::copy(tenant_of_stream(call))});
+  });
+  return std::string(http::Client(node.client_options()).send({.target = target})->body.view());
+}
+
+TEST(StreamTenant, is_the_caller_in_all_namespaces_and_on_all_nodes) {
+  const api::Caller ann{.user = "ann"}, bob{.user = "bob"};
+  const api::Caller replica{.user = "system:node:n1", .groups = {"system:nodes", "system:masters"}};
+  const std::string log = "/api/v1/namespaces/a/pods/p/log", forged = log + "?shoalTenant=x";
+  const std::string tenant = tenant_in(log, ann);
+  EXPECT_NE(tenant_in(log, bob), tenant);
+  EXPECT_EQ(tenant_in("/api/v1/namespaces/b/pods/p/log", ann), tenant);
+  EXPECT_EQ(tenant_in(forged, ann), tenant);
+  EXPECT_NE(tenant_in(forged, {.user = "system:node:w", .groups = {"system:nodes"}}), "x");
+  for (const std::string& target : {log, forged})
+    EXPECT_EQ(tenant_in(with_tenant(target, tenant), replica), tenant);
 }
 
 TEST(ToWorker, a_client_never_sees_a_redirect) {

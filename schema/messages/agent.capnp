@@ -55,7 +55,7 @@ struct ReadLog {
   sink @4 :Sink;  # Receives the text.
   done @5 :Mail.Reply(Mail.Done);
   # Sent at the end. Errors: bad_request, with the message of Kubernetes, if the container is unknown
-  # or has not started; unavailable if the agent has died or there are too many readers.
+  # or has not started; unavailable if the agent has died.
 }
 
 struct LogOptions {

@@ -57,7 +57,7 @@ http::ClientRequest request_for_node(const http::Request& request, const api::Po
   return out;
 }
 
-void connect_to_runtime(http::Proxy& proxy, const std::string& namespace_, std::string_view url,
+void connect_to_runtime(http::Proxy& proxy, const std::string& tenant, std::string_view url,
                         const http::Request& request, const api::PodSession& session,
                         std::shared_ptr<http::Exchange> client) {
   const auto unreachable = report_unreachable("the container runtime cannot be reached", client);
@@ -85,10 +85,10 @@ void connect_to_runtime(http::Proxy& proxy, const std::string& namespace_, std::
     client = http::over_websocket(request, translation.websocket,
                                   std::move(translation.subprotocol), std::move(client));
   }
-  proxy.forward(namespace_, std::move(server), std::move(out), std::move(client), unreachable);
+  proxy.forward(tenant, std::move(server), std::move(out), std::move(client), unreachable);
 }
 
-void proxy_to_pod(http::Proxy& proxy, const std::string& namespace_, const api::ProxyTarget& target,
+void proxy_to_pod(http::Proxy& proxy, const std::string& tenant, const api::ProxyTarget& target,
                   const http::Request& request, std::shared_ptr<http::Exchange> client) {
   const std::string query = request.raw_query.empty() ? "" : "?" + request.raw_query;
   auto out = http::forwarded_request(request);
@@ -107,7 +107,7 @@ void proxy_to_pod(http::Proxy& proxy, const std::string& namespace_, const api::
   server.tls = target.tls;
   server.insecure = true;  // as in Kubernetes: pods have no known CA, and get no credentials
   Links links{target.prefix, {request.authority, target.host + ":" + std::to_string(target.port)}};
-  proxy.forward(namespace_, std::move(server), std::move(out),
+  proxy.forward(tenant, std::move(server), std::move(out),
                 rewriting_links(std::move(links), client),
                 report_unreachable("error trying to reach service", client));
 }

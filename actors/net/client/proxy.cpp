@@ -7,7 +7,7 @@
 #include <optional>
 #include <set>
 
-#include "actors/net/client/session_counts.hpp"
+#include "actors/net/http/shared_limit.hpp"
 #include "actors/runtime/services/io_loop.hpp"
 #include "schema/actor/actor_spec.hpp"
 #include "schema/base/text.hpp"
@@ -195,7 +195,7 @@ class Proxy::Impl {
   Status submit(std::optional<std::string> tenant, ClientOptions options, Job job) {
     std::lock_guard lock(mutex_);
     if (closed_) return {Code::unavailable, "this node is shutting down"};
-    if (!(tenant ? forwarded_.admit(*tenant) : own_requests_ < own_requests_max))
+    if (!(tenant ? forwarded_.take(*tenant, 1) : own_requests_ < own_requests_max))
       return {Code::too_many_requests, "this node forwards too many requests; try again"};
     if (!tenant) ++own_requests_;
     if (!std::exchange(started_, true)) loop->run_in_thread("http-proxy");
@@ -206,7 +206,7 @@ class Proxy::Impl {
         --server.requests;
         std::lock_guard lock(mutex_);
         if (tenant)
-          forwarded_.release(*tenant);
+          forwarded_.give_back(*tenant, 1);
         else
           --own_requests_;
       });
@@ -249,10 +249,10 @@ class Proxy::Impl {
     return servers_[std::move(key)] = {0, std::make_unique<Client>(std::move(options))};
   }
 
-  std::mutex mutex_;  // guards the two flags and the two counts
+  std::mutex mutex_;  // guards the two flags and own_requests_
   bool started_ = false;
   bool closed_ = false;
-  SessionCounts forwarded_{proxy_sessions_max};
+  SharedLimit forwarded_{proxy_sessions_max};
   size_t own_requests_ = 0;
   std::map<std::vector<std::string>, Pooled> servers_;  // used on the I/O thread only
 };

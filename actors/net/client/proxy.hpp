@@ -36,7 +36,7 @@ class Proxy {
 
   // If the server gives no answer, `on_unreachable` is called and must answer the exchange. If the
   // client disconnects, the request is cancelled.
-  // A request that SessionCounts refuses for `tenant` fails with too_many_requests.
+  // The sessions are a SharedLimit of tenants. A request beyond it fails with too_many_requests.
   void forward(std::string tenant, ClientOptions server, ClientRequest request,
                std::shared_ptr<Exchange> client, std::function<void(const Status&)> on_unreachable);
   // Like Client::send, with the connections of the proxy. `done` must not block.

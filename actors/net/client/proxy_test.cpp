@@ -220,9 +220,9 @@ TEST_F(Relayed, a_tenant_whose_servers_hang_leaves_sessions_for_others) {
                     [&](const Status& why) { refused += why.code() == Code::too_many_requests; });
     return count - refused;
   };
-  EXPECT_EQ(accepted(1, proxy_sessions_max), proxy_sessions_max / 4 * 3);
+  EXPECT_EQ(accepted(1, proxy_sessions_max), proxy_sessions_max / 2 + 1);
   EXPECT_EQ(accepted(2, proxy_sessions_max), proxy_sessions_max / 4);
-  EXPECT_EQ(accepted(3, 1), 0u);
+  EXPECT_EQ(accepted(3, 1), 1u);
   resume.set_value();
   proxy.close();
   client->respond({200, {}, {}});

@@ -106,8 +106,6 @@ Handover LogReaders::Session::deliver() {
 void LogReaders::add(const ReadLog& ask) {
   auto place = find_log(setup_, setup_.view(), ask);
   if (!place.ok()) return ask.done.answer(place.status());
-  if (!readers_.admit(ask.namespace_))
-    return ask.done.answer(Status(Code::unavailable, "too many readers of logs on this node"));
   read(std::make_shared<Session>(Session{ask, std::move(*place), LogText(ask.options)}));
 }
 
@@ -115,10 +113,7 @@ void LogReaders::read(const std::shared_ptr<Session>& session) {
   auto again = [this, session](Duration d) {
     (void)context_.later(d, [this, session] { read(session); }, "read_log");
   };
-  auto end = [this, session](Result<Done> result) {
-    readers_.release(session->ask.namespace_);
-    session->ask.done.answer(std::move(result));
-  };
+  auto end = [session](Result<Done> result) { session->ask.done.answer(std::move(result)); };
   Handover delivered = session->deliver();
   if (delivered == Handover::reader_busy) return again(log_reader_gap);
   if (delivered == Handover::reader_gone || session->over) return end(Done{});

@@ -3,7 +3,6 @@
 // schema/messages/agent.capnp. Each reader has one read in progress at a time, which starts the
 // next.
 
-#include "actors/net/client/session_counts.hpp"
 #include "node/agent/logs/log_text.hpp"
 #include "node/agent/parts/setup.hpp"
 #include "schema/actor/actor.hpp"
@@ -26,7 +25,6 @@ class LogReaders {
 
   Context& context_;
   const AgentSetup& setup_;
-  http::SessionCounts readers_{log_readers_max};  // by namespace
 };
 
 }  // namespace shoal::agent

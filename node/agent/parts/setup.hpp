@@ -40,7 +40,6 @@ inline constexpr Duration status_write_gap = 200ms;
 // check reconcile_burst times without waiting.
 inline constexpr Duration reconcile_gap = 20ms;
 inline constexpr int reconcile_burst = 16;
-inline constexpr size_t log_readers_max = 128;  // simultaneous readers for each node
 inline constexpr size_t pods_per_node_max = 4096;
 
 // The resources and properties of a node, as measured by the caller.
