@@ -62,9 +62,6 @@ struct Pool {
     auto other = view.snapshot().claim_holder(port_pool, std::to_string(port));
     return other.empty() || other == holder;
   }
-  bool can_give(int32_t port) const {
-    return port >= node_port_first && port <= node_port_last && is_free(port);
-  }
   // Returns a free port, or 0 if there is none. The search starts at a random port, so that API
   // servers rarely choose the same one at the same time.
   int32_t choose() {
