@@ -104,8 +104,8 @@ TEST(Backpressure, a_small_plan_does_not_wait_behind_large_ones) {
 TEST(Backpressure, a_line_advances_although_stuck_pods_reach_the_limit) {
   PacedCluster cluster;
   cluster.stuck_namespaces = {"a", "b"};
-  cluster.scale_up("a", "flood", starting_pods_max / 2);
-  cluster.scale_up("b", "flood", starting_pods_max / 2);
+  cluster.scale_up("a", "flood", 400);  // after a full turn, a workload would wait again
+  cluster.scale_up("b", "flood", starting_pods_max - 400);
   cluster.run_for(100ms);
   cluster.scale_up("other", "web", 100);
   for (int quarter = 0; quarter < 4; ++quarter) {
