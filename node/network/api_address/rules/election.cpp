@@ -48,8 +48,8 @@ AddressElection::Tick AddressElection::tick_as_owner() {
                 [&](const auto& each) { return owned_ticks_ - each.second > standby_silence_max; });
   Tick tick{.rescue = owned_ticks_ == 0 || owned_ticks_ == 2 || owned_ticks_ == 4};
   const bool regular = owned_ticks_ % announce_every == 0 && (quiet_ticks_ <= 1 || standing_.alone);
-  const bool reclaims = standing_.leads && standing_.fit && !standing_.alone && quiet_ticks_ > 0 &&
-                        quiet_ticks_ % leader_announce_every == 0;
+  const bool reclaims = standing_.leads && standing_.serves && !standing_.alone &&
+                        quiet_ticks_ > 0 && quiet_ticks_ % leader_announce_every == 0;
   if (std::exchange(announce_, false) || tick.rescue || reclaims || (regular && standing_.serves))
     tick.send.push_back({every_mac, {true, mac_, address_, {}, address_}});
   if (!is_confirmed() && owned_ticks_ % owner_probe_every == 0)
