@@ -113,7 +113,7 @@ void IssuerActor::check_external_token(const CheckForWorker& m, const Status& re
         m.request.reply.answer(status.ok() ? Result<Done>(Done{}) : status);
       });
   setup_.external_tokens->check(
-      token, [checked](api::TokenAnswer answer) { checked.answer(std::move(answer)); });
+      token, m.worker, [checked](api::TokenAnswer answer) { checked.answer(std::move(answer)); });
 }
 
 cluster::WorkerService credentials_service(Ref<IssuerMail> issuer) {

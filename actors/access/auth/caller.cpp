@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/access/auth/bearer_token.hpp"
+#include "actors/access/auth/external_tokens.hpp"
 #include "actors/access/request/errors.hpp"
 
 namespace shoal::api {
@@ -31,6 +32,7 @@ Authentication authenticate(const Credentials& credentials, const TokenCheck& ch
     result.caller = {credentials.certificate_user, "", credentials.certificate_groups};
   } else if (!token.empty()) {
     auto answer = check_token(token);
+    if (answer.error == too_many_tokens) return {{Code::too_many_requests, answer.error}, {}};
     if (!answer.caller) return {unauthorized(), {}, answer.from_state};
     result.caller = std::move(*answer.caller);
   } else if (credentials.wrong_certificate) {

@@ -23,9 +23,10 @@ std::optional<TokenAnswer> OidcProvider::answer(const std::string& token) const 
 void OidcProvider::check(const std::string& token, ExternalTokens::Done done) {
   if (auto known = answer(token)) return done(std::move(*known));
   if (wait_for_keys(token, done)) return;
-  TokenAnswer refused;
-  refused.error = "oidc: no key of the issuer has signed the token";
-  done(std::move(refused));
+  std::unique_lock lock(mutex_);
+  const bool full = waiting_.size() >= tokens_waiting_max;
+  lock.unlock();
+  done({.error = full ? too_many_tokens : "oidc: no key of the issuer has signed the token"});
 }
 
 // Returns false if the keys are new enough.

@@ -13,10 +13,11 @@ OidcProvider* TokenProviders::issuer_of(const std::string& token) const {
   return nullptr;
 }
 
-void TokenProviders::check(const std::string& token, Done done) {
-  const auto ask_webhook = [this, token, done](TokenAnswer refused) {
-    if (refused.caller || !webhook_) return done(std::move(refused));
-    webhook_->check(token, done);
+void TokenProviders::check(const std::string& token, const std::string& client, Done done) {
+  const auto ask_webhook = [this, token, client, done](TokenAnswer refused) {
+    if (refused.caller || refused.error == too_many_tokens || !webhook_)
+      return done(std::move(refused));
+    webhook_->check(token, client, done);
   };
   if (OidcProvider* issuer = issuer_of(token)) return issuer->check(token, ask_webhook);
   ask_webhook({});

@@ -19,7 +19,7 @@ class TokenProviders final : public ExternalTokens {
       : issuers_(std::move(issuers)), webhook_(std::move(webhook)) {}
   ~TokenProviders() override { close(); }  // the threads of the issuers use the webhook
 
-  void check(const std::string& token, Done done) override;
+  void check(const std::string& token, const std::string& client, Done done) override;
   void close() override;
 
  private:

@@ -116,18 +116,18 @@ const TokenAnswer* TokenWebhook::find(const std::string& hash) const {
   return &found->second.answer;
 }
 
-void TokenWebhook::check(const std::string& token, ExternalTokens::Done done) {
+void TokenWebhook::check(const std::string& token, const std::string& client,
+                         ExternalTokens::Done done) {
   const std::string hash = sha256_hex(token);
-  TokenAnswer now;
+  TokenAnswer now{.error = too_many_tokens};
   {
     std::lock_guard lock(mutex_);
     const TokenAnswer* known = find(hash);
     if (known) now = *known;
-    // Anybody can make up tokens. They must not take the places of those that were valid before.
     const auto earlier = known_.find(hash);
     const bool was_valid = earlier != known_.end() && earlier->second.answer.caller;
-    if (!known && client_ && under_way_ < reviews_under_way_max * (was_valid ? 2 : 1)) {
-      ++under_way_;
+    http::SharedLimit* places = was_valid ? &renewals_ : &first_reviews_;
+    if (!known && client_ && places->take(client, 1)) {
       http::ClientRequest request;
       request.method = "POST";
       request.target = path_;
@@ -138,7 +138,8 @@ void TokenWebhook::check(const std::string& token, ExternalTokens::Done done) {
       request.timeout = review_timeout;
       request.response_max = review_bytes_max;
       request.repeatable = true;
-      (void)client_->send(std::move(request), [this, hash, done](Result<http::Response> response) {
+      (void)client_->send(std::move(request), [=, this](Result<http::Response> response) {
+        places->give_back(client, 1);
         const bool good = response.ok() && response->status / 100 == 2;
         done(finish(hash, good            ? Result<std::string>(std::string(response->body.view()))
                           : response.ok() ? Status(Code::unavailable,
@@ -157,7 +158,6 @@ TokenAnswer TokenWebhook::finish(const std::string& hash, const Result<std::stri
   bool report = false;
   {
     std::lock_guard lock(mutex_);
-    --under_way_;
     if (!answer.ok() && now >= quiet_until_) {
       report = true;
       quiet_until_ = now + review_report_interval;

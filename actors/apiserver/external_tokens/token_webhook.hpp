@@ -11,6 +11,7 @@
 
 #include "actors/access/auth/external_tokens.hpp"
 #include "actors/apiserver/external_tokens/webhook_config.hpp"
+#include "actors/net/http/shared_limit.hpp"
 #include "schema/base/time.hpp"
 
 namespace shoal {
@@ -23,7 +24,7 @@ class Client;
 namespace shoal::api {
 
 inline constexpr size_t reviews_kept_max = 4096;
-inline constexpr size_t reviews_under_way_max = 1024;  // more tokens are refused
+inline constexpr size_t reviews_under_way_max = 1024;
 // Between two calls of `on_failed`: anybody can send tokens that must be reviewed.
 inline constexpr shoal::Duration review_report_interval = std::chrono::seconds(10);
 
@@ -41,7 +42,7 @@ class TokenWebhook {
   static Result<std::unique_ptr<TokenWebhook>> create(Setup setup);
   ~TokenWebhook();
 
-  void check(const std::string& token, ExternalTokens::Done done);
+  void check(const std::string& token, const std::string& client, ExternalTokens::Done done);
   void close();  // ends reviews that are under way
 
  private:
@@ -58,7 +59,8 @@ class TokenWebhook {
   const std::string path_, authority_;
   std::mutex mutex_;
   std::map<std::string, Known> known_;  // by hash of the token
-  size_t under_way_ = 0;
+  // By client. Anybody can make up tokens, so those that were valid before have their own places.
+  http::SharedLimit first_reviews_{reviews_under_way_max}, renewals_{reviews_under_way_max};
   MonoTime quiet_until_{};
   std::unique_ptr<http::Client> client_;
 };

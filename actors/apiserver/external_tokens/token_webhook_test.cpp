@@ -27,9 +27,10 @@ TEST(TokenWebhook, made_up_tokens_do_not_lock_out_a_known_user) {
       TokenWebhook::create(
           {.server = {.url = url, .insecure = true}, .clock = &clock, .loop = loop})
           .value();
-  const auto review = [&](const std::string& token) {
+  const auto review = [&](const std::string& token, const std::string& client = "a") {
     const auto valid = std::make_shared<std::promise<bool>>();
-    webhook->check(token, [valid](TokenAnswer answer) { valid->set_value(bool(answer.caller)); });
+    webhook->check(token, client,
+                   [valid](TokenAnswer answer) { valid->set_value(bool(answer.caller)); });
     return valid->get_future();
   };
   ASSERT_TRUE(review("of ann").get());
@@ -39,12 +40,22 @@ TEST(TokenWebhook, made_up_tokens_do_not_lock_out_a_known_user) {
   test.server->stop({});
   std::promise<void> resume;
   loop->post([paused = resume.get_future().share()] { paused.wait(); });
-  const auto is_under_way = [&](const std::string& token) {
-    return review(token).wait_for(std::chrono::seconds(0)) == std::future_status::timeout;
+  const auto is_under_way = [&](const std::string& token, const std::string& client) {
+    return review(token, client).wait_for(std::chrono::seconds(0)) == std::future_status::timeout;
   };
-  for (size_t i = 0; i < reviews_under_way_max; ++i) EXPECT_TRUE(is_under_way("made up"));
-  EXPECT_FALSE(is_under_way("made up"));
-  EXPECT_TRUE(is_under_way("of ann"));
+  size_t taken = 0;
+  while (is_under_way("made up", "a")) ++taken;
+  EXPECT_EQ(taken, reviews_under_way_max / 2 + 1);
+  EXPECT_TRUE(is_under_way("of a new user", "b"));
+  while (is_under_way("made up", std::to_string(taken))) ++taken;
+  EXPECT_EQ(taken + 1, reviews_under_way_max);
+  EXPECT_TRUE(is_under_way("of ann", "a"));
+  TokenAnswer refused;
+  webhook->check("of a new user", "c", [&](TokenAnswer answer) { refused = answer; });
+  Credentials credentials;
+  credentials.authorization = "Bearer new";
+  EXPECT_EQ(authenticate(credentials, [&](std::string_view) { return refused; }).status.code(),
+            Code::too_many_requests);
   resume.set_value();
   webhook->close();
   loop->stop();

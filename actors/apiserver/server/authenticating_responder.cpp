@@ -92,7 +92,8 @@ void AuthenticatingResponder::ask_issuers(Authentication who, http::Request&& re
   const std::string token(bearer_token(request.headers.find("authorization")));
   if (token.empty()) return done(std::move(who), request);
   auto waiting = std::make_shared<const http::Request>(std::move(request));
-  setup_->external_tokens->check(token, [waiting, done](const TokenAnswer& answer) {
+  const std::string& client = waiting->remote_address;
+  setup_->external_tokens->check(token, client, [waiting, done](const TokenAnswer& answer) {
     done(authenticate(credentials_of(*waiting), [&](std::string_view) { return answer; }),
          *waiting);
   });

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/access/auth/external_tokens.hpp"
+#include "actors/access/auth/tenant.hpp"
 #include "actors/access/request/errors.hpp"
 #include "actors/apiserver/rest/apply_call.hpp"
 #include "actors/apiserver/rest/connect.hpp"
@@ -136,7 +137,8 @@ bool RequestActor::ask_issuers(const WritePtr& write) {
     if (answer.ok()) write->context.external_token = std::make_shared<TokenAnswer>(*answer);
     plan(write);
   });
-  setup_->external_tokens->check(token, [reply](TokenAnswer known) { reply.answer(known); });
+  setup_->external_tokens->check(token, tenant_of(write->step->call().caller.user),
+                                 [reply](TokenAnswer known) { reply.answer(known); });
   return true;
 }
 
