@@ -10,12 +10,13 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <cstdint>
+
 #include "node/runtime/host/files.hpp"
 
 namespace shoal::shim {
 namespace {
-
-constexpr int other_mounts_max = 64;
 
 bool below(const std::string& path, const std::string& folder) {
   return path == folder || (path.starts_with(folder) && path[folder.size()] == '/');
@@ -188,14 +189,14 @@ class View {
   // system of its lower layer.
   bool mount_others() {
     if (view_.user_namespace) return true;  // already mounted together with their folders
-    std::string mounts = read_file("/proc/self/mounts");
-    int count = 0;
-    for (size_t at = 0; at < mounts.size() && count < other_mounts_max;) {
+    std::string mounts = read_file("/proc/self/mounts", SIZE_MAX);
+    for (size_t at = 0; at < mounts.size();) {
       size_t end = mounts.find('\n', at), from = mounts.find(' ', at) + 1;
       std::string point = mounts.substr(from, mounts.find(' ', from) - from);
       at = end == std::string::npos ? mounts.size() : end + 1;
       if (point == "/" || is_own(point) || below(point, fs_) || !is_folder(root_ + point)) continue;
-      ++count;
+      const auto hides = [&](const std::string& folder) { return below(point, folder); };
+      if (std::ranges::any_of(view_.hidden, hides)) continue;  // the volumes of all pods
       if (mount(point.c_str(), (root_ + point).c_str(), nullptr, MS_BIND, nullptr) == 0)
         make_read_only(root_ + point, 0);
     }

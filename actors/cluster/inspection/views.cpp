@@ -49,7 +49,6 @@ ActorRow row_of(const ActorView& view) {
 std::vector<ActorRow> local_rows(const ClusterContext& cluster, const std::string& under) {
   std::vector<ActorRow> rows;
   for (const auto& view : cluster.setup.system->tree(under)) rows.push_back(row_of(view));
-  if (rows.size() > actor_rows_max) rows.resize(actor_rows_max);
   return rows;
 }
 

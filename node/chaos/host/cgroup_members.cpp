@@ -10,13 +10,10 @@
 namespace shoal::chaos {
 namespace {
 
-// A privileged container can create any number of sub-groups.
-constexpr size_t groups_read_max = 4096;
-
 std::set<pid_t> pids_below(const std::string& top) {
   std::set<pid_t> pids;
   std::vector<std::string> folders{top};
-  for (size_t at = 0; at < std::min(folders.size(), groups_read_max); ++at) {
+  for (size_t at = 0; at < folders.size(); ++at) {
     std::istringstream lines(shim::read_file(folders[at] + "/cgroup.procs"));
     for (pid_t pid = 0; lines >> pid;) pids.insert(pid);
     for (const auto& name : shim::subfolders(folders[at]))

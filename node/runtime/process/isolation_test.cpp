@@ -1,6 +1,7 @@
 // Tests features that require root: private file systems, addresses and limits.
 
 #include <sched.h>
+#include <sys/mount.h>
 #include <sys/wait.h>
 
 #include <fstream>
@@ -57,6 +58,23 @@ TEST_F(Isolated, volumes_appear_where_they_are_asked_for_and_the_host_does_not_c
   EXPECT_FALSE(std::filesystem::exists("/brand"));
   EXPECT_FALSE(std::filesystem::exists(mine));
   EXPECT_FALSE(std::filesystem::exists("/etc/" + name_ + ".file"));
+}
+
+TEST_F(Isolated, sees_all_file_systems_of_the_host) {
+  const std::string top = "/var/tmp/" + name_;
+  std::string last = top;
+  for (int i = 0; i < 70; ++i) {
+    if (i > 0) last = top + "/" + std::to_string(i);
+    std::filesystem::create_directories(last);
+    EXPECT_EQ(mount("test", last.c_str(), "tmpfs", 0, nullptr), 0);
+  }
+  std::ofstream(last + "/file") << "the last one\n";
+  EXPECT_TRUE(run(sandbox("u1")).ok());
+  EXPECT_EQ(start("u1", shell("cat " + last + "/file")), Status());
+  EXPECT_EQ(exit_of().code, 0);
+  EXPECT_EQ(reported(), "the last one\n");
+  umount2(top.c_str(), MNT_DETACH);
+  rmdir(top.c_str());
 }
 
 TEST_F(Isolated, pods_have_addresses_and_reach_each_other) {
