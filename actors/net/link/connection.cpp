@@ -7,7 +7,6 @@
 #include <boost/asio/post.hpp>
 
 #include "actors/net/link/key_pin.hpp"
-#include "actors/net/tls/openssl_types.hpp"
 #include "actors/runtime/services/thread.hpp"
 #include "schema/actor/caller_runs.hpp"
 
@@ -91,7 +90,7 @@ bool Connection::began_tls() const {
 void Connection::finish_handshake() {
   const auto certificate = channel_.peer_certificate();  // no other thread knows this object yet
   if (!certificate) return close(CloseReason::protocol, "no certificate");
-  pin_ = pin_of(certificate->impl().certificate.get());
+  pin_ = pin_of(*certificate);
   open_ = true;
   auto events = events_;
   events->on_ready();

@@ -2,12 +2,11 @@
 // Returns the pin (hash) of a certificate's public key. For the two files of this folder that
 // handle certificates.
 
+#include "actors/net/tls/certificate.hpp"
 #include "schema/base/link.hpp"
-
-struct x509_st;
 
 namespace shoal::link {
 
-KeyPin pin_of(x509_st* certificate);
+KeyPin pin_of(const tls::Certificate& certificate);
 
 }  // namespace shoal::link
