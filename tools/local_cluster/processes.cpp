@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <poll.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -15,6 +16,7 @@
 #include <thread>
 
 #include "schema/base/files.hpp"
+#include "tools/remote/subprocess.hpp"
 
 namespace shoal::local {
 namespace fs = std::filesystem;
@@ -171,33 +173,10 @@ Result<ProcessId> launch(const Launch& launch) {
 }
 
 Result<std::string> run(const std::vector<std::string>& command, const std::string& input) {
-  int in[2];
-  int out[2];
-  if (pipe2(in, O_CLOEXEC) != 0 || pipe2(out, O_CLOEXEC) != 0) return errno_status("pipe");
-  pid_t pid = fork();
-  if (pid < 0) return errno_status("fork");
-  if (pid == 0) {
-    dup2(in[0], 0);
-    dup2(out[1], 1);
-    dup2(out[1], 2);
-    auto argv = pointers(command);
-    execvp(argv[0], argv.data());
-    _exit(127);
-  }
-  close(in[0]);
-  close(out[1]);
-  // The input has only a few lines and fits into the pipe's buffer, so this write cannot block.
-  (void)!write(in[1], input.data(), input.size());
-  close(in[1]);
-  std::string output = read_all(out[0]);
-  close(out[0]);
-  int status = 0;
-  waitpid(pid, &status, 0);
-  if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return output;
-  std::string line;
-  for (const auto& word : command) line += (line.empty() ? "" : " ") + word;
-  if (WIFEXITED(status) && WEXITSTATUS(status) == 127) output += "the program is not installed";
-  return Status(Code::internal, fmt::format("{}: {}", line, output));
+  SHOAL_ASSIGN(const auto ended, remote::run_program(command, {.timeout = 1h, .input = input}));
+  if (ended.exit_code == 0) return ended.out + ended.err;
+  return Status(Code::internal,
+                fmt::format("{}: {}{}", fmt::join(command, " "), ended.out, ended.err));
 }
 
 std::string executable_folder() {

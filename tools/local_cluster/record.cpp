@@ -16,7 +16,9 @@
 #include <filesystem>
 #include <sstream>
 
+#include "actors/net/tls/pem_file.hpp"
 #include "schema/base/files.hpp"
+#include "schema/base/json/writer.hpp"
 #include "tools/local_cluster/launch.hpp"
 
 namespace shoal::local {
@@ -216,28 +218,11 @@ Result<int> IndexReservation::reserve(int nodes) {
 }
 
 Status write_private_file(const std::string& path, const std::string& text) {
-  std::string next = path + ".next";
-  int fd = open(next.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-  bool done = fd >= 0 && write(fd, text.data(), text.size()) == static_cast<ssize_t>(text.size());
-  if (fd >= 0) done = fsync(fd) == 0 && done;
-  if (fd >= 0) close(fd);
-  if (done && rename(next.c_str(), path.c_str()) == 0) return {};
-  return Status(Code::internal, fmt::format("{}: {}", path, std::strerror(errno)));
+  return tls::write_private_file(path, text);
 }
 
 std::string json_quoted(const std::string& text) {
-  std::string out = "\"";
-  for (unsigned char c : text) {
-    if (c == '"' || c == '\\') {
-      out += '\\';
-      out += static_cast<char>(c);
-    } else if (c < 0x20) {
-      out += fmt::format("\\u{:04x}", c);
-    } else {
-      out += static_cast<char>(c);
-    }
-  }
-  return out + "\"";
+  return json::print(json::Value(text));
 }
 
 }  // namespace shoal::local

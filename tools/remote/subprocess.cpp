@@ -10,6 +10,7 @@
 
 #include <cstring>
 
+#include "node/runtime/host/files.hpp"
 #include "node/spawn/spawn.hpp"
 #include "schema/base/text.hpp"
 
@@ -20,62 +21,51 @@ constexpr size_t output_bytes_max = 64 << 20;
 constexpr size_t complaint_lines_max = 12;
 constexpr int end_poll_gap_ms = 20;
 
-struct Descriptor {
-  Descriptor() = default;
-  Descriptor(const Descriptor&) = delete;
-  ~Descriptor() { close(); }
-  void close() {
-    if (fd >= 0) ::close(fd);
-    fd = -1;
-  }
-  int fd = -1;
-};
-
 Status system_error(const std::string& what) {
   return {Code::internal, fmt::format("{}: {}", what, std::strerror(errno))};
 }
 
 // Collects what a program writes to one of its descriptors.
 struct Capture {
-  Descriptor ours, theirs;
+  shim::Fd ours, theirs;
   std::string text;
 
   Status open() {
     int ends[2];
     if (pipe2(ends, O_CLOEXEC) != 0) return system_error("cannot create a pipe");
-    ours.fd = ends[0];
-    theirs.fd = ends[1];
-    fcntl(ours.fd, F_SETFL, O_NONBLOCK);
-    fcntl(ours.fd, F_SETPIPE_SZ, 1 << 16);
+    ours.reset(ends[0]);
+    theirs.reset(ends[1]);
+    fcntl(ours.get(), F_SETFL, O_NONBLOCK);
+    fcntl(ours.get(), F_SETPIPE_SZ, 1 << 16);
     return {};
   }
 
   // One call empties the pipe.
   void read() {
-    if (ours.fd < 0) return;
+    if (ours.get() < 0) return;
     char buffer[1 << 16];
-    const ssize_t count = ::read(ours.fd, buffer, sizeof buffer);
-    if (count == 0) ours.close();
+    const ssize_t count = ::read(ours.get(), buffer, sizeof buffer);
+    if (count == 0) ours.reset();
     if (count > 0) text.append(buffer, std::min(size_t(count), output_bytes_max - text.size()));
   }
 };
 
 // Text comes from a file in memory, so a program that does not read it blocks nobody.
-Status open_input(const RunOptions& options, Descriptor& input) {
+Status open_input(const RunOptions& options, shim::Fd& input) {
   if (!options.input_file.empty()) {
-    input.fd = open(options.input_file.c_str(), O_RDONLY | O_CLOEXEC);
-    return input.fd < 0 ? system_error("cannot read " + options.input_file) : Status();
+    input.reset(open(options.input_file.c_str(), O_RDONLY | O_CLOEXEC));
+    return input.get() < 0 ? system_error("cannot read " + options.input_file) : Status();
   }
-  input.fd = memfd_create("input", MFD_CLOEXEC);
+  input.reset(memfd_create("input", MFD_CLOEXEC));
   const auto& text = options.input;
-  if (pwrite(input.fd, text.data(), text.size(), 0) == ssize_t(text.size())) return {};
+  if (pwrite(input.get(), text.data(), text.size(), 0) == ssize_t(text.size())) return {};
   return system_error("cannot store the input of a program");
 }
 
 Status open_output(const std::string& path, Capture& out) {
   if (path.empty()) return out.open();
-  out.theirs.fd = open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-  return out.theirs.fd < 0 ? system_error("cannot write " + path) : Status();
+  out.theirs.reset(open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
+  return out.theirs.get() < 0 ? system_error("cannot write " + path) : Status();
 }
 
 Result<pid_t> spawn(const std::vector<std::string>& command, int input, int out, int err) {
@@ -99,20 +89,20 @@ std::string Finished::complaint() const {
 }
 
 Result<Finished> run_program(const std::vector<std::string>& command, const RunOptions& options) {
-  Descriptor input;
+  shim::Fd input;
   Capture out, err;
   SHOAL_TRY(open_input(options, input));
   SHOAL_TRY(open_output(options.output_file, out));
   SHOAL_TRY(err.open());
-  SHOAL_ASSIGN(const pid_t pid, spawn(command, input.fd, out.theirs.fd, err.theirs.fd));
-  out.theirs.close();
-  err.theirs.close();
+  SHOAL_ASSIGN(const pid_t pid, spawn(command, input.get(), out.theirs.get(), err.theirs.get()));
+  out.theirs.reset();
+  err.theirs.reset();
   const MonoTime deadline = system_clock().mono() + options.timeout;
   int status = 0;
   // The end of the pipes proves nothing: the program may leave a child that keeps them open.
   for (bool ended = false; !ended;) {
-    pollfd pipes[] = {{out.ours.fd, POLLIN, 0}, {err.ours.fd, POLLIN, 0}};
-    poll(pipes, 2, err.ours.fd < 0 ? 1 : end_poll_gap_ms);
+    pollfd pipes[] = {{out.ours.get(), POLLIN, 0}, {err.ours.get(), POLLIN, 0}};
+    poll(pipes, 2, err.ours.get() < 0 ? 1 : end_poll_gap_ms);
     ended = waitpid(pid, &status, WNOHANG) != 0;
     out.read();
     err.read();
