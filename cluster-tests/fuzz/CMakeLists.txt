@@ -5,7 +5,7 @@
 set(parsers base json values descriptor walk message mail protobuf yaml patch apply cel custom oci pkix raft_codec log store
             archive request auth tls http_server http_client grpc api_streams link dns runtime shim_protocol
             controller_protocol)
-set(sources schema/base/metrics/page.cpp actors/apiserver/oidc/authentication_config.cpp
+set(sources actors/apiserver/oidc/authentication_config.cpp
             actors/apiserver/oidc/user_of_claims.cpp actors/apiserver/rest/body.cpp
             actors/apiserver/rest/continue_token.cpp actors/cluster/rules/join_token.cpp
             actors/controllers/autoscaler/adapter_metrics.cpp actors/controllers/cronjob/cron_times.cpp
@@ -13,7 +13,7 @@ set(sources schema/base/metrics/page.cpp actors/apiserver/oidc/authentication_co
             node/ingress/acme/order.cpp node/runtime/cri/messages/responses.cpp cluster-tests/fuzz/canary_fuzz.cpp
             tools/chaos/plan/fault_template.cpp tools/chaos/plan/fields.cpp tools/chaos/plan/game_day.cpp
             tools/chaos/run/json_tokens.cpp tools/chaos/run/packed_list.cpp tools/chaos/run/read_run.cpp)
-set(their_modules metrics oidc rest cluster_rules autoscaler_controller cronjob_controller routing webhook acme
+set(their_modules oidc rest cluster_rules autoscaler_controller cronjob_controller routing webhook acme
                   dns_records cri_messages chaos_plan chaos_verdict)
 
 shoal_module(fuzzers LINKS ${parsers} ${their_modules} apiserver cluster_admin feed_protocol node_writes golden chaos_verdict_testing

@@ -11,7 +11,6 @@
 #include "node/runtime/log_format.hpp"
 #include "node/runtime/shim_protocol/protocol.hpp"
 #include "schema/base/json/lookup.hpp"
-#include "schema/base/metrics/page.hpp"
 #include "schema/base/text.hpp"
 #include "schema/codec/protobuf/typed.hpp"
 #include "schema/model/walk/arbitrary.hpp"
@@ -190,10 +189,6 @@ bool read_adapter_metrics(std::string_view body) {
   return readings.ok() && controllers::usage_in(*readings, "a");
 }
 
-bool read_metrics_page(std::string_view text) {
-  return metrics::parse_page(text).ok();
-}
-
 bool read_proxied_page(std::string_view html) {
   return streams::Links{"/proxy", {"a:80"}}.rewrite_page(html) != html;
 }
@@ -247,9 +242,6 @@ const std::string webhook_answer =
 const std::string adapter_answer =
     R"({"items":[{"describedObject":{"name":"b"},"value":"1k"},{"metadata":{"name":"a"},)"
     R"("window":"30s","containers":[{"name":"c","usage":{"cpu":"1m","memory":"1Mi"}}]}]})";
-const std::string metrics_page =
-    "# HELP a Text.\n# TYPE a histogram\na_bucket{b=\"\\n\",le=\"+Inf\"} 1\n"
-    "a_sum{b=\"\\n\"} 0.5\na_count{b=\"\\n\"} 1\n";
 const std::string route_seed =
     "/a%20/c?d\n"
     R"({"rules":[{"matches":[{"path":{"value":"/a%20"}},)"
@@ -283,7 +275,6 @@ Parsers node_parsers() {
        written({R"({"os":"linux","config":{"Cmd":["a"]},"rootfs":{"diff_ids":[]}})"})},
       {"node/webhook", read_webhook_answer, written({webhook_answer})},
       {"node/metrics-adapter", read_adapter_metrics, written({adapter_answer})},
-      {"node/metrics-page", read_metrics_page, written({metrics_page})},
       {"node/proxied-page", read_proxied_page,
        written({"<!-- a --><A href='/a' src=http://a:80/b><script>'<a href=/c>'</script>"})},
       {"node/route", read_route, written({route_seed})}};

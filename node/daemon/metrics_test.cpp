@@ -2,18 +2,57 @@
 
 #include <gtest/gtest.h>
 
-#include <fstream>
+#include <iomanip>
+#include <set>
 #include <sstream>
 
 #include "node/daemon/testing/one_node.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/golden/golden.hpp"
-#include "schema/base/metrics/page.hpp"
 
 namespace shoal::node {
 namespace {
 
-using Page = std::map<std::string, metrics::PageFamily>;
+struct MetricSample {
+  std::string name;
+  std::map<std::string, std::string> labels;
+  double value = 0;
+};
+struct MetricFamily {
+  std::string help, type;
+  std::vector<MetricSample> samples;
+};
+using Page = std::map<std::string, MetricFamily>;
+
+// Reads Prometheus' text format. The monitoring test also checks the page with promtool.
+Page read_page(std::string_view text) {
+  Page page;
+  std::set<std::string> series;
+  std::string family;
+  std::istringstream lines{std::string(text)};
+  for (std::string line; std::getline(lines, line);) {
+    if (line.starts_with("# HELP ")) {
+      family = line.substr(7, line.find(' ', 7) - 7);
+      EXPECT_FALSE(page.contains(family)) << line;
+      page[family].help = line.substr(8 + family.size());
+    } else if (line.starts_with("# TYPE " + family + " ")) {
+      page[family].type = line.substr(8 + family.size());
+    } else {
+      const size_t name_end = line.find_first_of("{ "), value_at = line.rfind(' ');
+      MetricSample sample{line.substr(0, name_end), {}, std::stod(line.substr(value_at))};
+      std::istringstream labels(line.substr(name_end + 1));
+      std::string label, value;
+      while (std::getline(labels, label, '=') >> std::quoted(value)) {
+        EXPECT_TRUE(sample.labels.emplace(label, value).second) << line;
+        labels.ignore();
+      }
+      EXPECT_TRUE(sample.name.starts_with(family) && !page[family].type.empty()) << line;
+      EXPECT_TRUE(series.insert(line.substr(0, value_at)).second) << line;
+      page[family].samples.push_back(sample);
+    }
+  }
+  return page;
+}
 
 constexpr const char* document = "../../docs/reference/metrics.md";
 constexpr std::string_view table_head = "| metric | type | labels | meaning |\n|---|---|---|---|\n";
@@ -30,7 +69,7 @@ double value_of(const Page& page, const std::string& name,
 }
 
 // Returns the labels of the first series. Without any series, takes them from the old document.
-std::string labels_of(const std::string& name, const metrics::PageFamily& family,
+std::string labels_of(const std::string& name, const MetricFamily& family,
                       const std::string& old_text) {
   std::string labels;
   if (family.samples.empty()) {
@@ -62,9 +101,7 @@ TEST(NodeMetrics, are_well_formed_and_match_the_documentation) {
       << node.last();
   Page page;
   ASSERT_TRUE(node.until("/metrics", [&](const http::Response& response) {
-    auto read = metrics::parse_page(response.body.view());
-    EXPECT_TRUE(read.ok()) << read.status().message();
-    if (read.ok()) page = *read;
+    page = read_page(response.body.view());
     return page.contains("scheduler_pending_pods") && page.contains("workqueue_depth");
   }));
   EXPECT_EQ(value_of(page, "etcd_server_has_leader"), 1);

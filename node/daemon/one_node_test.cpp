@@ -2,10 +2,12 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+#include <sstream>
+
 #include <thread>
 
 #include "node/daemon/testing/one_node.hpp"
-#include "schema/base/metrics/page.hpp"
 
 namespace shoal::node {
 namespace {
@@ -31,11 +33,14 @@ using Labels = std::map<std::string, std::string>;
 // Returns the value of a series, or -1 if it does not exist.
 double value_of(const http::Response& response, const std::string& name,
                 const Labels& labels = {}) {
-  auto page = metrics::parse_page(response.body.view());
-  if (!page.ok()) return -1;
-  for (const auto& [family, content] : *page)
-    for (const auto& sample : content.samples)
-      if (sample.name == name && sample.labels == labels) return sample.value;
+  std::istringstream lines{std::string(response.body.view())};
+  for (std::string line; std::getline(lines, line);) {
+    const auto has = [&](const auto& label) {
+      return line.find(label.first + "=\"" + label.second + '"') != std::string::npos;
+    };
+    if (line.starts_with(name + (labels.empty() ? ' ' : '{')) && std::ranges::all_of(labels, has))
+      return std::stod(line.substr(line.rfind(' ')));
+  }
   return -1;
 }
 
