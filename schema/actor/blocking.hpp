@@ -1,10 +1,6 @@
 #pragma once
 // Handlers must not block. Work that may block (files, calls of runtimes and drivers) runs in the
-// node's BlockingPool, and its result returns to the actor:
-//
-//   run_blocking(context(), {"volume-files"}, [path] { return read_file(path); },
-//                [this](Result<std::string> text) { ... });
-//
+// node's BlockingPool. A task waits for the result with in_pool() (actors/runtime/tasks/waits.hpp).
 // The real pool is in actors/runtime/services. In a deterministic System, jobs run one at a time
 // between the handlers of actors.
 
@@ -37,19 +33,5 @@ class BlockingPool {
 };
 
 inline constexpr Duration blocking_retry = 100ms;
-
-// Runs `work` in the pool, and then `then(work())` in the actor. While the pool refuses the job, it
-// is posted again every blocking_retry; a later job with the same key can overtake it meanwhile.
-// `work` may outlive the actor, so it must own what it uses. `then` may capture `this`.
-template <class Work, class Then>
-void run_blocking(Context& context, BlockingCall call, Work work, Then then) {
-  auto job = [back = context.reentry(), work, then]() mutable {
-    auto result = std::make_shared<decltype(work())>(work());
-    back.post([then, result]() mutable { then(std::move(*result)); }, "blocking_done");
-  };
-  if (context.blocking_pool().post(call, std::move(job)).ok()) return;
-  context.later(
-      blocking_retry, [=, &context] { run_blocking(context, call, work, then); }, "blocking_retry");
-}
 
 }  // namespace shoal

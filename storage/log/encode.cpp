@@ -126,9 +126,6 @@ size_t words_hint(const Transaction& transaction) {
 
 }  // namespace
 
-std::string shard_origin(std::string_view shard) {
-  return "shard/" + std::string(shard);
-}
 std::string node_origin(std::string_view node) {
   return "node/" + std::string(node);
 }

@@ -34,13 +34,12 @@ inline constexpr size_t expiry_objects_max = 4096;     // deleted by one expiry 
 // Together with a sequence number, it identifies a transaction that is proposed again. Opening an
 // origin with a higher instance closes the lower ones.
 struct Origin {
-  std::string name;  // shard_origin() or node_origin()
+  std::string name;  // "shard/deployments-0", or node_origin()
   // A shard's epoch, or a process's start time (Unix ns), increased if necessary.
   uint64_t instance = 0;
   auto operator<=>(const Origin&) const = default;
 };
-std::string shard_origin(std::string_view shard);  // "shard/deployments-0"
-std::string node_origin(std::string_view node);    // "node/n1"
+std::string node_origin(std::string_view node);  // "node/n1"
 
 // Preconditions: conditions that are checked when the transaction is applied. If one does not hold,
 // the whole transaction is refused.

@@ -6,7 +6,6 @@
 namespace shoal::cluster {
 
 inline constexpr std::string_view peers_target = "cluster";  // the Frame::target of a PeerMail
-inline constexpr size_t actor_rows_max = 200'000;            // in one answer
 
 // The connection for a message and for its answer.
 LinkClass lane_of(const PeerMail& message);

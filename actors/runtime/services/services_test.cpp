@@ -145,22 +145,6 @@ TEST(BlockingPool, an_exception_ends_the_actor_that_posted_the_job) {
   EXPECT_EQ(system->find("n1/s")->last_crash->reason, "exception: broken");
 }
 
-TEST(BlockingPool, run_blocking_retries_while_the_queue_is_full) {
-  ManualClock clock;
-  auto system = System::create({.clock = &clock, .deterministic = true});
-  int result = 0;
-  system->run({}, {starting_with([&](Context& context) {
-                while (context.blocking_pool().post({"files"}, [] {}).ok()) {
-                }
-                run_blocking(
-                    context, {"files"}, [] { return 7; }, [&](int value) { result = value; });
-              })});
-  run_for(*system, clock, blocking_retry / 2);
-  EXPECT_EQ(result, 0);
-  run_for(*system, clock, blocking_retry);
-  EXPECT_EQ(result, 7);
-}
-
 TEST(Service, an_exception_on_its_thread_builds_it_anew) {
   struct Failing : Service {
     Thread thread{"failing", [] { Thread("nested", throw_error); }};

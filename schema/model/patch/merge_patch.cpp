@@ -63,16 +63,4 @@ std::string go_text(const json::Value& value) {
   return text;
 }
 
-Status patch_type_error(const json::Value& patch, const Status& error) {
-  const size_t type = error.message().rfind(" of type ");
-  const std::string why = type == std::string::npos
-                              ? error.message()
-                              : "unrecognized type: " + error.message().substr(type + 9);
-  const std::string message =
-      "Invalid value: " + json::print(json::Value(go_text(patch))) + ": " + why;
-  StatusDetails details;
-  details.causes.push_back({"FieldValueInvalid", message, "patch"});
-  return {Code::invalid, " \"\" is invalid: patch: " + message, std::move(details)};
-}
-
 }  // namespace shoal::patch

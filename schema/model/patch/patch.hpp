@@ -31,10 +31,6 @@ json::Value apply_merge_patch(json::Value document, const json::Value& patch);
 Result<json::Value> apply_strategic_patch(json::Value document, const json::Value& patch,
                                           const schema::Struct& type);
 
-// The error for a strategic merge patch whose result does not match the type: Code::invalid, with
-// the patch in Go's notation. `fault` is the error of the decoder.
-Status patch_type_error(const json::Value& patch, const Status& error);
-
 // Prints a JSON tree like Go's %v, for example map[a:1 b:[x y]].
 std::string go_text(const json::Value& value);
 

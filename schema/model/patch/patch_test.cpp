@@ -81,14 +81,5 @@ TEST(Patch, copies_into_themselves_cannot_exhaust_the_stack) {
   EXPECT_EQ(apply_json_patch(Value::object(), *patch).status().code(), Code::invalid);
 }
 
-TEST(Patch, a_result_that_does_not_fit_the_type_shows_the_patch_in_gos_notation) {
-  const Status status = patch_type_error(*json::parse(R"({"spec":{"replicas":"x"}})"),
-                                         Status(Code::bad_request, "json: … of type int32"));
-  EXPECT_EQ(status.message(),
-            " \"\" is invalid: patch: Invalid value: \"map[spec:map[replicas:x]]\": unrecognized "
-            "type: int32");
-  EXPECT_EQ(status.details().causes.at(0).field, "patch");
-}
-
 }  // namespace
 }  // namespace shoal::patch

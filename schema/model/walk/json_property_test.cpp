@@ -1,6 +1,7 @@
 #include <gtest/gtest.h>
 
 #include "schema/base/json/parse.hpp"
+#include "schema/model/descriptor/copy.hpp"
 #include "schema/model/descriptor/equal.hpp"
 #include "schema/model/walk/arbitrary.hpp"
 #include "schema/model/walk/json_decode.hpp"
@@ -36,7 +37,7 @@ TEST(JsonProperty, a_copied_element_equals_its_source_and_a_cleared_one_is_zero)
     for (const Field& field : box.type().fields) {
       Box other(box.type());
       if (field.shape != Shape::single) continue;
-      copy_element(field, member(field, box.get()), member(field, other.get()));
+      copy_field(field, box.get(), other.get());
       EXPECT_TRUE(equal_field(field, box.get(), other.get())) << seed << field.name;
       clear_member(field, member(field, other.get()));
       EXPECT_TRUE(is_zero_field(field, other.get())) << seed << field.name;

@@ -45,7 +45,5 @@ inline bool is_unset(const Field& field, const void* held) {
 
 // Resets a member to its zero value.
 void clear_member(const Field& field, void* held);
-// Copies one element of a field.
-void copy_element(const Field& field, const void* from, void* to);
 
 }  // namespace shoal::schema

@@ -30,8 +30,6 @@ class Process {
   Process(const Process&) = delete;
 
   pid_t pid() const { return pid_; }
-  // Our end of the session, or -1. It blocks, and this object closes it.
-  int session_fd() const { return session_fd_; }
 
   // Sends one message, which already has its segment table. unavailable: the program has closed
   // the session. timeout: it does not read.
