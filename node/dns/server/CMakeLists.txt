@@ -1,4 +1,3 @@
 # shoal-dns, the name server of a node, and its protocol with shoald.
-shoal_capnp(dns_control control.capnp)
 shoal_module(dns_server LINKS base dns dns_control EXTERNAL asio unbound)
 shoal_program(shoal-dns SOURCES dns_main.cpp LINKS dns_server)
