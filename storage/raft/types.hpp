@@ -101,6 +101,7 @@ enum class MessageType : uint8_t {
   // the logs may agree. Rejected with index 0: the sender needs a snapshot; if hint is set, it
   // needs only the state and has the log.
   append_reply,
+  // index, log_term: the leader's last committed entry
   heartbeat,         // commit: at most the receiver's acknowledged entry; context: read round
   heartbeat_reply,   // context: the same read round
   snapshot,          // snapshot; its chunks were transferred before

@@ -164,7 +164,7 @@ class Cluster : public replica::LeaderRoute {
   // All members, sorted by name. The node's own record contains its range of pod addresses.
   virtual Members members() const = 0;
   virtual bool connected(const NodeName& node) const = 0;
-  // Whether this node misses a replica that a member which it hears does not miss.
+  // Whether the leader misses this node. Without a leader: is_partly_cut_off() in rules/death.hpp.
   virtual bool partly_cut_off() const = 0;
 
   // Names the other members whose disks are too full to create objects, in the format of
