@@ -111,6 +111,7 @@ struct Outcome $Mail.cpp("store::Outcome") {
   have @2 :UInt64;  # The value that the precondition has found.
   first @3 :UInt64;  # The revision of the first write.
   last @4 :UInt64;  # The revision of the last write.
+  digest @5 :UInt64;  # The hash of the transaction that had this outcome. 0: none was tried.
 }
 
 struct TransactionOutcome $Mail.cpp("store::TransactionOutcome") {

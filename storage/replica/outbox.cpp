@@ -81,9 +81,10 @@ bool Outbox::outcome(OriginSequence sequence, const store::Outcome& outcome) {
   // If the instance is closed, neither this transaction nor the waiting ones can be committed under
   // it.
   bool closed = outcome.refusal == store::Refusal::origin;
-  if (closed && open_) {
+  const bool reused = outcome.digest && outcome.digest != store::digest_of(found->second.bytes);
+  if ((closed || reused) && open_) {
     give_up();
-    begin(std::max(outcome.have, origin_.instance) + 1);
+    begin(std::max(closed ? outcome.have : 0, origin_.instance) + 1);
     return true;
   }
   // The opening is repeated.

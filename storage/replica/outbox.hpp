@@ -12,7 +12,8 @@
 //
 // If an open origin is closed by others, because the node was removed from the cluster, the waiting
 // transactions were sent and may have been committed. They are answered with `timeout` and not sent
-// again.
+// again. The same happens if an outcome belongs to another transaction with the same number: the
+// memory of this machine was restored from a snapshot, and it uses its numbers a second time.
 //
 // The Outbox belongs to the process, not to an actor, so a restarted proposer continues with the
 // same transactions.

@@ -70,6 +70,27 @@ TEST(Outbox, opening_an_outdated_instance_is_retried_with_a_higher_one) {
   EXPECT_EQ(log::decode_transaction(outbox.waiting().at(0))->origin.instance, 101u);
 }
 
+TEST(Outbox, a_copy_from_a_snapshot_of_the_memory_does_not_take_the_outcome_of_a_lost_write) {
+  Outbox lost({"node/n1", 7});
+  store::Store store;
+  uint64_t index = 0;
+  const auto apply = [&](const Bytes& transaction) {
+    const auto entry = log::encode_entry(ClusterEpoch{1}, WallTime{}, std::vector{transaction});
+    return store.apply(LogIndex{++index}, Term{1}, *entry).outcomes.at(0);
+  };
+  lost.outcome(opening, apply(lost.waiting().at(0)).outcome);
+  Outbox restored = lost;
+  const auto own = apply(*lost.add(put("/a"), now + 10s, {}));
+  EXPECT_FALSE(lost.outcome(own.sequence, own.outcome));
+
+  Asked asked;
+  const auto other = apply(*restored.add(put("/b"), now + 10s, asked.reply()));
+  ASSERT_TRUE(other.repeated);
+  EXPECT_TRUE(restored.outcome(other.sequence, other.outcome));
+  EXPECT_EQ(asked.answer.value().status().code(), Code::timeout);
+  EXPECT_EQ(restored.origin().instance, 8u);
+}
+
 // A transaction that was sent may have been committed. With a new number, it could be committed
 // twice.
 TEST(Outbox, transactions_that_were_sent_are_not_repeated_after_others_closed_the_origin) {

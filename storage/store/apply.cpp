@@ -135,6 +135,7 @@ TransactionOutcome Store::Machine::apply_transaction(const Bytes& bytes, Applied
     }
   }
   out.outcome = attempt(transaction, applied);
+  out.outcome.digest = digest_of(bytes);
   // If the opening of an origin was refused, there is no origin for which the outcome could be
   // recorded.
   out.remembered = !opening || out.outcome.committed();

@@ -29,6 +29,10 @@ void put_head(std::string& out, const Change& change) {
 
 }  // namespace
 
+uint64_t digest_of(const Bytes& transaction) {
+  return XXH3_64bits(transaction.data(), transaction.size());
+}
+
 uint64_t chain_hash(uint64_t before, const Applied& applied) {
   std::string heads;
   put_int(heads, before);

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <string_view>
 
+#include "schema/base/bytes.hpp"
 #include "schema/base/ids.hpp"
 #include "schema/base/status.hpp"
 #include "storage/log/transaction.hpp"
@@ -50,9 +51,14 @@ struct Outcome {
   uint64_t have = 0;  // the actual value, see Refusal
   Revision first;     // if committed: each write has its own revision, first..last in order
   Revision last;      // if no object changed, last is the current revision and first the next one
+  // digest_of() the transaction that had this outcome. 0 if the store has not tried any.
+  uint64_t digest = 0;
   bool committed() const { return refusal == Refusal::none; }
   bool operator==(const Outcome&) const = default;
 };
+
+// Tells apart two encoded transactions that have the same origin and sequence number.
+uint64_t digest_of(const Bytes& transaction);
 
 // Converts an outcome to the Status that the API returns: conflict, already_exists, timeout and so
 // on.

@@ -25,6 +25,7 @@ RememberedOutcome parse(BinaryReader& in) {
   one.outcome.have = in.integer<uint64_t>();
   one.outcome.first.value = in.integer<uint64_t>();
   one.outcome.last.value = in.integer<uint64_t>();
+  one.outcome.digest = in.integer<uint64_t>();
   return one;
 }
 
@@ -38,6 +39,7 @@ void put_outcome(std::string& out, const RememberedOutcome& one) {
   put_int(out, one.outcome.have);
   put_int(out, one.outcome.first.value);
   put_int(out, one.outcome.last.value);
+  put_int(out, one.outcome.digest);
 }
 
 std::string outcome_rows_prefix(std::string_view origin) {
