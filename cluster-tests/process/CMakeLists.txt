@@ -105,3 +105,7 @@ add_test(NAME soak COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/
 set_tests_properties(soak PROPERTIES TIMEOUT 1200 COST 180)
 add_subdirectory(modified_peer)
 add_subdirectory(outage_parts)
+
+# Only `tools/test --long` runs the soak, and the tests that need the machine for themselves.
+set_tests_properties(soak bad_input disk_space ingress ingress_acme ingress_annotations kill_every_actor local_cluster
+                     network unclean_machines volumes PROPERTIES LABELS long)

@@ -216,9 +216,11 @@ endfunction()
 #   TEST_LINKS   what the tests use besides; TEST_EXTERNAL likewise
 #   MESSAGES     its files in schema/messages; TEST_MESSAGES: those of its tests
 #   SOURCES      generated files
+#   LONG_TESTS   GoogleTest's patterns for the tests that only `tools/test --long` runs, as NAME_long_test
 # The tests of the module become the test NAME_test. SHOAL_TESTS is set to the program that contains them.
 function(shoal_module NAME)
-  cmake_parse_arguments(M "PURE" "" "LINKS;EXTERNAL;TEST_LINKS;TEST_EXTERNAL;SOURCES;MESSAGES;TEST_MESSAGES" ${ARGN})
+  cmake_parse_arguments(M "PURE" "" "LINKS;EXTERNAL;TEST_LINKS;TEST_EXTERNAL;SOURCES;MESSAGES;TEST_MESSAGES;LONG_TESTS"
+                        ${ARGN})
   file(GLOB all CONFIGURE_DEPENDS *.cpp */*.cpp)
   file(GLOB modules_below */CMakeLists.txt)
   foreach(list IN LISTS modules_below)
@@ -235,7 +237,7 @@ function(shoal_module NAME)
   list(TRANSFORM M_TEST_EXTERNAL PREPEND ext_)
   shoal_add_module(${NAME} ${M_PURE} "${core}" "${M_LINKS};${M_EXTERNAL}")
   if(tests)
-    shoal_add_tests(${NAME} "${tests}" "${M_TEST_MESSAGES}" "${NAME};${M_TEST_LINKS};${M_TEST_EXTERNAL}")
+    shoal_add_tests(${NAME} "${tests}" "${M_TEST_MESSAGES}" "${NAME};${M_TEST_LINKS};${M_TEST_EXTERNAL}" ${M_LONG_TESTS})
     set(SHOAL_TESTS ${SHOAL_TESTS} PARENT_SCOPE)
   endif()
 endfunction()
@@ -258,7 +260,7 @@ function(shoal_add_module NAME PURE FILES LINKS)
   shoal_register(${NAME} ${PURE})
 endfunction()
 
-# The tests of each module run in a process of their own, in the folder of the module.
+# The tests of each module run in a process of their own, in the folder of the module. Further arguments are LONG_TESTS.
 function(shoal_add_tests MODULE FILES MESSAGES LINKS)
   shoal_library_here(library)
   set(program ${library}_tests)
@@ -275,7 +277,14 @@ function(shoal_add_tests MODULE FILES MESSAGES LINKS)
   shoal_messages(FILES ${MESSAGES})
   shoal_collect(${program} ${MODULE}_test ${FILES})
   set_property(TARGET ${program} APPEND PROPERTY SHOAL_LINKS ${LINKS})
-  add_test(NAME ${MODULE}_test COMMAND ${program} ${MODULE})
+  set(filter)
+  if(ARGN)
+    list(JOIN ARGN : long)
+    add_test(NAME ${MODULE}_long_test COMMAND ${program} ${MODULE} --gtest_filter=${long})
+    set_tests_properties(${MODULE}_long_test PROPERTIES TIMEOUT 3600 COST 300 LABELS "${program};long")
+    set(filter --gtest_filter=-${long})
+  endif()
+  add_test(NAME ${MODULE}_test COMMAND ${program} ${MODULE} ${filter})
   # Only a test that hangs should reach the timeout, also on a machine that is slow or busy.
   set_tests_properties(${MODULE}_test PROPERTIES TIMEOUT 600 LABELS ${program})
   set(SHOAL_TESTS ${program} PARENT_SCOPE)

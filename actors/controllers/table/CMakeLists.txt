@@ -8,5 +8,6 @@ shoal_module(controller_table PURE
                role_aggregation service_account_controller service_cidr_controller statefulset_controller
                storage_migration_controller token_secret_controller volume_protection
              TEST_LINKS controllers_testing
-             TEST_EXTERNAL jemalloc)
+             TEST_EXTERNAL jemalloc
+             LONG_TESTS *ten_thousand_jobs*)
 set_tests_properties(controller_table_test PROPERTIES TIMEOUT 2400 COST 150)
