@@ -10,6 +10,7 @@
 #include "actors/runtime/services/skewed_clock.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
+#include "schema/base/text.hpp"
 
 namespace shoal::aggregator {
 namespace {
@@ -131,8 +132,9 @@ void Aggregator::forward(const APIService& api, const api::Call& call,
   const auto unreachable = streams::report_unreachable("error trying to reach service", exchange);
   auto server = server_of(api, request);
   if (!server.ok()) return unreachable(server.status());
-  setup_.proxy->forward(api::tenant_of(call.caller.user), std::move(*server), std::move(request),
-                        std::make_shared<RedirectRefusal>(exchange), unreachable);
+  setup_.proxy->forward(to_hex(api::tenant_of(call.caller.user)), std::move(*server),
+                        std::move(request), std::make_shared<RedirectRefusal>(exchange),
+                        unreachable);
 }
 
 void Aggregator::fetch(const APIService& api, std::string path,
