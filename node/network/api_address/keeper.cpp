@@ -105,7 +105,7 @@ class EthernetKeeper final : public AddressKeeper {
     standing_.fit = keeps_up() && standing_.serves && setup_.leadership->leader();
     standing_.leads = setup_.leadership->leader() == setup_.member;
     standing_.partly_cut_off = setup_.shared->partly_cut_off();
-    standing_.fit &= !setup_.shared->ingress_fails;
+    standing_.ingress_fails = setup_.shared->ingress_fails;
     const auto tick = election_.tick(standing_);
     send(tick.send);
     if (tick.rescue) rescue_.rescue();

@@ -14,6 +14,11 @@ constexpr uint64_t cut_off_owner_max = 10;
 
 constexpr size_t standbys_max = 16;
 
+Prober fitness_of(const Standing& standing) {
+  if (!standing.fit) return Prober::unfit;
+  return standing.ingress_fails ? Prober::without_ingress : Prober::fit;
+}
+
 }  // namespace
 
 AddressElection::Tick AddressElection::tick(const Standing& standing) {
@@ -29,10 +34,11 @@ AddressElection::Tick AddressElection::tick(const Standing& standing) {
     quiet_ticks_ = 0;
     return {};
   }
-  const uint64_t wait = wait_per_rank * standing.rank + (standing.fit ? 0 : wait_if_unfit);
+  const Prober fitness = fitness_of(standing);
+  const uint64_t wait = wait_per_rank * standing.rank + (fitness == Prober::fit ? 0 : wait_if_unfit);
   if (quiet_ticks_ <= silence_max + wait || cut_off_ticks_ > 0) {
     const Mac to = owner_ && quiet_ticks_ <= unicast_silence_max ? *owner_ : every_mac;
-    return {{probe(to, standing.fit ? Prober::fit : Prober::unfit)}};
+    return {{probe(to, fitness)}};
   }
   owns_ = true;
   owned_ticks_ = quiet_ticks_ = 0;
@@ -68,7 +74,7 @@ std::vector<AddressElection::Frame> AddressElection::receive(
         packet.sender_mac == mac_)
       continue;
     if (packet.prober == Prober::owner) announce_ = true;
-    if (packet.prober == Prober::fit || packet.prober == Prober::unfit) {
+    if (packet.prober != Prober::none && packet.prober != Prober::owner) {
       quiet_ticks_ = 0;
       if (standbys_.size() < standbys_max || standbys_.contains(packet.sender_mac))
         standbys_[packet.sender_mac] = owned_ticks_;
@@ -104,7 +110,7 @@ void AddressElection::give_up() {
 // The owner passes the address on by ignoring the probes of nodes that would serve better.
 bool AddressElection::answers(Prober prober) const {
   if (prober == Prober::none) return true;
-  return standing_.serves && (standing_.fit || prober != Prober::fit);
+  return standing_.serves && (prober == Prober::owner || prober <= fitness_of(standing_));
 }
 
 bool AddressElection::is_confirmed() const {

@@ -23,6 +23,7 @@ struct Standing {
   bool leads = false;   // it is the leader
   // It does not reach the leader, but its peers may. ARP may then hide a better owner from it.
   bool partly_cut_off = false;
+  bool ingress_fails = false;
 };
 
 class AddressElection {

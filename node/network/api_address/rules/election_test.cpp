@@ -131,6 +131,18 @@ TEST(AddressElection, an_unfit_owner_yields_only_to_a_fit_node) {
   lan.expect_peace(2);
 }
 
+TEST(AddressElection, a_node_without_ingress_ranks_between_fit_and_unfit_nodes) {
+  Ethernet lan(3);
+  for (auto& node : lan.nodes) node.standing.ingress_fails = true;
+  lan.expect_peace(0);
+  lan.nodes[0].standing.fit = false;
+  lan.run(half_a_second + 1);
+  lan.expect_peace(1);
+  lan.nodes[2].standing.ingress_fails = false;
+  lan.run(half_a_second + 1);
+  lan.expect_peace(2);
+}
+
 TEST(AddressElection, an_owner_that_stops_yields_to_any_node_that_serves) {
   Ethernet lan(3);
   EXPECT_EQ(lan.nodes[0].election.standbys().size(), 2u);

@@ -16,7 +16,8 @@ std::string print_mac(const Mac& mac);
 
 // A probe is an ARP request for the API address that says in which state the asking node is. The
 // state is in the target's hardware address, which requests do not use otherwise.
-enum class Prober : uint8_t { none, unfit, fit, owner };
+// Standbys are ordered by how well they would serve.
+enum class Prober : uint8_t { none, unfit, without_ingress, fit, owner };
 
 struct ArpPacket {
   bool request = true;
