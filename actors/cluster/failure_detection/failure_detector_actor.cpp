@@ -119,9 +119,9 @@ void FailureDetectorActor::judge() {
   if (deaths.disputed || !deaths.suspected.empty())
     for (const auto& [name, member] : members)
       if (!member.dead && !member.worker) ask(name);
-  if (!deaths.ask_again) return;
-  probe_disks();
-  rounds_.check(*deaths.ask_again);
+  // A node that has lost only the leader must be declared stalled, so that its addresses move.
+  if (deaths.disputed || deaths.ask_again) probe_disks();
+  if (deaths.ask_again) rounds_.check(*deaths.ask_again);
 }
 
 // Asks a member for its position in the log, and for the members that it does not hear.

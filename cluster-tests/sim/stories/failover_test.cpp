@@ -54,6 +54,20 @@ TEST(Verdict, about_a_killed_leader_takes_less_than_a_second) {
   }
 }
 
+TEST(Verdict, about_a_node_that_loses_only_the_leader_needs_no_write_of_a_client) {
+  SimCluster sim(1, 3);
+  Administrator administrator(sim);
+  sim.start();
+  administrator.register_members();
+  sim.run_for(5s);
+  SimNode& leader = *sim.leader();
+  const auto name = sim.node(&leader == &sim.node(0) ? 1 : 0).name();
+  sim.network().set_blocked(leader.name(), name, true);
+  sim.network().set_blocked(name, leader.name(), true);
+  EXPECT_TRUE(sim.run_until(8s, [&] { return leader.cluster().members().at(name).stalled; }))
+      << sim.describe();
+}
+
 TEST(Verdict, about_a_flapping_node_stays_until_it_is_stable) {
   SimCluster sim(1, 3);
   Administrator administrator(sim);
