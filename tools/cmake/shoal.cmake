@@ -128,14 +128,14 @@ endfunction()
 
 # Sources are compiled in batches, because neighbours parse the same headers and instantiate the same templates. Sources
 # that share a batch also share their unnamed namespaces; `tools/tidy` names clashes before the compiler does.
-set(SHOAL_BATCH_KB 176 CACHE STRING "Sources compiled together, in KiB; 0: each file alone")
+set(SHOAL_BATCH_KB 512 CACHE STRING "Sources compiled together, in KiB; 0: each file alone")
 
 # shoal_add_batches(TARGET source...): compiles the sources as a part of the target. Batches include their sources
 # relative to the repository's root, so that ccache finds them from any clone.
 function(shoal_add_batches TARGET)
   set(kb ${SHOAL_BATCH_KB})
   if("${TARGET}" STREQUAL libcontrollers)
-    math(EXPR kb "${kb} / 2")  # after a change to a controller, its test runs within 30 s
+    math(EXPR kb "${kb} / 5")  # after a change to a controller, its test runs within 30 s
   endif()
   set(total 0)
   foreach(source IN LISTS ARGN)
