@@ -167,7 +167,9 @@ def clashing_names(tree):
                 if alias is None and hidden:
                     yield fault(file, line, f"{plain} is also declared in {min(hidden)}",
                                 "A neighbour in the same batch may include that header: name it otherwise")
-    for (*_, name), places in sorted(found.items()):
+    for (batch, where, name), places in sorted(found.items()):
+        if "(" in name:  # functions may overload each other, but not a variable or a type
+            places = places + found.get((batch, where, name.split("(")[0]), [])
         files = {file.path for file, _, _ in places}
         same_alias = len({alias for _, _, alias in places}) == 1 and places[0][2] is not None
         if len(files) > 1 and not same_alias:

@@ -108,6 +108,7 @@ class Rules(unittest.TestCase):
             return len(faults(batches.clashing_names, (names[0], wrapped[0]), (names[1], wrapped[1])))
 
         self.assertEqual(1, clashes("constexpr int wait = 1;", "constexpr int wait = 2;"))
+        self.assertEqual(1, clashes("constexpr int all = 1;", "int all() { return 2; }"))
         self.assertEqual(1, clashes("struct A { int x; };", "class A {};"))
         self.assertEqual(1, clashes("int f(int a) { return a; }", "int f(int b = {}) { return 1; }"))
         self.assertEqual(0, clashes("int f(int a) { return a; }", "int f(char a) { return a; }"))

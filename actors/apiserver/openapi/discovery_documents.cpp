@@ -7,7 +7,7 @@
 namespace shoal::api {
 namespace {
 
-constexpr std::string_view text_answer = R"({"type":"string"})";
+constexpr std::string_view plain_text_answer = R"({"type":"string"})";
 
 struct DiscoveryType {
   std::string_view name, schema;
@@ -57,7 +57,7 @@ void write_discovery(const DiscoveryDocument& document, json::Writer& out) {
   out.raw("{\"" + path + R"(":{"get":{"description":"Returns what the server has.",)" +
           R"("responses":{"200":{"description":"OK","content":{"application/json":{"schema":)" +
           (typed ? "{\"$ref\":\"" + std::string(schema_prefix) + document.answer + "\"}"
-                 : std::string(text_answer)) +
+                 : std::string(plain_text_answer)) +
           "}}}}}}}");
   out.plain_key("components");
   out.begin_object();

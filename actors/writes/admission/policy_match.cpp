@@ -32,7 +32,7 @@ std::vector<RuleWithOperations> rules_for(std::string_view name,
   return found;
 }
 
-RuleWithOperations everything() {
+RuleWithOperations rule_for_everything() {
   RuleWithOperations rule;
   rule.operations = rule.apiGroups = rule.apiVersions = {"*"};
   rule.resources = {"*/*"};
@@ -64,7 +64,7 @@ Result<schema::KindPtr> matching_version(const webhook::Subject& subject,
   SHOAL_ASSIGN(const schema::KindPtr exception, selection.version_for(excluded));
   if (exception) return schema::KindPtr();
   included.rules = resources->resourceRules.empty()
-                       ? std::vector{everything()}
+                       ? std::vector{rule_for_everything()}
                        : rules_for(subject.name, resources->resourceRules);
   SHOAL_ASSIGN(included.namespaces, selector_of(resources->namespaceSelector));
   SHOAL_ASSIGN(included.objects, selector_of(resources->objectSelector));
