@@ -42,7 +42,7 @@ size_t pods_of_round(const objects::View& view, const std::vector<PendingPod>& b
 }  // namespace
 
 // The pods of one round, from taking them out of the queue to the last outcome.
-struct Round {
+struct PlannedRound {
   std::vector<PendingPod> batch;
   std::vector<Decision> decisions;
   std::vector<PodReport> reports;
@@ -69,7 +69,7 @@ struct SchedulerActor::State {
   std::optional<ShardEpoch> epoch;                      // set while this node hosts the shard
   bool missed_change = false;  // a notification arrived after `target` was chosen
   bool raising = false;
-  Round round;
+  PlannedRound round;
   std::optional<TimerId> timer;
   std::unique_ptr<SchedulerMeasures> measures;  // null without a metrics registry
 
