@@ -8,8 +8,9 @@ import re
 import statistics
 import sys
 
-# The measured cost of the programs. Lower it when they become cheaper; to stay within it, remove something.
-BASELINE_UNITS = 1000
+# The programs measured 846 units with g++ 12, and runs differ by up to 12%. Lower the baseline when they become
+# cheaper; to stay within the budget, remove something.
+BASELINE_UNITS = 950
 BUDGET_UNITS = BASELINE_UNITS * 1.15
 SHOWN_MAX = 10
 # Objects that only tests and benchmarks need.
