@@ -35,7 +35,8 @@ AddressElection::Tick AddressElection::tick(const Standing& standing) {
     return {};
   }
   const Prober fitness = fitness_of(standing);
-  const uint64_t wait = wait_per_rank * standing.rank + (fitness == Prober::fit ? 0 : wait_if_unfit);
+  const uint64_t wait =
+      wait_per_rank * standing.rank + (fitness == Prober::fit ? 0 : wait_if_unfit);
   if (quiet_ticks_ <= silence_max + wait || cut_off_ticks_ > 0) {
     const Mac to = owner_ && quiet_ticks_ <= unicast_silence_max ? *owner_ : every_mac;
     return {{probe(to, fitness)}};
