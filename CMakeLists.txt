@@ -1,8 +1,8 @@
 cmake_minimum_required(VERSION 3.25)
 project(shoal VERSION 0.1.0 LANGUAGES C CXX)
 
-# What is built, from left to right: a folder links only what stands to its left (tools/cmake/shoal.cmake).
-include(tools/cmake/shoal.cmake)
+# What is built, from left to right: a folder links only what stands to its left (tools/dev/cmake/shoal.cmake).
+include(tools/dev/cmake/shoal.cmake)
 
 enable_testing()
 add_subdirectory(schema)

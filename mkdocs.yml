@@ -1,9 +1,9 @@
-# The documentation site. tools/docs builds it. The navigation comes from docs/README.md (tools/site/hooks.py).
+# The documentation site. tools/docs builds it. The navigation comes from docs/README.md (tools/dev/site/hooks.py).
 site_name: shoal
 site_description: A container orchestrator in which every node serves the Kubernetes API
 site_dir: build/site
 use_directory_urls: false
-hooks: [tools/site/hooks.py]
+hooks: [tools/dev/site/hooks.py]
 watch: [docs, README.md]
 theme:
   name: material

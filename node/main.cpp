@@ -14,11 +14,11 @@
 #include "node/daemon/fsync.hpp"
 #include "node/daemon/own_address.hpp"
 #include "node/daemon/real_environment.hpp"
+#include "node/daemon/services/node.hpp"
 #include "node/guard/decide.hpp"
 #include "node/guard/watchdog/watchdog.hpp"
 #include "node/heap.hpp"
 #include "node/options/options.hpp"
-#include "node/services/node.hpp"
 #include "schema/base/log/logging.hpp"
 #include "storage/planted/planted.hpp"
 

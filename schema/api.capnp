@@ -6,7 +6,7 @@
 using Cxx = import "/capnp/c++.capnp";
 $Cxx.namespace("shoal::schema::annotation");
 
-# ---- Value types. Their C++ classes are in schema/model/values.
+# ---- Value types. Their C++ classes are in schema/model/api.
 
 struct Time { unixSeconds @0 :Int64; }
 # In JSON: RFC 3339 with whole seconds. Unset: a null pointer.

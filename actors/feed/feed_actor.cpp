@@ -1,6 +1,6 @@
 #include "actors/feed/feed_actor.hpp"
 
-#include "actors/cluster/feed_protocol/mirror.hpp"
+#include "actors/cluster/feed/mirror.hpp"
 #include "storage/store/key.hpp"
 
 namespace shoal::feed {
@@ -64,8 +64,7 @@ void FeedActor::on(const StateAdvanced&) {
   const Duration wait = advanced_at_ + advance_gap - context().now();
   if (wait <= Duration::zero()) return advance();
   if (std::exchange(advance_due_, true)) return;
-  context().later(
-      wait, [this] { advance_due_ = false, advance(); }, "advance");
+  context().later(wait, [this] { advance_due_ = false, advance(); }, "advance");
 }
 
 void FeedActor::advance() {
@@ -102,8 +101,7 @@ void FeedActor::report_shortages() {
 FeedActor::Follower& FeedActor::hear(const NodeName& worker) {
   setup_.handle.note_running();
   if (followers_.empty())
-    context().later(
-        session_idle_max / 2, [this] { drop_idle(); }, "drop idle");
+    context().later(session_idle_max / 2, [this] { drop_idle(); }, "drop idle");
   Follower& follower = followers_[worker];
   follower.heard_at = context().now();
   return follower;
@@ -121,8 +119,7 @@ void FeedActor::drop_idle() {
   });
   setup_.measures.sessions.set(router_ ? int64_t(router_->sessions()) : 0);
   if (followers_.empty()) return router_.reset();
-  context().later(
-      session_idle_max / 2, [this] { drop_idle(); }, "drop idle");
+  context().later(session_idle_max / 2, [this] { drop_idle(); }, "drop idle");
 }
 
 // A worker has one open poll. An earlier one gets an error, which the worker ignores.

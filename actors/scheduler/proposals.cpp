@@ -2,9 +2,9 @@
 
 #include <map>
 
+#include "actors/api/writes/registry/write_steps.hpp"
 #include "actors/scheduler/devices/reservations.hpp"
 #include "actors/scheduler/model/work_marks.hpp"
-#include "actors/writes/registry/write_steps.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "storage/objects/key.hpp"

@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "actors/api/writes/registry/write.hpp"
 #include "actors/scheduler/schedule.hpp"
-#include "actors/writes/registry/write.hpp"
 #include "storage/journal/cause.hpp"
 #include "storage/log/transaction.hpp"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "actors/access/authorization/authorizer.hpp"
+#include "actors/api/access/authorization/authorizer.hpp"
 #include "schema/base/text.hpp"
 #include "schema/kinds/common/meta.hpp"
 #include "storage/objects/codec.hpp"

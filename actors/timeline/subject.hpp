@@ -1,7 +1,7 @@
 #pragma once
 // Reads what a request for a Timeline needs from the state of the cluster. Pure.
 
-#include "actors/access/auth/caller.hpp"
+#include "actors/api/access/auth/caller.hpp"
 #include "actors/timeline/timeline.hpp"
 #include "schema/base/result.hpp"
 #include "storage/objects/view.hpp"

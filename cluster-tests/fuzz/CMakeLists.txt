@@ -5,12 +5,12 @@
 set(parsers base json values descriptor walk message mail protobuf yaml patch apply cel custom oci pkix raft_codec log store
             archive request auth tls http_server http_client grpc api_streams link dns runtime shim_protocol
             controller_protocol)
-set(sources actors/apiserver/oidc/authentication_config.cpp
-            actors/apiserver/oidc/user_of_claims.cpp actors/apiserver/rest/body.cpp
-            actors/apiserver/rest/continue_token.cpp actors/cluster/rules/join_token.cpp
+set(sources actors/api/oidc/authentication_config.cpp
+            actors/api/oidc/user_of_claims.cpp actors/api/rest/body.cpp
+            actors/api/rest/continue_token.cpp actors/cluster/rules/join_token.cpp
             actors/controllers/autoscaler/adapter_metrics.cpp actors/controllers/cronjob/cron_times.cpp
-            actors/routing/http_route.cpp actors/routing/route.cpp actors/writes/webhook/review.cpp
-            node/ingress/acme/order.cpp node/runtime/cri/messages/responses.cpp cluster-tests/fuzz/canary_fuzz.cpp
+            actors/routing/http_route.cpp actors/routing/route.cpp actors/api/writes/webhook/review.cpp
+            node/network/ingress/acme/order.cpp node/runtime/cri/messages/responses.cpp cluster-tests/fuzz/canary_fuzz.cpp
             tools/chaos/plan/fault_template.cpp tools/chaos/plan/fields.cpp tools/chaos/plan/game_day.cpp
             tools/chaos/run/json_tokens.cpp tools/chaos/run/packed_list.cpp tools/chaos/run/read_run.cpp)
 set(their_modules oidc rest cluster_rules autoscaler_controller cronjob_controller routing webhook acme

@@ -8,10 +8,10 @@
 #include <map>
 #include <set>
 
-#include "actors/apiserver/rest/connect.hpp"
-#include "actors/apiserver/rest/read.hpp"
-#include "actors/apiserver/rest/testing.hpp"
-#include "actors/apiserver/server/resolve.hpp"
+#include "actors/api/rest/connect.hpp"
+#include "actors/api/rest/read.hpp"
+#include "actors/api/rest/testing.hpp"
+#include "actors/api/server/resolve.hpp"
 #include "actors/net/http/uri.hpp"
 #include "cluster-tests/fuzz/parser.hpp"
 #include "schema/base/json/lookup.hpp"

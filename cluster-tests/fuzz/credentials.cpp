@@ -1,17 +1,17 @@
 // Tokens, keys, certificates and the TLS handshake.
 
-#include "actors/access/auth/bearer_token.hpp"
-#include "actors/access/auth/bootstrap_token.hpp"
-#include "actors/access/auth/token_claims.hpp"
-#include "actors/apiserver/oidc/jwt_authenticator.hpp"
+#include "actors/api/access/auth/bearer_token.hpp"
+#include "actors/api/access/auth/bootstrap_token.hpp"
+#include "actors/api/access/auth/token_claims.hpp"
+#include "actors/api/oidc/jwt_authenticator.hpp"
 #include "actors/net/http/tls_channel.hpp"
 #include "actors/net/tls/authority.hpp"
 #include "actors/net/tls/jwt.hpp"
 #include "cluster-tests/fuzz/parser.hpp"
-#include "node/ingress/acme/order.hpp"
+#include "node/network/ingress/acme/order.hpp"
 #include "schema/base/base64.hpp"
-#include "schema/pkix/pem.hpp"
-#include "schema/pkix/signing_request.hpp"
+#include "schema/codec/pkix/pem.hpp"
+#include "schema/codec/pkix/signing_request.hpp"
 
 namespace shoal::fuzz {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <unistd.h>
 
-#include "actors/net/client/client.hpp"
-#include "actors/net/grpc/grpc_server.hpp"
+#include "actors/net/http/client/client.hpp"
+#include "actors/net/http/grpc/grpc_server.hpp"
 #include "actors/net/http/uri.hpp"
 #include "actors/runtime/tasks/task_group.hpp"
 #include "cluster-tests/fuzz/connections.hpp"

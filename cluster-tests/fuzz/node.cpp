@@ -1,22 +1,22 @@
 // The bytes that a node gets from pods, name servers, container runtimes and webhooks.
 
-#include "actors/apiserver/streams/links.hpp"
+#include "actors/api/streams/links.hpp"
+#include "actors/api/writes/webhook/review.hpp"
 #include "actors/controllers/autoscaler/adapter_metrics.hpp"
 #include "actors/routing/http_route.hpp"
-#include "actors/writes/webhook/review.hpp"
 #include "cluster-tests/fuzz/parser.hpp"
-#include "node/dns/forwarding.hpp"
-#include "node/dns/records/records.hpp"
+#include "node/network/dns/forwarding.hpp"
+#include "node/network/dns/records/records.hpp"
 #include "node/runtime/cri/messages/responses.hpp"
 #include "node/runtime/log_format.hpp"
-#include "node/runtime/shim_protocol/protocol.hpp"
+#include "node/runtime/shim/protocol/protocol.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/text.hpp"
+#include "schema/codec/oci/digest.hpp"
+#include "schema/codec/oci/loadable.hpp"
+#include "schema/codec/oci/name.hpp"
 #include "schema/codec/protobuf/typed.hpp"
 #include "schema/model/walk/arbitrary.hpp"
-#include "schema/oci/digest.hpp"
-#include "schema/oci/loadable.hpp"
-#include "schema/oci/name.hpp"
 
 namespace shoal::fuzz {
 namespace {
@@ -262,7 +262,7 @@ Parsers node_parsers() {
       {"node/log-file", read_log_file,
        written({"2026-11-23T18:40:00.123456789Z stdout P a\n"
                 "2026-11-23T18:40:01.5+01:00 stderr F b\n"})},
-      {"node/shim", read_shim_message, shim_seeds},
+      {"node/runtime/shim", read_shim_message, shim_seeds},
       cri_parser<v1::SandboxList, read_sandboxes>("node/cri-sandboxes"),
       cri_parser<v1::ContainerList, read_containers, read_used_images>("node/cri-containers"),
       cri_parser<v1::ContainerStatusResponse, read_container>("node/cri-container"),

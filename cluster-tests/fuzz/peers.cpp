@@ -1,14 +1,14 @@
 // The messages that other nodes, joining machines and the shoal command send.
 
 #include "actors/cluster/admin/admin.capnp.hpp"
-#include "actors/cluster/feed_protocol/feed.capnp.hpp"
+#include "actors/cluster/feed/feed.capnp.hpp"
 #include "actors/cluster/rules/join.hpp"
 #include "actors/cluster/rules/peer_messages.hpp"
 #include "actors/net/link/frame_codec.hpp"
 #include "actors/net/link/hello.hpp"
 #include "actors/net/link/wire.hpp"
 #include "cluster-tests/fuzz/parser.hpp"
-#include "node/writes/writes.capnp.hpp"
+#include "node/base/writer/writes.capnp.hpp"
 #include "schema/actor/remote.hpp"
 #include "schema/base/random.hpp"
 #include "schema/codec/mail/type.hpp"

@@ -1,6 +1,6 @@
 // The bytes that the program of an external controller sends to shoald.
 
-#include "actors/controllers/protocol/session_reader.hpp"
+#include "actors/controllers/external/session_reader.hpp"
 #include "cluster-tests/fuzz/parser.hpp"
 #include "schema/codec/mail/mail.hpp"
 

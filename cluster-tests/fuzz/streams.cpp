@@ -1,7 +1,7 @@
 // WebSocket and SPDY: their decoders, and sessions of `kubectl exec`, which translate between them.
 
-#include "actors/apiserver/streams/remote_command.hpp"
-#include "actors/apiserver/streams/websocket_reads.hpp"
+#include "actors/api/streams/remote_command.hpp"
+#include "actors/api/streams/websocket_reads.hpp"
 #include "cluster-tests/fuzz/connections.hpp"
 #include "cluster-tests/fuzz/parser.hpp"
 

@@ -1,15 +1,15 @@
 // The short texts in fields, queries and headers.
 
-#include "actors/access/request/negotiate.hpp"
-#include "actors/apiserver/rest/continue_token.hpp"
+#include "actors/api/access/request/negotiate.hpp"
+#include "actors/api/rest/continue_token.hpp"
 #include "actors/controllers/cronjob/cron_times.hpp"
 #include "cluster-tests/fuzz/parser.hpp"
 #include "schema/base/base64.hpp"
 #include "schema/base/ipv4.hpp"
 #include "schema/kinds/batch/job_indexes.hpp"
-#include "schema/model/values/int_or_string.hpp"
-#include "schema/model/values/quantity.hpp"
-#include "schema/model/values/time.hpp"
+#include "schema/model/api/int_or_string.hpp"
+#include "schema/model/api/quantity.hpp"
+#include "schema/model/api/time.hpp"
 #include "schema/model/walk/select.hpp"
 
 namespace shoal::fuzz {

@@ -12,7 +12,7 @@ import urllib.parse
 from harness.shoald_node import free_port
 from harness.waiting import until
 
-WEED = pathlib.Path(__file__).resolve().parents[2] / "tools/seaweedfs"
+WEED = pathlib.Path(__file__).resolve().parents[2] / "tools/dev/seaweedfs"
 BUCKET = "backups"
 CREDENTIALS = {"AWS_ACCESS_KEY_ID": "test-key", "AWS_SECRET_ACCESS_KEY": "test/secret+key"}
 

@@ -54,7 +54,7 @@ def start_workstation(image, package, nodes):
     (STATE / "usr/bin/kubectl").write_text(f'#!/bin/sh\nexec {ROOT}/tools/kubectl "$@"\n')
     (STATE / "usr/bin/kubectl").chmod(0o755)
     output(ROOT / "tools/kubectl", "version", "--client")  # fetches it while there is a network
-    output(ROOT / "tools/seaweedfs", "version")
+    output(ROOT / "tools/dev/seaweedfs", "version")
     if not Path("/run/netns", NAME).exists():
         output("sh", "-ec", f"""ip netns add {NAME}
             ip -n {NAME} link set lo up

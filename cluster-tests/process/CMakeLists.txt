@@ -103,8 +103,7 @@ add_test(NAME soak COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/
                            --programs $<TARGET_FILE_DIR:shoald>)
 # COST: the longest tests start first, so that nothing has to wait for them at the end.
 set_tests_properties(soak PROPERTIES TIMEOUT 1200 COST 180)
-add_subdirectory(modified_peer)
-add_subdirectory(outage_parts)
+shoal_subfolders()
 
 # Only `tools/test --long` runs the soak, and the tests that need the machine for themselves.
 set_tests_properties(soak bad_input disk_space ingress ingress_acme ingress_annotations kill_every_actor local_cluster

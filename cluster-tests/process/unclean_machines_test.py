@@ -4,7 +4,7 @@
 
 tools/test runs only the class Handled. The others wait for periodic checks, and take about five minutes.
 Pod a runs on n1, pod b on n2. The switch between the nodes is a client outside the cluster.
-cluster-tests/containers/node_contract_test.py has the test for the CNI files of other programs.
+cluster-tests/process/containers/node_contract_test.py has the test for the CNI files of other programs.
 """
 import contextlib
 import json

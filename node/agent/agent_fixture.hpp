@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/writes/registry/write.hpp"
+#include "actors/api/writes/registry/write.hpp"
 #include "node/agent/agent.hpp"
 #include "schema/codec/yaml/yaml.hpp"
 #include "schema/kinds/coordination/coordination.hpp"

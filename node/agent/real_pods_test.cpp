@@ -14,8 +14,8 @@
 #include "node/agent/agent_fixture.hpp"
 #include "node/agent/resources/machine/machine.hpp"
 #include "node/agent/resources/node_shutdown.hpp"
-#include "node/runtime/host/cgroup.hpp"
 #include "node/runtime/process/process_runtime.hpp"
+#include "node/runtime/shim/host/cgroup.hpp"
 #include "storage/replica/applied_gate.hpp"
 
 namespace shoal::agent {

@@ -1,8 +1,8 @@
 #include "node/api/administration.hpp"
 
-#include "actors/access/authorization/administrator.hpp"
-#include "actors/access/request/errors.hpp"
-#include "actors/apiserver/server/answer.hpp"
+#include "actors/api/access/authorization/administrator.hpp"
+#include "actors/api/access/request/errors.hpp"
+#include "actors/api/server/answer.hpp"
 #include "actors/cluster/admin/requests.hpp"
 
 namespace shoal::node {

@@ -4,9 +4,9 @@
 
 #include <memory>
 
-#include "actors/apiserver/server/extensions.hpp"
+#include "actors/api/server/extensions.hpp"
 #include "actors/cluster/context/cluster.hpp"
-#include "node/state/state.hpp"
+#include "node/base/state/state.hpp"
 
 namespace shoal::node {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "actors/apiserver/audit/log/audit_log.hpp"
-#include "actors/apiserver/external_tokens/token_providers.hpp"
+#include "actors/api/audit/log/audit_log.hpp"
+#include "actors/api/external_tokens/token_providers.hpp"
 #include "actors/net/tls/pem_file.hpp"
 #include "actors/runtime/services/blocking_pool.hpp"
 #include "actors/scheduler/config/config.hpp"
@@ -68,14 +68,13 @@ Result<std::unique_ptr<TokenWebhook>> open_webhook(const std::string& path,
     return tls::read_private_file((folder / name).string(), tls::Readers::everybody);
   });
   if (!server.ok()) return wrong_file(flag, path, server.status());
-  auto webhook = TokenWebhook::create({.server = std::move(*server),
-                                       .audiences = audiences,
-                                       .clock = &clock,
-                                       .on_failed =
-                                           [](const std::string& why) {
-                                             log_warning("token_webhook_failed", {{"reason", why}});
-                                           },
-                                       .loop = std::move(loop)});
+  auto webhook = TokenWebhook::create(
+      {.server = std::move(*server),
+       .audiences = audiences,
+       .clock = &clock,
+       .on_failed =
+           [](const std::string& why) { log_warning("token_webhook_failed", {{"reason", why}}); },
+       .loop = std::move(loop)});
   if (!webhook.ok()) return wrong_file(flag, path, webhook.status());
   return webhook;
 }

@@ -4,8 +4,8 @@
 
 #include <memory>
 
-#include "actors/access/auth/external_tokens.hpp"
-#include "actors/access/auth/tokens.hpp"
+#include "actors/api/access/auth/external_tokens.hpp"
+#include "actors/api/access/auth/tokens.hpp"
 #include "node/options/options.hpp"
 #include "schema/base/result.hpp"
 

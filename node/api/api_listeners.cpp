@@ -6,7 +6,7 @@
 #include "actors/net/http/tls_channel.hpp"
 #include "actors/runtime/services/thread_counts.hpp"
 #include "node/identity/credentials.hpp"
-#include "node/runtime/host/files.hpp"
+#include "node/runtime/shim/host/files.hpp"
 #include "schema/base/log/logging.hpp"
 
 namespace shoal::node {

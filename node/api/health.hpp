@@ -20,7 +20,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/apiserver/server/health.hpp"
+#include "actors/api/server/health.hpp"
 #include "schema/base/time.hpp"
 #include "storage/disk_pressure/disk_pressure.hpp"
 #include "storage/raft/raft.hpp"

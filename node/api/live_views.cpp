@@ -2,7 +2,7 @@
 
 #include <set>
 
-#include "actors/access/request/errors.hpp"
+#include "actors/api/access/request/errors.hpp"
 #include "actors/cluster/rules/no_leader.hpp"
 #include "schema/base/actor_path.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
 // Answers requests for shoal.dev/v1alpha1, the live state of members and actors.
 
-#include "actors/apiserver/server/setup.hpp"
+#include "actors/api/server/setup.hpp"
 #include "actors/cluster/context/cluster.hpp"
 
 namespace shoal::node {

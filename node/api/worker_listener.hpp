@@ -6,7 +6,7 @@
 
 #include "actors/net/http/listener.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
-#include "node/credentials/credentials.capnp.hpp"
+#include "node/identity/kubelet_port/credentials.capnp.hpp"
 #include "node/options/options.hpp"
 
 namespace shoal::node {

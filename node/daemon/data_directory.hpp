@@ -12,8 +12,8 @@
 #include <memory>
 #include <string>
 
+#include "node/base/state/state.hpp"
 #include "node/options/options.hpp"
-#include "node/state/state.hpp"
 #include "schema/base/metrics/metrics.hpp"
 #include "storage/engine/fault/faulty_disk.hpp"
 

@@ -8,9 +8,9 @@
 #include "actors/cluster/identity/removal_note.hpp"
 #include "actors/runtime/services/blocking_pool.hpp"
 #include "node/daemon/data_directory.hpp"
+#include "node/daemon/hosting/agents.hpp"
+#include "node/daemon/services/exits.hpp"
 #include "node/guard/watchdog/watchdog.hpp"
-#include "node/hosting/agents.hpp"
-#include "node/services/exits.hpp"
 #include "schema/base/log/logging.hpp"
 #include "storage/log/directory/version_file.hpp"
 

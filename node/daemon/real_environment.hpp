@@ -5,8 +5,8 @@
 
 #include "actors/runtime/services/skewed_clock.hpp"
 #include "actors/runtime/supervision/running_page.hpp"
+#include "node/daemon/services/environment.hpp"
 #include "node/options/options.hpp"
-#include "node/services/environment.hpp"
 #include "schema/actor/blocking.hpp"
 #include "storage/engine/fault/faulty_disk.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/access/auth/certificate_order.hpp"
+#include "actors/api/access/auth/certificate_order.hpp"
 #include "actors/net/tls/authority.hpp"
 
 namespace shoal::node {

@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "actors/access/auth/tokens.hpp"
+#include "actors/api/access/auth/tokens.hpp"
 #include "actors/net/tls/authority.hpp"
 
 namespace shoal::node {

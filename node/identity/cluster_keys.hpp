@@ -5,12 +5,12 @@
 #include <memory>
 #include <string>
 
-#include "actors/access/auth/tokens.hpp"
-#include "actors/apiserver/aggregator/front_proxy.hpp"
+#include "actors/api/access/auth/tokens.hpp"
+#include "actors/api/aggregator/front_proxy.hpp"
 #include "actors/cluster/keys/node_keys.hpp"
 #include "actors/net/tls/authority.hpp"
+#include "node/base/state/state.hpp"
 #include "node/options/options.hpp"
-#include "node/state/state.hpp"
 
 namespace shoal::node {
 

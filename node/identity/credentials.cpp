@@ -6,9 +6,9 @@
 #include <map>
 #include <sstream>
 
+#include "actors/api/writes/registry/service_ranges.hpp"
 #include "actors/net/tls/pem_file.hpp"
 #include "actors/net/tls/token.hpp"
-#include "actors/writes/registry/service_ranges.hpp"
 #include "node/identity/kubeconfig.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/sha256.hpp"

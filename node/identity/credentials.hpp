@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/access/auth/client_trust.hpp"
-#include "actors/access/auth/tokens.hpp"
+#include "actors/api/access/auth/client_trust.hpp"
+#include "actors/api/access/auth/tokens.hpp"
 #include "actors/cluster/keys/node_keys.hpp"
 #include "actors/net/tls/authority.hpp"
 #include "node/options/options.hpp"

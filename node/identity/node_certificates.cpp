@@ -1,7 +1,7 @@
 #include "node/identity/node_certificates.hpp"
 
-#include "actors/dns_settings/dns_settings.hpp"
-#include "actors/writes/registry/service_ranges.hpp"
+#include "actors/api/writes/registry/service_ranges.hpp"
+#include "actors/dns/dns_settings.hpp"
 #include "node/identity/credentials.hpp"
 #include "node/identity/worker_names.hpp"
 

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/access/auth/client_trust.hpp"
-#include "actors/writes/api_settings/api_settings.hpp"
+#include "actors/api/access/auth/client_trust.hpp"
+#include "actors/api/writes/api_settings/api_settings.hpp"
 #include "node/identity/cluster_keys.hpp"
 #include "node/identity/renewed.hpp"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <mutex>
 
-#include "actors/apiserver/token_keys/token_keys.hpp"
+#include "actors/api/token_keys/token_keys.hpp"
 #include "actors/net/tls/pem_file.hpp"
 #include "node/identity/credentials.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/writes/registry/service_ranges.hpp"
+#include "actors/api/writes/registry/service_ranges.hpp"
 #include "node/identity/credentials.hpp"
 
 namespace shoal::node {

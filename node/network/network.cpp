@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <sstream>
 
+#include "actors/api/writes/api_settings/api_settings.hpp"
 #include "actors/cluster/rules/member.hpp"
 #include "actors/controllers/load_balancer/load_balancer.hpp"
-#include "actors/writes/api_settings/api_settings.hpp"
 #include "node/agent/parts/policy_gate.hpp"
 #include "node/network/current_ranges.hpp"
 #include "node/network/health_ports.hpp"

@@ -4,11 +4,11 @@
 
 #include <mutex>
 
+#include "node/base/sync/sync.hpp"
+#include "node/base/sync/writer.hpp"
 #include "node/network/rules/path_rules.hpp"
 #include "node/network/rules/policy_rules.hpp"
 #include "node/runtime/mailbox/runtime_ref.hpp"
-#include "node/sync/sync.hpp"
-#include "node/sync/writer.hpp"
 #include "storage/store/watch_window.hpp"
 
 namespace shoal::agent {

@@ -1,4 +1,4 @@
-// `shoald --help=json`, from which tools/site generates the man page and the reference.
+// `shoald --help=json`, from which tools/dev/site generates the man page and the reference.
 
 #include "node/options/flags.hpp"
 #include "schema/base/json/value.hpp"

@@ -5,8 +5,8 @@
 #include <functional>
 #include <optional>
 
-#include "schema/oci/loadable.hpp"
-#include "schema/oci/name.hpp"
+#include "schema/codec/oci/loadable.hpp"
+#include "schema/codec/oci/name.hpp"
 
 namespace shoal::runtime {
 

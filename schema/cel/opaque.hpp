@@ -9,7 +9,7 @@
 
 #include "schema/cel/authorizer.hpp"
 #include "schema/cel/value.hpp"
-#include "schema/model/values/quantity.hpp"
+#include "schema/model/api/quantity.hpp"
 
 namespace shoal::cel {
 

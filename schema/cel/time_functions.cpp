@@ -6,7 +6,7 @@
 
 #include "schema/cel/chars.hpp"
 #include "schema/cel/functions.hpp"
-#include "schema/model/values/time_zones.hpp"
+#include "schema/model/api/time_zones.hpp"
 
 namespace shoal::cel {
 namespace {

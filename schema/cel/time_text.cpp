@@ -8,7 +8,7 @@
 
 #include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"
-#include "schema/model/values/time.hpp"
+#include "schema/model/api/time.hpp"
 
 namespace shoal::cel {
 namespace {

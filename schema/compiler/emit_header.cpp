@@ -40,15 +40,15 @@ std::string_view element_type(Type type) {
 std::string_view value_header(Type type) {
   switch (type) {
     case Type::int_or_string:
-      return "schema/model/values/int_or_string.hpp";
+      return "schema/model/api/int_or_string.hpp";
     case Type::quantity:
-      return "schema/model/values/quantity.hpp";
+      return "schema/model/api/quantity.hpp";
     case Type::time:
     case Type::micro_time:
     case Type::duration:
-      return "schema/model/values/time.hpp";
+      return "schema/model/api/time.hpp";
     case Type::json:
-      return "schema/model/values/json.hpp";
+      return "schema/model/api/json.hpp";
     default:
       return "";
   }
@@ -112,9 +112,9 @@ std::set<std::string> headers_of(const FileModel& file) {
   for (const StructModel& type : file.structs)
     for (const FieldModel& field : type.fields) {
       if (auto header = value_header(field.type); !header.empty()) out.emplace(header);
-      if (field.shape == Shape::map) out.insert("schema/model/values/string_map.hpp");
+      if (field.shape == Shape::map) out.insert("schema/model/api/string_map.hpp");
       if (field.shape == Shape::list && field.type == Type::boolean)
-        out.insert("schema/model/values/boolean.hpp");
+        out.insert("schema/model/api/boolean.hpp");
       if (is_boxed(field)) out.insert("schema/model/descriptor/boxed.hpp");
     }
   return out;

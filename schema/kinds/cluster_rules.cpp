@@ -10,11 +10,11 @@
 #include "schema/kinds/common/group_rules.hpp"
 #include "schema/kinds/common/paths.hpp"
 
+#include "schema/codec/pkix/signing_request.hpp"
 #include "schema/kinds/common/signer_name.hpp"
 #include "schema/kinds/core/validation.hpp"
 #include "schema/kinds/node/runtime_class.hpp"
 #include "schema/kinds/scheduling/scheduling.hpp"
-#include "schema/pkix/signing_request.hpp"
 
 namespace shoal {
 namespace {

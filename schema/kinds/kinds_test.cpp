@@ -107,7 +107,7 @@ TEST(Kinds, columns_and_selectable_fields_name_fields_that_exist) {
     for (const schema::Column& column : kind.columns)
       EXPECT_NE(column_description(kind, column), column.name) << kind.plural << " " << column.name;
     for (std::string_view path : kind.selectable)
-      // The exceptions are old names, see actors/apiserver/rest/filter.cpp.
+      // The exceptions are old names, see actors/api/rest/filter.cpp.
       EXPECT_TRUE(path == "status.successful" || path == "spec.host" ||
                   names_a_field(*kind.structure, path))
           << kind.plural << " " << path;

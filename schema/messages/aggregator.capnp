@@ -3,7 +3,7 @@
 
 using Mail = import "mail.capnp";
 using Call = import "call.capnp";
-$Mail.folder("actors/apiserver/aggregator");
+$Mail.folder("actors/api/aggregator");
 $Mail.namespace("aggregator");
 
 struct AvailabilityMail $Mail.mailbox {

@@ -2,7 +2,7 @@
 # The actor that passes the API port of a worker on to the replicas.
 
 using Mail = import "mail.capnp";
-$Mail.folder("node/api_relay");
+$Mail.folder("node/workers/relay");
 $Mail.namespace("node");
 
 struct RelayMail $Mail.mailbox {

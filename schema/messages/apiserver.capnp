@@ -3,7 +3,7 @@
 
 using Mail = import "mail.capnp";
 using Call = import "call.capnp";
-$Mail.folder("actors/apiserver/server");
+$Mail.folder("actors/api/server");
 $Mail.namespace("api");
 $Mail.includes(["actors/net/http/exchange.hpp"]);
 

@@ -2,10 +2,10 @@
 # An API request after authentication, and its answer.
 
 using Mail = import "mail.capnp";
-$Mail.folder("actors/apiserver/rest");
+$Mail.folder("actors/api/rest");
 $Mail.namespace("api");
-$Mail.includes(["actors/access/authorization/impersonation.hpp",
-                "actors/apiserver/rest/write_step.hpp"]);
+$Mail.includes(["actors/api/access/authorization/impersonation.hpp",
+                "actors/api/rest/write_step.hpp"]);
 
 struct Call $Mail.cpp("api::Call") {
   method @0 :Text;  # The HTTP method.

@@ -2,7 +2,7 @@
 # The actors of the control plane that are neither controllers nor the scheduler.
 
 using Mail = import "mail.capnp";
-$Mail.folder("node/control_plane");
+$Mail.folder("node/daemon/control_plane");
 $Mail.namespace("node");
 
 struct BootstrapMail $Mail.mailbox {

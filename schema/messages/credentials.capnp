@@ -3,7 +3,7 @@
 # checks the callers of that port (docs/internals/workers.md).
 
 using Mail = import "mail.capnp";
-$Mail.folder("node/credentials");
+$Mail.folder("node/identity/kubelet_port");
 $Mail.namespace("node");
 
 struct CredentialsMail $Mail.mailbox {

@@ -7,7 +7,7 @@
 # list, and `secret` hides a field in traces.
 
 using Mail = import "mail.capnp";
-$Mail.folder("actors/controllers/protocol");
+$Mail.folder("actors/controllers/external");
 $Mail.namespace("external");
 
 struct FromProgram {

@@ -2,7 +2,7 @@
 # The actor of the queues in which API requests wait for a seat.
 
 using Mail = import "mail.capnp";
-$Mail.folder("actors/apiserver/fairness/gate");
+$Mail.folder("actors/api/fairness/gate");
 $Mail.namespace("fairness");
 
 struct QueuesMail $Mail.mailbox {

@@ -3,7 +3,7 @@
 # Nodes of different versions exchange these messages: add fields and messages only at the end.
 
 using Mail = import "mail.capnp";
-$Mail.folder("actors/cluster/feed_protocol");
+$Mail.folder("actors/cluster/feed");
 $Mail.namespace("feed");
 
 struct UpstreamMail $Mail.mailbox {

@@ -2,7 +2,7 @@
 # The actor that keeps lease-bound pods alive.
 
 using Mail = import "mail.capnp";
-$Mail.folder("node/fencing");
+$Mail.folder("node/guard/fencing");
 $Mail.namespace("node");
 
 struct LeaseMail $Mail.mailbox {

@@ -3,9 +3,9 @@
 
 using Mail = import "mail.capnp";
 using Call = import "call.capnp";
-$Mail.folder("node/kubelet_api");
+$Mail.folder("node/agent/kubelet");
 $Mail.namespace("kubelet");
-$Mail.includes(["actors/apiserver/rest/connect.hpp",
+$Mail.includes(["actors/api/rest/connect.hpp",
                 "node/agent/agent.hpp",
                 "schema/base/metrics/metrics.hpp"]);
 

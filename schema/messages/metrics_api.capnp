@@ -3,7 +3,7 @@
 
 using Mail = import "mail.capnp";
 using Call = import "call.capnp";
-$Mail.folder("actors/apiserver/metrics_api");
+$Mail.folder("actors/api/metrics_api");
 $Mail.namespace("usage");
 
 struct MetricsMail $Mail.mailbox {

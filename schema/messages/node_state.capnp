@@ -2,7 +2,7 @@
 # The actor that bounds the cache of decoded objects.
 
 using Mail = import "mail.capnp";
-$Mail.folder("node/state");
+$Mail.folder("node/base/state");
 $Mail.namespace("node");
 
 struct CacheMail $Mail.mailbox {

@@ -2,7 +2,7 @@
 # The actor that records strikes and maintains quarantines (docs/reference/quarantine.md).
 
 using Mail = import "mail.capnp";
-$Mail.folder("node/quarantine");
+$Mail.folder("node/operations/quarantine");
 $Mail.namespace("node");
 
 struct QuarantineMail $Mail.mailbox {

@@ -3,9 +3,9 @@
 
 using Mail = import "mail.capnp";
 using External = import "external.capnp";
-$Mail.folder("node/external");
+$Mail.folder("node/api/sessions");
 $Mail.namespace("sessions");
-$Mail.includes(["node/external/session.hpp"]);
+$Mail.includes(["node/api/sessions/session.hpp"]);
 
 struct LeadsMail $Mail.mailbox {
   union {

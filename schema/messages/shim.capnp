@@ -1,5 +1,5 @@
 @0xc273c90e48f3e33b;
-# The protocol between shoald and the shim of a pod (node/runtime/shim_protocol/protocol.hpp).
+# The protocol between shoald and the shim of a pod (node/runtime/shim/protocol/protocol.hpp).
 #
 # Shims keep running when shoald is upgraded, so the two may have different versions. A reader
 # ignores the fields that it does not know, and takes missing ones as zero. If a shim must not
@@ -8,7 +8,7 @@
 using Mail = import "mail.capnp";
 using Spec = import "runtime_spec.capnp";
 using State = import "runtime_state.capnp";
-$Mail.folder("node/runtime/shim_protocol");
+$Mail.folder("node/runtime/shim/protocol");
 $Mail.namespace("shim");
 
 struct Envelope {

@@ -1,8 +1,8 @@
 @0xf5c75efe327a8ef3;
-# The actor that supervises a Sync (node/sync/sync.hpp).
+# The actor that supervises a Sync (node/base/sync/sync.hpp).
 
 using Mail = import "mail.capnp";
-$Mail.folder("node/sync");
+$Mail.folder("node/base/sync");
 $Mail.namespace("node");
 
 struct SyncMail $Mail.mailbox {

@@ -4,7 +4,7 @@
 using Mail = import "mail.capnp";
 using Call = import "call.capnp";
 using Journal = import "journal.capnp";
-$Mail.folder("node/inspection");
+$Mail.folder("node/api/inspection");
 $Mail.namespace("node");
 
 struct TimelineMail $Mail.mailbox {

@@ -2,9 +2,9 @@
 # The resources that pods use, as nodes report them to each other.
 
 using Mail = import "mail.capnp";
-$Mail.folder("actors/usage");
+$Mail.folder("actors/cluster/usage");
 $Mail.namespace("usage");
-$Mail.includes(["actors/usage/usage.hpp"]);
+$Mail.includes(["actors/cluster/usage/usage.hpp"]);
 
 struct PodSample $Mail.cpp("usage::PodSample") $Mail.check("usage::check_time") {
   read @0 :Int64;  # When the counters were read, on the monotonic clock of the pod's node.

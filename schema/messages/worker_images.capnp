@@ -2,7 +2,7 @@
 # A worker gets the blobs of pushed images from its upstream (docs/internals/images.md).
 
 using Mail = import "mail.capnp";
-$Mail.folder("node/images");
+$Mail.folder("node/runtime/images");
 $Mail.namespace("node");
 
 struct ImagesMail $Mail.mailbox {

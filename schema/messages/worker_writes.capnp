@@ -2,7 +2,7 @@
 # The actors of a replica that serve the writes of workers (docs/internals/workers.md).
 
 using Mail = import "mail.capnp";
-$Mail.folder("node/worker_writes");
+$Mail.folder("node/workers/writes");
 $Mail.namespace("node");
 
 struct WorkerWritesMail $Mail.mailbox {

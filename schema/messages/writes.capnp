@@ -2,7 +2,7 @@
 # The requests with which a worker writes objects and gets tokens (docs/internals/workers.md).
 
 using Mail = import "mail.capnp";
-$Mail.folder("node/writes");
+$Mail.folder("node/base/writer");
 $Mail.namespace("node");
 
 struct WritesMail $Mail.mailbox {

@@ -1,12 +1,12 @@
 #include "storage/objects/codec.hpp"
 
 #include "schema/codec/capnp/message.hpp"
-#include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/apiextensions/apiextensions.hpp"
 #include "schema/kinds/common/behaviour.hpp"
 #include "schema/kinds/common/meta.hpp"
 #include "schema/kinds/common/rules.hpp"
 #include "schema/kinds/core/core.hpp"
+#include "schema/kinds/custom/custom_kind.hpp"
 #include "schema/model/walk/defaults.hpp"
 #include "schema/model/walk/each_at.hpp"
 #include "storage/objects/config_followers.hpp"

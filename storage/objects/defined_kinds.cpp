@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/apiextensions/apiextensions.hpp"
+#include "schema/kinds/custom/custom_kind.hpp"
 #include "schema/kinds/kinds.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"

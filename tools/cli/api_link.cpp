@@ -2,7 +2,7 @@
 
 #include "actors/cluster/admin/requests.hpp"
 #include "schema/base/json/parse.hpp"
-#include "tools/local_cluster/api.hpp"
+#include "tools/machines/local/api.hpp"
 
 namespace shoal::cli {
 namespace {

@@ -3,7 +3,7 @@
 // (actors/cluster/admin/requests.hpp).
 
 #include "actors/net/link/client_link.hpp"
-#include "tools/local_cluster/kubeconfig.hpp"
+#include "tools/machines/local/kubeconfig.hpp"
 
 namespace shoal::cli {
 

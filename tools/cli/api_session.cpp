@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "tools/cli/command.hpp"
-#include "tools/local_cluster/api.hpp"
-#include "tools/local_cluster/kubeconfig.hpp"
+#include "tools/machines/local/api.hpp"
+#include "tools/machines/local/kubeconfig.hpp"
 
 namespace shoal::cli {
 namespace {

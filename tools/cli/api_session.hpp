@@ -4,10 +4,10 @@
 
 #include <memory>
 
-#include "actors/net/client/client.hpp"
-#include "tools/advice/object_copies.hpp"
+#include "actors/net/http/client/client.hpp"
 #include "tools/cli/cluster_access.hpp"
-#include "tools/local_cluster/kubeconfig.hpp"
+#include "tools/machines/local/kubeconfig.hpp"
+#include "tools/operations/advice/object_copies.hpp"
 
 namespace shoal::cli {
 

@@ -7,7 +7,7 @@
 #include <charconv>
 #include <fstream>
 
-#include "schema/model/values/time.hpp"
+#include "schema/model/api/time.hpp"
 
 namespace shoal::cli {
 namespace po = boost::program_options;

@@ -1,9 +1,9 @@
 #pragma once
 // The parts that the verbs of `shoal backup` share with each other, `snapshot` and `status`.
 
-#include "tools/backup/overview.hpp"
 #include "tools/cli/api_session.hpp"
 #include "tools/cli/command.hpp"
+#include "tools/operations/backup/overview.hpp"
 
 namespace shoal::cli {
 

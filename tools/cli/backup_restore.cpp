@@ -4,13 +4,13 @@
 
 #include <filesystem>
 
-#include "actors/backup/s3/s3.hpp"
+#include "actors/cluster/backup/s3/s3.hpp"
 #include "actors/cluster/recovery/backup_keys.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/base/unix_seconds.hpp"
 #include "tools/cli/backup_commands.hpp"
-#include "tools/push/temporary_file.hpp"
+#include "tools/operations/push/temporary_file.hpp"
 
 namespace shoal::cli {
 namespace {

@@ -14,10 +14,10 @@
 #include "schema/base/files.hpp"
 #include "tools/cli/api_link.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/install/user_kubeconfig.hpp"
-#include "tools/local_cluster/addresses.hpp"
-#include "tools/local_cluster/launch.hpp"
-#include "tools/local_cluster/network.hpp"
+#include "tools/machines/install/user_kubeconfig.hpp"
+#include "tools/machines/local/addresses.hpp"
+#include "tools/machines/local/launch.hpp"
+#include "tools/machines/local/network.hpp"
 
 namespace shoal::cli {
 namespace {

@@ -8,8 +8,8 @@
 
 #include "actors/net/link/client_link.hpp"
 #include "tools/cli/arguments.hpp"
-#include "tools/local_cluster/api.hpp"
-#include "tools/local_cluster/record.hpp"
+#include "tools/machines/local/api.hpp"
+#include "tools/machines/local/record.hpp"
 
 namespace shoal::cli {
 

@@ -2,7 +2,7 @@
 // Connects the commands that restart or remove nodes to their cluster.
 
 #include "tools/cli/api_session.hpp"
-#include "tools/upgrade/cluster_control.hpp"
+#include "tools/machines/upgrade/cluster_control.hpp"
 
 namespace shoal::cli {
 

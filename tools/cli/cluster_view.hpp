@@ -5,7 +5,7 @@
 #include <span>
 #include <string>
 
-#include "tools/local_cluster/cluster.hpp"
+#include "tools/machines/local/cluster.hpp"
 
 namespace shoal::cli {
 

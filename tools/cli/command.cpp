@@ -6,7 +6,7 @@
 #include <charconv>
 #include <cstdio>
 
-#include "tools/local_cluster/processes.hpp"
+#include "tools/machines/local/processes.hpp"
 
 namespace shoal::cli {
 

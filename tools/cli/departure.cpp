@@ -12,8 +12,8 @@
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/text.hpp"
 #include "tools/cli/cluster_control.hpp"
-#include "tools/install/own_machine.hpp"
-#include "tools/upgrade/node_service.hpp"
+#include "tools/machines/install/own_machine.hpp"
+#include "tools/machines/upgrade/node_service.hpp"
 
 namespace shoal::cli {
 namespace {

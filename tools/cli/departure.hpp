@@ -3,7 +3,7 @@
 
 #include <functional>
 
-#include "tools/remote/subprocess.hpp"
+#include "tools/machines/remote/subprocess.hpp"
 
 namespace shoal::cli {
 

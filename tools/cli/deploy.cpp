@@ -10,8 +10,8 @@
 #include "tools/cli/command.hpp"
 #include "tools/cli/push.hpp"
 #include "tools/cli/why.hpp"
-#include "tools/deploy/reach.hpp"
-#include "tools/deploy/rollout.hpp"
+#include "tools/operations/deploy/reach.hpp"
+#include "tools/operations/deploy/rollout.hpp"
 
 namespace shoal::cli {
 namespace {

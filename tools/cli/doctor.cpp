@@ -2,7 +2,7 @@
 
 #include <unistd.h>
 
-#include "node/doctor/machine/examination.hpp"
+#include "node/operations/doctor/machine/examination.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "tools/cli/api_session.hpp"

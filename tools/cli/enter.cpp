@@ -8,10 +8,10 @@
 #include <thread>
 
 #include "tools/cli/command.hpp"
-#include "tools/local_cluster/cluster.hpp"
-#include "tools/local_cluster/forward.hpp"
-#include "tools/local_cluster/launch.hpp"
-#include "tools/local_cluster/network.hpp"
+#include "tools/machines/local/cluster.hpp"
+#include "tools/machines/local/forward.hpp"
+#include "tools/machines/local/launch.hpp"
+#include "tools/machines/local/network.hpp"
 
 namespace shoal::cli {
 namespace {

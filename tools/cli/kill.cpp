@@ -7,12 +7,12 @@
 
 #include "actors/cluster/admin/requests.hpp"
 #include "schema/base/json/writer.hpp"
-#include "schema/model/values/time.hpp"
+#include "schema/model/api/time.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/local_cluster/cluster.hpp"
-#include "tools/local_cluster/kill_report.hpp"
-#include "tools/local_cluster/power.hpp"
+#include "tools/machines/local/cluster.hpp"
+#include "tools/machines/local/kill_report.hpp"
+#include "tools/machines/local/power.hpp"
 
 namespace shoal::cli {
 namespace {

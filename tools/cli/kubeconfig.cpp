@@ -1,18 +1,18 @@
 // `shoal kubeconfig` prints a kubeconfig with a new certificate of an administrator.
 
-#include "tools/local_cluster/kubeconfig.hpp"
+#include "tools/machines/local/kubeconfig.hpp"
 
 #include <fmt/format.h>
 
+#include "actors/api/writes/api_settings/api_settings.hpp"
 #include "actors/cluster/admin/requests.hpp"
-#include "actors/writes/api_settings/api_settings.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/codec/yaml/yaml.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/model/walk/json_decode.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/install/user_kubeconfig.hpp"
+#include "tools/machines/install/user_kubeconfig.hpp"
 
 namespace shoal::cli {
 namespace {

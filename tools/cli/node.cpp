@@ -7,8 +7,8 @@
 #include "tools/cli/cluster_control.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/cli/ssh_options.hpp"
-#include "tools/upgrade/node_machine.hpp"
-#include "tools/upgrade/node_service.hpp"
+#include "tools/machines/upgrade/node_machine.hpp"
+#include "tools/machines/upgrade/node_service.hpp"
 
 namespace shoal::cli {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "actors/writes/api_settings/api_settings.hpp"
+#include "actors/api/writes/api_settings/api_settings.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/ipv4.hpp"
 #include "schema/base/json/writer.hpp"

@@ -2,7 +2,7 @@
 // The options that `shoal create`, `init` and `join` share.
 
 #include "tools/cli/arguments.hpp"
-#include "tools/install/rules/settings.hpp"
+#include "tools/machines/install/rules/settings.hpp"
 
 namespace shoal::cli {
 

@@ -7,7 +7,7 @@
 
 #include <thread>
 
-#include "node/images/rules/versions.hpp"
+#include "node/runtime/images/rules/versions.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/model/walk/names.hpp"
 #include "tools/cli/command.hpp"

@@ -2,7 +2,7 @@
 // The parts that `shoal push` and `shoal deploy` share.
 
 #include "tools/cli/api_session.hpp"
-#include "tools/push/push.hpp"
+#include "tools/operations/push/push.hpp"
 
 namespace shoal::cli {
 

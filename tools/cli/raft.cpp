@@ -13,8 +13,8 @@
 #include "tools/cli/command.hpp"
 #include "tools/cli/raft_skip.hpp"
 #include "tools/cli/raft_view.hpp"
-#include "tools/local_cluster/api.hpp"
-#include "tools/local_cluster/record.hpp"
+#include "tools/machines/local/api.hpp"
+#include "tools/machines/local/record.hpp"
 
 namespace shoal::cli {
 namespace {

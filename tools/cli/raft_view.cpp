@@ -6,7 +6,7 @@
 #include <map>
 #include <optional>
 
-#include "tools/local_cluster/record.hpp"
+#include "tools/machines/local/record.hpp"
 
 namespace shoal::cli {
 namespace {

@@ -1,6 +1,6 @@
 // `shoal rebalance` plans moves of pods, and makes them one at a time.
 
-#include "tools/advice/rebalance.hpp"
+#include "tools/operations/advice/rebalance.hpp"
 
 #include <fmt/format.h>
 
@@ -10,7 +10,7 @@
 #include "storage/objects/pod_move.hpp"
 #include "tools/cli/api_session.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/local_cluster/record.hpp"
+#include "tools/machines/local/record.hpp"
 
 namespace shoal::cli {
 namespace {

@@ -5,7 +5,7 @@
 #include "actors/cluster/recovery/recovery.hpp"
 #include "schema/base/random.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/local_cluster/record.hpp"
+#include "tools/machines/local/record.hpp"
 
 namespace shoal::cli {
 namespace {

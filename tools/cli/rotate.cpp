@@ -9,7 +9,7 @@
 #include "schema/base/json/writer.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/local_cluster/cluster.hpp"
+#include "tools/machines/local/cluster.hpp"
 
 namespace shoal::cli {
 namespace {

@@ -8,7 +8,7 @@
 #include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"
 #include "schema/base/version.hpp"
-#include "tools/remote/subprocess.hpp"
+#include "tools/machines/remote/subprocess.hpp"
 
 namespace shoal::cli {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
 // Describes the table of commands to other programs: to shells, and to the generators of the man
-// pages and of the reference (tools/site). Pure.
+// pages and of the reference (tools/dev/site). Pure.
 
 #include "tools/cli/command.hpp"
 

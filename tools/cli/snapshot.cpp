@@ -12,13 +12,13 @@
 #include "actors/net/tls/pem_file.hpp"
 #include "schema/base/random.hpp"
 #include "schema/base/time.hpp"
-#include "schema/model/values/time.hpp"
+#include "schema/model/api/time.hpp"
 #include "storage/archive/archive.hpp"
 #include "tools/cli/backup_commands.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/local_cluster/record.hpp"
-#include "tools/push/lost_images.hpp"
+#include "tools/machines/local/record.hpp"
+#include "tools/operations/push/lost_images.hpp"
 
 namespace shoal::cli {
 namespace {
@@ -153,7 +153,7 @@ Result<archive::Summary> run_save(const Arguments& arguments, const cluster::Bac
 Status save_with_key(const Arguments& arguments, const std::string& file) {
   const bool given = arguments.has("recovery-key");
   const auto key_file = given ? arguments.get("recovery-key") : file + ".key";
-  struct stat facts {};
+  struct stat facts{};
   const bool is_new =
       !given && (::lstat(key_file.c_str(), &facts) != 0 || facts.st_uid != ::geteuid());
   if (is_new) SHOAL_TRY(cluster::make_recovery_key(key_file));

@@ -2,7 +2,7 @@
 // The options of the commands that log in to machines.
 
 #include "tools/cli/arguments.hpp"
-#include "tools/remote/ssh.hpp"
+#include "tools/machines/remote/ssh.hpp"
 
 namespace shoal::cli {
 

@@ -6,8 +6,8 @@
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/cluster_view.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/push/lost_images.hpp"
-#include "tools/push/push.hpp"
+#include "tools/operations/push/lost_images.hpp"
+#include "tools/operations/push/push.hpp"
 
 namespace shoal::cli {
 namespace {

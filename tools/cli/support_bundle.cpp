@@ -10,13 +10,13 @@
 #include "actors/net/http/uri.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
-#include "schema/model/values/time.hpp"
+#include "schema/model/api/time.hpp"
 #include "tools/cli/api_session.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/cli/ssh_options.hpp"
-#include "tools/local_cluster/addresses.hpp"
-#include "tools/local_cluster/launch.hpp"
-#include "tools/support_bundle/redactor.hpp"
+#include "tools/machines/local/addresses.hpp"
+#include "tools/machines/local/launch.hpp"
+#include "tools/operations/support/redactor.hpp"
 
 namespace shoal::cli {
 namespace {

@@ -4,7 +4,7 @@
 #include "schema/model/walk/json_decode.hpp"
 #include "tools/cli/api_session.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/observe/timeline_text.hpp"
+#include "tools/operations/observe/timeline_text.hpp"
 
 namespace shoal::cli {
 namespace {

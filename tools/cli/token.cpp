@@ -4,7 +4,7 @@
 
 #include "actors/cluster/admin/requests.hpp"
 #include "actors/cluster/rules/join_token.hpp"
-#include "schema/model/values/time.hpp"
+#include "schema/model/api/time.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 

@@ -9,8 +9,8 @@
 #include "schema/model/walk/json_decode.hpp"
 #include "tools/cli/api_session.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/observe/cells.hpp"
-#include "tools/observe/top.hpp"
+#include "tools/operations/observe/cells.hpp"
+#include "tools/operations/observe/top.hpp"
 
 namespace shoal::cli {
 namespace {

@@ -12,8 +12,8 @@
 #include "schema/model/walk/json_decode.hpp"
 #include "tools/cli/api_session.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/observe/cells.hpp"
-#include "tools/observe/trace_text.hpp"
+#include "tools/operations/observe/cells.hpp"
+#include "tools/operations/observe/trace_text.hpp"
 
 namespace shoal::cli {
 namespace {

@@ -6,8 +6,8 @@
 
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/local_cluster/api.hpp"
-#include "tools/local_cluster/record.hpp"
+#include "tools/machines/local/api.hpp"
+#include "tools/machines/local/record.hpp"
 
 namespace shoal::cli {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "tools/cli/cluster_view.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/local_cluster/containerd.hpp"
+#include "tools/machines/local/containerd.hpp"
 
 namespace shoal::cli {
 namespace {

@@ -7,7 +7,7 @@
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/cli/upgrade_view.hpp"
-#include "tools/upgrade/cluster_control.hpp"
+#include "tools/machines/upgrade/cluster_control.hpp"
 
 namespace shoal::cli {
 namespace {

@@ -7,7 +7,7 @@
 #include "tools/cli/cluster_control.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/cli/ssh_options.hpp"
-#include "tools/upgrade/rollout.hpp"
+#include "tools/machines/upgrade/rollout.hpp"
 
 namespace shoal::cli {
 namespace {

@@ -9,10 +9,10 @@
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/external/controller.hpp"
 #include "schema/kinds/kinds.hpp"
-#include "tools/advice/trial.hpp"
-#include "tools/advice/why_controller.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/ui/objects.hpp"
+#include "tools/operations/advice/trial.hpp"
+#include "tools/operations/advice/why_controller.hpp"
+#include "tools/operations/ui/objects.hpp"
 
 namespace shoal::cli {
 namespace {

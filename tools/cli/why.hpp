@@ -1,8 +1,8 @@
 #pragma once
 // Lists the objects that a diagnosis needs, for `shoal why` and `shoal ui`.
 
-#include "tools/advice/why.hpp"
 #include "tools/cli/api_session.hpp"
+#include "tools/operations/advice/why.hpp"
 
 namespace shoal::cli {
 

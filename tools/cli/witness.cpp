@@ -6,8 +6,8 @@
 #include <cstring>
 
 #include "tools/cli/command.hpp"
-#include "tools/local_cluster/addresses.hpp"
-#include "tools/local_cluster/processes.hpp"
+#include "tools/machines/local/addresses.hpp"
+#include "tools/machines/local/processes.hpp"
 
 namespace shoal::cli {
 namespace {

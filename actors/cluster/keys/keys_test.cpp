@@ -1,6 +1,6 @@
 #include <gtest/gtest.h>
 
-#include "actors/apiserver/rest/testing.hpp"
+#include "actors/api/rest/testing.hpp"
 #include "actors/cluster/keys/envelope.hpp"
 #include "actors/cluster/keys/node_keys.hpp"
 #include "actors/cluster/keys/rotation.hpp"

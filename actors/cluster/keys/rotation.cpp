@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <set>
 
-#include "actors/backup/rules/settings.hpp"
+#include "actors/cluster/backup/rules/settings.hpp"
 #include "actors/cluster/keys/envelope.hpp"
 #include "actors/cluster/rules/member.hpp"
 #include "actors/net/tls/authority.hpp"

@@ -5,7 +5,7 @@
 #include "actors/cluster/rules/document_writer.hpp"
 #include "schema/base/actor_path.hpp"
 #include "schema/base/text.hpp"
-#include "schema/model/values/time.hpp"
+#include "schema/model/api/time.hpp"
 
 namespace shoal::cluster {
 namespace {

@@ -18,7 +18,7 @@ void confine(std::vector<ActorRow>& answer, const Member& worker, const store::S
 void confine(usage::Samples& answer, const Member& worker, const store::Snapshot& state);
 void confine(tap::Page& answer, const Member& worker, const store::Snapshot& state);
 void confine(journal::Page& answer, const Member& worker, const store::Snapshot& state);
-// The reader of faults checks their node (node/chaos/api/ask_nodes.cpp).
+// The reader of faults checks their node (node/operations/chaos/api/ask_nodes.cpp).
 inline void confine(std::vector<std::string>&, const Member&, const store::Snapshot&) {}
 inline void confine(Done&, const Member&, const store::Snapshot&) {}
 

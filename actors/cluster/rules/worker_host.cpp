@@ -35,7 +35,7 @@ std::string other_use_of(uint32_t ip, const store::Snapshot& state, const Member
     for (const std::string& range : object->spec.cidrs)
       if (covers(range)) return "in the Service range " + range;
   if (view.get<networking::IPAddress>("", worker.host)) return "the address of a load balancer";
-  // actors/writes/api_settings defines this ConfigMap, but that folder depends on this one.
+  // actors/api/writes/api_settings defines this ConfigMap, but that folder depends on this one.
   const auto api = view.get<core::ConfigMap>("kube-system", "shoal-api");
   const auto* address = api ? api->data.get("address") : nullptr;
   return address && trim(*address) == worker.host ? "the API address" : "";

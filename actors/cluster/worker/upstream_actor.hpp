@@ -9,7 +9,7 @@
 
 #include <set>
 
-#include "actors/cluster/feed_protocol/mirror.hpp"
+#include "actors/cluster/feed/mirror.hpp"
 #include "actors/cluster/worker/requests.hpp"
 
 namespace shoal::cluster {

@@ -4,7 +4,7 @@
 // metrics.k8s.io, such as metrics-server, CPU and memory come from that server instead of from the
 // nodes. These are the requests and responses of both. Pure.
 
-#include "actors/usage/usage.hpp"
+#include "actors/cluster/usage/usage.hpp"
 #include "schema/kinds/autoscaling/autoscaling_v2.hpp"
 #include "storage/objects/view.hpp"
 

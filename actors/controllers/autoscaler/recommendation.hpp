@@ -3,8 +3,8 @@
 // without a usable sample are assumed to oppose the change: they count as idle for scaling up, and
 // as busy for scaling down. Pure.
 
+#include "actors/cluster/usage/usage.hpp"
 #include "actors/controllers/framework/controller.hpp"
-#include "actors/usage/usage.hpp"
 #include "schema/kinds/autoscaling/autoscaling_v2.hpp"
 #include "schema/kinds/core/pod.hpp"
 

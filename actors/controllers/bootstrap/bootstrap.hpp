@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/writes/registry/service_ranges.hpp"
+#include "actors/api/writes/registry/service_ranges.hpp"
 #include "schema/base/result.hpp"
 #include "storage/objects/plan.hpp"
 #include "storage/objects/view.hpp"

@@ -5,7 +5,7 @@
 
 #include <vector>
 
-#include "actors/writes/registry/service_ranges.hpp"
+#include "actors/api/writes/registry/service_ranges.hpp"
 #include "storage/objects/plan.hpp"
 #include "storage/objects/view.hpp"
 

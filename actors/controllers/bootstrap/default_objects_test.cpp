@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/access/authorization/authorizer.hpp"
-#include "actors/access/authorization/policy_rules.hpp"
+#include "actors/api/access/authorization/authorizer.hpp"
+#include "actors/api/access/authorization/policy_rules.hpp"
 #include "actors/controllers/bootstrap/bootstrap.hpp"
 #include "actors/controllers/framework/admit.hpp"
 #include "actors/controllers/testing/model.hpp"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/access/authorization/policy_rules.hpp"
+#include "actors/api/access/authorization/policy_rules.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/operation.hpp"
 

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <optional>
 
-#include "actors/access/auth/certificate_order.hpp"
-#include "actors/access/auth/tokens.hpp"
-#include "actors/access/authorization/authorizer.hpp"
+#include "actors/api/access/auth/certificate_order.hpp"
+#include "actors/api/access/auth/tokens.hpp"
+#include "actors/api/access/authorization/authorizer.hpp"
+#include "schema/codec/pkix/signing_request.hpp"
 #include "schema/kinds/rbac/rbac.hpp"
-#include "schema/pkix/signing_request.hpp"
 #include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {

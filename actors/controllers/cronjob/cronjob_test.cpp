@@ -5,7 +5,7 @@
 #include "actors/controllers/cronjob/cron_times.hpp"
 #include "actors/controllers/job/job.hpp"
 #include "actors/controllers/testing/story.hpp"
-#include "schema/model/values/time.hpp"
+#include "schema/model/api/time.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -1,8 +1,8 @@
 #include "actors/controllers/decision/access.hpp"
 
-#include "actors/access/request/errors.hpp"
+#include "actors/api/access/request/errors.hpp"
 #include "actors/controllers/framework/ownership.hpp"
-#include "schema/custom_kinds/custom_kind.hpp"
+#include "schema/kinds/custom/custom_kind.hpp"
 #include "schema/model/walk/names.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"

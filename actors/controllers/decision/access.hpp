@@ -8,8 +8,8 @@
 #include <string>
 #include <string_view>
 
-#include "actors/access/authorization/authorizer.hpp"
-#include "actors/apiserver/audit/event.hpp"
+#include "actors/api/access/authorization/authorizer.hpp"
+#include "actors/api/audit/event.hpp"
 #include "actors/controllers/decision/scope.hpp"
 #include "schema/base/random.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/rest/disk_space.hpp"
+#include "actors/api/rest/disk_space.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 #include "storage/objects/codec.hpp"
 

@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/rest/print.hpp"
+#include "actors/api/rest/print.hpp"
+#include "actors/api/writes/webhook/webhook_calls.hpp"
 #include "actors/controllers/decision/admitted_write.hpp"
 #include "actors/controllers/decision/fights.hpp"
 #include "actors/controllers/framework/applied_operation.hpp"
 #include "actors/controllers/framework/ownership.hpp"
-#include "actors/writes/webhook/webhook_calls.hpp"
-#include "schema/custom_kinds/custom_kind.hpp"
+#include "schema/kinds/custom/custom_kind.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/read_check.hpp"
 

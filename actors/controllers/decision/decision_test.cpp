@@ -26,9 +26,9 @@
 
 #include <sstream>
 
-#include "actors/apiserver/audit/event.hpp"
-#include "actors/apiserver/rest/print.hpp"
-#include "actors/apiserver/rest/testing.hpp"
+#include "actors/api/audit/event.hpp"
+#include "actors/api/rest/print.hpp"
+#include "actors/api/rest/testing.hpp"
 #include "actors/controllers/decision/fights.hpp"
 #include "schema/base/golden/golden.hpp"
 #include "schema/base/json/parse.hpp"

@@ -4,12 +4,12 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/rest/apply_call.hpp"
-#include "actors/apiserver/rest/body.hpp"
+#include "actors/api/rest/apply_call.hpp"
+#include "actors/api/rest/body.hpp"
+#include "actors/api/writes/registry/metadata_rules.hpp"
+#include "actors/api/writes/registry/versions.hpp"
+#include "actors/api/writes/registry/write_steps.hpp"
 #include "actors/controllers/framework/ownership.hpp"
-#include "actors/writes/registry/metadata_rules.hpp"
-#include "actors/writes/registry/versions.hpp"
-#include "actors/writes/registry/write_steps.hpp"
 #include "schema/apply/tree.hpp"
 #include "schema/base/json/extent.hpp"
 #include "schema/base/json/member_index.hpp"

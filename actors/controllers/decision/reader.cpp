@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <map>
 
-#include "actors/access/request/errors.hpp"
-#include "actors/apiserver/rest/print.hpp"
+#include "actors/api/access/request/errors.hpp"
+#include "actors/api/rest/print.hpp"
 #include "actors/controllers/decision/access.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 #include "storage/objects/codec.hpp"

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "actors/controllers/decision/scope.hpp"
+#include "actors/controllers/external/external.capnp.hpp"
 #include "actors/controllers/framework/recorded_reads.hpp"
-#include "actors/controllers/protocol/external.capnp.hpp"
 #include "schema/base/random.hpp"
 
 namespace shoal::decision {

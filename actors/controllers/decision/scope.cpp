@@ -5,14 +5,14 @@
 #include <algorithm>
 #include <set>
 
-#include "actors/access/auth/token_claims.hpp"
-#include "actors/access/authorization/authorizer.hpp"
-#include "actors/access/authorization/grants.hpp"
+#include "actors/api/access/auth/token_claims.hpp"
+#include "actors/api/access/authorization/authorizer.hpp"
+#include "actors/api/access/authorization/grants.hpp"
 #include "actors/controllers/decision/access.hpp"
 #include "actors/controllers/decision/permissions.hpp"
 #include "actors/controllers/framework/ownership.hpp"
-#include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/core/core.hpp"
+#include "schema/kinds/custom/custom_kind.hpp"
 #include "schema/kinds/kinds.hpp"
 #include "storage/objects/codec.hpp"
 

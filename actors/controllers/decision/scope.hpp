@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/access/auth/caller.hpp"
+#include "actors/api/access/auth/caller.hpp"
 #include "schema/base/result.hpp"
 #include "schema/base/time.hpp"
 #include "schema/kinds/external/controller.hpp"

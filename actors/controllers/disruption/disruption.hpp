@@ -1,7 +1,7 @@
 #pragma once
 // DisruptionController maintains the status of PodDisruptionBudgets: how many of their pods are
 // healthy, and how many may be evicted. An eviction reduces this number in the transaction that
-// deletes the pod (actors/apiserver/rest/eviction.cpp). Pure.
+// deletes the pod (actors/api/rest/eviction.cpp). Pure.
 
 #include <vector>
 

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "actors/api/writes/registry/managed_fields.hpp"
+#include "actors/api/writes/webhook/webhook_calls.hpp"
 #include "actors/controllers/framework/applied_operation.hpp"
-#include "actors/writes/registry/managed_fields.hpp"
-#include "actors/writes/webhook/webhook_calls.hpp"
 #include "schema/base/text.hpp"
 
 namespace shoal::controllers {

@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
+#include "actors/api/writes/registry/write.hpp"
 #include "actors/controllers/framework/controller.hpp"
 #include "actors/controllers/framework/event_aggregator.hpp"
-#include "actors/writes/registry/write.hpp"
 #include "storage/log/transaction.hpp"
 
 namespace shoal::controllers {

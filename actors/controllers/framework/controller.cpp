@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/common/meta.hpp"
+#include "schema/kinds/custom/custom_kind.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
 

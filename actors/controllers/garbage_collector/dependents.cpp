@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/writes/registry/write.hpp"
+#include "actors/api/writes/registry/write.hpp"
 #include "schema/kinds/kinds.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "actors/writes/registry/write.hpp"
+#include "actors/api/writes/registry/write.hpp"
 
 namespace shoal::controllers {
 namespace {

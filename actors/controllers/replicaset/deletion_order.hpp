@@ -6,7 +6,7 @@
 
 #include "schema/base/time.hpp"
 #include "schema/kinds/core/pod.hpp"
-#include "schema/model/values/string_map.hpp"
+#include "schema/model/api/string_map.hpp"
 #include "storage/objects/view.hpp"
 
 namespace shoal::controllers {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/writes/admission/quota_usage.hpp"
+#include "actors/api/writes/admission/quota_usage.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/operation.hpp"

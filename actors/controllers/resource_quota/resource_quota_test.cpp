@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/apiserver/rest/testing.hpp"
+#include "actors/api/rest/testing.hpp"
 #include "actors/controllers/testing/story.hpp"
 #include "schema/kinds/core/pod.hpp"
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <tuple>
 
+#include "actors/api/writes/registry/versions.hpp"
 #include "actors/controllers/framework/name_hash.hpp"
 #include "actors/controllers/framework/ownership.hpp"
-#include "actors/writes/registry/versions.hpp"
 #include "schema/base/json/go_print.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/kinds/common/rules.hpp"

@@ -5,12 +5,12 @@
 
 #include <algorithm>
 
+#include "actors/api/writes/webhook/client/ask_all.hpp"
 #include "actors/controllers/decision/fights.hpp"
 #include "actors/controllers/decision/permissions.hpp"
 #include "actors/controllers/runner/object_health.hpp"
 #include "actors/controllers/runner/switchboard.hpp"
 #include "actors/runtime/services/cpu.hpp"
-#include "actors/writes/webhook/client/ask_all.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/quarantine.hpp"
 #include "storage/objects/read_check.hpp"
@@ -153,8 +153,7 @@ void Consultation::serve(const external::Read& read) {
   // The oldest reconcile never waits, because a program may work on one at a time.
   if (board_.reconciles.unanswered_bytes() > board_.options.bounds.unanswered_bytes_max &&
       !board_.reconciles.is_oldest(id_))
-    return later(
-        unanswered_recheck, [read](Consultation& self) { self.serve(read); }, "backlog");
+    return later(unanswered_recheck, [read](Consultation& self) { self.serve(read); }, "backlog");
   serving_ = false;
   const WorkMark mark(component_of(shard_.row), board_.controller_key);
   const objects::ReadCheck readable;

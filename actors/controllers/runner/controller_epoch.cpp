@@ -4,7 +4,7 @@
 #include "actors/controllers/runner/external_events.hpp"
 #include "actors/controllers/runner/external_shard.hpp"
 #include "actors/controllers/runner/read_watches.hpp"
-#include "schema/custom_kinds/custom_kind.hpp"
+#include "schema/kinds/custom/custom_kind.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/outline.hpp"
@@ -89,8 +89,7 @@ void ControllerActor::poll() {
   // All controllers poll at the same multiples of the period, so that the process wakes up only
   // once.
   const Duration every = setup_.bounds.poll;
-  context().later(
-      every - context().now().time_since_epoch() % every, [this] { poll(); }, "poll");
+  context().later(every - context().now().time_since_epoch() % every, [this] { poll(); }, "poll");
 }
 
 bool ControllerActor::should_host() const {

@@ -24,7 +24,7 @@
 #include <vector>
 
 #include "actors/controllers/decision/scope.hpp"
-#include "actors/controllers/protocol/external.capnp.hpp"
+#include "actors/controllers/external/external.capnp.hpp"
 #include "schema/actor/actor_spec.hpp"
 #include "schema/kinds/external/controller.hpp"
 #include "storage/store/snapshot.hpp"

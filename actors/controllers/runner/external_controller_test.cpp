@@ -1,10 +1,10 @@
 #include <gtest/gtest.h>
 
+#include "actors/api/writes/webhook/hooks.hpp"
 #include "actors/controllers/runner/cpu_share.hpp"
 #include "actors/controllers/runner/object_health.hpp"
 #include "actors/controllers/runner/outlet.hpp"
 #include "actors/controllers/testing/fake_program.hpp"
-#include "actors/writes/webhook/hooks.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/quarantine_records.hpp"
 

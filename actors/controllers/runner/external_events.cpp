@@ -1,8 +1,8 @@
 #include "actors/controllers/runner/external_events.hpp"
 
+#include "actors/api/writes/webhook/client/ask_all.hpp"
 #include "actors/controllers/decision/events.hpp"
 #include "actors/controllers/runner/switchboard.hpp"
-#include "actors/writes/webhook/client/ask_all.hpp"
 #include "storage/objects/quarantine.hpp"
 
 namespace shoal::controllers {

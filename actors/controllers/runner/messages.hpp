@@ -9,12 +9,12 @@
 #include <string>
 #include <vector>
 
+#include "actors/api/writes/webhook/webhook_calls.hpp"
 #include "actors/controllers/framework/admit.hpp"
 #include "actors/controllers/framework/event_aggregator.hpp"
 #include "actors/controllers/framework/work_queue.hpp"
 #include "actors/controllers/runner/controllers.capnp.hpp"
 #include "actors/controllers/runner/subscriptions.hpp"
-#include "actors/writes/webhook/webhook_calls.hpp"
 #include "schema/base/random.hpp"
 #include "storage/objects/local_replica.hpp"
 #include "storage/replica/handles.hpp"

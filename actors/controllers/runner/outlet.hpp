@@ -7,7 +7,7 @@
 #include <functional>
 #include <mutex>
 
-#include "actors/controllers/protocol/external.capnp.hpp"
+#include "actors/controllers/external/external.capnp.hpp"
 #include "schema/base/ids.hpp"
 
 namespace shoal::controllers {

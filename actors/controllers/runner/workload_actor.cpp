@@ -1,12 +1,12 @@
 #include "actors/controllers/runner/workload_actor.hpp"
 
+#include "actors/api/writes/webhook/client/ask_all.hpp"
 #include "actors/controllers/framework/backpressure.hpp"
 #include "actors/controllers/framework/checked_reconcile.hpp"
 #include "actors/controllers/framework/slow_start.hpp"
 #include "actors/controllers/runner/consultation.hpp"
 #include "actors/controllers/runner/switchboard.hpp"
 #include "actors/runtime/services/skewed_clock.hpp"
-#include "actors/writes/webhook/client/ask_all.hpp"
 #include "schema/base/log/logging.hpp"
 #include "storage/objects/quarantine.hpp"
 
@@ -142,8 +142,7 @@ void WorkloadActor::keep_outlines() {
   memory_->kept_bytes -= std::exchange(kept_bytes_, kept_.bytes());
   if (kept_bytes_ == 0) return;
   if ((memory_->kept_bytes += kept_bytes_) > kept_outlines_max_bytes) return drop_outlines();
-  drop_timer_ = context().later(
-      keep_outlines_for, [this] { drop_outlines(); }, "drop outlines");
+  drop_timer_ = context().later(keep_outlines_for, [this] { drop_outlines(); }, "drop outlines");
 }
 
 void WorkloadActor::drop_outlines() {

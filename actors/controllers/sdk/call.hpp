@@ -6,7 +6,7 @@
 #include <exception>
 #include <functional>
 
-#include "actors/controllers/protocol/external.capnp.hpp"
+#include "actors/controllers/external/external.capnp.hpp"
 #include "actors/controllers/sdk/untyped_context.hpp"
 
 namespace shoal::sdk {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/writes/registry/service_ranges.hpp"
+#include "actors/api/writes/registry/service_ranges.hpp"
 #include "schema/kinds/core/service.hpp"
 #include "storage/objects/operation.hpp"
 

@@ -3,9 +3,9 @@
 
 #include <sstream>
 
+#include "actors/api/writes/registry/write.hpp"
 #include "actors/controllers/testing/notation.hpp"
 #include "actors/controllers/testing/properties.hpp"
-#include "actors/writes/registry/write.hpp"
 #include "schema/kinds/common/meta.hpp"
 #include "storage/objects/codec.hpp"
 

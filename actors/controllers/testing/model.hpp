@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "actors/writes/registry/write.hpp"
+#include "actors/api/writes/registry/write.hpp"
 #include "schema/base/random.hpp"
 #include "storage/objects/local_replica.hpp"
 #include "storage/store/store.hpp"

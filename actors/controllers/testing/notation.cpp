@@ -7,7 +7,7 @@
 #include "schema/codec/yaml/yaml.hpp"
 #include "schema/kinds/common/meta.hpp"
 #include "schema/kinds/kinds.hpp"
-#include "schema/model/values/time.hpp"
+#include "schema/model/api/time.hpp"
 #include "schema/model/walk/json_decode.hpp"
 #include "storage/objects/codec.hpp"
 

@@ -7,7 +7,7 @@
 #include "schema/base/json/writer.hpp"
 #include "schema/kinds/autoscaling/autoscaling.hpp"
 #include "schema/kinds/common/meta.hpp"
-#include "schema/model/values/time.hpp"
+#include "schema/model/api/time.hpp"
 #include "schema/model/walk/json_encode.hpp"
 #include "storage/objects/codec.hpp"
 

@@ -1,5 +1,5 @@
+#include "actors/cluster/usage/usage.hpp"
 #include "actors/controllers/testing/world.hpp"
-#include "actors/usage/usage.hpp"
 #include "schema/kinds/autoscaling/autoscaling_v2.hpp"
 #include "schema/kinds/core/pod.hpp"
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "actors/access/auth/certificate_order.hpp"
-#include "actors/access/auth/tokens.hpp"
+#include "actors/api/access/auth/certificate_order.hpp"
+#include "actors/api/access/auth/tokens.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/scheduler/model/match.hpp"
 #include "schema/kinds/core/pod.hpp"

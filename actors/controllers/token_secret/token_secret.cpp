@@ -1,6 +1,6 @@
 #include "actors/controllers/token_secret/token_secret.hpp"
 
-#include "actors/access/auth/tokens.hpp"
+#include "actors/api/access/auth/tokens.hpp"
 #include "actors/controllers/service_account/service_account.hpp"
 #include "storage/objects/operation.hpp"
 

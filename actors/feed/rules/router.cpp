@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/cluster/feed_protocol/mirror.hpp"
+#include "actors/cluster/feed/mirror.hpp"
 #include "storage/store/held_body.hpp"
 #include "storage/store/key.hpp"
 

@@ -2,14 +2,14 @@
 
 #include <algorithm>
 
-#include "actors/cluster/feed_protocol/mirror.hpp"
+#include "actors/api/writes/api_settings/api_settings.hpp"
+#include "actors/cluster/feed/mirror.hpp"
 #include "actors/cluster/rules/join_token.hpp"
 #include "actors/cluster/rules/node_annotations.hpp"
 #include "actors/cluster/rules/upgrade.hpp"
 #include "actors/controllers/load_balancer/load_balancer.hpp"
-#include "actors/dns_settings/dns_settings.hpp"
+#include "actors/dns/dns_settings.hpp"
 #include "actors/feed/rules/reduce.hpp"
-#include "actors/writes/api_settings/api_settings.hpp"
 #include "schema/codec/mail/mail.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/node.hpp"

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/cluster/feed_protocol/mirror.hpp"
+#include "actors/cluster/feed/mirror.hpp"
 #include "actors/feed/rules/router.hpp"
 #include "schema/codec/yaml/yaml.hpp"
 #include "schema/model/walk/json_decode.hpp"

@@ -3,7 +3,7 @@
 
 #include <deque>
 
-#include "actors/cluster/feed_protocol/feed.capnp.hpp"
+#include "actors/cluster/feed/feed.capnp.hpp"
 #include "storage/objects/keyring.hpp"
 #include "storage/store/object.hpp"
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <set>
 
-#include "actors/access/authorization/node_references.hpp"
-#include "actors/cluster/feed_protocol/mirror.hpp"
+#include "actors/api/access/authorization/node_references.hpp"
+#include "actors/cluster/feed/mirror.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/controllers/persistent_volume/local_path.hpp"
 #include "actors/feed/rules/peer_index.hpp"

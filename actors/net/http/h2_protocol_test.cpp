@@ -5,7 +5,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "actors/net/http/protocol.hpp"
-#include "actors/net/testing/test_server.hpp"
+#include "actors/net/http/testing/test_server.hpp"
 
 namespace shoal::http {
 namespace {

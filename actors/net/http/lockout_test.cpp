@@ -3,11 +3,11 @@
 
 #include <deque>
 
-#include "actors/net/client/forwarder.hpp"
+#include "actors/net/http/client/forwarder.hpp"
 #include "actors/net/http/identifying_responder.hpp"
 #include "actors/net/http/server.hpp"
 #include "actors/net/http/shared_limit.hpp"
-#include "actors/net/testing/raw_peer.hpp"
+#include "actors/net/http/testing/raw_peer.hpp"
 #include "actors/runtime/services/io_loop.hpp"
 
 namespace shoal::http {

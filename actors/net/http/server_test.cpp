@@ -8,9 +8,9 @@
 
 #include "actors/net/http/gzip.hpp"
 #include "actors/net/http/listener.hpp"
+#include "actors/net/http/testing/raw_peer.hpp"
+#include "actors/net/http/testing/test_server.hpp"
 #include "actors/net/http/websocket.hpp"
-#include "actors/net/testing/raw_peer.hpp"
-#include "actors/net/testing/test_server.hpp"
 #include "actors/net/tls/foreign_certificates.hpp"
 #include "actors/runtime/services/io_loop.hpp"
 #include "actors/runtime/supervision/system.hpp"

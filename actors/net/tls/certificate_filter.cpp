@@ -5,7 +5,7 @@
 #include <dlfcn.h>
 #include <openssl/x509.h>
 
-#include "schema/pkix/costly_curve.hpp"
+#include "schema/codec/pkix/costly_curve.hpp"
 
 extern "C" X509* d2i_X509(X509** target, const unsigned char** der, long size) {
   if (size > 0 && shoal::has_costly_curve({reinterpret_cast<const char*>(*der), size_t(size)}))

@@ -13,7 +13,7 @@
 #include "actors/net/tls/openssl_types.hpp"
 #include "actors/net/tls/token.hpp"
 #include "schema/base/sha256.hpp"
-#include "schema/pkix/costly_curve.hpp"
+#include "schema/codec/pkix/costly_curve.hpp"
 
 namespace shoal::tls {
 

@@ -7,7 +7,7 @@
 #include <openssl/pem.h>
 #include <openssl/x509.h>
 
-#include "schema/pkix/costly_curve.hpp"
+#include "schema/codec/pkix/costly_curve.hpp"
 
 namespace shoal::tls {
 namespace {

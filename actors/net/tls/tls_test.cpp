@@ -9,7 +9,7 @@
 #include "actors/net/tls/pem_file.hpp"
 #include "actors/net/tls/token.hpp"
 #include "schema/base/base64.hpp"
-#include "schema/pkix/x509.hpp"
+#include "schema/codec/pkix/x509.hpp"
 
 namespace shoal::tls {
 namespace {
@@ -240,7 +240,7 @@ TEST(Token, base64url_has_one_spelling_for_each_value) {
 TEST(PemFile, is_private_and_others_are_refused) {
   std::string path = testing::TempDir() + "shoal-pem-" + random_token(8);
   ASSERT_TRUE(write_private_file(path, "secret").ok());
-  struct stat facts {};
+  struct stat facts{};
   ASSERT_EQ(stat(path.c_str(), &facts), 0);
   EXPECT_EQ(facts.st_mode & 0777, 0600u);
   EXPECT_EQ(*read_private_file(path), "secret");

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/writes/registry/write_steps.hpp"
+#include "actors/api/writes/registry/write_steps.hpp"
 #include "schema/kinds/resource/resource.hpp"
 #include "storage/objects/key.hpp"
 

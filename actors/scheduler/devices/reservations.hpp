@@ -2,8 +2,8 @@
 // Reservations collects the changes of ResourceClaims that belong into the transactions that bind
 // the pods of one round. Each claim is written once, by one transaction. Pure.
 
+#include "actors/api/writes/registry/write.hpp"
 #include "actors/scheduler/model/decision.hpp"
-#include "actors/writes/registry/write.hpp"
 
 namespace shoal::scheduler {
 

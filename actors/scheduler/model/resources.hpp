@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string>
 
-#include "schema/model/values/string_map.hpp"
+#include "schema/model/api/string_map.hpp"
 
 namespace shoal::api {
 class Quantity;

@@ -1,7 +1,7 @@
 // A pod's requests must fit into the allocatable resources that the node's other pods leave free.
 
 #include "actors/scheduler/plugins/plugins.hpp"
-#include "schema/model/values/quantity.hpp"
+#include "schema/model/api/quantity.hpp"
 
 namespace shoal::scheduler {
 namespace {

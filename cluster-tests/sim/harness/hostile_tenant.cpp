@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "actors/writes/registry/versions.hpp"
+#include "actors/api/writes/registry/versions.hpp"
 #include "cluster-tests/sim/harness/api_wire.hpp"
 #include "cluster-tests/sim/harness/send_request.hpp"
 #include "schema/base/json/lookup.hpp"

@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "cluster-tests/sim/harness/sim_node.hpp"
-#include "node/services/node.hpp"
+#include "node/daemon/services/node.hpp"
 
 namespace shoal::sim {
 
@@ -48,7 +48,7 @@ class SimProcess final : public node::Environment, private replica::LeaderRoute 
 
   SimNode& machine_;
   bool dead_ = false;
-  SimExecutor* log_executor_ = nullptr;  // owned by the node
+  SimExecutor* log_executor_ = nullptr;    // owned by the node
   replica::LeaderRoute* route_ = nullptr;  // owned by the node
   std::unique_ptr<replica::StateMachine> watched_machine_;
   std::unique_ptr<node::Node> node_;

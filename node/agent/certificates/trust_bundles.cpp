@@ -3,9 +3,9 @@
 #include <set>
 
 #include "actors/net/tls/certificate.hpp"
+#include "schema/codec/pkix/pem.hpp"
 #include "schema/kinds/certificates/certificates.hpp"
 #include "schema/model/walk/select.hpp"
-#include "schema/pkix/pem.hpp"
 
 namespace shoal::agent {
 namespace {

@@ -11,7 +11,7 @@
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/core/service.hpp"
-#include "schema/model/values/quantity.hpp"
+#include "schema/model/api/quantity.hpp"
 
 namespace shoal::agent {
 

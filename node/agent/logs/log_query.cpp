@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <charconv>
 
-#include "actors/access/request/errors.hpp"
-#include "actors/apiserver/rest/connect.hpp"
-#include "schema/model/values/time.hpp"
+#include "actors/api/access/request/errors.hpp"
+#include "actors/api/rest/connect.hpp"
+#include "schema/model/api/time.hpp"
 #include "schema/model/walk/validate.hpp"
 
 namespace shoal::agent {

@@ -1,7 +1,7 @@
 #pragma once
 // Converts the query of pods/log to options. Pure.
 
-#include "actors/access/request/target.hpp"
+#include "actors/api/access/request/target.hpp"
 #include "node/agent/logs/log_text.hpp"
 #include "schema/base/result.hpp"
 #include "schema/kinds/core/pod.hpp"

@@ -1,6 +1,6 @@
 #include "node/agent/parts/host_ports.hpp"
 
-#include "actors/net/client/forwarder.hpp"
+#include "actors/net/http/client/forwarder.hpp"
 #include "actors/runtime/services/io_loop.hpp"
 #include "schema/kinds/core/pod.hpp"
 

@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
-#include "node/agent/drivers/pod_requests.hpp"
 #include "node/agent/lifecycle/runtime_specs.hpp"
 #include "node/agent/parts/pod_measures.hpp"
+#include "node/agent/plugins/pod_requests.hpp"
 #include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/persistent_folder.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
@@ -194,8 +194,7 @@ void ContainerActor::do_due_work() {
   if (stop && stop->retry_at) next = std::min(next, *stop->retry_at);
   if (timer_) context().cancel(*std::exchange(timer_, std::nullopt));
   if (next != MonoTime::max())
-    timer_ = context().later(
-        next - now, [this] { do_due_work(); }, "due");
+    timer_ = context().later(next - now, [this] { do_due_work(); }, "due");
 }
 
 void ContainerActor::continue_hook(HookRun& run) {

@@ -1,6 +1,6 @@
 #include "node/agent/pod/local_pod.hpp"
 
-#include "actors/dns_settings/dns_settings.hpp"
+#include "actors/dns/dns_settings.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
 #include "schema/kinds/core/core.hpp"
 
@@ -35,8 +35,7 @@ void LocalPod::list_sandboxes() {
   using All = std::vector<runtime::SandboxStatus>;
   auto answer = reply_here<All>(context, runtime_timeout, [this](Result<All> all) {
     if (!all.ok())
-      return (void)context.later(
-          runtime_retry, [this] { list_sandboxes(); }, "ask_runtime");
+      return (void)context.later(runtime_retry, [this] { list_sandboxes(); }, "ask_runtime");
     asking_ = false;
     runtime_status.reset();
     for (auto& each : *all)

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "node/agent/drivers/pod_requests.hpp"
-#include "node/agent/drivers/rules/devices.hpp"
-#include "node/agent/drivers/rules/needs.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
+#include "node/agent/plugins/pod_requests.hpp"
+#include "node/agent/plugins/rules/devices.hpp"
+#include "node/agent/plugins/rules/needs.hpp"
 #include "node/agent/volumes/claims/claimed_volume.hpp"
 #include "schema/kinds/core/node.hpp"
 

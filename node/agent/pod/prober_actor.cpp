@@ -1,7 +1,7 @@
 #include "node/agent/pod/prober_actor.hpp"
 
+#include "actors/net/http/probe/probe.hpp"
 #include "actors/net/http/uri.hpp"
-#include "actors/net/probe/probe.hpp"
 #include "schema/base/text.hpp"
 
 namespace shoal::agent {

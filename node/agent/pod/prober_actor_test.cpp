@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "actors/runtime/supervision/system.hpp"
-#include "node/runtime/host/files.hpp"
+#include "node/runtime/shim/host/files.hpp"
 
 namespace shoal::agent {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "actors/cluster/rules/dead_node.hpp"
 #include "actors/routing/node_label.hpp"
-#include "node/agent/drivers/pod_requests.hpp"
+#include "node/agent/plugins/pod_requests.hpp"
 
 namespace shoal::agent {
 namespace {

@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 #include <xxhash.h>
 
-#include "actors/access/authorization/node_references.hpp"
-#include "actors/writes/registry/write_steps.hpp"
+#include "actors/api/access/authorization/node_references.hpp"
+#include "actors/api/writes/registry/write_steps.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/codec/yaml/yaml.hpp"

@@ -2,7 +2,7 @@
 
 #include <filesystem>
 
-#include "node/runtime/host/files.hpp"
+#include "node/runtime/shim/host/files.hpp"
 
 namespace shoal::agent {
 namespace {

@@ -8,7 +8,7 @@
 #include <cstdio>
 #include <utility>
 
-#include "node/runtime/host/files.hpp"
+#include "node/runtime/shim/host/files.hpp"
 #include "schema/base/random.hpp"
 
 namespace shoal::agent {

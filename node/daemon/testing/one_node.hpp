@@ -6,9 +6,9 @@
 #include <memory>
 #include <string>
 
-#include "actors/net/client/client.hpp"
+#include "actors/net/http/client/client.hpp"
 #include "node/daemon/real_environment.hpp"
-#include "node/services/node.hpp"
+#include "node/daemon/services/node.hpp"
 
 namespace shoal::node {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <thread>
 
+#include "actors/api/writes/api_settings/api_settings.hpp"
 #include "actors/cluster/rules/placement.hpp"
-#include "actors/writes/api_settings/api_settings.hpp"
 #include "node/network/api_address/keeper.hpp"
 #include "node/network/api_address/rules/translation.hpp"
 #include "node/network/kernel/scripts.hpp"

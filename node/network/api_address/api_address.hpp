@@ -4,8 +4,8 @@
 
 #include <atomic>
 
+#include "node/base/sync/sync.hpp"
 #include "node/network/rules/addresses.hpp"
-#include "node/sync/sync.hpp"
 #include "storage/replica/leadership.hpp"
 
 namespace shoal::network {

@@ -7,9 +7,9 @@
 
 #include <cstring>
 
+#include "node/base/spawn/spawn.hpp"
 #include "node/network/kernel/netlink.hpp"
 #include "node/network/kernel/scripts.hpp"
-#include "node/spawn/spawn.hpp"
 #include "schema/base/text.hpp"
 
 namespace shoal::network {

@@ -8,8 +8,8 @@
 #include <cstring>
 #include <filesystem>
 
-#include "node/runtime/host/cgroup.hpp"
-#include "node/runtime/host/files.hpp"
+#include "node/runtime/shim/host/cgroup.hpp"
+#include "node/runtime/shim/host/files.hpp"
 #include "schema/base/result.hpp"
 
 namespace shoal::runtime {

@@ -3,7 +3,7 @@
 // empty, nothing happens. Slices are changed through systemd, which would otherwise overwrite their
 // limits. Calls block, for at most 10 seconds for each request to systemd. Thread safe.
 
-#include "node/runtime/shim_protocol/cgroup_layout.hpp"
+#include "node/runtime/shim/protocol/cgroup_layout.hpp"
 #include "schema/base/status.hpp"
 
 namespace shoal::runtime {

@@ -4,8 +4,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "actors/net/grpc/grpc.hpp"
-#include "node/spawn/spawn.hpp"
+#include "actors/net/http/grpc/grpc.hpp"
+#include "node/base/spawn/spawn.hpp"
 #include "schema/base/json/parse.hpp"
 
 namespace shoal::runtime::cri {

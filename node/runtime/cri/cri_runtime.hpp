@@ -16,7 +16,7 @@ namespace shoal::runtime {
 
 class ImageSource;
 
-// containerd uses the first file in alphabetical order; see node/doctor/rules/cni.hpp.
+// containerd uses the first file in alphabetical order; see node/operations/doctor/rules/cni.hpp.
 inline constexpr const char* cni_config_name = "90-shoal.conflist";
 
 // All paths are absolute.

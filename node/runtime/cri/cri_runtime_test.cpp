@@ -4,7 +4,7 @@
 
 #include <filesystem>
 
-#include "actors/net/grpc/grpc_server.hpp"
+#include "actors/net/http/grpc/grpc_server.hpp"
 #include "actors/runtime/services/blocking_pool.hpp"
 #include "actors/runtime/tasks/task_group.hpp"
 #include "node/runtime/cri/images.hpp"

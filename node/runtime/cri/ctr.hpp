@@ -3,9 +3,9 @@
 // with settings that are not in containerd's configuration. See docs/decisions/0041-images.md.
 // All functions block. Errors contain ctr's message.
 
+#include "node/base/spawn/spawn.hpp"
 #include "node/runtime/image_source.hpp"
 #include "node/runtime/spec.hpp"
-#include "node/spawn/spawn.hpp"
 
 namespace shoal::runtime::cri {
 

@@ -1,8 +1,8 @@
 #include "node/runtime/cri/image_access.hpp"
 
 #include "actors/runtime/tasks/waits.hpp"
-#include "node/runtime/host/files.hpp"
 #include "node/runtime/image_source.hpp"
+#include "node/runtime/shim/host/files.hpp"
 #include "schema/base/files.hpp"
 
 namespace shoal::runtime::cri {

@@ -3,7 +3,7 @@
 #include "node/runtime/cri/images.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/text.hpp"
-#include "schema/oci/digest.hpp"
+#include "schema/codec/oci/digest.hpp"
 
 namespace shoal::runtime::cri {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "actors/runtime/tasks/waits.hpp"
 #include "node/runtime/cri/messages/image_names.hpp"
-#include "node/runtime/host/files.hpp"
+#include "node/runtime/shim/host/files.hpp"
 #include "schema/base/files.hpp"
 
 namespace shoal::runtime::cri {

@@ -11,8 +11,8 @@
 #include <mutex>
 #include <thread>
 
+#include "node/base/spawn/spawn.hpp"
 #include "node/runtime/cri/pod_files.hpp"
-#include "node/spawn/spawn.hpp"
 #include "schema/base/text.hpp"
 
 namespace shoal::runtime::cri {

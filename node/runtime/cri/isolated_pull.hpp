@@ -4,7 +4,7 @@
 
 #include "node/runtime/cri/ctr.hpp"
 #include "node/runtime/cri/messages/provenance.hpp"
-#include "node/runtime/host/files.hpp"
+#include "node/runtime/shim/host/files.hpp"
 
 namespace shoal::runtime::cri {
 

@@ -4,7 +4,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "node/runtime/host/log_files.hpp"
+#include "node/runtime/shim/host/log_files.hpp"
 
 namespace shoal::runtime::cri {
 namespace {

@@ -7,8 +7,8 @@
 #include "actors/runtime/tasks/task_group.hpp"
 #include "actors/runtime/tasks/turns.hpp"
 #include "node/runtime/cri/pods.hpp"
-#include "node/runtime/host/files.hpp"
 #include "node/runtime/mailbox/serving.hpp"
+#include "node/runtime/shim/host/files.hpp"
 
 namespace shoal::runtime::cri {
 

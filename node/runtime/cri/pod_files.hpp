@@ -8,7 +8,7 @@
 
 #include "node/runtime/cri/cri_runtime.hpp"
 #include "node/runtime/cri/messages/requests.hpp"
-#include "node/runtime/host/cgroup.hpp"
+#include "node/runtime/shim/host/cgroup.hpp"
 
 namespace shoal::runtime::cri {
 

@@ -6,8 +6,8 @@
 #include <cerrno>
 #include <filesystem>
 
-#include "node/runtime/host/files.hpp"
-#include "node/runtime/host/log_files.hpp"
+#include "node/runtime/shim/host/files.hpp"
+#include "node/runtime/shim/host/log_files.hpp"
 #include "schema/base/result.hpp"
 
 namespace shoal::runtime {

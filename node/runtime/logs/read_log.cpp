@@ -4,8 +4,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "node/runtime/host/files.hpp"
-#include "node/runtime/host/log_files.hpp"
+#include "node/runtime/shim/host/files.hpp"
+#include "node/runtime/shim/host/log_files.hpp"
 
 namespace shoal::runtime {
 

@@ -1,5 +1,5 @@
 #pragma once
-// Reads a container's log across its rotated files (node/runtime/host/log_files.hpp). Blocks on the
+// Reads a container's log across its rotated files (node/runtime/shim/host/log_files.hpp). Blocks on the
 // disk. Thread safe.
 
 #include "node/runtime/runtime.hpp"

@@ -10,11 +10,11 @@
 #include <set>
 
 #include "actors/runtime/tasks/turns.hpp"
-#include "node/runtime/host/cgroup.hpp"
 #include "node/runtime/logs/read_log.hpp"
 #include "node/runtime/process/records.hpp"
 #include "node/runtime/process/shims.hpp"
 #include "node/runtime/protections.hpp"
+#include "node/runtime/shim/host/cgroup.hpp"
 
 namespace shoal::runtime {
 namespace {

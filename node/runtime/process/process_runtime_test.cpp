@@ -9,8 +9,8 @@
 #include <fstream>
 
 #include "actors/runtime/services/io_loop.hpp"
-#include "node/runtime/host/log_files.hpp"
 #include "node/runtime/process/runtime_fixture.hpp"
+#include "node/runtime/shim/host/log_files.hpp"
 
 namespace shoal::runtime {
 namespace {

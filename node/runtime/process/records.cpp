@@ -4,9 +4,9 @@
 #include <filesystem>
 #include <map>
 
-#include "node/runtime/host/files.hpp"
 #include "node/runtime/runtime.hpp"
-#include "node/runtime/shim_protocol/protocol.hpp"
+#include "node/runtime/shim/host/files.hpp"
+#include "node/runtime/shim/protocol/protocol.hpp"
 
 namespace shoal::runtime {
 namespace {

@@ -12,9 +12,9 @@
 #include <future>
 
 #include "actors/runtime/services/blocking_pool.hpp"
-#include "node/runtime/host/cgroup.hpp"
-#include "node/runtime/host/files.hpp"
 #include "node/runtime/process/process_runtime.hpp"
+#include "node/runtime/shim/host/cgroup.hpp"
+#include "node/runtime/shim/host/files.hpp"
 
 namespace shoal::runtime {
 

@@ -8,8 +8,8 @@
 #include <map>
 #include <string>
 
-#include "node/runtime/host/files.hpp"
-#include "node/runtime/shim_protocol/protocol.hpp"
+#include "node/runtime/shim/host/files.hpp"
+#include "node/runtime/shim/protocol/protocol.hpp"
 
 namespace shoal::runtime {
 

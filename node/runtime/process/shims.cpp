@@ -8,9 +8,9 @@
 #include <filesystem>
 #include <list>
 
-#include "node/runtime/host/cgroup.hpp"
+#include "node/base/spawn/spawn.hpp"
 #include "node/runtime/process/records.hpp"
-#include "node/spawn/spawn.hpp"
+#include "node/runtime/shim/host/cgroup.hpp"
 
 namespace shoal::runtime {
 namespace {

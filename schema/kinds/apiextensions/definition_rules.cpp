@@ -6,12 +6,12 @@
 
 #include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"
+#include "schema/codec/pkix/pem.hpp"
 #include "schema/custom/definition.hpp"
 #include "schema/kinds/apiextensions/custom_schema.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/common/webhook_rules.hpp"
 #include "schema/model/walk/json_encode.hpp"
-#include "schema/pkix/pem.hpp"
 
 namespace shoal {
 namespace {
@@ -141,7 +141,7 @@ void check_deprecation(const CustomResourceDefinitionVersion& version, const std
 // path that they had before versions existed.
 template <class T>
 bool is_shared(const std::vector<CustomResourceDefinitionVersion>& versions,
-               T CustomResourceDefinitionVersion::*member) {
+               T CustomResourceDefinitionVersion::* member) {
   return std::ranges::all_of(versions, [&](const CustomResourceDefinitionVersion& version) {
     return version.*member == versions[0].*member;
   });

@@ -10,7 +10,7 @@
 #include "schema/kinds/common/group_rules.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/core/validation.hpp"
-#include "schema/model/values/time_zones.hpp"
+#include "schema/model/api/time_zones.hpp"
 #include "schema/model/walk/json_decode.hpp"
 
 namespace shoal {

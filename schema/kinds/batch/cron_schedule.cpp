@@ -7,7 +7,7 @@
 
 #include "schema/base/text.hpp"
 #include "schema/kinds/common/paths.hpp"
-#include "schema/model/values/time.hpp"
+#include "schema/model/api/time.hpp"
 
 namespace shoal {
 namespace {

@@ -1,13 +1,13 @@
 // Requests for the certificates of pods.
 
 #include "schema/base/text.hpp"
+#include "schema/codec/pkix/pem.hpp"
+#include "schema/codec/pkix/x509.hpp"
 #include "schema/kinds/certificates/certificates.hpp"
 #include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/common/rules_of.hpp"
 #include "schema/kinds/common/signer_name.hpp"
-#include "schema/pkix/pem.hpp"
-#include "schema/pkix/x509.hpp"
 
 namespace shoal {
 namespace {

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "schema/pkix/pem.hpp"
-#include "schema/pkix/x509.hpp"
+#include "schema/codec/pkix/pem.hpp"
+#include "schema/codec/pkix/x509.hpp"
 
 namespace shoal {
 namespace {
@@ -27,8 +27,7 @@ schema::FieldErrors check_certificates(std::string_view pem) {
     if (block->type != "CERTIFICATE")
       return {"only CERTIFICATE PEM blocks are allowed, found \"" + block->type + "\""};
     if (block->has_headers) return {"no PEM block headers are permitted"};
-    if (!is_authority_certificate(block->bytes))
-      return {"x509: malformed certificate"};
+    if (!is_authority_certificate(block->bytes)) return {"x509: malformed certificate"};
   }
   return {};
 }

@@ -5,7 +5,7 @@
 //   const Behaviour batch::Job::behaviour{.prepare_create = prepare_job, .cells = job_cells};
 //
 // All functions are pure; an absent one means that there is nothing special. The rules that all
-// kinds share are in actors/writes/registry.
+// kinds share are in actors/api/writes/registry.
 
 #include <span>
 #include <string>

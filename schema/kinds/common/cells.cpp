@@ -4,8 +4,8 @@
 #include <map>
 
 #include "schema/kinds/common/meta.hpp"
-#include "schema/model/values/int_or_string.hpp"
-#include "schema/model/values/quantity.hpp"
+#include "schema/model/api/int_or_string.hpp"
+#include "schema/model/api/quantity.hpp"
 #include "schema/model/walk/each_at.hpp"
 #include "schema/model/walk/reach.hpp"
 #include "schema/model/walk/select.hpp"

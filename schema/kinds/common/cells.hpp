@@ -8,7 +8,7 @@
 
 #include "schema/base/time.hpp"
 #include "schema/kinds/common/behaviour.hpp"
-#include "schema/model/values/time.hpp"
+#include "schema/model/api/time.hpp"
 
 namespace shoal {
 

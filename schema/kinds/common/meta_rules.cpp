@@ -85,7 +85,7 @@ void validate_condition_reason(const std::string& reason, const std::string& pat
   if (reason.size() > reason_max_bytes) errors.push_back(schema::too_long(path, reason_max_bytes));
 }
 
-// Most built-in kinds have a further rule; see actors/writes/registry/metadata_rules.hpp.
+// Most built-in kinds have a further rule; see actors/api/writes/registry/metadata_rules.hpp.
 void validate_finalizers(const std::vector<std::string>& finalizers, const std::string& path,
                          FieldErrors& errors) {
   for (const std::string& name : finalizers)

@@ -6,9 +6,9 @@
 
 #include "schema/base/status.hpp"
 #include "schema/kinds/common/meta.hpp"
+#include "schema/model/api/int_or_string.hpp"
+#include "schema/model/api/quantity.hpp"
 #include "schema/model/descriptor/rules.hpp"
-#include "schema/model/values/int_or_string.hpp"
-#include "schema/model/values/quantity.hpp"
 
 namespace shoal {
 

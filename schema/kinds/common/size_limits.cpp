@@ -4,7 +4,7 @@
 #include <array>
 
 #include "schema/base/json/extent.hpp"
-#include "schema/model/values/json.hpp"
+#include "schema/model/api/json.hpp"
 #include "schema/model/walk/reach.hpp"
 
 namespace shoal {

@@ -1,10 +1,10 @@
 // Config maps and secrets: both can be made immutable.
 
 #include <algorithm>
+#include "schema/codec/pkix/pem.hpp"
 #include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/core/core.hpp"
-#include "schema/pkix/pem.hpp"
 
 namespace shoal {
 namespace {

@@ -34,7 +34,8 @@ std::set<std::string> all_tests() {
         names.insert(text.substr(open + 1, comma - open - 1) + "." + text.substr(name, end - name));
       }
     }
-  for (const auto& file : std::filesystem::directory_iterator(root / "cluster-tests/containers")) {
+  for (const auto& file :
+       std::filesystem::directory_iterator(root / "cluster-tests/process/containers")) {
     if (!file.path().string().ends_with("_test.py")) continue;
     std::ifstream in(file.path());
     for (std::string word, suite; in >> word;) {

@@ -18,7 +18,7 @@ inline constexpr size_t chunk_bytes_max = 2 << 20;  // of a blob in one request
 uint64_t bytes_of(const PushedImage& image);
 std::string size_text(uint64_t bytes);  // such as 1.5 MiB
 
-// Returns the URL of a part of a blob (node/images/blob_api.hpp).
+// Returns the URL of a part of a blob (node/runtime/images/blob_api.hpp).
 inline std::string blob_url(const std::string& namespace_, const std::string& digest, uint64_t size,
                             uint64_t offset) {
   return "/apis/shoal.dev/v1alpha1/namespaces/" + namespace_ + "/imageblobs/" + digest +

@@ -2,14 +2,14 @@
 
 #include <algorithm>
 
+#include "schema/codec/oci/digest.hpp"
+#include "schema/codec/oci/name.hpp"
+#include "schema/codec/pkix/pem.hpp"
+#include "schema/codec/pkix/x509.hpp"
 #include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/common/rules_of.hpp"
 #include "schema/kinds/images/image_facts.hpp"
 #include "schema/model/walk/validate.hpp"
-#include "schema/oci/digest.hpp"
-#include "schema/oci/name.hpp"
-#include "schema/pkix/pem.hpp"
-#include "schema/pkix/x509.hpp"
 
 namespace shoal {
 namespace {

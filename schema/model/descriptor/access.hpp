@@ -6,9 +6,9 @@
 #include <optional>
 #include <vector>
 
+#include "schema/model/api/string_map.hpp"
 #include "schema/model/descriptor/boxed.hpp"
 #include "schema/model/descriptor/descriptor.hpp"
-#include "schema/model/values/string_map.hpp"
 
 namespace shoal::schema {
 

@@ -2,10 +2,10 @@
 
 #include <string>
 
-#include "schema/model/values/int_or_string.hpp"
-#include "schema/model/values/json.hpp"
-#include "schema/model/values/quantity.hpp"
-#include "schema/model/values/time.hpp"
+#include "schema/model/api/int_or_string.hpp"
+#include "schema/model/api/json.hpp"
+#include "schema/model/api/quantity.hpp"
+#include "schema/model/api/time.hpp"
 
 namespace shoal::schema {
 namespace {

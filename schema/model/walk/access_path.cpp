@@ -4,7 +4,7 @@
 
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
-#include "schema/model/values/json.hpp"
+#include "schema/model/api/json.hpp"
 #include "schema/model/walk/json_decode.hpp"
 #include "schema/model/walk/json_encode.hpp"
 #include "schema/model/walk/reach.hpp"

@@ -3,7 +3,7 @@
 #include <cstdlib>
 
 #include "schema/base/json/parse.hpp"
-#include "schema/model/values/quantity.hpp"
+#include "schema/model/api/quantity.hpp"
 #include "schema/model/walk/json_decode.hpp"
 #include "schema/model/walk/reach.hpp"
 

@@ -5,11 +5,11 @@
 #include <string>
 #include <type_traits>
 
+#include "schema/model/api/int_or_string.hpp"
+#include "schema/model/api/json.hpp"
+#include "schema/model/api/quantity.hpp"
+#include "schema/model/api/time.hpp"
 #include "schema/model/descriptor/descriptor.hpp"
-#include "schema/model/values/int_or_string.hpp"
-#include "schema/model/values/json.hpp"
-#include "schema/model/values/quantity.hpp"
-#include "schema/model/values/time.hpp"
 
 namespace shoal::schema {
 

@@ -6,12 +6,12 @@
 #include <string>
 #include <vector>
 
+#include "schema/model/api/int_or_string.hpp"
+#include "schema/model/api/json.hpp"
+#include "schema/model/api/quantity.hpp"
+#include "schema/model/api/string_map.hpp"
+#include "schema/model/api/time.hpp"
 #include "schema/model/descriptor/access.hpp"
-#include "schema/model/values/int_or_string.hpp"
-#include "schema/model/values/json.hpp"
-#include "schema/model/values/quantity.hpp"
-#include "schema/model/values/string_map.hpp"
-#include "schema/model/values/time.hpp"
 
 namespace shoal::schema::sample {
 

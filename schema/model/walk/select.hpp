@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "schema/base/result.hpp"
-#include "schema/model/values/string_map.hpp"
+#include "schema/model/api/string_map.hpp"
 
 namespace shoal::schema {
 

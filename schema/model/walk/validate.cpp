@@ -4,8 +4,8 @@
 #include <set>
 
 #include "schema/base/json/writer.hpp"
+#include "schema/model/api/int_or_string.hpp"
 #include "schema/model/descriptor/equal.hpp"
-#include "schema/model/values/int_or_string.hpp"
 #include "schema/model/walk/each_type.hpp"
 #include "schema/model/walk/json_encode.hpp"
 #include "schema/model/walk/names.hpp"

@@ -6,7 +6,7 @@
 
 #include "schema/base/text.hpp"
 #include "schema/codec/yaml/line.hpp"
-#include "schema/model/values/time.hpp"
+#include "schema/model/api/time.hpp"
 #include "tools/chaos/plan/game_day.hpp"
 
 namespace shoal::chaos {

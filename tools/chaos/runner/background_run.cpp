@@ -10,7 +10,7 @@
 #include "tools/chaos/runner/run_lock.hpp"
 #include "tools/chaos/runner/stepper.hpp"
 #include "tools/chaos/runner/waiting.hpp"
-#include "tools/local_cluster/kubeconfig.hpp"
+#include "tools/machines/local/kubeconfig.hpp"
 
 namespace shoal::chaos {
 namespace {

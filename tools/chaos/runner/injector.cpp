@@ -9,7 +9,7 @@
 #include "tools/chaos/runner/fault_api.hpp"
 #include "tools/chaos/runner/fault_record.hpp"
 #include "tools/chaos/runner/waiting.hpp"
-#include "tools/local_cluster/power.hpp"
+#include "tools/machines/local/power.hpp"
 
 namespace shoal::chaos {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "tools/chaos/runner/survey.hpp"
 #include "tools/chaos/runner/waiting.hpp"
-#include "tools/local_cluster/power.hpp"
+#include "tools/machines/local/power.hpp"
 
 namespace shoal::chaos {
 namespace {

@@ -11,7 +11,7 @@
 #include "tools/chaos/runner/permissions.hpp"
 #include "tools/chaos/runner/survey.hpp"
 #include "tools/chaos/runner/waiting.hpp"
-#include "tools/local_cluster/kubeconfig.hpp"
+#include "tools/machines/local/kubeconfig.hpp"
 
 namespace shoal::chaos {
 namespace {

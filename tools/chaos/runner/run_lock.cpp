@@ -7,7 +7,7 @@
 
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
-#include "schema/model/values/time.hpp"
+#include "schema/model/api/time.hpp"
 #include "tools/chaos/runner/waiting.hpp"
 
 namespace shoal::chaos {

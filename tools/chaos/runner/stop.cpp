@@ -6,8 +6,8 @@
 
 #include "tools/chaos/runner/fault_api.hpp"
 #include "tools/chaos/workload/workload.hpp"
-#include "tools/local_cluster/power.hpp"
-#include "tools/local_cluster/record.hpp"
+#include "tools/machines/local/power.hpp"
+#include "tools/machines/local/record.hpp"
 
 namespace shoal::chaos {
 namespace {

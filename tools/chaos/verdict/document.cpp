@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "schema/base/json/writer.hpp"
-#include "schema/model/values/time.hpp"
+#include "schema/model/api/time.hpp"
 #include "tools/chaos/run/fields.hpp"
 #include "tools/chaos/verdict/wording.hpp"
 

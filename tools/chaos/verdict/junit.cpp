@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "schema/model/values/time.hpp"
+#include "schema/model/api/time.hpp"
 #include "tools/chaos/verdict/wording.hpp"
 
 namespace shoal::chaos {

@@ -9,9 +9,9 @@
 
 #include "actors/runtime/services/io_loop.hpp"
 #include "schema/base/json/lookup.hpp"
-#include "tools/local_cluster/addresses.hpp"
-#include "tools/local_cluster/api.hpp"
-#include "tools/local_cluster/kubeconfig.hpp"
+#include "tools/machines/local/addresses.hpp"
+#include "tools/machines/local/api.hpp"
+#include "tools/machines/local/kubeconfig.hpp"
 
 namespace shoal::chaos {
 namespace {

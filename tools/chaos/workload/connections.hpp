@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/net/client/client.hpp"
+#include "actors/net/http/client/client.hpp"
 #include "schema/base/result.hpp"
 #include "schema/base/time.hpp"
 

@@ -6,7 +6,7 @@
 #include <future>
 
 #include "actors/chaos/checkers/api_wire.hpp"
-#include "actors/net/testing/test_server.hpp"
+#include "actors/net/http/testing/test_server.hpp"
 #include "schema/base/base64.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "tools/chaos/workload/merged_watch.hpp"

@@ -10,7 +10,7 @@
 #include <algorithm>
 #include <future>
 
-#include "node/spawn/spawn.hpp"
+#include "node/base/spawn/spawn.hpp"
 #include "schema/base/text.hpp"
 
 namespace shoal::chaos {
@@ -46,8 +46,7 @@ std::string command_failure(int status, std::string_view output) {
   if (status == 0) return "";
   output = trim(output);
   std::string line(output.substr(output.rfind('\n') + 1));
-  std::ranges::replace_if(
-      line, [](unsigned char c) { return c < ' '; }, ' ');
+  std::ranges::replace_if(line, [](unsigned char c) { return c < ' '; }, ' ');
   return (WIFEXITED(status) ? fmt::format("exit code {}", WEXITSTATUS(status))
                             : fmt::format("signal {}", WTERMSIG(status))) +
          (line.empty() ? "" : ": " + line);

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "actors/net/testing/test_server.hpp"
+#include "actors/net/http/testing/test_server.hpp"
 #include "schema/base/golden/golden.hpp"
 #include "tools/chaos/workload/local_probes.hpp"
 

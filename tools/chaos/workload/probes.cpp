@@ -9,7 +9,7 @@
 #include "schema/base/text.hpp"
 #include "tools/chaos/run/record_limits.hpp"
 #include "tools/chaos/workload/observer.hpp"
-#include "tools/local_cluster/addresses.hpp"
+#include "tools/machines/local/addresses.hpp"
 
 namespace shoal::chaos {
 namespace {

@@ -14,7 +14,7 @@
 
 #include "tools/chaos/run/run_file.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/ui/report_page.hpp"
+#include "tools/operations/ui/report_page.hpp"
 
 namespace shoal::cli {
 namespace {

@@ -8,14 +8,14 @@
 
 #include "schema/base/files.hpp"
 #include "schema/base/json/writer.hpp"
-#include "schema/model/values/time.hpp"
+#include "schema/model/api/time.hpp"
 #include "tools/chaos/runner/preflight.hpp"
 #include "tools/cli/chaos/chaos_check.hpp"
 #include "tools/cli/chaos/chaos_commands.hpp"
 #include "tools/cli/chaos/chaos_progress.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/ui/report_page.hpp"
+#include "tools/operations/ui/report_page.hpp"
 
 namespace shoal::cli {
 namespace {

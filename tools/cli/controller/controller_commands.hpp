@@ -3,8 +3,8 @@
 // own, named "controller VERB", with its own options and help; its words do not include the verb.
 
 #include "tools/cli/command.hpp"
-#include "tools/controller/manifests/manifests.hpp"
-#include "tools/controller/project/program.hpp"
+#include "tools/sdk/project/manifests/manifests.hpp"
+#include "tools/sdk/project/program.hpp"
 
 namespace shoal::cli {
 

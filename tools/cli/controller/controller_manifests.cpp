@@ -8,7 +8,7 @@
 #include "schema/base/json/writer.hpp"
 #include "schema/codec/yaml/print.hpp"
 #include "tools/cli/controller/controller_commands.hpp"
-#include "tools/controller/project/describe.hpp"
+#include "tools/sdk/project/describe.hpp"
 
 namespace shoal::cli {
 namespace {

@@ -11,8 +11,8 @@
 #include "schema/base/files.hpp"
 #include "schema/base/json/writer.hpp"
 #include "tools/cli/controller/controller_commands.hpp"
-#include "tools/controller/templates/templates.hpp"
-#include "tools/local_cluster/processes.hpp"
+#include "tools/machines/local/processes.hpp"
+#include "tools/sdk/project/templates/templates.hpp"
 
 namespace shoal::cli {
 namespace {

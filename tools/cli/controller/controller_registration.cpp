@@ -11,7 +11,7 @@
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "tools/cli/controller/controller_commands.hpp"
-#include "tools/controller/manifests/ownership.hpp"
+#include "tools/sdk/project/manifests/ownership.hpp"
 
 namespace shoal::cli {
 namespace {

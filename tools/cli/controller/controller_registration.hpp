@@ -8,7 +8,7 @@
 #include <set>
 
 #include "tools/cli/api_session.hpp"
-#include "tools/controller/manifests/manifests.hpp"
+#include "tools/sdk/project/manifests/manifests.hpp"
 
 namespace shoal::cli {
 
@@ -18,7 +18,7 @@ class ControllerRegistration {
   ~ControllerRegistration();
   ControllerRegistration(const ControllerRegistration&) = delete;
 
-  // Applies the objects that the program needs (tools/controller/manifests/ownership.hpp), and gets
+  // Applies the objects that the program needs (tools/sdk/project/manifests/ownership.hpp), and gets
   // a token. Returns lines for the user.
   Result<std::vector<std::string>> install(const external::Description& description);
   // Replaces the token when half of its lifetime has passed.

@@ -11,7 +11,7 @@
 #include "tools/cli/controller/controller_commands.hpp"
 #include "tools/cli/controller/controller_registration.hpp"
 #include "tools/cli/controller/controller_view.hpp"
-#include "tools/controller/project/describe.hpp"
+#include "tools/sdk/project/describe.hpp"
 
 namespace shoal::cli {
 namespace {

@@ -1,4 +1,4 @@
-// `shoal controller test` starts the program that does its work (tools/controller/tester).
+// `shoal controller test` starts the program that does its work (tools/sdk/tester).
 
 #include <unistd.h>
 
@@ -8,7 +8,7 @@
 
 #include "schema/base/json/writer.hpp"
 #include "tools/cli/controller/controller_commands.hpp"
-#include "tools/local_cluster/processes.hpp"
+#include "tools/machines/local/processes.hpp"
 
 namespace shoal::cli {
 namespace {

@@ -8,9 +8,9 @@
 #include "tools/cli/command.hpp"
 #include "tools/cli/node_entry.hpp"
 #include "tools/cli/ssh_options.hpp"
-#include "tools/install/creation.hpp"
-#include "tools/install/user_kubeconfig.hpp"
-#include "tools/local_cluster/record.hpp"
+#include "tools/machines/install/creation.hpp"
+#include "tools/machines/install/user_kubeconfig.hpp"
+#include "tools/machines/local/record.hpp"
 
 namespace shoal::cli {
 namespace {

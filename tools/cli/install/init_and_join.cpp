@@ -10,9 +10,9 @@
 #include "tools/cli/api_session.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/cli/node_entry.hpp"
-#include "tools/install/own_machine.hpp"
-#include "tools/install/rules/machine_checks.hpp"
-#include "tools/remote/ssh.hpp"
+#include "tools/machines/install/own_machine.hpp"
+#include "tools/machines/install/rules/machine_checks.hpp"
+#include "tools/machines/remote/ssh.hpp"
 
 namespace shoal::cli {
 namespace {

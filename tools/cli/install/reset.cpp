@@ -10,8 +10,8 @@
 #include "tools/cli/command.hpp"
 #include "tools/cli/departure.hpp"
 #include "tools/cli/node_entry.hpp"
-#include "tools/install/own_machine.hpp"
-#include "tools/remote/subprocess.hpp"
+#include "tools/machines/install/own_machine.hpp"
+#include "tools/machines/remote/subprocess.hpp"
 
 namespace shoal::cli {
 namespace {

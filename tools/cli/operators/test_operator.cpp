@@ -1,4 +1,4 @@
-// shoal test-operator: reads its options, and prints the report of tools/operators.
+// shoal test-operator: reads its options, and prints the report of tools/sdk/operators.
 
 #include <fmt/format.h>
 #include <signal.h>
@@ -9,11 +9,11 @@
 
 #include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"
-#include "schema/model/values/time.hpp"
+#include "schema/model/api/time.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/local_cluster/processes.hpp"
-#include "tools/operators/runner/isolation.hpp"
-#include "tools/operators/runner/search.hpp"
+#include "tools/machines/local/processes.hpp"
+#include "tools/sdk/operators/runner/isolation.hpp"
+#include "tools/sdk/operators/runner/search.hpp"
 
 namespace shoal::cli {
 namespace {

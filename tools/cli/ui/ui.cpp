@@ -1,4 +1,4 @@
-// `shoal ui` serves the pages of tools/ui on loopback until it is interrupted.
+// `shoal ui` serves the pages of tools/operations/ui on loopback until it is interrupted.
 
 #include <fmt/format.h>
 #include <semaphore.h>
@@ -14,7 +14,7 @@
 #include "tools/cli/command.hpp"
 #include "tools/cli/ui/ui_chaos.hpp"
 #include "tools/cli/ui/ui_routes.hpp"
-#include "tools/ui/browser.hpp"
+#include "tools/operations/ui/browser.hpp"
 
 namespace shoal::cli {
 namespace {

@@ -5,7 +5,7 @@
 #include <mutex>
 
 #include "tools/chaos/runner/background_run.hpp"
-#include "tools/ui/site.hpp"
+#include "tools/operations/ui/site.hpp"
 
 namespace shoal::cli {
 

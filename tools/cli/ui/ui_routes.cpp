@@ -7,8 +7,8 @@
 #include "actors/net/http/uri.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "tools/cli/why.hpp"
-#include "tools/local_cluster/kill_report.hpp"
-#include "tools/local_cluster/kubeconfig.hpp"
+#include "tools/machines/local/kill_report.hpp"
+#include "tools/machines/local/kubeconfig.hpp"
 
 namespace shoal::cli {
 namespace {

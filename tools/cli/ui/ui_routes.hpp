@@ -6,9 +6,9 @@
 #include <mutex>
 
 #include "tools/chaos/workload/connections.hpp"
-#include "tools/local_cluster/api.hpp"
-#include "tools/ui/objects.hpp"
-#include "tools/ui/site.hpp"
+#include "tools/machines/local/api.hpp"
+#include "tools/operations/ui/objects.hpp"
+#include "tools/operations/ui/site.hpp"
 
 namespace shoal::cli {
 

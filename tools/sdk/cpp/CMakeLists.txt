@@ -15,7 +15,7 @@ file(CONFIGURE OUTPUT include/shoal/controller.hpp CONTENT "#pragma once
 #include <stdexcept>
 
 ${kinds}#include \"schema/model/descriptor/access.hpp\"
-#include \"schema/model/values/boolean.hpp\"
+#include \"schema/model/api/boolean.hpp\"
 #include \"schema/model/walk/select.hpp\"
 #include \"tools/sdk/cpp/runtime/run.hpp\"
 ")

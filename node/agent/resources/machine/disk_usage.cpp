@@ -9,7 +9,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "node/runtime/host/files.hpp"
+#include "node/runtime/shim/host/files.hpp"
 
 namespace shoal::agent {
 namespace {

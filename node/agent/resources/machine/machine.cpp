@@ -14,10 +14,10 @@
 #include "node/agent/resources/machine/disk_usage.hpp"
 #include "node/agent/volumes/remove_tree.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
-#include "node/disk_reserve/disk_reserve.hpp"
+#include "node/base/disk_reserve/disk_reserve.hpp"
 #include "node/runtime/cgroups/pod_cgroups.hpp"
-#include "node/runtime/host/files.hpp"
-#include "node/runtime/host/subfolders.hpp"
+#include "node/runtime/shim/host/files.hpp"
+#include "node/runtime/shim/host/subfolders.hpp"
 
 namespace shoal::agent {
 namespace {

@@ -4,8 +4,8 @@
 
 #include "node/agent/resources/eviction/victims.hpp"
 #include "node/runtime/cgroup_driver.hpp"
-#include "node/runtime/host/cgroup.hpp"
 #include "node/runtime/runtime.hpp"
+#include "node/runtime/shim/host/cgroup.hpp"
 
 namespace shoal::agent {
 

@@ -8,7 +8,7 @@
 #include "actors/controllers/persistent_volume/local_path.hpp"
 #include "node/agent/volumes/persistent_folder.hpp"
 #include "node/agent/volumes/remove_tree.hpp"
-#include "node/runtime/host/files.hpp"
+#include "node/runtime/shim/host/files.hpp"
 #include "storage/objects/quarantine.hpp"
 
 namespace shoal::node {

@@ -2,8 +2,8 @@
 // Creates the folder of each local-path volume once, and deletes it with the volume. One without a
 // PersistentVolume is never deleted: it may be retained, or newer than a restored snapshot.
 
-#include "node/sync/sync.hpp"
-#include "node/writes/node_writer.hpp"
+#include "node/base/sync/sync.hpp"
+#include "node/base/writer/node_writer.hpp"
 
 namespace shoal::node {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "schema/base/text.hpp"
-#include "schema/oci/digest.hpp"
-#include "schema/oci/name.hpp"
+#include "schema/codec/oci/digest.hpp"
+#include "schema/codec/oci/name.hpp"
 
 namespace shoal::runtime::cri {
 

@@ -1,4 +1,4 @@
-// Cases that containerd does not produce on demand. cluster-tests/containers checks the others.
+// Cases that containerd does not produce on demand. cluster-tests/process/containers checks the others.
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 #include "node/runtime/cri/messages/provenance.hpp"
 
-#include "schema/oci/digest.hpp"
+#include "schema/codec/oci/digest.hpp"
 
 namespace shoal::runtime::cri {
 namespace {

@@ -6,7 +6,7 @@
 #include <set>
 #include <vector>
 
-#include "schema/oci/name.hpp"
+#include "schema/codec/oci/name.hpp"
 
 namespace shoal::runtime::cri {
 

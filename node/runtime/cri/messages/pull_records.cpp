@@ -5,8 +5,8 @@
 #include "node/runtime/cri/messages/provenance.hpp"
 #include "node/runtime/logins.hpp"
 #include "schema/base/text.hpp"
-#include "schema/oci/digest.hpp"
-#include "schema/oci/name.hpp"
+#include "schema/codec/oci/digest.hpp"
+#include "schema/codec/oci/name.hpp"
 
 namespace shoal::runtime::cri {
 namespace {

@@ -5,7 +5,7 @@
 #include <map>
 
 #include "node/runtime/cri/messages/responses.hpp"
-#include "schema/oci/name.hpp"
+#include "schema/codec/oci/name.hpp"
 
 namespace shoal::runtime::cri {
 

@@ -2,7 +2,7 @@
 
 #include <charconv>
 
-#include "node/runtime/shim_protocol/cgroup_layout.hpp"
+#include "node/runtime/shim/protocol/cgroup_layout.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 

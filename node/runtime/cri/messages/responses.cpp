@@ -7,8 +7,8 @@
 #include "schema/base/base64.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/text.hpp"
-#include "schema/oci/digest.hpp"
-#include "schema/oci/manifest.hpp"
+#include "schema/codec/oci/digest.hpp"
+#include "schema/codec/oci/manifest.hpp"
 
 namespace shoal::runtime::cri {
 namespace {

@@ -19,9 +19,9 @@ constexpr std::string_view beginning = R"(#pragma once
 
 #include "schema/kinds/common/meta.hpp"
 #include "schema/model/descriptor/access.hpp"
-#include "schema/model/values/boolean.hpp"
-#include "schema/model/values/int_or_string.hpp"
-#include "schema/model/values/quantity.hpp"
+#include "schema/model/api/boolean.hpp"
+#include "schema/model/api/int_or_string.hpp"
+#include "schema/model/api/quantity.hpp"
 
 )";
 

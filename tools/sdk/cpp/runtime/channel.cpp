@@ -11,7 +11,7 @@
 
 #include <cstring>
 
-#include "actors/controllers/protocol/framing.hpp"
+#include "actors/controllers/external/framing.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/text.hpp"

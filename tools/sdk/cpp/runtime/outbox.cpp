@@ -7,9 +7,9 @@
 #include <ctime>
 #include <utility>
 
-#include "actors/controllers/protocol/framing.hpp"
+#include "actors/controllers/external/framing.hpp"
 #include "schema/codec/mail/mail.hpp"
-#include "schema/model/values/time.hpp"
+#include "schema/model/api/time.hpp"
 
 namespace shoal::sdk {
 namespace {

@@ -5,7 +5,7 @@
 #include <mutex>
 #include <string>
 
-#include "actors/controllers/protocol/external.capnp.hpp"
+#include "actors/controllers/external/external.capnp.hpp"
 
 namespace shoal::sdk {
 

@@ -2,7 +2,7 @@
 // Session is the program's side of one session (docs/reference/controller-protocol.md). Its thread
 // only moves messages and answers pings; reconciles and actors run on other threads.
 
-#include "actors/controllers/protocol/framing.hpp"
+#include "actors/controllers/external/framing.hpp"
 #include "tools/sdk/cpp/runtime/actor_thread.hpp"
 #include "tools/sdk/cpp/runtime/channel.hpp"
 #include "tools/sdk/cpp/runtime/workers.hpp"

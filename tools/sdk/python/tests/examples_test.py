@@ -1,6 +1,6 @@
 """Tests the examples against a fake shoald, which decides exactly when each replica acts.
 
-cluster-tests/controllers/examples_test.py runs them against a cluster."""
+cluster-tests/process/controllers/examples_test.py runs them against a cluster."""
 import json
 import os
 import pathlib

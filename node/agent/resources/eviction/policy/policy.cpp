@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "schema/model/values/quantity.hpp"
+#include "schema/model/api/quantity.hpp"
 
 namespace shoal::agent {
 namespace {

@@ -1,0 +1,50 @@
+#pragma once
+// AuditTrail collects what the audit log says about a request besides the request itself. It may be
+// filled and read by several threads.
+
+#include <map>
+#include <mutex>
+#include <optional>
+#include <string>
+
+#include "actors/api/access/auth/caller.hpp"
+
+namespace shoal::api {
+
+struct AuditNotes {
+  std::optional<Caller> impersonated;
+  std::map<std::string, std::string> annotations;
+};
+
+class AuditTrail {
+ public:
+  static constexpr const char* decision = "authorization.k8s.io/decision";  // allow or forbid
+
+  void impersonates(const Caller& caller) {
+    std::lock_guard lock(mutex_);
+    notes_.impersonated = caller;
+  }
+  // The last decision counts: a request may be authorized again on a newer state.
+  void decided(bool allowed, const std::string& reason) {
+    std::lock_guard lock(mutex_);
+    notes_.annotations[decision] = allowed ? "allow" : "forbid";
+    notes_.annotations["authorization.k8s.io/reason"] = reason;
+  }
+  // The last value counts, because a write may be planned several times. Policies and webhooks
+  // choose their own names, but must not replace the decision.
+  void annotate(const std::string& key, std::string value) {
+    if (key.starts_with("authorization.k8s.io/")) return;
+    std::lock_guard lock(mutex_);
+    notes_.annotations[key] = std::move(value);
+  }
+  AuditNotes notes() const {
+    std::lock_guard lock(mutex_);
+    return notes_;
+  }
+
+ private:
+  mutable std::mutex mutex_;
+  AuditNotes notes_;
+};
+
+}  // namespace shoal::api

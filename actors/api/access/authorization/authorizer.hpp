@@ -1,0 +1,53 @@
+#pragma once
+// Authorizer answers whether a user may do something, according to the Roles and bindings of a
+// view, and for nodes also to the pods that they run. Everybody who needs such an answer uses it:
+// the API server for requests, access reviews, and admission. Pure.
+//
+// An answer is only as new as the view. A refusal must be based on a current view, because the user
+// may just have got the permission through another node.
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "actors/api/access/authorization/attributes.hpp"
+#include "storage/objects/view.hpp"
+
+namespace shoal::rbac {
+struct PolicyRule;
+}
+
+namespace shoal::api {
+
+class Grants;
+using PolicyRules = std::vector<rbac::PolicyRule>;
+
+struct Decision {
+  bool allowed = false;
+  std::string reason;  // as in the status of a SubjectAccessReview; may be empty
+};
+
+// Joins errors as Kubernetes does: each text once, in brackets if there are several.
+std::string joined_errors(const std::vector<std::string>& errors);
+
+class Authorizer {
+ public:
+  explicit Authorizer(const objects::View& view);
+
+  // The same answer as decide(), without the time to describe the reason.
+  bool allows(const Caller& caller, const Attributes& wanted) const;
+  Decision decide(const Caller& caller, const Attributes& wanted) const;
+  // Returns ok, or Forbidden with the message for a refused request.
+  Status check(const Caller& caller, const Attributes& wanted) const;
+
+  // Returns all rules that apply to a user in a namespace. If `missing` is given, it receives a
+  // message for each binding whose role does not exist.
+  PolicyRules rules_of(const Caller& caller, const std::string& namespace_,
+                       std::vector<std::string>* missing = nullptr) const;
+
+ private:
+  objects::View view_;
+  std::shared_ptr<const Grants> grants_;
+};
+
+}  // namespace shoal::api

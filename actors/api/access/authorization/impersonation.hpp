@@ -1,0 +1,31 @@
+#pragma once
+// Impersonation: a user acts as somebody else, with the headers Impersonate-User, -Group, -Uid and
+// -Extra-… (`kubectl --as`). The user needs the verb `impersonate` for each of them. Pure.
+
+#include <memory>
+#include <span>
+#include <string>
+#include <utility>
+
+#include "actors/api/access/authorization/authorizer.hpp"
+#include "schema/base/result.hpp"
+
+namespace shoal::api {
+
+// The headers, before any permission is checked.
+struct Impersonation {
+  std::string user, uid;
+  std::vector<std::string> groups;
+  std::map<std::string, std::vector<std::string>> extra;
+};
+
+// Returns null if the request contains no such headers. Their names are in lower case. Code::
+// internal: they do not name a user.
+Result<std::shared_ptr<const Impersonation>> impersonation_of(
+    std::span<const std::pair<std::string, std::string>> headers);
+
+// Returns the caller with the identity of the other user, or Forbidden.
+Result<Caller> impersonate(const Authorizer& authorizer, const Caller& caller,
+                           const Impersonation& other);
+
+}  // namespace shoal::api

@@ -1,0 +1,45 @@
+#pragma once
+// FrontProxy is the identity with which nodes call aggregated API servers. These servers believe
+// the user in the X-Remote-* headers of a client with this certificate. It therefore has a CA of
+// its own, which never signs requests of users. Every node derives the key of this CA from a secret
+// of the cluster, so nothing more has to be stored or distributed. Thread safe.
+
+#include <functional>
+#include <map>
+#include <mutex>
+#include <optional>
+
+#include "actors/api/access/auth/caller.hpp"
+#include "actors/net/http/message.hpp"
+#include "actors/net/tls/authority.hpp"
+
+namespace shoal::aggregator {
+
+class FrontProxy {
+ public:
+  using Entries = std::map<std::string, std::string>;
+
+  // If the secret changes, so does the CA.
+  explicit FrontProxy(std::function<std::string()> secret) : secret_(std::move(secret)) {}
+
+  // Returns the client certificate, which is renewed when it is due.
+  Result<tls::KeyPair> certificate(WallTime now);
+  // Returns the data that the ConfigMap extension-apiserver-authentication should have, given the
+  // data that it has.
+  Result<Entries> publish(Entries published, const std::string& client_ca_pem, WallTime now);
+
+  static void add_user(const api::Caller& caller, http::Headers& headers);
+
+ private:
+  Status derive_authority(WallTime now);
+
+  const std::function<std::string()> secret_;
+  std::mutex mutex_;  // protects all members below
+  std::string derived_from_;
+  std::optional<tls::Authority> authority_;
+  std::string authority_pem_;
+  std::optional<tls::Certificate> issued_;
+  tls::KeyPair pair_;
+};
+
+}  // namespace shoal::aggregator

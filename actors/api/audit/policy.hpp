@@ -1,0 +1,53 @@
+#pragma once
+// AuditPolicy decides which requests the audit log describes, and how. It comes from a file with a
+// Policy of audit.k8s.io. Pure.
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "actors/api/access/authorization/attributes.hpp"
+#include "schema/base/result.hpp"
+
+namespace shoal::api {
+
+// The content of an event: nothing, the user and the action, the request's object, and that of the
+// response.
+enum class AuditLevel : uint8_t { none, metadata, request, request_response };
+enum class AuditStage : uint8_t { request_received, response_started, response_complete, panic };
+
+std::string_view name_of(AuditLevel level);  // RequestResponse
+std::string_view name_of(AuditStage stage);  // ResponseComplete
+
+// For one request.
+struct AuditConfig {
+  AuditLevel level = AuditLevel::none;
+  std::vector<AuditStage> omitted;
+  bool omit_managed_fields = false;
+  bool wants(AuditStage stage) const;
+};
+
+struct AuditRule {
+  struct Resources {
+    std::string group;                   // empty: core
+    std::vector<std::string> resources;  // pods, pods/log, pods/*, */scale or *; empty: all
+    std::vector<std::string> names;      // empty: all
+  };
+  AuditConfig config;
+  // Empty: all.
+  std::vector<std::string> users, groups, verbs, namespaces, paths;
+  std::vector<Resources> resources;
+};
+
+class AuditPolicy {
+ public:
+  static Result<AuditPolicy> read(std::string_view text);
+  // The first rule that matches decides. Without one, the request is not audited.
+  AuditConfig decide(const Caller& caller, const Attributes& wanted) const;
+
+ private:
+  std::vector<AuditRule> rules_;
+};
+
+}  // namespace shoal::api

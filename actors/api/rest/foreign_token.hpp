@@ -1,0 +1,14 @@
+#pragma once
+// Finds the TokenReviews that need an OpenID Connect provider or the webhook. Pure.
+
+#include "actors/api/rest/call.hpp"
+#include "actors/api/writes/admission/write_context.hpp"
+#include "storage/objects/view.hpp"
+
+namespace shoal::api {
+
+// If the request is a TokenReview for a token that this cluster does not accept by itself, returns
+// the token, so that other issuers can be asked. Otherwise returns an empty string.
+std::string foreign_token(const WriteContext& context, const objects::View& view, const Call& call);
+
+}  // namespace shoal::api

@@ -1,0 +1,32 @@
+#pragma once
+// Answers reads of one object or a list from a view. Pure. The caller must first make sure that the
+// view is new enough, according to freshness().
+
+#include "actors/api/access/request/options.hpp"
+#include "actors/api/rest/call.hpp"
+#include "actors/api/rest/encodings.hpp"
+#include "storage/objects/view.hpp"
+#include "storage/store/watch_window.hpp"
+
+namespace shoal::api {
+
+// The state that a read needs to be answered from, or that a watch must begin with.
+struct Freshness {
+  bool linearizable = false;  // must include everything that was acknowledged before the request
+  Revision at_least;          // 0: any revision
+};
+// Evaluates ?resourceVersion= and resourceVersionMatch with the rules of Kubernetes.
+Result<Freshness> freshness(const Call& call);
+
+Result<Answer> answer_get(const Call& call, const objects::View& view, WallTime now);
+// The source from which lists are read.
+struct ListSources {
+  const objects::View& view;
+  const store::WatchWindow& window;  // for earlier states
+  objects::Cache& cache;
+  Encodings& encodings;
+};
+// Answers in one go. See also ListWriter.
+Result<Answer> answer_list(const Call& call, const ListSources& sources, WallTime now);
+
+}  // namespace shoal::api

@@ -1,0 +1,18 @@
+#pragma once
+// Adds warnings that depend only on the requested kind and not on the result. Pure.
+
+#include "actors/api/rest/call.hpp"
+
+namespace shoal::api {
+
+void add_kind_warnings(const Call& call, Answer& answer);
+
+// With FieldValidation::strict, the warnings about the fields of a body are this error.
+Status strict_error(const std::vector<std::string>& warnings);
+
+// Inserts the warnings about a request's body before those about the object.
+inline void put_first(const std::vector<std::string>& first, std::vector<std::string>& warnings) {
+  warnings.insert(warnings.begin(), first.begin(), first.end());
+}
+
+}  // namespace shoal::api

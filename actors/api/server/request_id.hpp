@@ -1,0 +1,32 @@
+#pragma once
+// The id of a request. Its answer carries it as the header Audit-Id; messages between actors, the
+// log entry of a write and the node's own log lines carry it too, so that they can be found. Events
+// have none: they report failed writes of controllers, which no request has caused.
+
+#include <atomic>
+#include <memory>
+#include <string>
+
+#include "actors/api/rest/call.hpp"
+#include "actors/net/http/exchange.hpp"
+#include "schema/base/random.hpp"
+
+namespace shoal::api {
+
+// Thread safe. Servers with different random seeds do not give the same id twice.
+class RequestIds {
+ public:
+  explicit RequestIds(Seed seed) : seed_(seed) {}
+  TraceId next();
+
+ private:
+  const Seed seed_;
+  std::atomic<uint64_t> given_{0};
+};
+
+std::string print(TraceId id);  // 16 hexadecimal digits
+
+// Returns the same exchange, whose answer carries the call's id and is logged.
+std::shared_ptr<http::Exchange> identified(const Call& call, std::shared_ptr<http::Exchange> under);
+
+}  // namespace shoal::api

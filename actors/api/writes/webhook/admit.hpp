@@ -1,0 +1,29 @@
+#pragma once
+// Lets the webhooks of a cluster change and check a request, like the admission plugins
+// MutatingAdmissionWebhook and ValidatingAdmissionWebhook of Kubernetes. Pure. If the answer of a
+// webhook is missing, the functions return waiting() (webhook_calls.hpp).
+
+#include <string>
+#include <vector>
+
+#include "actors/api/writes/webhook/rounds.hpp"
+#include "actors/api/writes/webhook/subject.hpp"
+#include "actors/api/writes/webhook/webhook_calls.hpp"
+
+namespace shoal::webhook {
+
+// Calls the mutating webhooks one after another. Each one sees what the others have changed.
+// `object` is what the subject refers to; null for DELETE.
+Status mutate(WebhookCalls& webhook_calls, const Subject& subject, schema::Box* object,
+              Rounds& rounds, std::vector<std::string>& warnings);
+
+// Calls all validating webhooks at the same time.
+Status validate(WebhookCalls& webhook_calls, const Subject& subject,
+                std::vector<std::string>& warnings);
+
+// Replaces the object of the request by a changed one, which has the form of `version`, and sets
+// defaults. References to members of the object remain valid.
+Status replace_object(const Subject& subject, const schema::Kind& version, const json::Value& tree,
+                      schema::Box& object);
+
+}  // namespace shoal::webhook

@@ -1,0 +1,51 @@
+#include "actors/api/writes/webhook/client/ask_all.hpp"
+
+namespace shoal::webhook {
+namespace {
+
+// The questions of one WebhookCalls. Belongs to the actor.
+struct Round : std::enable_shared_from_this<Round> {
+  // Not owned: the dispatcher's own thread may release the round, and cannot join itself.
+  WebhookDispatcher* webhook_dispatcher = nullptr;
+  std::shared_ptr<WebhookCalls> webhook_calls;
+  Reentry back;
+  std::function<void()> then;
+  std::vector<Question> waiting;
+  size_t under_way = 0;
+
+  void go_on() {
+    if (waiting.empty() && under_way == 0) return then();
+    while (!waiting.empty() && under_way < questions_at_once_max) {
+      Question next = std::move(waiting.back());
+      waiting.pop_back();
+      ++under_way;
+      const std::string id = next.id;
+      webhook_dispatcher->ask(std::move(next), [self = shared_from_this(), id](Response response) {
+        self->back.post([self, id, response = std::move(response)] { self->note(id, response); },
+                        "webhook");
+      });
+    }
+  }
+
+  void note(const std::string& id, const Response& response) {
+    webhook_calls->answer(id, response);
+    --under_way;
+    go_on();
+  }
+};
+
+}  // namespace
+
+void ask_all(const std::shared_ptr<WebhookDispatcher>& webhook_dispatcher,
+             std::shared_ptr<WebhookCalls> webhook_calls, Reentry back,
+             std::function<void()> then) {
+  auto round = std::make_shared<Round>();
+  round->webhook_dispatcher = webhook_dispatcher.get();
+  round->waiting = webhook_calls->take_questions();
+  round->webhook_calls = std::move(webhook_calls);
+  round->back = std::move(back);
+  round->then = std::move(then);
+  round->go_on();
+}
+
+}  // namespace shoal::webhook

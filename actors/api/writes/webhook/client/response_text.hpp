@@ -1,0 +1,17 @@
+#pragma once
+// Describes failed calls in the words of Kubernetes' client, which users and tests know. Pure.
+
+#include <string>
+
+#include "actors/api/writes/webhook/destination.hpp"
+#include "actors/net/http/message.hpp"
+#include "schema/base/status.hpp"
+
+namespace shoal::webhook {
+
+// Why there is no response.
+std::string explain(const Status& failure, const Destination& destination);
+// Why a response with a status other than 2xx is no answer.
+std::string explain(const http::Response& response);
+
+}  // namespace shoal::webhook

@@ -1,0 +1,185 @@
+#include "actors/api/writes/webhook/conversions.hpp"
+
+#include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/base/sha256.hpp"
+#include "schema/kinds/apiextensions/apiextensions.hpp"
+#include "schema/kinds/common/behaviour.hpp"
+#include "schema/kinds/common/meta.hpp"
+#include "schema/kinds/custom/custom_kind.hpp"
+#include "schema/model/walk/json_decode.hpp"
+#include "schema/model/walk/json_encode.hpp"
+#include "storage/objects/codec.hpp"
+
+namespace shoal::webhook {
+namespace {
+
+constexpr int32_t conversion_timeout_s = 30;
+
+const apiextensions::WebhookConversion& webhook_of(const schema::Kind& kind) {
+  return *custom::as_custom(kind)->conversion;
+}
+
+// The kinds of requests refer to their converter, so this object must not keep them.
+schema::KindPtr origin_of(const schema::Kind& kind) {
+  const auto& origin = custom::as_custom(kind)->origin;
+  return origin ? origin : schema::KindPtr(&kind);
+}
+
+std::string digest_of(std::string_view text) {
+  const auto digest = sha256(text);
+  return {reinterpret_cast<const char*>(digest.data()), digest.size()};
+}
+
+std::string go_name(const schema::Kind& kind) {
+  return std::string(kind.api_version) + ", Kind=" + std::string(kind.kind);
+}
+
+std::string_view member_text(const json::Value& object, std::string_view name) {
+  const auto* member = object.find(name);
+  return member ? member->text_or_empty() : std::string_view();
+}
+
+// Returns the converted objects, or an error with the message of Kubernetes.
+Result<json::Array> objects_in(const Response& response, const std::string& id, bool is_v1) {
+  if (!response.ok()) return response.status();
+  SHOAL_ASSIGN(json::Value review, json::parse(*response));
+  const auto* answer = review.find("response");
+  if (!answer || !answer->is_object()) return Status(Code::internal, "no response provided");
+  if (is_v1 && member_text(*answer, "uid") != id)
+    return Status(Code::internal, "expected response.uid=\"" + id + "\", got \"" +
+                                      std::string(member_text(*answer, "uid")) + "\"");
+  const auto* result = answer->find("result");
+  const json::Value none;
+  const json::Value& reported = result ? *result : none;
+  if (member_text(reported, "status") != "Success") {
+    if (const auto message = member_text(reported, "message"); !message.empty())
+      return Status(Code::internal, std::string(message));
+    return Status(Code::internal, "response.result.status was '" +
+                                      std::string(member_text(reported, "status")) +
+                                      "', not 'Success'");
+  }
+  const auto* converted = answer->find("convertedObjects");
+  return converted && converted->is_array() ? converted->elements() : json::Array();
+}
+
+// A webhook may change only the labels and annotations in the metadata.
+Status check_identity(const meta::ObjectMeta& converted, const meta::ObjectMeta& original) {
+  const auto differ = [](const char* what, const std::string& a, const std::string& b) {
+    return Status(Code::internal,
+                  std::string("must have the same ") + what + ": " + a + " != " + b);
+  };
+  if (converted.name != original.name) return differ("name", original.name, converted.name);
+  if (converted.namespace_ != original.namespace_)
+    return differ("namespace", original.namespace_, converted.namespace_);
+  if (converted.uid != original.uid) return differ("UID", original.uid, converted.uid);
+  return {};
+}
+
+Result<schema::Box> read_object(const json::Value& tree, const std::string& original,
+                                const schema::Kind& to) {
+  const auto version = member_text(tree, "apiVersion");
+  if (version != to.api_version)
+    return Status(Code::internal, "invalid groupVersion (expected " + std::string(to.api_version) +
+                                      ", received " + std::string(version) + ")");
+  if (const auto kind = member_text(tree, "kind"); kind != to.kind)
+    return Status(Code::internal, "invalid kind (expected " + std::string(to.kind) + ", received " +
+                                      std::string(kind) + ")");
+  schema::Box box(*to.structure), before(*to.structure);
+  SHOAL_TRY(schema::decode_json_tree(tree, *to.structure, box.get()));
+  SHOAL_TRY(schema::decode_json(original, *to.structure, before.get()));
+  auto& metadata = objects::metadata_of(to, box);
+  auto& kept = objects::metadata_of(to, before);
+  SHOAL_TRY(check_identity(metadata, kept));
+  kept.labels = std::move(metadata.labels);
+  kept.annotations = std::move(metadata.annotations);
+  metadata = std::move(kept);
+  std::vector<std::string> unknown;
+  behaviour_of(to).prune(to, box, unknown);
+  return box;
+}
+
+}  // namespace
+
+std::shared_ptr<const schema::Box> Conversions::convert(const schema::Box& object,
+                                                        const schema::Kind& from,
+                                                        const schema::Kind& to) {
+  json::Writer out(2048);
+  schema::encode_json_object({from.api_version, from.kind, {}}, object.type(), object.get(), out);
+  std::string key = digest_of(out.view()) + std::string(to.api_version);
+  if (const auto found = known_.find(key); found != known_.end()) return found->second;
+  // A write converts a stored object, changes it, and converts the result back. The second question
+  // makes sense only when the first has been answered.
+  const auto target = origin_of(to);
+  const bool depends = !open_.empty() && !(open_.begin()->second.to == target);
+  if (failure_.ok() && !depends)
+    open_.try_emplace(key, Missing{key, origin_of(from), target, out.take()});
+  return nullptr;
+}
+
+Question Conversions::question_for(const std::vector<Missing>& batch) {
+  const schema::Kind& to = *batch.front().to;
+  const auto& webhook = webhook_of(to);
+  Question question;
+  question.address = address_of(*webhook.clientConfig);
+  question.timeout_s = conversion_timeout_s;
+  std::string objects;
+  for (const auto& missing : batch) objects += (objects.empty() ? "" : ",") + missing.text;
+  const std::string request = "\"desiredAPIVersion\":\"" + std::string(to.api_version) +
+                              "\",\"objects\":[" + objects + "]}}";
+  question.id = uid_for(request);
+  question.body = "{\"kind\":\"ConversionReview\",\"apiVersion\":\"apiextensions.k8s.io/" +
+                  std::string(known_version(webhook.conversionReviewVersions)) +
+                  "\",\"request\":{\"uid\":\"" + question.id + "\"," + request;
+  return question;
+}
+
+std::vector<Question> Conversions::take_questions() {
+  std::vector<Question> questions;
+  std::vector<Missing> batch;
+  size_t bytes = 0;
+  const auto finish = [&] {
+    if (batch.empty()) return;
+    questions.push_back(question_for(batch));
+    asked_[questions.back().id] = std::exchange(batch, {});
+    bytes = 0;
+  };
+  for (auto& [key, missing] : open_) {
+    if (batch.size() >= converted_at_once_max || bytes >= converted_bytes) finish();
+    bytes += missing.text.size();
+    batch.push_back(std::move(missing));
+  }
+  finish();
+  open_.clear();
+  return questions;
+}
+
+Status Conversions::take(const std::vector<Missing>& batch, const std::string& id,
+                         const Response& response) {
+  const auto& versions = webhook_of(*batch.front().to).conversionReviewVersions;
+  const std::string prefix = "conversion webhook for " + go_name(*batch.front().from);
+  const auto converted = objects_in(response, id, known_version(versions) == "v1");
+  if (!converted.ok()) return {Code::internal, prefix + " failed: " + converted.status().message()};
+  if (converted->size() != batch.size())
+    return {Code::internal, prefix + " returned " + std::to_string(converted->size()) +
+                                " objects, expected " + std::to_string(batch.size())};
+  for (size_t i = 0; i < batch.size(); ++i) {
+    auto box = read_object((*converted)[i], batch[i].text, *batch[i].to);
+    if (!box.ok())
+      return {Code::internal, prefix + " returned invalid converted object at index " +
+                                  std::to_string(i) + ": " + box.status().message()};
+    known_[batch[i].key] = std::make_shared<const schema::Box>(std::move(*box));
+  }
+  return {};
+}
+
+bool Conversions::answer(const std::string& id, const Response& response) {
+  const auto found = asked_.find(id);
+  if (found == asked_.end()) return false;
+  const Status taken = take(found->second, id, response);
+  if (failure_.ok()) failure_ = taken;
+  asked_.erase(found);
+  return true;
+}
+
+}  // namespace shoal::webhook

@@ -1,0 +1,258 @@
+#include "actors/api/writes/webhook/review.hpp"
+
+#include "schema/base/base64.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/model/walk/json_decode.hpp"
+#include "schema/model/walk/json_encode.hpp"
+#include "storage/objects/versions.hpp"
+
+namespace shoal::webhook {
+namespace {
+
+struct TypeName {
+  std::string_view group, version, kind;
+};
+
+// The type of the request's object: that of the subresource, or else the kind.
+TypeName type_of(const schema::Kind& kind, std::string_view subresource) {
+  for (const auto& part : kind.subresources)
+    if (part.name == subresource && !part.kind.empty())
+      return {part.group, part.version, part.kind};
+  return {kind.group, kind.version, kind.kind};
+}
+
+void write_text(json::Writer& out, std::string_view key, std::string_view text) {
+  out.plain_key(key);
+  out.text(text);
+}
+
+void write_type(json::Writer& out, std::string_view key, const TypeName& type) {
+  out.plain_key(key);
+  out.begin_object();
+  write_text(out, "group", type.group);
+  write_text(out, "version", type.version);
+  write_text(out, "kind", type.kind);
+  out.end_object();
+}
+
+void write_resource(json::Writer& out, std::string_view key, const schema::Kind& kind) {
+  out.plain_key(key);
+  out.begin_object();
+  write_text(out, "group", kind.group);
+  write_text(out, "version", kind.version);
+  write_text(out, "resource", kind.plural);
+  out.end_object();
+}
+
+void write_user(json::Writer& out, const api::Caller& caller) {
+  out.plain_key("userInfo");
+  out.begin_object();
+  if (!caller.user.empty()) write_text(out, "username", caller.user);
+  if (!caller.uid.empty()) write_text(out, "uid", caller.uid);
+  if (!caller.groups.empty()) {
+    out.plain_key("groups");
+    out.begin_array();
+    for (const auto& group : caller.groups) out.text(group);
+    out.end_array();
+  }
+  out.end_object();
+}
+
+void write_options(json::Writer& out, const Subject& subject) {
+  out.plain_key("options");
+  if (subject.options_kind.empty()) return out.null();
+  out.begin_object();
+  write_text(out, "kind", subject.options_kind);
+  write_text(out, "apiVersion", "meta.k8s.io/v1");
+  if (subject.options.is_object())
+    for (const auto& member : subject.options.members()) {
+      out.key(member.key);
+      out.value(member.value);
+    }
+  out.end_object();
+}
+
+// The uid depends on everything that the answer can depend on.
+std::string uid_of(const Question& question, Seed seed) {
+  return uid_for(Random(seed.variant(1)).uuid() + "\n" + std::to_string(question.timeout_s) + "\n" +
+                 question.address.url + "\n" + question.address.ca_pem + "\n" + question.body);
+}
+
+std::string go_type(const json::Value& review) {
+  const auto text = [&](std::string_view key) {
+    const auto* member = review.find(key);
+    return std::string(member ? member->text_or_empty() : std::string_view());
+  };
+  std::string version = text("apiVersion");
+  if (version.find('/') == std::string::npos) version = "/" + version;
+  return version + ", Kind=" + text("kind");
+}
+
+std::string_view review_text(const json::Value& object, std::string_view key) {
+  const auto* member = object.find(key);
+  return member ? member->text_or_empty() : std::string_view();
+}
+
+Status wrong(std::string why) {
+  return {Code::unavailable, "received invalid webhook response: " + why};
+}
+
+// In v1beta1, the uid and the type of the answer and of the patch were not checked.
+Status check_answer(const json::Value& review, const json::Value& response, const Hook& hook,
+                    const Question& question, bool may_patch) {
+  const std::string_view patch = review_text(response, "patch");
+  const auto* type = response.find("patchType");
+  const bool has_type = type && !type->is_null();
+  if (hook.review == "v1beta1") return {};
+  if (review_text(response, "uid") != question.id)
+    return wrong("expected response.uid=\"" + question.id + "\", got \"" +
+                 std::string(review_text(response, "uid")) + "\"");
+  const std::string expected = "admission.k8s.io/v1, Kind=AdmissionReview";
+  if (go_type(review) != expected)
+    return wrong("expected webhook response of " + expected + ", got " + go_type(review));
+  if (!may_patch) {
+    if (!patch.empty()) return wrong("validating webhook may not return response.patch");
+    if (has_type) return wrong("validating webhook may not return response.patchType");
+    return {};
+  }
+  if (!patch.empty() && !has_type)
+    return wrong("webhook returned response.patch but not response.patchType");
+  if (patch.empty() && has_type)
+    return wrong("webhook returned response.patchType but not response.patch");
+  if (has_type && type->text_or_empty().empty())
+    return wrong("webhook returned invalid response.patchType of \"\"");
+  if (has_type && type->text_or_empty() != "JSONPatch")
+    return {Code::unavailable,
+            "unsupported patch type \"" + std::string(type->text_or_empty()) + "\""};
+  return {};
+}
+
+}  // namespace
+
+std::string request_json(const Subject& subject, const schema::Kind& version) {
+  json::Writer out;
+  out.begin_object();
+  write_type(out, "kind", type_of(version, subject.subresource));
+  write_resource(out, "resource", version);
+  if (!subject.subresource.empty()) write_text(out, "subResource", subject.subresource);
+  write_type(out, "requestKind", type_of(subject.kind, subject.subresource));
+  write_resource(out, "requestResource", subject.kind);
+  if (!subject.subresource.empty()) write_text(out, "requestSubResource", subject.subresource);
+  if (!subject.name.empty()) write_text(out, "name", subject.name);
+  const auto namespace_ = subject.target(version).namespace_;
+  if (!namespace_.empty()) write_text(out, "namespace", namespace_);
+  write_text(out, "operation", subject.operation);
+  write_user(out, subject.caller);
+  out.plain_key("dryRun");
+  out.boolean(subject.dry_run);
+  write_options(out, subject);
+  out.end_object();
+  return out.take();
+}
+
+std::string object_json(const Subject& subject, const schema::Kind& version,
+                        const schema::Box* object) {
+  if (!object) return "null";
+  const auto type = type_of(version, subject.subresource);
+  const std::string api_version =
+      (type.group.empty() ? "" : std::string(type.group) + "/") + std::string(type.version);
+  json::Writer out(2048);
+  if (&version == &subject.kind || &object->type() != subject.kind.structure) {
+    schema::encode_json_object({api_version, type.kind, {}}, object->type(), object->get(), out);
+    return out.take();
+  }
+  const schema::Box converted = objects::convert(*object, subject.kind, version, subject.converter);
+  schema::encode_json_object({api_version, type.kind, {}}, converted.type(), converted.get(), out);
+  return out.take();
+}
+
+Question review_of(const Hook& hook, const Subject& subject, const schema::Kind& version) {
+  Question question;
+  question.address = hook.address;
+  question.timeout_s = hook.timeout_s;
+  std::string request = request_json(subject, version);
+  request.pop_back();
+  request += ",\"object\":" + object_json(subject, version, subject.object) +
+             ",\"oldObject\":" + object_json(subject, version, subject.old) + "}";
+  question.body = request;
+  question.id = uid_of(question, subject.seed);
+  question.body = "{\"kind\":\"AdmissionReview\",\"apiVersion\":\"admission.k8s.io/" +
+                  std::string(hook.review) + "\",\"request\":{\"uid\":\"" + question.id + "\"," +
+                  request.substr(1) + "}";
+  return question;
+}
+
+Result<Verdict> verdict_of(std::string_view answer, const Hook& hook, const Question& question,
+                           bool may_patch) {
+  const auto review = json::parse(answer);
+  if (!review.ok())
+    return Status(Code::unavailable, "failed to call webhook: " + review.status().message());
+  const auto* response = review->find("response");
+  if (!response || !response->is_object()) return wrong("webhook response was absent");
+  SHOAL_TRY(check_answer(*review, *response, hook, question, may_patch));
+  Verdict verdict;
+  const auto* allowed = response->find("allowed");
+  verdict.allowed = allowed && allowed->kind() == json::Kind::boolean && allowed->boolean();
+  if (const auto* status = response->find("status")) verdict.status = *status;
+  if (const auto* warnings = response->find("warnings"); warnings && warnings->is_array())
+    for (const auto& warning : warnings->elements())
+      verdict.warnings.emplace_back(warning.text_or_empty());
+  if (const auto* notes = response->find("auditAnnotations"); notes && notes->is_object())
+    for (const auto& note : notes->members())
+      verdict.audit_annotations.emplace_back(note.key, note.value.text_or_empty());
+  if (!may_patch) return verdict;
+  auto patch = decode_base64(review_text(*response, "patch"));
+  if (!patch.ok())
+    return Status(Code::unavailable, "failed to call webhook: " + patch.status().message());
+  verdict.patch = std::move(*patch);
+  return verdict;
+}
+
+namespace {
+
+// Returns the code with this HTTP status, and if possible with this reason.
+Code code_of(int http, std::string_view reason) {
+  Code found = Code::internal;
+  for (int i = static_cast<int>(Code::timeout); i > 0; --i) {
+    const auto code = static_cast<Code>(i);
+    const auto facts = code_facts(code);
+    if (facts.http == http && facts.reason == reason) return code;
+    if (facts.http == http) found = code;
+  }
+  return found;
+}
+
+}  // namespace
+
+Status refuse(WebhookCalls& webhook_calls, const std::string& hook, const Verdict& verdict) {
+  const json::Value& reported = verdict.status;
+  constexpr int http_error_min = 400;
+  const auto* code = reported.find("code");
+  int http = code && code->is_integer() ? static_cast<int>(code->integer()) : 0;
+  if (http < http_error_min) http = http_error_min;
+  const std::string_view reason = review_text(reported, "reason");
+  std::string why = "admission webhook \"" + hook + "\" denied the request";
+  if (const auto message = review_text(reported, "message"); !message.empty())
+    why.append(": ").append(message);
+  else if (!reason.empty())
+    why.append(": ").append(reason);
+  else
+    why += " without explanation";
+
+  json::Value status = json::Value::object();
+  status.set("kind", "Status");
+  status.set("apiVersion", "v1");
+  status.set("metadata", json::Value::object());
+  status.set("status", "Failure");
+  status.set("message", why);
+  if (!reason.empty()) status.set("reason", reason);
+  const auto* details = reported.find("details");
+  if (details && details->is_object()) status.set("details", *details);
+  status.set("code", http);
+  const Status refused(code_of(http, reason), std::move(why));
+  webhook_calls.refuse(refused, {http, json::print(status), verdict.warnings});
+  return refused;
+}
+
+}  // namespace shoal::webhook

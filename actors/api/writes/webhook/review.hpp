@@ -1,0 +1,38 @@
+#pragma once
+// AdmissionReview: the question that an admission webhook is asked, and its answer. Pure.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "actors/api/writes/webhook/hooks.hpp"
+#include "actors/api/writes/webhook/subject.hpp"
+#include "actors/api/writes/webhook/webhook_calls.hpp"
+#include "schema/base/json/value.hpp"
+
+namespace shoal::webhook {
+
+// Returns the question for a webhook that expects the objects in the form of `version`.
+Question review_of(const Hook& hook, const Subject& subject, const schema::Kind& version);
+
+// Writes the members of an AdmissionRequest, without its uid and objects.
+std::string request_json(const Subject& subject, const schema::Kind& version);
+// The object as JSON in the form of another version of its kind; "null" if there is none.
+std::string object_json(const Subject& subject, const schema::Kind& version,
+                        const schema::Box* object);
+
+struct Verdict {
+  bool allowed = false;
+  std::string patch;  // a JSON patch; empty: the object stays as it is
+  std::vector<std::string> warnings;
+  std::vector<std::pair<std::string, std::string>> audit_annotations;
+  json::Value status;  // why the request is refused; null: the webhook does not say
+};
+// Returns an error if the answer does not follow the protocol. The message is that of Kubernetes.
+Result<Verdict> verdict_of(std::string_view answer, const Hook& hook, const Question& question,
+                           bool may_patch);
+
+// Creates the error for a request that the webhook refuses, and keeps its exact form.
+Status refuse(WebhookCalls& webhook_calls, const std::string& hook, const Verdict& verdict);
+
+}  // namespace shoal::webhook

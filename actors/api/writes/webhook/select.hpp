@@ -1,0 +1,35 @@
+#pragma once
+// Finds out which webhooks a request must be shown to. Pure.
+
+#include <vector>
+
+#include "actors/api/writes/webhook/hooks.hpp"
+#include "actors/api/writes/webhook/subject.hpp"
+#include "schema/base/result.hpp"
+
+namespace shoal::webhook {
+
+// Whether webhooks never see changes of this kind: a wrong configuration could not be corrected.
+bool is_exempt(const schema::Kind& kind);
+
+class Selection {
+ public:
+  explicit Selection(const Subject& subject) : subject_(subject) {}
+
+  // Returns the version of the kind in which the webhook expects the objects, or null if it does
+  // not select the request. An error refuses the request.
+  Result<schema::KindPtr> version_for(const Hook& hook);
+
+ private:
+  schema::KindPtr matching_version(const Hook& hook);
+  const std::vector<schema::KindPtr>& other_versions();
+  Result<bool> namespace_matches(const schema::LabelSelector& selector) const;
+  bool object_matches(const schema::LabelSelector& selector) const;
+  Result<bool> conditions_hold(const Hook& hook, const schema::Kind& version) const;
+
+  const Subject& subject_;
+  std::vector<schema::KindPtr> others_;
+  bool others_known_ = false;
+};
+
+}  // namespace shoal::webhook

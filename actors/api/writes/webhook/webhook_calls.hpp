@@ -1,0 +1,72 @@
+#pragma once
+// WebhookCalls: the questions and answers of one request. Planning a request is a function of the
+// state and of these answers. If an answer is missing, the function leaves a question here and
+// returns waiting(). The shell asks the questions, adds the answers, and plans again. Each answer
+// is used for exactly the question that it belongs to. Used by one thread at a time.
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "actors/api/writes/webhook/conversions.hpp"
+#include "actors/api/writes/webhook/question.hpp"
+#include "schema/base/status.hpp"
+
+namespace shoal::webhook {
+
+class HookTable;
+
+// A refusal exactly as the webhook has expressed it. Status has no codes for all of its reasons.
+struct Refusal {
+  int http = 0;
+  std::string status_json;  // a metav1.Status
+  std::vector<std::string> warnings;
+};
+
+class WebhookCalls {
+ public:
+  explicit WebhookCalls(std::shared_ptr<HookTable> hooks) : hooks_(std::move(hooks)) {}
+  HookTable& hooks() const { return *hooks_; }
+
+  // Returns the answer, or null if it is not known yet.
+  const Response* ask(Question question);
+  // Whether questions have been taken that have no answer yet.
+  bool is_asking() const { return asking_ > 0; }
+  bool is_waiting() const { return !open_.empty() || conversions_->is_waiting(); }
+  // Returns the questions without an answer, each once.
+  std::vector<Question> take_questions();
+  void answer(const std::string& id, Response response);
+
+  // The custom resources that the request needs in other versions.
+  const std::shared_ptr<Conversions>& conversions() const { return conversions_; }
+
+  // Keeps the exact form of a refusal. The Status that the caller returns leads to it.
+  void refuse(const Status& status, Refusal refusal);
+  const Refusal* refusal_of(const Status& status) const;
+
+ private:
+  std::shared_ptr<HookTable> hooks_;
+  std::shared_ptr<Conversions> conversions_ = std::make_shared<Conversions>();
+  size_t asking_ = 0;
+  std::map<std::string, Question> open_;
+  std::map<std::string, Response> answers_;
+  std::optional<std::pair<Status, Refusal>> refusal_;
+};
+
+// API requests and controllers call webhooks through this.
+struct Webhooks {
+  std::shared_ptr<WebhookDispatcher> webhook_dispatcher;  // null: webhooks are not called
+  std::shared_ptr<HookTable> hooks;
+
+  // Returns null if webhooks are not called.
+  std::shared_ptr<WebhookCalls> new_webhook_calls() const {
+    return webhook_dispatcher ? std::make_shared<WebhookCalls>(hooks) : nullptr;
+  }
+};
+
+// The result of a function that needs more answers. The caller passes it on.
+Status waiting();
+
+}  // namespace shoal::webhook

@@ -1,2 +1,0 @@
-# Scheduled backups: their rules, and the client of S3. node/backup carries them out.
-shoal_subfolders()

@@ -1,0 +1,27 @@
+#pragma once
+// Keeps backups in a bucket of S3 or of a compatible server. libcurl sends and signs the requests,
+// with the bucket in the path, and through the proxy that https_proxy names. The functions block.
+// They fail if there is no connection after 10 s, or no progress for 30 s. Each error names the
+// server and its answer, and contains no credentials. For one thread of a process.
+
+#include <functional>
+
+#include "actors/cluster/backup/rules/backup.hpp"
+#include "actors/cluster/backup/rules/settings.hpp"
+
+namespace shoal::backup {
+
+// Returns the backups whose names begin with `series`, and ignores all other objects. The error is
+// `invalid` if the server reports success, but its answer is not a listing.
+Result<Backups> list_bucket(const Bucket& bucket, std::string_view series);
+
+// Returns the piece with this number, from 0, or "" after the last. Each is read twice.
+using Pieces = std::function<Result<std::string>(uint64_t number)>;
+// The server checks the digest of the content, and stores all of it or nothing. Returns `backup`
+// with the size of the object.
+Result<Backup> upload_backup(const Bucket& bucket, Backup backup, const Pieces& content);
+// Overwrites `file`. The error is `internal` if it cannot be written.
+Status download_backup(const Bucket& bucket, const Backup& backup, const std::string& file);
+Status delete_backup(const Bucket& bucket, const Backup& backup);
+
+}  // namespace shoal::backup

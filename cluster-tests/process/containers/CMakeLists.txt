@@ -1,0 +1,23 @@
+# Real containers on a local cluster with containerd. Needs root.
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
+foreach(topic certificates device_plugins drivers worker fields full_disk images kills monitoring node_contract nodes pressure)
+  add_test(NAME container_${topic} COMMAND ${Python3_EXECUTABLE} -B ${topic}_test.py $<TARGET_FILE:shoal>
+           WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+  set_tests_properties(container_${topic} PROPERTIES TIMEOUT 1200)
+endforeach()
+# Only Debian's own interpreter finds the package python3-websocket.
+add_test(NAME container_streams COMMAND /usr/bin/python3 -B streams_test.py $<TARGET_FILE:shoal>
+         WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+set_tests_properties(container_streams PROPERTIES TIMEOUT 1200)
+
+# Only `tools/test --clients` compiles the drivers of Kubernetes' tests, with the flags of the conformance suite.
+add_test(NAME upstream_drivers_build CONFIGURATIONS Clients
+         COMMAND go build "-ldflags=-s -w" -o ${CMAKE_CURRENT_BINARY_DIR}/ ./csi_mock k8s.io/kubernetes/test/e2e/dra/test-driver
+         WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}/../../conformance)
+set_tests_properties(upstream_drivers_build PROPERTIES FIXTURES_SETUP upstream_drivers TIMEOUT 1800
+                     ENVIRONMENT "CGO_ENABLED=0;GOFLAGS=-mod=readonly -trimpath -buildvcs=false")
+add_test(NAME upstream_drivers CONFIGURATIONS Clients
+         COMMAND ${Python3_EXECUTABLE} -B upstream_drivers_test.py $<TARGET_FILE:shoal>
+         WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+set_tests_properties(upstream_drivers PROPERTIES FIXTURES_REQUIRED upstream_drivers TIMEOUT 1200
+                     ENVIRONMENT PROGRAMS=${CMAKE_CURRENT_BINARY_DIR})

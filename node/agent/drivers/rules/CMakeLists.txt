@@ -1,3 +1,0 @@
-# The pure part of node/agent/drivers: what pods need, which call comes next, and the messages.
-shoal_protobuf(generated)
-shoal_module(plugin_rules PURE SOURCES ${generated} LINKS attach_detach bound_volume runtime protobuf walk)

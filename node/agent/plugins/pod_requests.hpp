@@ -1,0 +1,75 @@
+#pragma once
+// PodRequests connects the actors of pods with the Sync that calls the drivers. It survives
+// restarts of both. Thread safe.
+
+#include <functional>
+#include <mutex>
+#include <set>
+
+#include "node/agent/parts/pod.capnp.hpp"
+#include "node/agent/plugins/rules/prepared.hpp"
+#include "node/base/sync/sync.hpp"
+#include "schema/actor/ref.hpp"
+#include "schema/actor/reply.hpp"
+
+namespace shoal::plugins {
+
+struct Problem {
+  std::string reason;   // of the Event
+  std::string message;  // empty: there is no problem
+  bool operator==(const Problem&) const = default;
+};
+
+struct PodAnswer {
+  std::shared_ptr<const Prepared> prepared;  // null: the pod must wait
+  bool released = false;                     // drivers hold nothing for the pod
+  Problem problem = {};
+  bool operator==(const PodAnswer&) const = default;
+};
+
+struct PodRequest {
+  Revision revision;     // of a view that contains the pod
+  bool release = false;  // the pod's containers have ended for good
+  MonoTime since;
+  Ref<agent::PodMail> actor;  // is notified when the answer has changed
+  PodAnswer answer = {};
+};
+
+inline constexpr Duration device_call_timeout = std::chrono::seconds(30);
+
+// Asks device plugins to prepare the devices of a container that is about to start.
+struct StartRequest {
+  Uid pod;
+  std::string container;
+  Reply<Done> reply;
+};
+
+class PodRequests {
+ public:
+  // For pods. Can be repeated, and returns the current answer.
+  PodAnswer ask(const Uid& pod, PodRequest request);
+  void before_start(StartRequest request);
+  // Whether a device plugin has registered the resource. True as long as that is not known.
+  bool may_have_plugin(const std::string& resource) const;
+
+  // For the Sync.
+  void on_request(node::SyncWaker wake);
+  std::map<Uid, PodRequest> all() const;
+  void answer(const Uid& pod, const PodAnswer& answer);
+  void forget(const Uid& pod);
+  std::vector<StartRequest> take_starts();
+  void set_plugin_resources(std::set<std::string> resources);
+  // Sets the pods that an earlier process has left. Afterwards, pods that never asked are released
+  // at once.
+  void set_restored(std::set<Uid> pods);
+
+ private:
+  mutable std::mutex mutex_;
+  std::map<Uid, PodRequest> requests_;
+  std::optional<std::set<Uid>> restored_;
+  std::map<std::pair<Uid, std::string>, StartRequest> starts_;
+  std::optional<std::set<std::string>> plugin_resources_;
+  std::optional<node::SyncWaker> wake_;
+};
+
+}  // namespace shoal::plugins

@@ -1,0 +1,48 @@
+#pragma once
+// SessionActor serves the connection of one program. It decodes the input and passes it to the
+// controller's actors, writes their messages, and pings the program. It runs on the scheduler of
+// API requests, so a program cannot delay controllers with its bytes. It is not restarted: its end
+// closes the connection, and the program opens a new session.
+
+#include <deque>
+
+#include "actors/controllers/external/session_reader.hpp"
+#include "node/api/sessions/setup.hpp"
+#include "schema/actor/actor.hpp"
+
+namespace shoal::sessions {
+
+class SessionActor final : public Actor<SessionActor, SessionMail> {
+ public:
+  SessionActor(Context& context, std::shared_ptr<const SessionsSetup> setup,
+               std::shared_ptr<Session> session);
+  ~SessionActor() override;
+  Status start() override;
+  void on(const Changed&);
+  void on(const SendToProgram& m);
+
+ private:
+  void ping();
+  void read();
+  bool may_read();
+  void handle(external::FromProgram message);
+  void send(const external::ToProgram& message);
+  void flush();
+  void count_buffers();
+  void say_goodbye();
+
+  const std::shared_ptr<const SessionsSetup> setup_;
+  const std::shared_ptr<Session> session_;
+  external::SessionReader reader_;
+  std::deque<Bytes> output_;  // messages for which the connection has no room yet
+  size_t output_bytes_ = 0;
+  size_t counted_bytes_ = 0;  // this session's part of SessionTotals::buffered_bytes
+  MonoTime period_ends_ = MonoTime::min();
+  size_t period_bytes_ = 0, period_messages_ = 0;
+  bool paused_ = false;  // until the period ends
+  uint64_t pings_ = 0;
+  uint32_t unanswered_ = 0;  // pings since the last message
+  bool welcomed_ = false, said_goodbye_ = false;
+};
+
+}  // namespace shoal::sessions

@@ -1,0 +1,165 @@
+#include <algorithm>
+
+#include "actors/runtime/services/blocking_pool.hpp"
+#include "node/base/sync/sync.capnp.hpp"
+#include "node/base/sync/sync.hpp"
+#include "schema/base/log/logging.hpp"
+#include "schema/base/metrics/metrics.hpp"
+#include "storage/objects/quarantine.hpp"
+#include "storage/objects/read_check.hpp"
+
+namespace shoal::node {
+
+class SyncActor final : public Actor<SyncActor, SyncMail> {
+ public:
+  SyncActor(Context& context, SyncWorker* worker) : Actor(context), worker_(*worker) {}
+  Status start() override;
+  void on(const SourcesChanged&) { run_if_due(); }
+
+ private:
+  void wait_for_leader();
+  void stop_waiting();
+  void verify_regularly();
+  void run_if_due();
+  void finish(const Status& status, Duration took, bool again);
+
+  SyncWorker& worker_;
+  bool waiting_ = true;  // for the leader
+  bool busy_ = false;    // waiting for the end of a run, or for a retry
+  bool verify_ = false;
+  Duration backoff_{};
+  std::string last_error_;
+};
+
+// The part that survives a restart of the actor.
+struct SyncWorker {
+  SyncSetup setup;
+  SyncSpec spec;
+  store::Resources sources;
+  metrics::Histogram* durations = nullptr;
+  metrics::Counter* failures = nullptr;
+  std::unique_ptr<Sync> sync;  // used only by `executor`
+  std::unique_ptr<Executor> executor;
+};
+
+namespace {
+
+constexpr Duration verify_every = std::chrono::seconds(5);
+constexpr Duration backoff_min = std::chrono::milliseconds(50);
+constexpr Duration pause_max = std::chrono::seconds(1);
+
+}  // namespace
+
+void SyncWaker::operator()() const {
+  if (!wanted_->exchange(true)) (void)actor_.send(SourcesChanged{});
+}
+
+Status SyncActor::start() {
+  if (!worker_.executor)
+    worker_.executor = make_serial_executor(context().blocking_pool(), "sync-" + worker_.spec.name);
+  worker_.executor->post([&worker = worker_] {
+    worker.sync.reset();
+    worker.sync = worker.spec.make();
+  });
+  if (const auto limit = worker_.spec.leader_wait_max)
+    context().later(*limit, [this] { stop_waiting(); });
+  wait_for_leader();
+  verify_regularly();
+  return {};
+}
+
+void SyncActor::wait_for_leader() {
+  worker_.setup.catch_up(reply_here<Done>(verify_every, [this](const Result<Done>& result) {
+    if (result.ok()) return stop_waiting();
+    if (waiting_) context().later(2 * backoff_min, [this] { wait_for_leader(); });
+  }));
+}
+
+void SyncActor::stop_waiting() {
+  waiting_ = false;
+  run_if_due();
+}
+
+void SyncActor::verify_regularly() {
+  verify_ = true;
+  run_if_due();
+  context().later(verify_every, [this] { verify_regularly(); });
+}
+
+void SyncActor::run_if_due() {
+  if (waiting_ || busy_ || !(worker_.spec.wake.take() || verify_)) return;
+  busy_ = true;
+  worker_.executor->post([this, &worker = worker_, verify = std::exchange(verify_, false),
+                          back = context().reentry(), began = context().now()] {
+    if (!worker.sync) return;  // make() has failed, which ends the actor
+    const objects::ReadCheck reads;
+    Status status = worker.sync->run(worker.setup.replica->view(), verify);
+    if (!reads.ok()) status = reads.status();
+    const bool again = worker.sync->in_progress();
+    back.post([=, this] { finish(status, context().now() - began, again); }, "finished");
+  });
+}
+
+void SyncActor::finish(const Status& status, Duration took, bool again) {
+  worker_.durations->observe(took);
+  if (std::exchange(last_error_, status.message()) != status.message()) {
+    if (status.ok())
+      log_info("sync_recovered", {{"part", worker_.spec.name}});
+    else
+      log_error("sync_failed", {{"part", worker_.spec.name}, {"error", last_error_}});
+  }
+  backoff_ = status.ok() ? Duration() : std::clamp(2 * backoff_, backoff_min, verify_every);
+  if (!status.ok()) {
+    worker_.failures->add();
+    verify_ = true;
+  }
+  if (again) worker_.spec.wake();
+  const Duration pause_min = std::max(backoff_, again ? worker_.spec.poll_gap : Duration());
+  // The pause limits a slow Sync to about half of a core while its sources change all the time.
+  context().later(std::max(pause_min, std::min(took - backoff_min, pause_max)), [this] {
+    busy_ = false;
+    run_if_due();
+  });
+}
+
+Syncs::Syncs(const SyncSetup& setup, std::vector<SyncSpec> specs) {
+  auto& durations = setup.metrics->histograms(
+      "shoal_node_sync_duration_seconds",
+      "Time of one update of a part of this node, such as routes or drivers", {"part"},
+      metrics::disk_seconds);
+  auto& failures = setup.metrics->counters(
+      "shoal_node_sync_failures_total",
+      "Failed updates of a part of this node, such as routes or drivers", {"part"});
+  for (auto& spec : specs) {
+    auto& worker = *workers_.emplace_back(std::make_unique<SyncWorker>());
+    worker.sources = store::Resources::of(objects::quarantines_prefix);
+    for (const auto prefix : spec.sources) worker.sources.add(store::Resources::of(prefix));
+    worker.durations = &durations.with({spec.name});
+    worker.failures = &failures.with({spec.name});
+    worker.setup = setup;
+    worker.spec = std::move(spec);
+  }
+}
+
+Syncs::~Syncs() = default;
+
+void Syncs::stop() {
+  for (const auto& worker : workers_) {
+    worker->executor.reset();
+    worker->sync.reset();
+  }
+}
+
+std::vector<ActorSpec> Syncs::actors() const {
+  std::vector<ActorSpec> specs;
+  for (const auto& each : workers_)
+    specs.push_back(worker<SyncActor>(each->spec.name, each->spec.wake.actor(), each.get()));
+  return specs;
+}
+
+void Syncs::changed(const store::Resources& resources) const {
+  for (const auto& worker : workers_)
+    if (worker->sources.meet(resources)) worker->spec.wake();
+}
+
+}  // namespace shoal::node

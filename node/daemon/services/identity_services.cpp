@@ -1,0 +1,62 @@
+// The services that use the keys of the cluster.
+
+#include "actors/runtime/services/skewed_clock.hpp"
+#include "node/api/api_files.hpp"
+#include "node/daemon/services/services.hpp"
+#include "node/identity/certificates_actor.hpp"
+#include "schema/base/log/logging.hpp"
+
+namespace shoal::node {
+
+Status open_keys(Parts& node) {
+  SHOAL_ASSIGN(node.keys, ClusterKeys::open(node.options, *node.state));
+  node.tokens = node.keys->tokens();
+  node.certificates = std::make_unique<NodeCertificates>(node.options, *node.keys, *node.state,
+                                                         true_clock_of(node.clock));
+  return {};
+}
+
+Status add_authentication(Parts& node) {
+  node.api->tokens = node.tokens;
+  node.api->client_trust =
+      std::bind_front(&NodeCertificates::client_trust, node.certificates.get());
+  SHOAL_ASSIGN(node.api->external_tokens,
+               open_external_tokens(node.options, *node.tokens, true_clock_of(node.clock),
+                                    node.system->blocking_pool(), node.webhook_loop));
+  return {};
+}
+
+Status add_certificates(Parts& node) {
+  const std::function<Status()> renew =
+      std::bind_front(&NodeCertificates::renew, node.certificates.get());
+  const auto actor = make_ref<CertificatesActor>();
+  node.add(worker<CertificatesActor>("certificates", actor, renew));
+  node.state->on_object_changed(api::api_settings_key,
+                                [actor] { (void)actor.send(NamesChanged{}); });
+  node.state->on_changed([actor, members = store::Resources::of(cluster::members_prefix)](
+                             const store::Resources& changed, Revision) {
+    if (members.meet(changed)) (void)actor.send(NamesChanged{});
+  });
+  return {};
+}
+
+Status add_key_rotation(Parts& node) {
+  auto setup = std::make_shared<keys::KeysSetup>();
+  setup->node = node.options.name;
+  setup->keys = node.keys->node_keys();
+  setup->replica = node.state.get();
+  setup->leads = std::bind_front(&State::leads, node.state.get());
+  setup->propose = node.propose();
+  setup->install = [&node](const keys::KeySet& keys) {
+    const Status status = node.certificates->install_keys(keys);
+    if (status.ok())
+      log_info("keys_installed", {{"generation", keys.generation}});
+    else
+      log_error("keys_not_installed", {{"reason", status.message()}});
+    return status.ok();
+  };
+  node.add(worker<keys::KeysActor>("keys", node.keys_actor, setup));
+  return {};
+}
+
+}  // namespace shoal::node

@@ -1,0 +1,30 @@
+#pragma once
+// Node runs the table of services (services.cpp) in an environment. It is a complete shoald, a
+// witness, or the process of a simulated machine.
+
+#include <memory>
+
+#include "node/daemon/services/parts.hpp"
+
+namespace shoal::node {
+
+class Node {
+ public:
+  static Result<std::unique_ptr<Node>> start(const Options& options, Environment& environment);
+  // Without stop(), the other members see the same as after a crash.
+  ~Node();
+
+  Parts& parts() { return parts_; }
+  uint16_t api_port() const;  // a witness has none
+  void stop_pods();           // call this before stop() if the machine shuts down
+  // Transfers the API address and the leadership, finishes open requests and flushes the state.
+  // Blocks.
+  void stop();
+
+ private:
+  Node(const Options& options, Environment& environment) : parts_(options, environment) {}
+
+  Parts parts_;
+};
+
+}  // namespace shoal::node

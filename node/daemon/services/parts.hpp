@@ -1,0 +1,99 @@
+#pragma once
+// Parts contains everything that the services of a node have created. A service may use the parts
+// of the services above it in the table; closures may also use later ones, once the actors run. A
+// part stays null if its service does not run on this node.
+
+#include <atomic>
+#include <functional>
+#include <memory>
+#include <vector>
+
+#include "actors/api/server/api_tree.hpp"
+#include "actors/cluster/keys/keys_actor.hpp"
+#include "actors/runtime/services/io_loop.hpp"
+#include "node/api/api_listeners.hpp"
+#include "node/api/inspection/timeline.capnp.hpp"
+#include "node/base/sync/sync.hpp"
+#include "node/daemon/control_plane/control_plane.hpp"
+#include "node/daemon/hosting/streams/pod_streams.hpp"
+#include "node/daemon/services/environment.hpp"
+#include "storage/replica/write_journal.hpp"
+
+namespace shoal::http {
+class Forwarder;
+}
+namespace shoal::network {
+struct ApiAddress;
+}
+
+namespace shoal::node {
+
+class ClusterImages;
+class FaultInjector;
+class WorkerListener;
+
+struct Parts {
+  Parts(Options node_options, Environment& node_environment)
+      : options(std::move(node_options)), environment(node_environment) {}
+
+  // Appends actors to the node's supervision tree.
+  void add(ActorSpec actor) { tree.push_back(std::move(actor)); }
+  void add(std::vector<ActorSpec> actors);
+  std::function<objects::View()> view() const;
+  replica::CatchUp catch_up() const { return {raft, state->gate(), clock}; }
+  // Returns a function that runs a job after a delay, on the thread of the timers.
+  std::function<void(Duration, std::function<void()>)> later() const;
+  // Refuses to create objects while a disk is low on space.
+  replica::Proposer propose();
+  // For the writes of the node itself, which a worker sends to a replica.
+  NodeWriter writer() { return state->self().worker ? NodeWriter(writes_actor) : propose(); }
+  // Returns the node that is low on disk space, as disk_pressure::refusal takes it; empty: none.
+  std::string shortage() const;
+
+  Options options;  // constant once the role of the node is known, before any part uses them
+  Environment& environment;
+  const Clock& clock = environment.clock();
+  metrics::Registry metrics;
+  replica::WriteJournal writes{clock};
+  std::atomic<bool> stopping{false};
+  std::atomic<bool> runs_pods{false};
+
+  // These exist before their actors, so that any service can send messages to them.
+  Ref<replica::RaftActor::Mail> raft = make_ref<replica::RaftActor>();
+  replica::ProposerRef proposer = make_ref<replica::ProposerActor>(8192);
+  WritesRef writes_actor{std::make_shared<Mailbox>(16384)};
+  EventsRef pod_events = make_ref<EventsActor>();
+  Ref<keys::KeysActor::Mail> keys_actor = make_ref<keys::KeysActor>();
+  Ref<cluster::SamplerMail> sampler{std::make_shared<Mailbox>()};
+  Ref<aggregator::AvailabilityMail> api_services{std::make_shared<Mailbox>()};
+  Ref<TimelineMail> timeline{std::make_shared<Mailbox>(64)};
+  api::ApiActors api_actors = api::make_api_actors(environment.system_options().threads);
+
+  api::DisabledPlugins disabled_plugins;
+  std::unique_ptr<State> state;
+  std::unique_ptr<ClusterKeys> keys;
+  std::shared_ptr<const api::Tokens> tokens;
+  std::unique_ptr<NodeCertificates> certificates;
+  std::shared_ptr<IoLoop> webhook_loop;
+  webhook::Webhooks webhooks;
+  std::shared_ptr<FaultInjector> faults;
+  std::unique_ptr<cluster::Cluster> cluster;
+  std::unique_ptr<ControlPlane> control_plane;
+  std::shared_ptr<ClusterImages> images;
+  std::unique_ptr<Agents> agents;
+  std::unique_ptr<Syncs> syncs;
+  std::unique_ptr<Syncs> backups;
+  std::shared_ptr<network::ApiAddress> api_address;
+  std::shared_ptr<http::Proxy> proxy;
+  std::unique_ptr<PodStreams> streams;
+  std::shared_ptr<api::ApiSetup> api;  // services may add to it until the actors run
+  std::shared_ptr<http::Responder> responder;
+  std::vector<ActorSpec> tree;  // until the actors run
+  std::unique_ptr<System> system;
+  std::unique_ptr<ApiListeners> listeners;
+  // A worker has these instead of `listeners`.
+  std::shared_ptr<WorkerListener> kubelet_port;  // may be null
+  std::shared_ptr<http::Forwarder> api_relay;
+};
+
+}  // namespace shoal::node

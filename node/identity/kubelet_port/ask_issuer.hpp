@@ -1,0 +1,18 @@
+#pragma once
+// The handle with which a worker sends requests about credentials to its upstream.
+
+#include <functional>
+
+#include "node/identity/kubelet_port/credentials.capnp.hpp"
+
+namespace shoal::node {
+
+inline constexpr std::string_view credentials_target = "credentials";
+// A replica holds a GetCertificate for so long if nothing changes.
+inline constexpr Duration certificate_wait = std::chrono::seconds(30);
+inline constexpr size_t caller_checks_max = 16;  // under way for one worker
+
+// See Cluster::ask_upstream.
+using AskIssuer = std::function<void(const CredentialsMail& request, Duration deadline)>;
+
+}  // namespace shoal::node

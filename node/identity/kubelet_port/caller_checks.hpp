@@ -1,0 +1,36 @@
+#pragma once
+// CallerChecks asks a replica whether a caller may use the kubelet API of this worker.
+// It remembers permissions for a few seconds, and never refusals. Without a replica, it allows
+// nothing else. Thread safe; keep it in a shared_ptr.
+
+#include <map>
+#include <mutex>
+
+#include "actors/api/access/auth/caller.hpp"
+#include "node/identity/kubelet_port/ask_issuer.hpp"
+
+namespace shoal::node {
+
+inline constexpr Duration permission_life = std::chrono::seconds(10);
+inline constexpr size_t permissions_max = 256;
+
+class CallerChecks : public std::enable_shared_from_this<CallerChecks> {
+ public:
+  // The clock must outlive all requests.
+  CallerChecks(AskIssuer ask, const Clock& clock) : ask_(std::move(ask)), clock_(clock) {}
+
+  // An error is the answer for the caller.
+  void check(const api::Credentials& credentials, const std::string& method,
+             const std::string& path, const Reply<Done>& reply);
+
+ private:
+  void finish(const std::string& key, MonoTime asked, bool allowed);
+
+  const AskIssuer ask_;
+  const Clock& clock_;
+  std::mutex mutex_;                             // protects the members below
+  std::map<std::string, MonoTime> valid_until_;  // by the hash of the question
+  size_t open_ = 0;
+};
+
+}  // namespace shoal::node

@@ -1,0 +1,41 @@
+#pragma once
+// ChildOutput has the thread that reads the output of a child's processes and notices their ends.
+// The output goes through a named pipe, which keeps it while shoald restarts. Thread safe. Not for
+// other modules.
+
+#include <mutex>
+
+#include "actors/runtime/services/thread.hpp"
+#include "node/network/child/sockets.hpp"
+
+namespace shoal::node {
+
+class ChildOutput {
+ public:
+  // `spec` must outlive the result.
+  static Result<std::unique_ptr<ChildOutput>> open(const ChildSpec& spec, const std::string& path);
+  ChildOutput(const ChildSpec& spec, std::string path) : spec_(spec), path_(std::move(path)) {}
+  ~ChildOutput();
+
+  Fd open_pipe() const;
+  // Calls ChildSpec::on_exit when this process ends, unless the descriptor is closed before.
+  void watch(const Fd& pidfd);
+  // Returns the end of the text that was meant for the log since the last call.
+  std::string take_recent();
+
+ private:
+  void run();
+  void read_lines();
+  void log_line(std::string_view line);
+
+  const ChildSpec& spec_;
+  const std::string path_;
+  Fd pipe_, events_, stop_;
+  std::mutex mutex_;  // protects the next four
+  std::string unfinished_, recent_;
+  int64_t second_ = 0;
+  int logged_in_second_ = 0;
+  Thread thread_;
+};
+
+}  // namespace shoal::node

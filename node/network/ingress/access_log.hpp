@@ -1,0 +1,29 @@
+#pragma once
+// AccessLog takes the lines that HAProxy writes for requests, counts them in the metrics, and
+// appends them to a file. One thread at a time may use it.
+
+#include <string>
+#include <vector>
+
+#include "node/network/ingress/ingress_measures.hpp"
+
+namespace shoal::network {
+
+class AccessLog {
+ public:
+  // `path` is empty if there is no file. At `file_bytes_max`, the file replaces PATH.1.
+  AccessLog(std::string path, metrics::Registry& registry, int64_t file_bytes_max = 32 << 20);
+
+  // Removes the lines of requests, and the messages that HAProxy prints at every change. Blocks.
+  void take(std::vector<std::string_view>& lines);
+
+ private:
+  void count(std::string_view line);
+  void append(std::string_view text) const;
+
+  const std::string path_;
+  const int64_t file_bytes_max_;
+  const IngressMeasures measures_;
+};
+
+}  // namespace shoal::network

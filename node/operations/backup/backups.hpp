@@ -1,0 +1,42 @@
+#pragma once
+// Scheduled backups on a node (docs/how-to/backups.md). actors/cluster/backup/rules decides; the Sync here
+// starts the jobs, deletes old files, and publishes the node's report.
+
+#include "actors/api/server/extensions.hpp"
+#include "node/agent/resources/eviction/policy/policy.hpp"
+#include "node/base/sync/sync.hpp"
+#include "node/base/sync/writer.hpp"
+#include "node/operations/backup/job/recovery_key.hpp"
+#include "storage/disk_pressure/disk_pressure.hpp"
+
+namespace shoal::backup {
+
+// The references must outlive the Sync.
+struct BackupSetup {
+  node::WriterSetup writer;
+  std::string program;  // the path of shoal-backup
+  std::string data_dir;
+  std::string cluster;  // its id
+  std::function<DataKeys()> data_keys;
+  disk_pressure::DiskLimit soft_limit;
+  std::vector<agent::Thresholds> evictions;
+  std::function<bool()> has_leader;
+  metrics::Registry* metrics = nullptr;
+};
+
+// For nodes with a replica. Wake it when an object with one of these keys changes.
+inline constexpr std::string_view object_keys[] = {"/secrets/kube-system/shoal-backup",
+                                                   "/secrets/kube-system/shoal-recovery-key",
+                                                   "/configmaps/kube-system/shoal-backup-status"};
+node::SyncSpec backup_sync(BackupSetup setup);
+
+// Adds the metrics that are the same on all nodes. The references must outlive the registry's use.
+void measure_backups(metrics::Registry& metrics, const objects::LocalReplica& replica,
+                     const Clock& clock);
+
+// Serves recovery_key_path, and passes all other requests on to `others`.
+std::shared_ptr<api::Extensions> with_recovery_key(std::shared_ptr<api::Extensions> others,
+                                                   const objects::LocalReplica& replica,
+                                                   std::function<DataKeys()> data_keys);
+
+}  // namespace shoal::backup

@@ -1,0 +1,32 @@
+#pragma once
+// Reads the objects that control backups from a view. For this folder only.
+
+#include "actors/cluster/backup/rules/settings.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "storage/objects/read_check.hpp"
+#include "storage/objects/view.hpp"
+
+namespace shoal::backup {
+
+struct StoredObjects {
+  explicit StoredObjects(const objects::View& view)
+      : settings(view.get<core::Secret>(objects_namespace, settings_secret)),
+        key(view.get<core::Secret>(objects_namespace, key_secret)),
+        status(view.get<core::ConfigMap>(objects_namespace, status_config_map)) {}
+
+  Entries settings_entries() const { return settings ? settings->data : Entries(); }
+  Entries status_entries() const { return status ? status->data : Entries(); }
+
+  objects::Typed<core::Secret> settings, key;
+  objects::Typed<core::ConfigMap> status;
+};
+
+// Settings that cannot be read are not missing: the default retention would delete backups.
+inline Result<Settings> read_backup_settings(const objects::View& view) {
+  const objects::ReadCheck reads;
+  const auto secret = view.get<core::Secret>(objects_namespace, settings_secret);
+  SHOAL_TRY(reads.status());
+  return parse_settings(secret ? secret->data : Entries());
+}
+
+}  // namespace shoal::backup

@@ -1,0 +1,227 @@
+// The Sync `checkup`.
+
+#include "node/network/current_ranges.hpp"
+#include "node/network/kernel/kernel.hpp"
+#include "node/network/kernel/machine.hpp"
+#include "node/operations/doctor/firewall_sync.hpp"
+#include "node/operations/doctor/machine/surroundings.hpp"
+#include "node/operations/doctor/prober.hpp"
+#include "schema/base/log/logging.hpp"
+#include "schema/base/random.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "storage/objects/operation.hpp"
+
+namespace shoal::doctor {
+namespace {
+
+using cluster::probe_annotation;
+
+// So many runs follow each other quickly while the Node does not exist yet.
+constexpr int early_runs_max = 10;
+
+const core::NodeCondition* condition_in(const core::Node& node, std::string_view type) {
+  for (const auto& condition : node.status.conditions)
+    if (condition.type == type) return &condition;
+  return nullptr;
+}
+
+struct Neighbours {
+  static constexpr std::string_view sources[] = {cluster::members_prefix, "/nodes/",
+                                                 network::service_ranges_prefix};
+  static Neighbours derive(const objects::View& view) {
+    Neighbours all;
+    for (const auto& [name, member] : cluster::members_of(view.snapshot())) {
+      const auto ip = parse_ipv4(member.host);
+      const auto pods = parse_ipv4_range(member.pod_cidr);
+      if (!ip || !pods) continue;
+      all.ranges.push_back({*pods, true, *ip});
+      const auto node = view.get<core::Node>("", name);
+      const auto* ready = node ? condition_in(*node, "Ready") : nullptr;
+      const bool has_probe = ready && ready->status == "True" && !member.stalled && !member.dead &&
+                             node->metadata.annotations.get(probe_annotation);
+      // The path to a dead node is measured too, because its MTU may be the reason.
+      all.peers.push_back({name, *ip, has_probe ? network::probe_ip_in(*pods) : 0});
+    }
+    for (const auto& object : view.list<networking::ServiceCIDR>(""))
+      for (const auto& text : object->spec.cidrs)
+        if (const auto range = parse_ipv4_range(text)) all.ranges.push_back({*range, false});
+    return all;
+  }
+  std::vector<Prober::Peer> peers;
+  std::vector<ClusterRange> ranges;
+};
+
+// The network of another program may have connected pods before shoald took precedence.
+Findings check_pod_addresses(const objects::View& view, const network::LocalNode& node) {
+  for (const auto& pod : view.by_index<core::Pod>("node", node.name)) {
+    const auto ip = parse_ipv4(pod->status.podIP);
+    if (!ip || pod->status.phase != "Running" || *ip == node.ip ||
+        network::contains(node.pod_range, *ip))
+      continue;
+    return {{"cni", Finding::Level::error,
+             "The pod " + pod->metadata.namespace_ + "/" + pod->metadata.name +
+                 " has the address " + pod->status.podIP + ", which is not in the node's range " +
+                 node.pod_range.to_string(),
+             "remove the CNI file of the other program, and delete the pods with such addresses"}};
+  }
+  return {};
+}
+
+class CheckupSync final : public node::Sync {
+ public:
+  CheckupSync(DoctorSetup setup, std::shared_ptr<SharedFindings> closed)
+      : setup_(std::move(setup)), closed_(std::move(closed)) {}
+
+  Status run(const objects::View& view, bool) override {
+    SHOAL_ASSIGN(const auto cards, network::list_cards());
+    if (view.snapshot().count(cluster::members_prefix) == 0) return {};
+    const auto neighbours = view.derived<Neighbours>();
+    warn_of_unused_flag(view);
+    SHOAL_TRY(test_network(neighbours->peers, card_with(setup_.node.ip, cards).mtu));
+    SHOAL_ASSIGN(const auto networks, read_used_networks(cards, setup_.resolv_conf));
+    // The first error gives the reason, and ServingNodes looks for that of the Ingress.
+    Findings findings = setup_.of_ingress->get();
+    append(findings, check_ranges(neighbours->ranges, networks));
+    if (!setup_.cni_config_dir.empty()) {
+      append(findings, check_cni(setup_.cni_config_dir, setup_.node.pod_range.to_string(), true));
+      append(findings, check_pod_addresses(view, setup_.node));
+    }
+    // A closed firewall is only a problem if its owner has not admitted the traffic either.
+    const Findings failures = explain(prober_.failures(), setup_.node);
+    if (!failures.empty() || !prober_.has_probe()) append(findings, closed_->get());
+    append(findings, failures);
+    // The tests take time, and a write needs the current Node.
+    return publish(setup_.replica->view(), cards, condition_of(findings));
+  }
+
+  bool in_progress() const override { return run_again_; }
+
+ private:
+  void warn_of_unused_flag(const objects::View& view) {
+    const auto kept = cluster::cluster_cidr_of(view.snapshot());
+    const Ipv4Range range = kept.value_or(cluster::default_cluster_cidr);
+    if (setup_.cluster_cidr.value_or(range) != range && !std::exchange(warned_, true))
+      log_warning("cluster_cidr_kept", {{"flag", "--cluster-cidr"}, {"range", range.to_string()}});
+  }
+
+  Status test_network(std::vector<Prober::Peer> peers, uint32_t interface_mtu) {
+    const network::LocalNode& node = setup_.node;
+    std::erase_if(peers, [&](const auto& peer) { return peer.ip == node.ip; });
+    SHOAL_TRY(apply_path_rules());
+    if (!measured_) network::tune_kernel();  // some settings exist only once there are rules
+    // On a bridge, the address of the probe is the broadcast address.
+    SHOAL_ASSIGN(const auto routes, network::pod_routes(node.pod_range));
+    const Status probe = prober_.keep_probe(routes.bridge == 0);
+    if (std::exchange(probe_error_, probe.message()) != probe.message() && !probe.ok())
+      log_warning("probe_not_created", {{"reason", probe.message()}});
+    prober_.run_round(peers, interface_mtu);
+    measured_ = true;
+    setup_.paths->set(prober_.mtus());
+    for (const auto& [ip, mtu] : prober_.mtus())
+      if (std::exchange(logged_mtus_[ip], mtu) != mtu)
+        log_info("path_mtu_changed",
+                 {{"node", print_ipv4(ip)}, {"mtu", std::to_string(mtu ? mtu : interface_mtu)}});
+    return apply_path_rules();
+  }
+
+  // The rules of the previous process stay in place until this one has measured the paths.
+  Status apply_path_rules() {
+    if (!measured_ && has_rules(table_, network::Table::probe_chain)) return {};
+    table_.put("paths", path_rules(setup_.node, prober_.mtus()));
+    return apply_table(table_, true);
+  }
+
+  // Makes at most one write. The next run makes the other, or repeats it.
+  Status publish(const objects::View& view, const std::vector<network::Card>& cards,
+                 const ConditionText& text) {
+    const auto stored = view.get<core::Node>("", setup_.node.name);
+    // The agent's first writes must not conflict with these.
+    const bool is_registered = stored && condition_in(*stored, "Ready");
+    run_again_ = !is_registered && ++runs_without_node_ < early_runs_max;
+    if (!is_registered || *writing_) return {};
+    core::Node node = *stored;
+    if (set_annotations(node, cards)) return write(view, objects::update_of(std::move(node)));
+    const auto* before = condition_in(*stored, problem_condition);
+    const bool held = before && before->status == "True";
+    if (before && held == text.holds && before->message == text.message) return {};
+    if (!text.holds && prober_.is_undecided()) return {};
+    const auto now = api::Time::from_unix_ns(to_unix_ns(setup_.writer.clock->wall()));
+    auto& all = node.status.conditions;
+    // Some clients take the last condition for Ready.
+    auto& condition =
+        before ? all[size_t(before - stored->status.conditions.data())] : *all.emplace(all.begin());
+    if (!before || held != text.holds) condition.lastTransitionTime = now;
+    condition.lastHeartbeatTime = now;
+    condition.type = std::string(problem_condition);
+    condition.status = text.holds ? "True" : "False";
+    condition.reason = text.reason;
+    condition.message = text.message;
+    if ((held || text.holds) && std::exchange(reported_, text.message) != text.message)
+      report(view, *stored, text);
+    return write(view, objects::update_status_of(std::move(node)));
+  }
+
+  bool set_annotations(core::Node& node, const std::vector<network::Card>& cards) const {
+    constexpr size_t networks_max = 64;
+    auto attached = network::attached_networks(cards);
+    attached.resize(std::min(attached.size(), networks_max));
+    std::string networks;
+    for (const auto& range : attached)
+      networks += (networks.empty() ? "" : ",") + range.to_string();
+    auto& annotations = node.metadata.annotations;
+    const auto before = annotations;
+    annotations[network::networks_annotation] = networks;
+    annotations[probe_annotation] = print_ipv4(network::probe_ip_in(setup_.node.pod_range));
+    if (!prober_.has_probe()) annotations.erase(probe_annotation);
+    return !(annotations == before);
+  }
+
+  void report(const objects::View& view, const core::Node& node, const ConditionText& text) {
+    if (text.holds)
+      log_error("machine_problem", {{"problem", text.message}});
+    else
+      log_info("machine_problem_gone", {});
+    writer_.report(view, {"v1", "Node", "", node.metadata.name, node.metadata.uid},
+                   {text.holds, text.reason, text.message});
+  }
+
+  Status write(const objects::View& view, const objects::Operation& operation) {
+    const auto& [name, writer, clock] = setup_.writer;
+    SHOAL_ASSIGN(auto planned, writer.plan(name, view.snapshot().node_epoch(name), view, operation,
+                                           clock->wall(), Seed::from_kernel()));
+    run_again_ = planned.has_value();
+    if (!planned) return {};
+    *writing_ = true;
+    writer(std::move(*planned),
+           Reply<store::Outcome>([writing = writing_](const auto&) { *writing = false; }));
+    return {};
+  }
+
+  const DoctorSetup setup_;
+  const std::shared_ptr<SharedFindings> closed_;
+  node::Writer writer_{"network", setup_.writer};
+  Prober prober_{setup_.node, *setup_.writer.clock};
+  network::Table table_{"shoal-paths"};
+  network::PathMtus logged_mtus_;
+  std::string probe_error_, reported_;
+  // Without a leader, a write stays open for long.
+  const std::shared_ptr<std::atomic<bool>> writing_ = std::make_shared<std::atomic<bool>>(false);
+  int runs_without_node_ = 0;
+  bool measured_ = false, warned_ = false, run_again_ = false;
+};
+
+}  // namespace
+
+std::vector<node::SyncSpec> doctor_syncs(const DoctorSetup& setup) {
+  if (!setup.cni_config_dir.empty())
+    (void)check_cni(setup.cni_config_dir, setup.node.pod_range.to_string(), true);
+  const auto closed = std::make_shared<SharedFindings>();
+  return {firewall_sync(setup, closed),
+          {.name = "checkup",
+           .sources = {cluster::members_prefix},
+           .make = [=] { return std::make_unique<CheckupSync>(setup, closed); },
+           .leader_wait_max = leader_wait_max,
+           .poll_gap = 1s}};
+}
+
+}  // namespace shoal::doctor

@@ -1,0 +1,46 @@
+#pragma once
+// The parts of a node that deal with the rest of its machine; see docs/how-to/troubleshooting.md.
+// `firewall` lets the traffic of the cluster through the firewalls of other programs. `checkup`
+// tests the network with real packets, adapts to the MTU of paths, keeps the node's CNI file in the
+// first place, and writes the Node condition MachineProblem.
+
+#include <mutex>
+
+#include "node/network/network.hpp"
+#include "node/operations/doctor/rules/finding.hpp"
+
+namespace shoal::doctor {
+
+// The findings of another Sync, which `checkup` publishes. Thread safe.
+class SharedFindings {
+ public:
+  Findings get() const {
+    const std::lock_guard lock(mutex_);
+    return findings_;
+  }
+  void set(Findings findings) {
+    const std::lock_guard lock(mutex_);
+    findings_ = std::move(findings);
+  }
+
+ private:
+  mutable std::mutex mutex_;
+  Findings findings_;
+};
+
+struct DoctorSetup {
+  network::LocalNode node;
+  bool open_firewall = true;
+  std::optional<Ipv4Range> cluster_cidr;  // as the flag has it
+  std::string cni_config_dir;             // empty: pods are not connected by CNI
+  std::string resolv_conf;                // a path
+  std::shared_ptr<network::MeasuredPaths> paths;
+  const objects::LocalReplica* replica = nullptr;
+  node::WriterSetup writer;
+  std::shared_ptr<const SharedFindings> of_ingress;  // not null
+};
+
+// Call this before pods start, because it puts the node's CNI file in the first place.
+std::vector<node::SyncSpec> doctor_syncs(const DoctorSetup& setup);
+
+}  // namespace shoal::doctor

@@ -1,0 +1,31 @@
+#pragma once
+// Explains the results of tests with real packets. Pure.
+
+#include "node/network/rules/addresses.hpp"
+#include "node/operations/doctor/rules/finding.hpp"
+
+namespace shoal::doctor {
+
+// The connections of a node's probe that keep failing.
+struct ProbeFailures {
+  struct Peer {
+    std::string name;
+    bool behind_router = false;
+  };
+  bool name_server = false;
+  bool forwarding = false;  // to itself, through the node
+  std::vector<Peer> peers;  // to their probes
+};
+Findings explain(const ProbeFailures& failures, const network::LocalNode& node);
+
+// The result of testing the way to a machine that is or will be a node.
+struct PeerTest {
+  uint32_t ip = 0;
+  bool has_route = true, behind_router = false;
+  std::vector<uint16_t> blocked_ports = {};          // that nodes need
+  std::vector<uint16_t> blocked_ingress_ports = {};  // that only clients need
+  uint32_t mtu = 0;                                  // 0: not below that of the interface
+};
+Findings explain(const PeerTest& peer, bool vxlan);
+
+}  // namespace shoal::doctor

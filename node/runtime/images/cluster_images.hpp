@@ -1,0 +1,82 @@
+#pragma once
+// ClusterImages gives this node the images that the cluster stores (docs/internals/images.md). It
+// owns the node's blobs, gets missing ones from other nodes, and answers the container runtime.
+// Thread safe. Keep it in a shared_ptr.
+
+#include <atomic>
+#include <shared_mutex>
+
+#include "actors/cluster/rules/member.hpp"
+#include "node/runtime/image_source.hpp"
+#include "node/runtime/images/blob_store.hpp"
+#include "node/runtime/images/rules/copies.hpp"
+#include "node/runtime/images/worker_images.capnp.hpp"
+#include "storage/objects/view.hpp"
+
+namespace shoal::node {
+
+// The functions are thread safe and do not block.
+struct ImagesSetup {
+  NodeName node;
+  std::string folder;
+  std::function<uint64_t(uint64_t disk_bytes)> reserve;  // see BlobStore
+  std::function<objects::View()> view;
+  std::function<cluster::Members()> members;
+  // Reads from another node, which has a replica. The error is not_found if it lacks the blob.
+  std::function<void(const cluster::Member& source, const BlobRange&, Reply<BlobChunk>)> read;
+};
+
+inline constexpr Duration chunk_timeout = std::chrono::seconds(30);
+
+// Returns the blobs of an image; none if its namespace is gone.
+std::vector<StoredBlob> blobs_of(const objects::View& view, const images::PushedImage& image);
+
+class ClusterImages final : public runtime::ImageSource,
+                            public std::enable_shared_from_this<ClusterImages> {
+ public:
+  explicit ClusterImages(ImagesSetup setup);
+
+  std::optional<runtime::PushedImage> find_pushed(const std::string& namespace_,
+                                                  const oci::Name& name) override;
+  std::string namespace_uid(const std::string& namespace_) const override;
+  bool has_registries() const override;
+  std::optional<runtime::RegistryFiles> registry_files(const std::string& host) const override;
+
+  // Gets those of the image's `blobs` that this node lacks. Blocks. Returns timeout when `enough`
+  // returns true; a later call continues. Other errors say why no node has delivered a blob, or why
+  // it cannot be stored.
+  Status fetch(const images::PushedImage& image, const std::vector<StoredBlob>& blobs,
+               const std::function<bool()>& enough);
+
+  // Reads from this node's disk. Blocks.
+  Result<std::string> read_own(const BlobRange& range, size_t bytes_max);
+
+  // Blocking jobs can outlive the node. They use the setup only while they hold this lock, and only
+  // if closed() is false once they have it.
+  std::shared_lock<std::shared_mutex> in_use() { return std::shared_lock(users_); }
+  bool closed() const { return closed_; }
+  void close();  // interrupts those jobs, and waits for them
+
+  images::ImageNodes nodes(const objects::View& view) const;
+  const ImagesSetup& setup() const { return setup_; }
+  BlobStore& store() { return store_; }
+
+ private:
+  struct Transfer;
+  Result<Bytes> read_from(const NodeName& source, const BlobRange& range) const;
+  Status copy_from(const NodeName& source, const Transfer& transfer, const StoredBlob& stored);
+  Status fetch_blob(Transfer& transfer, const StoredBlob& stored);
+  Result<oci::Variant> own_variant(const images::PushedImage& image,
+                                   const std::vector<StoredBlob>& blobs,
+                                   const std::function<bool()>& enough);
+  bool drop_damaged(const images::PushedImage& image, const std::vector<StoredBlob>& blobs);
+  Status load(const images::PushedImage& image, const runtime::LoadRequest& request);
+
+  const ImagesSetup setup_;
+  BlobStore store_;
+  const std::string secret_;  // for oci::private_image(); exists only in this process
+  std::shared_mutex users_;
+  std::atomic<bool> closed_{false};
+};
+
+}  // namespace shoal::node

@@ -1,0 +1,35 @@
+// The rules for the volumes of a worker.
+
+#include "actors/controllers/persistent_volume/local_path.hpp"
+#include "node/workers/writes/rules/kind_rules.hpp"
+#include "schema/kinds/core/persistent_volume.hpp"
+
+namespace shoal::confine {
+
+// The node authorizer has found a pod of the node that uses the claim.
+Reason claim_rule(const Write& write) {
+  const auto& next = write.next<core::PersistentVolumeClaim>().status;
+  const auto& claim = write.old->as<core::PersistentVolumeClaim>();
+  const auto volume = write.by.view.get<core::PersistentVolume>("", claim.spec.volumeName);
+  auto expanded = claim.status;
+  if (volume) expanded.capacity = volume->spec.capacity;
+  expanded.allocatedResourceStatuses.erase("storage");
+  bool is_pending = false;
+  std::erase_if(expanded.conditions, [&](const auto& condition) {
+    is_pending |= condition.type == "FileSystemResizePending";
+    return condition.type == "FileSystemResizePending" || condition.type == "Resizing";
+  });
+  return is_pending && next == expanded ? "" : "can only finish the expansion of a claim";
+}
+
+Reason volume_rule(const Write& write) {
+  const auto& old = write.old->as<core::PersistentVolume>();
+  const objects::Plan plan = controllers::awaits_deletion(old) ? controllers::finish_deletion(old)
+                                                               : controllers::finish_creation(old);
+  const auto& expected = plan.units.at(0).operations.at(0).object.as<core::PersistentVolume>();
+  return write.next<core::PersistentVolume>() == expected
+             ? ""
+             : "can only report that it has created or deleted the folder of a volume";
+}
+
+}  // namespace shoal::confine

@@ -1,2 +1,0 @@
-# The folder of a controller: finds its program, starts it, and asks it what it is.
-shoal_module(controller_project LINKS base mail controller_protocol EXTERNAL fmt)

@@ -1,0 +1,388 @@
+#include "tools/machines/install/creation.hpp"
+
+#include <fmt/format.h>
+#include <netdb.h>
+
+#include <algorithm>
+#include <atomic>
+#include <map>
+
+#include "schema/base/json/lookup.hpp"
+#include "schema/base/text.hpp"
+#include "tools/machines/install/doctor_report.hpp"
+#include "tools/machines/install/hand_over.hpp"
+#include "tools/machines/install/package_source.hpp"
+#include "tools/machines/install/restoration.hpp"
+#include "tools/machines/install/rules/machine_checks.hpp"
+#include "tools/machines/install/user_kubeconfig.hpp"
+
+namespace shoal::install {
+namespace {
+
+constexpr size_t parallel_machines_max = 8;
+constexpr size_t doctor_peers_max = 8;
+constexpr Duration step_timeout = std::chrono::minutes(15);  // includes waiting for an earlier run
+constexpr Duration votes_patience = std::chrono::minutes(1);
+constexpr Duration status_patience = std::chrono::seconds(30);
+constexpr int exit_of_bad_usage = 2;
+constexpr std::string_view unchanged = "No machine was changed";
+constexpr std::string_view repeatable =
+    "Correct this and repeat the command; it keeps what is done";
+
+std::string shell_line(const std::vector<std::string>& words) {
+  std::string line;
+  for (const auto& word : words) line += remote::shell_quoted(word) + " ";
+  return line;
+}
+
+Status followed_by(const Status& status, std::string_view advice) {
+  if (status.ok() || status.code() == Code::bad_request) return status;
+  return {status.code(), fmt::format("{}\n{}", status.message(), advice)};
+}
+
+// Drops the progress that a command of shoal has printed before its error.
+std::string error_of(const remote::Finished& finished) {
+  constexpr std::string_view prefix = "shoal: ";
+  std::string text = "\n" + finished.complaint();
+  text = text.substr(0, text.find("\nshoal: usage: "));
+  const size_t last = text.rfind("\n" + std::string(prefix));
+  return text.substr(last == text.npos ? 1 : last + 1 + prefix.size());
+}
+
+// Asks the resolver of the workstation, because the machine could lie about its addresses.
+std::vector<uint32_t> resolved_addresses(const remote::Machine& machine) {
+  const auto host = machine.host();
+  addrinfo hints = {}, *found = nullptr;
+  hints.ai_family = AF_INET;
+  if (!host.ok() || getaddrinfo(host->c_str(), nullptr, &hints, &found) != 0) return {};
+  std::vector<uint32_t> addresses;
+  for (const addrinfo* each = found; each; each = each->ai_next)
+    addresses.push_back(ntohl(reinterpret_cast<sockaddr_in*>(each->ai_addr)->sin_addr.s_addr));
+  freeaddrinfo(found);
+  return addresses;
+}
+
+Result<std::vector<ListedMember>> list_members(remote::Machine& first) {
+  std::vector<ListedMember> members;
+  SHOAL_TRY(retry(status_patience, [&]() -> Status {
+    SHOAL_ASSIGN(const auto status, first.attempt("shoal status -o json"));
+    const json::Value tree = json::parse_or_null(status.out);
+    for (const auto& node : json::list_at(tree, "nodes")) {
+      std::string api = json::text_at(node, "api");
+      api.erase(0, api.rfind('/') + 1);
+      members.push_back({json::text_at(node, "name"),
+                         parse_ipv4(api.substr(0, api.find(':'))).value_or(0),
+                         json::text_at(node, "role") == "Worker"});
+    }
+    if (!members.empty()) return {};
+    return {Code::unavailable, "cannot list the members of the cluster: " + status.complaint()};
+  }));
+  return members;
+}
+
+class Creation {
+ public:
+  Creation(const CreateRequest& request, const Say& say)
+      : request_(request), say_(say), settings_(request.cluster_settings) {}
+
+  // Changes no machine.
+  Status prepare() {
+    SHOAL_TRY(check_kubeconfig(request_.kubeconfig));
+    if (!request_.package.empty()) {
+      SHOAL_ASSIGN(package_, remote::read_package(request_.package));
+    }
+    SHOAL_TRY(connect());
+    SHOAL_TRY(survey());
+    SHOAL_TRY(check_machines(surveys_, request_.add));
+    SHOAL_TRY(check_cluster_options());
+    if (restores()) SHOAL_TRY(check_restoration(*machines_.front(), surveys_, request_));
+    // A minimal system gets the program `ip` with the package.
+    if (std::ranges::none_of(surveys_, [](auto& each) { return each.addresses.empty(); }))
+      SHOAL_TRY(plan_network());
+    if (std::ranges::none_of(surveys_, [](auto& each) { return each.cluster.empty(); })) return {};
+    SHOAL_ASSIGN(package_, find_package(package_, *machines_.front(), surveys_.front()));
+    return check_package_fits(surveys_, package_->architecture,
+                              package_->size_bytes + package_->installed_bytes);
+  }
+
+  Status build() {
+    SHOAL_TRY(restores() ? restore() : in_parallel([&](size_t i) { return install(i); }));
+    if (addresses_.empty()) {
+      SHOAL_TRY(survey());
+      SHOAL_TRY(plan_network());
+    }
+    SHOAL_TRY(examine());
+    SHOAL_TRY(start_nodes());
+    SHOAL_TRY(wait_for_votes());
+    if (restores()) SHOAL_TRY(finish_restoration(*machines_.front()));
+    return hand_over(*machines_.front(), request_, say_, cluster_);
+  }
+
+  const CreatedCluster& cluster() const { return cluster_; }
+
+ private:
+  std::string about(size_t i, const std::string& text) const {
+    return request_.destinations[i] + ": " + text;
+  }
+  bool restores() const { return !request_.backup.empty(); }
+  bool is_new(size_t i) const { return surveys_[i].cluster.empty(); }
+  // A node that was restored from a backup is neither new nor configured.
+  bool is_configured(size_t i) const { return !is_new(i) && !surveys_[i].advertise.empty(); }
+
+  Status in_parallel(const std::function<Status(size_t)>& work) {
+    std::vector<std::string> problems(machines_.size());
+    std::atomic<size_t> next = 0;
+    std::vector<std::thread> threads;
+    while (threads.size() < std::min(machines_.size(), parallel_machines_max))
+      threads.emplace_back([&] {
+        for (size_t i = next++; i < machines_.size(); i = next++)
+          if (const Status status = work(i); !status.ok()) problems[i] = about(i, status.message());
+      });
+    for (auto& thread : threads) thread.join();
+    std::erase(problems, "");
+    return refusal_of(problems);
+  }
+
+  Status connect() {
+    std::vector<std::string> problems;
+    for (size_t i = 0; i < request_.destinations.size(); ++i) {
+      say_(about(i, "connecting"));
+      auto machine = remote::Machine::connect(request_.destinations[i], request_.ssh);
+      if (machine.status().code() == Code::bad_request) return machine.status();
+      if (machine.ok())
+        machines_.push_back(std::move(*machine));
+      else
+        problems.push_back(about(i, machine.status().message()));
+    }
+    return refusal_of(problems);
+  }
+
+  Status survey() {
+    say_("checking the machines");
+    surveys_.resize(machines_.size());
+    return in_parallel([&](size_t i) -> Status {
+      const auto script =
+          survey_script(i == 0 ? parse_ipv4(request_.api_host) : std::nullopt, true);
+      SHOAL_ASSIGN(const auto text, machines_[i]->run(script, {.timeout = step_timeout}));
+      surveys_[i] = parse_survey(text);
+      surveys_[i].destination = request_.destinations[i];
+      surveys_[i].ssh_address = parse_ipv4(machines_[i]->address()).value_or(0);
+      return {};
+    });
+  }
+
+  Status check_cluster_options() {
+    if (!is_configured(0) || request_.init_words.empty()) return {};
+    std::vector<std::string> init = {"shoal", "init", "--check-only"};
+    init.insert(init.end(), request_.init_words.begin(), request_.init_words.end());
+    return run_shoal(0, init, request_.init_input).status();
+  }
+
+  Status plan_network() {
+    const auto api_address = parse_ipv4(request_.api_host);
+    if (api_address && !request_.skip_checks) SHOAL_TRY(check_api_address(surveys_, *api_address));
+    SHOAL_ASSIGN(const auto chosen, choose_addresses(surveys_, {request_.network, api_address}));
+    for (const uint32_t address : chosen) addresses_.push_back(print_ipv4(address));
+    return {};
+  }
+
+  // Nodes keep their version: `shoal upgrade apply` changes it safely.
+  Status install(size_t i) {
+    // The first node may need the votes of the others to become ready.
+    if (is_configured(i)) return machines_[i]->run("systemctl start shoal").status();
+    if (!is_new(i) || surveys_[i].version == package_->version) return {};
+    say_(about(i, "installing shoal " + package_->version));
+    SHOAL_ASSIGN(const auto path, remote::upload_package(*machines_[i], *package_));
+    const Status installed = remote::install_package(*machines_[i], path);
+    (void)machines_[i]->run("rm -f " + path);
+    if (installed.ok() || installed.code() != Code::internal) return installed;
+    return followed_by(
+        installed, fmt::format("The package was built for Debian {}, and the machine has Debian "
+                               "{}. apt must be able to fetch its dependencies",
+                               package_->release, surveys_[i].release));
+  }
+
+  // No old log may remain when the new cluster starts, or a majority could continue the old one.
+  Status restore() {
+    SHOAL_ASSIGN(former_roles_, former_roles(*machines_.front(), surveys_));
+    say_("stopping the nodes; their old logs and states stay in DATA/before-restore-TIME");
+    SHOAL_TRY(in_parallel([&](size_t i) { return set_state_aside(*machines_[i]); }));
+    say_(about(0, "restoring " + request_.backup));
+    return restore_first_node(*machines_.front(), request_);
+  }
+
+  Result<DoctorReport> ask_doctor(size_t i) {
+    Settings settings = settings_;
+    settings.insert(settings.end(), request_.node_settings.begin(), request_.node_settings.end());
+    settings.push_back({"advertise", addresses_[i]});
+    auto peers = addresses_;
+    std::erase(peers, addresses_[i]);
+    peers.resize(std::min(peers.size(), doctor_peers_max));
+    SHOAL_ASSIGN(const auto finished, machines_[i]->attempt(doctor_script(settings, peers)));
+    return read_doctor_report(finished);
+  }
+
+  // Also chooses the settings of a new cluster.
+  Status examine() {
+    std::vector<DoctorReport> reports(machines_.size());
+    const auto ask = [&](size_t i) -> Status {
+      if (!is_new(i)) return {};
+      SHOAL_ASSIGN(reports[i], ask_doctor(i));
+      return {};
+    };
+    SHOAL_TRY(in_parallel(ask));
+    if (!is_configured(0) && value_of(settings_, "vxlan").empty() &&
+        std::ranges::any_of(reports, &DoctorReport::needs_vxlan)) {
+      say_("the machines share no network, so pods will use VXLAN");
+      settings_.push_back({"vxlan", "true"});
+      SHOAL_TRY(in_parallel(ask));
+    }
+    std::vector<std::string> errors;
+    std::vector<Ipv4Range> networks;
+    for (size_t i = 0; i < reports.size(); ++i) {
+      for (const auto& warning : reports[i].warnings) say_(about(i, "warning: " + warning));
+      for (const auto& error : reports[i].errors) errors.push_back(about(i, error));
+      networks.insert(networks.end(), reports[i].networks.begin(), reports[i].networks.end());
+    }
+    if (!request_.skip_checks)
+      SHOAL_TRY(followed_by(refusal_of(errors), "--skip-checks would ignore these problems"));
+    return is_new(0) ? add_free_ranges(networks, settings_) : Status();
+  }
+
+  Result<std::string> run_shoal(size_t i, const std::vector<std::string>& words,
+                                const std::string& input) {
+    const auto finished =
+        machines_[i]->attempt(shell_line(words), {.timeout = step_timeout, .input = input});
+    if (!finished.ok())
+      return Status(finished.status().code(), about(i, finished.status().message()));
+    if (finished->exit_code == 0) return finished->out;
+    const Status failed(Code::internal, about(i, error_of(*finished)));
+    if (finished->exit_code != exit_of_bad_usage || !is_configured(i)) return failed;
+    return followed_by(failed,
+                       "If the node has an older version, run `shoal upgrade apply` first. To get "
+                       "only a kubeconfig, name one node and no options");
+  }
+
+  // Runs `shoal init` or `shoal join`, and returns its JSON.
+  Result<json::Value> start_node(size_t i, std::vector<std::string> words, Settings settings,
+                                 const std::string& input) {
+    if (!is_configured(i)) {
+      settings.push_back({"advertise", addresses_[i]});
+      settings.insert(settings.end(), request_.node_settings.begin(), request_.node_settings.end());
+    }
+    for (const auto& setting : settings) words.push_back("--set=" + setting.to_string());
+    if (request_.skip_checks) words.push_back("--skip-checks");
+    words.insert(words.end(), {"--reached-as=" + request_.destinations[i], "-o", "json"});
+    SHOAL_ASSIGN(const auto printed, run_shoal(i, words, input));
+    cluster_.nodes.push_back({surveys_[i].name(), addresses_[i], request_.destinations[i]});
+    say_(about(i, fmt::format("the node {} is ready at {}", surveys_[i].name(), addresses_[i])));
+    return json::parse(printed);
+  }
+
+  Status start_nodes() {
+    if (is_new(0)) say_(about(0, "creating the cluster"));
+    std::vector<std::string> init = {"shoal", "init", "--token-ttl=1h"};
+    init.insert(init.end(), request_.init_words.begin(), request_.init_words.end());
+    SHOAL_ASSIGN(const auto founded, start_node(0, init, settings_, request_.init_input));
+    cluster_.id = json::text_at(founded, "cluster");
+    tokens_[TokenRole::node] = {json::text_at(founded, "tokenId"), json::text_at(founded, "token")};
+    const Status joined = join_nodes(founded);
+    for (const auto& [role, token] : tokens_)
+      (void)machines_.front()->run(shell_line({"shoal", "token", "revoke", token.id}));
+    return joined;
+  }
+
+  Result<std::vector<TokenRole>> choose_tokens() {
+    if (restores()) return former_roles_;
+    std::vector<TokenRole> roles(machines_.size(), TokenRole::none);
+    if (std::all_of(surveys_.begin() + 1, surveys_.end(),
+                    [](auto& each) { return !each.cluster.empty(); }))
+      return roles;
+    SHOAL_ASSIGN(const auto members, list_members(*machines_.front()));
+    // If the first node was down during the survey, its files have not named all members.
+    surveys_.front().members.clear();
+    for (const auto& member : members) surveys_.front().members.push_back(member.name);
+    if (!request_.add) SHOAL_TRY(check_intent(surveys_));
+    SHOAL_TRY(in_parallel([&](size_t i) -> Status {
+      if (i == 0) return {};
+      SHOAL_ASSIGN(roles[i], choose_token(surveys_[i], i >= machines_.size() - request_.workers,
+                                          members, resolved_addresses(*machines_[i])));
+      return {};
+    }));
+    return roles;
+  }
+
+  Result<std::string> token_for(TokenRole role) {
+    if (!tokens_.contains(role)) {
+      SHOAL_ASSIGN(const auto printed, machines_.front()->run(fmt::format(
+                                           "shoal token create --role {} --ttl 1h -o json",
+                                           role == TokenRole::witness ? "witness" : "worker")));
+      SHOAL_ASSIGN(const auto made, json::parse(printed));
+      tokens_[role] = {json::text_at(made, "id"), json::text_at(made, "token")};
+    }
+    return tokens_[role].text;
+  }
+
+  Status join_nodes(const json::Value& founded) {
+    Settings shared;
+    for (const auto& text : json::list_at(founded, "settings")) {
+      SHOAL_ASSIGN(shared.emplace_back(), parse_setting(text.text_or_empty()));
+    }
+    SHOAL_ASSIGN(const auto roles, choose_tokens());
+    for (size_t i = 1; i < machines_.size(); ++i) {
+      std::vector<std::string> join = {"shoal", "join", json::text_at(founded, "join")};
+      std::string token;
+      if (roles[i] != TokenRole::none) {
+        say_(about(i, "joining"));
+        join.push_back("--token-file=-");
+        SHOAL_ASSIGN(token, token_for(roles[i]));
+      }
+      SHOAL_ASSIGN(const auto joined, start_node(i, join, is_new(i) ? shared : Settings(), token));
+      cluster_.nodes.back().worker = json::at(joined, "worker") == json::Value(true);
+      cluster_.nodes.back().witness = json::at(joined, "witness") == json::Value(true);
+    }
+    return {};
+  }
+
+  // Until then, the loss of the first machine would stop the cluster.
+  Status wait_for_votes() {
+    const auto has_replica = [](const CreatedNode& node) { return !node.worker && !node.witness; };
+    if (std::ranges::count_if(cluster_.nodes, has_replica) < 3) return {};
+    return retry(votes_patience, [&]() -> Status {
+      SHOAL_ASSIGN(const auto status, machines_.front()->attempt("shoal status -o json"));
+      const json::Value tree = json::parse_or_null(status.out);
+      size_t voters = 0;
+      for (const auto& node : json::list_at(tree, "nodes"))
+        voters += json::text_at(node, "role") == "Leader" || json::text_at(node, "role") == "Voter";
+      if (voters >= 3) return {};
+      return {Code::unavailable,
+              fmt::format("only {} nodes have a vote; `shoal raft status` shows why", voters)};
+    });
+  }
+
+  const CreateRequest& request_;
+  const Say& say_;
+  Settings settings_;  // for `shoal init`
+  std::optional<remote::Package> package_;
+  // These have an element for each destination.
+  std::vector<std::unique_ptr<remote::Machine>> machines_;
+  std::vector<Survey> surveys_;
+  std::vector<std::string> addresses_;
+  std::vector<TokenRole> former_roles_;  // only if restores()
+  struct Token {
+    std::string id, text;
+  };
+  std::map<TokenRole, Token> tokens_;  // revoked at the end
+  CreatedCluster cluster_;
+};
+
+}  // namespace
+
+Result<CreatedCluster> create_cluster(const CreateRequest& request, const Say& say) {
+  Creation creation(request, say);
+  SHOAL_TRY(followed_by(creation.prepare(), unchanged));
+  SHOAL_TRY(followed_by(creation.build(), repeatable));
+  return creation.cluster();
+}
+
+}  // namespace shoal::install

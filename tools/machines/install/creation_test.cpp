@@ -1,0 +1,215 @@
+#include "tools/machines/install/creation.hpp"
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <fstream>
+#include <regex>
+
+#include "actors/cluster/rules/member.hpp"
+#include "schema/base/files.hpp"
+#include "schema/base/text.hpp"
+#include "tools/machines/install/rules/survey.hpp"
+
+namespace shoal::install {
+namespace {
+
+// Plays all machines, and notes in the file `steps` which token each one gets.
+constexpr std::string_view fake_ssh = R"sh(#!/bin/sh
+cd "${0%/*}"
+for word; do host=$last; last=$word; done
+case $last in
+  *'exec cat'*) echo shoal-output: 0; exec cat > /dev/null ;;
+  *os-release*) cat $host ;;
+  *'shoal doctor'*) echo '{"findings":[]}' ;;
+  *--check-only*) ! grep shoal: refusal >&2 ;;
+  *'shoal init'*) echo '{"join":"10.0.0.97:7443","token":"node","tokenId":"1"}' ;;
+  *'shoal status'*) cat status ;;
+  *'token create --role worker'*) echo '{"token":"worker","id":"2"}' ;;
+  *'token create --role witness'*) echo '{"token":"witness","id":"3"}' ;;
+  *'backup restore'*'PWD/restore-trial'*) ! grep shoal: refusal >&2 ;;
+  *'backup restore'*) printf 'restore ' >> steps ;;
+  *'cp identity/members'*) base64 -w 0 members ;;
+  *before-restore*) printf 'stop ' >> steps ;;
+  *'token revoke'*) printf 'revoke ' >> steps ;;
+  *'shoal join'*) printf '%s ' "$host=$(cat)" >> steps; echo '{"worker":true}' ;;
+  *'shoal kubeconfig'*) printf done >> steps; exit 1 ;;
+  ?) printf 'hostname 10.0.0.%d\n' "'$last" ;;
+esac
+)sh";
+
+// The machine a has the address 10.0.0.97, and so on.
+struct CreationTest : ::testing::Test {
+  void SetUp() override {
+    ASSERT_TRUE(mkdtemp(folder.data()));
+    write("ssh", fake_ssh);
+    write("files/DEBIAN/control",
+          "Package: shoal\nVersion: 1\nArchitecture: all\nMaintainer: m\nDescription: d\n");
+    const auto built = remote::output_of(
+        {"sh", "-ec", "cd $0; chmod -R 755 ssh files; dpkg-deb -Znone -b files shoal.deb", folder});
+    ASSERT_TRUE(built.ok()) << built.status().message();
+    setenv("PATH", (folder + ":" + path).c_str(), 1);
+    request.package = folder + "/shoal.deb";
+    request.kubeconfig = folder + "/kubeconfig";
+    for (const char name : std::string("abcde")) set_machine(name, "");
+  }
+  void TearDown() override {
+    setenv("PATH", path.c_str(), 1);
+    std::filesystem::remove_all(folder);
+  }
+
+  void write(const std::string& name, std::string_view text) {
+    const std::filesystem::path file = folder + "/" + name;
+    std::filesystem::create_directories(file.parent_path());
+    std::ofstream(file) << text;
+  }
+  void set_machine(char name, const std::string& facts) {
+    write({name}, fmt::format("{}\nhost={}\naddress=10.0.0.{}/24\ndistribution=debian\nrelease=12\n"
+                              "architecture=all\nsystemd=yes\nfree-data=9000000\ninstalled=1\n",
+                              facts, name, int(name)));
+  }
+  // Runs the real script on the files of the folder, as if shoald were down.
+  void survey_files_of_a() {
+    write("shoal", "#!/bin/false\n");
+    std::filesystem::permissions(folder + "/shoal", std::filesystem::perms::owner_all);
+    const std::string script = std::regex_replace(
+        survey_script(std::nullopt, false), std::regex("/(etc|var/lib)/shoal"), folder + "$&");
+    set_machine('a', "");
+    write("a", read_file(folder + "/a") + *remote::output_of({"sh", "-c", script}));
+  }
+  // Each word is the name of a member, followed by its role.
+  void set_cluster(std::string_view words) {
+    std::string nodes;
+    for (const auto word : split_at(words, ' ')) {
+      set_machine(word[0], fmt::format("cluster=1\nadvertise=10.0.0.{}", int(word[0])));
+      nodes += fmt::format(R"(,{{"name":"{}","api":"https://10.0.0.{}:6443","role":"{}"}})",
+                           word[0], int(word[0]), word.substr(1));
+    }
+    write("status", R"({"nodes":[)" + nodes.substr(1) + "]}");
+  }
+  std::string create(std::string_view names, size_t workers = 0) {
+    write("steps", "");
+    request.destinations.clear();
+    for (const char name : names) request.destinations.push_back({name});
+    request.workers = workers;
+    error = create_cluster(request, [](const std::string&) {}).status().message();
+    return read_file(folder + "/steps");
+  }
+  bool error_has(std::string_view text) const { return error.find(text) != error.npos; }
+
+  const std::string path = getenv("PATH");
+  std::string folder = ::testing::TempDir() + "creation-XXXXXX";
+  CreateRequest request;
+  std::string error;
+};
+
+TEST_F(CreationTest, only_new_machines_get_a_token) {
+  set_cluster("aLeader");
+  set_machine('a', "");
+  EXPECT_EQ(create("abc", 1), "b=node c=worker revoke revoke done") << error;
+  set_cluster("aLeader bVoter cWorker");
+  EXPECT_EQ(create("abc"), "b= c= revoke done") << error;
+  EXPECT_EQ(create("abcde", 1), "b= c= d=node e=worker revoke revoke done") << error;
+}
+
+TEST_F(CreationTest, a_worker_that_denies_its_membership_gets_no_token_for_nodes) {
+  request.add = true;
+  set_cluster("aLeader cWorker");
+  for (const char* lie : {"key=yes", "name=other"}) {
+    set_machine('c', lie);
+    EXPECT_EQ(create("abc"), "revoke ") << lie;
+    EXPECT_TRUE(error_has("shoal node remove c")) << error;
+  }
+  set_cluster("aLeader cVoter");  // each node reports its own role
+  set_machine('c', "key=yes");
+  EXPECT_EQ(create("ac"), "c=worker revoke revoke done") << error;
+}
+
+TEST_F(CreationTest, an_interrupted_join_is_repeated) {
+  set_cluster("aLeader bUnknown cWorker");
+  set_machine('b', "key=yes");
+  set_machine('c', "key=yes");
+  EXPECT_EQ(create("abc", 1), "b=worker c=worker revoke revoke done") << error;
+}
+
+TEST_F(CreationTest, after_a_restore_the_first_machine_decides_who_gets_keys) {
+  set_cluster("aLeader bVoter cWorker dWitness");
+  set_machine('a', "cluster=1\nadvertise=10.0.0.97\nmember=b\nmember=c\nmember=d");
+  cluster::Members members;
+  for (const std::string name : {"a", "b", "d"})
+    members[name] = {.name = name, .id = MemberId{1}, .pin = std::string(cluster::pin_bytes, 'p')};
+  members["d"].witness = true;
+  write("members", cluster::encode(members).view());
+  request.backup = "yesterday";
+  EXPECT_EQ(create("abcd"),
+            "stop stop stop stop restore b=node c=worker d=witness revoke revoke revoke done")
+      << error;
+
+  EXPECT_EQ(create("abd"), "");
+  EXPECT_TRUE(error_has("the node c is not named")) << error;
+  EXPECT_EQ(create("abcde"), "");
+  EXPECT_TRUE(error_has("e: it is no node")) << error;
+  write("refusal", "shoal: the file is damaged");
+  EXPECT_EQ(create("abcd"), "");
+  EXPECT_TRUE(error_has("damaged") && error_has("No machine was changed")) << error;
+}
+
+TEST_F(CreationTest, add_founds_no_cluster) {
+  set_cluster("aLeader");
+  set_machine('a', "");
+  request.add = true;
+  EXPECT_EQ(create("ab"), "");
+  EXPECT_TRUE(error_has("a: it is no node")) << error;
+}
+
+TEST_F(CreationTest, a_node_without_its_data_founds_no_cluster) {
+  for (const std::string trace : {"var/lib/shoal-setup/member", "var/lib/shoal-cluster"}) {
+    write(trace, "");
+    survey_files_of_a();
+    EXPECT_EQ(create("a"), "");
+    EXPECT_TRUE(error_has("mount it") && error_has(trace)) << error;
+    std::filesystem::remove(folder + "/" + trace);
+  }
+  write("var/lib/shoal-setup/complete", "");  // an interrupted `shoal init` leaves this
+  survey_files_of_a();
+  EXPECT_EQ(create("a"), "revoke done") << error;
+}
+
+TEST_F(CreationTest, a_node_that_is_down_gets_new_machines_only_if_all_members_are_named) {
+  set_cluster("aLeader");
+  write("var/lib/shoal/VERSION", "");
+  write("var/lib/shoal/identity/cluster", "1");
+  survey_files_of_a();  // it has just founded or restored its cluster
+  EXPECT_EQ(create("ab"), "b=node revoke done") << error;
+
+  set_cluster("aLeader cVoter");
+  cluster::Members members;
+  for (const std::string name : {"a", "c"})
+    members[name] = {.name = name, .id = MemberId{1}, .pin = std::string(cluster::pin_bytes, 'p')};
+  write("var/lib/shoal/identity/members", cluster::encode(members).view());
+  survey_files_of_a();
+  EXPECT_EQ(create("ab"), "");
+  EXPECT_TRUE(error_has("also has the node c") && error_has("No machine was changed")) << error;
+  EXPECT_EQ(create("abc"), "b=node c= revoke done") << error;
+}
+
+TEST_F(CreationTest, members_that_the_survey_has_missed_also_need_add) {
+  set_cluster("aLeader cWorker");
+  EXPECT_EQ(create("ab"), "revoke ");
+  EXPECT_TRUE(error_has("also has the node c")) << error;
+  request.add = true;
+  EXPECT_EQ(create("ab"), "b=node revoke done") << error;
+}
+
+TEST_F(CreationTest, other_settings_of_the_cluster_are_refused_before_any_change) {
+  set_cluster("aLeader");
+  request.init_words = {"--api-address=other.example.com"};
+  EXPECT_EQ(create("ab"), "b=node revoke done") << error;
+  write("refusal", "shoal: another address");
+  EXPECT_EQ(create("ab"), "");
+  EXPECT_EQ(error, "a: another address\nNo machine was changed");
+}
+
+}  // namespace
+}  // namespace shoal::install

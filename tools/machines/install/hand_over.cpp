@@ -1,0 +1,96 @@
+#include "tools/machines/install/hand_over.hpp"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+
+#include "schema/base/files.hpp"
+#include "schema/base/sha256.hpp"
+#include "tools/machines/install/user_kubeconfig.hpp"
+#include "tools/machines/local/api.hpp"
+#include "tools/machines/local/kubeconfig.hpp"
+#include "tools/machines/local/record.hpp"
+
+namespace shoal::install {
+namespace {
+
+constexpr Duration api_address_patience = std::chrono::seconds(15);
+constexpr int exit_key_of_user = 3;  // of `shoal backup key`
+
+Status try_api(const std::string& kubeconfig) {
+  const auto answer = local::call_api(
+      {.kubeconfig = kubeconfig, .context = "", .target = "/readyz", .timeout_ms = 3000});
+  if (answer.ok() && answer->status == 200) return {};
+  return {Code::unavailable, answer.ok() ? local::failure_of(*answer) : answer.status().message()};
+}
+
+// Behind NAT, the workstation reaches a node only at the address that ssh uses.
+Result<std::string> working_kubeconfig(remote::Machine& first, const CreateRequest& request,
+                                       const Say& say) {
+  SHOAL_ASSIGN(const auto usual, first.run("shoal kubeconfig"));
+  const Status tried = retry(request.api_host.empty() ? Duration() : api_address_patience,
+                             [&] { return try_api(usual); });
+  if (tried.ok()) return usual;
+  if (const auto host = first.host(); host.ok() && request.api_host.empty()) {
+    const auto other = first.run("shoal kubeconfig --server " + remote::shell_quoted(*host));
+    if (other.ok() && try_api(*other).ok()) return other;
+  }
+  SHOAL_ASSIGN(const auto access, local::access_of(usual, ""));
+  say(
+      fmt::format("warning: the cluster runs, but this machine cannot reach its API at {}:{} ({}). "
+                  "Check the DNS name, the routes and the firewalls on the way",
+                  access.host, access.port, tried.message()));
+  return usual;
+}
+
+// `shoal join` does this for other nodes, but has no credentials on a worker.
+void note_destination(const std::string& kubeconfig, const CreatedNode& worker, const Say& say) {
+  const auto answer = local::call_api(
+      {.kubeconfig = kubeconfig,
+       .context = "",
+       .method = "PATCH",
+       .target = "/api/v1/nodes/" + worker.name,
+       .merge_patch = fmt::format(R"({{"metadata":{{"annotations":{{"shoal.dev/ssh":{}}}}}}})",
+                                  local::json_quoted(worker.destination))});
+  if (answer.ok() && answer->status == 200) return;
+  say(
+      fmt::format("warning: the cluster has not recorded how to log in to {}; name {} for `shoal "
+                  "upgrade apply`",
+                  worker.name, worker.destination));
+}
+
+Status save_recovery_key(remote::Machine& first, const std::string& kubeconfig,
+                         CreatedCluster& cluster) {
+  SHOAL_ASSIGN(const auto key, first.attempt("shoal backup key"));
+  if (key.exit_code == exit_key_of_user) return {};
+  if (key.exit_code != 0)
+    return {Code::internal, "cannot get the recovery key: " + key.complaint()};
+  const std::string path =
+      std::filesystem::path(kubeconfig).replace_filename(cluster.context + ".recovery-key");
+  // Older backups may still need an earlier key.
+  if (const auto earlier = read_file(path); !earlier.empty() && earlier != key.out)
+    SHOAL_TRY(local::write_private_file(path + "." + sha256_hex(earlier).substr(0, 8), earlier));
+  SHOAL_TRY(local::write_private_file(path, key.out));
+  cluster.recovery_key_file = path;
+  return {};
+}
+
+}  // namespace
+
+Status hand_over(remote::Machine& first, const CreateRequest& request, const Say& say,
+                 CreatedCluster& cluster) {
+  cluster.context = fmt::format("{}{:.8}", context_prefix, cluster.id);
+  SHOAL_ASSIGN(const auto issued, working_kubeconfig(first, request, say));
+  SHOAL_ASSIGN(const auto access, local::access_of(issued, ""));
+  cluster.server = fmt::format("https://{}:{}", access.host, access.port);
+  SHOAL_TRY(add_to_kubeconfig(request.kubeconfig, issued, cluster.context));
+  SHOAL_TRY(save_recovery_key(first, request.kubeconfig, cluster));
+  for (const auto& node : cluster.nodes)
+    if (node.worker) note_destination(issued, node, say);
+  say("making a backup");
+  if (const auto made = first.run("shoal backup now"); !made.ok())
+    say("warning: " + made.status().message());
+  return {};
+}
+
+}  // namespace shoal::install

@@ -1,0 +1,59 @@
+#pragma once
+// Decides whether machines can form a cluster, and at which addresses. Each error has one line for
+// each problem, which names the machine and says what to do. Pure.
+
+#include <span>
+
+#include "schema/base/result.hpp"
+#include "tools/machines/install/rules/settings.hpp"
+#include "tools/machines/install/rules/survey.hpp"
+
+namespace shoal::install {
+
+using Surveys = std::span<const Survey>;  // the first machine has the cluster, or will found it
+
+// Returns an error with these lines, or ok if there are none.
+Status refusal_of(const std::vector<std::string>& problems);
+
+// Checks the systems, the names and the clusters. With `add`, the first machine must be a node, and
+// its cluster may have other members than these.
+Status check_machines(Surveys machines, bool add);
+// The part of that which concerns a machine with the package, for `shoal init` and `shoal join`.
+Status check_own_machine(const Survey& machine);
+// Another part, for `shoal init`: a node whose data is missing must not found a second cluster.
+Status check_founder(const Survey& machine);
+// The part that `add` omits: a mistake in the first name must not add machines to another cluster.
+Status check_intent(Surveys machines);
+
+// Compares the data of a ConfigMap in kube-system. Unless it is empty, it must have these values.
+Status check_config_map(const std::string& name, const Settings& present, const Settings& wanted);
+
+// A node as `shoal status` of the first machine shows it.
+struct ListedMember {
+  std::string name;
+  uint32_t address = 0;
+  bool says_worker = false;  // each node reports its own role, so false proves nothing
+};
+enum class TokenRole { none, worker, witness, node };
+// Chooses the join token of a machine. A token for nodes opens all keys, so no member gets one,
+// whatever its survey says. `resolved` are the addresses of the name that ssh has connected to.
+Result<TokenRole> choose_token(const Survey& machine, bool as_worker,
+                               std::span<const ListedMember> members,
+                               std::span<const uint32_t> resolved);
+
+// Checks the machines that are no nodes yet. `bytes` are those of the file and of its contents.
+Status check_package_fits(Surveys machines, const std::string& architecture, uint64_t bytes);
+
+struct NetworkWishes {
+  std::optional<Ipv4Range> network = {};  // that the nodes must use
+  std::optional<uint32_t> api_address = {};
+};
+// Returns the address of each machine's node. Nodes keep the address that they have. The others get
+// one of `network`, or else of the subnet of the API address, of the first node, of ssh, or of any
+// subnet that all machines share. Machines without a shared subnet use the address of ssh.
+Result<std::vector<uint32_t>> choose_addresses(Surveys machines, const NetworkWishes& wishes);
+
+// The API address must be free, and in a subnet of every machine.
+Status check_api_address(Surveys machines, uint32_t address);
+
+}  // namespace shoal::install

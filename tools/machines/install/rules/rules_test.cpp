@@ -1,0 +1,109 @@
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+
+#include "schema/base/golden/golden.hpp"
+#include "schema/base/text.hpp"
+#include "tools/machines/install/rules/containerd_config.hpp"
+#include "tools/machines/install/rules/machine_checks.hpp"
+#include "tools/machines/install/rules/settings.hpp"
+
+namespace shoal::install {
+namespace {
+
+constexpr std::string_view good_machine =
+    "distribution=debian\nrelease=12\narchitecture=amd64\nsystemd=yes\nfree-data=9000000\n"
+    "free-program=9000000\n";
+
+// A line is the name of a machine, and the facts in which it differs from a good one.
+std::vector<Survey> machines_of(const golden::Block& block) {
+  std::vector<Survey> machines;
+  for (size_t i = 1; i < block.lines.size(); ++i) {
+    std::string facts = block.lines[i];
+    const std::string name = facts.substr(0, facts.find(' '));
+    std::ranges::replace(facts, ' ', '\n');
+    machines.push_back(parse_survey(fmt::format("{}\n{}host={}\n", facts, good_machine, name)));
+    machines.back().destination = "root@" + name;
+    machines.back().ssh_address = parse_ipv4(value_of(settings_in(facts), "ssh")).value_or(0);
+  }
+  return machines;
+}
+
+std::string text_of(const Status& status) {
+  return (status.ok() ? "ok" : status.message()) + "\n";
+}
+
+std::string addresses_of(const golden::Block& block, const std::string& wish) {
+  const NetworkWishes wishes{wish.find('/') == wish.npos ? std::nullopt : parse_ipv4_range(wish),
+                             parse_ipv4(wish)};
+  const auto chosen = choose_addresses(machines_of(block), wishes);
+  if (!chosen.ok()) return text_of(chosen.status());
+  std::string text;
+  for (const uint32_t address : *chosen) text += print_ipv4(address) + "\n";
+  return text;
+}
+
+struct Story {
+  std::string run(const golden::Block& block) {
+    const auto words = split_at(block.command(), ' ');
+    const std::string argument(words.size() > 1 ? words[1] : "");
+    if (words[0] == "check") return text_of(check_machines(machines_of(block), argument == "add"));
+    if (words[0] == "package")
+      return text_of(check_package_fits(machines_of(block), argument, 100 << 20));
+    if (words[0] == "api")
+      return text_of(check_api_address(machines_of(block), *parse_ipv4(argument)));
+    if (words[0] == "addresses") return addresses_of(block, argument);
+    const ContainerdNeeds needs{argument == "restricted", "/usr/lib/cni"};
+    const std::string adapted = adapt_containerd_config(block.body(), needs);
+    EXPECT_EQ(adapt_containerd_config(adapted, needs), adapted);
+    return adapted == block.body() ? "unchanged\n" : adapted;
+  }
+};
+
+TEST(InstallRules, Stories) {
+  EXPECT_EQ(golden::check_stories<Story>("testdata"), "");
+}
+
+TEST(Settings, EditsKeepCommentsAndOtherLines) {
+  const std::string file = "# init = true\ninit = true\n\nzone=a # west\ntls-san = x\ntls-san = y";
+  EXPECT_EQ(without_entry_settings(file),
+            "# init = true\n\nzone=a # west\ntls-san = x\ntls-san = y\n");
+  EXPECT_EQ(with_settings(file, {{"tls-san", "z"}, {"vxlan", "true"}, {"vxlan", "true"}}),
+            "# init = true\ninit = true\n\nzone=a # west\ntls-san = z\nvxlan = true\n");
+  EXPECT_EQ(shared_settings(settings_in(file)), (Settings{{"tls-san", "x"}, {"tls-san", "y"}}));
+}
+
+TEST(Settings, AFlagCannotAddOtherLines) {
+  EXPECT_EQ(*parse_setting("node-labels=a=b"), (Setting{"node-labels", "a=b"}));
+  for (const char* text : {"zone", "=a", "zone=a\ninit=true", "zone=a#b", "init=true", "--zone=a"})
+    EXPECT_FALSE(parse_setting(text).ok()) << text;
+}
+
+TEST(Settings, ANodeRefusesOtherValues) {
+  const Settings present = {{"zone", "a"}};
+  EXPECT_TRUE(check_unchanged(present, present).ok());
+  EXPECT_FALSE(check_unchanged(present, {{"zone", "b"}}).ok());
+  EXPECT_FALSE(check_unchanged(present, {{"vxlan", "true"}}).ok());
+}
+
+TEST(Settings, AClusterRefusesOtherValues) {
+  const auto accepts = [](const Settings& present, const Settings& wanted) {
+    return check_config_map("shoal-api", present, wanted).ok();
+  };
+  const Settings present = {{"address", "10.0.0.1\n"}, {"names", "a.example, B.example"}};
+  EXPECT_TRUE(accepts({}, present));
+  EXPECT_TRUE(accepts(present, {{"address", "10.0.0.1"}}));
+  EXPECT_TRUE(accepts(present, {{"names", "b.example"}}));
+  EXPECT_FALSE(accepts(present, {{"address", "10.0.0.2"}}));
+  EXPECT_FALSE(accepts(present, {{"names", "example"}}));
+  EXPECT_FALSE(accepts({present[1]}, {present[0]}));
+}
+
+TEST(ContainerdConfig, FindsTheSystemdDriver) {
+  EXPECT_TRUE(uses_systemd_cgroups("[x]\n  SystemdCgroup = true\n"));
+  EXPECT_FALSE(uses_systemd_cgroups("SystemdCgroup = false\n# SystemdCgroup = true\n"));
+}
+
+}  // namespace
+}  // namespace shoal::install

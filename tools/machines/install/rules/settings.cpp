@@ -1,0 +1,109 @@
+#include "tools/machines/install/rules/settings.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+
+#include "schema/base/text.hpp"
+
+namespace shoal::install {
+namespace {
+
+constexpr std::string_view entry_names[] = {"init", "join", "token-file"};
+constexpr std::string_view shared_names[] = {"cluster-cidr",
+                                             "cluster-dns",
+                                             "disable-admission-plugins",
+                                             "early-replacement-seconds",
+                                             "enable-admission-plugins",
+                                             "event-ttl-seconds",
+                                             "history-seconds",
+                                             "lease-bound-statefulsets",
+                                             "service-cluster-ip-range",
+                                             "tls-san",
+                                             "vxlan"};
+
+std::optional<Setting> setting_in(std::string_view line) {
+  line = line.substr(0, line.find('#'));
+  const size_t equals = line.find('=');
+  if (equals == line.npos) return std::nullopt;
+  return Setting{std::string(trim(line.substr(0, equals))),
+                 std::string(trim(line.substr(equals + 1)))};
+}
+
+std::string without(std::string_view file, const auto& is_unwanted) {
+  if (file.ends_with('\n')) file.remove_suffix(1);
+  std::string kept;
+  if (file.empty()) return kept;
+  for (const auto line : split_at(file, '\n'))
+    if (const auto setting = setting_in(line); !setting || !is_unwanted(setting->name))
+      kept += std::string(line) + "\n";
+  return kept;
+}
+
+bool is_entry_name(const std::string& name) {
+  return std::ranges::count(entry_names, name) > 0;
+}
+
+}  // namespace
+
+Result<Setting> parse_setting(std::string_view text) {
+  const auto setting = setting_in(text);
+  const bool is_one_line = text.find_first_of("#\r\n") == text.npos;
+  if (!is_one_line || !setting || setting->name.empty() || setting->name.starts_with('-'))
+    return Status(Code::bad_request,
+                  fmt::format("--set needs NAME=VALUE, such as max-pods=200, not '{}'", text));
+  if (is_entry_name(setting->name) || setting->name == "config")
+    return Status(Code::bad_request, "--set cannot change " + setting->name);
+  return *setting;
+}
+
+Settings settings_in(std::string_view file) {
+  Settings settings;
+  for (const auto line : split_at(file, '\n'))
+    if (auto setting = setting_in(line)) settings.push_back(std::move(*setting));
+  return settings;
+}
+
+std::string value_of(const Settings& settings, std::string_view name, std::string_view otherwise) {
+  for (const auto& setting : settings)
+    if (setting.name == name) return setting.value;
+  return std::string(otherwise);
+}
+
+bool is_witness(const Settings& settings) {
+  return value_of(settings, "witness") == "true";
+}
+
+Settings shared_settings(const Settings& settings) {
+  Settings shared;
+  for (const auto& setting : settings)
+    if (std::ranges::count(shared_names, setting.name) > 0) shared.push_back(setting);
+  return shared;
+}
+
+std::string with_settings(std::string_view file, const Settings& settings) {
+  std::string text = without(file, [&](const std::string& name) {
+    return std::ranges::count(settings, name, &Setting::name) > 0;
+  });
+  for (auto at = settings.begin(); at != settings.end(); ++at)
+    if (std::find(settings.begin(), at, *at) == at) text += at->name + " = " + at->value + "\n";
+  return text;
+}
+
+std::string without_entry_settings(std::string_view file) {
+  return without(file, is_entry_name);
+}
+
+Status check_unchanged(const Settings& present, const Settings& wanted) {
+  for (const auto& setting : wanted)
+    if (std::ranges::count(present, setting) == 0)
+      return {
+          Code::conflict,
+          fmt::format("this machine is a node already, and its setting {} is {}, not {}. To "
+                      "change it, edit /etc/shoal/shoald.conf and restart the service shoal",
+                      setting.name, value_of(present, setting.name, "the default"), setting.value)};
+  return {};
+}
+
+}  // namespace shoal::install

@@ -1,0 +1,33 @@
+#pragma once
+// Converts the kubeconfig that the first node wrote for the administrator into one for the host.
+
+#include <string>
+
+#include "actors/net/http/client/client.hpp"
+#include "schema/base/result.hpp"
+#include "tools/machines/local/plan.hpp"
+
+namespace shoal::local {
+
+// `admin` must contain one cluster and one user with embedded certificates. The result has a
+// context NAME, which is the current context and reaches any live node, and contexts NAME-n1,
+// NAME-n2, … for single nodes. Pure.
+Result<std::string> host_kubeconfig(const std::string& admin, const ClusterPlan& plan);
+
+// The parts of a kubeconfig that a client needs, decoded to PEM.
+struct Access {
+  std::string ca_pem;
+  std::string certificate_pem;
+  std::string key_pem;  // secret
+  std::string token;    // secret
+  std::string host;
+  uint16_t port = 0;
+  std::string server_name;  // the name in the server's certificate, if it is not `host`
+  std::string namespace_;
+  std::string context;  // its name
+};
+// An empty context means the current one. The credentials must be embedded in the kubeconfig.
+Result<Access> access_of(const std::string& kubeconfig, const std::string& context);
+http::ClientOptions client_options(const Access& access);
+
+}  // namespace shoal::local

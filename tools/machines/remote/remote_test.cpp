@@ -1,0 +1,60 @@
+#include <gtest/gtest.h>
+
+#include <filesystem>
+
+#include "tools/machines/remote/package.hpp"
+
+namespace shoal::remote {
+namespace {
+
+TEST(Subprocess, PassesMoreThanAPipeHolds) {
+  const std::string input(1 << 20, 'x');
+  const auto finished = *run_program({"sh", "-c", "tee /dev/stderr; exit 3"}, {.input = input});
+  EXPECT_EQ(finished.exit_code, 3);
+  EXPECT_TRUE(finished.out == input && finished.err == input);
+}
+
+TEST(Subprocess, ReportsWhyAProgramHasFailed) {
+  EXPECT_EQ(run_program({"no-such-program"}).status().code(), Code::not_found);
+  EXPECT_EQ(run_program({"sleep", "600"}, {.timeout = {}}).status().code(), Code::timeout);
+  EXPECT_EQ(output_of({"sh", "-c", "printf 'a\\033[2J\\n' >&2; false"}).status().message(), "a[2J");
+}
+
+TEST(Ssh, AShellReadsQuotedWordsUnchanged) {
+  for (const std::string word : {"", "a b", "it's", "$(id) `id` \\ \" *", "a\nb", "~", "a=b"})
+    EXPECT_EQ(*output_of({"sh", "-c", "printf '[%s]' " + shell_quoted(word)}), "[" + word + "]");
+}
+
+TEST(Ssh, ADestinationCannotBeAnOption) {
+  for (const char* destination : {"", "-oProxyCommand=id", "root@", "a b", "a;id"})
+    EXPECT_EQ(Machine::connect(destination, {}).status().code(), Code::bad_request) << destination;
+}
+
+TEST(Ssh, ExplainsAFailedLogin) {
+  EXPECT_EQ(login_error("a:22", "Try again.\nroot@a: Permission denied (password).").message(),
+            "the login was refused (root@a: Permission denied (password).); check the user and the "
+            "password or key, until `ssh ssh://a:22` works");
+  EXPECT_EQ(login_error("a", "Host key verification failed.").message(),
+            "its host key is not known; run `ssh a` to check it");
+  EXPECT_EQ(login_error("a", "No route to host").code(), Code::unavailable);
+}
+
+TEST(Package, DamageIsFound) {
+  const std::string folder = *output_of({"sh", "-ec", R"sh(
+cd "$(mktemp -d)"; umask 022; mkdir -p files/DEBIAN; head -c 100000 /dev/urandom > files/program
+for name in other shoal; do
+  printf 'Package: %s\nVersion: 1\nArchitecture: all\nMaintainer: m\nDescription: d\n' $name \
+    > files/DEBIAN/control
+  dpkg-deb -Zzstd --build files $name.deb >&2
+done
+head -c 50000 shoal.deb > short.deb; : > empty.deb; cp shoal.deb changed.deb
+printf 12345678 | dd of=changed.deb bs=1 seek=50000 conv=notrunc
+printf %s "$PWD")sh"});
+  EXPECT_EQ(read_package(folder + "/shoal.deb")->version, "1");
+  for (const std::string name : {"other", "short", "empty", "changed", "missing"})
+    EXPECT_EQ(read_package(folder + "/" + name + ".deb").status().code(), Code::invalid) << name;
+  std::filesystem::remove_all(folder);
+}
+
+}  // namespace
+}  // namespace shoal::remote

@@ -1,0 +1,188 @@
+#include "tools/machines/remote/ssh.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstring>
+#include <filesystem>
+#include <sstream>
+
+#include "schema/base/files.hpp"
+#include "schema/base/text.hpp"
+
+namespace shoal::remote {
+namespace {
+
+constexpr int ssh_failed = 255;                              // its exit code
+constexpr Duration login_timeout = std::chrono::minutes(5);  // a person may have to type
+constexpr Duration connection_life_max = std::chrono::hours(24);
+// The startup files of a login shell may print something before it.
+constexpr std::string_view marker = "shoal-output:";
+constexpr std::string_view preamble =
+    "export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C\n"
+    "unset KUBECONFIG; umask 022; cd /\n";
+
+bool is_plain(char c) {
+  return std::isalnum(static_cast<unsigned char>(c)) ||
+         std::string_view("@%_-+=:,./").find(c) != std::string_view::npos;
+}
+
+Status check_destination(const std::string& destination) {
+  const auto is_allowed = [](char c) { return is_plain(c) || c == '[' || c == ']'; };
+  if (!destination.empty() && !destination.starts_with('-') && !destination.ends_with('@') &&
+      !destination.starts_with('@') && std::ranges::all_of(destination, is_allowed))
+    return {};
+  return {Code::bad_request,
+          fmt::format("'{}' is not [USER@]HOST or ssh://[USER@]HOST[:PORT]", destination)};
+}
+
+// ssh itself understands a port only in a URL.
+std::string for_ssh(const std::string& destination) {
+  const bool has_port = std::ranges::count(destination, ':') == 1;
+  return has_port && !destination.starts_with("ssh://") ? "ssh://" + destination : destination;
+}
+
+}  // namespace
+
+std::string shell_quoted(std::string_view word) {
+  if (!word.empty() && std::ranges::all_of(word, is_plain)) return std::string(word);
+  std::string quoted = "'";
+  for (const char c : word) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
+  return quoted + "'";
+}
+
+Status login_error(const std::string& destination, const std::string& complaint) {
+  const auto says = [&](std::string_view text) { return complaint.find(text) != complaint.npos; };
+  const std::string last(trim(split_at(complaint, '\n').back()));
+  const std::string by_hand = "`ssh " + for_ssh(destination) + "`";
+  if (says("Host key verification failed"))
+    return {Code::unauthorized,
+            fmt::format("its host key {}; run {} to check it",
+                        says("HAS CHANGED") ? "has changed" : "is not known", by_hand)};
+  if (says("Permission denied") || says("Too many authentication failures"))
+    return {Code::unauthorized,
+            fmt::format("the login was refused ({}); check the user and the password or key, until "
+                        "{} works",
+                        last, by_hand)};
+  return {Code::unavailable,
+          fmt::format("cannot connect ({}); check the name, and that {} works", last, by_hand)};
+}
+
+// The first value of an option counts, so the user's options come before the defaults.
+std::vector<std::string> Machine::ssh_command(std::vector<std::string> flags) const {
+  std::vector<std::string> command = {"ssh",
+                                      "-T",
+                                      "-oControlPath=" + folder_ + "/socket",
+                                      "-oControlPersist=no",
+                                      "-oRemoteCommand=none",
+                                      "-oClearAllForwardings=yes"};
+  command.insert(command.end(), flags.begin(), flags.end());
+  if (!options_.identity_file.empty()) command.push_back("-i" + options_.identity_file);
+  for (const auto& option : options_.options) command.push_back("-o" + option);
+  command.insert(command.end(), {"-oConnectTimeout=15", "-oServerAliveInterval=5",
+                                 "-oServerAliveCountMax=6", for_ssh(destination_)});
+  return command;
+}
+
+// The shared connection runs `cat`, which reads the lifeline. A shell around ssh removes the
+// folder.
+Status Machine::open_connection() {
+  char folder[] = "/tmp/shoal-ssh-XXXXXX";  // the path of a socket must be short
+  int ends[2];
+  if (!mkdtemp(folder) || pipe2(ends, O_CLOEXEC) != 0)
+    return {Code::internal, fmt::format("cannot create a folder in /tmp of this machine: {}",
+                                        std::strerror(errno))};
+  folder_ = folder;
+  lifeline_ = ends[1];
+  auto command = ssh_command({"-oControlMaster=yes"});
+  command.insert(command.begin(),
+                 {"sh", "-c", R"(trap 'rm -rf "$0"' EXIT; trap : HUP INT TERM; "$@")", folder_});
+  command.push_back(
+      fmt::format("sh -c 'echo {} $(id -u) $SSH_CONNECTION; exec cat >/dev/null'", marker));
+  const RunOptions options{.timeout = connection_life_max,
+                           .input_file = fmt::format("/proc/self/fd/{}", ends[0]),
+                           .output_file = folder_ + "/greeting"};
+  connection_ = std::async(std::launch::async, [command, options, read_end = ends[0]] {
+    auto finished = run_program(command, options);
+    close(read_end);
+    return finished;
+  });
+  return {};
+}
+
+Result<std::string> Machine::wait_for_greeting() {
+  const MonoTime deadline = system_clock().mono() + login_timeout;
+  while (connection_.wait_for(std::chrono::milliseconds(10)) != std::future_status::ready) {
+    const std::string text = read_file(folder_ + "/greeting", 1 << 20);
+    if (const size_t at = text.find(marker); at != text.npos && text.ends_with('\n'))
+      return text.substr(at + marker.size());
+    if (system_clock().mono() > deadline)
+      return Status(Code::unavailable, "the login has not ended within 5 minutes");
+  }
+  SHOAL_ASSIGN(const auto finished, connection_.get());
+  if (finished.exit_code == ssh_failed) return login_error(destination_, finished.complaint());
+  return Status(Code::unavailable, "cannot run a command with ssh: " + finished.complaint());
+}
+
+Result<std::unique_ptr<Machine>> Machine::connect(const std::string& destination,
+                                                  const SshOptions& options) {
+  SHOAL_TRY(check_destination(destination));
+  if (const auto version = run_program({"ssh", "-V"}); !version.ok())
+    return Status(Code::unavailable, version.status().message() + "; install openssh-client");
+  std::unique_ptr<Machine> machine(new Machine);
+  machine->destination_ = destination;
+  machine->options_ = options;
+  SHOAL_TRY(machine->open_connection());
+  SHOAL_ASSIGN(const auto greeting, machine->wait_for_greeting());
+  std::string user, client, client_port;
+  std::istringstream(greeting) >> user >> client >> client_port >> machine->address_;
+  machine->needs_sudo_ = user != "0";
+  if (!machine->needs_sudo_) return machine;
+  SHOAL_ASSIGN(const auto tried, machine->attempt("true"));
+  if (tried.exit_code == 0) return machine;
+  return Status(Code::forbidden,
+                fmt::format("the user cannot become root ({}); log in as root, or allow sudo "
+                            "without a password",
+                            tried.complaint()));
+}
+
+Machine::~Machine() {
+  if (lifeline_ >= 0) close(lifeline_);
+  if (connection_.valid()) {
+    (void)run_program(ssh_command({"-Oexit"}));  // does not wait for a machine that is gone
+    connection_.wait();
+  }
+  if (std::error_code ignored; !folder_.empty()) std::filesystem::remove_all(folder_, ignored);
+}
+
+Result<std::string> Machine::host() const {
+  SHOAL_ASSIGN(const auto settings, output_of(ssh_command({"-G"})));
+  constexpr std::string_view key = "hostname ";
+  for (const auto line : split_at(settings, '\n'))
+    if (line.starts_with(key)) return std::string(line.substr(key.size()));
+  return Status(Code::not_found, "ssh does not name the host of " + destination_);
+}
+
+// If the shared connection has ended, ssh opens one for this command.
+Result<Finished> Machine::attempt(const std::string& script, const RunOptions& options) {
+  auto command = ssh_command({"-oControlMaster=no", "-oBatchMode=yes"});
+  const std::string mark = options.output_file.empty() ? fmt::format("printf {}\n", marker) : "";
+  command.push_back(fmt::format("{}sh -ec {}", needs_sudo_ ? "sudo -n " : "",
+                                shell_quoted(std::string(preamble) + mark + script)));
+  SHOAL_ASSIGN(auto finished, run_program(command, options));
+  if (const size_t at = finished.out.find(marker); at != finished.out.npos)
+    finished.out.erase(0, at + marker.size());
+  if (finished.exit_code != ssh_failed) return finished;
+  return Status(Code::unavailable, "the connection was lost" +
+                                       (finished.err.empty() ? "" : ": " + finished.complaint()));
+}
+
+Result<std::string> Machine::run(const std::string& script, const RunOptions& options) {
+  SHOAL_ASSIGN(auto finished, attempt(script, options));
+  if (finished.exit_code != 0) return Status(Code::internal, finished.complaint());
+  return std::move(finished.out);
+}
+
+}  // namespace shoal::remote

@@ -1,0 +1,25 @@
+#pragma once
+// Looks at the cluster before `shoal deploy` changes anything.
+
+#include "tools/operations/deploy/application.hpp"
+#include "tools/operations/push/cluster_api.hpp"
+
+namespace shoal::deploy {
+
+using push::ClusterApi;
+
+// Sends a GET. Returns a null value if the object does not exist.
+Result<json::Value> get_object(const ClusterApi& api, const std::string& url);
+
+// The values that the user has set explicitly.
+struct Chosen {
+  bool name = false, replicas = false;
+};
+
+// Completes the application: it takes the name of the one that serves its host, uses ACME if the
+// cluster does, keeps its number of replicas, and names a pushed image by its digest, so that a new
+// version starts a rollout. Returns already_exists if the objects would replace those of somebody
+// else, or if another Ingress has the host.
+Status survey(const ClusterApi& api, Application& application, Chosen chosen);
+
+}  // namespace shoal::deploy

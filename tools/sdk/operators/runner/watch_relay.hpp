@@ -1,0 +1,37 @@
+#pragma once
+// WatchRelay passes the events of one watch on to the operator, and can hold them back.
+// Thread safe.
+
+#include <mutex>
+
+#include "actors/net/http/client/client.hpp"
+#include "actors/net/http/exchange.hpp"
+
+namespace shoal::operators {
+
+class WatchRelay : public std::enable_shared_from_this<WatchRelay> {
+ public:
+  // If the operator asks for a WebSocket, each event becomes a message.
+  WatchRelay(const http::Request& request, std::shared_ptr<http::Exchange> client);
+
+  void start(http::Client& cluster, http::ClientRequest request);
+  void hold();
+  // Sends the events that were held, or their merged form. Returns how many were held, or in the
+  // second case how many the operator does not see.
+  size_t release(bool merges);
+
+ private:
+  void begin(int status, const http::Headers& headers);
+  void receive(std::string_view bytes);
+  void end(const Status& status);
+  void flush();
+
+  const std::shared_ptr<http::Exchange> client_;
+  const bool websocket_;
+  std::mutex mutex_;  // guards the members below
+  bool started_ = false, refused_ = false, protobuf_ = false, held_ = false, ended_ = false;
+  std::string partial_;
+  std::vector<std::string> events_;  // not sent yet
+};
+
+}  // namespace shoal::operators

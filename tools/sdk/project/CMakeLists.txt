@@ -1,0 +1,3 @@
+# The folder of a controller: finds its program, starts it, and asks it what it is.
+shoal_module(controller_project LINKS base mail controller_protocol EXTERNAL fmt)
+shoal_subfolders()

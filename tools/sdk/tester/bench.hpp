@@ -1,0 +1,47 @@
+#pragma once
+// Bench holds what all runs of one test share: the scenario, the program's process, and the record
+// of its calls. Not thread safe.
+
+#include <deque>
+#include <functional>
+#include <unordered_map>
+
+#include "schema/kinds/external/controller.hpp"
+#include "storage/objects/plan.hpp"
+#include "tools/sdk/scenario/scenario.hpp"
+#include "tools/sdk/tester/session.hpp"
+
+namespace shoal::tester {
+
+struct Bench {
+  Launch launch;
+  scenario::Scenario scenario;
+  uint64_t seed = 1;
+  MonoTime deadline{};  // real time
+
+  external::Description description = {};
+  std::vector<json::Value> manifests = {};  // without the Controller
+  external::ControllerSpec spec = {};
+
+  std::unique_ptr<Session> session = {};  // answers the calls of all runs; null after a failure
+  // The calls of `session` that had different inputs, in order, and up to a limit.
+  std::vector<Call> calls = {};
+  std::unordered_map<size_t, size_t> call_by_input = {};  // by a hash
+  // The first call that had the input of calls[first], but another decision.
+  std::optional<std::pair<size_t, Call>> contradiction = {};
+  std::deque<std::unique_ptr<Session>> spares = {};  // started early, since that takes time
+
+  // Set by the current run.
+  std::function<void(objects::Propagation)> delete_early = {};
+
+  // Starts the program, and derives the manifests from its description.
+  std::optional<Finding> prepare();
+  // Replaces a session that has failed.
+  Status revive();
+  // Returns a process that has not been called yet.
+  Result<std::unique_ptr<Session>> fresh_session();
+  void record(Call call);
+  Duration time_left() const { return deadline - system_clock().mono(); }
+};
+
+}  // namespace shoal::tester

@@ -1,0 +1,47 @@
+#pragma once
+// Cluster is a World with one node and the built-in controllers of workloads, as its administrator
+// sees it. All writes pass through admission.
+
+#include "actors/controllers/testing/world.hpp"
+#include "tools/sdk/scenario/scenario.hpp"
+
+namespace shoal::tester {
+
+// A stored object. The kind is null if the object does not exist.
+struct Stored {
+  controllers::ObjectName name = {};
+  json::Value tree = {};
+  explicit operator bool() const { return bool(name.kind); }
+};
+
+class Cluster {
+ public:
+  // Objects without an apiVersion that have the kind of `primary` get its apiVersion.
+  Cluster(uint64_t seed, scenario::Object primary);
+
+  controllers::testing::World& world() { return world_; }
+  objects::View view() { return world_.model().view(); }
+  MonoTime now() { return world_.clock().mono(); }
+
+  Result<controllers::ObjectName> name_of(const scenario::Object& object);
+  // Returns the objects of the pattern's kind in its namespace.
+  Result<std::vector<json::Value>> list(const scenario::Object& pattern);
+  std::vector<Stored> primaries();
+  bool is_primary(const scenario::Object& object) const;
+
+  // The uid of a new object depends only on `seed`.
+  Status apply(const scenario::Object& object, uint64_t seed);
+  Status patch(const controllers::ObjectName& name, const json::Value& change, bool status = false);
+  Status remove(const controllers::ObjectName& name, objects::Propagation way);
+  // Gives the object a new resource version, which causes a reconcile.
+  void touch(const controllers::ObjectName& name);
+
+ private:
+  scenario::Object primary_;
+  controllers::testing::World world_;
+};
+
+Stored stored_at(const objects::View& view, const std::string& key);
+std::string key_of(const controllers::ObjectName& name);
+
+}  // namespace shoal::tester

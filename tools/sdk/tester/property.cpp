@@ -1,0 +1,184 @@
+#include "tools/sdk/tester/property.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace shoal::tester {
+namespace {
+
+namespace testing = controllers::testing;
+using Attempts = std::vector<Attempt>;
+
+constexpr uint64_t writes_max = 20;  // of the program, around which faults are injected
+constexpr uint64_t deletion_places_max = 6, notifications_max = 6, random_trials = 3;
+constexpr size_t prefixes_max = 4;
+constexpr unsigned variations = 4;
+
+testing::Reach reach_of(const Baseline& baseline, uint64_t places = writes_max) {
+  const Outcome& calm = baseline.outcome();
+  testing::Reach reach{{},
+                       testing::spread(calm.notifications, notifications_max),
+                       baseline.bench().seed,
+                       random_trials};
+  for (const uint64_t k : testing::spread(calm.proposals.size(), places))
+    reach.writes.push_back(calm.proposals[k - 1]);
+  return reach;
+}
+
+template <auto... trials_of>
+Attempts with_faults(const Baseline& baseline) {
+  Attempts attempts;
+  for (const auto& trials : {trials_of(reach_of(baseline))...})
+    for (const auto& trial : trials) attempts.push_back({baseline.attempt().steps, trial});
+  return attempts;
+}
+
+// Returns the beginnings of the scenario that end with a write, without expectations.
+Attempts after_writes(const Baseline& baseline, Ending ending) {
+  using enum scenario::Step::Verb;
+  Attempts attempts;
+  Steps steps;
+  for (const auto& step : baseline.attempt().steps) {
+    if (step.verb == expect) continue;
+    steps.push_back(step);
+    if (step.settle && step.verb != remove && step.verb != wait)
+      attempts.push_back({steps, baseline.attempt().trial, ending});
+  }
+  if (attempts.empty()) attempts.push_back({steps, baseline.attempt().trial, ending});
+  if (attempts.size() <= prefixes_max) return attempts;
+  Attempts some;
+  for (size_t i = 0; i < prefixes_max; ++i)
+    some.push_back(attempts[i * (attempts.size() - 1) / (prefixes_max - 1)]);
+  return some;
+}
+
+Attempts with_early_deletions(const Baseline& baseline) {
+  Attempts attempts;
+  Bench& bench = baseline.bench();
+  if (!bench.description.actor_types.empty()) {
+    attempts.push_back(baseline.attempt());
+    attempts.back().deletes_at_outside_work = true;
+  }
+  const auto delete_primaries = [&bench](testing::World&, objects::Propagation way) {
+    bench.delete_early(way);
+  };
+  for (const auto& trial :
+       testing::early_deletions(reach_of(baseline, deletion_places_max), delete_primaries))
+    attempts.push_back({baseline.attempt().steps, trial});
+  return attempts;
+}
+
+// Returns the longest beginning that deletes no primary object.
+Attempts explorations(const Baseline& baseline) {
+  Attempts all = after_writes(baseline, Ending::exploration);
+  const std::string& kind = baseline.bench().description.primary.kind;
+  const auto deletes_primary = [&](const scenario::Step& step) {
+    return step.verb == scenario::Step::Verb::remove && step.objects.front().kind() == kind;
+  };
+  while (all.size() > 1 && std::ranges::any_of(all.back().steps, deletes_primary)) all.pop_back();
+  return {all.back()};
+}
+
+std::string value_text(const std::optional<std::string>& value) {
+  return value ? shortened(*value) : "not set";
+}
+
+}  // namespace
+
+std::span<const Property> properties() {
+  static const Property all[] = {
+      {"scenario", "its expectations hold, and a deletion leaves nothing behind",
+       [](const Baseline&) { return Attempts(); }},
+      {"state", "the same call gets the same answer, also from a fresh process", explorations},
+      {"rest", "nothing is written while nothing changes",
+       [](const Baseline& baseline) { return after_writes(baseline, Ending::rest); }},
+      {"early-deletion", "objects are deleted in the middle of the work", with_early_deletions},
+      {"crashes", "a crash before and after each write", with_faults<testing::crashes>},
+      {"conflicts", "writes are refused",
+       with_faults<testing::single_conflicts, testing::frequent_conflicts>},
+      {"stale-views", "a restart with an outdated view", with_faults<testing::old_views>},
+      {"notifications", "notifications are lost, repeated and reordered",
+       with_faults<testing::lost_notifications, testing::repeated_notifications>},
+      {"lost-outcomes", "the outcomes of writes are lost", with_faults<testing::lost_outcomes>},
+      {"replacement", "objects are replaced by others with the same name",
+       [](const Baseline& baseline) { return after_writes(baseline, Ending::replacement); }},
+  };
+  return all;
+}
+
+Baseline::Baseline(Bench& bench, Steps steps, Ending ending)
+    : bench_(bench),
+      attempt_{std::move(steps), {"no faults", bench.seed}, ending},
+      outcome_(play(bench, attempt_)) {}
+
+std::optional<Finding> Baseline::judge(const Attempt& attempt) {
+  const Outcome outcome = play(bench_, attempt);
+  std::optional<Finding> finding = outcome.finding;
+  // The user has not chosen the values of an exploration, but no input excuses a crash.
+  if (finding && attempt.ending == Ending::exploration && bench_.session) return std::nullopt;
+  if (!finding && attempt.ending == Ending::replacement) {
+    Baseline slow(bench_, attempt.steps, Ending::slow_replacement);
+    return slow.outcome_.finding ? slow.outcome_.finding : slow.compare(outcome);
+  }
+  if (!finding) finding = compare(outcome);
+  if (finding && finding->step > 0) {
+    if (noise().steps.contains(finding->step)) return std::nullopt;
+    finding->mistake = Mistake::other_result;
+    finding->problem += ". Without the fault, the step succeeds";
+  }
+  const auto is_fault = [](const StoryLine& line) { return line.who == "fault"; };
+  if (finding && attempt.trial.what.find("notification") != std::string::npos &&
+      std::ranges::none_of(finding->story, is_fault))
+    finding->story.insert(finding->story.begin(), {"fault", "notifications are lost or repeated"});
+  // Without the time for all variations, a difference may be noise.
+  if (finding && finding->mistake == Mistake::other_result && bench_.time_left() < 0s)
+    return std::nullopt;
+  return finding;
+}
+
+std::optional<Finding> Baseline::compare(const Outcome& outcome) {
+  if (outcome_.follows_time) return std::nullopt;
+  for (const auto& [step, state] : outcome.states) {
+    const auto wanted = outcome_.states.find(step);
+    if (wanted == outcome_.states.end()) continue;
+    for (const auto& change : differences(wanted->second, state, bench_.scenario)) {
+      // A status may tell of refused writes.
+      if (outcome.saw_refusals && change.field.starts_with("status.")) continue;
+      if (noise().fields.contains({change.object.kind, change.field})) continue;
+      const std::string what =
+          change.field.empty()
+              ? change.object.title() + (change.left ? " is missing" : " exists, but should not")
+              : fmt::format("{} of {} is {} instead of {}", change.field, change.object.title(),
+                            value_text(change.right), value_text(change.left));
+      Story story = outcome.story;
+      story.resize(outcome.story_lengths.at(step));
+      return Finding{
+          Mistake::other_result,
+          step == last_state
+              ? "Compared with a later replacement, " + what
+              : fmt::format("Compared with a run without faults, {} after step {}", what, step),
+          std::move(story)};
+    }
+  }
+  return std::nullopt;
+}
+
+const Baseline::Noise& Baseline::noise() {
+  if (noise_) return *noise_;
+  noise_.emplace();
+  for (unsigned i = 1; i <= variations; ++i) {
+    Attempt varied = attempt_;
+    varied.variation = i;
+    varied.trial.seed += i;
+    const Outcome outcome = play(bench_, varied);
+    noise_->steps.insert(outcome.unmet.begin(), outcome.unmet.end());
+    for (const auto& [step, state] : outcome.states)
+      if (const auto wanted = outcome_.states.find(step); wanted != outcome_.states.end())
+        for (const auto& change : differences(wanted->second, state, bench_.scenario))
+          noise_->fields.emplace(change.object.kind, change.field);
+  }
+  return *noise_;
+}
+
+}  // namespace shoal::tester

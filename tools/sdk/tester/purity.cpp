@@ -1,0 +1,182 @@
+#include "tools/sdk/tester/purity.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "schema/base/random.hpp"
+#include "tools/sdk/tester/state.hpp"
+
+namespace shoal::tester {
+namespace {
+
+constexpr size_t replays_max = 300;
+// Experiments end at this time before the deadline, since each one starts a process.
+constexpr Duration experiment_reserve = 1500ms;
+
+using History = std::vector<const Call*>;
+
+// A process has answered `call` like this after the calls of `history`.
+struct Witness {
+  History history;
+  Call call;
+};
+
+History history_before(const Bench& bench, size_t index) {
+  History history;
+  for (size_t i = 0; i < index; ++i) history.push_back(&bench.calls[i]);
+  return history;
+}
+
+Result<Call> answer_after(Bench& bench, const History& history, const Call& call) {
+  SHOAL_ASSIGN(const auto session, bench.fresh_session());
+  for (const Call* earlier : history) SHOAL_TRY(session->replay(*earlier));
+  return session->replay(call);
+}
+
+// Finds out why two processes, or one, have answered the same call differently.
+class Inquiry {
+ public:
+  Inquiry(Bench& bench, Witness one, Witness other)
+      : bench_(bench), one_(std::move(one)), other_(std::move(other)) {}
+
+  Result<Finding> run() {
+    SHOAL_ASSIGN(alone_, answer_after(bench_, {}, one_.call));
+    const MonoTime asked = system_clock().mono();
+    if (auto random = differs_in_another_process()) return *random;
+    Witness& witness = differs(one_.call) ? one_ : other_;
+    for (const History& history : {History{&one_.call}, witness.history}) {
+      if (!reproduces(history)) continue;
+      const History shortest = shrink(history);
+      // The real clock may have moved on meanwhile.
+      if (auto random = differs_in_another_process()) return *random;
+      return kept_state(shortest);
+    }
+    std::this_thread::sleep_for(asked + 1s - system_clock().mono());
+    if (auto random = differs_in_another_process()) return *random;
+    seen_ = disagreement(alone_, witness.call, bench_.scenario);
+    if (!seen_) seen_ = disagreement(one_.call, other_.call, bench_.scenario);
+    return kept_state(witness.history);
+  }
+
+ private:
+  std::optional<Disagreement> differs(const Call& answer) const {
+    return disagreement(alone_, answer, bench_.scenario);
+  }
+
+  std::optional<Finding> differs_in_another_process() {
+    const auto again = answer_after(bench_, {}, one_.call);
+    const auto found = again.ok() ? differs(*again) : std::nullopt;
+    if (!found) return std::nullopt;
+    return Finding{found->of_names ? Mistake::random_name : Mistake::random_value,
+                   "Two fresh processes give different answers to the same call",
+                   {{"test", "starts the program, and calls: " + describe(alone_.request)},
+                    {"controller", found->left},
+                    {"test", "starts the program again, and makes the same call"},
+                    {"controller", found->right}}};
+  }
+
+  bool reproduces(const History& history) {
+    if (history.empty() || bench_.time_left() < experiment_reserve) return false;
+    const auto answer = answer_after(bench_, history, one_.call);
+    const auto found = answer.ok() ? differs(*answer) : std::nullopt;
+    if (found) seen_ = found;
+    return found.has_value();
+  }
+
+  History shrink(History history) {
+    while (history.size() > 1) {
+      const auto middle = history.begin() + std::ptrdiff_t(history.size() / 2);
+      const History parts[] = {
+          {history.front()}, {history.back()}, {history.begin(), middle}, {middle, history.end()}};
+      const auto enough = std::ranges::find_if(parts, [&](auto& part) { return reproduces(part); });
+      if (enough == std::end(parts)) break;
+      history = *enough;
+    }
+    return history;
+  }
+
+  Finding kept_state(const History& history) const {
+    Story story{{"test", "starts the program, and calls: " + describe(alone_.request)},
+                {"controller", seen_->left}};
+    if (history == History{&one_.call}) {
+      story.push_back({"test", "repeats the call"});
+    } else {
+      story.push_back({"test", history.size() == 1
+                                   ? "starts it again, and calls: " + describe(history[0]->request)
+                                   : "starts it again, and makes many other calls"});
+      story.push_back({"test", "repeats the first call"});
+    }
+    story.push_back({"controller", seen_->right});
+    // A generator with a fixed seed gives each fresh process the same first name.
+    const bool random = seen_->of_names && history == History{&one_.call};
+    return {random ? Mistake::random_name : Mistake::state_between_calls,
+            "The answer to a call depends on the calls before it", std::move(story)};
+  }
+
+  Bench& bench_;
+  Witness one_, other_;
+  Call alone_;                        // the answer of a fresh process
+  std::optional<Disagreement> seen_;  // with it, in the last experiment that has shown one
+};
+
+Finding explain(Bench& bench, Witness one, Witness other) {
+  auto finding = Inquiry(bench, std::move(one), std::move(other)).run();
+  return finding.ok() ? std::move(*finding) : finding_of(finding.status());
+}
+
+// `history` is what the session has answered before.
+std::optional<Finding> replay(Bench& bench, Session& session, History history,
+                              const std::vector<size_t>& order) {
+  for (const size_t index : order) {
+    if (bench.time_left() < experiment_reserve) break;
+    const Call& call = bench.calls[index];
+    auto again = session.replay(call);
+    if (!again.ok()) {
+      Finding finding = finding_of(again.status());
+      finding.story = {{"test", fmt::format("makes {} other calls", history.size())},
+                       {"test", "calls: " + describe(call.request)}};
+      // The program has survived this call before.
+      if (finding.mistake == Mistake::crash) finding.mistake = Mistake::state_between_calls;
+      return finding;
+    }
+    if (disagreement(call, *again, bench.scenario))
+      return explain(bench, {history_before(bench, index), call}, {history, std::move(*again)});
+    history.push_back(&call);
+  }
+  return std::nullopt;
+}
+
+std::optional<Finding> replay_afresh(Bench& bench, const std::vector<size_t>& order) {
+  const auto session = bench.fresh_session();
+  return session.ok() ? replay(bench, **session, {}, order) : finding_of(session.status());
+}
+
+}  // namespace
+
+std::optional<Finding> replay_backwards(Bench& bench, size_t count) {
+  std::vector<size_t> order;
+  const size_t stride = 1 + count / replays_max;
+  for (size_t i = 0; i < count; i += stride) order.push_back(count - 1 - i);
+  return replay_afresh(bench, order);
+}
+
+std::optional<Finding> replay_shuffled(Bench& bench, MonoTime not_before) {
+  std::this_thread::sleep_for(not_before - system_clock().mono());
+  Random random(bench.seed);
+  std::vector<size_t> order;
+  for (size_t i = 0; i < bench.calls.size(); ++i)
+    order.insert(order.begin() + std::ptrdiff_t(random.below(i + 1)), i);
+  order.resize(std::min(order.size(), replays_max / 2));
+  if (!order.empty()) order.push_back(0);
+  if (auto finding = replay_afresh(bench, order)) return finding;
+  return replay(bench, *bench.session, history_before(bench, bench.calls.size()), order);
+}
+
+Finding explain_contradiction(Bench& bench) {
+  const auto& [first, second] = *bench.contradiction;
+  return explain(bench, {history_before(bench, first), bench.calls[first]},
+                 {history_before(bench, bench.calls.size()), second});
+}
+
+}  // namespace shoal::tester

@@ -1,0 +1,97 @@
+#include "tools/sdk/tester/relay.hpp"
+
+namespace shoal::tester {
+
+Relay::Relay(Bench& bench, controllers::testing::World& world, ScriptedActors& actors,
+             Duration delay, Listener listener)
+    : bench_(bench), world_(world), actors_(actors), delay_(delay), listener_(std::move(listener)) {
+  controllers::ExternalOptions options;
+  options.name = bench.description.name;
+  options.spec = bench.spec;
+  options.send = [this](external::ToProgram message) { sent_.push_back(std::move(message)); };
+  options.bounds.write_burst_max = UINT32_MAX;  // it would hide writes without end
+  link_ = std::make_shared<controllers::ProgramLink>(std::move(options));
+  world.set_program([this] { return step(); });
+  auto& tree = world.tree();
+  (void)tree.supervisor.send(StartChild{controllers::external_controller(tree.setup, link_), {}});
+}
+
+Relay::~Relay() {
+  world_.set_program({});
+  (void)link_->close();
+  abandon();
+}
+
+bool Relay::step() {
+  if (!bench_.session) return false;
+  const MonoTime now = world_.clock().mono();
+  if (!sent_.empty()) {
+    auto message = std::move(sent_.front());
+    sent_.pop_front();
+    take(std::move(message));
+  } else if (auto message = actors_.next(now)) {
+    (void)link_->deliver(std::move(*message));
+    listener_.actor_acted();
+  } else if (!open_ && !waiting_.empty() && waiting_.front().first <= now) {
+    open_ = Call{std::move(waiting_.front().second)};
+    waiting_.pop_front();
+    open_id_ = std::exchange(open_->request.id, 0);
+    pass_on(bench_.session->begin(open_->request));
+  } else {
+    return false;
+  }
+  return true;
+}
+
+void Relay::take(external::ToProgram message) {
+  const MonoTime now = world_.clock().mono();
+  if (auto* request = std::get_if<external::Reconcile>(&message)) {
+    waiting_.emplace_back(now + delay_, std::move(*request));
+    world_.step_program_at(now + delay_);
+  } else if (auto* objects = std::get_if<external::Objects>(&message)) {
+    if (!open_ || std::exchange(objects->reconcile, 0) != open_id_) return;
+    open_->reads.back().second = *objects;
+    pass_on(bench_.session->resume(std::move(*objects)));
+  } else {
+    if (std::holds_alternative<external::StandBy>(message) ||
+        std::holds_alternative<external::Lead>(message)) {
+      waiting_.clear();
+      abandon();
+    }
+    actors_.handle(message, now);
+    world_.step_program_at(now + actor_delay);
+    listener_.actor_acted();
+  }
+}
+
+void Relay::pass_on(Result<Session::Answer> answer) {
+  Status status = answer.status();
+  if (auto* read = answer.ok() ? std::get_if<external::Read>(&*answer) : nullptr) {
+    open_->reads.emplace_back(*read, external::Objects{});
+    read->reconcile = open_id_;
+    status = link_->deliver(std::move(*read));
+  } else if (answer.ok()) {
+    auto& decision = std::get<external::Decision>(*answer);
+    open_->decision = decision;
+    decision.reconcile = open_id_;
+    status = link_->deliver(std::move(decision));
+    if (status.ok()) {
+      Call call = *std::exchange(open_, {});
+      listener_.decided(call);
+      bench_.record(std::move(call));
+    }
+  }
+  if (status.ok()) return;
+  bench_.session.reset();
+  listener_.failed(std::exchange(open_, {})->request, status);
+}
+
+void Relay::abandon() {
+  if (!std::exchange(open_, {}) || !bench_.session) return;
+  // A program may end when a read fails, but only the test has caused this failure.
+  if (bench_.session->abandon().ok()) return;
+  bench_.session.reset();
+  (void)bench_.revive();
+}
+
+}  // namespace shoal::tester

@@ -1,0 +1,295 @@
+#include "tools/sdk/tester/run.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "schema/base/json/lookup.hpp"
+#include "schema/base/text.hpp"
+
+namespace shoal::tester {
+namespace {
+
+using Verb = scenario::Step::Verb;
+
+// Each step ends at a multiple of this time, so that faults rarely change the time of later steps.
+constexpr Duration slot = 10s;
+constexpr Duration expect_within = 10s;
+// Only others may be active for this long, such as a pod that keeps restarting.
+constexpr Duration foreign_activity_max = 60s;
+// The rounds of a burst. Each primary object adds to both limits.
+constexpr size_t rounds_alone_max = 100, rounds_max = 300, rounds_per_object = 10;
+// Changes each digit of a date and a time.
+constexpr Duration variation_shift = 397 * 24h + 7h + 13min + 20s;
+
+scenario::Object pattern_of(const external::Kind& kind) {
+  return {json::Members{{"apiVersion", kind.api_version}, {"kind", kind.kind}}};
+}
+
+std::string failure_text(const controllers::FailingObject& failing, const std::string& kind) {
+  return fmt::format("The reconcile of {} {} fails ({}): {}", kind, failing.name, failing.reason,
+                     trim(failing.message));
+}
+
+}  // namespace
+
+Outcome play(Bench& bench, const Attempt& attempt) {
+  if (const Status revived = bench.revive(); !revived.ok()) return {.finding = finding_of(revived)};
+  return Run(bench, attempt).play();
+}
+
+Run::Run(Bench& bench, const Attempt& attempt)
+    : bench_(bench),
+      attempt_(attempt),
+      cluster_(attempt.trial.seed, pattern_of(bench.description.primary)),
+      chronicle_(cluster_, bench.scenario,
+                 "system:serviceaccount:" + bench.spec.serviceAccount.namespace_ + ":" +
+                     bench.spec.serviceAccount.name,
+                 outcome_.story),
+      actors_(bench.scenario, outcome_.story) {
+  auto& world = cluster_.world();
+  world.clock().advance(attempt.variation * variation_shift);
+  if (attempt.trial.faults) world.set_faults(attempt.trial.faults(world));
+  bench.delete_early = [this](objects::Propagation way) {
+    deleted_early_ = true;
+    delete_primaries(way);
+  };
+}
+
+Outcome Run::play() && {
+  if (const Status installed = install(); !installed.ok())
+    fail(Mistake::bad_scenario, installed.message());
+  start_program();
+  for (const auto& step : attempt_.steps)
+    if (!over() && !deleted_early_) do_step(step);
+  if (!over() && !attempt_.steps.empty() && !attempt_.steps.back().settle) settle();
+  if (attempt_.ending == Ending::deletion && !deleted_early_) check_failing(true);
+  if (calls_ == 0 && attempt_.ending == Ending::deletion && !attempt_.trial.faults)
+    fail(Mistake::bad_scenario, "No step creates a " + bench_.description.primary.kind +
+                                    ", so the program is never called");
+  outcome_.follows_time = chronicle_.timer_has_written();
+  if (!over()) {
+    if (attempt_.ending == Ending::deletion) check_deletion();
+    if (attempt_.ending == Ending::rest) check_rest();
+    if (attempt_.ending == Ending::exploration) explore();
+    if (attempt_.ending == Ending::replacement || attempt_.ending == Ending::slow_replacement)
+      replace_primaries(attempt_.ending == Ending::slow_replacement);
+  }
+  relay_.reset();
+  outcome_.proposals = chronicle_.proposals();
+  outcome_.notifications = cluster_.world().notifications();
+  return std::move(outcome_);
+}
+
+Status Run::install() {
+  std::vector<scenario::Object> all;
+  for (const auto& manifest : bench_.manifests) all.push_back({manifest});
+  all.insert(all.end(), bench_.scenario.given.begin(), bench_.scenario.given.end());
+  for (size_t i = 0; i < all.size(); ++i) {
+    const bool given = i >= bench_.manifests.size();
+    const Status status = given ? apply(all[i], 0) : cluster_.apply(all[i], i);
+    if (!status.ok() && !given)
+      fail(Mistake::nonsense,
+           "The program's " + all[i].title() + " is refused: " + status.message());
+    if (!status.ok()) return {status.code(), "given: " + all[i].title() + ": " + status.message()};
+    const bool defines = all[i].kind() == "CustomResourceDefinition";
+    if (defines || (given && all[i].kind() == "Namespace")) {
+      chronicle_.note_activity();
+      settle();
+    }
+  }
+  for (unsigned i = 0; i < attempt_.variation; ++i)
+    cluster_.touch(stored_at(cluster_.view(), "/nodes/n1").name);
+  return {};
+}
+
+void Run::start_program() {
+  Relay::Listener listener;
+  listener.decided = std::bind_front(&Run::decided, this);
+  listener.actor_acted = [this] {
+    chronicle_.note_activity();
+    if (attempt_.deletes_at_outside_work && !deleted_early_ && !actors_.outside_work().empty())
+      bench_.delete_early(objects::Propagation::background);
+  };
+  listener.failed = [this](const external::Reconcile& request, const Status& error) {
+    tell("test", "calls: " + describe(request));
+    fail(finding_of(error).mistake, error.message());
+  };
+  relay_.emplace(bench_, cluster_.world(), actors_, attempt_.variation % 2 * 1s, listener);
+  chronicle_.note_activity();
+  settle();
+  writes_before_steps_ = chronicle_.writes().size();
+  if (const auto report = relay_->report(); !report.problem_reason.empty())
+    fail(Mistake::bad_scenario, report.problem_message);
+}
+
+void Run::decided(const Call& call) {
+  ++calls_;
+  outcome_.saw_refusals |= !call.request.refusals.empty();
+  const ObjectId id = id_of(json::parse_or_null(call.request.object));
+  requeues_.erase(id);
+  if (const uint64_t ms = call.decision.requeue_after_ms)
+    requeues_[id] = std::min<uint64_t>(ms, 1ull << 40) * 1ms;
+  if (const auto* error = std::get_if<std::string>(&call.decision.outcome)) {
+    requeues_[id] = cluster_.world().queue_bounds().back_off_max;
+    const std::string line = "fails for " + id.title() + ": " + shortened(*error, 200);
+    if (outcome_.story.empty() || outcome_.story.back().what != line) tell("controller", line);
+    if (outcome_.notes.empty()) outcome_.notes.push_back("A reconcile " + line);
+  }
+  if (const auto* desired = std::get_if<external::Desired>(&call.decision.outcome))
+    asked_for_finalizer_ |= desired->finalizer;
+  chronicle_.note_actors(id, call.decision.actors);
+  check_burst();
+  if (bench_.time_left() < 0s)
+    fail(Mistake::out_of_time,
+         fmt::format("The time is up after {} reconciles of one run", calls_));
+}
+
+void Run::check_burst() {
+  const auto& writes = chronicle_.writes();
+  if (writes.size() == burst_.writes) return;
+  if (chronicle_.wrote_at() - burst_.last >= quiet) burst_ = {.first_write = burst_.writes};
+  const bool alone = burst_.foreign_commits == chronicle_.foreign_commits();
+  burst_ = {burst_.rounds + 1, alone ? burst_.rounds_alone + 1 : 0, burst_.first_write,
+            writes.size(),     chronicle_.foreign_commits(),        chronicle_.wrote_at()};
+  const size_t allowance = rounds_per_object * applied_.size();
+  if (burst_.rounds_alone < rounds_alone_max + allowance && burst_.rounds < rounds_max + allowance)
+    return;
+  std::set<std::string> created;
+  for (size_t i = burst_.first_write; i < writes.size(); ++i)
+    if (writes[i].creates) created.insert(writes[i].key);
+  const Write& last = writes.back();
+  if (created.size() > burst_.rounds / 2)
+    return fail(Mistake::random_name, "Each reconcile creates an object under a new name");
+  fail(Mistake::never_settles,
+       fmt::format("{}{} is still being written after {} reconciles in a row",
+                   last.fields.empty() ? "" : last.fields.front() + " of ", last.object.title(),
+                   burst_.rounds));
+}
+
+void Run::do_step(const scenario::Step& step) {
+  if (step.verb == Verb::remove) check_failing(true);
+  if (over()) return;
+  if (step.verb == Verb::expect) return expect(step);
+  tell("user", fmt::format("{} (step {})", scenario::describe(step), step.number));
+  if (step.verb == Verb::wait) return wait(step.duration);
+  expectation_met_ = false;
+  chronicle_.note_activity();
+  if (const Status written = write(step); !written.ok()) {
+    outcome_.unmet.insert(step.number);
+    // With faults, the step has worked before.
+    fail(attempt_.trial.faults ? Mistake::other_result : Mistake::bad_scenario,
+         fmt::format("Step {} fails: {}", step.number, written.message()));
+    outcome_.finding->step = step.number;
+  }
+  if (!step.settle) return;
+  settle();
+  if (over() || deleted_early_) return;
+  check_failing(false);
+  if (attempt_.ending == Ending::deletion) keep_state(step.number);
+}
+
+void Run::keep_state(size_t step) {
+  outcome_.states[step] = chronicle_.state();
+  outcome_.story_lengths[step] = outcome_.story.size();
+}
+
+// The seed of a reconcile depends on the object's uid, which is therefore the same in all runs.
+Status Run::apply(const scenario::Object& object, size_t step) {
+  const auto place = fmt::format("{} {} {}", bench_.seed, step, object.title());
+  SHOAL_TRY(cluster_.apply(object, std::hash<std::string>()(place)));
+  applied_.insert(key_of(*cluster_.name_of(object)));
+  return {};
+}
+
+Status Run::write(const scenario::Step& step) {
+  if (step.verb == Verb::report && !actors_.set_report(step.actor, step.report, cluster_.now()))
+    return {Code::not_found, "the actor " + step.actor + " does not run"};
+  using objects::Propagation;
+  const Propagation way = step.cascade == "orphan"       ? Propagation::orphan
+                          : step.cascade == "foreground" ? Propagation::foreground
+                                                         : Propagation::background;
+  orphaned_ |= way == Propagation::orphan;
+  for (const auto& object : step.objects) {
+    SHOAL_ASSIGN(const auto name, cluster_.name_of(object));
+    SHOAL_TRY(step.verb == Verb::apply ? apply(object, step.number)
+              : step.verb == Verb::remove
+                  ? cluster_.remove(name, way)
+                  : cluster_.patch(name, object.tree, step.verb == Verb::status));
+  }
+  return {};
+}
+
+void Run::expect(const scenario::Step& step) {
+  const Duration within = step.duration > 0s ? step.duration : expect_within;
+  const MonoTime end = cluster_.now() + within;
+  std::string why;
+  while (!over() && !deleted_early_) {
+    why.clear();
+    for (const auto& pattern : step.objects) {
+      const auto found = cluster_.list(pattern);
+      if (!found.ok())
+        return fail(Mistake::bad_scenario,
+                    fmt::format("Step {}: {}", step.number, found.status().message()));
+      if (why.empty()) why = scenario::unmet(step, pattern, *found);
+    }
+    expectation_met_ = why.empty();
+    if (why.empty() || cluster_.now() >= end) break;
+    wait(std::min<Duration>(std::max<Duration>(within / 100, 1s), end - cluster_.now()));
+  }
+  if (why.empty() || over() || deleted_early_) return;
+  outcome_.unmet.insert(step.number);
+  if (attempt_.variation > 0) return;
+  // These are the likely causes.
+  check_failing(true);
+  if (step.count && *step.count == 0) {
+    wait_for_finalizers();
+    check_finalizers();
+    if (cluster_.primaries().empty()) check_leftovers();
+  }
+  if (over()) return;
+  tell("user", fmt::format("{} (step {})", scenario::describe(step), step.number));
+  if (const auto actor = actors_.without_rule(); !actor.empty())
+    why += ".\nNo rule under `actors` applies to " + actor + ", so it never reports";
+  fail(Mistake::unmet_expectation, fmt::format("Step {}: {}", step.number, why));
+  outcome_.finding->step = step.number;
+}
+
+// A later step may remove the cause of an error. A scenario may also expect the effect of one.
+void Run::check_failing(bool final) {
+  for (const auto& failing : relay_->report().failing) {
+    const std::string text = failure_text(failing, bench_.description.primary.kind);
+    if (failing.reason == "InvalidDecision") return fail(Mistake::nonsense, text);
+    const bool expected = failing.reason == "ProgramFailed" && expectation_met_;
+    if (failing.reason == "Forbidden" || (final && !expected))
+      return fail(Mistake::failing_reconcile, text);
+  }
+}
+
+void Run::settle() {
+  auto& world = cluster_.world();
+  const MonoTime began = cluster_.now();
+  while (!over() && cluster_.now() - chronicle_.active_at() < quiet &&
+         cluster_.now() - std::max(began, chronicle_.wrote_at()) < foreign_activity_max) {
+    world.run_for(1s);
+    if (world.is_behind()) chronicle_.note_activity();
+    if (bench_.time_left() < 0s)
+      fail(Mistake::out_of_time, "The time is up in the middle of a run");
+  }
+  world.run_for((slot - cluster_.now().time_since_epoch() % slot) % slot);
+}
+
+void Run::wait(Duration duration) {
+  cluster_.world().run_for_long(duration);
+}
+
+void Run::fail(Mistake mistake, std::string problem) {
+  if (!over()) outcome_.finding = Finding{mistake, std::move(problem), outcome_.story};
+  cluster_.world().halt();
+}
+
+void Run::tell(std::string who, std::string what) {
+  outcome_.story.push_back({std::move(who), std::move(what)});
+}
+
+}  // namespace shoal::tester

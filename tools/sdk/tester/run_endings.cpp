@@ -1,0 +1,155 @@
+// The endings of a run, other than a deletion.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "actors/controllers/testing/properties.hpp"
+#include "schema/base/json/lookup.hpp"
+#include "tools/chaos/plan/game_day.hpp"
+#include "tools/sdk/tester/run.hpp"
+
+namespace shoal::tester {
+namespace {
+
+// A change is a pattern if this many reconciles in a row make it.
+constexpr size_t reconciles_at_rest = 3;
+// A status does not settle if timers change it this often in an hour, and change nothing else.
+constexpr size_t timer_changes_max = 10;
+constexpr int timer_periods_max = 40;
+constexpr size_t explored_fields_max = 40;  // of one object
+constexpr size_t explored_objects_max = 6;
+
+// Returns the object as its user would write it.
+json::Value as_written(json::Value tree) {
+  tree.erase("status");
+  json::Value metadata;
+  for (const char* key : {"name", "namespace", "labels", "annotations"})
+    if (const auto* value = json::at(tree, "metadata").find(key)) metadata.set(key, *value);
+  tree.set("metadata", std::move(metadata));
+  return tree;
+}
+
+}  // namespace
+
+void Run::check_rest() {
+  Duration period = Duration::max();
+  for (const auto& primary : cluster_.primaries())
+    if (const auto requeue = requeues_.find(id_of(primary.tree)); requeue != requeues_.end())
+      period = std::min(period, requeue->second);
+  // Each is a little longer than a unit in which programs write times.
+  for (const Duration gap : {Duration(1370ms), Duration(61370ms), Duration(1h + 1370ms)})
+    if (!over() && gap < std::max<Duration>(period, 2s)) check_reconciles_at_rest(gap);
+  // Actors, which do not run here, may have a schedule that the status shows.
+  if (!over() && period < 1h && !actors_.any_running()) check_timers_at_rest(period);
+}
+
+void Run::check_reconciles_at_rest(Duration gap) {
+  const auto& writes = chronicle_.writes();
+  const size_t told = outcome_.story.size();
+  std::map<std::string, size_t> counts;
+  for (size_t round = 1; round <= reconciles_at_rest && !over(); ++round) {
+    wait(gap);
+    tell("test", "causes a reconcile " + chaos::duration_text(gap - gap % 1s) +
+                     " later; nothing has changed");
+    const size_t first = writes.size();
+    for (const auto& primary : cluster_.primaries()) cluster_.touch(primary.name);
+    cluster_.world().run_for(100ms);
+    std::set<std::string> changes;
+    for (size_t i = first; i < writes.size(); ++i) {
+      if (writes[i].creates) changes.insert("creates another " + writes[i].object.kind);
+      for (const auto& field : writes[i].fields)
+        changes.insert("changes " + field + " of " + writes[i].object.title());
+    }
+    for (const auto& change : changes)
+      if (++counts[change] == reconciles_at_rest)
+        return fail(change.starts_with("creates") ? Mistake::random_name : Mistake::never_settles,
+                    "Each reconcile " + change + ", although only time has passed");
+  }
+  if (counts.empty() && !over()) outcome_.story.resize(told);
+}
+
+void Run::check_timers_at_rest(Duration period) {
+  const auto& writes = chronicle_.writes();
+  const size_t first = writes.size();
+  const uint64_t foreign = chronicle_.foreign_commits();
+  const Duration time = std::min<Duration>(timer_periods_max * std::max<Duration>(period, 1s), 1h);
+  tell("test", "waits for " + chaos::duration_text(time) + "; nothing changes");
+  const MonoTime began = cluster_.now();
+  wait(time);
+  if (foreign != chronicle_.foreign_commits() || chronicle_.wrote_at() < began + time / 2) return;
+  std::map<std::string, size_t> counts;
+  for (size_t i = first; i < writes.size(); ++i) {
+    if (writes[i].creates) return;
+    for (const auto& field : writes[i].fields) {
+      if (!field.starts_with("status.")) return;
+      ++counts[field + " of " + writes[i].object.title()];
+    }
+  }
+  for (const auto& [field, count] : counts)
+    if (count >= timer_changes_max)
+      return fail(
+          Mistake::never_settles,
+          fmt::format("{} has changed {} times, and nothing else has happened", field, count));
+}
+
+void Run::replace_primaries(bool rest_between) {
+  for (const auto& primary : cluster_.primaries()) {
+    if (over() || !applied_.contains(key_of(primary.name))) continue;
+    const std::string title = id_of(primary.tree).title();
+    tell("user", "delete " + title);
+    controllers::testing::make_room_for_namesake(cluster_.world(), primary.name, rest_between);
+    tell("user", "create " + title + " again as soon as it is gone");
+    // The API may refuse to create what it has accepted as an update.
+    if (!apply({as_written(primary.tree)}, last_state).ok()) return;
+  }
+  chronicle_.note_activity();
+  settle();
+  keep_state(last_state);
+}
+
+// The changes add up, so that the last call differs from the first one in every field.
+void Run::explore() {
+  size_t explored = 0;
+  std::optional<Stored> primary;
+  for (const bool primaries : {true, false})
+    for (const auto& key : applied_) {
+      const Stored object = stored_at(cluster_.view(), key);
+      if (!object || cluster_.is_primary({object.tree}) != primaries) continue;
+      if (object.name.kind->kind == "CustomResourceDefinition") continue;
+      if (explored++ < explored_objects_max) change_each_field(object);
+      if (primaries && !primary) primary = stored_at(cluster_.view(), key);
+    }
+  if (over() || !primary || !*primary) return;
+  scenario::Object twin{as_written(primary->tree)};
+  twin.tree.find("metadata")->set("name", twin.name() + "-2");
+  if (!apply(twin, last_state).ok()) return;
+  tell("user", "apply " + twin.title() + ", a copy");
+  chronicle_.note_activity();
+  settle();
+}
+
+void Run::change_each_field(const Stored& object) {
+  json::Value tree = as_written(object.tree);
+  controllers::testing::Scalars scalars;
+  controllers::testing::find_scalars(tree, "", scalars);
+  std::erase_if(scalars,
+                [](auto& one) { return one.first == ".kind" || one.first == ".apiVersion"; });
+  if (scalars.size() > explored_fields_max) scalars.resize(explored_fields_max);
+  for (const auto& [path, value] : scalars) {
+    if (over()) return;
+    const size_t failing = relay_->report().failing_count;
+    const json::Value old = std::exchange(*value, controllers::testing::other_than(*value));
+    if (cluster_.patch(object.name, tree).ok()) {
+      tell("user", fmt::format("set {} of {} to {}", path.substr(1), id_of(tree).title(),
+                               shortened(fields_of(*value).begin()->second)));
+      cluster_.world().run_for(quiet);
+      if (relay_->report().failing_count <= failing) continue;
+    }
+    *value = old;
+    (void)cluster_.patch(object.name, tree);
+    cluster_.world().run_for(quiet);
+  }
+}
+
+}  // namespace shoal::tester

@@ -1,0 +1,58 @@
+#pragma once
+// ScriptedActors plays the long-lived actors of a program by the rules of the scenario, because the
+// real ones need the outside world. It tracks what they would leave there.
+
+#include <map>
+#include <set>
+
+#include "actors/controllers/external/external.capnp.hpp"
+#include "tools/sdk/scenario/scenario.hpp"
+#include "tools/sdk/tester/finding.hpp"
+
+namespace shoal::tester {
+
+// An actor creates something at once. It needs this time to report, and to remove something.
+inline constexpr Duration actor_delay = 500ms;
+
+class ScriptedActors {
+ public:
+  ScriptedActors(const scenario::Scenario& scenario, Story& story)
+      : scenario_(scenario), story_(story) {}
+
+  // Takes any message for the program.
+  void handle(const external::ToProgram& message, MonoTime now);
+  // Returns a message of an actor that is due.
+  std::optional<external::FromProgram> next(MonoTime now);
+  // The actor reports this until its config changes. Returns false if it does not run.
+  bool set_report(const std::string& path, const json::Value& report, MonoTime now);
+
+  bool any_running() const { return !running_.empty(); }
+  // Describes a running actor that the scenario has no rule for; empty if there is none.
+  std::string without_rule() const;
+  // The paths of actors whose work in the outside world has not been removed.
+  const std::set<std::string>& outside_work() const { return outside_work_; }
+  // The types of actors that have run without a rule that says what they do there.
+  const std::set<std::string>& unexplained_types() const { return unexplained_types_; }
+
+ private:
+  struct Running {
+    std::string path, type;
+    json::Value config = {};
+    uint64_t config_number = 0;
+    std::optional<MonoTime> due = {};
+  };
+  struct SetReport {
+    json::Value config, report;
+  };
+  void configure(Running& actor, const std::string& config, uint64_t number, MonoTime now);
+  void remove_work(const std::string& path);
+
+  const scenario::Scenario& scenario_;
+  Story& story_;
+  std::map<uint64_t, Running> running_;
+  std::vector<uint64_t> stopped_;             // their ends are not reported yet
+  std::map<std::string, SetReport> reports_;  // by path; they outlast restarts
+  std::set<std::string> outside_work_, unexplained_types_;
+};
+
+}  // namespace shoal::tester

@@ -1,0 +1,68 @@
+#pragma once
+// Session is one process of the program under test. It works on one reconcile at a time, and each
+// wait is bounded. Not thread safe.
+
+#include <memory>
+#include <mutex>
+#include <thread>
+#include <variant>
+
+#include "actors/controllers/external/external.capnp.hpp"
+#include "tools/sdk/project/process.hpp"
+#include "tools/sdk/tester/finding.hpp"
+
+namespace shoal::tester {
+
+// One reconcile, from the request to the decision. Its ids are 0.
+struct Call {
+  external::Reconcile request;
+  std::vector<std::pair<external::Read, external::Objects>> reads = {};
+  external::Decision decision = {};
+  std::optional<external::Read> other_read = {};  // in a replay: the original did not make it
+};
+
+struct Launch {
+  project::Program program;
+  Duration patience{};   // for the start, and for each reconcile
+  bool verbose = false;  // passes the program's output on to stderr
+};
+
+// After an error, the session is of no further use. Code::timeout: the program hangs.
+// Code::unavailable: it has ended. Other codes: it has sent nonsense.
+class Session {
+ public:
+  // Does not wait for the program.
+  static Result<std::unique_ptr<Session>> start(const Launch& launch);
+  ~Session();
+
+  // Waits for the program, and makes it the active replica. The other functions do this if needed.
+  Result<external::Description> greet();
+
+  using Answer = std::variant<external::Read, external::Decision>;
+  Result<Answer> begin(external::Reconcile request);
+  Result<Answer> resume(external::Objects objects);  // answers a Read
+  // Ends a reconcile that waits for objects.
+  Status abandon();
+  // Repeats a call. A read that the call did not make fails.
+  Result<Call> replay(const Call& call);
+
+ private:
+  explicit Session(Launch launch) : launch_(std::move(launch)) {}
+  Result<Answer> ask(const external::ToProgram& message);
+  Status explained(const Status& error);
+  void keep_output(int fd);
+
+  Launch launch_;
+  std::unique_ptr<project::Process> process_;
+  std::optional<external::Description> description_;
+  uint64_t id_ = 0;  // of the open reconcile
+  MonoTime deadline_{};
+  std::mutex mutex_;
+  std::string output_;  // the end of it; guarded by mutex_
+  std::jthread reader_;
+};
+
+// Returns the finding for an error of a Session.
+Finding finding_of(const Status& error);
+
+}  // namespace shoal::tester
