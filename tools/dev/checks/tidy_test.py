@@ -2,6 +2,7 @@
 import unittest
 
 import batches
+import commas
 import doc_names
 import includes
 import log_events
@@ -28,6 +29,15 @@ class Rules(unittest.TestCase):
 
     def keeps(self, rule, path, text):
         self.assertEqual([], faults(rule, (path, text)))
+
+    def test_comma_operators_are_refused(self):
+        for body in ("return done_ = true, false;", "if (a < b) a = 1, b = 2;", "f(a, b), g();", "x = c ? (f(), 1) : 2;",
+                     "if (a) f(); else ++a, ++b;", "switch (a) { case A::b: a = 1, f(); }", "g([&] { *a = 1, b.c(); });"):
+            self.breaks(commas.comma_operators, "a.cpp", f"void f(int a, int b) {{ {body} }}")
+        for body in ("const int a = 1, b = 2;", "std::map<int, int> a, b;", "return std::pair<int, int>{a, b};",
+                     "for (a = 0, b = 0; a < 1; ++a, ++b) f(a, b);", "(f(values), ...);", "auto [a, b] = f();",
+                     "struct A : B, C { A() : a(1), b(2) {} int a, b; };", "f([a, b](int c, int d) { return c; }, 2);"):
+            self.keeps(commas.comma_operators, "a.cpp", f"void f(int a, int b) {{ {body} }}")
 
     def test_a_file_may_have_600_lines(self):
         self.keeps(sizes.long_files, "a.cpp", "int x;\n" * 600)
