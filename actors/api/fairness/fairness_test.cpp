@@ -105,14 +105,28 @@ TEST(WorkQueue, users_get_equal_shares_of_time_and_bytes_and_a_new_one_comes_fir
   WorkQueue queue;
   std::map<std::string, int> runs;
   for (int i = 0; i < 1000; ++i) {
-    queue.push("slow", [&] { return ++runs["slow"], clock.now += 10ms, 0; });
-    queue.push("quick", [&] { return ++runs["quick"], clock.now += 1ms, 0; });
-    queue.push("large", [&] { return ++runs["large"], 5ms / cost_per_byte; });
+    queue.push("slow", [&] {
+      ++runs["slow"];
+      clock.now += 10ms;
+      return 0;
+    });
+    queue.push("quick", [&] {
+      ++runs["quick"];
+      clock.now += 1ms;
+      return 0;
+    });
+    queue.push("large", [&] {
+      ++runs["large"];
+      return 5ms / cost_per_byte;
+    });
   }
   for (int i = 0; i < 130; ++i) queue.run_next(clock);
   EXPECT_NEAR(runs["slow"], 10, 1);
   EXPECT_NEAR(runs["large"], 20, 1);
-  queue.push("new", [&] { return ++runs["new"], 0; });
+  queue.push("new", [&] {
+    ++runs["new"];
+    return 0;
+  });
   queue.run_next(clock);
   EXPECT_EQ(runs["new"], 1);
 }

@@ -258,7 +258,9 @@ void write_paths(const Kind& kind, json::Writer& out) {
     Place below = place;
     below.path += "/" + std::string(sub.name);
     below.id += capitalized(sub.name);
-    below.group = sub.group, below.version = sub.version, below.kind = sub.kind;
+    below.group = sub.group;
+    below.version = sub.version;
+    below.kind = sub.kind;
     write_place(below, object_operations(sub.verbs, type_of(kind, own, sub)), out);
   }
 }

@@ -112,7 +112,8 @@ void count_disruption(const WriteContext& context, const objects::View& view,
   auto& budget = next.as<policy::PodDisruptionBudget>();
   const auto now = api::Time::from_unix_ns(to_unix_ns(context.now));
   budget.status.disruptedPods[pod] = now;
-  if (--budget.status.disruptionsAllowed == 0) forbid_more(budget.status, now);
+  --budget.status.disruptionsAllowed;
+  if (budget.status.disruptionsAllowed == 0) forbid_more(budget.status, now);
   WriteContext server = context;
   server.manager = {std::string(manager_server), "status"};
   budget.metadata.managedFields = managed_fields(server, {kind, stored.get(), next, "status"}, {});

@@ -112,7 +112,10 @@ void ListWriter::select() {
 
 void ListWriter::consider(const store::ObjectPtr& object) {
   work_ += visit_cost_bytes;
-  if (options_.limit > 0 && std::ssize(page_) >= options_.limit) return void(++remaining_);
+  if (options_.limit > 0 && std::ssize(page_) >= options_.limit) {
+    ++remaining_;
+    return;
+  }
   if (!filter_.everything()) {
     work_ += store::body_size(*object);
     const auto box = sources_.cache.get(*call_.kind, object);

@@ -148,7 +148,8 @@ Status answer(const objects::View& view, const Caller& caller, Review& review) {
   auto decision = Authorizer(view).decide(
       caller, resource ? reviewed_attributes(*resource)
                        : reviewed_attributes(*review.spec.nonResourceAttributes));
-  auto& status = review.status = {};
+  review.status = {};
+  auto& status = review.status;
   status.allowed = decision.allowed;
   status.reason = std::move(decision.reason);
   if (!resource) return {};

@@ -521,7 +521,10 @@ WriteDecision WriteStep::plan_batch(const objects::View& view, const WriteContex
         plan_remove(context, view, kind, metadata.namespace_, metadata.name, remove_options_);
     // The rest is planned as well, so that webhooks are asked about all objects at once.
     if (is_waiting(context)) return ++waiting < delete_batch_max;
-    if (!planned.ok()) return failed = planned.status(), false;
+    if (!planned.ok()) {
+      failed = planned.status();
+      return false;
+    }
     if (key > batch_end_) {  // otherwise this object is tried again
       batch_end_ = key;
       deleted_.push_back(box);

@@ -124,7 +124,10 @@ void RequestActor::on(const DoWrite& m) {
 // Other users get their turn between the phases of a long write.
 void RequestActor::prepare(const WritePtr& write) {
   work_.run(write->step->call(), write->exchange, [this, write] {
-    write->step->prepare(setup_->view()) ? prepare(write) : plan(write);
+    if (write->step->prepare(setup_->view()))
+      prepare(write);
+    else
+      plan(write);
     return 0;
   });
 }
@@ -151,8 +154,10 @@ void RequestActor::plan(const WritePtr& write, std::optional<objects::View> view
 // Returns the number of bytes that it has proposed.
 size_t RequestActor::plan_now(const WritePtr& write, const objects::View& view) {
   auto decision = write->step->plan(view, write->context);
-  if (auto* answer = std::get_if<Answer>(&decision))
-    return respond(*write->exchange, std::move(*answer)), 0;
+  if (auto* answer = std::get_if<Answer>(&decision)) {
+    respond(*write->exchange, std::move(*answer));
+    return 0;
+  }
   if (auto* transactions = std::get_if<std::vector<log::Transaction>>(&decision)) {
     const size_t bytes = written_bytes(*transactions);
     write->planned_at = context().now();
@@ -162,7 +167,10 @@ size_t RequestActor::plan_now(const WritePtr& write, const objects::View& view) 
                          });
     return bytes;
   }
-  if (std::holds_alternative<NeedsAnswers>(decision)) return ask_webhooks(write, view), 0;
+  if (std::holds_alternative<NeedsAnswers>(decision)) {
+    ask_webhooks(write, view);
+    return 0;
+  }
   when_current({write->deadline, [this, write](const Status& status) {
                   const auto& response_format = write->step->call().response_format;
                   if (!status.ok())
@@ -214,14 +222,20 @@ void RequestActor::outcome(const WritePtr& write, size_t i, Result<store::Outcom
                           "the write was not confirmed in time and may still happen: " + why};
       respond(*write->exchange, status_answer(status, write->step->call().response_format));
     });
-  if (!work_.is_long()) return void(finish(write));
+  if (!work_.is_long()) {
+    finish(write);
+    return;
+  }
   work_.run_always(write->step->call(), write->exchange, [this, write] { return finish(write); });
 }
 
 // Returns the size of the answer.
 size_t RequestActor::finish(const WritePtr& write) {
   auto answer = write->step->finish(write->outcomes);
-  if (!answer) return plan(write), 0;
+  if (!answer) {
+    plan(write);
+    return 0;
+  }
   const size_t bytes = answer->body.size();
   respond(*write->exchange, std::move(*answer));
   return bytes;

@@ -46,7 +46,9 @@ Status RequestWork::has_room(size_t others) const {
 void RequestWork::run(const Call& call, ExchangePtr exchange, fairness::WorkQueue::Job job) {
   http::Exchange& client = *exchange;
   run_always(call, std::move(exchange), [&client, job = std::move(job)]() -> size_t {
-    return client.closed() ? (client.respond({client_closed_request}), 0) : job();
+    if (!client.closed()) return job();
+    client.respond({client_closed_request});
+    return 0;
   });
 }
 
@@ -98,26 +100,37 @@ size_t RequestWork::step(const ListPtr& list) {
   if (list->waits) return 0;
   Status status = list->unsent.empty() ? writer.step() : Status();
   const size_t size = writer.output_bytes();
-  if (!list->streams && status.ok() && !writer.done() && size < whole_list_bytes_max)
-    return continue_list(list), 0;
+  if (!list->streams && status.ok() && !writer.done() && size < whole_list_bytes_max) {
+    continue_list(list);
+    return 0;
+  }
   Answer output = writer.take();
   if (!list->streams) {
     if (status.ok() && !writer.done()) status = start_stream(list);
     if (!status.ok()) output = status_answer(status, writer.call().response_format);
     add_kind_warnings(writer.call(), output);
-    if (!list->streams) return respond(exchange, std::move(output)), size;
+    if (!list->streams) {
+      respond(exchange, std::move(output));
+      return size;
+    }
     exchange.compress();
     with_warnings(std::move(output.warnings), list->exchange)
         ->start(200,
                 {{"content-type", output.content_type}, {"cache-control", output.cache_control}});
   }
-  if (!status.ok()) return exchange.abort(), 0;
+  if (!status.ok()) {
+    exchange.abort();
+    return 0;
+  }
   if (size > 0)
     list->unsent = http::Response{.body = Bytes::copy(output.body), .rest = std::move(output.rest)}
                        .whole_body();
   list->waits = !list->unsent.empty() && !exchange.write(list->unsent);
   if (list->waits) return 0;
-  writer.done() ? exchange.finish() : continue_list(list);
+  if (writer.done())
+    exchange.finish();
+  else
+    continue_list(list);
   return std::exchange(list->unsent, {}).size();
 }
 
@@ -148,7 +161,11 @@ Status RequestWork::start_stream(const ListPtr& list) {
   });
   const auto in_actor = [&](std::function<void(const ListPtr&)> job, std::string_view name) {
     return [back = context_.reentry(), weak = std::weak_ptr(list), job, name] {
-      back.post([weak, job] { weak.expired() ? void() : job(weak.lock()); }, name);
+      back.post(
+          [weak, job] {
+            if (!weak.expired()) job(weak.lock());
+          },
+          name);
     };
   };
   list->exchange->on_close(in_actor([this](auto& closed) { close_stream(closed); }, "closed"));

@@ -22,7 +22,10 @@ void run_user_jobs(RequestSize size, const UserJobs& jobs) {
     for (const auto& [user, job] : jobs) {
       Call call;
       call.caller.user = user;
-      work->run(call, std::make_shared<testing::Answered>(), [job] { return job(), 0; });
+      work->run(call, std::make_shared<testing::Answered>(), [job] {
+        job();
+        return 0;
+      });
     }
     return std::make_unique<Service>();
   };
@@ -33,7 +36,10 @@ void run_user_jobs(RequestSize size, const UserJobs& jobs) {
 
 TEST(RequestWork, a_user_is_not_charged_while_the_thread_does_not_run) {
   std::string order;
-  const auto sleep = [&] { std::this_thread::sleep_for(50ms), order += 's'; };
+  const auto sleep = [&] {
+    std::this_thread::sleep_for(50ms);
+    order += 's';
+  };
   const auto compute = [&] {
     const MonoTime end = thread_cpu_clock().mono() + 20ms;
     while (thread_cpu_clock().mono() < end) {

@@ -17,7 +17,8 @@ class Answered final : public http::Exchange {
   bool finished = false;
   size_t room = SIZE_MAX;  // a longer body accepts no further chunk
   bool left = false;       // the client has disconnected
-  std::function<void()> tell_closed, tell_drained;
+  std::function<void()> tell_closed;
+  std::function<void()> tell_drained;
   std::function<void()> on_response = [] {};
 
   void respond(http::Response response) override {

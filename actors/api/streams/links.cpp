@@ -19,7 +19,9 @@ class LinkScanner {
   explicit LinkScanner(std::string_view page) : rest_(page) {}
 
   std::vector<std::string_view> scan() {
-    while (take(rest_.find('<')), !rest_.empty()) {
+    while (true) {
+      take(rest_.find('<'));
+      if (rest_.empty()) break;
       take(1);
       if (rest_.starts_with("!--"))
         take(rest_.find("-->"));

@@ -113,7 +113,8 @@ Status change(const webhook::Subject& subject, const schema::Kind& version,
                                            : mutation.jsonPatch->expression);
   if (value.is_error()) return {Code::invalid, value.message()};
   SHOAL_ASSIGN(auto tree, json::parse(webhook::object_json(subject, version, &object)));
-  tree.erase("apiVersion"), tree.erase("kind");
+  tree.erase("apiVersion");
+  tree.erase("kind");
   const json::Value wanted = json_of(value);
   if (merges) {
     SHOAL_ASSIGN(tree, merged(version, std::move(tree), wanted));

@@ -58,7 +58,10 @@ std::vector<Denial> denials_of(const ValidatingAdmissionPolicy& object, PolicyIn
     if (!ignores_errors) denials.push_back({.message = why, .index = index});
   };
   const auto matches = input.matches(policy.matchConditions);
-  if (!matches.ok()) return fail(matches.status().message()), denials;
+  if (!matches.ok()) {
+    fail(matches.status().message());
+    return denials;
+  }
   if (!*matches) return denials;
   for (const auto& validation : policy.validations) {
     const auto value = input.evaluate(validation.expression);

@@ -142,7 +142,10 @@ apply::Entries merged_entries(const schema::Kind& kind, apply::Entries entries,
     if (path.empty() || !fields.contains(path)) return false;
     const auto same = std::ranges::find_if(
         of_scale, [&](const auto& other) { return same_manager(entry, other); });
-    if (same != of_scale.end()) return of_scale.erase(same), false;
+    if (same != of_scale.end()) {
+      of_scale.erase(same);
+      return false;
+    }
     const apply::FieldSet left = apply::subtract(fields, set_of(path));
     entry.fieldsV1 = api::Json::trusted(apply::print_fields(left));
     return left.empty();
