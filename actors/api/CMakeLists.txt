@@ -1,2 +1,2 @@
-# The API server: request (what is asked), rest (what happens), http and tls (how it arrives).
+# The API server. A request passes through server, access, rest and writes, in this order.
 shoal_subfolders()

@@ -27,7 +27,7 @@ struct Access {
   std::vector<std::string> denied, allowed;  // an empty `allowed` allows all
   // For each client address, Ingress and node; 0: no limit. Further requests get status 503.
   int64_t requests_per_second = 0, requests_per_minute = 0, concurrent_requests = 0;
-  int64_t burst = 5;  // a client may use the requests of so many seconds or minutes at once
+  int64_t burst = 5;                    // a client may send this many times its rate at once
   std::optional<BasicAuth> basic_auth;  // without a valid password: status 401
   bool address_or_password = false;     // a client needs only one of `allowed` and `basic_auth`
 };

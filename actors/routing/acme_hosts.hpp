@@ -12,7 +12,8 @@ struct AcmeHosts {
   std::vector<std::string> names;  // sorted
   std::string problem;             // why the certificate cannot be ordered
 };
-// The keys identify the certificates. The hosts of an object that cannot be ordered share one.
+// The keys identify the certificates. All hosts of an object whose certificate cannot be ordered
+// share one entry.
 std::map<std::string, AcmeHosts> acme_hosts(const Hosts& hosts);
 
 }  // namespace shoal::routing

@@ -1,7 +1,7 @@
 #pragma once
 // Reads the annotations that ingress-nginx defines for an Ingress. Each one takes effect, is known
-// to be harmless, or closes the routes. An unknown annotation may restrict access, so it closes
-// them, too. Pure.
+// to be harmless, or closes the routes, which then refuse all requests. An unknown annotation may
+// restrict access, so it closes them, too. Pure.
 
 #include "actors/routing/route.hpp"
 #include "schema/kinds/common/meta.hpp"

@@ -17,7 +17,8 @@ inline constexpr const char* gateway_controller = "shoal.dev/gateway";
 using Resource = custom::CustomResource;
 using ResourcePtr = std::shared_ptr<const Resource>;
 
-// These find nothing while the kind is not defined. Lists begin with the oldest object.
+// These functions return nothing while the kind's definition is not installed. Lists begin with the
+// oldest object.
 ResourcePtr get_resource(const objects::View& view, std::string_view plural,
                          std::string_view namespace_, std::string_view name);
 std::vector<ResourcePtr> list_resources(const objects::View& view, std::string_view plural,
@@ -65,7 +66,7 @@ struct Listener {
   bool is_served() const { return !rejected && !certificate.problem; }
 };
 
-// Orders the claims to a host. The smaller one wins.
+// Decides which object gets a host that several objects use. The smaller value wins.
 struct Seniority {
   api::Time served;   // since when both the object and its class have existed
   api::Time created;  // decides between objects that are older than their class

@@ -1,6 +1,6 @@
 #pragma once
-// Hosts combines all Ingresses and Gateways that shoal serves. Get it with Hosts::of(). A host
-// name belongs to the namespace of the oldest object that uses it. A route counts for the
+// Hosts combines all Ingresses and Gateways that shoal serves. Get it with Hosts::of(). A host name
+// belongs to the namespace of the oldest object that uses it. The hosts of a route belong to the
 // namespace of its Gateway. Pure.
 
 #include <map>
@@ -58,8 +58,8 @@ struct Hosts {
   using Entry = std::pair<const std::string, Host>;
   std::vector<const Entry*> covering(const std::string& name) const;
   std::string owner_of(const std::string& name) const;  // empty: the name is free
-  // Returns a warning if this Gateway (namespace/name) and another one have the addresses of the
-  // nodes, and otherwise an empty string.
+  // Returns a warning if this Gateway (namespace/name) and another one both use the addresses of
+  // the nodes, and otherwise an empty string.
   std::string shared_address_warning(const std::string& id, const Gateway& gateway) const;
 
   std::map<std::string, Host> all;  // by name or wildcard; "": any name

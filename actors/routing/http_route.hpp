@@ -21,7 +21,7 @@ HttpRoute read_http_route(const objects::View& view, const json::Value& spec,
 struct Parent {
   json::Value reference;
   const Gateway* gateway = nullptr;
-  // Each with those host names of the route that overlap with its own; "": any.
+  // Each listener has the route's host names that overlap with its own host name; "": any.
   std::vector<std::pair<const Listener*, std::vector<std::string>>> listeners;
   Problem rejected;
 };

@@ -5,7 +5,7 @@
 
 namespace shoal::routing {
 
-// Each with the namespace for which it counts, the oldest first.
+// Routes with the namespace that each is attributed to, the oldest first.
 using Routes = std::vector<std::pair<std::string, std::shared_ptr<const Route>>>;
 
 // Messages for the author of an Ingress.
@@ -16,8 +16,8 @@ struct IngressReport {
 
 struct IngressRoutes {
   std::map<std::string, Routes> by_host;
-  // The namespaces that lack some of their Ingress rules for a host. Their routes, and those of
-  // their Gateways, must not get its requests either.
+  // For each host, the namespaces whose Ingress rules could not all be read. Their routes, and
+  // those of their Gateways, must not get the host's requests either.
   std::map<std::string, std::set<std::string>> closed_by_host;
   std::map<std::string, IngressReport> reports;  // by namespace/name; only those with content
 };

@@ -10,14 +10,15 @@
 
 namespace shoal::routing {
 
-// Whether two objects of the kinds in Hosts::sources are equal in all that routing reads.
+// Whether two objects of the kinds in Hosts::sources are equal in every field that routing reads.
 bool same_for_routing(const schema::Box& a, const schema::Box& b);
 
 std::vector<objects::BoxPtr> objects_of(const objects::View& view,
                                         std::span<const std::string_view> prefixes);
 
-// An object that is quarantined for the first component is ignored. With the second one, it keeps
-// its host names, so that no other namespace can take them, but has no rules.
+// Quarantine components. An object that is quarantined for `hosts` is ignored. One that is
+// quarantined for `routes` has no rules, but keeps its host names so that no other namespace can
+// take them.
 inline constexpr const char *hosts_component = "hosts", *routes_component = "routes";
 
 // `plural` is "ingresses" or a resource of the Gateway API.

@@ -61,7 +61,7 @@ struct HeaderChanges {
 struct Backend {
   std::string service;  // namespace/name; empty if the reference is not valid
   std::string port_name;
-  int64_t port = 0;  // 0: the name counts
+  int64_t port = 0;  // 0: `port_name` is used
   uint32_t weight = 1;
   int status_if_missing = 500;  // if the Service or its port does not exist
   HeaderChanges request, response;

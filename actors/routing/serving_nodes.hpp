@@ -14,7 +14,7 @@ struct ServingNodes {
   static constexpr std::string_view sources[] = {"/nodes/", "shoal.dev/members/"};
   static ServingNodes derive(const objects::View& view);
   bool exist = false;
-  std::vector<std::string> addresses;  // of up to 32 that are ready
+  std::vector<std::string> addresses;  // of up to 32 ready nodes
   std::vector<std::string> names;      // of those, in the same order
   std::set<std::string> labels;        // the ingress labels of those nodes
 };

@@ -28,8 +28,9 @@ class Table {
   std::vector<Layer> layers(const ListenerPort& port, const std::string& host) const;
   static std::vector<Found> matches_of(const std::vector<Layer>& layers);
 
-  // Returns one host for each set of hosts that the table treats alike: every name, "*.a.b" for
-  // other names with one label before ".a.b", "*.*.a.b" for those with more, and "" for the rest.
+  // Returns one representative for each set of hosts that the table treats alike: every known name,
+  // "*.a.b" for other names with one label before ".a.b", "*.*.a.b" for names with more labels, and
+  // "" for the rest.
   std::set<std::string> distinct_hosts() const;
   // Returns the entry whose certificate applies to a host, or null.
   const Hosts::Entry* find_tls(const std::string& host) const;

@@ -10,7 +10,7 @@ $Mail.includes(["actors/api/access/authorization/impersonation.hpp",
 struct Call $Mail.cpp("api::Call") {
   method @0 :Text;  # The HTTP method.
   url @1 :Text $Mail.secret;  # The path and the query as they were sent.
-  target @2 :Target;  # The resource and the verb that the path requests.
+  target @2 :Target;  # The resource and the verb that the path names.
   query @3 :List(Mail.Entry(Text, Text)) $Mail.secret;
   # The decoded parameters, in order. Those of exec and proxy may contain passwords.
   kind @4 :Kind;  # The kind that the path names.

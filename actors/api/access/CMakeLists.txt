@@ -1,2 +1,2 @@
-# What a request asks for, who sent it, and whether they may.
+# Parses, authenticates and authorizes requests.
 shoal_subfolders()

@@ -47,11 +47,11 @@ class Aggregator final : public api::Extensions {
   // Reads a document of an aggregated server within discovery_timeout. `done` runs on any thread.
   void fetch(const APIService& api, std::string path,
              std::function<void(Result<http::Response>)> done);
-  // The same for any path below /apis/GROUP/VERSION/, as a user whom that server authorizes.
-  // Passes the body of a successful response.
+  // Like fetch(), for any path below /apis/GROUP/VERSION/. The server authorizes the request as
+  // `caller`. `done` gets the body of a successful response.
   void read_as(const api::Caller& caller, const std::string& path,
                std::function<void(Result<std::string>)> done);
-  // Sets what the server of an APIService offers; null if it does not answer.
+  // Stores the discovery result of an APIService; null if its server does not answer.
   void set_discovered(const std::string& name, std::shared_ptr<const Discovered> discovered);
 
  private:

@@ -1,8 +1,8 @@
 #pragma once
-// FrontProxy is the identity with which nodes call aggregated API servers. These servers believe
-// the user in the X-Remote-* headers of a client with this certificate. It therefore has a CA of
-// its own, which never signs requests of users. Every node derives the key of this CA from a secret
-// of the cluster, so nothing more has to be stored or distributed. Thread safe.
+// FrontProxy is the identity with which nodes call aggregated API servers. These servers trust the
+// user in the X-Remote-* headers of a client with this certificate. It therefore has a CA of its
+// own, which never signs requests of users. Every node derives the key of this CA from a secret of
+// the cluster, so nothing more has to be stored or distributed. Thread safe.
 
 #include <functional>
 #include <map>
@@ -24,8 +24,8 @@ class FrontProxy {
 
   // Returns the client certificate, which is renewed when it is due.
   Result<tls::KeyPair> certificate(WallTime now);
-  // Returns the data that the ConfigMap extension-apiserver-authentication should have, given the
-  // data that it has.
+  // Returns the desired data of the ConfigMap extension-apiserver-authentication, given its current
+  // data.
   Result<Entries> publish(Entries published, const std::string& client_ca_pem, WallTime now);
 
   static void add_user(const api::Caller& caller, http::Headers& headers);

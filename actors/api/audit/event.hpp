@@ -37,7 +37,7 @@ struct AuditEvent {
   std::string content_type;
 };
 
-// Returns the line without its end.
+// Returns the line without a newline.
 std::string print_event(const AuditEvent& event);
 
 }  // namespace shoal::api

@@ -12,15 +12,15 @@
 
 namespace shoal::api {
 
-// The content of an event: nothing, the user and the action, the request's object, and that of the
-// response.
+// What an event contains. Each level adds to the previous one: the user and the action, then the
+// body of the request, then the body of the response.
 enum class AuditLevel : uint8_t { none, metadata, request, request_response };
 enum class AuditStage : uint8_t { request_received, response_started, response_complete, panic };
 
 std::string_view name_of(AuditLevel level);  // RequestResponse
 std::string_view name_of(AuditStage stage);  // ResponseComplete
 
-// For one request.
+// The audit settings of one request.
 struct AuditConfig {
   AuditLevel level = AuditLevel::none;
   std::vector<AuditStage> omitted;

@@ -54,7 +54,7 @@ void OidcProvider::refresh() {
     waiting.swap(waiting_);
   }
   if (!keys.ok() && setup_.on_failed) setup_.on_failed(keys.status().message());
-  // The keys are new now, so that nothing waits again.
+  // The keys were just fetched, so no token waits again.
   for (const Waiting& one : waiting) check(one.token, one.done);
 }
 

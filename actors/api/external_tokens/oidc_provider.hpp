@@ -18,9 +18,9 @@
 
 namespace shoal::api {
 
-// Between two attempts to fetch the keys.
+// The minimum time between two attempts to fetch the keys.
 inline constexpr shoal::Duration key_refresh_interval = std::chrono::seconds(10);
-inline constexpr size_t tokens_waiting_max = 1024;  // for keys; more are refused
+inline constexpr size_t tokens_waiting_max = 1024;  // waiting for keys; more are refused
 
 class OidcProvider {
  public:
@@ -58,7 +58,7 @@ class OidcProvider {
   std::unique_ptr<Executor> worker_;  // its thread uses the members above
 };
 
-// Gets the keys over HTTPS, by the provider's discovery document.
+// Fetches the keys over HTTPS, from the URL in the provider's discovery document.
 Result<OidcProvider::Keys> fetch_keys(const JwtAuthenticator& settings);
 
 }  // namespace shoal::api

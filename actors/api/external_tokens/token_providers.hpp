@@ -1,6 +1,6 @@
 #pragma once
-// TokenProviders asks everybody who may know a token: the OpenID Connect provider that has issued
-// it, then the webhook. Thread safe.
+// TokenProviders checks a token with the OpenID Connect provider that issued it, and then with the
+// webhook. Thread safe.
 
 #include <memory>
 #include <vector>

@@ -1,6 +1,6 @@
 #pragma once
-// TokenWebhook asks a server whose tokens these are, with TokenReviews. It remembers the answers
-// for a while. Thread safe.
+// TokenWebhook authenticates tokens by sending TokenReviews to a server, and caches the results.
+// Thread safe.
 
 #include <functional>
 #include <map>
@@ -25,7 +25,7 @@ namespace shoal::api {
 
 inline constexpr size_t reviews_kept_max = 4096;
 inline constexpr size_t reviews_under_way_max = 1024;
-// Between two calls of `on_failed`: anybody can send tokens that must be reviewed.
+// The minimum time between two calls of `on_failed`. Anybody can send tokens that cause failures.
 inline constexpr shoal::Duration review_report_interval = std::chrono::seconds(10);
 
 class TokenWebhook {
@@ -59,7 +59,8 @@ class TokenWebhook {
   const std::string path_, authority_;
   std::mutex mutex_;
   std::map<std::string, Known> known_;  // by hash of the token
-  // By client. Anybody can make up tokens, so those that were valid before have their own places.
+  // Concurrent reviews, counted by client. Anybody can make up tokens, so tokens that were valid
+  // before have a separate limit.
   http::SharedLimit first_reviews_{reviews_under_way_max}, renewals_{reviews_under_way_max};
   MonoTime quiet_until_{};
   std::unique_ptr<http::Client> client_;

@@ -1,5 +1,5 @@
 #pragma once
-// Reads the file that tells how to reach the webhook for tokens. It has the format of a kubeconfig.
+// Reads the configuration of the token webhook, which has the format of a kubeconfig.
 
 #include <functional>
 #include <string>
@@ -16,7 +16,7 @@ struct WebhookServer {
   std::string server_name;  // that the certificate must contain, if it is not the host of the URL
   bool insecure = false;
   tls::KeyPair certificate;  // that shoald presents; may be empty
-  std::string bearer_token;  // the same
+  std::string bearer_token;  // may be empty
 };
 
 // `read_file` returns the content of a file that the text names.

@@ -18,7 +18,8 @@ int64_t seats_of(int64_t objects, int64_t bytes) {
   return std::clamp<int64_t>(wanted, 1, request_seats_max);
 }
 
-// The first objects stand for all. If they mislead, the list still runs in short steps.
+// The size is estimated from the first objects. If the estimate is wrong, the list still runs in
+// short steps.
 int64_t collection_seats(const store::Snapshot& snapshot, const api::Call& call, int64_t bytes) {
   const std::string prefix = objects::prefix_of(*call.kind, call.target.namespace_);
   auto objects = static_cast<int64_t>(snapshot.count(prefix));

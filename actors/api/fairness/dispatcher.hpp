@@ -23,7 +23,7 @@ struct Level {
   LevelLimits limits;
   int64_t nominal = 0, lendable = 0, upper = 0;  // seats; `upper` includes borrowed ones
   int64_t used = 0, used_by_long = 0;
-  bool deleted = false;  // it only finishes the requests that it has
+  bool deleted = false;  // the level only finishes its current requests
   FairQueues queues;
 };
 
@@ -64,7 +64,7 @@ class Dispatcher {
   bool has_room(const Level& level, int64_t seats) const;
 
   const int64_t seats_;
-  std::vector<std::unique_ptr<Level>> levels_;  // deleted ones come last
+  std::vector<std::unique_ptr<Level>> levels_;  // deleted levels come last
 };
 
 }  // namespace shoal::fairness

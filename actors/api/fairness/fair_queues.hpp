@@ -16,10 +16,10 @@
 
 namespace shoal::fairness {
 
-// Limits for the memory of waiting requests: those of one queue, and those of all queues.
+// The memory that waiting requests may use, in one queue and in all queues of the level.
 inline constexpr size_t queue_bytes_max = 4u << 20;
 inline constexpr size_t level_bytes_max = 128u << 20;
-inline constexpr uint32_t hand_size_max = 64;  // larger hands are cut
+inline constexpr uint32_t hand_size_max = 64;  // queues per flow; larger settings are clamped
 
 struct Waiting {
   uint64_t id = 0;  // increases with each request
@@ -37,8 +37,8 @@ class FairQueues {
   bool empty() const { return waiting_ == 0; }
   // Returns false if all queues of the flow are full.
   bool push(const LevelLimits& limits, uint64_t flow, Waiting request);
-  // The request that must start next, or null. Without `long_ones`, it skips the queues that begin
-  // with a request for several seats.
+  // Returns the request that must start next, or null. Unless `long_ones` is set, skips the queues
+  // whose first request needs several seats.
   const Waiting* front(bool long_ones) const;
   // Removes the first request of a queue. Call finish() when it has ended.
   Waiting pop(uint32_t queue);

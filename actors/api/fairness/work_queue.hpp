@@ -1,8 +1,8 @@
 #pragma once
 // WorkQueue divides the time of one thread among users. Each user's jobs run in order. The next job
-// is that of the user who has been charged least, for CPU time and for bytes (start-time fair
-// queuing). A user who has been idle therefore waits for about one job, however many jobs others
-// have queued. Not thread safe. Pure.
+// comes from the user who has been charged least for CPU time and bytes (start-time fair queuing).
+// A user who has been idle therefore waits for about one job, however many jobs others have queued.
+// Not thread safe. Pure.
 
 #include <deque>
 #include <functional>
@@ -32,7 +32,7 @@ class WorkQueue {
     std::deque<Job> jobs;
     Duration charged{};  // on the scale of virtual_time_
   };
-  std::map<std::string, User> users_;  // an idle one stays until the others have caught up
+  std::map<std::string, User> users_;  // an idle user stays until the others have caught up
   std::set<std::pair<Duration, std::string>> order_;
   Duration virtual_time_{};  // `charged` of the user whose job started last
   size_t size_ = 0;

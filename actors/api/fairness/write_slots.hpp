@@ -14,7 +14,7 @@
 namespace shoal::fairness {
 
 inline constexpr size_t contended_writes_max = 4;  // of one user
-inline constexpr Duration contention_lasts = 1s;   // after two users have written in turn
+inline constexpr Duration contention_lasts = 1s;   // after the writer last changed
 
 class WriteSlots {
  public:

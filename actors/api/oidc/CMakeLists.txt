@@ -1,2 +1,2 @@
-# Users of OpenID Connect providers: the configuration, and what the claims of a token mean.
+# Reads the configuration of OpenID Connect providers, and maps their claims to users.
 shoal_module(oidc PURE LINKS base json cel settings auth)

@@ -26,7 +26,7 @@ struct ClaimSource {
 
 // A condition that the claims or the user must meet.
 struct TokenRule {
-  std::string claim, value;  // of the claim; or the expression
+  std::string claim, value;  // the claim must have this value, unless there is an expression
   std::optional<cel::Expression> expression;
   std::string message;
 };

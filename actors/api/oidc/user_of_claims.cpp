@@ -117,7 +117,7 @@ Status check_issued_token(const JwtAuthenticator& from, const Claims& claims, Wa
   return {};
 }
 
-// A provider that knows whether it has verified an address says so.
+// Providers that verify email addresses report the result in a claim.
 Status check_verified(const Claims& claims) {
   const json::Value* verified = claims.find("email_verified");
   if (!verified || *verified == json::Value(true)) return {};

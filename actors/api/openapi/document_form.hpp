@@ -8,11 +8,11 @@ namespace shoal::api {
 
 enum class DocumentForm : uint8_t { json, protobuf, none };
 
-// `accept` is the header of the request, and `version` the one of OpenAPI: v2 or v3. Returns `none`
-// if the client accepts neither form.
+// `accept` is the Accept header, and `version` is the OpenAPI version: v2 or v3. Returns `none` if
+// the client accepts neither form.
 DocumentForm document_form(std::string_view accept, std::string_view version);
 
-// The type of a document: application/json or that of the protobuf messages.
+// Returns the content type of a document in this form.
 std::string_view document_type(DocumentForm form, std::string_view version);
 
 }  // namespace shoal::api

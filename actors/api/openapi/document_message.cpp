@@ -45,7 +45,7 @@ class MessagePrinter {
   // JSON is YAML, too.
   void any(const Value& value) { printer_.bytes_field(2, json::print(value) + "\n"); }
 
-  // Writes a value into the messages that stand around it.
+  // Writes a value inside its wrapper messages.
   void nested(const MessageField& field, uint32_t number, const Value& value) {
     if (value.find("$ref") && field.reference)
       return printer_.message_field(number, [&] {

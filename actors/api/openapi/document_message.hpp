@@ -8,7 +8,7 @@
 
 namespace shoal::api {
 
-// A document, or a part of one: parts that are written one after the other are one document.
+// `document` may be a part of a document. Concatenated parts form one message.
 std::string swagger_message(const json::Value& document);  // OpenAPI 2
 std::string openapi_message(const json::Value& document);  // OpenAPI 3
 

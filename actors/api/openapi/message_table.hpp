@@ -31,9 +31,9 @@ struct MessageField {
   uint32_t number;
   FieldForm form;
   const Message* type = nullptr;
-  uint32_t inner = 0;      // the value is in this field of a further message; 0: it is not
-  uint32_t reference = 0;  // ... or in this one, if it is a reference
-  uint32_t entry = 1;      // the field that a map's entries have
+  uint32_t inner = 0;      // if not 0: the value is wrapped in this field of another message
+  uint32_t reference = 0;  // like `inner`, for a value that is a reference
+  uint32_t entry = 1;      // the field number of a map's entries
   FieldForm element = FieldForm::text;
 };
 

@@ -1,8 +1,8 @@
 #pragma once
-// OpenApi holds the documents below /openapi of the kinds of this program. They are computed once.
-// Those of custom resources are computed from their definitions when a client requests them.
-// kubectl uses the documents for `explain`, for merging, and to find out whether the server
-// validates fields. Immutable and thread safe.
+// OpenApi holds the documents below /openapi. It computes those of built-in kinds once, and those
+// of custom resources from their definitions when a client requests them. kubectl uses the
+// documents for `explain`, for merging, and to find out whether the server validates fields.
+// Immutable and thread safe.
 
 #include <functional>
 #include <optional>
@@ -55,7 +55,7 @@ class OpenApi {
   std::string hash_;  // of all documents
 };
 
-// The documents of all kinds that this program serves.
+// Returns the documents of all built-in kinds.
 const OpenApi& served_openapi();
 
 }  // namespace shoal::api

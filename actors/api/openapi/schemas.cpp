@@ -271,7 +271,7 @@ void Schemas::reach(const Struct& type) {
 void Schemas::write_struct(const Struct& type, json::Writer& out) const {
   out.begin_object();
   if (!type.doc.empty()) put_pair(out, "description", type.doc);
-  // OpenAPI 2 cannot say that a value is one of several types, so that any is allowed.
+  // OpenAPI 2 cannot say that a value is one of several types, so it allows any type.
   if (type.untagged) return out.end_object();
   put_pair(out, "type", "object");
   auto named = named_.find(&type);

@@ -5,15 +5,15 @@
 
 namespace shoal::api {
 
-// Members of a document: what can be requested, and the types.
+// The paths and the type definitions of a document.
 struct SwaggerPart {
   json::Value paths = json::Value::object();
   json::Value definitions = json::Value::object();
 };
 
-// `document` is of OpenAPI 3. What version 2 cannot express is left out, so that its types allow
-// more. As in Kubernetes, an object that keeps unknown fields has no properties: older versions of
-// kubectl would refuse all others.
+// Converts an OpenAPI 3 document. Constraints that version 2 cannot express are left out, so its
+// types accept more values. As in Kubernetes, an object that preserves unknown fields has no
+// properties: older versions of kubectl would refuse the fields that are not listed.
 SwaggerPart swagger_part(json::Value document);
 
 }  // namespace shoal::api

@@ -1,6 +1,6 @@
 #pragma once
-// The document /openapi/v2: a fixed part for the kinds of this program, and one for each version of
-// a custom group. Immutable and thread safe. Pure.
+// The document /openapi/v2: a fixed part for the built-in kinds, and one for each version of a
+// custom group. Immutable and thread safe. Pure.
 
 #include <set>
 #include <string>
@@ -12,7 +12,7 @@ namespace shoal::api {
 
 class SwaggerDocument {
  public:
-  // `document` describes the kinds of this program in OpenAPI 3.
+  // `document` describes the built-in kinds in OpenAPI 3.
   SwaggerDocument(json::Value document, std::string_view version);
 
   // Both functions add the parts of custom kinds.

@@ -1,4 +1,4 @@
-# What a request does: bodies in, objects out, reads, writes and watches as steps without a socket. Pure.
+# The REST verbs: parses bodies, plans writes and prints objects, without a socket. Pure.
 shoal_module(rest PURE
              LINKS mail base descriptor kinds json walk protobuf yaml patch apply objects request auth authorization
                registry webhook table store log_format planted disk_pressure

@@ -34,7 +34,7 @@ std::string applied_type_name(std::string_view api_version, std::string_view kin
   return (core ? "/" : "") + std::string(api_version) + ", Kind=" + std::string(kind);
 }
 
-// Keys that a map repeats are an error, or a warning.
+// Duplicate keys are an error, or a warning.
 Result<Value> parse_configuration(const Call& call, FieldValidation validation,
                                   std::vector<std::string>& warnings) {
   std::vector<std::string> repeated;

@@ -23,18 +23,19 @@ Result<schema::Box> applied_object(const WriteContext& context, const Call& call
 Result<PlannedWrite> plan_apply_scale(const WriteContext& context, const objects::View& view,
                                       const Call& call, const WriteOptions& options);
 
-// Reads the configuration and checks its type. Keys that a map repeats are an error, or a warning.
+// Reads the configuration and checks its type. Duplicate keys are an error or a warning, depending
+// on `validation`.
 Result<json::Value> read_configuration(const Call& call, FieldValidation validation,
                                        std::vector<std::string>& warnings);
 // Adds the name of the object to an error about its fields, like Kubernetes.
 Status explained(const Status& error, const Call& call, const json::Value& configuration);
 
-// The client under whose name the request's changes are recorded: the parameter fieldManager, or
-// the first part of the User-Agent.
+// Returns the field manager of the request: the parameter fieldManager, or the first part of the
+// User-Agent.
 FieldOwner field_manager(const Call& call);
 
-// The Scale to which a patch is applied. If a custom resource has no replicas yet, the patch must
-// replace their value, which check_patched_scale() checks.
+// Returns the Scale to which a patch is applied. If a custom resource has no replicas field yet,
+// the patch must set the replicas; check_patched_scale() checks this.
 Result<schema::Box> scale_to_patch(const schema::Kind& kind, const schema::Box& object);
 Status check_patched_scale(const schema::Kind& kind, const schema::Box& scale);
 

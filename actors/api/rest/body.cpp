@@ -246,7 +246,7 @@ Result<Body> read_protobuf(const Expected& expected, std::string_view text) {
   return body;
 }
 
-// Keys that a map repeats are reported like other fields that the client may not have meant.
+// Duplicate keys are reported like other fields that the client may not have meant.
 Status report_repeated(const Expected& expected, FieldValidation validation,
                        std::vector<std::string> repeated, Body& body) {
   if (repeated.empty() || validation == FieldValidation::ignore) return {};

@@ -34,7 +34,7 @@ struct Body {
 Result<Body> read_body(const Expected& expected, Media media, std::string_view text,
                        FieldValidation validation);
 
-// The message about keys that a map in YAML repeats, from the reports of yaml::parse_all().
+// Returns the message about duplicate keys in YAML, from the reports of yaml::parse_all().
 std::string repeated_keys(const std::vector<std::string>& repeated);
 
 // Converts the tree of a patched object back to a value, with the same checks as for a body.

@@ -41,7 +41,7 @@ struct Call {
   std::shared_ptr<const Impersonation> acts_as;
   std::shared_ptr<AuditTrail> audit;  // null: the request is not audited
   TraceId trace;
-  bool upgrades = false;  // the client wants to go on with another protocol, such as WebSocket
+  bool upgrades = false;  // the client wants to switch to another protocol, such as WebSocket
   // Set only if the request may have to be forwarded: it has no kind, or it is a connection.
   std::shared_ptr<const http::Request> request;
 };

@@ -67,12 +67,12 @@ struct Connection {
   std::vector<std::string> warnings;  // of admission
 };
 
-// Whether the path names such a subresource. All methods then mean to connect.
+// Whether the path names such a subresource. If so, every HTTP method opens a connection.
 bool is_connect(const Call& call);
 
 // Runs admission with the operation CONNECT, and returns where the request leads. Errors have the
-// messages of Kubernetes. If the WebhookCalls of the context are waiting afterwards, the result
-// means nothing: call this again when the webhooks have answered.
+// messages of Kubernetes. If the context's WebhookCalls is waiting afterwards, ignore the result
+// and call this again when the webhooks have answered.
 Result<Connection> plan_connect(const Call& call, const objects::View& view,
                                 const WriteContext& context);
 

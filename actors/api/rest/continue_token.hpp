@@ -1,7 +1,7 @@
 #pragma once
-// The continue token of a paged list, in the form of Kubernetes: at which revision the list began
-// and with which object it goes on. A token without a revision goes on in the newest state: clients
-// get it when the list's own state is out of history. Pure.
+// The continue token of a paged list, in the format of Kubernetes. It holds the revision at which
+// the list began and the key after which it continues. A token without a revision continues in the
+// newest state. Clients get such a token when the list's revision has left the history. Pure.
 
 #include <string>
 #include <string_view>
@@ -13,7 +13,7 @@ namespace shoal::api {
 
 struct Continue {
   Revision revision;  // 0: the newest
-  // The list goes on after this text: the name of an object, with its namespace if the list
+  // The list continues after this text: the name of an object, with its namespace if the list
   // contains several.
   std::string after;
 };

@@ -42,7 +42,7 @@ struct Encodings::Shard {
   struct Entry {
     uint64_t place;
     // The address identifies the version of the object, because stored objects are immutable. This
-    // pointer prevents that the address is used again.
+    // pointer keeps the address from being reused.
     std::weak_ptr<const store::Object> object;
     const store::Object* address;
     Revision revision;

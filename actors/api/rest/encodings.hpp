@@ -1,6 +1,6 @@
 #pragma once
-// Encodings: a cache of encoded objects. Lists of the same object share one text, so that a list is
-// put together from texts and not encoded again. Thread safe.
+// Encodings keeps objects in their encoded form, so that lists do not encode the same object again.
+// Thread safe.
 
 #include <cstddef>
 #include <cstdint>

@@ -13,7 +13,7 @@ bool is_forced_removal(const Call& call);
 Result<PlannedWrite> plan_forced_removal(const WriteContext& context, const objects::View& view,
                                          const Call& call);
 
-// Whether the answer to a deletion has the status 202 if the object stays for now. Kubernetes does
+// Whether a deletion that leaves the object in place is answered with status 202. Kubernetes does
 // that only for the old option orphanDependents=false.
 bool wants_accepted(const Call& call);
 

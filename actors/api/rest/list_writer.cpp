@@ -13,7 +13,7 @@ namespace {
 constexpr size_t visit_cost_bytes = 32;  // the work for an object that is not decoded
 constexpr size_t measured_bytes_max = 1u << 20;
 
-// The client may go on in the newest state, with the token in the answer.
+// The client may continue in the newest state, with the token in the answer.
 Answer expired_page(const ResponseFormat& response_format, const std::string& after) {
   const Status why = expired_continue();
   auto answer = status_answer(why, response_format);

@@ -13,7 +13,7 @@
 namespace shoal::api {
 namespace {
 
-// Strategic merge patches are not decoded from JSON, so their errors about types are others.
+// Strategic merge patches are not decoded from JSON, so their type errors have different messages.
 std::string conversion_error(const std::string& error) {
   constexpr std::string_view start = "json: cannot unmarshal ", of_type = " of type ";
   const size_t at = error.rfind(of_type);
@@ -54,7 +54,7 @@ Status check_operations(const json::Value& operations, std::vector<std::string>&
   return {};
 }
 
-// Like read_tree(), but also reports the faults of the patch.
+// Like read_tree(), but also reports the errors in the patch.
 Result<Body> read_with_errors(const Expected& expected, const Patch& patch,
                               const json::Value& patched, FieldValidation validation) {
   if (validation == FieldValidation::ignore) return read_tree(expected, patched, validation);

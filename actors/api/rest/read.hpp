@@ -10,7 +10,7 @@
 
 namespace shoal::api {
 
-// The state that a read needs to be answered from, or that a watch must begin with.
+// How recent the view must be to answer a read or to start a watch.
 struct Freshness {
   bool linearizable = false;  // must include everything that was acknowledged before the request
   Revision at_least;          // 0: any revision
@@ -26,7 +26,7 @@ struct ListSources {
   objects::Cache& cache;
   Encodings& encodings;
 };
-// Answers in one go. See also ListWriter.
+// Returns the whole list at once. ListWriter produces it in steps.
 Result<Answer> answer_list(const Call& call, const ListSources& sources, WallTime now);
 
 }  // namespace shoal::api

@@ -1,5 +1,5 @@
 #pragma once
-// Kinds whose updates must say which version of the object they replace. Pure.
+// Some kinds require a resourceVersion in every update. Pure.
 
 #include "schema/base/status.hpp"
 #include "storage/objects/view.hpp"

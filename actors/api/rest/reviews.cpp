@@ -96,7 +96,7 @@ void check_question(const Spec& spec, std::vector<Cause>& causes) {
   check_selector(resource->labelSelector, "spec.resourceAttributes.labelSelector", causes);
 }
 
-// A question about access is not stored, so it has no name, labels or owners.
+// An access review is not stored, so it has no name, labels or owners.
 template <class Review>
 Status check_review(const Review& review) {
   constexpr bool local = std::is_same_v<Review, authorization::LocalSubjectAccessReview>;

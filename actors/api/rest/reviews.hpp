@@ -1,13 +1,13 @@
 #pragma once
-// Kinds that are only a question to the server: the answer is in the status of the object that is
-// returned, and nothing is stored. Pure.
+// Reviews, such as SubjectAccessReview, are never stored. The server returns the object with the
+// result in its status. Pure.
 
 #include "actors/api/rest/call.hpp"
 #include "actors/api/writes/registry/write.hpp"
 
 namespace shoal::api {
 
-// Fills in the answer. Questions that this server cannot answer yet are refused.
+// Fills in the status. Refuses the kinds of reviews that this server does not support.
 Result<PlannedWrite> answer_review(const WriteContext& context, const objects::View& view,
                                    const Call& call, schema::Box question);
 

@@ -14,7 +14,7 @@
 
 namespace shoal::api::testing {
 
-// "PATCH /api/v1/namespaces/default/configmaps/a"; the query apart.
+// Example: call("PATCH", "/api/v1/namespaces/default/configmaps/a"). `path` has no query.
 inline Call call(std::string method, std::string_view path, std::string_view body = "",
                  Query query = {}) {
   Call made;
@@ -42,7 +42,7 @@ class Log {
   }
 
   const store::Store& store() const { return store_; }
-  // Lets another replica apply everything that it lacks.
+  // Applies the entries that another replica lacks.
   void bring_up(store::Store& replica) const {
     while (replica.applied() < store_.applied())
       replica.apply(replica.applied().next(), Term{1}, entries_[replica.applied().value]);

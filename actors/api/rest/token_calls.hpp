@@ -15,7 +15,7 @@ Result<authentication::TokenRequest> request_token(const WriteContext& context,
                                                    const objects::View& view, const Call& call,
                                                    authentication::TokenRequest request);
 
-// Fills in whose token it is.
+// Authenticates the token, and fills in the status of the review.
 Status review_token(const WriteContext& context, const objects::View& view,
                     authentication::TokenReview& review);
 

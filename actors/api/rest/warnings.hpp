@@ -7,7 +7,7 @@ namespace shoal::api {
 
 void add_kind_warnings(const Call& call, Answer& answer);
 
-// With FieldValidation::strict, the warnings about the fields of a body are this error.
+// Combines the warnings about a body's fields into the error for FieldValidation::strict.
 Status strict_error(const std::vector<std::string>& warnings);
 
 // Inserts the warnings about a request's body before those about the object.

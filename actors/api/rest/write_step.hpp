@@ -32,7 +32,8 @@ inline constexpr size_t delete_batch_max = 1000;  // objects of a collection del
 
 // Plan again with a view that includes everything that was acknowledged before the request arrived.
 struct NeedsCurrentView {};
-// Plan again with the same view when the open questions of the context's WebhookCalls are answered.
+// Plan again with the same view when the pending reviews of the context's WebhookCalls are
+// answered.
 struct NeedsAnswers {};
 using WriteDecision =
     std::variant<Answer, std::vector<log::Transaction>, NeedsCurrentView, NeedsAnswers>;

@@ -54,8 +54,8 @@ class WarningExchange final : public http::ForwardingExchange {
   const std::vector<std::string> warnings_;
 };
 
-// Answers are printed as JSON. Larger ones stay so, which is valid YAML too, because a tree needs
-// many times the memory of its text.
+// Answers are printed as JSON. Large ones are not converted, because a tree needs many times the
+// memory of its text. JSON is valid YAML too.
 void convert_to_yaml(Answer& answer) {
   constexpr size_t converted_max_bytes = 1 << 20;
   size_t size = answer.body.size();

@@ -18,7 +18,7 @@ struct ApiActors {
   std::vector<RequestRef> requests;
   std::vector<RequestRef> long_requests;
   WatchRef watches;
-  SupervisorRef supervisor = make_supervisor_ref();  // of these; listeners are added to it
+  SupervisorRef supervisor = make_supervisor_ref();  // of these actors and of the listeners
 };
 
 Credentials credentials_of(const http::Request& request);

@@ -1,5 +1,6 @@
 #pragma once
-// Serves the resources of shoal.dev like stored ones: with selectors, tables and all formats.
+// Serves the live resources of shoal.dev, which are not stored, with selectors, tables and all
+// formats.
 
 #include "actors/api/server/setup.hpp"
 

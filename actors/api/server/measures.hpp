@@ -19,12 +19,12 @@ class Measures {
   Measures(metrics::Registry& registry, const Clock& clock);
 
   // Returns an exchange that counts the request when it is answered, or, for a watch, when it ends.
-  // It may outlive this object: the exchange of a write without an outcome is kept until the node's
-  // last part is destroyed.
+  // The exchange may outlive this object, because a write without an outcome keeps it until the
+  // node is destroyed.
   std::shared_ptr<http::Exchange> measured(const Call& call, std::shared_ptr<http::Exchange> under);
   // Returns the counter of events sent by watches like this one.
   metrics::Counter& watch_events(const Call& call);
-  // For the steps of short or long requests in their actors.
+  // How long the steps of short or long requests waited and ran in their actors.
   struct Steps {
     metrics::Histogram &waited, &ran;
   };

@@ -9,8 +9,8 @@
 
 namespace shoal::api {
 
-// Returns nothing if the path names another document, or if the issuer of tokens has none. `accept`
-// is the Accept header.
+// Returns nothing if the path names another document, or if the token issuer has no such documents.
+// `accept` is the Accept header.
 std::optional<Answer> openid_document(const Tokens& tokens, std::string_view path,
                                       std::string_view accept);
 

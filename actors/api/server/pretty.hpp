@@ -1,6 +1,6 @@
 #pragma once
-// Prints answers with line breaks for people: if the request has the parameter `pretty`, or comes
-// from a browser, curl or wget.
+// Indents JSON answers if the request has the parameter `pretty`, or comes from a browser, curl or
+// wget.
 
 #include <memory>
 
@@ -9,8 +9,8 @@
 
 namespace shoal::api {
 
-// The same exchange. If the client wants it, JSON in a complete answer is indented. Streams, such
-// as watches, are not.
+// Returns an exchange that indents complete JSON answers if the client wants that. Streams, such as
+// watches, are not indented.
 std::shared_ptr<http::Exchange> pretty(const Call& call, std::shared_ptr<http::Exchange> under);
 
 }  // namespace shoal::api

@@ -181,8 +181,8 @@ size_t RequestActor::plan_now(const WritePtr& write, const objects::View& view) 
   return 0;
 }
 
-// Plans again with the same view, so that the questions stay the same although objects change. If
-// the state has changed in a way that matters, the preconditions of the transaction refuse it.
+// Plans again with the same view, so that the reviews stay the same although objects change. If the
+// state has changed in a way that matters, the preconditions of the transaction refuse it.
 void RequestActor::ask_webhooks(const WritePtr& write, const objects::View& view) {
   const MonoTime asked_at = context().now();
   webhook::ask_all(setup_->webhooks.webhook_dispatcher, write->context.webhook_calls,

@@ -1,8 +1,8 @@
 #pragma once
 // RequestActor handles requests that cannot be answered immediately: writes, and reads that have to
 // wait for the log. Each node has a few of these actors for short requests, and others for long
-// ones (fairness/cost.hpp). If one is killed, clients get status 503
-// for its requests. Transactions that it has already proposed may still be committed.
+// ones (fairness/cost.hpp). If an actor is killed, its requests get status 503. Transactions that
+// it has already proposed may still be committed.
 
 #include <map>
 #include <memory>
@@ -44,7 +44,7 @@ class RequestActor final : public Actor<RequestActor, RequestMail> {
   void connect(const DoRead& m);
   void admit_connection(const DoRead& m, const WriteContext& admission, const objects::View& view);
   void prepare(const WritePtr& write);
-  // Plans when it is the turn of the write's user: with `view`, or else with the newest one.
+  // Queues the write for planning, with `view` or else with the newest view. Users take turns.
   void plan(const WritePtr& write, std::optional<objects::View> view = {});
   size_t plan_now(const WritePtr& write, const objects::View& view);
   bool ask_issuers(const WritePtr& write);

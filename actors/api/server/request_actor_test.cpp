@@ -74,7 +74,7 @@ class GroupProposer final : public Actor<GroupProposer, replica::ProposerMail> {
   Group* group_;
 };
 
-// Keeps the questions for webhooks until a test answers them.
+// Keeps the reviews for webhooks until a test answers them.
 class Hooks final : public webhook::WebhookDispatcher {
  public:
   void ask(webhook::Question question, std::function<void(webhook::Response)> done) override {
@@ -360,7 +360,7 @@ TEST_F(RequestActorTest, a_write_waits_for_its_webhook_and_nothing_else_does) {
   system_->run_ready();
   EXPECT_EQ(first->status, 201) << first->body;
   EXPECT_EQ(second->status, 418) << second->body;
-  // The refusal needed a newer view, but the question was the same.
+  // The refusal needed a newer view, but the review was the same.
   EXPECT_EQ(group_.questions, 1u);
   EXPECT_TRUE(hooks_->asked.empty());
 }

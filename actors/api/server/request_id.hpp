@@ -1,7 +1,8 @@
 #pragma once
-// The id of a request. Its answer carries it as the header Audit-Id; messages between actors, the
-// log entry of a write and the node's own log lines carry it too, so that they can be found. Events
-// have none: they report failed writes of controllers, which no request has caused.
+// Generates request ids. The response carries the id in the header Audit-Id. Messages between
+// actors, the log entry of a write and the node's log lines carry it too, so that they can be
+// correlated. Events have no id: they report failed writes of controllers, which no request has
+// caused.
 
 #include <atomic>
 #include <memory>
@@ -26,7 +27,7 @@ class RequestIds {
 
 std::string print(TraceId id);  // 16 hexadecimal digits
 
-// Returns the same exchange, whose answer carries the call's id and is logged.
+// Returns an exchange that adds the call's id to the response, and logs the response.
 std::shared_ptr<http::Exchange> identified(const Call& call, std::shared_ptr<http::Exchange> under);
 
 }  // namespace shoal::api

@@ -16,7 +16,7 @@ namespace {
 // The actor reads its mailbox again after this time, or after so many jobs.
 constexpr shoal::Duration turn_time_max = 1ms;
 constexpr int turn_jobs_max = 32;
-// A list that is being sent holds an old state in memory, and one of a limited number of places.
+// A list that is being sent holds an old state in memory, and one of a limited number of slots.
 constexpr shoal::Duration stream_time_max = std::chrono::minutes(5);
 // Metrics and the audit log show this status for a request whose client has left.
 constexpr int client_closed_request = 499;
@@ -139,7 +139,7 @@ Status RequestWork::start_stream(const ListPtr& list) {
   const auto own = streams_.find(user);
   const size_t held = own == streams_.end() ? 0 : own->second.size();
   if (stream_count_ >= streamed_lists_max) {
-    // A few users must not keep all places: the one who holds most gives one up.
+    // A few users must not hold all slots, so the user with the most loses one.
     const auto& most = std::ranges::max_element(streams_, {}, [](const auto& entry) {
                          return entry.second.size();
                        })->second;

@@ -1,8 +1,8 @@
 #pragma once
 // RequestWork runs the parts of requests that need CPU time, for one RequestActor. Users take turns
 // (fairness::WorkQueue), and the actor reads its mailbox in between. A request whose client has
-// left gets no more time, and an exception costs only its request. Long requests run with a low
-// priority, so that they take little CPU time from short ones, from the log and from the links.
+// disconnected is dropped, and an exception aborts only its own request. Long requests run with a
+// low priority, so that they take little CPU time from short ones, from the log and from the links.
 
 #include <map>
 #include <memory>
@@ -34,10 +34,12 @@ class RequestWork {
   RequestWork(Context& context, RequestSize size, Measures* measures);  // `measures` may be null
 
   bool is_long() const { return size_ == RequestSize::long_requests; }
-  // Returns an error if no further request should be accepted. `others` wait elsewhere.
+  // Returns an error if no further request should be accepted. `others` is the number of requests
+  // that wait outside of this queue.
   Status has_room(size_t others = 0) const;
   void run(const Call& call, ExchangePtr exchange, fairness::WorkQueue::Job job);
-  // The job also runs if the client has left. For the answer to a write, which the audit log needs.
+  // Like run(), but the job also runs if the client has disconnected. Use it for the answer to a
+  // write, which the audit log needs.
   void run_always(const Call& call, ExchangePtr exchange, fairness::WorkQueue::Job job);
   void list(std::shared_ptr<ListWriter> writer, ExchangePtr exchange);
 

@@ -1,5 +1,5 @@
 #pragma once
-// Finds out what a request is about, before it is carried out. Pure.
+// Resolves the kind of a request, authorizes it and chooses the format of its response. Pure.
 
 #include <functional>
 #include <string_view>
@@ -10,13 +10,13 @@
 namespace shoal::api {
 
 // Sets the kind and the subresource that the path names. Returns an error if they, or the verb, are
-// not served. `view` is called only if the kind is not part of this program. If `call.kind` is null
-// afterwards, a newer view may contain the definition of the kind.
+// not served. `view` is called only if the kind is not built in. If `call.kind` is null afterwards,
+// a newer view may contain the definition of the kind.
 Status resolve(Call& call, const std::function<objects::View()>& view);
 
-// Returns Forbidden if the user may not send the request, or may not act as another user.
-// Otherwise, the caller is that other user from now on. `view` is only called if the answer depends
-// on it. If the request is refused, a newer view may contain the permission.
+// Returns Forbidden if the user may not send the request, or may not act as another user. After a
+// successful impersonation, `call.caller` is the impersonated user. `view` is only called if the
+// answer depends on it. If the request is refused, a newer view may contain the permission.
 Status authorize(Call& call, const std::function<objects::View()>& view);
 
 // Sets the format of the response. `accept` is the Accept header.

@@ -65,7 +65,8 @@ class LiveViews {
 class Streams {
  public:
   virtual ~Streams() = default;
-  // Takes the exchange over, or returns why this node's replica has no log to stream.
+  // Takes over the exchange and streams a pod's log. Returns an error if the local replica shows no
+  // log to stream.
   virtual Status stream_log(const Call& call, std::shared_ptr<http::Exchange> exchange) const = 0;
   // Carries out an admitted request for exec, attach, portforward or proxy.
   virtual void connect(const Call& call, const Connection& connection,
@@ -97,7 +98,7 @@ struct ApiSetup {
   std::shared_ptr<fairness::FlowGate> flow_gate;    // null: no priority and fairness
   std::string advertise;                            // host:port in discovery documents
   std::string version;                              // of shoal
-  Seed id_seed = 1;                                 // of the requests' ids; random, but for tests
+  Seed id_seed = 1;                                 // for request ids; random except in tests
   // Returns the current authorities. Not set: each verified client certificate names a user.
   std::function<std::shared_ptr<const ClientTrust>()> client_trust;
   DisabledPlugins disabled_plugins;

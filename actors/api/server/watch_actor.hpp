@@ -41,7 +41,7 @@ class WatchActor final : public Actor<WatchActor, WatchMail> {
     bool full = false;                   // waits until the client has read more, or for its turn
     Bytes unsent = {};    // events that the session has produced and the client has not accepted
     bool failed = false;  // `unsent` is the error that ends the watch
-    // Set while a webhook converts the objects of the next events, see convert().
+    // Set while a webhook converts the objects of the next events, see next_converted().
     std::shared_ptr<webhook::WebhookCalls> webhook_calls;
     Revision until;  // the last change that these events include
   };

@@ -1,5 +1,5 @@
 #pragma once
-// The frames of SPDY/3.1 that a client of a container runtime needs, and a simulated server.
+// The frames of SPDY/3.1 that clients of container runtimes and the simulated runtime need.
 // Kubernetes uses SPDY without flow control, and its servers send no headers that matter. No I/O.
 
 #include <cstdint>
@@ -12,7 +12,7 @@ namespace shoal::streams {
 // Writes the frames of one connection, in the order in which they are sent.
 class SpdyEncoder {
  public:
-  // SYN_STREAM with one header. `stream` is odd and grows; name and value have less than 1 KiB.
+  // SYN_STREAM with one header. `stream` is odd and increasing; `name` and `value` are below 1 KiB.
   void open(uint32_t stream, std::string_view name, std::string_view value, std::string& out);
   // SYN_REPLY without headers, with which a server accepts a stream.
   void accept(uint32_t stream, std::string& out);

@@ -1,2 +1,2 @@
-# Tables as kubectl prints them: the columns are the kind's, the cells are one small function a kind. Pure.
+# Prints objects as the tables that kubectl shows. Each kind defines its columns and cells. Pure.
 shoal_module(table PURE LINKS base descriptor kinds json walk objects TEST_LINKS golden)

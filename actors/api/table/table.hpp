@@ -34,8 +34,8 @@ void write_row(const schema::Kind& kind, const schema::Box& row, std::string_vie
                IncludeObject include, WallTime now, json::Writer& out,
                std::string_view default_class = {});
 
-// Returns the metadata for clients that ask for nothing else: that of the object, or `copy` without
-// the annotation that stands for a field of the spec.
+// Returns the metadata for clients that request only metadata. If an annotation stands for a field
+// of the spec, fills `copy` with the metadata without that annotation and returns it.
 const meta::ObjectMeta& metadata_alone(const schema::Kind& kind, const schema::Box& object,
                                        meta::ObjectMeta& copy);
 

@@ -1,2 +1,2 @@
-# The keys of service account tokens, and a memory of verified signatures.
+# The keys of service account tokens, and a cache of verified signatures.
 shoal_module(token_keys LINKS base auth tls TEST_LINKS kinds)

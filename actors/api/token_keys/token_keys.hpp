@@ -13,7 +13,7 @@ namespace shoal::api {
 
 struct TokenKeys {
   tls::PrivateKey signer;
-  std::vector<tls::PublicKey> accepted;  // must contain that of `signer`
+  std::vector<tls::PublicKey> accepted;  // must contain the public key of `signer`
   std::vector<std::string> issuers;      // at least one
   std::vector<std::string> audiences;    // empty: the issuers
   std::string key_set_url;               // in the OpenID configuration
@@ -24,8 +24,9 @@ Result<std::shared_ptr<const Tokens>> make_tokens(
     const TokenKeys& keys,
     std::function<std::optional<Caller>(std::string_view token)> find_static);
 
-// Returns Tokens that use the keys of whatever `current` returns at each call. Everything else must
-// be the same in all its results. `current` must be thread safe and never return null.
+// Returns Tokens that call `current` for each operation, so they always use the current keys. The
+// results of `current` may differ only in their keys. `current` must be thread safe and never
+// return null.
 std::shared_ptr<const Tokens> follow_tokens(
     const std::function<std::shared_ptr<const Tokens>()>& current);
 

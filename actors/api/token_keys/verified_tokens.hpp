@@ -1,5 +1,5 @@
 #pragma once
-// VerifiedTokens verifies the signatures of tokens and remembers those that are right, because a
+// VerifiedTokens verifies the signatures of tokens and caches the valid ones, because a
 // verification takes longer than most requests. Keeps at most 2 * tokens_max tokens, by their
 // hashes. Thread safe.
 

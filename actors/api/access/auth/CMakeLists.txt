@@ -1,2 +1,2 @@
-# Who is asking, and whether they may. Pure: tokens and certificates arrive verified as values.
+# Authentication: finds the user of a request. Pure: other modules verify the signatures.
 shoal_module(auth PURE LINKS base request json kinds objects)

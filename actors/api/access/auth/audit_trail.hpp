@@ -24,13 +24,13 @@ class AuditTrail {
     std::lock_guard lock(mutex_);
     notes_.impersonated = caller;
   }
-  // The last decision counts: a request may be authorized again on a newer state.
+  // Keeps only the last decision, because a request may be authorized again on a newer state.
   void decided(bool allowed, const std::string& reason) {
     std::lock_guard lock(mutex_);
     notes_.annotations[decision] = allowed ? "allow" : "forbid";
     notes_.annotations["authorization.k8s.io/reason"] = reason;
   }
-  // The last value counts, because a write may be planned several times. Policies and webhooks
+  // Keeps only the last value, because a write may be planned several times. Policies and webhooks
   // choose their own names, but must not replace the decision.
   void annotate(const std::string& key, std::string value) {
     if (key.starts_with("authorization.k8s.io/")) return;

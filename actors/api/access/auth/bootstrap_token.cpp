@@ -30,7 +30,7 @@ std::string_view value(const core::Secret& secret, std::string_view key) {
   return found ? std::string_view(*found) : std::string_view();
 }
 
-// A time that cannot be read counts as over.
+// A time that cannot be read counts as expired.
 bool is_expired(const core::Secret& secret, WallTime now) {
   const auto text = value(secret, "expiration");
   if (text.empty()) return false;

@@ -39,8 +39,8 @@ struct Credentials {
 
 // The result of checking a bearer token.
 struct TokenAnswer {
-  std::optional<Caller> caller;        // whose token it is; nothing if it is not valid
-  std::vector<std::string> audiences;  // those that were asked for and that the token is meant for
+  std::optional<Caller> caller;        // the token's user; nothing if it is not valid
+  std::vector<std::string> audiences;  // the requested audiences that the token is meant for
   std::string error;                   // why it is not valid; may be empty
   // The token was refused because of the replicated state. A newer state may accept it.
   bool from_state = false;

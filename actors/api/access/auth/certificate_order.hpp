@@ -1,6 +1,5 @@
 #pragma once
-// The request with which the controller of certificates asks the cluster's authority for a
-// signature. Plain values.
+// The input with which the certificate controller has the cluster's CA sign a certificate.
 
 #include <string>
 #include <string_view>

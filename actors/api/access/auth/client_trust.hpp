@@ -24,7 +24,7 @@ struct ClientTrust {
 
   bool is_user(const tls::Identity& peer) const;
   bool is_proxy(const tls::Identity& peer) const;
-  // Returns nothing if the peer is no front proxy, or if it names no user.
+  // Returns nothing if the peer is not a front proxy, or if it names no user.
   std::optional<Caller> proxied_user(const tls::Identity& peer, HeaderFields headers) const;
   // Whether front proxies describe users with this header.
   bool is_proxy_header(std::string_view name) const;

@@ -7,8 +7,9 @@
 
 namespace shoal::api {
 
-// Anyone who may write a namespace can create service accounts, so those of a namespace are one
-// tenant, which has the name of the namespace. Each other user is a tenant of its own.
+// Anyone who may write to a namespace can create service accounts. All service accounts of a
+// namespace are therefore one tenant, named after the namespace. Every other user is its own
+// tenant.
 inline std::string tenant_of(const std::string& user) {
   const auto account = account_of(user);
   return account ? account->namespace_ : "user " + user;

@@ -1,6 +1,5 @@
 #pragma once
-// TokenClaims: what a service account's token says, as in Kubernetes. The tokens are JSON Web
-// Tokens; this is the part that is signed. Pure.
+// TokenClaims is the payload of a service account's JSON Web Token, as in Kubernetes. Pure.
 
 #include <cstdint>
 #include <optional>
@@ -34,7 +33,7 @@ struct TokenClaims {
   int64_t warn_after = 0;  // when the token should have been replaced by a new one
   std::string namespace_;
   TokenObject account;
-  // The token is valid only as long as these exist. With a pod, `node` is only information.
+  // The token is valid only as long as these exist. With a pod, `node` is not checked.
   std::optional<TokenObject> pod, secret, node;
   bool operator==(const TokenClaims&) const = default;
 };
@@ -43,12 +42,12 @@ std::string print_claims(const TokenClaims& claims);
 // Ignores claims that it does not know. Code::unauthorized: the text is malformed.
 Result<TokenClaims> read_claims(std::string_view json);
 
-// The name under which a service account sends requests.
+// Returns the user name of a service account.
 std::string account_user(std::string_view namespace_, std::string_view name);
 struct Account {
   std::string namespace_, name;
 };
-// The inverse. Returns nothing for another user.
+// The inverse of account_user(). Returns nothing if the user is not a service account.
 std::optional<Account> account_of(std::string_view user);
 
 }  // namespace shoal::api

@@ -15,8 +15,8 @@ namespace {
 
 using Audiences = std::vector<std::string>;
 
-// Pods get tokens of this life by default. Programs that read them only once still work: their
-// tokens are valid for longer than clients are told.
+// Pods get tokens with this lifetime by default. Programs that read them only once still work:
+// their tokens are valid for longer than clients are told.
 constexpr int64_t extended_seconds = 3607;
 constexpr int64_t extended_life_seconds = 365 * 24 * 3600;
 

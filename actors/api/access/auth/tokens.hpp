@@ -1,6 +1,6 @@
 #pragma once
-// Checks bearer tokens, and issues those of service accounts. Pure: the functions that need keys or
-// remember results are values, see actors/api/token_keys.
+// Checks bearer tokens, and issues service account tokens. Pure: the functions that need keys or a
+// cache are passed in (see actors/api/token_keys).
 
 #include <functional>
 #include <memory>
@@ -33,7 +33,7 @@ struct OpenIdDocuments {
 // functions use the keys that are current when they are called. All nodes must have the same keys,
 // issuers and audiences.
 struct Tokens {
-  // Accepted issuers of service account tokens. The first one is that of new tokens.
+  // Accepted issuers of service account tokens. New tokens name the first one.
   std::vector<std::string> issuers;
   // The audiences of the API server. Tokens for others are refused.
   std::vector<std::string> audiences;
@@ -54,8 +54,8 @@ struct Tokens {
 // The clocks of two machines may differ by this much.
 inline constexpr shoal::Duration token_leeway = std::chrono::minutes(1);
 
-// Finds out whose token it is. `audiences` are those that the token must be meant for, at least
-// one; if empty, those of the API server.
+// Authenticates a token. It must be meant for at least one of `audiences`, or for the API server if
+// `audiences` is empty.
 TokenAnswer check_token(const Tokens& tokens, const objects::View& view, WallTime now,
                         std::string_view token, const std::vector<std::string>& audiences = {});
 
@@ -68,7 +68,7 @@ struct TokenOrder {
   const core::ServiceAccount& account;
   std::optional<TokenObject> pod, secret, node;  // see TokenClaims
   std::vector<std::string> audiences;            // empty: those of the API server
-  int64_t seconds = 3600;                        // how long it is to be valid
+  int64_t seconds = 3600;                        // the requested lifetime
 };
 struct IssuedToken {
   std::string token;
@@ -81,7 +81,8 @@ Result<IssuedToken> issue_token(const Tokens& tokens, const TokenOrder& order, W
 Result<std::string> issue_secret_token(const Tokens& tokens, const core::ServiceAccount& account,
                                        const std::string& secret);
 
-// The token becomes invalid with the pod. It also names the pod's node.
+// Binds the token to the pod, so that it becomes invalid when the pod is deleted. The token also
+// names the pod's node.
 void bind_to_pod(const objects::View& view, const core::Pod& pod, TokenOrder& order);
 // Issues a token for a volume of a pod. With an empty audience, it is for the API server. Returns
 // not_found if the service account does not exist.

@@ -7,7 +7,7 @@
 namespace shoal::api {
 
 // Returns ok if the user is the account itself, may impersonate it, or may create its tokens.
-// Otherwise Forbidden, with the permission to ask for. The account need not exist.
+// Otherwise returns Forbidden, and names the missing permission. The account need not exist.
 Status check_acts_as(const Authorizer& authorizer, const Caller& caller, const Account& account);
 
 }  // namespace shoal::api

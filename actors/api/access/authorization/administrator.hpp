@@ -1,6 +1,6 @@
 #pragma once
-// An administrator has all permissions, as the ClusterRole cluster-admin grants them. Only
-// administrators may do what gives control of the whole cluster. Pure.
+// An administrator has all permissions, as the ClusterRole cluster-admin grants them. Operations
+// that give control of the whole cluster require an administrator. Pure.
 
 #include "actors/api/access/authorization/authorizer.hpp"
 

@@ -28,8 +28,8 @@ struct Attributes {
   bool is_resource() const { return !resource.empty(); }
 };
 
-// The attributes of a request. A list of the one object that a field selector names has the name of
-// this object.
+// Returns the attributes of a request. If the field selector of a list requires one name, the
+// attributes have this name.
 Attributes attributes_of(std::string_view method, const Target& target, const Query& query);
 
 // Returns Forbidden with the message of Kubernetes. `reason` may be empty.

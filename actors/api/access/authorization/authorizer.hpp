@@ -1,10 +1,10 @@
 #pragma once
-// Authorizer answers whether a user may do something, according to the Roles and bindings of a
-// view, and for nodes also to the pods that they run. Everybody who needs such an answer uses it:
-// the API server for requests, access reviews, and admission. Pure.
+// Authorizer decides whether a user may do something, based on the Roles and bindings of a view.
+// For a node, it also considers the pods that the node runs. Requests, access reviews and admission
+// all use it. Pure.
 //
 // An answer is only as new as the view. A refusal must be based on a current view, because the user
-// may just have got the permission through another node.
+// may just have received the permission through another node.
 
 #include <memory>
 #include <string>
@@ -34,7 +34,7 @@ class Authorizer {
  public:
   explicit Authorizer(const objects::View& view);
 
-  // The same answer as decide(), without the time to describe the reason.
+  // Like decide(), but faster because it does not describe the reason.
   bool allows(const Caller& caller, const Attributes& wanted) const;
   Decision decide(const Caller& caller, const Attributes& wanted) const;
   // Returns ok, or Forbidden with the message for a refused request.

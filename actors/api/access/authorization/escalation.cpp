@@ -103,8 +103,8 @@ bool only_owners_differ(const schema::Kind& kind, const schema::Box& next, const
   return schema::equal(*kind.structure, compared.get(), old.get());
 }
 
-// The account of the stored Controller counts too. Otherwise a user could take over the controller
-// of another one.
+// The account of the stored Controller counts too. Otherwise a user could take over another user's
+// controller.
 Status check_controller(const objects::View& view, const Caller& caller, const schema::Kind& kind,
                         const schema::Box& next, const schema::Box* old) {
   const Authorizer authorizer(view);

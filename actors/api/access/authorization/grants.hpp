@@ -36,11 +36,11 @@ class Grants {
     auto operator<=>(const Grant&) const = default;
   };
 
-  // Returns what applies to a user in a namespace: first ClusterRoleBindings, then RoleBindings, in
+  // Returns the grants of a user in a namespace: first ClusterRoleBindings, then RoleBindings, in
   // the order of their names. Each binding occurs once. Without a namespace, RoleBindings do not
   // apply.
   std::vector<Grant> of(const Caller& caller, const std::string& namespace_) const;
-  // Returns what applies to a user in any namespace, in the order of the bindings.
+  // Returns the grants of a user in all namespaces, in the order of the bindings.
   std::vector<Grant> everywhere(const Caller& caller) const;
   const Binding& binding(const Grant& grant) const { return bindings_[grant.binding]; }
 

@@ -19,8 +19,8 @@ struct Impersonation {
   std::map<std::string, std::vector<std::string>> extra;
 };
 
-// Returns null if the request contains no such headers. Their names are in lower case. Code::
-// internal: they do not name a user.
+// Header names must be in lower case. Returns null if there are no impersonation headers, and
+// Code::internal if they do not name a user.
 Result<std::shared_ptr<const Impersonation>> impersonation_of(
     std::span<const std::pair<std::string, std::string>> headers);
 

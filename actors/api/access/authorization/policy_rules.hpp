@@ -20,7 +20,8 @@ bool allows(const rbac::PolicyRule& rule, const Attributes& wanted);
 PolicyRules missing_rules(const PolicyRules& held, const PolicyRules& wanted);
 
 // Whether missing_rules() stays within its limits for time and memory. A rule stands for every
-// combination of its verbs, groups, resources and names, so a few kilobytes can mean billions.
+// combination of its verbs, groups, resources and names, so a few kilobytes can expand to billions
+// of permissions.
 bool can_compare(const PolicyRules& held, const PolicyRules& wanted);
 
 // Describes rules as in Kubernetes' messages, in alphabetical order. Rules that differ only by

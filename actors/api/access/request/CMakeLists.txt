@@ -1,2 +1,2 @@
-# What a request asks for, read from its path, query and headers. Pure.
+# Parses the path, the query and the headers of a request. Pure.
 shoal_module(request PURE LINKS base descriptor json)

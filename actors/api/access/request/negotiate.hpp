@@ -21,7 +21,7 @@ struct ResponseFormat {
   std::string_view version = meta_v1;  // of the table or the partial metadata
 };
 
-// The forms in which a kind can be served.
+// The formats in which a kind can be served.
 struct Forms {
   bool protobuf = true;  // custom resources do not have it; only their metadata does
   bool table = true;     // objects that are never stored, such as reviews, do not have it

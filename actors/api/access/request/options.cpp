@@ -99,7 +99,7 @@ Result<ListOptions> list_options(const Query& query, bool watch) {
   if (o.resource_version == "0") o.limit = 0;
   if (!o.continue_token.empty() && !o.resource_version.empty() && o.resource_version != "0")
     return bad_request("specifying resource version is not allowed when using continue");
-  // The pages of a list that names a version are those of exactly this version.
+  // A paged list that names a version reads exactly this version.
   if (!watch && o.limit > 0 && !o.resource_version.empty() && o.match == VersionMatch::unset)
     o.match = VersionMatch::exact;
   return o;

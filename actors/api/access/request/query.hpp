@@ -1,5 +1,5 @@
 #pragma once
-// Reads options from the query of a request in the way of Kubernetes. Pure.
+// Reads options from the query of a request as Kubernetes does. Pure.
 
 #include <optional>
 #include <string>
@@ -11,7 +11,8 @@
 
 namespace shoal::api {
 
-// Every value but "0" and "false", in any case, is true. Nothing if the option is absent.
+// Returns false for "0" and "false" (ignoring case), true for any other value, and nothing if the
+// option is absent.
 std::optional<bool> query_flag(const Query& query, std::string_view name);
 
 // Nothing if the option is absent. Code::bad_request if it is not a number.

@@ -31,7 +31,7 @@ struct Target {
   std::string path;   // as sent, without the query
   std::string group;  // empty: core
   std::string version;
-  std::string namespace_;  // namespace; empty: cluster scope or all namespaces
+  std::string namespace_;  // empty: cluster scope or all namespaces
   std::string plural;      // pods
   std::string name;        // empty: the collection
   std::string subresource;

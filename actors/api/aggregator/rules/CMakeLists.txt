@@ -1,2 +1,2 @@
-# Decisions about aggregated API servers: where they are, their condition, their discovery. Pure.
+# Finds aggregated API servers, computes their condition and merges their discovery. Pure.
 shoal_module(aggregator_rules PURE LINKS base json kinds custom_kinds objects webhook)

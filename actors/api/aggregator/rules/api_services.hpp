@@ -11,7 +11,8 @@ namespace shoal::aggregator {
 
 using apiregistration::APIService;
 
-// For View::derived. The APIServices that need attention, by name.
+// The remote APIServices by name, and the local ones that need a condition. Get it with
+// View::derived().
 struct ApiServices {
   static constexpr std::string_view sources[] = {"apiregistration.k8s.io/apiservices/"};
   static ApiServices derive(const objects::View& view);
@@ -27,7 +28,7 @@ struct Availability {
 Availability local_availability();
 Availability passed_check();
 Availability failed_check(const APIService& api, std::string_view why);
-// The reason for which find_server() has failed.
+// Explains why find_server() failed.
 Availability missing_server(const APIService& api, const objects::View& view);
 
 // Returns a ready endpoint of a remote APIService; `choice` selects one of several. The path is

@@ -26,8 +26,8 @@ struct ExtensionVersion {
 json::Array convert_resources(const json::Value& list, const std::string& group,
                               const std::string& version);
 
-// `document` is an APIGroup, an APIGroupList, an APIGroupDiscoveryList or the index of OpenAPI v3
-// that this program has written. The versions follow those that it already has.
+// Appends the versions to `document`, which is an APIGroup, an APIGroupList, an
+// APIGroupDiscoveryList or the index of OpenAPI v3, as this server has written it.
 void add_versions(std::vector<ExtensionVersion> versions, json::Value& document);
 
 }  // namespace shoal::aggregator

@@ -27,10 +27,11 @@ namespace shoal::api {
 
 struct Call;
 
-// The queue before the file. The bodies of requests and responses count as bytes.
+// Limits of the queue of events that wait to be written. The bodies of requests and responses count
+// as bytes.
 inline constexpr size_t audit_events_max = 10'000;
 inline constexpr size_t audit_bytes_max = 64u << 20;
-// Between two calls of `on_failed`.
+// The minimum time between two calls of `on_failed`.
 inline constexpr shoal::Duration audit_report_interval = std::chrono::seconds(10);
 
 class AuditLog : public std::enable_shared_from_this<AuditLog> {
@@ -44,7 +45,7 @@ class AuditLog : public std::enable_shared_from_this<AuditLog> {
   };
   // Fails if the file cannot be written.
   static Result<std::shared_ptr<AuditLog>> open(Setup setup);
-  ~AuditLog();  // writes what is in the queue
+  ~AuditLog();  // writes the queued events
   // Each incarnation opens the file anew. Events wait in the queue between two incarnations.
   ActorSpec actor(std::string id);
 

@@ -74,7 +74,7 @@ class AuditedExchange final : public http::ForwardingExchange {
   // `answer` is null if the response was a stream, or if there was none.
   void end(int status, const http::Response* answer = nullptr) {
     if (ended_.exchange(true) || !setup_.failure.empty()) return;
-    // With fewer details, the log only needs a Status, as errors and deletions have it.
+    // At lower levels, the log needs the body only if it is a Status, as for errors and deletions.
     const bool needed = answer && (status >= 400 || setup_.request->wanted.verb == "delete" ||
                                    setup_.request->config.level == AuditLevel::request_response);
     add({.stage = AuditStage::response_complete,

@@ -42,7 +42,7 @@ class FlowGate : public std::enable_shared_from_this<FlowGate> {
   void wait(const objects::View& view, const api::Call& call, int64_t wanted, ExchangePtr exchange,
             size_t bytes, Resume resume);
 
-  // For QueuesActor, which must run with this reference.
+  // The reference under which QueuesActor must run.
   const Ref<QueuesActor::Mail>& actor() const { return actor_; }
   // Rejects requests that have waited too long, and starts those that find seats. Returns whether
   // any request still waits.
@@ -62,7 +62,7 @@ class FlowGate : public std::enable_shared_from_this<FlowGate> {
       : clock_(clock), registry_(registry), dispatcher_(seats) {}
   void measure_limit(std::string_view name, std::string_view help, int64_t (*of)(const Level&));
   void release(const Seats& seats, MonoTime now);
-  // These need the lock.
+  // The caller of these functions must hold the lock.
   void configure(std::shared_ptr<const FlowRules> rules);
   Flow classify(std::shared_ptr<const FlowRules> rules, const api::Call& call);
   Queued take(uint64_t id);

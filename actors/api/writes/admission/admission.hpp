@@ -32,8 +32,8 @@ struct AdmissionRequest : ResourceAction {
   const WriteContext& context;
   const objects::View& view;
   const schema::Box* old;  // the stored object; null for create and connect
-  // The new object; null for remove. Its type is that of the subresource if this has its own, such
-  // as core::Binding.
+  // The new object; null for remove. If the subresource has its own type, such as core::Binding,
+  // the object has that type.
   schema::Box* object;
   // A plugin that relies on some state adds a precondition for it to the transaction.
   PlannedWrite& planned;
@@ -50,12 +50,12 @@ struct AdmissionRequest : ResourceAction {
   }
 };
 
-// Runs the mutating plugins, and if a webhook changes the object, once again. For a create and an
-// update, this comes before defaults are set for the last time and before validation.
+// Runs the mutating plugins, and runs them again if a webhook has changed the object. For a create
+// and an update, this comes before defaults are set for the last time and before validation.
 Status mutate(AdmissionRequest& request);
 // Runs the validating plugins on the valid object, as it will be stored.
 Status validate(AdmissionRequest& request);
-// Runs all plugins, for requests without a new object that is stored: a deletion, a connection, and
+// Runs all plugins for a request that stores no new object: a deletion, a connection, and
 // subresources with a type of their own.
 Status admit(AdmissionRequest& request);
 

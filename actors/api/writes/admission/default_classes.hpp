@@ -1,5 +1,5 @@
 #pragma once
-// The class of claims that do not choose one. Pure.
+// The StorageClass for claims that do not name one. Pure.
 
 #include <string>
 

@@ -53,7 +53,7 @@ void warn_of_shared_address(AdmissionRequest& request) {
 constexpr const char *gateway_updates = "hosts/gateways/", *route_updates = "hosts/routes/",
                      *guest_updates = "hosts/guests/";
 
-// This is a precondition, so that it also counts for later updates in the same transaction.
+// This is a precondition, so that it also applies to later updates in the same transaction.
 void raise_counter(AdmissionRequest& request, const std::string& counter) {
   request.planned.transaction.preconditions.push_back(
       log::precondition::Counter{counter, 1, std::numeric_limits<int64_t>::max()});

@@ -9,13 +9,13 @@
 namespace shoal::api {
 
 struct Plugin {
-  std::string_view name;  // that of the plugin of Kubernetes with the same task
+  std::string_view name;  // the name of the equivalent plugin in Kubernetes
   Status (*mutate)(AdmissionRequest& request) = nullptr;
   Status (*validate)(AdmissionRequest& request) = nullptr;
   bool off_by_default = false;
 };
 
-// Marks a pod that represents one that a node runs on its own.
+// Marks a mirror pod, which represents a static pod of a node.
 inline constexpr std::string_view mirror_annotation = "kubernetes.io/config.mirror";
 
 // In the order in which they run: first all mutating, then all validating functions.

@@ -39,8 +39,9 @@ Result<std::vector<PolicyParameter>> parameters_of(
     const objects::View& view, const schema::KindPtr& kind,
     const schema::Boxed<admissionregistration::ParamRef>& reference, std::string_view namespace_);
 
-// Only the parsing of its expressions is charged to a policy. Their evaluation also depends on the
-// request, so a tenant could get the policy quarantined.
+// The quarantine component of policies. Only a crash while parsing an expression is a strike
+// against its policy. Evaluation also depends on the request, so a tenant could otherwise get the
+// policy quarantined.
 inline constexpr const char* policies_component = "admission";
 
 // Parses the expressions of a policy when they are needed, and keeps them. Thread safe.

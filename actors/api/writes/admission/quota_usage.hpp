@@ -4,8 +4,8 @@
 //
 // Each quota has a replicated counter for each of its resources. A transaction that creates an
 // object adds its usage to the counters, and is refused if one of them would exceed its limit, so
-// concurrent requests cannot exceed a quota together. The counters follow status.used, which the
-// controller corrects when objects have changed or disappeared. Pure.
+// concurrent requests cannot exceed a quota together. The counters are kept equal to status.used,
+// which the controller corrects when objects have changed or disappeared. Pure.
 
 #include <string>
 #include <string_view>
@@ -36,7 +36,8 @@ bool is_in_scope(const core::ResourceQuotaSpec& quota, const schema::Box& object
 
 std::string storage_class_of(const core::PersistentVolumeClaim& claim);
 
-// The counter of a quota. It counts CPU in thousandths, and everything else in units.
+// Returns the name of a quota's counter for a resource. The counter counts CPU in thousandths, and
+// everything else in units.
 std::string quota_counter(const core::ResourceQuota& quota, std::string_view resource);
 int64_t counted(std::string_view resource, const Quantity& amount);
 Quantity from_counted(std::string_view resource, int64_t count, Quantity::Notation notation);

@@ -122,7 +122,7 @@ Status charge(AdmissionRequest& request, const core::ResourceQuota& quota,
   return {};
 }
 
-// Returns what the new object uses more of the quota than the old one.
+// Returns how much more of the quota the new object uses than the old one.
 Result<Usage> additional_usage(const AdmissionRequest& request, const core::ResourceQuota& quota) {
   Usage usage = quota_usage(request.kind, *request.object);
   std::vector<std::string> negative;

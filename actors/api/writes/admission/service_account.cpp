@@ -19,7 +19,7 @@ namespace {
 constexpr std::string_view token_mount_path = "/var/run/secrets/kubernetes.io/serviceaccount";
 constexpr std::string_view volume_prefix = "kube-api-access-";
 constexpr size_t suffix_length = 5;
-// Slightly more than an hour, so that clients that rely on one hour can do so.
+// Slightly more than an hour, because some clients rely on a full hour.
 constexpr int64_t token_seconds = 3607;
 constexpr int32_t file_mode = 0644;
 

@@ -41,8 +41,8 @@ struct WriteContext {
   Seed seed = 0;             // for uids and generated names
   bool dry_run = false;      // the transaction will not be proposed
   json::Value options = {};  // of the request, such as fieldManager; without their type
-  // The answers of webhooks. If some are missing, planning fails, and `WebhookCalls` has questions.
-  // If this is null, no webhook sees the write.
+  // The answers of webhooks. If some are missing, planning fails, and this object holds the pending
+  // reviews. If this is null, no webhook sees the write.
   std::shared_ptr<webhook::WebhookCalls> webhook_calls = nullptr;
   std::shared_ptr<const Tokens> tokens = nullptr;  // null: none are issued or accepted
   DisabledPlugins disabled_plugins = nullptr;

@@ -20,7 +20,7 @@ Status check_version_format(const meta::ObjectMeta& metadata);
 
 // Every name must fit into a URL, whatever the rules of its kind are.
 void check_name_in_url(const meta::ObjectMeta& metadata, Causes& causes);
-// Warns if the name of a new object becomes a part of host names, and is no DNS label.
+// Warns if the name of a new object becomes a part of host names, and is not a DNS label.
 void warn_of_name(const schema::Kind& kind, const std::string& name,
                   std::vector<std::string>& warnings);
 
@@ -31,23 +31,24 @@ Status check_deletion_kept(const schema::Kind& kind, const meta::ObjectMeta& nex
 // The body of an update and its path must name the same object.
 Status check_place(const schema::Kind& kind, const meta::ObjectMeta& asked,
                    const std::string& namespace_, const std::string& name);
-// In a patch, another uid is an invalid change of the field, not a failed precondition.
+// Refuses a patch that changes the uid. The error is Invalid, not a failed precondition.
 Status check_uid(const schema::Kind& kind, const schema::Box& next, const schema::Box& old);
 
-// The message of Kubernetes' storage for an update with another uid, which clients know.
+// Returns the message that Kubernetes' storage gives for an update with a different uid. Clients
+// match on it.
 std::string wrong_uid(const schema::Kind& kind, const Uid& asked, const std::string& namespace_,
                       const std::string& name, const Uid& stored);
 
-// Whether updates of the status leave the metadata as it is. This is so in newer API groups.
+// Whether updates of the status leave the metadata as it is. True for newer API groups.
 bool status_keeps_metadata(const schema::Kind& kind);
 
-// Removes owner references that equal an earlier one, with a warning. That is done for a whole
-// object in a request, and for every write after admission.
+// Removes duplicate owner references, with a warning. It is called for a whole object in a request,
+// and again for every write after admission.
 void drop_repeated_owners(meta::ObjectMeta& metadata, bool is_admitted,
                           std::vector<std::string>& warnings);
 
-// The fields that a write to this subresource, or to the object itself, cannot come to own. The
-// server restores them, or another subresource is responsible for them.
+// Returns the fields whose ownership a write to this subresource, or to the object itself, cannot
+// take. The server restores them, or another subresource is responsible for them.
 apply::FieldSet unownable_fields(const schema::Kind& kind, std::string_view subresource);
 
 }  // namespace shoal::api

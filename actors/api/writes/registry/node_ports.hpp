@@ -12,8 +12,8 @@
 
 namespace shoal::api {
 
-// The seed for the choice of free addresses and ports. A dry run has none. As in Kubernetes, it
-// gets values that no Service can have.
+// The seed for the choice of free addresses and ports. A dry run has none. As in Kubernetes, a dry
+// run gets values that no Service can have.
 using AllocationSeed = std::optional<Seed>;
 
 // Assigns a node port to each port of a Service of type NodePort or LoadBalancer: the requested

@@ -172,8 +172,8 @@ Result<PlannedWrite> plan_change(const WriteContext& context, const objects::Vie
                      o.namespace_, o.name, std::move(next), part);
 }
 
-// An update without an object stores the object again, in the present storage version. This is no
-// change for admission.
+// An update without an object stores the object again, in the present storage version. Admission
+// does not treat this as a change.
 Result<PlannedWrite> plan_rewrite(const WriteContext& context, const objects::View& view,
                                   const objects::Operation& o) {
   schema::KindPtr kind = o.kind;
@@ -250,7 +250,7 @@ Result<PlannedWrite> plan_remove(const WriteContext& context, const objects::Vie
                                  const std::string& name, const RemoveOptions& options) {
   const auto existing = view.get(kind, namespace_, name);
   RemoveOptions own = options;
-  // The choice of an earlier deletion counts more than the default.
+  // The policy of an earlier deletion takes precedence over the default.
   if (existing && !own.propagation && orphans_by_default(kind) &&
       std::ranges::count(objects::metadata_of(kind, *existing).finalizers, finalizer_foreground) ==
           0)

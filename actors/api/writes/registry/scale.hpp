@@ -15,10 +15,10 @@ Result<schema::Box> scale_of(const schema::Kind& kind, const schema::Box& object
 Result<schema::Box> scaled(const schema::Kind& kind, const schema::Box& object,
                            const schema::Box& scale);
 
-// Returns the entries of an object that own the replicas, in terms of the scale.
+// Returns the managed fields entries that own the replicas, converted to the paths of a Scale.
 apply::Entries entries_of_scale(const schema::Kind& kind, const apply::Entries& entries);
-// Puts the entries of the scale back into those of the object. Like Kubernetes, stores no time for
-// new ones.
+// Merges the entries of the Scale back into the object's entries. As in Kubernetes, new entries get
+// no time.
 apply::Entries merged_entries(const schema::Kind& kind, apply::Entries entries,
                               apply::Entries of_scale);
 

@@ -283,7 +283,7 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
   SHOAL_TRY(
       validate_change(kind, next, {old, main_part_changed, own, context.by_client && of_status}));
   if (part != Part::scale) SHOAL_TRY(validate(request));
-  // This is no task of the plugin ResourceQuota: without the plugin, the controller would wait
+  // The plugin ResourceQuota does not do this: without the plugin, the controller would wait
   // forever for the counters to become correct.
   if (part == Part::status && next.is<core::ResourceQuota>())
     follow_usage(view.snapshot(), old.as<core::ResourceQuota>(), next.as<core::ResourceQuota>(),

@@ -96,7 +96,7 @@ class CustomVersions final : public apply::Versions {
   const std::vector<custom::DefinedVersion>& versions_;
 };
 
-// The managed fields are no field that somebody can own.
+// Nobody can own the field managedFields itself.
 json::Value without_entries(json::Value tree) {
   if (json::Value* metadata = tree.find("metadata")) metadata->erase("managedFields");
   return tree;

@@ -17,11 +17,11 @@ std::unique_ptr<const apply::Versions> versions_of(const schema::Kind& kind);
 Result<apply::Changes> changes_in(std::string_view api_version, const schema::Kind& kind,
                                   const schema::Box& old, const schema::Box& next);
 
-// An object without apiVersion and kind.
+// Returns the object as JSON, without apiVersion and kind.
 json::Value tree_of(const schema::Box& object);
 
-// A definition can make a list or a map atomic after parts of it were written. The managers of
-// these parts then own all of it.
+// Adapts the entries to the current schema. A CustomResourceDefinition can make a list or a map
+// atomic after parts of it were written. The managers of these parts then own all of it.
 void follow_schema(const schema::Kind& kind, apply::Entries& entries);
 
 }  // namespace shoal::api

@@ -31,7 +31,7 @@ struct Update {
   const schema::Box& old;
   bool changes_main_part = false;    // see main_part_differs(); if not, the spec is not validated
   const ObjectPart* part = nullptr;  // the update is limited to it
-  bool status_of_client = false;     // such a status must follow further rules
+  bool status_of_client = false;     // a status from a client has additional rules
 };
 // Validates the object, which has its defaults, with the general rules and those of its kind.
 // `update` is null for a new object. Returns Invalid with all causes.
@@ -44,12 +44,11 @@ void clear_field(const schema::Struct& type, std::string_view field, schema::Box
 // Whether anything except metadata and status differs.
 bool main_part_differs(const schema::Kind& kind, const schema::Box& a, const schema::Box& b);
 
-// Adds the preconditions and warnings of the admission plugins to the write that the request leads
-// to.
+// Adds the preconditions and warnings of the admission plugins to the planned write.
 void add_admission(PlannedWrite admission, PlannedWrite& planned);
 
-// A deleted namespace remains until its spec.finalizers are empty, which means that all objects in
-// it are gone.
+// Whether the object is a namespace that still has spec.finalizers. A deleted namespace remains
+// until they are empty, which means that all objects in it are gone.
 bool holds_content(const schema::Box& object);
 
 }  // namespace shoal::api

@@ -32,7 +32,7 @@ Status check_dry_run(const Hook& hook, const Subject& subject) {
   return api::bad_request("admission webhook \"" + hook.name + "\" does not support dry run");
 }
 
-// The review of a webhook, as far as it is known.
+// The result of calling one webhook, as far as it is known.
 struct Opinion {
   Status refused;
   Verdict verdict;  // allows the request if the webhook has failed and failures are ignored
@@ -59,7 +59,7 @@ Opinion ask(WebhookCalls& webhook_calls, const Hook& hook, const Subject& subjec
     opinion.is_missing = true;
     return opinion;
   }
-  // This node was too busy to call the webhook, which is no failure that may be ignored.
+  // This node was too busy to call the webhook, and the failure policy must not ignore that.
   if (answer->status().code() == Code::too_many_requests) {
     opinion.refused = answer->status();
     return opinion;

@@ -108,7 +108,7 @@ std::shared_ptr<const schema::Box> Conversions::convert(const schema::Box& objec
   schema::encode_json_object({from.api_version, from.kind, {}}, object.type(), object.get(), out);
   std::string key = digest_of(out.view()) + std::string(to.api_version);
   if (const auto found = known_.find(key); found != known_.end()) return found->second;
-  // A write converts a stored object, changes it, and converts the result back. The second question
+  // A write converts a stored object, changes it, and converts the result back. The second review
   // makes sense only when the first has been answered.
   const auto target = origin_of(to);
   const bool depends = !open_.empty() && !(open_.begin()->second.to == target);

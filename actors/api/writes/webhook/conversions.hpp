@@ -1,6 +1,6 @@
 #pragma once
-// Conversions: the forms of custom resources that one request needs, and the questions for the
-// webhooks that compute them. Pure. Used by one thread at a time.
+// Conversions holds the converted custom resources that one request needs, and builds the
+// ConversionReviews for those that are missing. Pure. Used by one thread at a time.
 
 #include <map>
 #include <memory>
@@ -13,7 +13,7 @@
 
 namespace shoal::webhook {
 
-// The most objects of one question, and the size at which it is complete.
+// A review is full when it reaches this number of objects or this size.
 inline constexpr size_t converted_at_once_max = 500;
 inline constexpr size_t converted_bytes = 1u << 20;
 
@@ -22,9 +22,9 @@ class Conversions final : public custom::Converter {
   std::shared_ptr<const schema::Box> convert(const schema::Box& object, const schema::Kind& from,
                                              const schema::Kind& to) override;
   bool is_waiting() const { return !open_.empty(); }
-  // Returns questions for all missing forms.
+  // Returns reviews for all missing conversions.
   std::vector<Question> take_questions();
-  // Returns false if the question is not one of these.
+  // Returns false if `id` is not the id of a conversion.
   bool answer(const std::string& id, const Response& response);
   // The reason why an object cannot be converted. The request fails with it.
   const Status& failure() const { return failure_; }
@@ -40,7 +40,7 @@ class Conversions final : public custom::Converter {
 
   std::map<std::string, std::shared_ptr<const schema::Box>> known_;  // by content and version
   std::map<std::string, Missing> open_;
-  std::map<std::string, std::vector<Missing>> asked_;  // by the id of the question
+  std::map<std::string, std::vector<Missing>> asked_;  // by the id of the review
   Status failure_;
 };
 

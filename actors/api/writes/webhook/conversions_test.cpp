@@ -47,7 +47,7 @@ class ConversionsTest : public ::testing::Test {
     schema::encode_json(*v2_->structure, converted->get(), out);
     return out.take();
   }
-  // Answers the only question with these objects, or with another text after the uid.
+  // Answers the only review with these objects, or with another text after the uid.
   void answer(const std::string& objects, const std::string& result = R"("status":"Success")") {
     const auto questions = conversions_.take_questions();
     ASSERT_EQ(questions.size(), 1u);

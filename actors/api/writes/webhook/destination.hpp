@@ -22,7 +22,7 @@ struct Destination {
 // Finds the server of an https URL by the host that it names.
 Result<Destination> destination_of_url(std::string_view url);
 
-// `choice` selects one of several endpoints. Errors have the words of Kubernetes.
+// `choice` selects one of several endpoints. Errors have the messages of Kubernetes.
 Result<Destination> destination_of(const Address& address, const objects::View& view,
                                    uint64_t choice);
 

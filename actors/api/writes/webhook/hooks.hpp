@@ -1,6 +1,6 @@
 #pragma once
-// The webhooks of a cluster in a form that is quick to check, and a table that remembers this form
-// as long as the configurations do not change.
+// The webhooks of a cluster in a form that is quick to check, and a table that caches this form as
+// long as the configurations do not change.
 
 #include <memory>
 #include <mutex>

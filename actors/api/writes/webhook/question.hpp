@@ -1,6 +1,6 @@
 #pragma once
-// Question: a call of a webhook that the result of a request depends on. Pure functions return
-// questions (webhook_calls.hpp), and an WebhookDispatcher carries them out.
+// A Question is a call of a webhook that the result of an API request depends on. Pure functions
+// record these calls (webhook_calls.hpp), and a WebhookDispatcher sends them.
 
 #include <cstdint>
 #include <functional>
@@ -41,8 +41,8 @@ Address address_of(const ClientConfig& config) {
 }
 
 struct Question {
-  // The uid of the review in the body. It is derived from the whole content of the question, so two
-  // questions with the same id have the same answer.
+  // The uid of the review in the body. It is derived from the whole content, so two reviews with
+  // the same id have the same response.
   std::string id;
   Address address;
   int32_t timeout_s = 0;
@@ -52,7 +52,7 @@ struct Question {
 // The body of the webhook's response, or the reason why there is none, in the words of Kubernetes.
 using Response = Result<std::string>;
 
-// Returns a uid for a question with this content. Equal contents have the same uid.
+// Returns a uid for a review with this content. Equal contents have the same uid.
 std::string uid_for(std::string_view content);
 
 // Returns the first version of a review that the webhook accepts and that is known here: v1 or
@@ -62,7 +62,7 @@ std::string_view known_version(const std::vector<std::string>& accepted);
 class WebhookDispatcher {
  public:
   virtual ~WebhookDispatcher() = default;
-  // Calls `done` exactly once, on any thread, at most a moment after the question's timeout.
+  // Calls `done` exactly once, on any thread, at the latest shortly after the review's timeout.
   virtual void ask(Question question, std::function<void(Response)> done) = 0;
 };
 

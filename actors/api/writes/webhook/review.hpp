@@ -1,5 +1,5 @@
 #pragma once
-// AdmissionReview: the question that an admission webhook is asked, and its answer. Pure.
+// Builds the AdmissionReview for an admission webhook, and reads the response. Pure.
 
 #include <string>
 #include <string_view>
@@ -12,7 +12,7 @@
 
 namespace shoal::webhook {
 
-// Returns the question for a webhook that expects the objects in the form of `version`.
+// Returns the review for a webhook that expects the objects in the form of `version`.
 Question review_of(const Hook& hook, const Subject& subject, const schema::Kind& version);
 
 // Writes the members of an AdmissionRequest, without its uid and objects.
@@ -32,7 +32,8 @@ struct Verdict {
 Result<Verdict> verdict_of(std::string_view answer, const Hook& hook, const Question& question,
                            bool may_patch);
 
-// Creates the error for a request that the webhook refuses, and keeps its exact form.
+// Returns the error for a request that the webhook refuses, and stores the webhook's original
+// Status in `webhook_calls`.
 Status refuse(WebhookCalls& webhook_calls, const std::string& hook, const Verdict& verdict);
 
 }  // namespace shoal::webhook

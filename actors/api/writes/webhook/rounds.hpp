@@ -5,9 +5,9 @@
 
 namespace shoal::webhook {
 
-// When a webhook changes the object, all mutating plugins run a second time. They see what it has
-// added. In this second round, a webhook is called only if its configuration asks for that, and if
-// the object has changed since it was called.
+// When a webhook changes the object, all mutating plugins run a second time. This lets them see its
+// changes. In this second round, a webhook is called only if its configuration asks for that, and
+// if the object has changed since it was called.
 struct Rounds {
   bool second = false;
   bool changed = false;          // by a webhook: a second round is needed

@@ -1,5 +1,5 @@
 #pragma once
-// Finds out which webhooks a request must be shown to. Pure.
+// Selects the webhooks that apply to a request. Pure.
 
 #include <vector>
 

@@ -1,5 +1,5 @@
 #pragma once
-// Subject: a request as admission webhooks see it.
+// Subject describes a request as admission webhooks and policies see it.
 
 #include <string_view>
 

@@ -1,8 +1,8 @@
 #pragma once
-// WebhookCalls: the questions and answers of one request. Planning a request is a function of the
-// state and of these answers. If an answer is missing, the function leaves a question here and
-// returns waiting(). The shell asks the questions, adds the answers, and plans again. Each answer
-// is used for exactly the question that it belongs to. Used by one thread at a time.
+// WebhookCalls holds the reviews of one request and their responses. Planning a request is a
+// function of the state and of these responses. If a response is missing, the function records the
+// review here and returns waiting(). The actor sends the reviews, adds the responses, and plans
+// again. A response is used only for the identical review. Used by one thread at a time.
 
 #include <map>
 #include <memory>
@@ -30,19 +30,20 @@ class WebhookCalls {
   explicit WebhookCalls(std::shared_ptr<HookTable> hooks) : hooks_(std::move(hooks)) {}
   HookTable& hooks() const { return *hooks_; }
 
-  // Returns the answer, or null if it is not known yet.
+  // Returns the response. If it is not known yet, records the review and returns null.
   const Response* ask(Question question);
-  // Whether questions have been taken that have no answer yet.
+  // Whether reviews that were taken are still waiting for their responses.
   bool is_asking() const { return asking_ > 0; }
   bool is_waiting() const { return !open_.empty() || conversions_->is_waiting(); }
-  // Returns the questions without an answer, each once.
+  // Returns the reviews without a response, each once.
   std::vector<Question> take_questions();
   void answer(const std::string& id, Response response);
 
   // The custom resources that the request needs in other versions.
   const std::shared_ptr<Conversions>& conversions() const { return conversions_; }
 
-  // Keeps the exact form of a refusal. The Status that the caller returns leads to it.
+  // Stores the original form of a refusal. refusal_of() finds it by the Status that the caller
+  // returns.
   void refuse(const Status& status, Refusal refusal);
   const Refusal* refusal_of(const Status& status) const;
 

@@ -3,7 +3,7 @@
 namespace shoal::webhook {
 namespace {
 
-// The questions of one WebhookCalls. Belongs to the actor.
+// The pending reviews of one WebhookCalls. Belongs to the actor.
 struct Round : std::enable_shared_from_this<Round> {
   // Not owned: the dispatcher's own thread may release the round, and cannot join itself.
   WebhookDispatcher* webhook_dispatcher = nullptr;

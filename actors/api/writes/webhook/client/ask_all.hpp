@@ -12,9 +12,9 @@ namespace shoal::webhook {
 
 inline constexpr size_t questions_at_once_max = 64;  // for each call of ask_all()
 
-// Asks all open questions, adds the answers to the WebhookCalls, and then calls `then`. That object
-// is used only in the actor that `back` leads to, which must be the caller. The dispatcher must
-// outlive that actor.
+// Sends all pending reviews, adds the responses to `webhook_calls`, and then calls `then`. `back`
+// must lead to the calling actor, and only that actor uses `webhook_calls`. The dispatcher must
+// outlive the actor.
 void ask_all(const std::shared_ptr<WebhookDispatcher>& webhook_dispatcher,
              std::shared_ptr<WebhookCalls> webhook_calls, Reentry back, std::function<void()> then);
 

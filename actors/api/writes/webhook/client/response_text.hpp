@@ -9,9 +9,9 @@
 
 namespace shoal::webhook {
 
-// Why there is no response.
+// Describes a call that got no response.
 std::string explain(const Status& failure, const Destination& destination);
-// Why a response with a status other than 2xx is no answer.
+// Describes a response with a status other than 2xx.
 std::string explain(const http::Response& response);
 
 }  // namespace shoal::webhook

@@ -22,8 +22,8 @@ namespace shoal::webhook {
 inline constexpr size_t servers_max = 64;  // with open connections
 inline constexpr size_t calls_max = 1024;  // that wait for an answer
 
-// A server gets another call only while it has fewer than are free. One that hangs, or whose name
-// does, therefore holds half of the calls, and the others keep working.
+// A server gets another call only while it has fewer calls in flight than there are free slots. A
+// server that hangs, or whose name lookup hangs, therefore holds at most half of the slots.
 constexpr bool has_room_for_call(size_t calls_of_server, size_t calls) {
   return calls + calls_of_server < calls_max;
 }
