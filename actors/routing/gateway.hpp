@@ -67,17 +67,17 @@ struct Listener {
 };
 
 // Decides which object gets a host that several objects use. The smaller value wins.
-struct Seniority {
+struct HostPrecedence {
   api::Time served;   // since when both the object and its class have existed
   api::Time created;  // decides between objects that are older than their class
-  auto operator<=>(const Seniority&) const = default;
+  auto operator<=>(const HostPrecedence&) const = default;
 };
 
 struct Gateway {
   std::string namespace_;
   Problem rejected;  // also applies to each listener
   std::vector<Listener> listeners;
-  Seniority since;
+  HostPrecedence since;
   // If the Gateway asks for an address: namespace/name of the Service that gets it.
   std::string service = {};
   std::string wanted_address = {};  // empty: any address of the pool

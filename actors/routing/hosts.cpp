@@ -12,7 +12,7 @@ namespace shoal::routing {
 namespace {
 
 // Returns nothing if shoal does not serve the Ingress or Gateway.
-std::optional<Seniority> served_since(const objects::View& view, const schema::Box& object) {
+std::optional<HostPrecedence> served_since(const objects::View& view, const schema::Box& object) {
   if (object.is<Resource>()) {
     const auto gateway = read_gateway(view, object.as<Resource>());
     return gateway ? std::optional(gateway->since) : std::nullopt;
@@ -23,8 +23,8 @@ std::optional<Seniority> served_since(const objects::View& view, const schema::B
   const auto found = view.get<networking::IngressClass>("", name);
   if (found ? found->spec.controller != "shoal.dev/ingress" : name != "shoal") return std::nullopt;
   const auto created = ingress.metadata.creationTimestamp;
-  if (name == "shoal") return Seniority{created, created};  // this class needs no object
-  return Seniority{std::max(created, found->metadata.creationTimestamp), created};
+  if (name == "shoal") return HostPrecedence{created, created};  // this class needs no object
+  return HostPrecedence{std::max(created, found->metadata.creationTimestamp), created};
 }
 
 std::string key_of_host_owner(const schema::Box& object) {
@@ -112,7 +112,7 @@ Status add_listener(Hosts& hosts, const meta::ObjectMeta& gateway, const Listene
 
 // A host name of a route that is attached to a listener without one.
 struct RouteHost {
-  Seniority since;  // when both the route and the Gateway existed
+  HostPrecedence since;  // when both the route and the Gateway existed
   std::string name, gateway_namespace;
   auto operator<=>(const RouteHost&) const = default;
 };
@@ -152,8 +152,8 @@ std::set<RouteHost> route_hosts(const objects::View& view, const Resource* chang
     const auto spec = json::parse_or_null(newest(route).spec.text());
     for (const auto& parent : parents_of(view, parents, spec, route->metadata.namespace_, *kind)) {
       const auto created = route->metadata.creationTimestamp;
-      const Seniority since{std::max(created, parent.gateway->since.served),
-                            std::max(created, parent.gateway->since.created)};
+      const HostPrecedence since{std::max(created, parent.gateway->since.served),
+                                 std::max(created, parent.gateway->since.created)};
       for (const auto& [listener, names] : parent.listeners)
         for (const auto& name : names)
           if (listener->host.empty() && !name.empty())
@@ -270,7 +270,7 @@ std::shared_ptr<const Hosts> Hosts::of(const objects::View& view) {
 }
 
 Hosts Hosts::build(const objects::View& view, const Hosts*) {
-  std::multimap<Seniority, objects::BoxPtr> by_age;
+  std::multimap<HostPrecedence, objects::BoxPtr> by_age;
   const objects::Quarantine quarantine(view, hosts_component), routes(view, routes_component);
   const auto collect = [&](const objects::BoxPtr& box) {
     const std::string key = key_of_host_owner(*box);

@@ -70,7 +70,7 @@ class SmallApi {
   }
 
   api::testing::Log log_;
-  api::Encodings encodings_;
+  api::EncodingCache encodings_;
 };
 
 bool read_api_requests(std::string_view text) {

@@ -1,6 +1,6 @@
 // The bytes that a node gets from pods, name servers, container runtimes and webhooks.
 
-#include "actors/api/streams/links.hpp"
+#include "actors/api/streams/link_rewriter.hpp"
 #include "actors/api/writes/webhook/review.hpp"
 #include "actors/controllers/autoscaler/adapter_metrics.hpp"
 #include "actors/routing/http_route.hpp"
@@ -181,7 +181,7 @@ void read_runtime_settings(const runtime::cri::v1::StatusResponse& status) {
 bool read_webhook_answer(std::string_view body) {
   webhook::Hook hook;
   hook.review = "v1";
-  return webhook::verdict_of(body, hook, {.id = "1"}, true).ok();
+  return webhook::read_admission_response(body, hook, {.id = "1"}, true).ok();
 }
 
 bool read_adapter_metrics(std::string_view body) {
@@ -190,7 +190,7 @@ bool read_adapter_metrics(std::string_view body) {
 }
 
 bool read_proxied_page(std::string_view html) {
-  return streams::Links{"/proxy", {"a:80"}}.rewrite_page(html) != html;
+  return streams::LinkRewriter{"/proxy", {"a:80"}}.rewrite_page(html) != html;
 }
 
 bool read_image_name(std::string_view text) {

@@ -33,7 +33,7 @@ std::string explain_no_leader(const cluster::Cluster& cluster, const raft::Membe
   return cluster::why_no_leader(members, membership, self, reached);
 }
 
-class ClusterViews final : public api::LiveViews {
+class ClusterViews final : public api::LiveResources {
  public:
   ClusterViews(cluster::Cluster& cluster, Ref<replica::RaftMail> raft, NodeName self)
       : cluster_(cluster), raft_(std::move(raft)), self_(std::move(self)) {}
@@ -78,8 +78,8 @@ Reply<std::string> document_to(AnswerDone done) {
   });
 }
 
-std::shared_ptr<api::LiveViews> make_live_views(cluster::Cluster& cluster,
-                                                Ref<replica::RaftMail> raft, NodeName self) {
+std::shared_ptr<api::LiveResources> make_live_views(cluster::Cluster& cluster,
+                                                    Ref<replica::RaftMail> raft, NodeName self) {
   return std::make_shared<ClusterViews>(cluster, std::move(raft), std::move(self));
 }
 

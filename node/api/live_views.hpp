@@ -10,7 +10,7 @@ namespace shoal::node {
 Reply<std::string> document_to(std::function<void(api::Answer)> done);
 
 // `cluster` must outlive the result.
-std::shared_ptr<api::LiveViews> make_live_views(cluster::Cluster& cluster,
-                                                Ref<replica::RaftMail> raft, NodeName self);
+std::shared_ptr<api::LiveResources> make_live_views(cluster::Cluster& cluster,
+                                                    Ref<replica::RaftMail> raft, NodeName self);
 
 }  // namespace shoal::node

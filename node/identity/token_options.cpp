@@ -106,7 +106,7 @@ Result<std::shared_ptr<const api::Tokens>> open_tokens(const Options& options,
   }
   const auto cluster = std::make_shared<ClusterTokens>(std::move(read), std::move(keys));
   SHOAL_TRY(cluster->current());
-  return api::follow_tokens([cluster] {
+  return api::rotating_tokens([cluster] {
     const auto tokens = cluster->current();
     return tokens.ok() ? *tokens : failing_tokens(tokens.status());
   });

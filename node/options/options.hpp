@@ -123,7 +123,7 @@ struct Options {
   // Authorities whose client certificates are accepted besides those of the cluster; empty: none.
   std::string client_ca_file;
   FrontProxyOptions front_proxy;
-  uint64_t list_cache_bytes = uint64_t{128} << 20;  // for encoded objects, see api::Encodings
+  uint64_t list_cache_bytes = uint64_t{128} << 20;  // for encoded objects, see api::EncodingCache
   // Whether this node changes the routes and nftables of its network namespace, and serves DNS.
   bool manage_network = false;
   bool vxlan = false;         // whether traffic to the pods of other nodes is encapsulated

@@ -21,7 +21,7 @@ bool takes_long(const Level& level) {
          4 * level.used_by_long < 3 * level.nominal;
 }
 
-const Waiting* next_of(const Level& level) {
+const QueuedRequest* next_of(const Level& level) {
   return level.queues.front(takes_long(level));
 }
 
@@ -83,7 +83,7 @@ std::optional<Seats> Dispatcher::try_start(size_t index, int64_t seats, MonoTime
   return occupy_seats(level, seats, now, std::nullopt);
 }
 
-bool Dispatcher::enqueue(size_t index, uint64_t flow, const Waiting& request) {
+bool Dispatcher::enqueue(size_t index, uint64_t flow, const QueuedRequest& request) {
   Level& level = *levels_.at(index);
   return level.queues.push(level.limits, flow, request);
 }
@@ -98,12 +98,12 @@ void Dispatcher::finish(const Seats& seats, MonoTime now) {
 std::optional<Dispatcher::Started> Dispatcher::start_next(MonoTime now) {
   Level* best = nullptr;
   for (const auto& level : levels_) {
-    const Waiting* next = next_of(*level);
+    const QueuedRequest* next = next_of(*level);
     if (!next || (best && !is_less_loaded(*level, *best))) continue;
     if (has_room(*level, granted_seats(*level, next->seats))) best = level.get();
   }
   if (!best) return std::nullopt;
-  const Waiting request = best->queues.pop(next_of(*best)->queue);
+  const QueuedRequest request = best->queues.pop(next_of(*best)->queue);
   return Started{request.id, occupy_seats(*best, request.seats, now, request.queue)};
 }
 

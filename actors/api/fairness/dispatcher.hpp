@@ -46,7 +46,7 @@ class Dispatcher {
   // Returns nothing if there are no free seats, or if other requests wait for them.
   std::optional<Seats> try_start(size_t level, int64_t seats, MonoTime now);
   // Returns false if the request must be rejected.
-  bool enqueue(size_t level, uint64_t flow, const Waiting& request);
+  bool enqueue(size_t level, uint64_t flow, const QueuedRequest& request);
   void finish(const Seats& seats, MonoTime now);
 
   struct Started {

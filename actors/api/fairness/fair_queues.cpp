@@ -23,7 +23,7 @@ std::vector<uint32_t> deal_hand(uint64_t flow, uint32_t queues, uint32_t hand_si
   return hand;
 }
 
-bool FairQueues::push(const LevelLimits& limits, uint64_t flow, Waiting request) {
+bool FairQueues::push(const LevelLimits& limits, uint64_t flow, QueuedRequest request) {
   if (bytes_ + request.bytes > level_bytes_max) return false;
   size_t shortest = limits.queue_length_max;
   for (const uint32_t index : deal_hand(flow, limits.queues, limits.hand_size)) {
@@ -45,7 +45,7 @@ bool FairQueues::push(const LevelLimits& limits, uint64_t flow, Waiting request)
   return true;
 }
 
-const Waiting* FairQueues::front(bool long_ones) const {
+const QueuedRequest* FairQueues::front(bool long_ones) const {
   const auto rank = [](const Queue& queue) {
     return std::pair(queue.served_s, queue.waiting.front().id);
   };
@@ -57,8 +57,8 @@ const Waiting* FairQueues::front(bool long_ones) const {
   return best ? &best->waiting.front() : nullptr;
 }
 
-Waiting FairQueues::take_first(Queue& queue) {
-  const Waiting request = queue.waiting.front();
+QueuedRequest FairQueues::take_first(Queue& queue) {
+  const QueuedRequest request = queue.waiting.front();
   queue.waiting.pop_front();
   queue.bytes -= request.bytes;
   bytes_ -= request.bytes;
@@ -66,7 +66,7 @@ Waiting FairQueues::take_first(Queue& queue) {
   return request;
 }
 
-Waiting FairQueues::pop(uint32_t index) {
+QueuedRequest FairQueues::pop(uint32_t index) {
   Queue& queue = queues_.at(index);
   virtual_time_s_ = std::max(virtual_time_s_, queue.served_s);
   queue.served_s += estimated_s;

@@ -21,7 +21,7 @@ inline constexpr size_t queue_bytes_max = 4u << 20;
 inline constexpr size_t level_bytes_max = 128u << 20;
 inline constexpr uint32_t hand_size_max = 64;  // queues per flow; larger settings are clamped
 
-struct Waiting {
+struct QueuedRequest {
   uint64_t id = 0;  // increases with each request
   int64_t seats = 1;
   size_t bytes = 0;
@@ -36,12 +36,12 @@ class FairQueues {
  public:
   bool empty() const { return waiting_ == 0; }
   // Returns false if all queues of the flow are full.
-  bool push(const LevelLimits& limits, uint64_t flow, Waiting request);
+  bool push(const LevelLimits& limits, uint64_t flow, QueuedRequest request);
   // Returns the request that must start next, or null. Unless `long_ones` is set, skips the queues
   // whose first request needs several seats.
-  const Waiting* front(bool long_ones) const;
+  const QueuedRequest* front(bool long_ones) const;
   // Removes the first request of a queue. Call finish() when it has ended.
-  Waiting pop(uint32_t queue);
+  QueuedRequest pop(uint32_t queue);
   // `used` is the time that the request took, multiplied by its seats.
   void finish(uint32_t queue, Duration used);
   // Removes the requests that arrived at `time` or earlier, and appends their ids to `out`.
@@ -49,13 +49,13 @@ class FairQueues {
 
  private:
   struct Queue {
-    std::deque<Waiting> waiting;
+    std::deque<QueuedRequest> waiting;
     size_t bytes = 0;
     size_t executing = 0;
     double served_s = 0;  // seat-seconds, on the scale of virtual_time_s_
     bool idle() const { return waiting.empty() && executing == 0; }
   };
-  Waiting take_first(Queue& queue);
+  QueuedRequest take_first(Queue& queue);
 
   std::map<uint32_t, Queue> queues_;
   double virtual_time_s_ = 0;  // served_s of the queue from which a request was taken last

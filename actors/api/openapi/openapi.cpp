@@ -117,21 +117,22 @@ OpenApiAnswer refused(int status) {
 }
 
 // The headers and parameters of a request for a document.
-struct Asked {
-  std::string_view hash, accept, known;
+struct DocumentRequest {
+  std::string_view hash, accept, if_none_match;
 };
 
-OpenApiAnswer answer_document(std::string_view path, const std::string& hash, const Asked& asked,
+OpenApiAnswer answer_document(std::string_view path, const std::string& hash,
+                              const DocumentRequest& request,
                               const std::function<std::string()>& text) {
-  const DocumentForm form = document_form(asked.accept, "v3");
+  const DocumentForm form = document_form(request.accept, "v3");
   if (form == DocumentForm::none) return refused(406);
   OpenApiAnswer answer;
   answer.etag = "\"" + hash + "\"";
   answer.content_type = document_type(form, "v3");
-  if (!asked.hash.empty() && asked.hash != hash) {
+  if (!request.hash.empty() && request.hash != hash) {
     answer.status = 301;
     answer.location = std::string(root) + "/" + std::string(path) + "?hash=" + hash;
-  } else if (asked.known == answer.etag) {
+  } else if (request.if_none_match == answer.etag) {
     answer.status = 304;
   } else if (form == DocumentForm::json) {
     answer.body = text();
@@ -150,9 +151,9 @@ const SwaggerDocument& swagger_document_of_built_in() {
   return document;
 }
 
-OpenApiAnswer answer_swagger(const std::string& built_in_hash, const Asked& asked,
+OpenApiAnswer answer_swagger(const std::string& built_in_hash, const DocumentRequest& request,
                              const CustomKinds& custom) {
-  const DocumentForm form = document_form(asked.accept, "v2");
+  const DocumentForm form = document_form(request.accept, "v2");
   if (form == DocumentForm::none) return refused(406);
   const auto documents = custom_documents(custom.kinds);
   std::string hashes = built_in_hash;
@@ -160,7 +161,7 @@ OpenApiAnswer answer_swagger(const std::string& built_in_hash, const Asked& aske
   OpenApiAnswer answer;
   answer.etag = "\"" + hash_of(std::string_view(hashes)) + "\"";
   answer.content_type = document_type(form, "v2");
-  if (asked.known == answer.etag) {
+  if (request.if_none_match == answer.etag) {
     answer.status = 304;
     return answer;
   }
@@ -221,10 +222,11 @@ std::string OpenApi::index(const KindTable& kinds) const {
 }
 
 std::optional<OpenApiAnswer> OpenApi::answer(std::string_view path, std::string_view hash,
-                                             std::string_view accept, std::string_view known,
+                                             std::string_view accept,
+                                             std::string_view if_none_match,
                                              const CustomKinds& custom) const {
-  const Asked asked{hash, accept, known};
-  if (path == "/openapi/v2") return answer_swagger(hash_, asked, custom);
+  const DocumentRequest request{hash, accept, if_none_match};
+  if (path == "/openapi/v2") return answer_swagger(hash_, request, custom);
   if (!path.starts_with(root)) return std::nullopt;
   path.remove_prefix(root.size());
   while (path.starts_with("/")) path.remove_prefix(1);
@@ -236,11 +238,11 @@ std::optional<OpenApiAnswer> OpenApi::answer(std::string_view path, std::string_
   }
   for (const auto& document : documents_)
     if (document.path == path)
-      return answer_document(path, document.hash, asked, [&] { return document.text; });
+      return answer_document(path, document.hash, request, [&] { return document.text; });
   const auto documents = custom_documents(custom.kinds);
   const auto found = documents.find(std::string(path));
   if (found == documents.end()) return refused(404);
-  return answer_document(path, hash_of(found->second), asked,
+  return answer_document(path, hash_of(found->second), request,
                          [&] { return document_of(found->second, &custom); });
 }
 

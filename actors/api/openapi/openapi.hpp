@@ -37,9 +37,9 @@ class OpenApi {
   explicit OpenApi(std::span<const schema::Kind> kinds);
 
   // `path` is the request's path. `hash` is the query parameter, `accept` the Accept header and
-  // `known` the If-None-Match header. Returns nothing if the path is not below /openapi.
+  // `if_none_match` the header of that name. Returns nothing if the path is not below /openapi.
   std::optional<OpenApiAnswer> answer(std::string_view path, std::string_view hash,
-                                      std::string_view accept, std::string_view known,
+                                      std::string_view accept, std::string_view if_none_match,
                                       const CustomKinds& custom) const;
 
  private:

@@ -114,7 +114,7 @@ void write_response(std::string_view code, std::string_view text, std::string_vi
 }
 
 // A path that has operations, and the kind they apply to.
-struct Place {
+struct PathItem {
   std::string path;
   std::string id;  // suffix of operation ids: CoreV1NamespacedPod
   std::string_view group, version, kind;
@@ -122,10 +122,10 @@ struct Place {
   bool is_custom = false;
 };
 
-void write_operation(const Place& place, const Operation& operation, json::Writer& out) {
+void write_operation(const PathItem& path_item, const Operation& operation, json::Writer& out) {
   out.plain_key(operation.method);
   out.begin_object();
-  pair(out, "operationId", std::string(operation.verb) + place.id);
+  pair(out, "operationId", std::string(operation.verb) + path_item.id);
   out.plain_key("parameters");
   out.begin_array();
   for (const auto& parameter : operation.parameters) write_parameter(parameter, out);
@@ -134,30 +134,32 @@ void write_operation(const Place& place, const Operation& operation, json::Write
     out.plain_key("requestBody");
     out.begin_object();
     const bool patches = operation.body == patch_schema;
-    write_content(patches ? media_types(patch_types, place.is_custom)
-                          : media_types(object_types, place.is_custom),
+    write_content(patches ? media_types(patch_types, path_item.is_custom)
+                          : media_types(object_types, path_item.is_custom),
                   operation.body, out);
     out.end_object();
   }
   out.plain_key("responses");
   out.begin_object();
-  write_response("200", "OK", operation.answer, place.is_custom, out);
-  if (operation.created) write_response("201", "Created", operation.answer, place.is_custom, out);
+  write_response("200", "OK", operation.answer, path_item.is_custom, out);
+  if (operation.created)
+    write_response("201", "Created", operation.answer, path_item.is_custom, out);
   out.end_object();
   pair(out, "x-kubernetes-action", operation.action);
   out.plain_key("x-kubernetes-group-version-kind");
-  write_gvk(place.group, place.version, place.kind, out);
+  write_gvk(path_item.group, path_item.version, path_item.kind, out);
   out.end_object();
 }
 
-void write_place(const Place& place, std::span<const Operation> operations, json::Writer& out) {
+void write_path_item(const PathItem& path_item, std::span<const Operation> operations,
+                     json::Writer& out) {
   if (operations.empty()) return;
-  out.key(place.path);
+  out.key(path_item.path);
   out.begin_object();
-  for (const auto& operation : operations) write_operation(place, operation, out);
+  for (const auto& operation : operations) write_operation(path_item, operation, out);
   out.plain_key("parameters");
   out.begin_array();
-  for (const auto& parameter : place.parameters) write_parameter(parameter, out);
+  for (const auto& parameter : path_item.parameters) write_parameter(parameter, out);
   write_parameter(pretty_parameter, out);
   out.end_array();
   out.end_object();
@@ -211,7 +213,7 @@ std::string_view type_of(const Kind& kind, std::string_view own, const schema::S
   return status_schema;  // streams, such as logs and exec
 }
 
-void write_collection(const Kind& kind, const Place& place, const std::string& own,
+void write_collection(const Kind& kind, const PathItem& path_item, const std::string& own,
                       json::Writer& out) {
   const std::string list = own + "List";
   std::vector<Operation> all;
@@ -222,7 +224,7 @@ void write_collection(const Kind& kind, const Place& place, const std::string& o
   if (has_verb(kind.verbs, "deletecollection"))
     all.push_back({"delete", "deletecollection", "deleteCollection", remove_parameters,
                    delete_options_schema, status_schema});
-  write_place(place, all, out);
+  write_path_item(path_item, all, out);
 }
 
 }  // namespace
@@ -231,37 +233,38 @@ void write_paths(const Kind& kind, json::Writer& out) {
   const std::string root = root_of(kind), plural(kind.plural);
   const std::string own = schema_name(kind), list = own + "List";
   const std::string name = (kind.namespaced ? "Namespaced" : "") + std::string(kind.kind);
-  Place place{root + (kind.namespaced ? "namespaces/{namespace}/" : "") + plural,
-              group_id(kind) + name,
-              kind.group,
-              kind.version,
-              kind.kind,
-              {},
-              custom::as_custom(kind) != nullptr};
+  PathItem path_item{root + (kind.namespaced ? "namespaces/{namespace}/" : "") + plural,
+                     group_id(kind) + name,
+                     kind.group,
+                     kind.version,
+                     kind.kind,
+                     {},
+                     custom::as_custom(kind) != nullptr};
   if (kind.namespaced) {
-    place.parameters.push_back(namespace_name);
-    Place everywhere{root + plural,  group_id(kind) + std::string(kind.kind) + "ForAllNamespaces",
-                     kind.group,     kind.version,
-                     kind.kind,      {},
-                     place.is_custom};
+    path_item.parameters.push_back(namespace_name);
+    PathItem everywhere{
+        root + plural,      group_id(kind) + std::string(kind.kind) + "ForAllNamespaces",
+        kind.group,         kind.version,
+        kind.kind,          {},
+        path_item.is_custom};
     Operation all{"get", "list", "list", list_parameters, {}, list};
-    if (has_verb(kind.verbs, "list")) write_place(everywhere, {&all, 1}, out);
+    if (has_verb(kind.verbs, "list")) write_path_item(everywhere, {&all, 1}, out);
   }
-  write_collection(kind, place, own, out);
-  place.path += "/{name}";
-  place.parameters.insert(place.parameters.begin(), object_name);
+  write_collection(kind, path_item, own, out);
+  path_item.path += "/{name}";
+  path_item.parameters.insert(path_item.parameters.begin(), object_name);
   std::string verbs(kind.verbs);
   // Objects are created in the collection, not on their own path.
   if (auto at = verbs.find("create"); at == 0) verbs.erase(0, 6);
-  write_place(place, object_operations(verbs, own), out);
+  write_path_item(path_item, object_operations(verbs, own), out);
   for (const auto& sub : kind.subresources) {
-    Place below = place;
+    PathItem below = path_item;
     below.path += "/" + std::string(sub.name);
     below.id += capitalized(sub.name);
     below.group = sub.group;
     below.version = sub.version;
     below.kind = sub.kind;
-    write_place(below, object_operations(sub.verbs, type_of(kind, own, sub)), out);
+    write_path_item(below, object_operations(sub.verbs, type_of(kind, own, sub)), out);
   }
 }
 

@@ -64,7 +64,7 @@ apply::Managed live_object(const WriteContext& context, const schema::Kind& kind
     before.manager.name = before_first_apply;
     entries = managed_fields(before, {kind, nullptr, object, context.manager.subresource}, {});
   }
-  follow_schema(kind, entries);
+  adapt_to_schema(kind, entries);
   return {tree_of(object), std::move(entries)};
 }
 
@@ -132,7 +132,7 @@ Result<Value> read_configuration(const Call& call, FieldValidation validation,
   if (!tree->is_object() && !tree->is_null())
     return bad_request("error decoding patch: the configuration is not an object");
   const auto version = member_text(*tree, "apiVersion"), kind = member_text(*tree, "kind");
-  const Expected expected = expected_body(call);
+  const ExpectedType expected = expected_body(call);
   if (version != expected.api_version || kind != expected.kind)
     return bad_request("invalid object type: " + applied_type_name(version, kind));
   const Value* metadata = tree->find("metadata");
@@ -146,7 +146,7 @@ Status explained(const Status& error, const Call& call, const Value& configurati
   const Value* metadata = configuration.find("metadata");
   const auto name = metadata ? member_text(*metadata, "name") : std::string_view();
   const auto namespace_ = metadata ? member_text(*metadata, "namespace") : std::string_view();
-  const Expected expected = expected_body(call);
+  const ExpectedType expected = expected_body(call);
   return {Code::internal, "failed to create typed patch object (" + std::string(namespace_) + "/" +
                               std::string(name) + "; " +
                               applied_type_name(expected.api_version, expected.kind) +
@@ -168,7 +168,7 @@ Result<PlannedWrite> plan_apply(const WriteContext& context, const objects::View
     SHOAL_TRY(check_uid(kind, object, *existing));
     SHOAL_ASSIGN(auto planned, plan_update(recorded, view, kind, target.namespace_, target.name,
                                            std::move(object), part_of(call).value_or(Part::main)));
-    put_first(warnings, planned.warnings);
+    prepend_warnings(warnings, planned.warnings);
     return planned;
   }
   auto& metadata = objects::metadata_of(kind, object);
@@ -177,11 +177,11 @@ Result<PlannedWrite> plan_apply(const WriteContext& context, const objects::View
     return conflict(resource_name(kind), target.name,
                     "uid mismatch: the provided object specified uid " + metadata.uid +
                         ", and no existing object was found");
-  SHOAL_TRY(check_place(kind, metadata, target.namespace_, target.name));
+  SHOAL_TRY(check_name_matches_path(kind, metadata, target.namespace_, target.name));
   SHOAL_ASSIGN(auto planned,
                plan_create(recorded, view, kind, target.namespace_, std::move(object)));
   planned.created = true;
-  put_first(warnings, planned.warnings);
+  prepend_warnings(warnings, planned.warnings);
   return planned;
 }
 

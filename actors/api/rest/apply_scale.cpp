@@ -79,7 +79,7 @@ Result<PlannedWrite> plan_apply_scale(const WriteContext& context, const objects
   const apply::Entries managed = merged_entries(kind, entries, std::move(applied->entries));
   SHOAL_ASSIGN(auto planned, plan_scale(context, view, kind, call.target.namespace_,
                                         call.target.name, body.value, &managed));
-  put_first(warnings, planned.warnings);
+  prepend_warnings(warnings, planned.warnings);
   return planned;
 }
 

@@ -54,19 +54,19 @@ std::string shown(std::string_view text) {
   return bytes + rest;
 }
 
-Status unrecognized(const Expected& expected, std::string_view why, std::string_view text) {
+Status unrecognized(const ExpectedType& expected, std::string_view why, std::string_view text) {
   return bad_request("the object provided is unrecognized (must be of type " +
                      std::string(expected.kind) + "): " + std::string(why) + " (" + shown(text) +
                      ")");
 }
 
-Status invalid_json(const Expected& expected, std::string_view why, std::string_view text) {
+Status invalid_json(const ExpectedType& expected, std::string_view why, std::string_view text) {
   return unrecognized(expected, "couldn't get version/kind; json parse error: " + std::string(why),
                       text);
 }
 
-Status cannot_be_handled(const Expected& expected, std::string_view version, std::string_view kind,
-                         std::string_view why) {
+Status cannot_be_handled(const ExpectedType& expected, std::string_view version,
+                         std::string_view kind, std::string_view why) {
   return bad_request(std::string(kind) + " in version \"" + std::string(version) +
                      "\" cannot be handled as a " + std::string(expected.kind) + ": " +
                      std::string(why));
@@ -101,7 +101,7 @@ bool is_common_type(std::string_view api_version, std::string_view kind) {
 }
 
 // Like Kubernetes, decodes an object of another kind first, and reports what is wrong in it.
-Status wrong_kind(const Expected& expected, std::string_view kind,
+Status wrong_kind(const ExpectedType& expected, std::string_view kind,
                   const schema::JsonDocument* document) {
   const std::string_view version = version_alone(expected.api_version);
   const schema::Kind* known = kind_in(expected.api_version, kind);
@@ -121,14 +121,14 @@ Status wrong_kind(const Expected& expected, std::string_view kind,
                                std::string(expected.kind) + "): unknown conversion");
 }
 
-Status wrong_version(const Expected& expected, std::string_view api_version) {
+Status wrong_version(const ExpectedType& expected, std::string_view api_version) {
   return bad_request("the API version in the data (" + std::string(api_version) +
                      ") does not match the expected API version (" +
                      std::string(expected.api_version) + ")");
 }
 
 // The body may omit apiVersion and kind. If it contains them, they must match the path.
-Status check_type(const Expected& expected, std::string_view api_version, std::string_view kind,
+Status check_type(const ExpectedType& expected, std::string_view api_version, std::string_view kind,
                   const schema::JsonDocument* document) {
   // Old clients still send this version of an Eviction.
   const bool any_version = expected.api_version.empty() ||
@@ -138,14 +138,14 @@ Status check_type(const Expected& expected, std::string_view api_version, std::s
   return kind.empty() || kind == expected.kind ? Status() : wrong_kind(expected, kind, document);
 }
 
-Status decode_failed(const Expected& expected, const Status& status) {
+Status decode_failed(const ExpectedType& expected, const Status& status) {
   if (status.code() == Code::too_large) return status;
   return cannot_be_handled(expected, version_alone(expected.api_version), expected.kind,
                            status.message());
 }
 
 // Custom resources: removes the fields that the kind's schema does not know.
-Status prune(const Expected& expected, FieldValidation validation, Body& body) {
+Status prune(const ExpectedType& expected, FieldValidation validation, Body& body) {
   const auto prune = expected.served ? behaviour_of(*expected.served).prune : nullptr;
   if (!prune) return {};
   std::vector<std::string> errors;
@@ -159,7 +159,7 @@ Status prune(const Expected& expected, FieldValidation validation, Body& body) {
 }
 
 // A strict check of a custom resource must also cover the fields that prune() finds.
-schema::Strictness strictness_of(const Expected& expected, FieldValidation validation) {
+schema::Strictness strictness_of(const ExpectedType& expected, FieldValidation validation) {
   const bool later = expected.served && behaviour_of(*expected.served).prune;
   return later && validation == FieldValidation::strict ? schema::Strictness::warn
                                                         : strictness_of(validation);
@@ -197,7 +197,7 @@ void add_repeated(std::string_view text, std::vector<std::string>& errors) {
   }
 }
 
-Result<Body> read_json(const Expected& expected, std::string_view text,
+Result<Body> read_json(const ExpectedType& expected, std::string_view text,
                        FieldValidation validation) {
   SHOAL_TRY(json::check_values(text));
   auto document = schema::JsonDocument::parse(text);
@@ -235,7 +235,7 @@ Result<Body> read_json(const Expected& expected, std::string_view text,
   return body;
 }
 
-Result<Body> read_protobuf(const Expected& expected, std::string_view text) {
+Result<Body> read_protobuf(const ExpectedType& expected, std::string_view text) {
   auto envelope = protobuf::open_envelope(text);
   if (!envelope.ok()) return unrecognized(expected, envelope.status().message(), text);
   SHOAL_TRY(check_type(expected, envelope->api_version, envelope->kind, nullptr));
@@ -247,7 +247,7 @@ Result<Body> read_protobuf(const Expected& expected, std::string_view text) {
 }
 
 // Duplicate keys are reported like other fields that the client may not have meant.
-Status report_repeated(const Expected& expected, FieldValidation validation,
+Status report_repeated(const ExpectedType& expected, FieldValidation validation,
                        std::vector<std::string> repeated, Body& body) {
   if (repeated.empty() || validation == FieldValidation::ignore) return {};
   if (validation == FieldValidation::warn) {
@@ -258,7 +258,7 @@ Status report_repeated(const Expected& expected, FieldValidation validation,
                        {Code::bad_request, "strict decoding error: " + repeated_keys(repeated)});
 }
 
-Result<Body> read_yaml(const Expected& expected, std::string_view text,
+Result<Body> read_yaml(const ExpectedType& expected, std::string_view text,
                        FieldValidation validation) {
   std::vector<std::string> repeated;
   auto documents = yaml::parse_all(text, {}, &repeated);
@@ -278,7 +278,7 @@ std::string repeated_keys(const std::vector<std::string>& repeated) {
   return text;
 }
 
-Result<Body> read_body(const Expected& expected, Media media, std::string_view text,
+Result<Body> read_body(const ExpectedType& expected, Media media, std::string_view text,
                        FieldValidation validation) {
   switch (media) {
     case Media::json:
@@ -291,7 +291,7 @@ Result<Body> read_body(const Expected& expected, Media media, std::string_view t
   return Status(Code::internal, "unknown media type");
 }
 
-Result<Body> read_tree(const Expected& expected, const json::Value& tree,
+Result<Body> read_tree(const ExpectedType& expected, const json::Value& tree,
                        FieldValidation validation) {
   Body body{schema::Box(*expected.structure), {}, {}};
   schema::FieldReport report;

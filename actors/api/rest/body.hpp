@@ -15,9 +15,9 @@
 namespace shoal::api {
 
 // The expected type of a body: a served kind, or another type such as Scale or Binding.
-struct Expected {
-  Expected(const schema::Struct* type, std::string_view version, std::string_view name,
-           const schema::Kind* served_kind = nullptr)
+struct ExpectedType {
+  ExpectedType(const schema::Struct* type, std::string_view version, std::string_view name,
+               const schema::Kind* served_kind = nullptr)
       : structure(type), api_version(version), kind(name), served(served_kind) {}
   const schema::Struct* structure;
   std::string api_version;  // empty: any version
@@ -31,14 +31,14 @@ struct Body {
   std::vector<std::string> empty_lists;  // see schema::FieldReport
   Status wrong_kind = {};  // of a custom resource; it is reported with the errors of validation
 };
-Result<Body> read_body(const Expected& expected, Media media, std::string_view text,
+Result<Body> read_body(const ExpectedType& expected, Media media, std::string_view text,
                        FieldValidation validation);
 
 // Returns the message about duplicate keys in YAML, from the reports of yaml::parse_all().
 std::string repeated_keys(const std::vector<std::string>& repeated);
 
 // Converts the tree of a patched object back to a value, with the same checks as for a body.
-Result<Body> read_tree(const Expected& expected, const json::Value& tree,
+Result<Body> read_tree(const ExpectedType& expected, const json::Value& tree,
                        FieldValidation validation);
 
 }  // namespace shoal::api

@@ -56,7 +56,7 @@ std::string before(std::string_view start) {
 
 }  // namespace
 
-std::string print_continue(const Continue& token) {
+std::string print_continue(const ContinueToken& token) {
   json::Writer out;
   out.begin_object();
   out.plain_key("v");
@@ -69,7 +69,7 @@ std::string print_continue(const Continue& token) {
   return encode_base64url(out.view());
 }
 
-Result<Continue> parse_continue(std::string_view text) {
+Result<ContinueToken> parse_continue(std::string_view text) {
   const auto raw = decode_url_base64(text);
   if (!raw.ok()) return invalid_token(raw.status().message());
   const auto tree = json::parse(*raw);
@@ -87,8 +87,8 @@ Result<Continue> parse_continue(std::string_view text) {
   const std::string_view key = start->text_or_empty();
   if (!is_clean(key)) return invalid_token(key);
   const int64_t at = revision->integer();
-  return Continue{{at < 0 ? 0 : static_cast<uint64_t>(at)},
-                  before(key.starts_with('/') ? key.substr(1) : key)};
+  return ContinueToken{{at < 0 ? 0 : static_cast<uint64_t>(at)},
+                       before(key.starts_with('/') ? key.substr(1) : key)};
 }
 
 Result<ListStart> start_of(const ListOptions& options, Revision now, const std::string& prefix) {

@@ -11,14 +11,14 @@
 
 namespace shoal::api {
 
-struct Continue {
+struct ContinueToken {
   Revision revision;  // 0: the newest
   // The list continues after this text: the name of an object, with its namespace if the list
   // contains several.
   std::string after;
 };
-std::string print_continue(const Continue& token);
-Result<Continue> parse_continue(std::string_view text);
+std::string print_continue(const ContinueToken& token);
+Result<ContinueToken> parse_continue(std::string_view text);
 
 // The state that a list is read from, and the key after which it continues.
 struct ListStart {

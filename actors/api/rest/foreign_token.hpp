@@ -9,6 +9,7 @@ namespace shoal::api {
 
 // If the request is a TokenReview for a token that this cluster does not accept on its own, returns
 // the token, so that other issuers can be asked. Otherwise returns an empty string.
-std::string foreign_token(const WriteContext& context, const objects::View& view, const Call& call);
+std::string external_token_to_review(const WriteContext& context, const objects::View& view,
+                                     const Call& call);
 
 }  // namespace shoal::api

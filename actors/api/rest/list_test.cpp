@@ -22,7 +22,7 @@ std::string numbered(int i) {
 
 class Listed : public testing::Log {
  public:
-  explicit Listed(size_t cache_bytes = Encodings::bytes_max_default) : encodings(cache_bytes) {}
+  explicit Listed(size_t cache_bytes = EncodingCache::bytes_max_default) : encodings(cache_bytes) {}
 
   void add_config_maps(int count) {
     for (int i = 0; i < count; ++i)
@@ -42,7 +42,7 @@ class Listed : public testing::Log {
     return text;
   }
 
-  Encodings encodings;
+  EncodingCache encodings;
 };
 
 // The same list, encoded as a whole.
@@ -54,7 +54,7 @@ std::string encoded_at_once(const Listed& log, const ResponseFormat& format, boo
     if (!only_even || *labels.get("even") == "yes") items.push_back(box);
     return true;
   });
-  const ListTail tail{std::to_string(log.view().revision().value), {}, 0};
+  const ListMetadata tail{std::to_string(log.view().revision().value), {}, 0};
   return print_list(kind, items, tail, {format});
 }
 

@@ -132,7 +132,7 @@ Bytes ListWriter::item(const store::ObjectPtr& object) {
   Bytes text;
   if (format.as == As::object) {
     const auto form =
-        format.media == Media::protobuf ? Encodings::Form::protobuf : Encodings::Form::json;
+        format.media == Media::protobuf ? EncodingCache::Form::protobuf : EncodingCache::Form::json;
     text = sources_.encodings.item(kind, object, form, sources_.cache.keys());
   } else if (const auto box = sources_.cache.get(kind, object)) {
     text = Bytes::copy(print_item(kind, *box, print_));
@@ -152,7 +152,7 @@ void ListWriter::measure() {
 }
 
 void ListWriter::begin_body() {
-  ListTail tail;
+  ListMetadata tail;
   tail.resource_version = std::to_string(revision_.value);
   if (remaining_ > 0) {
     tail.continue_token = print_continue({revision_, page_.back()->key.substr(prefix_.size())});

@@ -55,7 +55,7 @@ Status check_operations(const json::Value& operations, std::vector<std::string>&
 }
 
 // Like read_tree(), but also reports the errors in the patch.
-Result<Body> read_with_errors(const Expected& expected, const Patch& patch,
+Result<Body> read_with_errors(const ExpectedType& expected, const Patch& patch,
                               const json::Value& patched, FieldValidation validation) {
   if (validation == FieldValidation::ignore) return read_tree(expected, patched, validation);
   SHOAL_ASSIGN(Body body, read_tree(expected, patched, FieldValidation::warn));
@@ -89,8 +89,8 @@ Result<json::Value> Patch::applied_to(json::Value document, const schema::Struct
   return patch::apply_strategic_patch(std::move(document), tree, structure);
 }
 
-Result<Body> read_patched(const Expected& expected, const Patch& patch, const json::Value& patched,
-                          FieldValidation validation) {
+Result<Body> read_patched(const ExpectedType& expected, const Patch& patch,
+                          const json::Value& patched, FieldValidation validation) {
   auto body = read_with_errors(expected, patch, patched, validation);
   if (body.ok() || body.status().code() != Code::bad_request) return body;
   const bool strategic = patch.type == PatchType::strategic;

@@ -19,7 +19,7 @@ Result<Patch> read_patch(PatchType type, std::string_view text);
 
 // `patched` is the object after the patch. If it is not valid, the error quotes the patch or the
 // patched object, as in Kubernetes.
-Result<Body> read_patched(const Expected& expected, const Patch& patch, const json::Value& patched,
-                          FieldValidation validation);
+Result<Body> read_patched(const ExpectedType& expected, const Patch& patch,
+                          const json::Value& patched, FieldValidation validation);
 
 }  // namespace shoal::api

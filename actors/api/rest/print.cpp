@@ -107,9 +107,11 @@ bool items_have_heads(const schema::Kind& kind, const ResponseFormat& format) {
 }
 
 std::string protobuf_list(const schema::Kind& kind, std::span<const objects::BoxPtr> items,
-                          const ListTail& tail, const ResponseFormat& format) {
+                          const ListMetadata& list_metadata, const ResponseFormat& format) {
   std::string list;
-  protobuf::print_list_meta({tail.resource_version, tail.continue_token, tail.remaining}, list);
+  protobuf::print_list_meta(
+      {list_metadata.resource_version, list_metadata.continue_token, list_metadata.remaining},
+      list);
   for (const auto& item : items) protobuf::print_list_item(item_message(kind, *item, format), list);
   std::string out;
   protobuf::print_envelope(list_version(kind, format), list_kind(kind, format.as), list, out);
@@ -117,30 +119,30 @@ std::string protobuf_list(const schema::Kind& kind, std::span<const objects::Box
 }
 
 std::string table_list(const schema::Kind& kind, std::span<const objects::BoxPtr> items,
-                       const ListTail& tail, const PrintOptions& options) {
+                       const ListMetadata& list_metadata, const PrintOptions& options) {
   std::vector<const schema::Box*> rows;
   rows.reserve(items.size());
   for (const auto& item : items) rows.push_back(item.get());
-  TableHead head{tail.resource_version, tail.continue_token, tail.remaining, true,
-                 options.response_format.version};
+  TableHead head{list_metadata.resource_version, list_metadata.continue_token,
+                 list_metadata.remaining, true, options.response_format.version};
   json::Writer out(rows.size() * 512 + 2048);
   write_table(kind, rows, head, options.include, options.now, out);
   return out.take();
 }
 
-void begin_json_list(const schema::Kind& kind, const ListTail& tail, const ResponseFormat& format,
-                     json::Writer& out) {
+void begin_json_list(const schema::Kind& kind, const ListMetadata& list_metadata,
+                     const ResponseFormat& format, json::Writer& out) {
   const std::string name = list_kind(kind, format.as);
-  schema::begin_json_list(
-      {list_version(kind, format), name, tail.resource_version, tail.continue_token, tail.remaining,
-       custom::as_custom(kind) && format.as == As::object},
-      out);
+  schema::begin_json_list({list_version(kind, format), name, list_metadata.resource_version,
+                           list_metadata.continue_token, list_metadata.remaining,
+                           custom::as_custom(kind) && format.as == As::object},
+                          out);
 }
 
 std::string json_list(const schema::Kind& kind, std::span<const objects::BoxPtr> items,
-                      const ListTail& tail, const PrintOptions& options) {
+                      const ListMetadata& list_metadata, const PrintOptions& options) {
   json::Writer out(items.size() * 1024 + 512);
-  begin_json_list(kind, tail, options.response_format, out);
+  begin_json_list(kind, list_metadata, options.response_format, out);
   const bool head = items_have_heads(kind, options.response_format);
   for (const auto& item : items) json_of(kind, *item, options, head, false, out);
   schema::end_json_list(out);
@@ -210,11 +212,12 @@ bool is_protobuf_list(const ResponseFormat& format) {
 }
 
 std::string print_list(const schema::Kind& kind, std::span<const objects::BoxPtr> items,
-                       const ListTail& tail, const PrintOptions& options) {
-  if (options.response_format.as == As::table) return table_list(kind, items, tail, options);
+                       const ListMetadata& list_metadata, const PrintOptions& options) {
+  if (options.response_format.as == As::table)
+    return table_list(kind, items, list_metadata, options);
   if (binary(options.response_format))
-    return protobuf_list(kind, items, tail, options.response_format);
-  return json_list(kind, items, tail, options);
+    return protobuf_list(kind, items, list_metadata, options.response_format);
+  return json_list(kind, items, list_metadata, options);
 }
 
 std::string print_item(const schema::Kind& kind, const schema::Box& object,
@@ -235,13 +238,15 @@ std::string print_item(const schema::Kind& kind, const schema::Box& object,
   return out.take();
 }
 
-ListFrame list_frame(const schema::Kind& kind, const ListTail& tail, const PrintOptions& options,
-                     size_t items_bytes) {
+ListFrame list_frame(const schema::Kind& kind, const ListMetadata& list_metadata,
+                     const PrintOptions& options, size_t items_bytes) {
   const ResponseFormat& format = options.response_format;
   ListFrame frame;
   if (is_protobuf_list(format)) {
     std::string meta;
-    protobuf::print_list_meta({tail.resource_version, tail.continue_token, tail.remaining}, meta);
+    protobuf::print_list_meta(
+        {list_metadata.resource_version, list_metadata.continue_token, list_metadata.remaining},
+        meta);
     protobuf::begin_envelope(list_version(kind, format), list_kind(kind, format.as),
                              meta.size() + items_bytes, frame.head);
     frame.head += meta;
@@ -250,14 +255,14 @@ ListFrame list_frame(const schema::Kind& kind, const ListTail& tail, const Print
   }
   frame.end = "]}";
   if (format.as == As::table) {
-    frame.head = table_list(kind, {}, tail, options);
+    frame.head = table_list(kind, {}, list_metadata, options);
     // The rows come last. Without any, they are printed as [] or as null.
     frame.head.resize(frame.head.rfind(':') + 1);
     frame.head += '[';
     return frame;
   }
   json::Writer out(512);
-  begin_json_list(kind, tail, format, out);
+  begin_json_list(kind, list_metadata, format, out);
   frame.head = out.take();
   return frame;
 }

@@ -31,13 +31,13 @@ std::string print_value(std::string_view api_version, std::string_view kind,
 // Converts a Status from JSON to protobuf. Like YAML, that is done just before an answer is sent.
 std::string status_message(const std::string& status_json);
 
-struct ListTail {
+struct ListMetadata {
   std::string resource_version;
   std::string continue_token;
   int64_t remaining = 0;
 };
 std::string print_list(const schema::Kind& kind, std::span<const objects::BoxPtr> items,
-                       const ListTail& tail, const PrintOptions& options);
+                       const ListMetadata& list_metadata, const PrintOptions& options);
 
 // A list that is not empty can also be put together from pieces. print_item() encodes one object
 // together with the separator before it; in JSON, the first comma must be left out. list_frame()
@@ -48,8 +48,8 @@ struct ListFrame {
 bool is_protobuf_list(const ResponseFormat& format);
 std::string print_item(const schema::Kind& kind, const schema::Box& object,
                        const PrintOptions& options);
-ListFrame list_frame(const schema::Kind& kind, const ListTail& tail, const PrintOptions& options,
-                     size_t items_bytes);
+ListFrame list_frame(const schema::Kind& kind, const ListMetadata& list_metadata,
+                     const PrintOptions& options, size_t items_bytes);
 
 // Prints a watch event with the framing of its format (a line of JSON or a frame of protobuf).
 // `type` is ADDED, MODIFIED, DELETED or BOOKMARK. The object of a bookmark contains only a

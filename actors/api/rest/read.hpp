@@ -4,7 +4,7 @@
 
 #include "actors/api/access/request/options.hpp"
 #include "actors/api/rest/call.hpp"
-#include "actors/api/rest/encodings.hpp"
+#include "actors/api/rest/encoding_cache.hpp"
 #include "storage/objects/view.hpp"
 #include "storage/store/watch_window.hpp"
 
@@ -24,7 +24,7 @@ struct ListSources {
   const objects::View& view;
   const store::WatchWindow& window;  // for earlier states
   objects::Cache& cache;
-  Encodings& encodings;
+  EncodingCache& encodings;
 };
 // Returns the whole list at once. ListWriter produces it in steps.
 Result<Answer> answer_list(const Call& call, const ListSources& sources, WallTime now);

@@ -72,7 +72,7 @@ Result<meta::DeleteOptions> delete_options_of(const Call& call) {
   if (!call.body.empty()) {
     SHOAL_ASSIGN(auto media, body_media(call.content_type));
     // The body may contain the apiVersion of any group; only the kind must match.
-    Expected expected{&meta::DeleteOptions::descriptor(), {}, "DeleteOptions"};
+    ExpectedType expected{&meta::DeleteOptions::descriptor(), {}, "DeleteOptions"};
     SHOAL_ASSIGN(auto body, read_body(expected, media, call.body.view(), FieldValidation::ignore));
     options = body.value.as<meta::DeleteOptions>();
   }

@@ -27,7 +27,7 @@ std::string api_version(std::string_view group, std::string_view version) {
 
 }  // namespace
 
-Expected expected_body(const Call& call) {
+ExpectedType expected_body(const Call& call) {
   const schema::Subresource* sub = call.subresource;
   const schema::Struct* type = sub ? subresource_type(*sub) : nullptr;
   if (type) return {type, api_version(sub->group, sub->version), sub->kind};

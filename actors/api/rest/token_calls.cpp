@@ -89,8 +89,8 @@ Status check_spec(const authentication::TokenRequestSpec& spec) {
 
 // Finds the object that the token is to be bound to, and returns its uid.
 Result<Uid> bind(const objects::View& view, const authentication::BoundObjectReference& reference,
-                 TokenOrder& order) {
-  const auto& namespace_ = order.account.metadata.namespace_;
+                 TokenParameters& parameters) {
+  const auto& namespace_ = parameters.account.metadata.namespace_;
   const auto& name = reference.name;
   const size_t slash = reference.apiVersion.find('/');
   const std::string group = slash == std::string::npos ? "" : reference.apiVersion.substr(0, slash);
@@ -100,33 +100,34 @@ Result<Uid> bind(const objects::View& view, const authentication::BoundObjectRef
   if (group.empty() && reference.kind == "Pod") {
     const auto pod = view.get<core::Pod>(namespace_, name);
     if (!pod) return missing("pods");
-    if (pod->spec.serviceAccountName != order.account.metadata.name)
+    if (pod->spec.serviceAccountName != parameters.account.metadata.name)
       return bad_request("cannot bind token for serviceaccount " +
-                         quoted(order.account.metadata.name) +
+                         quoted(parameters.account.metadata.name) +
                          " to pod running with different serviceaccount name.");
-    bind_to_pod(view, *pod, order);
+    bind_to_pod(view, *pod, parameters);
     return pod->metadata.uid;
   }
   if (group.empty() && reference.kind == "Node") {
     const auto node = view.get<core::Node>("", name);
     if (!node) return missing("nodes");
-    order.node = TokenObject{name, node->metadata.uid};
+    parameters.node = TokenObject{name, node->metadata.uid};
     return node->metadata.uid;
   }
   if (group.empty() && reference.kind == "Secret") {
     const auto secret = view.get<core::Secret>(namespace_, name);
     if (!secret) return missing("secrets");
-    order.secret = TokenObject{name, secret->metadata.uid};
+    parameters.secret = TokenObject{name, secret->metadata.uid};
     return secret->metadata.uid;
   }
   return bad_request("cannot bind token to object of type " + group + "/" + version +
                      ", Kind=" + reference.kind);
 }
 
-Status bind_order(const objects::View& view, const TokenRequest& request, TokenOrder& order) {
+Status bind_to_object(const objects::View& view, const TokenRequest& request,
+                      TokenParameters& parameters) {
   const auto& reference = request.spec.boundObjectRef;
   if (!reference) return {};
-  SHOAL_ASSIGN(const Uid uid, bind(view, *reference, order));
+  SHOAL_ASSIGN(const Uid uid, bind(view, *reference, parameters));
   if (reference->uid.empty() || reference->uid == uid) return {};
   return conflict({"", reference->kind, ""}, reference->name,
                   "the UID in the bound object reference (" + reference->uid +
@@ -194,10 +195,10 @@ Result<TokenRequest> request_token(const WriteContext& context, const objects::V
   auto& spec = request.spec;
   if (spec.audiences.empty()) spec.audiences = context.tokens->audiences;
   SHOAL_TRY(check_spec(spec));
-  TokenOrder order{
+  TokenParameters parameters{
       .account = *account, .audiences = spec.audiences, .seconds = *spec.expirationSeconds};
-  SHOAL_TRY(bind_order(view, request, order));
-  SHOAL_ASSIGN(auto issued, issue_token(*context.tokens, order, context.now, context.seed));
+  SHOAL_TRY(bind_to_object(view, request, parameters));
+  SHOAL_ASSIGN(auto issued, issue_token(*context.tokens, parameters, context.now, context.seed));
   request.status.token = std::move(issued.token);
   request.status.expirationTimestamp = api::Time::from_unix_ns(to_unix_ns(issued.expires));
   return request;
@@ -210,8 +211,8 @@ void describe_user(const Caller& caller, authentication::UserInfo& user) {
   for (const auto& [name, values] : caller.extra) user.extra[name].items = values;
 }
 
-std::string foreign_token(const WriteContext& context, const objects::View& view,
-                          const Call& call) {
+std::string external_token_to_review(const WriteContext& context, const objects::View& view,
+                                     const Call& call) {
   if (call.kind->structure != &authentication::TokenReview::descriptor() || !context.tokens)
     return {};
   const auto media = body_media(call.content_type, true);

@@ -77,7 +77,7 @@ class StoredBytes : public ::testing::Test {
 
   const std::string definitions_ = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
   testing::Log log_;
-  Encodings encodings_;
+  EncodingCache encodings_;
 };
 
 TEST_F(StoredBytes, a_secret_without_its_key_fails_every_request) {

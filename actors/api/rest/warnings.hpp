@@ -11,7 +11,8 @@ void add_kind_warnings(const Call& call, Answer& answer);
 Status strict_error(const std::vector<std::string>& warnings);
 
 // Inserts the warnings about a request's body before those about the object.
-inline void put_first(const std::vector<std::string>& first, std::vector<std::string>& warnings) {
+inline void prepend_warnings(const std::vector<std::string>& first,
+                             std::vector<std::string>& warnings) {
   warnings.insert(warnings.begin(), first.begin(), first.end());
 }
 

@@ -65,7 +65,7 @@ bool is_bindings(const Call& call) {
 }
 
 // A patch cannot change the type of an object.
-Status check_patched_type(const Expected& expected, const json::Value& patched,
+Status check_patched_type(const ExpectedType& expected, const json::Value& patched,
                           const std::string& name, FieldValidation validation) {
   for (const auto& [field, wanted] :
        {std::pair<const char*, std::string_view>("kind", expected.kind),
@@ -181,7 +181,7 @@ Result<PlannedWrite> WriteStep::plan_one(const objects::View& view, const WriteC
 }
 
 void WriteStep::add_warnings(Answer& answer) const {
-  put_first(body_.warnings, answer.warnings);
+  prepend_warnings(body_.warnings, answer.warnings);
   add_kind_warnings(call_, answer);
   if (keeps_pods_)
     answer.warnings.push_back(
@@ -490,7 +490,7 @@ WriteDecision WriteStep::plan_collection(const objects::View& view, const WriteC
   auto decision = plan_batch(view, context, *filter, limit);
   const auto* batch = std::get_if<std::vector<log::Transaction>>(&decision);
   if (!batch || !batch->empty()) return decision;
-  ListTail tail{std::to_string(view.revision().value), "", 0};
+  ListMetadata tail{std::to_string(view.revision().value), "", 0};
   const int64_t remaining =
       deleted_.size() < limit ? 0 : count_after(view, call_, *filter, batch_end_);
   if (remaining > 0) {

@@ -107,8 +107,8 @@ Answer refusal_answer(const Status& status, const ResponseFormat& response_forma
 std::optional<Part> part_of(const Call& call);
 
 // Returns the type in which the object, or the subresource named by the path, is read and written.
-struct Expected;
-Expected expected_body(const Call& call);
+struct ExpectedType;
+ExpectedType expected_body(const Call& call);
 
 // Reads DeleteOptions from the body and the query. Values in the body take precedence.
 Result<RemoveOptions> remove_options(const Call& call, bool& dry_run);

@@ -87,13 +87,13 @@ json::Value schema_of(const objects::View& view, const custom::CustomKind& kind)
 }
 
 Answer openapi(const ApiSetup& setup, const Call& call, std::string_view accept,
-               std::string_view known) {
+               std::string_view if_none_match) {
   const auto view = setup.view();
   const auto kinds = view.kinds();
   const CustomKinds custom{*kinds,
                            [&](const custom::CustomKind& kind) { return schema_of(view, kind); }};
   auto found = served_openapi().answer(call.target.path, query_value(call.query, "hash"), accept,
-                                       known, custom);
+                                       if_none_match, custom);
   if (!found) return page_not_found();
   Answer answer;
   answer.status = found->status;
@@ -113,7 +113,7 @@ Answer metrics_text(const metrics::Registry& registry) {
 }  // namespace
 
 Answer document(const ApiSetup& setup, const Call& call, std::string_view accept,
-                std::string_view known) {
+                std::string_view if_none_match) {
   auto parts = parts_of(call.target.path);
   if (parts.empty()) return json_answer(root_paths(*setup.view().kinds()));
   bool is_api = parts[0] == "api" || parts[0] == "apis";
@@ -122,7 +122,7 @@ Answer document(const ApiSetup& setup, const Call& call, std::string_view accept
   if (call.method != "GET" && call.method != "HEAD") return status_answer(method_not_allowed(), {});
   if (setup.tokens)
     if (auto found = openid_document(*setup.tokens, call.target.path, accept)) return *found;
-  if (parts[0] == "openapi") return openapi(setup, call, accept, known);
+  if (parts[0] == "openapi") return openapi(setup, call, accept, if_none_match);
   if (parts[0] == "version") return json_answer(version_document(setup.version));
   if (parts[0] == "metrics" && setup.metrics) return metrics_text(*setup.metrics);
   return page_not_found();

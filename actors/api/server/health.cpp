@@ -17,7 +17,7 @@ Answer plain(int status, std::string body) {
 }
 
 // The state of one request: the requested checks and the results so far.
-struct Round {
+struct HealthRequest {
   struct Line {
     std::string name;
     bool excluded = false;
@@ -37,7 +37,7 @@ struct Round {
   void take(size_t line, Status status);
 };
 
-Answer Round::answer() const {
+Answer HealthRequest::answer() const {
   std::string text;
   bool failed = false;
   for (const auto& [name, excluded, status] : lines) {
@@ -53,7 +53,7 @@ Answer Round::answer() const {
   return plain(200, verbose && !alone ? text + endpoint + " check passed\n" : "ok");
 }
 
-void Round::take(size_t line, Status status) {
+void HealthRequest::take(size_t line, Status status) {
   {
     std::lock_guard lock(mutex);
     lines[line].status = std::move(status);
@@ -95,31 +95,31 @@ void answer_health(const std::vector<HealthCheck>& checks, std::string_view path
                    const Query& query, std::function<void(Answer)> done) {
   path.remove_prefix(std::min<size_t>(1, path.size()));
   auto slash = path.find('/');
-  auto round = std::make_shared<Round>();
-  round->endpoint = path.substr(0, slash);
+  auto request = std::make_shared<HealthRequest>();
+  request->endpoint = path.substr(0, slash);
   auto alone = slash == std::string_view::npos ? std::string_view() : path.substr(slash + 1);
-  alone = own_name(alone, round->endpoint);
-  round->alone = !alone.empty();
-  round->verbose = query_has(query, "verbose");
-  round->done = std::move(done);
+  alone = own_name(alone, request->endpoint);
+  request->alone = !alone.empty();
+  request->verbose = query_has(query, "verbose");
+  request->done = std::move(done);
   std::vector<HealthCheck> asked{{"ping", [](Reply<Done> reply) { reply.answer(Done{}); }}};
   for (const auto& check : checks)
-    if (!check.ready_only || round->endpoint != "livez") asked.push_back(check);
-  if (round->alone) std::erase_if(asked, [&](const auto& check) { return check.name != alone; });
-  if (asked.empty()) return round->done(plain(404, "404 page not found\n"));
-  auto excluded = round->alone ? std::vector<std::string_view>() : excluded_by(query);
-  round->warning = round->alone ? "" : warning_of(excluded, asked);
+    if (!check.ready_only || request->endpoint != "livez") asked.push_back(check);
+  if (request->alone) std::erase_if(asked, [&](const auto& check) { return check.name != alone; });
+  if (asked.empty()) return request->done(plain(404, "404 page not found\n"));
+  auto excluded = request->alone ? std::vector<std::string_view>() : excluded_by(query);
+  request->warning = request->alone ? "" : warning_of(excluded, asked);
   for (const auto& check : asked) {
     bool out = std::find(excluded.begin(), excluded.end(), check.name) != excluded.end();
-    round->lines.push_back({check.name, out, {}});
+    request->lines.push_back({check.name, out, {}});
   }
   // All lines must exist before the first check answers.
-  round->unanswered = asked.size();
+  request->unanswered = asked.size();
   for (size_t i = 0; i < asked.size(); ++i) {
-    if (round->lines[i].excluded)
-      round->take(i, {});
+    if (request->lines[i].excluded)
+      request->take(i, {});
     else
-      asked[i].ask(Reply<Done>([round, i](Result<Done> r) { round->take(i, r.status()); }));
+      asked[i].ask(Reply<Done>([request, i](Result<Done> r) { request->take(i, r.status()); }));
   }
 }
 

@@ -16,7 +16,7 @@ std::string answer_to(const std::string& agent, const std::string& parameter,
   call.target.path = path;
   call.user_agent = agent;
   if (!parameter.empty()) call.query = {{"pretty", parameter}};
-  auto under = std::make_shared<testing::Answered>();
+  auto under = std::make_shared<testing::RecordingExchange>();
   // Lists consist of several pieces.
   pretty(call, under)
       ->respond({200, {{"content-type", type}}, Bytes::copy(R"({"a":)"), {Bytes::copy("[1]}")}});

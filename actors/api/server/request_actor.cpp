@@ -74,7 +74,7 @@ RequestActor::RequestActor(Context& context, std::shared_ptr<const ApiSetup> set
     : Actor(context),
       setup_(std::move(setup)),
       watches_(std::move(watches)),
-      work_(context, size, setup_->measures.get()) {}
+      work_(context, size, setup_->request_metrics.get()) {}
 
 std::optional<HeldState> RequestActor::held_state() const {
   return setup_->held_state ? setup_->held_state() : std::nullopt;
@@ -134,7 +134,8 @@ void RequestActor::prepare(const WritePtr& write) {
 
 // Returns true if the write is a TokenReview that is planned when other issuers have answered.
 bool RequestActor::ask_issuers(const WritePtr& write) {
-  const std::string token = foreign_token(write->context, setup_->view(), write->step->call());
+  const std::string token =
+      external_token_to_review(write->context, setup_->view(), write->step->call());
   if (token.empty()) return false;
   const auto reply = reply_here<TokenAnswer>(request_timeout, [this, write](auto answer) {
     if (answer.ok()) write->context.external_token = std::make_shared<TokenAnswer>(*answer);

@@ -15,8 +15,8 @@
 namespace shoal::api {
 namespace {
 
-using testing::Answered;
 using testing::call;
+using testing::RecordingExchange;
 
 constexpr const char* maps = "/api/v1/namespaces/default/configmaps";
 constexpr const char* one = "/api/v1/namespaces/default/configmaps/v";
@@ -77,20 +77,21 @@ class GroupProposer final : public Actor<GroupProposer, replica::ProposerMail> {
 // Keeps the reviews for webhooks until a test answers them.
 class Hooks final : public webhook::WebhookDispatcher {
  public:
-  void ask(webhook::Question question, std::function<void(webhook::Response)> done) override {
-    asked.emplace_back(std::move(question), std::move(done));
+  void ask(webhook::ReviewRequest review_request,
+           std::function<void(webhook::Response)> done) override {
+    asked.emplace_back(std::move(review_request), std::move(done));
   }
   void answer(std::string_view response) {
-    const auto [question, done] = std::move(asked.front());
+    const auto [review_request, done] = std::move(asked.front());
     asked.pop_front();
     done(R"({"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","response":{"uid":")" +
-         question.id + "\"," + std::string(response) + "}}");
+         review_request.id + "\"," + std::string(response) + "}}");
   }
-  std::deque<std::pair<webhook::Question, std::function<void(webhook::Response)>>> asked;
+  std::deque<std::pair<webhook::ReviewRequest, std::function<void(webhook::Response)>>> asked;
 };
 
 // Explains a missing leader, and has the log of a pod once the replica has caught up.
-struct RestOfNode final : LiveViews, Streams {
+struct RestOfNode final : LiveResources, Streams {
   using ExchangePtr = std::shared_ptr<http::Exchange>;
   explicit RestOfNode(Group& g) : group(g) {}
   bool serves(std::string_view) const override { return false; }
@@ -142,8 +143,8 @@ class RequestActorTest : public ::testing::Test {
   }
   ~RequestActorTest() override { system_->stop(); }
 
-  std::shared_ptr<Answered> ask(const Call& request) {
-    auto answered = std::make_shared<Answered>();
+  std::shared_ptr<RecordingExchange> ask(const Call& request) {
+    auto answered = std::make_shared<RecordingExchange>();
     if (request.method == "GET")
       (void)requests_.send(DoRead{request, answered});
     else
@@ -151,8 +152,8 @@ class RequestActorTest : public ::testing::Test {
     system_->run_ready();
     return answered;
   }
-  std::shared_ptr<Answered> send_long_write(Call request, const std::string& user) {
-    auto answered = std::make_shared<Answered>();
+  std::shared_ptr<RecordingExchange> send_long_write(Call request, const std::string& user) {
+    auto answered = std::make_shared<RecordingExchange>();
     request.caller.user = user;
     (void)long_requests_.send(DoWrite{std::make_shared<WriteStep>(request), answered});
     return answered;
@@ -203,7 +204,7 @@ TEST_F(RequestActorTest, a_prepared_patch_is_applied_again_if_the_object_has_cha
   while (step->prepare(group_.log.view())) {
   }
   ask(call("PATCH", one, R"({"data":{"b":"2"}})"));
-  const auto answered = std::make_shared<Answered>();
+  const auto answered = std::make_shared<RecordingExchange>();
   (void)requests_.send(DoWrite{step, answered});
   system_->run_ready();
   EXPECT_PRED_FORMAT2(::testing::IsSubstring, R"("data":{"a":"1","b":"2"})", answered->body);
@@ -218,8 +219,9 @@ class LongListTest : public RequestActorTest {
                                 std::string(100'000, 'x') + "\"}}"));
     group_.catch_up();
   }
-  std::shared_ptr<Answered> begin_list(size_t room = SIZE_MAX, const std::string& user = "") {
-    auto list = std::make_shared<Answered>();
+  std::shared_ptr<RecordingExchange> begin_list(size_t room = SIZE_MAX,
+                                                const std::string& user = "") {
+    auto list = std::make_shared<RecordingExchange>();
     list->room = room;
     Call request = call("GET", maps, "", {{"resourceVersion", "0"}});
     if (!user.empty()) request.caller.user = user;
@@ -262,7 +264,7 @@ TEST_F(LongListTest, is_aborted_if_its_client_reads_too_slowly) {
 }
 
 TEST_F(LongListTest, of_one_user_are_limited_while_nobody_reads_them) {
-  std::vector<std::shared_ptr<Answered>> lists;
+  std::vector<std::shared_ptr<RecordingExchange>> lists;
   for (size_t i = 0; i <= streamed_lists_of_user_max; ++i) lists.push_back(begin_list(0));
   system_->run_ready();
   EXPECT_EQ(lists.front()->status, 200);
@@ -281,7 +283,7 @@ TEST_F(LongListTest, of_a_few_users_cannot_keep_all_places) {
 }
 
 TEST_F(LongListTest, does_not_delay_the_request_of_another_user) {
-  const auto list = begin_list(), other = std::make_shared<Answered>();
+  const auto list = begin_list(), other = std::make_shared<RecordingExchange>();
   Call get = call("GET", one, "", {{"resourceVersion", "0"}});
   get.caller.user = "other";
   other->on_response = [&] { EXPECT_EQ(list->status, 0); };
@@ -327,7 +329,7 @@ TEST_F(RequestActorTest, the_service_accounts_of_a_namespace_get_half_of_the_wat
   Call watch = call("GET", maps, "", {{"watch", "true"}, {"resourceVersion", "100000"}});
   const auto open_as = [&](const std::string& user) {
     watch.caller.user = user;
-    const auto answered = std::make_shared<Answered>();
+    const auto answered = std::make_shared<RecordingExchange>();
     (void)watches_.send(OpenWatch{watch, answered});
     system_->run_ready();
     return answered;
@@ -413,7 +415,7 @@ TEST_F(RequestActorTest, an_unknown_kind_is_checked_again_on_a_current_view) {
     if (subresource.name == "status") status.subresource = &subresource;
   group_.log.write(status);
 
-  const auto created = std::make_shared<Answered>();
+  const auto created = std::make_shared<RecordingExchange>();
   (void)requests_.send(DoUnresolved{widgets, "", "", created});
   system_->run_ready();
   EXPECT_EQ(created->status, 0);  // waits for the replica
@@ -421,7 +423,7 @@ TEST_F(RequestActorTest, an_unknown_kind_is_checked_again_on_a_current_view) {
   system_->run_ready();
   EXPECT_EQ(created->status, 201) << created->body;
 
-  const auto other = std::make_shared<Answered>();
+  const auto other = std::make_shared<RecordingExchange>();
   (void)requests_.send(
       DoUnresolved{call("GET", "/apis/example.com/v1/namespaces/default/gadgets"), "", "", other});
   system_->run_ready();
@@ -439,7 +441,7 @@ TEST_F(RequestActorTest, a_missing_permission_is_checked_again_on_a_current_view
   const auto ask_as = [this](const char* user) {
     auto request = call("GET", one);
     request.caller = {user, "", {}};
-    auto answered = std::make_shared<Answered>();
+    auto answered = std::make_shared<RecordingExchange>();
     (void)requests_.send(DoUnresolved{request, "", "", answered});
     system_->run_ready();
     return answered;

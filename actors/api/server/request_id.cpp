@@ -54,8 +54,8 @@ TraceId RequestIds::next() {
   return {id ? id : 1};  // 0 means that there is no request
 }
 
-std::shared_ptr<http::Exchange> identified(const Call& call,
-                                           std::shared_ptr<http::Exchange> under) {
+std::shared_ptr<http::Exchange> with_request_id(const Call& call,
+                                                std::shared_ptr<http::Exchange> under) {
   return std::make_shared<IdentifiedExchange>(call, std::move(under));
 }
 

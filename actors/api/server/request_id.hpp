@@ -28,6 +28,7 @@ class RequestIds {
 std::string print(TraceId id);  // 16 hexadecimal digits
 
 // Returns an exchange that adds the call's id to the response, and logs the response.
-std::shared_ptr<http::Exchange> identified(const Call& call, std::shared_ptr<http::Exchange> under);
+std::shared_ptr<http::Exchange> with_request_id(const Call& call,
+                                                std::shared_ptr<http::Exchange> under);
 
 }  // namespace shoal::api

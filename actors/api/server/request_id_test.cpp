@@ -29,8 +29,8 @@ TEST(RequestId, appears_in_the_response_and_in_the_report_of_a_failure) {
   std::vector<std::string> lines;
   const LogListener listener([&](std::string_view line) { lines.emplace_back(line); });
   for (const int status : {200, 404, 503}) {
-    auto under = std::make_shared<testing::Answered>();
-    identified(call, under)->respond(http::Response{status, {}, {}});
+    auto under = std::make_shared<testing::RecordingExchange>();
+    with_request_id(call, under)->respond(http::Response{status, {}, {}});
     EXPECT_EQ(under->headers.find("audit-id"), "00000000000000ab");
   }
   EXPECT_EQ(lines, std::vector<std::string>{"level=warning event=request_failed method=PUT "

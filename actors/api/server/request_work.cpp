@@ -33,9 +33,9 @@ struct RequestWork::List {
   TimerId deadline = {};
 };
 
-RequestWork::RequestWork(Context& context, RequestSize size, Measures* measures)
+RequestWork::RequestWork(Context& context, RequestSize size, RequestMetrics* request_metrics)
     : context_(context), size_(size) {
-  if (measures) measures_.emplace(measures->steps(is_long()));
+  if (request_metrics) step_metrics_.emplace(request_metrics->steps(is_long()));
 }
 
 Status RequestWork::has_room(size_t others) const {
@@ -59,9 +59,9 @@ void RequestWork::run_always(const Call& call, ExchangePtr exchange, fairness::W
     const MonoTime began = context_.now();
     size_t bytes = 0;
     if (!run_contained([&] { bytes = job(); }).ok()) exchange->abort();
-    if (!measures_) return bytes;
-    measures_->waited.observe(began - queued);
-    measures_->ran.observe(context_.now() - began);
+    if (!step_metrics_) return bytes;
+    step_metrics_->waited.observe(began - queued);
+    step_metrics_->ran.observe(context_.now() - began);
     return bytes;
   });
   work_soon();

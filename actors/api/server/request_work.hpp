@@ -11,7 +11,7 @@
 
 #include "actors/api/fairness/work_queue.hpp"
 #include "actors/api/rest/call.hpp"
-#include "actors/api/server/measures.hpp"
+#include "actors/api/server/request_metrics.hpp"
 #include "actors/net/http/exchange.hpp"
 #include "schema/actor/context.hpp"
 
@@ -31,7 +31,8 @@ enum class RequestSize : uint8_t { short_requests, long_requests };  // see fair
 class RequestWork {
  public:
   using ExchangePtr = std::shared_ptr<http::Exchange>;
-  RequestWork(Context& context, RequestSize size, Measures* measures);  // `measures` may be null
+  RequestWork(Context& context, RequestSize size,
+              RequestMetrics* request_metrics);  // `request_metrics` may be null
 
   bool is_long() const { return size_ == RequestSize::long_requests; }
   // Returns an error if no further request should be accepted. `others` is the number of requests
@@ -55,7 +56,7 @@ class RequestWork {
 
   Context& context_;
   const RequestSize size_;
-  std::optional<Measures::Steps> measures_;
+  std::optional<RequestMetrics::Steps> step_metrics_;
   fairness::WorkQueue queue_;
   bool working_ = false;                              // work() will be called
   std::map<std::string, std::set<ListPtr>> streams_;  // by user

@@ -22,7 +22,7 @@ void run_user_jobs(RequestSize size, const UserJobs& jobs) {
     for (const auto& [user, job] : jobs) {
       Call call;
       call.caller.user = user;
-      work->run(call, std::make_shared<testing::Answered>(), [job] {
+      work->run(call, std::make_shared<testing::RecordingExchange>(), [job] {
         job();
         return 0;
       });

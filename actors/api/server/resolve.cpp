@@ -152,9 +152,9 @@ Status negotiate(Call& call, std::string_view accept) {
   const bool lacks_table =
       call.subresource && (call.subresource->name == "approval" ||
                            std::ranges::count(without_tables, call.kind->group) != 0);
-  const Forms forms{.protobuf = !custom::as_custom(*call.kind),
-                    .table = is_stored && !is_action && !lacks_table,
-                    .list = verb == Verb::list || verb == Verb::remove_collection};
+  const SupportedFormats forms{.protobuf = !custom::as_custom(*call.kind),
+                               .table = is_stored && !is_action && !lacks_table,
+                               .list = verb == Verb::list || verb == Verb::remove_collection};
   SHOAL_ASSIGN(call.response_format, negotiate_accept(accept, verb == Verb::watch, forms));
   const std::string_view included = query_value(call.query, "includeObject");
   if (call.response_format.as != As::table || included.empty() || included == "Metadata" ||

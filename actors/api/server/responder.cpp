@@ -10,8 +10,8 @@
 #include "actors/api/rest/print.hpp"
 #include "actors/api/rest/read.hpp"
 #include "actors/api/server/answer.hpp"
-#include "actors/api/server/measures.hpp"
 #include "actors/api/server/pretty.hpp"
+#include "actors/api/server/request_metrics.hpp"
 #include "actors/api/server/resolve.hpp"
 #include "actors/api/server/unstored.hpp"
 #include "actors/api/streams/websocket_reads.hpp"
@@ -77,9 +77,10 @@ void ApiResponder::handle_from(Authentication who, const http::Request& request,
   Call call = call_of(request);
   call.trace = ids_.next();
   const TraceScope scope({call.trace, 0});
-  exchange = identified(call, pretty(call, std::move(exchange)));
+  exchange = with_request_id(call, pretty(call, std::move(exchange)));
   auto served = call.target.resource ? resolve(call, [this] { return setup_->view(); }) : Status();
-  if (setup_->measures) exchange = setup_->measures->measured(call, std::move(exchange));
+  if (setup_->request_metrics)
+    exchange = setup_->request_metrics->measured(call, std::move(exchange));
   call.caller = std::move(who.caller);
   if (setup_->audit)
     exchange = setup_->audit->observe(
@@ -125,10 +126,11 @@ void ApiResponder::route(Call&& call, Status served, const Status& permission,
                          const http::Request& request, std::shared_ptr<http::Exchange> exchange,
                          bool is_long) {
   const auto accept = request.headers.find("accept");
-  const auto known = request.headers.find("if-none-match");
+  const auto if_none_match = request.headers.find("if-none-match");
   const auto later = [&] {
-    to_actor(DoUnresolved{std::move(call), std::string(accept), std::string(known), exchange}, {},
-             exchange);
+    to_actor(
+        DoUnresolved{std::move(call), std::string(accept), std::string(if_none_match), exchange},
+        {}, exchange);
   };
   // The permission may be newer than this replica.
   if (!permission.ok() && !setup_->leadership->sole_replica()) return later();
@@ -136,7 +138,7 @@ void ApiResponder::route(Call&& call, Status served, const Status& permission,
   // These documents have megabytes, which are compressed for each client.
   if (!call.kind && !call.target.resource && call.target.path.starts_with("/openapi/"))
     return to_actor(DoRead{std::move(call), exchange}, {}, exchange, true);
-  if (answer_unstored(*setup_, call, {accept, known}, exchange)) return;
+  if (answer_unstored(*setup_, call, {accept, if_none_match}, exchange)) return;
   // The definition of the kind may be newer than this replica.
   if (!call.kind && !setup_->leadership->sole_replica()) return later();
   if (served.ok()) served = negotiate(call, accept);

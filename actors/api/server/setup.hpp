@@ -10,7 +10,7 @@
 
 #include "actors/api/access/auth/tokens.hpp"
 #include "actors/api/rest/call.hpp"
-#include "actors/api/rest/encodings.hpp"
+#include "actors/api/rest/encoding_cache.hpp"
 #include "actors/api/server/health.hpp"
 #include "actors/api/server/request_id.hpp"
 #include "actors/api/writes/admission/write_context.hpp"
@@ -46,12 +46,12 @@ class Extensions;
 struct ClientTrust;
 class ExternalTokens;
 struct KubeletRequest;
-class Measures;
+class RequestMetrics;
 
 // Asks the members of the cluster about their current state. Nothing blocks.
-class LiveViews {
+class LiveResources {
  public:
-  virtual ~LiveViews() = default;
+  virtual ~LiveResources() = default;
   // Answers a request for a resource of shoal.dev that is not stored. For a get or a list, the body
   // is JSON: the list of all objects, or the object that was asked for. A deletion is an action.
   // `done` is called once, on any thread.
@@ -85,7 +85,7 @@ struct HeldState {
 struct ApiSetup {
   const store::Store* store = nullptr;
   std::shared_ptr<objects::Cache> cache;
-  std::shared_ptr<Encodings> encodings = std::make_shared<Encodings>();
+  std::shared_ptr<EncodingCache> encodings = std::make_shared<EncodingCache>();
   const replica::Leadership* leadership = nullptr;
   Ref<replica::RaftActor::Mail> raft;
   replica::ProposerRef proposer;
@@ -111,15 +111,15 @@ struct ApiSetup {
   std::function<std::string()> shortage;
   // Returns the reason if this node has stopped applying entries. Not set: this never happens.
   std::function<std::optional<HeldState>()> held_state;
-  std::shared_ptr<LiveViews> live;  // may be null
+  std::shared_ptr<LiveResources> live;  // may be null
   // Serves the resource `faults`. It calls its last argument once, on any thread. May be unset.
   std::function<void(const ApiSetup&, Call, std::string_view accept, std::function<void(Answer)>)>
       answer_faults;
   const Streams* streams = nullptr;        // may be null
   std::shared_ptr<Extensions> extensions;  // may be null
   webhook::Webhooks webhooks;
-  metrics::Registry* metrics = nullptr;  // of the whole node
-  std::shared_ptr<Measures> measures;    // null: requests are not counted
+  metrics::Registry* metrics = nullptr;             // of the whole node
+  std::shared_ptr<RequestMetrics> request_metrics;  // null: requests are not counted
   // Number of open watches. If it is 0, the WatchActor need not be notified about changes.
   std::shared_ptr<std::atomic<size_t>> watches = std::make_shared<std::atomic<size_t>>(0);
 

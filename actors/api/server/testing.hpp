@@ -9,7 +9,7 @@
 namespace shoal::api::testing {
 
 // An exchange that stores the response or the stream.
-class Answered final : public http::Exchange {
+class RecordingExchange final : public http::Exchange {
  public:
   int status = 0;  // 0: not answered yet
   std::string body;

@@ -30,7 +30,7 @@ bool answer_unstored(const ApiSetup& setup, const Call& call, const DocumentHead
   } else if (setup.extensions && call.request && setup.extensions->serve(call, exchange)) {
     return true;
   } else if (!call.target.resource) {
-    auto found = document(setup, call, headers.accept, headers.known);
+    auto found = document(setup, call, headers.accept, headers.if_none_match);
     if (setup.extensions) setup.extensions->add_to_document(call, found);
     answer(std::move(found));
   } else if (call.target.group == live_group && !(call.kind && is_stored(*call.kind))) {

@@ -14,7 +14,7 @@ inline constexpr std::string_view live_group = "shoal.dev";
 // Headers of a request.
 struct DocumentHeaders {
   std::string_view accept;
-  std::string_view known;  // If-None-Match
+  std::string_view if_none_match;
 };
 
 // Returns false if the request is for stored objects. Otherwise it is answered, now or later.
@@ -23,6 +23,6 @@ bool answer_unstored(const ApiSetup& setup, const Call& call, const DocumentHead
 
 // Answers requests for paths that are not resources: discovery, version, metrics and OpenAPI.
 Answer document(const ApiSetup& setup, const Call& call, std::string_view accept,
-                std::string_view known);
+                std::string_view if_none_match);
 
 }  // namespace shoal::api

@@ -4,7 +4,7 @@
 #include "actors/api/access/request/errors.hpp"
 #include "actors/api/rest/warnings.hpp"
 #include "actors/api/server/answer.hpp"
-#include "actors/api/server/measures.hpp"
+#include "actors/api/server/request_metrics.hpp"
 #include "actors/api/writes/webhook/client/ask_all.hpp"
 #include "actors/net/http/exchange.hpp"
 #include "schema/actor/poll_delay.hpp"
@@ -87,7 +87,8 @@ void WatchActor::open(const OpenWatch& m, const objects::View& view,
   m.exchange->on_drained([back, this, id] { back.post([this, id] { resume(id); }, "drained"); });
   auto [place, fresh] = watches_.emplace(
       id, Watch{std::move(*session), m.exchange, now + lasts, now + bookmark_every});
-  if (setup_->measures) place->second.events = &setup_->measures->watch_events(m.call);
+  if (setup_->request_metrics)
+    place->second.events = &setup_->request_metrics->watch_events(m.call);
   pump(id, place->second);
   check_later();
 }

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/api/access/request/errors.hpp"
-#include "actors/api/streams/links.hpp"
+#include "actors/api/streams/link_rewriter.hpp"
 #include "actors/api/streams/remote_command.hpp"
 #include "actors/api/writes/webhook/destination.hpp"
 #include "actors/net/http/uri.hpp"
@@ -106,7 +106,8 @@ void proxy_to_pod(http::Proxy& proxy, const std::string& tenant, const api::Prox
   server.port = target.port;
   server.tls = target.tls;
   server.insecure = true;  // as in Kubernetes: pods have no known CA, and get no credentials
-  Links links{target.prefix, {request.authority, target.host + ":" + std::to_string(target.port)}};
+  LinkRewriter links{target.prefix,
+                     {request.authority, target.host + ":" + std::to_string(target.port)}};
   proxy.forward(tenant, std::move(server), std::move(out),
                 rewriting_links(std::move(links), client),
                 report_unreachable("error trying to reach service", client));

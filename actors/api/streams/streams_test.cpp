@@ -1,6 +1,6 @@
 #include <gtest/gtest.h>
 
-#include "actors/api/streams/links.hpp"
+#include "actors/api/streams/link_rewriter.hpp"
 #include "actors/api/streams/remote_command.hpp"
 #include "schema/base/random.hpp"
 
@@ -78,8 +78,8 @@ const std::string page =
     R"(<A title="a > b" HREF = '/Up'>src="/x"</a><!-- <a href="/x"> --><img alt src=/i.png>)"
     R"(<script src="/s.js">x = '<a href="/x">'</script>)";
 
-TEST(Links, only_absolute_paths_of_the_same_server_get_the_prefix) {
-  const Links links{"/proxy", {"10.0.0.1:80"}};
+TEST(LinkRewriter, only_absolute_paths_of_the_same_server_get_the_prefix) {
+  const LinkRewriter links{"/proxy", {"10.0.0.1:80"}};
   EXPECT_EQ(links.rewrite_url("/a?b"), "/proxy/a?b");
   EXPECT_EQ(links.rewrite_url("http://10.0.0.1:80/a"), "/proxy/a");
   for (const auto* kept : {"", "a/b", "#a", "//example.com/a", "https://example.com", "/proxy/a"})
@@ -89,20 +89,20 @@ TEST(Links, only_absolute_paths_of_the_same_server_get_the_prefix) {
             R"(<img alt src=/proxy/i.png><script src="/proxy/s.js">x = '<a href="/x">'</script>)");
 }
 
-TEST(Links, a_damaged_page_loses_no_byte) {
+TEST(LinkRewriter, a_damaged_page_loses_no_byte) {
   Random random(1);
   for (int round = 0; round < 20'000; ++round) {
     const std::string html = damaged(page, random);
-    std::string rewritten = Links{"~", {}}.rewrite_page(html);
+    std::string rewritten = LinkRewriter{"~", {}}.rewrite_page(html);
     std::erase(rewritten, '~');
     ASSERT_EQ(rewritten, html);
   }
 }
 
-TEST(Links, a_page_that_would_grow_too_much_is_not_changed) {
+TEST(LinkRewriter, a_page_that_would_grow_too_much_is_not_changed) {
   std::string html;
   for (int i = 0; i < 10'000; ++i) html += "<a href=/>";
-  const Links links{"/" + std::string(1000, 'p'), {}};
+  const LinkRewriter links{"/" + std::string(1000, 'p'), {}};
   EXPECT_EQ(links.rewrite_page(html).size(), html.size());
 }
 

@@ -78,7 +78,7 @@ Result<std::shared_ptr<const Tokens>> make_tokens(
   return std::shared_ptr<const Tokens>(std::move(tokens));
 }
 
-std::shared_ptr<const Tokens> follow_tokens(
+std::shared_ptr<const Tokens> rotating_tokens(
     const std::function<std::shared_ptr<const Tokens>()>& current) {
   auto tokens = std::make_shared<Tokens>(*current());
   tokens->sign = [current](const std::string& claims) { return current()->sign(claims); };

@@ -27,7 +27,7 @@ Result<std::shared_ptr<const Tokens>> make_tokens(
 // Returns Tokens that call `current` for each operation, so they always use the current keys. The
 // results of `current` may differ only in their keys. `current` must be thread safe and never
 // return null.
-std::shared_ptr<const Tokens> follow_tokens(
+std::shared_ptr<const Tokens> rotating_tokens(
     const std::function<std::shared_ptr<const Tokens>()>& current);
 
 }  // namespace shoal::api

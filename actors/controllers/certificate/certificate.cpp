@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "actors/api/access/auth/certificate_order.hpp"
+#include "actors/api/access/auth/certificate_parameters.hpp"
 #include "actors/api/access/auth/tokens.hpp"
 #include "actors/api/access/authorization/authorizer.hpp"
 #include "schema/codec/pkix/signing_request.hpp"

@@ -217,7 +217,7 @@ TEST(ExternalController, a_dropped_decision_keeps_the_failure_and_the_refusals) 
 
 TEST(ExternalController, asks_webhooks_about_one_batch_of_events_at_a_time) {
   struct SlowServer final : webhook::WebhookDispatcher {
-    void ask(webhook::Question, std::function<void(webhook::Response)> done) override {
+    void ask(webhook::ReviewRequest, std::function<void(webhook::Response)> done) override {
       waiting.push_back(std::move(done));
     }
     std::vector<std::function<void(webhook::Response)>> waiting;

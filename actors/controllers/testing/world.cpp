@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/api/access/auth/certificate_order.hpp"
+#include "actors/api/access/auth/certificate_parameters.hpp"
 #include "actors/api/access/auth/tokens.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/scheduler/model/match.hpp"
@@ -75,10 +75,11 @@ std::shared_ptr<const api::Tokens> World::make_tokens() {
   auto made = std::make_shared<api::Tokens>();
   made->issuers = made->audiences = {"https://shoal"};
   made->sign = [](const std::string& claims) { return "signed " + claims; };
-  made->sign_certificate = [](const api::CertificateOrder& order) {
-    std::string text = "certificate of " + order.wanted.common_name;
-    for (const auto& usage : order.usages) text += ", " + usage;
-    const auto life = std::chrono::floor<std::chrono::minutes>(order.not_after - order.not_before);
+  made->sign_certificate = [](const api::CertificateParameters& parameters) {
+    std::string text = "certificate of " + parameters.wanted.common_name;
+    for (const auto& usage : parameters.usages) text += ", " + usage;
+    const auto life =
+        std::chrono::floor<std::chrono::minutes>(parameters.not_after - parameters.not_before);
     return text + ", " + std::to_string(life.count()) + " minutes\n" + any_certificate;
   };
   return made;

@@ -58,9 +58,9 @@ std::string trace_document(const std::string& name, tap::Page page) {
   return out.take();
 }
 
-class InspectionViews final : public api::LiveViews {
+class InspectionViews final : public api::LiveResources {
  public:
-  InspectionViews(std::shared_ptr<api::LiveViews> others, cluster::Cluster& cluster,
+  InspectionViews(std::shared_ptr<api::LiveResources> others, cluster::Cluster& cluster,
                   Ref<TimelineMail> timeline)
       : others_(std::move(others)), cluster_(cluster), timeline_(std::move(timeline)) {}
 
@@ -88,16 +88,16 @@ class InspectionViews final : public api::LiveViews {
     cluster_.poll_trace(std::move(*poll), Reply<tap::Page>(print));
   }
 
-  const std::shared_ptr<api::LiveViews> others_;
+  const std::shared_ptr<api::LiveResources> others_;
   cluster::Cluster& cluster_;
   const Ref<TimelineMail> timeline_;
 };
 
 }  // namespace
 
-std::shared_ptr<api::LiveViews> with_inspection(std::shared_ptr<api::LiveViews> others,
-                                                cluster::Cluster& cluster,
-                                                Ref<TimelineMail> timeline) {
+std::shared_ptr<api::LiveResources> with_inspection(std::shared_ptr<api::LiveResources> others,
+                                                    cluster::Cluster& cluster,
+                                                    Ref<TimelineMail> timeline) {
   return std::make_shared<InspectionViews>(std::move(others), cluster, std::move(timeline));
 }
 

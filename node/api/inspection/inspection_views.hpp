@@ -8,8 +8,8 @@
 namespace shoal::node {
 
 // `cluster` must outlive the result.
-std::shared_ptr<api::LiveViews> with_inspection(std::shared_ptr<api::LiveViews> others,
-                                                cluster::Cluster& cluster,
-                                                Ref<TimelineMail> timeline);
+std::shared_ptr<api::LiveResources> with_inspection(std::shared_ptr<api::LiveResources> others,
+                                                    cluster::Cluster& cluster,
+                                                    Ref<TimelineMail> timeline);
 
 }  // namespace shoal::node

@@ -136,13 +136,13 @@ class SessionsTest : public ::testing::Test {
   // The token is valid for ten minutes. With an empty name, the program sends no hello.
   Program& connect(const std::string& name, const std::string& primary = "ConfigMap") {
     const auto account = world_.model().view().get<core::ServiceAccount>("default", "robot");
-    const api::TokenOrder order{*account, {}, {}, {}, {}, 600};
+    const api::TokenParameters parameters{*account, {}, {}, {}, {}, 600};
     auto request = std::make_shared<http::Request>();
     request->headers = {
         {"connection", "Upgrade"},
         {"upgrade", "shoal-controller"},
         {"authorization",
-         "Bearer " + issue_token(*tokens_, order, world_.clock().wall(), 1)->token}};
+         "Bearer " + issue_token(*tokens_, parameters, world_.clock().wall(), 1)->token}};
     api::Call call;
     call.method = "GET";
     call.target = api::parse_target("GET", "/apis/shoal.dev/v1alpha1/controllers/maps/session", {});

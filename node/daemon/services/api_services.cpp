@@ -4,7 +4,7 @@
 #include "actors/api/fairness/gate/flow_gate.hpp"
 #include "actors/api/metrics_api/metrics_actor.hpp"
 #include "actors/api/server/kubelet_responder.hpp"
-#include "actors/api/server/measures.hpp"
+#include "actors/api/server/request_metrics.hpp"
 #include "actors/api/writes/admission/admission.hpp"
 #include "actors/api/writes/webhook/client/webhook_client.hpp"
 #include "actors/api/writes/webhook/hooks.hpp"
@@ -100,7 +100,7 @@ Status add_api(Parts& node) {
   const auto setup = node.api = std::make_shared<api::ApiSetup>();
   setup->store = &state.store();
   setup->cache = state.cache();
-  setup->encodings = std::make_shared<api::Encodings>(options.list_cache_bytes);
+  setup->encodings = std::make_shared<api::EncodingCache>(options.list_cache_bytes);
   api::measure_encodings(node.metrics, setup->encodings);
   setup->leadership = &state.leadership();
   setup->raft = node.raft;
@@ -112,7 +112,7 @@ Status add_api(Parts& node) {
   setup->version = std::string(version);
   setup->id_seed = node.environment.seed();
   setup->metrics = &node.metrics;
-  setup->measures = std::make_shared<api::Measures>(node.metrics, node.clock);
+  setup->request_metrics = std::make_shared<api::RequestMetrics>(node.metrics, node.clock);
   setup->flow_gate = fairness::FlowGate::create(
       options.max_requests_inflight + options.max_mutating_requests_inflight, node.clock,
       node.metrics);

@@ -87,7 +87,7 @@ TEST_F(WorkerRequest, is_refused_with_an_old_epoch_or_a_full_disk) {
 
 TEST_F(WorkerRequest, passes_webhooks) {
   struct Down final : webhook::WebhookDispatcher {
-    void ask(webhook::Question, std::function<void(webhook::Response)> done) override {
+    void ask(webhook::ReviewRequest, std::function<void(webhook::Response)> done) override {
       done(Status(Code::unavailable, "the webhook is down"));
     }
   };

@@ -79,28 +79,28 @@ TokenAnswer check_token(const Tokens& tokens, const objects::View& view, WallTim
   return answer;
 }
 
-Result<IssuedToken> issue_token(const Tokens& tokens, const TokenOrder& order, WallTime now,
-                                Seed seed) {
-  const auto& account = order.account.metadata;
+Result<IssuedToken> issue_token(const Tokens& tokens, const TokenParameters& parameters,
+                                WallTime now, Seed seed) {
+  const auto& account = parameters.account.metadata;
   TokenClaims claims;
   claims.issuer = tokens.issuers.front();
   claims.subject = account_user(account.namespace_, account.name);
   claims.id = Random(seed).uuid();
-  claims.audiences = order.audiences.empty() ? tokens.audiences : order.audiences;
+  claims.audiences = parameters.audiences.empty() ? tokens.audiences : parameters.audiences;
   claims.issued = claims.not_before = unix_seconds(now);
-  claims.expires = claims.issued + order.seconds;
+  claims.expires = claims.issued + parameters.seconds;
   claims.namespace_ = account.namespace_;
   claims.account = {account.name, account.uid};
-  claims.pod = order.pod;
-  claims.secret = order.secret;
-  claims.node = order.node;
+  claims.pod = parameters.pod;
+  claims.secret = parameters.secret;
+  claims.node = parameters.node;
   const bool for_api = common(claims.audiences, tokens.audiences) == claims.audiences;
-  if (order.pod && for_api && order.seconds == extended_seconds) {
+  if (parameters.pod && for_api && parameters.seconds == extended_seconds) {
     claims.warn_after = claims.expires;
     claims.expires = claims.issued + extended_life_seconds;
   }
   SHOAL_ASSIGN(auto token, tokens.sign(print_claims(claims)));
-  return IssuedToken{std::move(token), now + std::chrono::seconds(order.seconds)};
+  return IssuedToken{std::move(token), now + std::chrono::seconds(parameters.seconds)};
 }
 
 Result<std::string> issue_secret_token(const Tokens& tokens, const core::ServiceAccount& account,
@@ -115,11 +115,11 @@ Result<std::string> issue_secret_token(const Tokens& tokens, const core::Service
   return tokens.sign(print_claims(claims));
 }
 
-void bind_to_pod(const objects::View& view, const core::Pod& pod, TokenOrder& order) {
-  order.pod = TokenObject{pod.metadata.name, pod.metadata.uid};
+void bind_to_pod(const objects::View& view, const core::Pod& pod, TokenParameters& parameters) {
+  parameters.pod = TokenObject{pod.metadata.name, pod.metadata.uid};
   if (pod.spec.nodeName.empty()) return;
   const auto node = view.get<core::Node>("", pod.spec.nodeName);
-  order.node = TokenObject{pod.spec.nodeName, node ? node->metadata.uid : std::string()};
+  parameters.node = TokenObject{pod.spec.nodeName, node ? node->metadata.uid : std::string()};
 }
 
 Result<IssuedToken> issue_pod_token(const Tokens& tokens, const objects::View& view,
@@ -128,10 +128,10 @@ Result<IssuedToken> issue_pod_token(const Tokens& tokens, const objects::View& v
   const auto& name = pod.spec.serviceAccountName;
   const auto account = view.get<core::ServiceAccount>(pod.metadata.namespace_, name);
   if (!account) return not_found({"", "serviceaccounts", ""}, name);
-  TokenOrder order{.account = *account, .seconds = seconds};
-  if (!audience.empty()) order.audiences = {audience};
-  bind_to_pod(view, pod, order);
-  return issue_token(tokens, order, now, seed);
+  TokenParameters parameters{.account = *account, .seconds = seconds};
+  if (!audience.empty()) parameters.audiences = {audience};
+  bind_to_pod(view, pod, parameters);
+  return issue_token(tokens, parameters, now, seed);
 }
 
 }  // namespace shoal::api

@@ -21,7 +21,7 @@ struct ServiceAccount;
 
 namespace shoal::api {
 
-struct CertificateOrder;
+struct CertificateParameters;
 
 // The documents with which relying parties verify tokens themselves: the OpenID configuration and
 // the JSON Web Key Set. Empty: the first issuer is not an https URL.
@@ -45,7 +45,7 @@ struct Tokens {
   // Finds the user of a static token. Null: there are none.
   std::function<std::optional<Caller>(std::string_view token)> find_static;
   // Returns the certificate as PEM. Null: this node has no authority.
-  std::function<Result<std::string>(const CertificateOrder& order)> sign_certificate;
+  std::function<Result<std::string>(const CertificateParameters& parameters)> sign_certificate;
   std::function<OpenIdDocuments()> documents = [] { return OpenIdDocuments(); };
   // Identifies the key that signs. When it changes, earlier tokens are about to become invalid.
   std::function<std::string()> signing_key_id = [] { return std::string(); };
@@ -64,7 +64,7 @@ TokenAnswer check_claims(const TokenClaims& claims, const objects::View& view, W
                          std::string_view token);
 
 // The subject and the purpose of a new token.
-struct TokenOrder {
+struct TokenParameters {
   const core::ServiceAccount& account;
   std::optional<TokenObject> pod, secret, node;  // see TokenClaims
   std::vector<std::string> audiences;            // empty: those of the API server
@@ -74,8 +74,8 @@ struct IssuedToken {
   std::string token;
   WallTime expires{};  // when it should be replaced at the latest; it may be valid for longer
 };
-Result<IssuedToken> issue_token(const Tokens& tokens, const TokenOrder& order, WallTime now,
-                                Seed seed);
+Result<IssuedToken> issue_token(const Tokens& tokens, const TokenParameters& parameters,
+                                WallTime now, Seed seed);
 
 // Issues a token that does not expire, to be stored in a Secret of the account's namespace.
 Result<std::string> issue_secret_token(const Tokens& tokens, const core::ServiceAccount& account,
@@ -83,7 +83,7 @@ Result<std::string> issue_secret_token(const Tokens& tokens, const core::Service
 
 // Binds the token to the pod, so that it becomes invalid when the pod is deleted. The token also
 // names the pod's node.
-void bind_to_pod(const objects::View& view, const core::Pod& pod, TokenOrder& order);
+void bind_to_pod(const objects::View& view, const core::Pod& pod, TokenParameters& parameters);
 // Issues a token for a volume of a pod. With an empty audience, it is for the API server. Returns
 // not_found if the service account does not exist.
 Result<IssuedToken> issue_pod_token(const Tokens& tokens, const objects::View& view,

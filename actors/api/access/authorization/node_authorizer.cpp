@@ -13,7 +13,7 @@ namespace {
 constexpr std::string_view user_prefix = "system:node:";
 constexpr std::string_view lease_namespace = "kube-node-lease";
 
-struct Question {
+struct NodeAccess {
   const objects::View& view;
   const std::string& node;
   const Attributes& wanted;
@@ -27,94 +27,97 @@ struct Question {
 // those of Kubernetes.
 using Reason = std::string;
 
-Reason related(const Question& q) {
-  if (q.wanted.name.empty()) return "No Object name found";
-  if (node_uses(q.view, q.node, q.wanted)) return "";
-  return "no relationship found between node '" + q.node + "' and this object";
+Reason related(const NodeAccess& access) {
+  if (access.wanted.name.empty()) return "No Object name found";
+  if (node_uses(access.view, access.node, access.wanted)) return "";
+  return "no relationship found between node '" + access.node + "' and this object";
 }
 
-Reason read_one(const Question& q) {
-  if (!q.asks({"get"})) return "can only get individual resources of this type";
-  if (!q.wanted.subresource.empty()) return "cannot get subresource";
-  return related(q);
+Reason read_one(const NodeAccess& access) {
+  if (!access.asks({"get"})) return "can only get individual resources of this type";
+  if (!access.wanted.subresource.empty()) return "cannot get subresource";
+  return related(access);
 }
 
-Reason read_namespaced(const Question& q) {
-  if (!q.asks({"get", "list", "watch"})) return "can only read resources of this type";
-  if (!q.wanted.subresource.empty()) return "cannot read subresource";
-  if (q.wanted.namespace_.empty()) return "can only read namespaced object of this type";
-  return related(q);
+Reason read_namespaced(const NodeAccess& access) {
+  if (!access.asks({"get", "list", "watch"})) return "can only read resources of this type";
+  if (!access.wanted.subresource.empty()) return "cannot read subresource";
+  if (access.wanted.namespace_.empty()) return "can only read namespaced object of this type";
+  return related(access);
 }
 
-Reason claim(const Question& q) {
-  if (q.wanted.subresource != "status") return read_one(q);
-  if (!q.asks({"update", "patch"})) return "can only get/update/patch this type";
-  return related(q);
+Reason claim(const NodeAccess& access) {
+  if (access.wanted.subresource != "status") return read_one(access);
+  if (!access.asks({"update", "patch"})) return "can only get/update/patch this type";
+  return related(access);
 }
 
-Reason service_account(const Question& q) {
-  if (q.wanted.subresource.empty()) return read_one(q);
-  if (!q.asks({"create"}) || q.wanted.name.empty())
+Reason service_account(const NodeAccess& access) {
+  if (access.wanted.subresource.empty()) return read_one(access);
+  if (!access.asks({"create"}) || access.wanted.name.empty())
     return "can only create tokens for individual service accounts";
-  if (q.wanted.subresource != "token") return "only create token subresource of service account";
-  return related(q);
+  if (access.wanted.subresource != "token")
+    return "only create token subresource of service account";
+  return related(access);
 }
 
-Reason lease(const Question& q) {
-  if (!q.asks({"get", "create", "update", "patch", "delete"}))
+Reason lease(const NodeAccess& access) {
+  if (!access.asks({"get", "create", "update", "patch", "delete"}))
     return "can only get, create, update, patch, or delete a node lease";
-  if (q.wanted.namespace_ != lease_namespace)
+  if (access.wanted.namespace_ != lease_namespace)
     return "can only access leases in the \"" + std::string(lease_namespace) +
            "\" system namespace";
-  if (q.wanted.verb != "create" && q.wanted.name != q.node)
+  if (access.wanted.verb != "create" && access.wanted.name != access.node)
     return "can only access node lease with the same name as the requesting node";
   return "";
 }
 
-Reason csi_node(const Question& q) {
-  if (!q.wanted.subresource.empty()) return "cannot authorize CSINode subresources";
-  if (!q.asks({"get", "create", "update", "patch", "delete"}))
+Reason csi_node(const NodeAccess& access) {
+  if (!access.wanted.subresource.empty()) return "cannot authorize CSINode subresources";
+  if (!access.asks({"get", "create", "update", "patch", "delete"}))
     return "can only get, create, update, patch, or delete a CSINode";
-  if (q.wanted.verb != "create" && q.wanted.name != q.node)
+  if (access.wanted.verb != "create" && access.wanted.name != access.node)
     return "can only access CSINode with the same name as the requesting node";
   return "";
 }
 
-Reason own_node(const Question& q) {
-  if (q.wanted.subresource == "status" && q.asks({"update", "patch"})) return "";
-  if (!q.wanted.subresource.empty()) return "cannot access this subresource of nodes";
-  if (q.asks({"create", "update", "patch"})) return "";  // admission checks the name
-  if (!q.asks({"get", "list", "watch"})) return "cannot delete nodes";
-  if (q.wanted.name == q.node) return "";
-  if (q.wanted.name.empty())
-    return "node '" + q.node + "' cannot read all nodes, only its own Node object";
-  return "node '" + q.node + "' cannot read '" + q.wanted.name + "', only its own Node object";
+Reason own_node(const NodeAccess& access) {
+  if (access.wanted.subresource == "status" && access.asks({"update", "patch"})) return "";
+  if (!access.wanted.subresource.empty()) return "cannot access this subresource of nodes";
+  if (access.asks({"create", "update", "patch"})) return "";  // admission checks the name
+  if (!access.asks({"get", "list", "watch"})) return "cannot delete nodes";
+  if (access.wanted.name == access.node) return "";
+  if (access.wanted.name.empty())
+    return "node '" + access.node + "' cannot read all nodes, only its own Node object";
+  return "node '" + access.node + "' cannot read '" + access.wanted.name +
+         "', only its own Node object";
 }
 
-bool selects_own_node(const Question& q) {
-  const auto selector = schema::FieldSelector::parse(q.wanted.field_selector);
+bool selects_own_node(const NodeAccess& access) {
+  const auto selector = schema::FieldSelector::parse(access.wanted.field_selector);
   const auto* node = selector.ok() ? selector->required_value("spec.nodeName") : nullptr;
-  return node && *node == q.node;
+  return node && *node == access.node;
 }
 
-Reason pod(const Question& q) {
-  const auto& subresource = q.wanted.subresource;
-  if (subresource == "status" && q.asks({"update", "patch"})) return "";
-  if (subresource == "eviction" && q.asks({"create"})) return "";
+Reason pod(const NodeAccess& access) {
+  const auto& subresource = access.wanted.subresource;
+  if (subresource == "status" && access.asks({"update", "patch"})) return "";
+  if (subresource == "eviction" && access.asks({"create"})) return "";
   if (!subresource.empty()) return "cannot access this subresource of pods";
-  if (q.asks({"create", "delete"})) return "";  // admission allows only mirror pods
-  if (!q.asks({"list", "watch"})) return read_one(q);
-  return selects_own_node(q) ? "" : "can only list/watch pods with spec.nodeName field selector";
+  if (access.asks({"create", "delete"})) return "";  // admission allows only mirror pods
+  if (!access.asks({"list", "watch"})) return read_one(access);
+  return selects_own_node(access) ? ""
+                                  : "can only list/watch pods with spec.nodeName field selector";
 }
 
-Reason resource_slice(const Question& q) {
-  if (q.asks({"list", "watch", "deletecollection"}) && selects_own_node(q)) return "";
+Reason resource_slice(const NodeAccess& access) {
+  if (access.asks({"list", "watch", "deletecollection"}) && selects_own_node(access)) return "";
   return "can only list/watch/deletecollection resourceslices with spec.nodeName field selector";
 }
 
 struct Rule {
   std::string_view group, resource;
-  Reason (*check)(const Question& question);
+  Reason (*check)(const NodeAccess& access);
 };
 constexpr Rule node_rules[] = {{"", "secrets", read_namespaced},
                                {"", "configmaps", read_namespaced},
@@ -139,10 +142,10 @@ std::optional<std::string> node_of(const Caller& caller) {
 
 Decision decide_for_node(const objects::View& view, const std::string& node,
                          const Attributes& wanted) {
-  const Question question{view, node, wanted};
+  const NodeAccess access{view, node, wanted};
   for (const auto& rule : node_rules) {
     if (wanted.group != rule.group || wanted.resource != rule.resource) continue;
-    auto reason = rule.check(question);
+    auto reason = rule.check(access);
     return {reason.empty(), std::move(reason)};
   }
   // Everything else is the same for all nodes.

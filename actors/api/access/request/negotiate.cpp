@@ -88,14 +88,15 @@ Status check_partial_name(std::string_view name, bool list) {
                                     (list ? "a list" : "not a list")};
 }
 
-bool is_available(const ResponseFormat& format, const Forms& forms) {
+bool is_available(const ResponseFormat& format, const SupportedFormats& forms) {
   if (format.as == As::table) return forms.table;
   return forms.protobuf || format.media != Media::protobuf || format.as == As::partial_metadata;
 }
 
 }  // namespace
 
-Result<ResponseFormat> negotiate_accept(std::string_view accept, bool watch, Forms forms) {
+Result<ResponseFormat> negotiate_accept(std::string_view accept, bool watch,
+                                        SupportedFormats forms) {
   accept = trim(accept);
   if (accept.empty() || accept == "application/json") return ResponseFormat{};
   const auto clauses = clauses_of(accept);

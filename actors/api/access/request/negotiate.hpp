@@ -22,7 +22,7 @@ struct ResponseFormat {
 };
 
 // The formats in which a kind can be served.
-struct Forms {
+struct SupportedFormats {
   bool protobuf = true;  // custom resources do not have it; only their metadata does
   bool table = true;     // objects that are never stored, such as reviews, do not have it
   bool list = false;     // the path is that of a list, which can also be watched
@@ -30,7 +30,8 @@ struct Forms {
 
 // Parses the Accept header. Empty means JSON. The first supported type is used; q-values are
 // ignored, as in Kubernetes. Returns NotAcceptable if no type is supported.
-Result<ResponseFormat> negotiate_accept(std::string_view accept, bool watch, Forms forms = {});
+Result<ResponseFormat> negotiate_accept(std::string_view accept, bool watch,
+                                        SupportedFormats forms = {});
 
 // Parses the Content-Type of a request body. Empty means JSON. Returns UnsupportedMediaType for
 // unsupported types.

@@ -35,16 +35,16 @@ AuditLog::~AuditLog() {
   write(queue_);
 }
 
-class AuditLog::Writing final : public Service {
+class AuditLog::WriterService final : public Service {
  public:
-  Writing(std::shared_ptr<AuditLog> log, Context& context) : log_(std::move(log)) {
+  WriterService(std::shared_ptr<AuditLog> log, Context& context) : log_(std::move(log)) {
     std::lock_guard lock(log_->mutex_);
     log_->actor_ = OwningActor();
     log_->pool_ = &context.blocking_pool();
     log_->reopen_ = context.generation() > 1;
     log_->write_soon();
   }
-  ~Writing() override {
+  ~WriterService() override {
     std::lock_guard lock(log_->mutex_);
     log_->pool_ = nullptr;
   }
@@ -56,7 +56,7 @@ class AuditLog::Writing final : public Service {
 ActorSpec AuditLog::actor(std::string id) {
   return service(std::move(id), "AuditLog",
                  [self = shared_from_this()](Context& context) -> Result<std::unique_ptr<Service>> {
-                   return std::unique_ptr<Service>(std::make_unique<Writing>(self, context));
+                   return std::unique_ptr<Service>(std::make_unique<WriterService>(self, context));
                  });
 }
 

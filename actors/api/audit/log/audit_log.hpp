@@ -62,7 +62,7 @@ class AuditLog : public std::enable_shared_from_this<AuditLog> {
 
  private:
   AuditLog(Setup setup, RotatingFile file);
-  class Writing;
+  class WriterService;
   void write_soon();
   void write_queue();
   void write(const std::deque<AuditEvent>& events);

@@ -136,7 +136,7 @@ void FlowGate::wait(const objects::View& view, const api::Call& call, int64_t wa
   const Flow flow = classify(std::move(rules), call);
   const size_t level = rules_->schemas()[flow.schema].level;
   const SeriesPtr series = series_[flow.schema];
-  const Waiting request{++last_id_, wanted, bytes, clock_.mono()};
+  const QueuedRequest request{++last_id_, wanted, bytes, clock_.mono()};
   if (dispatcher_.enqueue(level, flow.hash, request)) {
     series->in_queue.add(1);
     queued_[request.id] = {series, std::move(exchange), std::move(resume), request.since};

@@ -8,7 +8,7 @@
 
 #include "actors/api/access/request/errors.hpp"
 #include "actors/api/writes/admission/write_context.hpp"
-#include "actors/api/writes/webhook/rounds.hpp"
+#include "actors/api/writes/webhook/reinvocation.hpp"
 #include "schema/base/status.hpp"
 #include "schema/model/descriptor/box.hpp"
 #include "storage/objects/view.hpp"
@@ -37,7 +37,7 @@ struct AdmissionRequest : ResourceAction {
   schema::Box* object;
   // A plugin that relies on some state adds a precondition for it to the transaction.
   PlannedWrite& planned;
-  webhook::Rounds rounds = {};
+  webhook::ReinvocationState reinvocation = {};
 
   // Returns whether this creates an object of type T, and not one of its subresources.
   template <class T>

@@ -69,7 +69,7 @@ void require_unchanged(AdmissionRequest& request, const std::string& counter) {
 
 // Decides which routes get hosts through a listener without a host name, and since when.
 struct OpenListener {
-  routing::Seniority since;
+  routing::HostPrecedence since;
   std::string name;
   int64_t port = 0;
   std::set<std::string_view> kinds;

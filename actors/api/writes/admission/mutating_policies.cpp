@@ -105,14 +105,14 @@ Result<json::Value> patched(json::Value tree, const json::Value& operations) {
                 "JSON Patch: the operation " + json::print(*failed) + " does not fit the object");
 }
 
-Status change(const webhook::Subject& subject, const schema::Kind& version,
+Status change(const webhook::AdmissionAttributes& attributes, const schema::Kind& version,
               const Mutation& mutation, PolicyInput& input, schema::Box& object) {
   const bool merges = mutation.patchType == "ApplyConfiguration";
   if (merges ? !mutation.applyConfiguration : !mutation.jsonPatch) return {};
   const auto value = input.evaluate(merges ? mutation.applyConfiguration->expression
                                            : mutation.jsonPatch->expression);
   if (value.is_error()) return {Code::invalid, value.message()};
-  SHOAL_ASSIGN(auto tree, json::parse(webhook::object_json(subject, version, &object)));
+  SHOAL_ASSIGN(auto tree, json::parse(webhook::object_json(attributes, version, &object)));
   tree.erase("apiVersion");
   tree.erase("kind");
   const json::Value wanted = json_of(value);
@@ -121,34 +121,34 @@ Status change(const webhook::Subject& subject, const schema::Kind& version,
   } else {
     SHOAL_ASSIGN(tree, patched(std::move(tree), wanted));
   }
-  return webhook::replace_object(subject, version, tree, object);
+  return webhook::replace_object(attributes, version, tree, object);
 }
 
-class Round {
+class MutationPass {
  public:
-  Round(AdmissionRequest& request, const webhook::Subject& subject)
-      : request_(request), subject_(subject) {}
+  MutationPass(AdmissionRequest& request, const webhook::AdmissionAttributes& attributes)
+      : request_(request), attributes_(attributes) {}
 
   // Each mutation sees what those before it have changed.
   void apply(const MutatingAdmissionPolicy& policy, const MutatingAdmissionPolicyBinding& binding,
              const Expressions& expressions, const schema::Kind& version,
              const PolicyParameter& parameter) {
     const bool repeats = policy.spec.reinvocationPolicy == "IfNeeded";
-    if (request_.rounds.second && !repeats) return;
-    const std::string before = webhook::object_json(subject_, version, request_.object);
+    if (request_.reinvocation.is_second_pass && !repeats) return;
+    const std::string before = webhook::object_json(attributes_, version, request_.object);
     {
-      PolicyInput input(subject_, version, parameter, expressions, policy.spec.variables);
+      PolicyInput input(attributes_, version, parameter, expressions, policy.spec.variables);
       const auto matches = input.matches(policy.spec.matchConditions);
       if (!matches.ok()) return fail(policy, &binding, matches.status().message());
       if (!*matches) return;
     }
     for (const auto& mutation : policy.spec.mutations) {
-      PolicyInput input(subject_, version, parameter, expressions, policy.spec.variables);
-      const Status changed = change(subject_, version, mutation, input, *request_.object);
+      PolicyInput input(attributes_, version, parameter, expressions, policy.spec.variables);
+      const Status changed = change(attributes_, version, mutation, input, *request_.object);
       if (!changed.ok()) fail(policy, &binding, changed.message());
     }
-    if (webhook::object_json(subject_, version, request_.object) != before)
-      request_.rounds.changed = true;
+    if (webhook::object_json(attributes_, version, request_.object) != before)
+      request_.reinvocation.changed = true;
   }
 
   void fail(const MutatingAdmissionPolicy& policy, const MutatingAdmissionPolicyBinding* binding,
@@ -176,7 +176,7 @@ class Round {
 
  private:
   AdmissionRequest& request_;
-  const webhook::Subject& subject_;
+  const webhook::AdmissionAttributes& attributes_;
   std::vector<Cause> causes_;
 };
 
@@ -184,18 +184,18 @@ class Round {
 
 Status apply_mutating_policies(AdmissionRequest& request) {
   if (webhook::is_exempt(request.kind) || !request.object) return {};
-  const webhook::Subject subject = subject_of(request);
-  Round round(request, subject);
+  const webhook::AdmissionAttributes attributes = admission_attributes(request);
+  MutationPass pass(request, attributes);
   const Status usable = each_policy<MutatingAdmissionPolicy, MutatingAdmissionPolicyBinding>(
-      subject,
+      attributes,
       [&](const auto& policy, const auto& binding, const Expressions& expressions,
           const schema::Kind& version, const PolicyParameter& parameter) {
-        round.apply(policy, binding, expressions, version, parameter);
+        pass.apply(policy, binding, expressions, version, parameter);
       },
       [&](const auto& policy, const auto* binding, const std::string& why) {
-        round.fail(policy, binding, why);
+        pass.fail(policy, binding, why);
       });
-  return usable.ok() ? round.status() : usable;
+  return usable.ok() ? pass.status() : usable;
 }
 
 }  // namespace shoal::api

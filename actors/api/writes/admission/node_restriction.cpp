@@ -38,7 +38,7 @@ std::string forbidden_labels(const Caller& caller, const schema::Labels& next,
 
 // Each of these functions returns why the request is refused, or an empty string. The texts are
 // those of Kubernetes; `node` is the quoted name.
-struct Restricted {
+struct NodeRestriction {
   const AdmissionRequest& request;
   const std::string& name;
   std::string node;  // "node "n1""
@@ -56,7 +56,7 @@ struct Restricted {
   }
 };
 
-std::string Restricted::owner(const core::Pod& pod) const {
+std::string NodeRestriction::owner(const core::Pod& pod) const {
   const auto& owners = pod.metadata.ownerReferences;
   if (owners.size() > 1)
     return node + " can only create pods with a single owner reference set to itself";
@@ -74,7 +74,7 @@ std::string Restricted::owner(const core::Pod& pod) const {
   return "";
 }
 
-std::string Restricted::new_pod(const core::Pod& pod) const {
+std::string NodeRestriction::new_pod(const core::Pod& pod) const {
   if (!pod.metadata.annotations.contains(mirror_annotation))
     return "pod does not have " + schema::quoted(mirror_annotation) + " annotation, " + node +
            " can only create mirror pods";
@@ -90,7 +90,7 @@ std::string Restricted::new_pod(const core::Pod& pod) const {
   return "";
 }
 
-std::string Restricted::pod() const {
+std::string NodeRestriction::pod() const {
   const auto& subresource = request.subresource;
   if (subresource == "status") {
     const auto* old = request.old ? &request.old->as<core::Pod>() : nullptr;
@@ -117,7 +117,7 @@ std::string Restricted::pod() const {
                                   : node + " can only delete pods with spec.nodeName set to itself";
 }
 
-std::string Restricted::changed_node(const core::Node& next, const core::Node& old) const {
+std::string NodeRestriction::changed_node(const core::Node& next, const core::Node& old) const {
   if (!(next.spec.taints == old.spec.taints)) return node + " is not allowed to modify taints";
   const auto labels =
       forbidden_labels(request.context.caller, next.metadata.labels, old.metadata.labels);
@@ -127,7 +127,7 @@ std::string Restricted::changed_node(const core::Node& next, const core::Node& o
   return "";
 }
 
-std::string Restricted::own_node() const {
+std::string NodeRestriction::own_node() const {
   if (request.action == Action::create) {
     const auto labels = forbidden_labels(request.context.caller,
                                          request.object->as<core::Node>().metadata.labels, {});
@@ -140,7 +140,7 @@ std::string Restricted::own_node() const {
 }
 
 // A node can only ask for the identities of its own pods.
-std::string Restricted::certificate_request() const {
+std::string NodeRestriction::certificate_request() const {
   const auto& spec = request.object->as<certificates::PodCertificateRequest>().spec;
   const auto own = request.view.get<core::Node>("", name);
   const auto pod = request.view.get<core::Pod>(request.namespace_, spec.podName);
@@ -161,7 +161,7 @@ std::string Restricted::certificate_request() const {
   return node + " can only request certificates from signers that the pod's volumes name";
 }
 
-std::string Restricted::lease() const {
+std::string NodeRestriction::lease() const {
   if (request.namespace_ != node_lease_namespace)
     return "can only access leases in the " + schema::quoted(node_lease_namespace) +
            " system namespace";
@@ -175,14 +175,14 @@ std::string Restricted::lease() const {
 Status restrict_node(AdmissionRequest& request) {
   const auto name = node_of(request.context.caller);
   if (!name || request.context.caller.in_group(group_masters)) return {};
-  const Restricted restricted{request, *name, "node " + schema::quoted(*name)};
+  const NodeRestriction restriction{request, *name, "node " + schema::quoted(*name)};
   const auto& kind = request.kind;
   std::string why;
-  if (kind.group.empty() && kind.plural == "pods") why = restricted.pod();
-  if (kind.group.empty() && kind.plural == "nodes") why = restricted.own_node();
-  if (kind.plural == "leases") why = restricted.lease();
+  if (kind.group.empty() && kind.plural == "pods") why = restriction.pod();
+  if (kind.group.empty() && kind.plural == "nodes") why = restriction.own_node();
+  if (kind.plural == "leases") why = restriction.lease();
   if (request.creates<certificates::PodCertificateRequest>())
-    why = restricted.certificate_request();
+    why = restriction.certificate_request();
   if (kind.plural == "csinodes" && request.name != *name)
     why = "can only access CSINode with the same name as the requesting node";
   return why.empty() ? Status() : refuse(request, why);

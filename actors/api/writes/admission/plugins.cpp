@@ -61,8 +61,8 @@ std::span<const Plugin> plugins() {
 Status mutate(AdmissionRequest& request) {
   for (const auto& plugin : plugins())
     if (plugin.mutate && runs(plugin, request.context)) SHOAL_TRY(plugin.mutate(request));
-  if (!request.rounds.changed || request.rounds.second) return {};
-  request.rounds.second = true;
+  if (!request.reinvocation.changed || request.reinvocation.is_second_pass) return {};
+  request.reinvocation.is_second_pass = true;
   return mutate(request);
 }
 

@@ -28,24 +28,25 @@ json::Value input_tree(const schema::Kind& kind, const objects::BoxPtr& object) 
 
 }  // namespace
 
-PolicyInput::PolicyInput(const webhook::Subject& subject, const schema::Kind& version,
-                         const PolicyParameter& parameter, const Expressions& expressions,
+PolicyInput::PolicyInput(const webhook::AdmissionAttributes& attributes,
+                         const schema::Kind& version, const PolicyParameter& parameter,
+                         const Expressions& expressions,
                          const std::vector<admissionregistration::Variable>& variables)
     : expressions_(expressions),
       named_(variables),
-      object_(input_tree(webhook::object_json(subject, version, subject.object))),
-      old_(input_tree(webhook::object_json(subject, version, subject.old))),
-      request_(input_tree(webhook::request_json(subject, version))) {
+      object_(input_tree(webhook::object_json(attributes, version, attributes.object))),
+      old_(input_tree(webhook::object_json(attributes, version, attributes.old))),
+      request_(input_tree(webhook::request_json(attributes, version))) {
   if (parameter.object) parameter_ = input_tree(*parameter.kind, parameter.object);
   const auto& namespaces = objects::View::kind_of<core::Namespace>();
-  if (!subject.namespace_.empty())
-    namespace_ = input_tree(namespaces, subject.view.get(namespaces, "", subject.namespace_));
+  if (!attributes.namespace_.empty())
+    namespace_ = input_tree(namespaces, attributes.view.get(namespaces, "", attributes.namespace_));
   known_ = {{"object", cel::Value::of(object_)},
             {"oldObject", cel::Value::of(old_)},
             {"request", cel::Value::of(request_)},
             {"params", cel::Value::of(parameter_)},
             {"namespaceObject", cel::Value::of(namespace_)},
-            {"authorizer", webhook::authorizer_variable(subject)}};
+            {"authorizer", webhook::authorizer_variable(attributes)}};
 }
 
 cel::Value PolicyInput::run(const std::string& text) {

@@ -17,7 +17,7 @@ class PolicyInput {
  public:
   // The objects are converted to `version`. The variables are evaluated when an expression uses
   // them. The arguments must outlive this object.
-  PolicyInput(const webhook::Subject& subject, const schema::Kind& version,
+  PolicyInput(const webhook::AdmissionAttributes& attributes, const schema::Kind& version,
               const PolicyParameter& parameter, const Expressions& expressions,
               const std::vector<admissionregistration::Variable>& variables);
 

@@ -54,18 +54,18 @@ const Result<cel::Expression>& Expressions::parsed(const std::string& text) cons
   return parsed_.emplace(text, cel::Expression::parse(text)).first->second;
 }
 
-Result<schema::KindPtr> matching_version(const webhook::Subject& subject,
+Result<schema::KindPtr> matching_version(const webhook::AdmissionAttributes& attributes,
                                          const schema::Boxed<MatchResources>& resources) {
-  if (!resources) return schema::KindPtr(&subject.kind);
-  webhook::Selection selection(subject);
+  if (!resources) return schema::KindPtr(&attributes.kind);
+  webhook::Selection selection(attributes);
   webhook::Hook excluded, included;
   excluded.equivalent = included.equivalent = resources->matchPolicy != "Exact";
-  excluded.rules = rules_for(subject.name, resources->excludeResourceRules);
+  excluded.rules = rules_for(attributes.name, resources->excludeResourceRules);
   SHOAL_ASSIGN(const schema::KindPtr exception, selection.version_for(excluded));
   if (exception) return schema::KindPtr();
   included.rules = resources->resourceRules.empty()
                        ? std::vector{rule_for_everything()}
-                       : rules_for(subject.name, resources->resourceRules);
+                       : rules_for(attributes.name, resources->resourceRules);
   SHOAL_ASSIGN(included.namespaces, selector_of(resources->namespaceSelector));
   SHOAL_ASSIGN(included.objects, selector_of(resources->objectSelector));
   return selection.version_for(included);

@@ -10,7 +10,7 @@
 #include <type_traits>
 #include <vector>
 
-#include "actors/api/writes/webhook/subject.hpp"
+#include "actors/api/writes/webhook/admission_attributes.hpp"
 #include "schema/base/result.hpp"
 #include "schema/cel/expression.hpp"
 #include "schema/kinds/admission/admission.hpp"
@@ -21,7 +21,7 @@ namespace shoal::api {
 // Returns the version of the kind in which the policy expects the objects, or null if it does not
 // apply to the request. Without `resources`, it applies to all requests.
 Result<schema::KindPtr> matching_version(
-    const webhook::Subject& subject,
+    const webhook::AdmissionAttributes& attributes,
     const schema::Boxed<admissionregistration::MatchResources>& resources);
 
 // An object with parameters. Null: the policy is evaluated without parameters.
@@ -95,11 +95,11 @@ struct BoundPolicies {
 // that the request needs. Calls `fail(policy, binding or null, why)` for each wrong configuration.
 // Refuses a request that a quarantined policy applies to, whatever its failurePolicy.
 template <class Policy, class Binding, class Apply, class Fail>
-Status each_policy(const webhook::Subject& subject, Apply apply, Fail fail) {
-  const auto& view = subject.view;
+Status each_policy(const webhook::AdmissionAttributes& attributes, Apply apply, Fail fail) {
+  const auto& view = attributes.view;
   const auto policies = view.derived<BoundPolicies<Policy, Binding>>();
   for (const auto& [policy, bindings, expressions] : policies->bound) {
-    const auto version = matching_version(subject, policy->spec.matchConstraints);
+    const auto version = matching_version(attributes, policy->spec.matchConstraints);
     if (version.ok() && !*version) continue;
     const auto kind = parameter_kind(view, policy->spec.paramKind);
     if (!version.ok() || !kind.ok()) {
@@ -109,13 +109,13 @@ Status each_policy(const webhook::Subject& subject, Apply apply, Fail fail) {
       continue;
     }
     for (const auto& binding : bindings) {
-      const auto matching = matching_version(subject, binding->spec.matchResources);
+      const auto matching = matching_version(attributes, binding->spec.matchResources);
       if (matching.ok() && !*matching) continue;
       if (objects::Quarantine(view, policies_component).skips(expressions->policy_key))
         return {Code::forbidden, "the admission policy '" + policy->metadata.name +
                                      "' is quarantined, so it refuses all requests that it applies "
                                      "to. An administrator must change, delete or release it"};
-      const auto found = parameters_of(view, *kind, binding->spec.paramRef, subject.namespace_);
+      const auto found = parameters_of(view, *kind, binding->spec.paramRef, attributes.namespace_);
       if (!matching.ok() || !found.ok()) {
         const Status why = matching.ok() ? found.status() : matching.status();
         fail(*policy, &*binding, "failed to configure binding: " + why.message());

@@ -278,8 +278,8 @@ Quantity from_counted(std::string_view resource, int64_t count, Quantity::Notati
   return is_cpu(resource) ? Quantity::milli(count) : Quantity::of(count, notation);
 }
 
-void follow_usage(const store::Snapshot& snapshot, const core::ResourceQuota& old,
-                  const core::ResourceQuota& next, log::Transaction& transaction) {
+void sync_quota_counters(const store::Snapshot& snapshot, const core::ResourceQuota& old,
+                         const core::ResourceQuota& next, log::Transaction& transaction) {
   const auto& used = next.status.used;
   for (const auto& [name, amount] : old.status.used)
     if (!used.contains(name))

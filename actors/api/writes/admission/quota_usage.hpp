@@ -43,8 +43,8 @@ int64_t counted(std::string_view resource, const Quantity& amount);
 Quantity from_counted(std::string_view resource, int64_t count, Quantity::Notation notation);
 
 // Makes the counters equal to status.used of `next`.
-void follow_usage(const store::Snapshot& snapshot, const core::ResourceQuota& old,
-                  const core::ResourceQuota& next, log::Transaction& transaction);
+void sync_quota_counters(const store::Snapshot& snapshot, const core::ResourceQuota& old,
+                         const core::ResourceQuota& next, log::Transaction& transaction);
 // Resets the counters of a quota that is deleted.
 void drop_usage(const core::ResourceQuota& quota, log::Transaction& transaction);
 

@@ -2,10 +2,10 @@
 // Converts a request to the form that webhooks and policies see. Not for other modules.
 
 #include "actors/api/writes/admission/admission.hpp"
-#include "actors/api/writes/webhook/subject.hpp"
+#include "actors/api/writes/webhook/admission_attributes.hpp"
 
 namespace shoal::api {
 
-webhook::Subject subject_of(const AdmissionRequest& request);
+webhook::AdmissionAttributes admission_attributes(const AdmissionRequest& request);
 
 }  // namespace shoal::api

@@ -106,9 +106,9 @@ std::string failure_json(const ValidatingAdmissionPolicyBinding& binding, const 
   return out.take();
 }
 
-class PolicyVerdict {
+class PolicyResults {
  public:
-  explicit PolicyVerdict(AdmissionRequest& request) : request_(request) {}
+  explicit PolicyResults(AdmissionRequest& request) : request_(request) {}
 
   // The first denial is the answer. The other policies are evaluated because they can warn.
   void refuse(const std::string& who, const Denial& denial) {
@@ -158,14 +158,14 @@ class PolicyVerdict {
 
 Status check_policies(AdmissionRequest& request) {
   if (webhook::is_exempt(request.kind)) return {};
-  const webhook::Subject subject = subject_of(request);
-  PolicyVerdict decision(request);
+  const webhook::AdmissionAttributes attributes = admission_attributes(request);
+  PolicyResults decision(request);
   AuditValues annotations;
   const Status usable = each_policy<ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding>(
-      subject,
+      attributes,
       [&](const auto& policy, const auto& binding, const Expressions& expressions,
           const schema::Kind& version, const PolicyParameter& parameter) {
-        PolicyInput input(subject, version, parameter, expressions, policy.spec.variables);
+        PolicyInput input(attributes, version, parameter, expressions, policy.spec.variables);
         for (const auto& denial : denials_of(policy, input, annotations))
           decision.act(policy.metadata.name, binding, denial);
       },

@@ -27,7 +27,7 @@ ActionName name_of(Action action) {
 
 }  // namespace
 
-webhook::Subject subject_of(const AdmissionRequest& request) {
+webhook::AdmissionAttributes admission_attributes(const AdmissionRequest& request) {
   const auto& context = request.context;
   const ActionName action = name_of(request.action);
   return {request.view,
@@ -49,13 +49,13 @@ webhook::Subject subject_of(const AdmissionRequest& request) {
 
 Status ask_mutating_webhooks(AdmissionRequest& request) {
   if (!request.context.webhook_calls) return {};
-  return webhook::mutate(*request.context.webhook_calls, subject_of(request), request.object,
-                         request.rounds, request.planned.warnings);
+  return webhook::mutate(*request.context.webhook_calls, admission_attributes(request),
+                         request.object, request.reinvocation, request.planned.warnings);
 }
 
 Status ask_validating_webhooks(AdmissionRequest& request) {
   if (!request.context.webhook_calls) return {};
-  return webhook::validate(*request.context.webhook_calls, subject_of(request),
+  return webhook::validate(*request.context.webhook_calls, admission_attributes(request),
                            request.planned.warnings);
 }
 

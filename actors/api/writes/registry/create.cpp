@@ -144,8 +144,8 @@ Result<PlannedWrite> plan_create(const WriteContext& context, const objects::Vie
                              {context.caller.user, context.caller.uid, context.caller.groups});
   set_requester_extra(context.caller, object);
   if (object.is<core::Service>())
-    SHOAL_TRY(settle_service(view, allocation_seed(context), nullptr, object.as<core::Service>(),
-                             planned.transaction));
+    SHOAL_TRY(allocate_for_service(view, allocation_seed(context), nullptr,
+                                   object.as<core::Service>(), planned.transaction));
   if (context.by_client) SHOAL_TRY(check_escalation(view, context.caller, kind, object, nullptr));
   SHOAL_TRY(validate(kind, object, nullptr));
   SHOAL_TRY(validate(request));

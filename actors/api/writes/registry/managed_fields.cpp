@@ -46,7 +46,7 @@ void add_empty_lists(const std::vector<std::string>& paths, const schema::Box& n
 }
 
 // An update has restored most of these fields already, but a new object may keep its status.
-void drop_unownable(const Written& written, apply::Changes& changes) {
+void drop_unownable(const RecordedWrite& written, apply::Changes& changes) {
   FieldSet unownable = unownable_fields(written.kind, written.subresource);
   // Some stored kinds have a status, but no subresource for it.
   if (!written.kind.has_status && !custom::as_custom(written.kind) &&
@@ -75,7 +75,8 @@ bool has_nameless_secret(const schema::Box& object) {
 using VersionedChanges = std::map<std::string, apply::Changes, std::less<>>;
 
 // What the write changes, in terms of its own version and of those of the entries.
-Result<VersionedChanges> changes_in_each(const Written& written, const apply::Entries& entries,
+Result<VersionedChanges> changes_in_each(const RecordedWrite& written,
+                                         const apply::Entries& entries,
                                          const std::vector<std::string>& empty_lists) {
   const schema::Kind& kind = written.kind;
   const schema::Box empty = written.old ? schema::Box() : schema::Box(*kind.structure);
@@ -104,7 +105,7 @@ Result<VersionedChanges> changes_in_each(const Written& written, const apply::En
 constexpr std::string_view manager_flow_defaults = "api-priority-and-fairness-config-producer-v1",
                            manager_default_range = "kubernetes-service-cidr-controller";
 
-std::string_view manager_name(const WriteContext& context, const Written& written) {
+std::string_view manager_name(const WriteContext& context, const RecordedWrite& written) {
   if (context.by_client || context.manager.name != manager_server) return context.manager.name;
   if (written.kind.group == "flowcontrol.apiserver.k8s.io" && written.subresource.empty())
     return manager_flow_defaults;
@@ -134,7 +135,7 @@ apply::Entries with_applied_condition(apply::Entries entries, const apply::Field
 }
 
 // The entries that the write starts from.
-apply::Entries entries_before(const Written& written, apply::Entries sent) {
+apply::Entries entries_before(const RecordedWrite& written, apply::Entries sent) {
   const apply::Entries none;
   const auto& stored =
       written.old ? objects::metadata_of(written.kind, *written.old).managedFields : none;
@@ -147,7 +148,7 @@ apply::Entries entries_before(const Written& written, apply::Entries sent) {
 
 }  // namespace
 
-apply::Entries managed_fields(const WriteContext& context, const Written& written,
+apply::Entries managed_fields(const WriteContext& context, const RecordedWrite& written,
                               apply::Entries sent) {
   const schema::Kind& kind = written.kind;
   if (context.manager.name.empty()) return sent;
@@ -157,7 +158,7 @@ apply::Entries managed_fields(const WriteContext& context, const Written& writte
   const auto changes = changes_in_each(written, entries, context.manager.empty_lists);
   // Like Kubernetes, keeps the entries if the changes cannot be named in one of their versions.
   if (!changes) return entries_before(written, {});
-  follow_schema(kind, entries);
+  adapt_to_schema(kind, entries);
   const auto find_changes = [&](std::string_view api_version) -> const apply::Changes* {
     const auto found = changes->find(api_version);
     return found == changes->end() ? nullptr : &found->second;

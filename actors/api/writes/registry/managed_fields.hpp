@@ -11,7 +11,7 @@ inline constexpr std::string_view manager_flow_control =
     "api-priority-and-fairness-config-consumer-v1";
 
 // A write to an object, before the server makes its own changes.
-struct Written {
+struct RecordedWrite {
   const schema::Kind& kind;
   const schema::Box* old;   // nullptr: the object is new
   const schema::Box& next;  // with defaults
@@ -23,7 +23,7 @@ struct Written {
 
 // Returns the managed fields of the object after the write. `sent` are those in the request. They
 // replace the stored ones, unless they are empty or invalid.
-apply::Entries managed_fields(const WriteContext& context, const Written& written,
+apply::Entries managed_fields(const WriteContext& context, const RecordedWrite& written,
                               apply::Entries sent);
 
 // Restores the times of the entries if nothing else has changed, so that the object stays as it is.

@@ -148,8 +148,8 @@ Status check_version_format(const meta::ObjectMeta& metadata) {
                      " is not a number; send the version that you have read");
 }
 
-Status check_place(const schema::Kind& kind, const meta::ObjectMeta& asked,
-                   const std::string& namespace_, const std::string& name) {
+Status check_name_matches_path(const schema::Kind& kind, const meta::ObjectMeta& asked,
+                               const std::string& namespace_, const std::string& name) {
   if (!asked.namespace_.empty() && asked.namespace_ != namespace_ && kind.namespaced)
     return bad_request(
         "the namespace of the provided object does not match the namespace sent on the request");

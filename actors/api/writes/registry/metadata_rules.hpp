@@ -29,8 +29,8 @@ Status check_deletion_kept(const schema::Kind& kind, const meta::ObjectMeta& nex
                            const meta::ObjectMeta& old);
 
 // The body of an update and its path must name the same object.
-Status check_place(const schema::Kind& kind, const meta::ObjectMeta& asked,
-                   const std::string& namespace_, const std::string& name);
+Status check_name_matches_path(const schema::Kind& kind, const meta::ObjectMeta& asked,
+                               const std::string& namespace_, const std::string& name);
 // Refuses a patch that changes the uid. The error is Invalid, not a failed precondition.
 Status check_uid(const schema::Kind& kind, const schema::Box& next, const schema::Box& old);
 

@@ -119,8 +119,8 @@ void drop_ports(const core::Service& old, core::Service& service) {
 
 }  // namespace
 
-Status settle_node_ports(const objects::View& view, AllocationSeed seed, const core::Service* old,
-                         core::Service& service, log::Transaction& transaction) {
+Status allocate_node_ports(const objects::View& view, AllocationSeed seed, const core::Service* old,
+                           core::Service& service, log::Transaction& transaction) {
   Pool from{view, seed ? std::optional(Random(*seed)) : std::nullopt, claim_holder(service), {}};
   const bool allowed = may_have_node_ports(service), wanted = gets_node_ports(service);
   if (old && wanted) keep_ports(*old, service);

@@ -19,8 +19,8 @@ using AllocationSeed = std::optional<Seed>;
 // Assigns a node port to each port of a Service of type NodePort or LoadBalancer: the requested
 // one, the one it already has, or a free one. Adds claims for new ports to the transaction and
 // releases ports that are no longer used. `old` is null for a new Service.
-Status settle_node_ports(const objects::View& view, AllocationSeed seed, const core::Service* old,
-                         core::Service& service, log::Transaction& transaction);
+Status allocate_node_ports(const objects::View& view, AllocationSeed seed, const core::Service* old,
+                           core::Service& service, log::Transaction& transaction);
 
 // Releases the ports of a Service in the transaction that deletes it.
 void release_node_ports(const core::Service& service, log::Transaction& transaction);

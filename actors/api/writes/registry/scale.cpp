@@ -165,7 +165,7 @@ Result<PlannedWrite> plan_scale(const WriteContext& context, const objects::View
                                 const std::string& name, const schema::Box& scale,
                                 const apply::Entries* managed) {
   using autoscaling::Scale;
-  SHOAL_TRY(check_place(kind, scale.as<Scale>().metadata, namespace_, name));
+  SHOAL_TRY(check_name_matches_path(kind, scale.as<Scale>().metadata, namespace_, name));
   const auto existing = view.get(kind, namespace_, name);
   if (!existing) return not_found(resource_name(kind), name);
   // A custom resource may lack the field that holds the number of replicas.

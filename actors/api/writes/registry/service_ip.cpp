@@ -170,8 +170,9 @@ void release_cluster_ip(const core::Service& service, log::Transaction& transact
       log::record::Release{std::string(ip_pool), service.spec.clusterIP, claim_holder(service)});
 }
 
-Status settle_service(const objects::View& view, AllocationSeed seed, const core::Service* old,
-                      core::Service& service, log::Transaction& transaction) {
+Status allocate_for_service(const objects::View& view, AllocationSeed seed,
+                            const core::Service* old, core::Service& service,
+                            log::Transaction& transaction) {
   bool named_only = service.spec.type == "ExternalName";
   if (old) drop_outside(*old, service);
   if (old && named_only) {
@@ -182,7 +183,7 @@ Status settle_service(const objects::View& view, AllocationSeed seed, const core
   } else {
     SHOAL_TRY(claim_cluster_ip(view, seed, service, transaction));
   }
-  return settle_node_ports(view, seed, old, service, transaction);
+  return allocate_node_ports(view, seed, old, service, transaction);
 }
 
 void release_service(const core::Service& service, log::Transaction& transaction) {

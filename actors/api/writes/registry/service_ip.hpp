@@ -24,8 +24,9 @@ inline AllocationSeed allocation_seed(const WriteContext& context) {
 // Allocates everything a Service of its type needs: its ClusterIP and its node ports
 // (node_ports.hpp). `old` is null for a new Service. For an update, only the differences are
 // claimed and released. Returns Invalid if the update would change the ClusterIP.
-Status settle_service(const objects::View& view, AllocationSeed seed, const core::Service* old,
-                      core::Service& service, log::Transaction& transaction);
+Status allocate_for_service(const objects::View& view, AllocationSeed seed,
+                            const core::Service* old, core::Service& service,
+                            log::Transaction& transaction);
 // Releases all addresses and ports of a Service in the transaction that deletes it.
 void release_service(const core::Service& service, log::Transaction& transaction);
 

@@ -63,7 +63,7 @@ class ServiceIp : public ::testing::Test {
   }
   Status settle(const core::Service* old, core::Service& service) {
     log::Transaction transaction;
-    SHOAL_TRY(settle_service(view(), 7, old, service, transaction));
+    SHOAL_TRY(allocate_for_service(view(), 7, old, service, transaction));
     return commit(std::move(transaction)) ? Status() : Status(Code::conflict, "");
   }
   static core::Service with_node_port(std::string name, std::string type, int32_t port) {

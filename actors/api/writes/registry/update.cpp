@@ -91,7 +91,7 @@ void merge_parts(const schema::Kind& kind, bool of_status, schema::Box& next,
 
 // Restores the fields that the client cannot change, and records who has written the others. A
 // client that leaves out the fields of a deletion ends their ownership, although they stay.
-void record_write(const WriteContext& context, Written written, schema::Box& next,
+void record_write(const WriteContext& context, RecordedWrite written, schema::Box& next,
                   apply::Entries sent) {
   auto& metadata = objects::metadata_of(written.kind, next);
   const auto& old = objects::metadata_of(written.kind, *written.old);
@@ -103,7 +103,7 @@ void record_write(const WriteContext& context, Written written, schema::Box& nex
   keep_identity(metadata, old);
 }
 
-// Returns an empty box unless the write needs Written::sent.
+// Returns an empty box unless the write needs RecordedWrite::sent.
 schema::Box as_sent(const WriteContext& context, const schema::Kind& kind, const schema::Box& next,
                     const schema::Box& old) {
   const auto& old_metadata = objects::metadata_of(kind, old);
@@ -208,7 +208,7 @@ void set_sent_defaults(const schema::Kind& kind, bool of_status, schema::Box& ne
 bool lacks_defaults(const AdmissionRequest& request, bool of_status) {
   if (!of_status) return true;
   const schema::Kind& kind = request.kind;
-  return (request.rounds.changed || !request.object->is<core::Pod>()) &&
+  return (request.reinvocation.changed || !request.object->is<core::Pod>()) &&
          !last_finalizer_is_gone(behaviour_of(kind), objects::metadata_of(kind, *request.object),
                                  objects::metadata_of(kind, *request.old));
 }
@@ -240,7 +240,7 @@ void add_write(const objects::View& view, const schema::Kind& kind, schema::Box&
 Result<PlannedWrite> plan_update(const WriteContext& context, const objects::View& view,
                                  const schema::Kind& kind, const std::string& namespace_,
                                  const std::string& name, schema::Box next, Part part) {
-  SHOAL_TRY(check_place(kind, objects::metadata_of(kind, next), namespace_, name));
+  SHOAL_TRY(check_name_matches_path(kind, objects::metadata_of(kind, next), namespace_, name));
   auto existing = view.get(kind, namespace_, name);
   if (!existing) return not_found(resource_name(kind), name);
   const schema::Box& old = *existing;
@@ -267,7 +267,7 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
   const ResourceAction action{Action::update, kind, subresource, namespace_, name};
   AdmissionRequest request{action, context, view, &old, &next, planned};
   if (part != Part::scale) SHOAL_TRY(mutate(request));
-  if (request.rounds.changed) keep_rest(kind, of_status, next, old);
+  if (request.reinvocation.changed) keep_rest(kind, of_status, next, old);
   auto& metadata = objects::metadata_of(kind, next);
   if (lacks_defaults(request, of_status)) set_defaults(kind, next);
   drop_repeated_owners(metadata, true, planned.warnings);
@@ -276,8 +276,8 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
   if (own) own->prepare(next, old, context.now);
   if (of_spec && behaviour.prepare_update) behaviour.prepare_update(next, old);
   if (next.is<core::Service>() && part == Part::main)
-    SHOAL_TRY(settle_service(view, allocation_seed(context), &old.as<core::Service>(),
-                             next.as<core::Service>(), planned.transaction));
+    SHOAL_TRY(allocate_for_service(view, allocation_seed(context), &old.as<core::Service>(),
+                                   next.as<core::Service>(), planned.transaction));
   if (context.by_client) SHOAL_TRY(check_escalation(view, context.caller, kind, next, &old));
   const bool main_part_changed = main_part_differs(kind, next, old);
   SHOAL_TRY(
@@ -286,8 +286,8 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
   // The plugin ResourceQuota does not do this: without the plugin, the controller would wait
   // forever for the counters to become correct.
   if (part == Part::status && next.is<core::ResourceQuota>())
-    follow_usage(view.snapshot(), old.as<core::ResourceQuota>(), next.as<core::ResourceQuota>(),
-                 planned.transaction);
+    sync_quota_counters(view.snapshot(), old.as<core::ResourceQuota>(),
+                        next.as<core::ResourceQuota>(), planned.transaction);
   keep_times(kind, next, old);
   if (kind.generation && kind.group != "scheduling.k8s.io" &&
       (main_part_changed ||

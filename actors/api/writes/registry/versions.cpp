@@ -147,7 +147,7 @@ apply::FieldSet without_parts_of_atomic(const apply::FieldSet& fields, const app
 
 }  // namespace
 
-void follow_schema(const schema::Kind& kind, apply::Entries& entries) {
+void adapt_to_schema(const schema::Kind& kind, apply::Entries& entries) {
   const auto* custom = custom::as_custom(kind);
   if (!custom) return;
   for (auto& entry : entries) {

@@ -22,6 +22,6 @@ json::Value tree_of(const schema::Box& object);
 
 // Adapts the entries to the current schema. A CustomResourceDefinition can make a list or a map
 // atomic after parts of it were written. The managers of these parts then own all of it.
-void follow_schema(const schema::Kind& kind, apply::Entries& entries);
+void adapt_to_schema(const schema::Kind& kind, apply::Entries& entries);
 
 }  // namespace shoal::api

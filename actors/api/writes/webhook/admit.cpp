@@ -27,79 +27,81 @@ Status call_failed(const Hook& hook, const std::string& why) {
 }
 
 // Returns an error if the request is a dry run and the webhook has side effects.
-Status check_dry_run(const Hook& hook, const Subject& subject) {
-  if (!subject.dry_run || hook.allows_dry_run) return {};
+Status check_dry_run(const Hook& hook, const AdmissionAttributes& attributes) {
+  if (!attributes.dry_run || hook.allows_dry_run) return {};
   return api::bad_request("admission webhook \"" + hook.name + "\" does not support dry run");
 }
 
 // The result of calling one webhook, as far as it is known.
-struct Opinion {
+struct HookResult {
   Status refused;
-  Verdict verdict;  // allows the request if the webhook has failed and failures are ignored
+  // Allows the request if the webhook has failed and failures are ignored.
+  AdmissionResponse admission;
   bool is_missing = false;
 };
 
-Opinion ask(WebhookCalls& webhook_calls, const Hook& hook, const Subject& subject,
-            const schema::Kind& version, bool may_patch) {
-  Opinion opinion;
-  opinion.verdict.allowed = true;
-  opinion.refused = check_dry_run(hook, subject);
-  if (!opinion.refused.ok()) return opinion;
+HookResult ask(WebhookCalls& webhook_calls, const Hook& hook, const AdmissionAttributes& attributes,
+               const schema::Kind& version, bool may_patch) {
+  HookResult result;
+  result.admission.allowed = true;
+  result.refused = check_dry_run(hook, attributes);
+  if (!result.refused.ok()) return result;
   const auto fail = [&](const std::string& why) {
-    if (!hook.ignores_failures) opinion.refused = call_failed(hook, why);
-    return opinion;
+    if (!hook.ignores_failures) result.refused = call_failed(hook, why);
+    return result;
   };
   if (hook.review.empty())
     return fail(
         "could not create admission objects: webhook does not accept known AdmissionReview "
         "versions (v1, v1beta1)");
-  const Question question = review_of(hook, subject, version);
-  const Response* answer = webhook_calls.ask(question);
+  const ReviewRequest review_request = review_of(hook, attributes, version);
+  const Response* answer = webhook_calls.ask(review_request);
   if (!answer) {
-    opinion.is_missing = true;
-    return opinion;
+    result.is_missing = true;
+    return result;
   }
   // This node was too busy to call the webhook, and the failure policy must not ignore that.
   if (answer->status().code() == Code::too_many_requests) {
-    opinion.refused = answer->status();
-    return opinion;
+    result.refused = answer->status();
+    return result;
   }
   if (!answer->ok()) return fail("failed to call webhook: " + answer->status().message());
-  auto verdict = verdict_of(**answer, hook, question, may_patch);
-  if (!verdict.ok()) return fail(verdict.status().message());
-  opinion.verdict = std::move(*verdict);
-  for (const auto& [key, value] : opinion.verdict.audit_annotations)
-    if (subject.audit) subject.audit->annotate(hook.name + "/" + key, value);
-  if (!opinion.verdict.allowed) opinion.refused = refuse(webhook_calls, hook.name, opinion.verdict);
-  return opinion;
+  auto admission = read_admission_response(**answer, hook, review_request, may_patch);
+  if (!admission.ok()) return fail(admission.status().message());
+  result.admission = std::move(*admission);
+  for (const auto& [key, value] : result.admission.audit_annotations)
+    if (attributes.audit) attributes.audit->annotate(hook.name + "/" + key, value);
+  if (!result.admission.allowed)
+    result.refused = refuse(webhook_calls, hook.name, result.admission);
+  return result;
 }
 
 // Applies the patch to the object in the form that the webhook has seen.
-Status apply_patch(const Hook& hook, const Subject& subject, const schema::Kind& version,
-                   const std::string& patch, schema::Box* object) {
+Status apply_patch(const Hook& hook, const AdmissionAttributes& attributes,
+                   const schema::Kind& version, const std::string& patch, schema::Box* object) {
   const auto operations = json::parse(patch);
   if (!operations.ok()) return internal(operations.status().message());
   if (operations->is_array() && operations->elements().empty()) return {};
   if (!object)
     return internal("admission webhook \"" + hook.name +
                     "\" attempted to modify the object, which is not supported for this operation");
-  SHOAL_ASSIGN(auto tree, json::parse(object_json(subject, version, object)));
+  SHOAL_ASSIGN(auto tree, json::parse(object_json(attributes, version, object)));
   auto patched = patch::apply_json_patch(std::move(tree), *operations);
   if (!patched.ok()) return internal(patched.status().message());
-  return replace_object(subject, version, *patched, *object);
+  return replace_object(attributes, version, *patched, *object);
 }
 
-void require_again(Rounds& rounds) {
-  rounds.again.merge(rounds.called);
-  rounds.called.clear();
+void require_again(ReinvocationState& reinvocation) {
+  reinvocation.again.merge(reinvocation.called);
+  reinvocation.called.clear();
 }
 
 }  // namespace
 
-Status replace_object(const Subject& subject, const schema::Kind& version, const json::Value& tree,
-                      schema::Box& object) {
+Status replace_object(const AdmissionAttributes& attributes, const schema::Kind& version,
+                      const json::Value& tree, schema::Box& object) {
   schema::Box next(object.type());
-  const bool is_object = &object.type() == subject.kind.structure;
+  const bool is_object = &object.type() == attributes.kind.structure;
   if (is_object) next = schema::Box(*version.structure);
   const Status decoded = schema::decode_json_tree(tree, next.type(), next.get());
   if (!decoded.ok()) return internal(decoded.message());
@@ -109,60 +111,62 @@ Status replace_object(const Subject& subject, const schema::Kind& version, const
     std::vector<std::string> unknown;
     if (behaviour.prune) behaviour.prune(version, next, unknown);
     if (behaviour.apply_defaults) behaviour.apply_defaults(version, next);
-    if (&version != &subject.kind)
-      next = objects::convert(next, version, subject.kind, subject.converter);
+    if (&version != &attributes.kind)
+      next = objects::convert(next, version, attributes.kind, attributes.converter);
   }
   // Callers refer to members of the object, so it stays where it is.
   for (const auto& field : next.type().fields) schema::copy_field(field, next.get(), object.get());
   return {};
 }
 
-Status mutate(WebhookCalls& webhook_calls, const Subject& subject, schema::Box* object,
-              Rounds& rounds, std::vector<std::string>& warnings) {
-  const auto hooks = webhook_calls.hooks().at(subject.view);
-  if (hooks->mutating.empty() || is_exempt(subject.kind)) return {};
-  const auto text = [&] { return object_json(subject, subject.kind, object); };
-  if (rounds.second && text() != rounds.last_object) require_again(rounds);
-  Selection selection(subject);
+Status mutate(WebhookCalls& webhook_calls, const AdmissionAttributes& attributes,
+              schema::Box* object, ReinvocationState& reinvocation,
+              std::vector<std::string>& warnings) {
+  const auto hooks = webhook_calls.hooks().at(attributes.view);
+  if (hooks->mutating.empty() || is_exempt(attributes.kind)) return {};
+  const auto text = [&] { return object_json(attributes, attributes.kind, object); };
+  if (reinvocation.is_second_pass && text() != reinvocation.last_object)
+    require_again(reinvocation);
+  Selection selection(attributes);
   for (const auto& hook : hooks->mutating) {
-    if (rounds.second && !rounds.again.contains(hook.id)) continue;
+    if (reinvocation.is_second_pass && !reinvocation.again.contains(hook.id)) continue;
     SHOAL_ASSIGN(const schema::KindPtr version, selection.version_for(hook));
     if (!version) continue;
-    const Opinion opinion = ask(webhook_calls, hook, subject, *version, true);
-    if (opinion.is_missing) return waiting();
-    SHOAL_TRY(opinion.refused);
-    for (const auto& warning : opinion.verdict.warnings) warnings.push_back(warning);
-    if (!opinion.verdict.patch.empty()) {
+    const HookResult result = ask(webhook_calls, hook, attributes, *version, true);
+    if (result.is_missing) return waiting();
+    SHOAL_TRY(result.refused);
+    for (const auto& warning : result.admission.warnings) warnings.push_back(warning);
+    if (!result.admission.patch.empty()) {
       const std::string before = text();
-      SHOAL_TRY(apply_patch(hook, subject, *version, opinion.verdict.patch, object));
+      SHOAL_TRY(apply_patch(hook, attributes, *version, result.admission.patch, object));
       if (text() != before) {
-        rounds.changed = true;
-        require_again(rounds);
+        reinvocation.changed = true;
+        require_again(reinvocation);
       }
     }
-    if (hook.reinvoked) rounds.called.insert(hook.id);
+    if (hook.reinvoked) reinvocation.called.insert(hook.id);
   }
-  if (rounds.changed) rounds.last_object = text();
+  if (reinvocation.changed) reinvocation.last_object = text();
   return {};
 }
 
-Status validate(WebhookCalls& webhook_calls, const Subject& subject,
+Status validate(WebhookCalls& webhook_calls, const AdmissionAttributes& attributes,
                 std::vector<std::string>& warnings) {
-  const auto hooks = webhook_calls.hooks().at(subject.view);
-  if (hooks->validating.empty() || is_exempt(subject.kind)) return {};
-  Selection selection(subject);
-  std::vector<Opinion> opinions;
+  const auto hooks = webhook_calls.hooks().at(attributes.view);
+  if (hooks->validating.empty() || is_exempt(attributes.kind)) return {};
+  Selection selection(attributes);
+  std::vector<HookResult> results;
   bool is_missing = false;
   for (const auto& hook : hooks->validating) {
     SHOAL_ASSIGN(const schema::KindPtr version, selection.version_for(hook));
     if (!version) continue;
-    opinions.push_back(ask(webhook_calls, hook, subject, *version, false));
-    is_missing |= opinions.back().is_missing;
+    results.push_back(ask(webhook_calls, hook, attributes, *version, false));
+    is_missing |= results.back().is_missing;
   }
   if (is_missing) return waiting();
-  for (const auto& opinion : opinions) {
-    for (const auto& warning : opinion.verdict.warnings) warnings.push_back(warning);
-    SHOAL_TRY(opinion.refused);
+  for (const auto& result : results) {
+    for (const auto& warning : result.admission.warnings) warnings.push_back(warning);
+    SHOAL_TRY(result.refused);
   }
   return {};
 }

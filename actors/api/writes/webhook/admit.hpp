@@ -6,24 +6,25 @@
 #include <string>
 #include <vector>
 
-#include "actors/api/writes/webhook/rounds.hpp"
-#include "actors/api/writes/webhook/subject.hpp"
+#include "actors/api/writes/webhook/admission_attributes.hpp"
+#include "actors/api/writes/webhook/reinvocation.hpp"
 #include "actors/api/writes/webhook/webhook_calls.hpp"
 
 namespace shoal::webhook {
 
 // Calls the mutating webhooks one after another. Each one sees what the others have changed.
-// `object` is what the subject refers to; null for DELETE.
-Status mutate(WebhookCalls& webhook_calls, const Subject& subject, schema::Box* object,
-              Rounds& rounds, std::vector<std::string>& warnings);
+// `object` is the object of `attributes`; null for DELETE.
+Status mutate(WebhookCalls& webhook_calls, const AdmissionAttributes& attributes,
+              schema::Box* object, ReinvocationState& reinvocation,
+              std::vector<std::string>& warnings);
 
 // Calls all validating webhooks at the same time.
-Status validate(WebhookCalls& webhook_calls, const Subject& subject,
+Status validate(WebhookCalls& webhook_calls, const AdmissionAttributes& attributes,
                 std::vector<std::string>& warnings);
 
 // Replaces the object of the request by a changed one, which has the form of `version`, and sets
 // defaults. References to members of the object remain valid.
-Status replace_object(const Subject& subject, const schema::Kind& version, const json::Value& tree,
-                      schema::Box& object);
+Status replace_object(const AdmissionAttributes& attributes, const schema::Kind& version,
+                      const json::Value& tree, schema::Box& object);
 
 }  // namespace shoal::webhook

@@ -16,9 +16,9 @@ api::Caller account_of(const cel::AccessQuestion& asked) {
 
 }  // namespace
 
-cel::Value authorizer_variable(const Subject& subject) {
+cel::Value authorizer_variable(const AdmissionAttributes& attributes) {
   cel::AccessSource source;
-  source.decide = [&view = subject.view, &caller = subject.caller](const auto& asked) {
+  source.decide = [&view = attributes.view, &caller = attributes.caller](const auto& asked) {
     const api::Attributes wanted{.verb = asked.verb,
                                  .group = asked.group,
                                  .resource = asked.resource,
@@ -33,11 +33,11 @@ cel::Value authorizer_variable(const Subject& subject) {
     return cel::AccessAnswer{decision.allowed, decision.reason};
   };
   auto& own = source.request_resource;
-  own.group = subject.kind.group;
-  own.resource = subject.kind.plural;
-  own.subresource = subject.subresource;
-  own.namespace_ = subject.target(subject.kind).namespace_;
-  own.name = subject.name;
+  own.group = attributes.kind.group;
+  own.resource = attributes.kind.plural;
+  own.subresource = attributes.subresource;
+  own.namespace_ = attributes.target(attributes.kind).namespace_;
+  own.name = attributes.name;
   return cel::authorizer_of(std::move(source));
 }
 

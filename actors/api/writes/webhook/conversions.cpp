@@ -117,31 +117,31 @@ std::shared_ptr<const schema::Box> Conversions::convert(const schema::Box& objec
   return nullptr;
 }
 
-Question Conversions::question_for(const std::vector<Missing>& batch) {
+ReviewRequest Conversions::review_for(const std::vector<Missing>& batch) {
   const schema::Kind& to = *batch.front().to;
   const auto& webhook = webhook_of(to);
-  Question question;
-  question.address = address_of(*webhook.clientConfig);
-  question.timeout_s = conversion_timeout_s;
+  ReviewRequest review_request;
+  review_request.address = address_of(*webhook.clientConfig);
+  review_request.timeout_s = conversion_timeout_s;
   std::string objects;
   for (const auto& missing : batch) objects += (objects.empty() ? "" : ",") + missing.text;
   const std::string request = "\"desiredAPIVersion\":\"" + std::string(to.api_version) +
                               "\",\"objects\":[" + objects + "]}}";
-  question.id = uid_for(request);
-  question.body = "{\"kind\":\"ConversionReview\",\"apiVersion\":\"apiextensions.k8s.io/" +
-                  std::string(known_version(webhook.conversionReviewVersions)) +
-                  "\",\"request\":{\"uid\":\"" + question.id + "\"," + request;
-  return question;
+  review_request.id = uid_for(request);
+  review_request.body = "{\"kind\":\"ConversionReview\",\"apiVersion\":\"apiextensions.k8s.io/" +
+                        std::string(known_version(webhook.conversionReviewVersions)) +
+                        "\",\"request\":{\"uid\":\"" + review_request.id + "\"," + request;
+  return review_request;
 }
 
-std::vector<Question> Conversions::take_questions() {
-  std::vector<Question> questions;
+std::vector<ReviewRequest> Conversions::take_reviews() {
+  std::vector<ReviewRequest> reviews;
   std::vector<Missing> batch;
   size_t bytes = 0;
   const auto finish = [&] {
     if (batch.empty()) return;
-    questions.push_back(question_for(batch));
-    asked_[questions.back().id] = std::exchange(batch, {});
+    reviews.push_back(review_for(batch));
+    asked_[reviews.back().id] = std::exchange(batch, {});
     bytes = 0;
   };
   for (auto& [key, missing] : open_) {
@@ -151,7 +151,7 @@ std::vector<Question> Conversions::take_questions() {
   }
   finish();
   open_.clear();
-  return questions;
+  return reviews;
 }
 
 Status Conversions::take(const std::vector<Missing>& batch, const std::string& id,

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/api/writes/webhook/question.hpp"
+#include "actors/api/writes/webhook/review_request.hpp"
 #include "schema/base/json/value.hpp"
 #include "schema/kinds/custom/converter.hpp"
 
@@ -23,7 +23,7 @@ class Conversions final : public custom::Converter {
                                              const schema::Kind& to) override;
   bool is_waiting() const { return !open_.empty(); }
   // Returns reviews for all missing conversions.
-  std::vector<Question> take_questions();
+  std::vector<ReviewRequest> take_reviews();
   // Returns false if `id` is not the id of a conversion.
   bool answer(const std::string& id, const Response& response);
   // The reason why an object cannot be converted. The request fails with it.
@@ -35,7 +35,7 @@ class Conversions final : public custom::Converter {
     schema::KindPtr from, to;
     std::string text;  // the object as JSON
   };
-  Question question_for(const std::vector<Missing>& batch);
+  ReviewRequest review_for(const std::vector<Missing>& batch);
   Status take(const std::vector<Missing>& batch, const std::string& id, const Response& response);
 
   std::map<std::string, std::shared_ptr<const schema::Box>> known_;  // by content and version

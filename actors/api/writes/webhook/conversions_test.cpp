@@ -49,11 +49,11 @@ class ConversionsTest : public ::testing::Test {
   }
   // Answers the only review with these objects, or with another text after the uid.
   void answer(const std::string& objects, const std::string& result = R"("status":"Success")") {
-    const auto questions = conversions_.take_questions();
-    ASSERT_EQ(questions.size(), 1u);
-    EXPECT_TRUE(conversions_.answer(questions[0].id, R"({"response":{"uid":")" + questions[0].id +
-                                                         R"(","convertedObjects":[)" + objects +
-                                                         R"(],"result":{)" + result + "}}}"));
+    const auto reviews = conversions_.take_reviews();
+    ASSERT_EQ(reviews.size(), 1u);
+    EXPECT_TRUE(conversions_.answer(reviews[0].id, R"({"response":{"uid":")" + reviews[0].id +
+                                                       R"(","convertedObjects":[)" + objects +
+                                                       R"(],"result":{)" + result + "}}}"));
   }
   static std::string converted(const std::string& name) {
     return R"({"apiVersion":"example.com/v2","kind":"Widget","metadata":{"name":")" + name +

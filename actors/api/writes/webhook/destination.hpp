@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string>
 
-#include "actors/api/writes/webhook/question.hpp"
+#include "actors/api/writes/webhook/review_request.hpp"
 #include "storage/objects/view.hpp"
 
 namespace shoal::webhook {

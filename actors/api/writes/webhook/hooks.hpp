@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/api/writes/webhook/question.hpp"
+#include "actors/api/writes/webhook/review_request.hpp"
 #include "schema/base/result.hpp"
 #include "schema/cel/expression.hpp"
 #include "schema/kinds/admission/admission.hpp"

@@ -59,14 +59,14 @@ void write_user(json::Writer& out, const api::Caller& caller) {
   out.end_object();
 }
 
-void write_options(json::Writer& out, const Subject& subject) {
+void write_options(json::Writer& out, const AdmissionAttributes& attributes) {
   out.plain_key("options");
-  if (subject.options_kind.empty()) return out.null();
+  if (attributes.options_kind.empty()) return out.null();
   out.begin_object();
-  write_text(out, "kind", subject.options_kind);
+  write_text(out, "kind", attributes.options_kind);
   write_text(out, "apiVersion", "meta.k8s.io/v1");
-  if (subject.options.is_object())
-    for (const auto& member : subject.options.members()) {
+  if (attributes.options.is_object())
+    for (const auto& member : attributes.options.members()) {
       out.key(member.key);
       out.value(member.value);
     }
@@ -74,9 +74,10 @@ void write_options(json::Writer& out, const Subject& subject) {
 }
 
 // The uid depends on everything that the answer can depend on.
-std::string uid_of(const Question& question, Seed seed) {
-  return uid_for(Random(seed.variant(1)).uuid() + "\n" + std::to_string(question.timeout_s) + "\n" +
-                 question.address.url + "\n" + question.address.ca_pem + "\n" + question.body);
+std::string uid_of(const ReviewRequest& review_request, Seed seed) {
+  return uid_for(Random(seed.variant(1)).uuid() + "\n" + std::to_string(review_request.timeout_s) +
+                 "\n" + review_request.address.url + "\n" + review_request.address.ca_pem + "\n" +
+                 review_request.body);
 }
 
 std::string go_type(const json::Value& review) {
@@ -100,13 +101,13 @@ Status wrong(std::string why) {
 
 // In v1beta1, the uid and the type of the answer and of the patch were not checked.
 Status check_answer(const json::Value& review, const json::Value& response, const Hook& hook,
-                    const Question& question, bool may_patch) {
+                    const ReviewRequest& review_request, bool may_patch) {
   const std::string_view patch = review_text(response, "patch");
   const auto* type = response.find("patchType");
   const bool has_type = type && !type->is_null();
   if (hook.review == "v1beta1") return {};
-  if (review_text(response, "uid") != question.id)
-    return wrong("expected response.uid=\"" + question.id + "\", got \"" +
+  if (review_text(response, "uid") != review_request.id)
+    return wrong("expected response.uid=\"" + review_request.id + "\", got \"" +
                  std::string(review_text(response, "uid")) + "\"");
   const std::string expected = "admission.k8s.io/v1, Kind=AdmissionReview";
   if (go_type(review) != expected)
@@ -130,83 +131,87 @@ Status check_answer(const json::Value& review, const json::Value& response, cons
 
 }  // namespace
 
-std::string request_json(const Subject& subject, const schema::Kind& version) {
+std::string request_json(const AdmissionAttributes& attributes, const schema::Kind& version) {
   json::Writer out;
   out.begin_object();
-  write_type(out, "kind", type_of(version, subject.subresource));
+  write_type(out, "kind", type_of(version, attributes.subresource));
   write_resource(out, "resource", version);
-  if (!subject.subresource.empty()) write_text(out, "subResource", subject.subresource);
-  write_type(out, "requestKind", type_of(subject.kind, subject.subresource));
-  write_resource(out, "requestResource", subject.kind);
-  if (!subject.subresource.empty()) write_text(out, "requestSubResource", subject.subresource);
-  if (!subject.name.empty()) write_text(out, "name", subject.name);
-  const auto namespace_ = subject.target(version).namespace_;
+  if (!attributes.subresource.empty()) write_text(out, "subResource", attributes.subresource);
+  write_type(out, "requestKind", type_of(attributes.kind, attributes.subresource));
+  write_resource(out, "requestResource", attributes.kind);
+  if (!attributes.subresource.empty())
+    write_text(out, "requestSubResource", attributes.subresource);
+  if (!attributes.name.empty()) write_text(out, "name", attributes.name);
+  const auto namespace_ = attributes.target(version).namespace_;
   if (!namespace_.empty()) write_text(out, "namespace", namespace_);
-  write_text(out, "operation", subject.operation);
-  write_user(out, subject.caller);
+  write_text(out, "operation", attributes.operation);
+  write_user(out, attributes.caller);
   out.plain_key("dryRun");
-  out.boolean(subject.dry_run);
-  write_options(out, subject);
+  out.boolean(attributes.dry_run);
+  write_options(out, attributes);
   out.end_object();
   return out.take();
 }
 
-std::string object_json(const Subject& subject, const schema::Kind& version,
+std::string object_json(const AdmissionAttributes& attributes, const schema::Kind& version,
                         const schema::Box* object) {
   if (!object) return "null";
-  const auto type = type_of(version, subject.subresource);
+  const auto type = type_of(version, attributes.subresource);
   const std::string api_version =
       (type.group.empty() ? "" : std::string(type.group) + "/") + std::string(type.version);
   json::Writer out(2048);
-  if (&version == &subject.kind || &object->type() != subject.kind.structure) {
+  if (&version == &attributes.kind || &object->type() != attributes.kind.structure) {
     schema::encode_json_object({api_version, type.kind, {}}, object->type(), object->get(), out);
     return out.take();
   }
-  const schema::Box converted = objects::convert(*object, subject.kind, version, subject.converter);
+  const schema::Box converted =
+      objects::convert(*object, attributes.kind, version, attributes.converter);
   schema::encode_json_object({api_version, type.kind, {}}, converted.type(), converted.get(), out);
   return out.take();
 }
 
-Question review_of(const Hook& hook, const Subject& subject, const schema::Kind& version) {
-  Question question;
-  question.address = hook.address;
-  question.timeout_s = hook.timeout_s;
-  std::string request = request_json(subject, version);
+ReviewRequest review_of(const Hook& hook, const AdmissionAttributes& attributes,
+                        const schema::Kind& version) {
+  ReviewRequest review_request;
+  review_request.address = hook.address;
+  review_request.timeout_s = hook.timeout_s;
+  std::string request = request_json(attributes, version);
   request.pop_back();
-  request += ",\"object\":" + object_json(subject, version, subject.object) +
-             ",\"oldObject\":" + object_json(subject, version, subject.old) + "}";
-  question.body = request;
-  question.id = uid_of(question, subject.seed);
-  question.body = "{\"kind\":\"AdmissionReview\",\"apiVersion\":\"admission.k8s.io/" +
-                  std::string(hook.review) + "\",\"request\":{\"uid\":\"" + question.id + "\"," +
-                  request.substr(1) + "}";
-  return question;
+  request += ",\"object\":" + object_json(attributes, version, attributes.object) +
+             ",\"oldObject\":" + object_json(attributes, version, attributes.old) + "}";
+  review_request.body = request;
+  review_request.id = uid_of(review_request, attributes.seed);
+  review_request.body = "{\"kind\":\"AdmissionReview\",\"apiVersion\":\"admission.k8s.io/" +
+                        std::string(hook.review) + "\",\"request\":{\"uid\":\"" +
+                        review_request.id + "\"," + request.substr(1) + "}";
+  return review_request;
 }
 
-Result<Verdict> verdict_of(std::string_view answer, const Hook& hook, const Question& question,
-                           bool may_patch) {
+Result<AdmissionResponse> read_admission_response(std::string_view answer, const Hook& hook,
+                                                  const ReviewRequest& review_request,
+                                                  bool may_patch) {
   const auto review = json::parse(answer);
   if (!review.ok())
     return Status(Code::unavailable, "failed to call webhook: " + review.status().message());
   const auto* response = review->find("response");
   if (!response || !response->is_object()) return wrong("webhook response was absent");
-  SHOAL_TRY(check_answer(*review, *response, hook, question, may_patch));
-  Verdict verdict;
+  SHOAL_TRY(check_answer(*review, *response, hook, review_request, may_patch));
+  AdmissionResponse admission;
   const auto* allowed = response->find("allowed");
-  verdict.allowed = allowed && allowed->kind() == json::Kind::boolean && allowed->boolean();
-  if (const auto* status = response->find("status")) verdict.status = *status;
+  admission.allowed = allowed && allowed->kind() == json::Kind::boolean && allowed->boolean();
+  if (const auto* status = response->find("status")) admission.status = *status;
   if (const auto* warnings = response->find("warnings"); warnings && warnings->is_array())
     for (const auto& warning : warnings->elements())
-      verdict.warnings.emplace_back(warning.text_or_empty());
+      admission.warnings.emplace_back(warning.text_or_empty());
   if (const auto* notes = response->find("auditAnnotations"); notes && notes->is_object())
     for (const auto& note : notes->members())
-      verdict.audit_annotations.emplace_back(note.key, note.value.text_or_empty());
-  if (!may_patch) return verdict;
+      admission.audit_annotations.emplace_back(note.key, note.value.text_or_empty());
+  if (!may_patch) return admission;
   auto patch = decode_base64(review_text(*response, "patch"));
   if (!patch.ok())
     return Status(Code::unavailable, "failed to call webhook: " + patch.status().message());
-  verdict.patch = std::move(*patch);
-  return verdict;
+  admission.patch = std::move(*patch);
+  return admission;
 }
 
 namespace {
@@ -225,8 +230,9 @@ Code code_of(int http, std::string_view reason) {
 
 }  // namespace
 
-Status refuse(WebhookCalls& webhook_calls, const std::string& hook, const Verdict& verdict) {
-  const json::Value& reported = verdict.status;
+Status refuse(WebhookCalls& webhook_calls, const std::string& hook,
+              const AdmissionResponse& admission) {
+  const json::Value& reported = admission.status;
   constexpr int http_error_min = 400;
   const auto* code = reported.find("code");
   int http = code && code->is_integer() ? static_cast<int>(code->integer()) : 0;
@@ -251,7 +257,7 @@ Status refuse(WebhookCalls& webhook_calls, const std::string& hook, const Verdic
   if (details && details->is_object()) status.set("details", *details);
   status.set("code", http);
   const Status refused(code_of(http, reason), std::move(why));
-  webhook_calls.refuse(refused, {http, json::print(status), verdict.warnings});
+  webhook_calls.refuse(refused, {http, json::print(status), admission.warnings});
   return refused;
 }
 

@@ -44,46 +44,46 @@ const std::vector<schema::KindPtr>& Selection::other_versions() {
   if (std::exchange(others_known_, true)) return others_;
   const auto add = [&](const KindTable& table) {
     for (const auto& kind : table)
-      if (kind.version != subject_.kind.version || kind.group != subject_.kind.group)
-        if (same_objects(subject_.kind, kind)) others_.emplace_back(&kind);
+      if (kind.version != attributes_.kind.version || kind.group != attributes_.kind.group)
+        if (same_objects(attributes_.kind, kind)) others_.emplace_back(&kind);
   };
   // The kinds of this program have no versions that are defined elsewhere.
-  if (custom::as_custom(subject_.kind))
-    add(*subject_.view.kinds());
+  if (custom::as_custom(attributes_.kind))
+    add(*attributes_.view.kinds());
   else
     add(KindTable::built_in());
   return others_;
 }
 
 schema::KindPtr Selection::matching_version(const Hook& hook) {
-  const Target target = subject_.target(subject_.kind);
+  const Target target = attributes_.target(attributes_.kind);
   for (const auto& rule : hook.rules)
-    if (selects(rule, target)) return &subject_.kind;
+    if (selects(rule, target)) return &attributes_.kind;
   if (!hook.equivalent) return nullptr;
   for (const auto& rule : hook.rules) {
     if (!selects_some_version(rule, target)) continue;
     for (const auto& version : other_versions())
-      if (selects(rule, subject_.target(*version))) return version;
+      if (selects(rule, attributes_.target(*version))) return version;
   }
   return nullptr;
 }
 
 Result<bool> Selection::namespace_matches(const schema::LabelSelector& selector) const {
-  const Target target = subject_.target(subject_.kind);
+  const Target target = attributes_.target(attributes_.kind);
   if (selector.empty() || target.namespace_.empty()) return true;
   const bool is_new = target.operation == "CREATE" || target.operation == "UPDATE";
   if (is_namespace(target) && target.subresource.empty() && is_new) {
-    const auto* labels = labels_of(subject_.object);
+    const auto* labels = labels_of(attributes_.object);
     return labels && selector.matches(*labels);
   }
-  const auto found = subject_.view.get<core::Namespace>("", target.namespace_);
+  const auto found = attributes_.view.get<core::Namespace>("", target.namespace_);
   if (!found) return api::not_found({"", "namespaces", "Namespace"}, target.namespace_);
   return selector.matches(found->metadata.labels);
 }
 
 bool Selection::object_matches(const schema::LabelSelector& selector) const {
   if (selector.empty()) return true;
-  for (const auto* object : {subject_.object, subject_.old})
+  for (const auto* object : {attributes_.object, attributes_.old})
     if (const auto* labels = labels_of(object); labels && selector.matches(*labels)) return true;
   return false;
 }
@@ -92,16 +92,16 @@ bool Selection::object_matches(const schema::LabelSelector& selector) const {
 // false, the failure policy decides.
 Result<bool> Selection::conditions_hold(const Hook& hook, const schema::Kind& version) const {
   if (hook.conditions.empty()) return true;
-  const auto object = json::parse(object_json(subject_, version, subject_.object));
-  const auto old = json::parse(object_json(subject_, version, subject_.old));
-  const auto request = json::parse(request_json(subject_, version));
+  const auto object = json::parse(object_json(attributes_, version, attributes_.object));
+  const auto old = json::parse(object_json(attributes_, version, attributes_.old));
+  const auto request = json::parse(request_json(attributes_, version));
   if (!object.ok() || !old.ok() || !request.ok())
     return Status(Code::internal, "Internal error occurred: the object cannot be read");
   const cel::Variable variables[] = {{"object", cel::Value::of(*object)},
                                      {"oldObject", cel::Value::of(*old)},
                                      {"request", cel::Value::of(*request)},
                                      {"namespaceObject", cel::Value()},  // as in Kubernetes
-                                     {"authorizer", authorizer_variable(subject_)}};
+                                     {"authorizer", authorizer_variable(attributes_)}};
   cel::Evaluation evaluation;
   std::vector<std::string> errors;
   for (const auto& condition : hook.conditions) {
@@ -117,7 +117,7 @@ Result<bool> Selection::conditions_hold(const Hook& hook, const schema::Kind& ve
   if (hook.ignores_failures) return false;
   std::string all;
   for (const auto& failure : errors) all += (all.empty() ? "" : ", ") + failure;
-  return api::forbidden(resource_of(subject_.kind), subject_.name,
+  return api::forbidden(resource_of(attributes_.kind), attributes_.name,
                         errors.size() == 1 ? all : "[" + all + "]");
 }
 

@@ -3,8 +3,8 @@
 
 #include <vector>
 
+#include "actors/api/writes/webhook/admission_attributes.hpp"
 #include "actors/api/writes/webhook/hooks.hpp"
-#include "actors/api/writes/webhook/subject.hpp"
 #include "schema/base/result.hpp"
 
 namespace shoal::webhook {
@@ -14,7 +14,7 @@ bool is_exempt(const schema::Kind& kind);
 
 class Selection {
  public:
-  explicit Selection(const Subject& subject) : subject_(subject) {}
+  explicit Selection(const AdmissionAttributes& attributes) : attributes_(attributes) {}
 
   // Returns the version of the kind in which the webhook expects the objects, or null if it does
   // not select the request. An error refuses the request.
@@ -27,7 +27,7 @@ class Selection {
   bool object_matches(const schema::LabelSelector& selector) const;
   Result<bool> conditions_hold(const Hook& hook, const schema::Kind& version) const;
 
-  const Subject& subject_;
+  const AdmissionAttributes& attributes_;
   std::vector<schema::KindPtr> others_;
   bool others_known_ = false;
 };

@@ -2,21 +2,22 @@
 
 namespace shoal::webhook {
 
-const Response* WebhookCalls::ask(Question question) {
-  if (const auto found = answers_.find(question.id); found != answers_.end()) return &found->second;
+const Response* WebhookCalls::ask(ReviewRequest review_request) {
+  if (const auto found = answers_.find(review_request.id); found != answers_.end())
+    return &found->second;
   // An object that is not known yet cannot be shown to a webhook.
   if (conversions_->is_waiting()) return nullptr;
-  auto id = question.id;
-  open_.emplace(std::move(id), std::move(question));
+  auto id = review_request.id;
+  open_.emplace(std::move(id), std::move(review_request));
   return nullptr;
 }
 
-std::vector<Question> WebhookCalls::take_questions() {
-  std::vector<Question> questions = conversions_->take_questions();
-  for (auto& [id, question] : open_) questions.push_back(std::move(question));
+std::vector<ReviewRequest> WebhookCalls::take_reviews() {
+  std::vector<ReviewRequest> reviews = conversions_->take_reviews();
+  for (auto& [id, review_request] : open_) reviews.push_back(std::move(review_request));
   open_.clear();
-  asking_ += questions.size();
-  return questions;
+  asking_ += reviews.size();
+  return reviews;
 }
 
 void WebhookCalls::answer(const std::string& id, Response response) {

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "actors/api/writes/webhook/conversions.hpp"
-#include "actors/api/writes/webhook/question.hpp"
+#include "actors/api/writes/webhook/review_request.hpp"
 #include "schema/base/status.hpp"
 
 namespace shoal::webhook {
@@ -31,12 +31,12 @@ class WebhookCalls {
   HookTable& hooks() const { return *hooks_; }
 
   // Returns the response. If it is not known yet, records the review and returns null.
-  const Response* ask(Question question);
+  const Response* ask(ReviewRequest review_request);
   // Whether reviews that were taken are still waiting for their responses.
   bool is_asking() const { return asking_ > 0; }
   bool is_waiting() const { return !open_.empty() || conversions_->is_waiting(); }
   // Returns the reviews without a response, each once.
-  std::vector<Question> take_questions();
+  std::vector<ReviewRequest> take_reviews();
   void answer(const std::string& id, Response response);
 
   // The custom resources that the request needs in other versions.
@@ -51,7 +51,7 @@ class WebhookCalls {
   std::shared_ptr<HookTable> hooks_;
   std::shared_ptr<Conversions> conversions_ = std::make_shared<Conversions>();
   size_t asking_ = 0;
-  std::map<std::string, Question> open_;
+  std::map<std::string, ReviewRequest> open_;
   std::map<std::string, Response> answers_;
   std::optional<std::pair<Status, Refusal>> refusal_;
 };

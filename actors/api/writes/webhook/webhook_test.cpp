@@ -30,8 +30,8 @@ std::string cut_word(std::string& line) {
 }
 
 // Webhooks have the URL https://NAME/.
-std::string name_of(const Question& question) {
-  const std::string& url = question.address.url;
+std::string name_of(const ReviewRequest& review_request) {
+  const std::string& url = review_request.address.url;
   return url.substr(8, url.size() - 9);
 }
 
@@ -107,22 +107,22 @@ class Cluster {
   std::string ask(WebhookCalls& webhook_calls, bool show) {
     std::set<std::string> names;
     std::string reviews;
-    for (const Question& question : webhook_calls.take_questions()) {
-      names.insert(name_of(question));
-      if (show) reviews += without(question.body, question.id) + "\n";
-      webhook_calls.answer(question.id, answer_to(question));
+    for (const ReviewRequest& review_request : webhook_calls.take_reviews()) {
+      names.insert(name_of(review_request));
+      if (show) reviews += without(review_request.body, review_request.id) + "\n";
+      webhook_calls.answer(review_request.id, answer_to(review_request));
     }
     std::string line = "asks";
     for (const auto& name : names) line += " " + name;
     return line + "\n" + reviews;
   }
 
-  Response answer_to(const Question& question) {
-    const Reported& reported = answers_[name_of(question)];
+  Response answer_to(const ReviewRequest& review_request) {
+    const Reported& reported = answers_[name_of(review_request)];
     if (reported.fails) return Status(Code::unavailable, reported.text);
     json::Value response =
         reported.text.empty() ? *json::parse(R"({"allowed":true})") : *json::parse(reported.text);
-    response.set("uid", question.id);
+    response.set("uid", review_request.id);
     if (const auto* patch = response.find("patch"); patch && !patch->is_text()) {
       response.set("patch", encode_base64(json::print(*patch)));
       response.set("patchType", "JSONPatch");

@@ -35,7 +35,7 @@ class KubeletPort : public testing::Test, public api::Streams {
                              .streams = this,
                              .later = [](Duration, const auto& job) { job(); },
                              .check_caller = check_caller});
-    const auto answered = std::make_shared<api::testing::Answered>();
+    const auto answered = std::make_shared<api::testing::RecordingExchange>();
     responder->identify({.method = "GET", .path = path, .peer = peer},
                         [this](const std::string& user) { identified_ = !user.empty(); });
     responder->handle({.method = "GET", .path = path, .peer = std::move(peer)}, answered);

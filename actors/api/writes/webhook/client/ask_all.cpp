@@ -4,19 +4,19 @@ namespace shoal::webhook {
 namespace {
 
 // The pending reviews of one WebhookCalls. Belongs to the actor.
-struct Round : std::enable_shared_from_this<Round> {
-  // Not owned: the dispatcher's own thread may release the round, and cannot join itself.
+struct ReviewBatch : std::enable_shared_from_this<ReviewBatch> {
+  // Not owned: the dispatcher's own thread may release the batch, and cannot join itself.
   WebhookDispatcher* webhook_dispatcher = nullptr;
   std::shared_ptr<WebhookCalls> webhook_calls;
   Reentry back;
   std::function<void()> then;
-  std::vector<Question> waiting;
+  std::vector<ReviewRequest> waiting;
   size_t under_way = 0;
 
   void go_on() {
     if (waiting.empty() && under_way == 0) return then();
-    while (!waiting.empty() && under_way < questions_at_once_max) {
-      Question next = std::move(waiting.back());
+    while (!waiting.empty() && under_way < reviews_at_once_max) {
+      ReviewRequest next = std::move(waiting.back());
       waiting.pop_back();
       ++under_way;
       const std::string id = next.id;
@@ -39,13 +39,13 @@ struct Round : std::enable_shared_from_this<Round> {
 void ask_all(const std::shared_ptr<WebhookDispatcher>& webhook_dispatcher,
              std::shared_ptr<WebhookCalls> webhook_calls, Reentry back,
              std::function<void()> then) {
-  auto round = std::make_shared<Round>();
-  round->webhook_dispatcher = webhook_dispatcher.get();
-  round->waiting = webhook_calls->take_questions();
-  round->webhook_calls = std::move(webhook_calls);
-  round->back = std::move(back);
-  round->then = std::move(then);
-  round->go_on();
+  auto batch = std::make_shared<ReviewBatch>();
+  batch->webhook_dispatcher = webhook_dispatcher.get();
+  batch->waiting = webhook_calls->take_reviews();
+  batch->webhook_calls = std::move(webhook_calls);
+  batch->back = std::move(back);
+  batch->then = std::move(then);
+  batch->go_on();
 }
 
 }  // namespace shoal::webhook

@@ -10,7 +10,7 @@
 
 namespace shoal::webhook {
 
-inline constexpr size_t questions_at_once_max = 64;  // for each call of ask_all()
+inline constexpr size_t reviews_at_once_max = 64;  // for each call of ask_all()
 
 // Sends all pending reviews, adds the responses to `webhook_calls`, and then calls `then`. `back`
 // must lead to the calling actor, and only that actor uses `webhook_calls`. The dispatcher must

@@ -22,29 +22,30 @@ http::ClientOptions options_for(const Destination& destination, const std::strin
   return options;
 }
 
-http::ClientRequest request_for(const Question& question, const Destination& destination) {
+http::ClientRequest request_for(const ReviewRequest& review_request,
+                                const Destination& destination) {
   http::ClientRequest request;
   request.method = "POST";
   request.target = destination.path;
-  if (question.timeout_s > 0)
-    request.target += "?timeout=" + std::to_string(question.timeout_s) + "s";
+  if (review_request.timeout_s > 0)
+    request.target += "?timeout=" + std::to_string(review_request.timeout_s) + "s";
   request.headers = {{"host", destination.authority},
                      {"content-type", "application/json"},
                      {"accept", "application/json, */*"},
                      {"user-agent", "kube-apiserver-admission"}};
-  request.body = Bytes::copy(question.body);
-  request.timeout = std::chrono::seconds(question.timeout_s);
+  request.body = Bytes::copy(review_request.body);
+  request.timeout = std::chrono::seconds(review_request.timeout_s);
   request.response_max = answer_bytes_max;
   request.repeatable = true;
   return request;
 }
 
 // The URL as Go prints it in errors. An empty path is the root.
-std::string shown_url(const Question& question) {
-  std::string url = question.address.url;
+std::string shown_url(const ReviewRequest& review_request) {
+  std::string url = review_request.address.url;
   constexpr size_t host = std::string_view("https://").size();
   if (url.find('/', host) == std::string::npos) url += "/";
-  return url + "?timeout=" + std::to_string(question.timeout_s) + "s";
+  return url + "?timeout=" + std::to_string(review_request.timeout_s) + "s";
 }
 
 }  // namespace
@@ -87,29 +88,31 @@ WebhookClient::Server& WebhookClient::server(const Destination& destination,
   return *found->second;
 }
 
-void WebhookClient::ask(Question question, std::function<void(Response)> done) {
-  const auto fail = [url = shown_url(question), done, on_failed = on_failed_](std::string why) {
+void WebhookClient::ask(ReviewRequest review_request, std::function<void(Response)> done) {
+  const auto fail = [url = shown_url(review_request), done,
+                     on_failed = on_failed_](std::string why) {
     if (on_failed) on_failed(url, why);
     done(Status(Code::unavailable, std::move(why)));
   };
-  const std::string post = "Post \"" + shown_url(question) + "\": ";
+  const std::string post = "Post \"" + shown_url(review_request) + "\": ";
   std::lock_guard lock(mutex_);
-  const auto to = destination_of(question.address, view_(), asked_++);
+  const auto to = destination_of(review_request.address, view_(), asked_++);
   if (!to.ok()) return fail(post + to.status().message());
-  Server& used = server(*to, question.address.ca_pem);
+  Server& used = server(*to, review_request.address.ca_pem);
   if (!has_room_for_call(used.under_way, *under_way_))
     return done(Status(Code::too_many_requests, post + "this node calls too many webhooks"));
   ++used.under_way;
   ++*under_way_;
   // The server is not removed while it is in use.
-  (void)used.client.send(request_for(question, *to), [&used, total = under_way_, post, to = *to,
-                                                      fail, done](Result<http::Response> response) {
-    --*total;
-    --used.under_way;
-    if (!response.ok()) return fail(post + explain(response.status(), to));
-    if (response->status / 100 != 2) return fail(explain(*response));
-    done(std::string(response->body.view()));
-  });
+  (void)used.client.send(
+      request_for(review_request, *to),
+      [&used, total = under_way_, post, to = *to, fail, done](Result<http::Response> response) {
+        --*total;
+        --used.under_way;
+        if (!response.ok()) return fail(post + explain(response.status(), to));
+        if (response->status / 100 != 2) return fail(explain(*response));
+        done(std::string(response->body.view()));
+      });
 }
 
 }  // namespace shoal::webhook

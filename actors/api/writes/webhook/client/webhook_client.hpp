@@ -11,7 +11,7 @@
 #include <string>
 
 #include "actors/api/writes/webhook/destination.hpp"
-#include "actors/api/writes/webhook/question.hpp"
+#include "actors/api/writes/webhook/review_request.hpp"
 
 namespace shoal {
 class IoLoop;
@@ -37,7 +37,7 @@ class WebhookClient final : public WebhookDispatcher {
   WebhookClient(std::function<objects::View()> view, OnFailed on_failed,
                 std::shared_ptr<IoLoop> loop);
   ~WebhookClient() override;  // ends calls that have no answer yet
-  void ask(Question question, std::function<void(Response)> done) override;
+  void ask(ReviewRequest review_request, std::function<void(Response)> done) override;
 
  private:
   struct Server;

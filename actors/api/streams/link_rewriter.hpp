@@ -1,6 +1,6 @@
 #pragma once
 // A web server behind the proxy subresource does not know that its paths have a prefix in the API.
-// Links adds this prefix to the URLs in its answers.
+// LinkRewriter adds this prefix to the URLs in its answers.
 
 #include <memory>
 #include <string>
@@ -12,7 +12,7 @@ namespace shoal::streams {
 
 inline constexpr size_t rewritten_page_bytes_max = 1024 * 1024;  // larger pages are not changed
 
-struct Links {
+struct LinkRewriter {
   std::string prefix;              // without a slash at its end
   std::vector<std::string> hosts;  // HOST:PORT, the names that the server may use for itself
 
@@ -24,7 +24,7 @@ struct Links {
 
 // Returns an exchange that rewrites the Location header and pages of type text/html. It must be
 // used by one thread at a time.
-std::shared_ptr<http::Exchange> rewriting_links(Links links,
+std::shared_ptr<http::Exchange> rewriting_links(LinkRewriter links,
                                                 std::shared_ptr<http::Exchange> client);
 
 }  // namespace shoal::streams

@@ -1,4 +1,4 @@
-#include "actors/api/streams/links.hpp"
+#include "actors/api/streams/link_rewriter.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -69,7 +69,7 @@ class LinkScanner {
 
 class RewritingExchange final : public http::ForwardingExchange {
  public:
-  RewritingExchange(Links links, std::shared_ptr<http::Exchange> client)
+  RewritingExchange(LinkRewriter links, std::shared_ptr<http::Exchange> client)
       : ForwardingExchange(std::move(client)), links_(std::move(links)) {}
 
   void start(int status, http::Headers headers) override {
@@ -96,13 +96,13 @@ class RewritingExchange final : public http::ForwardingExchange {
   }
 
  private:
-  const Links links_;
+  const LinkRewriter links_;
   std::optional<std::string> page_;  // set while a page is collected
 };
 
 }  // namespace
 
-std::string Links::rewrite_url(std::string_view url) const {
+std::string LinkRewriter::rewrite_url(std::string_view url) const {
   std::string_view path = url;
   for (const std::string_view scheme : {"http://", "https://", "//"}) {
     if (!url.starts_with(scheme)) continue;
@@ -115,7 +115,7 @@ std::string Links::rewrite_url(std::string_view url) const {
   return (path.starts_with(prefix) ? "" : prefix) + std::string(path);
 }
 
-std::string Links::rewrite_page(std::string_view html) const {
+std::string LinkRewriter::rewrite_page(std::string_view html) const {
   const std::string lower = to_lower(std::string(html));
   std::string out;
   size_t copied = 0;
@@ -129,7 +129,7 @@ std::string Links::rewrite_page(std::string_view html) const {
   return out.append(html.substr(copied));
 }
 
-std::shared_ptr<http::Exchange> rewriting_links(Links links,
+std::shared_ptr<http::Exchange> rewriting_links(LinkRewriter links,
                                                 std::shared_ptr<http::Exchange> client) {
   return std::make_shared<RewritingExchange>(std::move(links), std::move(client));
 }

@@ -1,5 +1,5 @@
 #pragma once
-// Subject describes a request as admission webhooks and policies see it.
+// AdmissionAttributes describe a request as admission webhooks and policies see it.
 
 #include <string_view>
 
@@ -19,7 +19,7 @@ class Converter;
 
 namespace shoal::webhook {
 
-struct Subject {
+struct AdmissionAttributes {
   const objects::View& view;
   const api::Caller& caller;
   std::string_view operation;  // CREATE, UPDATE, DELETE or CONNECT

@@ -1,4 +1,4 @@
-#include "actors/api/rest/encodings.hpp"
+#include "actors/api/rest/encoding_cache.hpp"
 
 #include <mutex>
 #include <random>
@@ -24,7 +24,7 @@ constexpr int samples = 4;  // texts that are considered for removal
 // Identifies what is encoded, but not its version. Two objects may have the same number; then only
 // one of them is in the cache. The revision of the creation is as unique as the key, and reading it
 // causes no further cache miss.
-uint64_t place_of(const schema::Kind& kind, const store::Object& object, Encodings::Form form) {
+uint64_t place_of(const schema::Kind& kind, const store::Object& object, EncodingCache::Form form) {
   const uint64_t kind_and_form =
       reinterpret_cast<uintptr_t>(&kind) * 2 + static_cast<uint64_t>(form);
   return Random(object.created.value).next() ^ kind_and_form * 0x9e3779b97f4a7c15u;
@@ -38,7 +38,7 @@ bool is_for_one_request(const schema::Kind& kind) {
 
 }  // namespace
 
-struct Encodings::Shard {
+struct EncodingCache::Shard {
   struct Entry {
     uint64_t place;
     // The address identifies the version of the object, because stored objects are immutable. This
@@ -110,12 +110,12 @@ struct Encodings::Shard {
   std::minstd_rand random;
 };
 
-Encodings::Encodings(size_t bytes_max)
+EncodingCache::EncodingCache(size_t bytes_max)
     : shard_bytes_max_(bytes_max / shard_count), shards_(std::make_unique<Shard[]>(shard_count)) {}
-Encodings::~Encodings() = default;
+EncodingCache::~EncodingCache() = default;
 
-Bytes Encodings::item(const schema::Kind& kind, const store::ObjectPtr& object, Form form,
-                      const objects::Keyring* keys) {
+Bytes EncodingCache::item(const schema::Kind& kind, const store::ObjectPtr& object, Form form,
+                          const objects::Keyring* keys) {
   const bool shared = !is_for_one_request(kind);
   if (!shared && objects::stored_version(object->indexes) == kind.version)
     return item(*custom::as_custom(kind)->origin, object, form, keys);  // needs no conversion
@@ -132,7 +132,7 @@ Bytes Encodings::item(const schema::Kind& kind, const store::ObjectPtr& object, 
   return text;
 }
 
-Encodings::Counters Encodings::counters() const {
+EncodingCache::Counters EncodingCache::counters() const {
   Counters sum;
   for (size_t i = 0; i < shard_count; ++i) {
     std::lock_guard lock(shards_[i].mutex);

@@ -1,6 +1,6 @@
 #pragma once
-// Encodings keeps objects in their encoded form, so that lists do not encode the same object again.
-// Thread safe.
+// EncodingCache keeps objects in their encoded form, so that lists do not encode the same object
+// again. Thread safe.
 
 #include <cstddef>
 #include <cstdint>
@@ -16,7 +16,7 @@ class Keyring;
 
 namespace shoal::api {
 
-class Encodings {
+class EncodingCache {
  public:
   enum class Form : uint8_t { json, protobuf };
   struct Counters {
@@ -27,8 +27,8 @@ class Encodings {
   static constexpr size_t bytes_max_default = 128u << 20;
 
   // Keeps at most `bytes_max` bytes, and one version of each object in each form.
-  explicit Encodings(size_t bytes_max = bytes_max_default);
-  ~Encodings();
+  explicit EncodingCache(size_t bytes_max = bytes_max_default);
+  ~EncodingCache();
 
   // Returns the object as an element of a list of this kind, in JSON without kind and apiVersion.
   // The text begins with the separator: a comma in JSON, the field's number and the length in

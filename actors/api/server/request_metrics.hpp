@@ -6,17 +6,17 @@
 #include <memory>
 
 #include "actors/api/rest/call.hpp"
-#include "actors/api/rest/encodings.hpp"
+#include "actors/api/rest/encoding_cache.hpp"
 #include "actors/net/http/exchange.hpp"
 #include "schema/base/metrics/metrics.hpp"
 #include "schema/base/time.hpp"
 
 namespace shoal::api {
 
-class Measures {
+class RequestMetrics {
  public:
   // Both arguments must outlive this object and every exchange that it returns.
-  Measures(metrics::Registry& registry, const Clock& clock);
+  RequestMetrics(metrics::Registry& registry, const Clock& clock);
 
   // Returns an exchange that counts the request when it is answered, or, for a watch, when it ends.
   // The exchange may outlive this object, because a write without an outcome keeps it until the
@@ -36,6 +36,6 @@ class Measures {
   std::shared_ptr<const Series> series_;
 };
 
-void measure_encodings(metrics::Registry& registry, std::shared_ptr<const Encodings> encodings);
+void measure_encodings(metrics::Registry& registry, std::shared_ptr<const EncodingCache> encodings);
 
 }  // namespace shoal::api

@@ -1,4 +1,4 @@
-#include "actors/api/server/measures.hpp"
+#include "actors/api/server/request_metrics.hpp"
 
 #include <gtest/gtest.h>
 
@@ -8,14 +8,14 @@ namespace shoal::api {
 namespace {
 
 // The outbox keeps the exchange of a write without an outcome until after the API server is gone.
-TEST(Measures, an_exchange_that_outlives_them_is_still_counted) {
+TEST(RequestMetrics, an_exchange_that_outlives_them_is_still_counted) {
   metrics::Registry registry;
-  auto measures = std::make_unique<Measures>(registry, system_clock());
+  auto request_metrics = std::make_unique<RequestMetrics>(registry, system_clock());
   Call call;
   call.method = "POST";
   call.target.verb = Verb::create;
-  auto exchange = measures->measured(call, std::make_shared<testing::Answered>());
-  measures.reset();
+  auto exchange = request_metrics->measured(call, std::make_shared<testing::RecordingExchange>());
+  request_metrics.reset();
   exchange.reset();  // nobody answered
   const auto page = registry.render();
   EXPECT_NE(page.find(R"(apiserver_request_total{verb="POST")"), page.npos) << page;

@@ -1,6 +1,6 @@
 #pragma once
-// A Question is a call of a webhook that the result of an API request depends on. Pure functions
-// record these calls (webhook_calls.hpp), and a WebhookDispatcher sends them.
+// A ReviewRequest is a call of a webhook that the result of an API request depends on. Pure
+// functions record these calls (webhook_calls.hpp), and a WebhookDispatcher sends them.
 
 #include <cstdint>
 #include <functional>
@@ -40,7 +40,7 @@ Address address_of(const ClientConfig& config) {
   return address;
 }
 
-struct Question {
+struct ReviewRequest {
   // The uid of the review in the body. It is derived from the whole content, so two reviews with
   // the same id have the same response.
   std::string id;
@@ -63,7 +63,7 @@ class WebhookDispatcher {
  public:
   virtual ~WebhookDispatcher() = default;
   // Calls `done` exactly once, on any thread, at the latest shortly after the review's timeout.
-  virtual void ask(Question question, std::function<void(Response)> done) = 0;
+  virtual void ask(ReviewRequest review_request, std::function<void(Response)> done) = 0;
 };
 
 }  // namespace shoal::webhook

@@ -1,4 +1,4 @@
-#include "actors/api/server/measures.hpp"
+#include "actors/api/server/request_metrics.hpp"
 
 #include <array>
 #include <atomic>
@@ -81,7 +81,7 @@ metrics::Gauge& inflight(metrics::Registry& registry, std::string_view kind) {
 }  // namespace
 
 // The metrics in the node's registry.
-struct Measures::Series {
+struct RequestMetrics::Series {
   Series(metrics::Registry& registry, const Clock& clock);
   const Clock& clock;
   metrics::Family<metrics::Counter>& requests;
@@ -98,7 +98,7 @@ struct Measures::Series {
 
 class MeasuredExchange final : public http::ForwardingExchange {
  public:
-  MeasuredExchange(std::shared_ptr<const Measures::Series> series, Names names,
+  MeasuredExchange(std::shared_ptr<const RequestMetrics::Series> series, Names names,
                    std::shared_ptr<http::Exchange> under)
       : ForwardingExchange(std::move(under)),
         series_(std::move(series)),
@@ -165,7 +165,7 @@ class MeasuredExchange final : public http::ForwardingExchange {
         .observe(static_cast<double>(bytes));
   }
 
-  const std::shared_ptr<const Measures::Series> series_;
+  const std::shared_ptr<const RequestMetrics::Series> series_;
   Names names_;
   MonoTime began_;
   std::atomic<int> status_{0};
@@ -173,7 +173,7 @@ class MeasuredExchange final : public http::ForwardingExchange {
   std::atomic<bool> ended_{false};
 };
 
-Measures::Series::Series(metrics::Registry& registry, const Clock& of_node)
+RequestMetrics::Series::Series(metrics::Registry& registry, const Clock& of_node)
     : clock(of_node),
       requests(registry.counters("apiserver_request_total",
                                  "Answered requests, by verb, resource and status code",
@@ -207,25 +207,26 @@ Measures::Series::Series(metrics::Registry& registry, const Clock& of_node)
       reading(inflight(registry, "readOnly")),
       writing(inflight(registry, "mutating")) {}
 
-Measures::Measures(metrics::Registry& registry, const Clock& clock)
+RequestMetrics::RequestMetrics(metrics::Registry& registry, const Clock& clock)
     : series_(std::make_shared<const Series>(registry, clock)) {}
 
-Measures::Steps Measures::steps(bool of_long_requests) {
+RequestMetrics::Steps RequestMetrics::steps(bool of_long_requests) {
   const std::string_view size = of_long_requests ? "long" : "short";
   return {series_->step_waits.with({size}), series_->step_seconds.with({size})};
 }
 
-metrics::Counter& Measures::watch_events(const Call& call) {
+metrics::Counter& RequestMetrics::watch_events(const Call& call) {
   auto names = names_of(call);
   return series_->watch_events.with({names.group, names.version, names.resource});
 }
 
-std::shared_ptr<http::Exchange> Measures::measured(const Call& call,
-                                                   std::shared_ptr<http::Exchange> under) {
+std::shared_ptr<http::Exchange> RequestMetrics::measured(const Call& call,
+                                                         std::shared_ptr<http::Exchange> under) {
   return std::make_shared<MeasuredExchange>(series_, names_of(call), std::move(under));
 }
 
-void measure_encodings(metrics::Registry& registry, std::shared_ptr<const Encodings> encodings) {
+void measure_encodings(metrics::Registry& registry,
+                       std::shared_ptr<const EncodingCache> encodings) {
   registry.gauge_read("shoal_list_cache_bytes", "Size of the cache of encoded objects for lists",
                       [encodings] { return static_cast<double>(encodings->counters().bytes); });
   registry.counter_read("shoal_list_cache_found_total",

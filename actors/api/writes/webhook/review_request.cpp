@@ -1,4 +1,4 @@
-#include "actors/api/writes/webhook/question.hpp"
+#include "actors/api/writes/webhook/review_request.hpp"
 
 #include "schema/base/random.hpp"
 #include "schema/base/sha256.hpp"

@@ -10,7 +10,7 @@
 
 namespace shoal::api {
 
-struct CertificateOrder {
+struct CertificateParameters {
   std::string_view request_pem;
   const RequestedCertificate& wanted;      // what the request contains
   const std::vector<std::string>& usages;  // as in a CertificateSigningRequest
