@@ -1,4 +1,4 @@
-#include "actors/routing/acme_hosts.hpp"
+#include "actors/routing/hosts.hpp"
 
 namespace shoal::routing {
 namespace {

@@ -1,8 +1,8 @@
 // Tokens, keys, certificates and the TLS handshake.
 
-#include "actors/api/access/auth/bearer_token.hpp"
-#include "actors/api/access/auth/bootstrap_token.hpp"
+#include "actors/api/access/auth/caller.hpp"
 #include "actors/api/access/auth/token_claims.hpp"
+#include "actors/api/access/auth/tokens.hpp"
 #include "actors/api/oidc/jwt_authenticator.hpp"
 #include "actors/net/http/tls_channel.hpp"
 #include "actors/net/tls/authority.hpp"

@@ -1,6 +1,6 @@
 #include "node/api/administration.hpp"
 
-#include "actors/api/access/authorization/administrator.hpp"
+#include "actors/api/access/authorization/authorizer.hpp"
 #include "actors/api/access/request/errors.hpp"
 #include "actors/api/server/answer.hpp"
 #include "actors/cluster/admin/requests.hpp"

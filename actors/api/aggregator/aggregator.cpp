@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/api/access/auth/tenant.hpp"
+#include "actors/api/access/auth/token_claims.hpp"
 #include "actors/api/server/answer.hpp"
 #include "actors/api/server/request_id.hpp"
 #include "actors/api/streams/sessions.hpp"

@@ -9,9 +9,10 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <optional>
+#include <string>
 #include <vector>
 
-#include "actors/api/fairness/level_limits.hpp"
 #include "schema/base/time.hpp"
 
 namespace shoal::fairness {
@@ -20,6 +21,19 @@ namespace shoal::fairness {
 inline constexpr size_t queue_bytes_max = 4u << 20;
 inline constexpr size_t level_bytes_max = 128u << 20;
 inline constexpr uint32_t hand_size_max = 64;  // queues per flow; larger settings are clamped
+
+// LevelLimits is a PriorityLevelConfiguration, reduced to the numbers that dispatching needs.
+struct LevelLimits {
+  std::string name;
+  std::string uid;  // empty: a mandatory level whose object does not exist
+  bool exempt = false;
+  int64_t shares = 0;
+  int64_t lendable_percent = 0;
+  std::optional<int64_t> borrowing_percent;  // nothing: no limit
+  uint32_t queues = 0;                       // 0: requests that find no seat are rejected
+  uint32_t hand_size = 0;
+  uint32_t queue_length_max = 0;
+};
 
 struct QueuedRequest {
   uint64_t id = 0;  // increases with each request

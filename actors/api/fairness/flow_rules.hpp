@@ -9,7 +9,7 @@
 
 #include "actors/api/access/auth/caller.hpp"
 #include "actors/api/access/request/target.hpp"
-#include "actors/api/fairness/level_limits.hpp"
+#include "actors/api/fairness/fair_queues.hpp"
 #include "storage/objects/view.hpp"
 
 namespace shoal::flowcontrol {

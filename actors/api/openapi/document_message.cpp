@@ -1,4 +1,4 @@
-#include "actors/api/openapi/document_message.hpp"
+#include "actors/api/openapi/document_form.hpp"
 
 #include <algorithm>
 

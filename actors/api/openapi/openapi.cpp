@@ -5,7 +5,6 @@
 
 #include "actors/api/openapi/discovery_documents.hpp"
 #include "actors/api/openapi/document_form.hpp"
-#include "actors/api/openapi/document_message.hpp"
 #include "actors/api/openapi/paths.hpp"
 #include "actors/api/openapi/schemas.hpp"
 #include "actors/api/openapi/swagger_document.hpp"

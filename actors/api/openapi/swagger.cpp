@@ -1,4 +1,4 @@
-#include "actors/api/openapi/swagger.hpp"
+#include "actors/api/openapi/swagger_document.hpp"
 
 #include <algorithm>
 

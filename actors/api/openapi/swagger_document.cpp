@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/api/openapi/document_message.hpp"
+#include "actors/api/openapi/document_form.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 

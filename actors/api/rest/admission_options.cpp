@@ -1,4 +1,4 @@
-#include "actors/api/rest/admission_options.hpp"
+#include "actors/api/rest/write_step_parts.hpp"
 
 namespace shoal::api {
 namespace {

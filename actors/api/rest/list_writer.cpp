@@ -2,7 +2,7 @@
 
 #include "actors/api/access/request/errors.hpp"
 #include "actors/api/rest/continue_token.hpp"
-#include "actors/api/writes/admission/default_classes.hpp"
+#include "actors/api/writes/admission/admission.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/read_check.hpp"
 #include "storage/store/held_body.hpp"

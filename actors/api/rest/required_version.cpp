@@ -1,4 +1,4 @@
-#include "actors/api/rest/required_version.hpp"
+#include "actors/api/rest/write_step_parts.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "actors/api/rest/reviews.hpp"
+#include "actors/api/rest/write_step_parts.hpp"
 
 #include <utility>
 

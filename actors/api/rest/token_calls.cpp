@@ -5,7 +5,6 @@
 #include "actors/api/access/auth/tokens.hpp"
 #include "actors/api/access/authorization/node_authorizer.hpp"
 #include "actors/api/access/request/errors.hpp"
-#include "actors/api/rest/foreign_token.hpp"
 #include "actors/api/rest/write_step.hpp"
 #include "actors/api/writes/registry/managed_fields.hpp"
 #include "schema/base/json/writer.hpp"

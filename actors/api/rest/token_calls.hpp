@@ -3,9 +3,11 @@
 // Pure.
 
 #include "actors/api/rest/call.hpp"
+#include "actors/api/writes/admission/write_context.hpp"
 #include "actors/api/writes/registry/write.hpp"
 #include "schema/kinds/authentication/authentication.hpp"
 #include "schema/kinds/authorization/review.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::api {
 
@@ -20,5 +22,10 @@ Status review_token(const WriteContext& context, const objects::View& view,
                     authentication::TokenReview& review);
 
 void describe_user(const Caller& caller, authentication::UserInfo& user);
+
+// If the request is a TokenReview for a token that this cluster does not accept on its own, returns
+// the token, so that other issuers can be asked. Otherwise returns an empty string.
+std::string external_token_to_review(const WriteContext& context, const objects::View& view,
+                                     const Call& call);
 
 }  // namespace shoal::api

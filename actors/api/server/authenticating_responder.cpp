@@ -1,9 +1,9 @@
 #include "actors/api/server/authenticating_responder.hpp"
 
-#include "actors/api/access/auth/bearer_token.hpp"
+#include "actors/api/access/auth/caller.hpp"
 #include "actors/api/access/auth/client_trust.hpp"
 #include "actors/api/access/auth/external_tokens.hpp"
-#include "actors/api/access/auth/tenant.hpp"
+#include "actors/api/access/auth/token_claims.hpp"
 #include "actors/api/server/answer.hpp"
 #include "actors/api/streams/websocket_reads.hpp"
 #include "actors/runtime/services/skewed_clock.hpp"

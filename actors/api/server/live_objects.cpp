@@ -1,4 +1,4 @@
-#include "actors/api/server/live_objects.hpp"
+#include "actors/api/server/unstored.hpp"
 
 #include "actors/api/rest/filter.hpp"
 #include "actors/api/rest/print.hpp"

@@ -1,4 +1,4 @@
-#include "actors/api/server/openid.hpp"
+#include "actors/api/server/unstored.hpp"
 
 namespace shoal::api {
 namespace {

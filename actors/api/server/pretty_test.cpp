@@ -1,4 +1,4 @@
-#include "actors/api/server/pretty.hpp"
+#include "actors/api/server/answer.hpp"
 
 #include <gtest/gtest.h>
 

@@ -3,14 +3,14 @@
 #include <algorithm>
 
 #include "actors/api/access/auth/external_tokens.hpp"
-#include "actors/api/access/auth/tenant.hpp"
+#include "actors/api/access/auth/token_claims.hpp"
 #include "actors/api/access/request/errors.hpp"
 #include "actors/api/rest/apply_call.hpp"
 #include "actors/api/rest/connect.hpp"
 #include "actors/api/rest/disk_space.hpp"
-#include "actors/api/rest/foreign_token.hpp"
 #include "actors/api/rest/list_writer.hpp"
 #include "actors/api/rest/read.hpp"
+#include "actors/api/rest/token_calls.hpp"
 #include "actors/api/rest/warnings.hpp"
 #include "actors/api/server/answer.hpp"
 #include "actors/api/server/resolve.hpp"

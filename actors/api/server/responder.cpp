@@ -1,6 +1,6 @@
 #include "actors/api/server/responder.hpp"
 
-#include "actors/api/access/auth/bearer_token.hpp"
+#include "actors/api/access/auth/caller.hpp"
 #include "actors/api/access/authorization/impersonation.hpp"
 #include "actors/api/access/request/errors.hpp"
 #include "actors/api/audit/log/audit_log.hpp"
@@ -10,7 +10,6 @@
 #include "actors/api/rest/print.hpp"
 #include "actors/api/rest/read.hpp"
 #include "actors/api/server/answer.hpp"
-#include "actors/api/server/pretty.hpp"
 #include "actors/api/server/request_metrics.hpp"
 #include "actors/api/server/resolve.hpp"
 #include "actors/api/server/unstored.hpp"

@@ -3,7 +3,6 @@
 #include "actors/api/access/request/errors.hpp"
 #include "actors/api/server/answer.hpp"
 #include "actors/api/server/extensions.hpp"
-#include "actors/api/server/live_objects.hpp"
 #include "actors/net/http/exchange.hpp"
 #include "schema/kinds/kinds.hpp"
 

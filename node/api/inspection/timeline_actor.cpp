@@ -1,6 +1,6 @@
 #include "node/api/inspection/timeline_actor.hpp"
 
-#include "actors/api/access/auth/tenant.hpp"
+#include "actors/api/access/auth/token_claims.hpp"
 #include "actors/api/access/request/query.hpp"
 #include "actors/cluster/context/cluster.hpp"
 #include "actors/timeline/subject.hpp"

@@ -1,6 +1,6 @@
 #include "node/api/sessions/endpoint.hpp"
 
-#include "actors/api/access/auth/bearer_token.hpp"
+#include "actors/api/access/auth/caller.hpp"
 #include "actors/api/access/request/errors.hpp"
 #include "actors/api/server/answer.hpp"
 #include "actors/controllers/external/framing.hpp"

@@ -1,6 +1,6 @@
 #include "node/identity/kubelet_port/caller_checks.hpp"
 
-#include "actors/api/access/auth/bearer_token.hpp"
+#include "actors/api/access/auth/caller.hpp"
 #include "actors/api/access/request/errors.hpp"
 #include "schema/base/sha256.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/api/access/auth/bearer_token.hpp"
+#include "actors/api/access/auth/caller.hpp"
 #include "actors/api/server/kubelet_responder.hpp"
 #include "actors/api/writes/registry/service_ranges.hpp"
 #include "actors/cluster/context/request_quota.hpp"

@@ -2,7 +2,7 @@
 
 #include <cmath>
 
-#include "actors/api/access/authorization/administrator.hpp"
+#include "actors/api/access/authorization/authorizer.hpp"
 #include "actors/api/access/request/errors.hpp"
 #include "actors/api/server/answer.hpp"
 #include "actors/cluster/backup/rules/report.hpp"

@@ -1,4 +1,4 @@
-#include "actors/api/access/auth/bootstrap_token.hpp"
+#include "actors/api/access/auth/tokens.hpp"
 
 #include <algorithm>
 #include <set>

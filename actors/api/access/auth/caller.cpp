@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "actors/api/access/auth/bearer_token.hpp"
 #include "actors/api/access/auth/external_tokens.hpp"
 #include "actors/api/access/request/errors.hpp"
 

@@ -55,4 +55,8 @@ struct Authentication {
 // A certificate takes precedence over a token. Without either, the user is system:anonymous.
 Authentication authenticate(const Credentials& credentials, const TokenCheck& check_token);
 
+// Returns the token of an Authorization header, or an empty text if it has none. The scheme may be
+// written in any case.
+std::string_view bearer_token(std::string_view header);
+
 }  // namespace shoal::api

@@ -50,4 +50,12 @@ struct Account {
 // The inverse of account_user(). Returns nothing if the user is not a service account.
 std::optional<Account> account_of(std::string_view user);
 
+// Returns the tenant whose limits a user's requests count towards. Anyone who may write to a
+// namespace can create service accounts. All service accounts of a namespace are therefore one
+// tenant, named after the namespace. Every other user is its own tenant.
+inline std::string tenant_of(const std::string& user) {
+  const auto account = account_of(user);
+  return account ? account->namespace_ : "user " + user;
+}
+
 }  // namespace shoal::api

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "actors/api/access/auth/bootstrap_token.hpp"
 #include "actors/api/access/request/errors.hpp"
 #include "schema/base/random.hpp"
 #include "schema/base/unix_seconds.hpp"

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -89,5 +90,15 @@ void bind_to_pod(const objects::View& view, const core::Pod& pod, TokenParameter
 Result<IssuedToken> issue_pod_token(const Tokens& tokens, const objects::View& view,
                                     const core::Pod& pod, const std::string& audience,
                                     int64_t seconds, WallTime now, Seed seed);
+
+// Bootstrap tokens: short-lived tokens with which new machines send their first requests. Each is a
+// Secret bootstrap-token-ID in kube-system, as in Kubernetes.
+
+// Whether the text has the form of a bootstrap token: ID.SECRET.
+bool is_bootstrap_token(std::string_view token);
+
+// Returns nothing if there is no valid Secret for the token.
+std::optional<Caller> find_bootstrap_user(const objects::View& view, WallTime now,
+                                          std::string_view token);
 
 }  // namespace shoal::api

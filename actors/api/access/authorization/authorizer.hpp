@@ -50,4 +50,16 @@ class Authorizer {
   std::shared_ptr<const Grants> grants_;
 };
 
+// Returns Forbidden unless the caller is an administrator, who has all permissions as the
+// ClusterRole cluster-admin grants them. Operations that give control of the whole cluster require
+// this.
+inline Status check_administrator(const objects::View& view, const Caller& caller) {
+  Attributes everything;
+  everything.verb = everything.group = everything.resource = "*";
+  if (caller.in_group(group_masters) || Authorizer(view).allows(caller, everything)) return {};
+  return {Code::forbidden, "User \"" + caller.user +
+                               "\" is not an administrator; this request needs all permissions, "
+                               "as the ClusterRole cluster-admin grants them"};
+}
+
 }  // namespace shoal::api

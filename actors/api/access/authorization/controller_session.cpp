@@ -1,6 +1,6 @@
 #include "actors/api/access/authorization/controller_session.hpp"
 
-#include "actors/api/access/authorization/act_as.hpp"
+#include "actors/api/access/authorization/impersonation.hpp"
 #include "actors/api/access/request/errors.hpp"
 #include "schema/kinds/external/controller.hpp"
 

@@ -1,6 +1,6 @@
 #include "actors/api/access/authorization/escalation.hpp"
 
-#include "actors/api/access/authorization/act_as.hpp"
+#include "actors/api/access/authorization/impersonation.hpp"
 #include "actors/api/access/authorization/policy_rules.hpp"
 #include "actors/api/access/request/errors.hpp"
 #include "schema/kinds/common/meta.hpp"

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "actors/api/access/auth/token_claims.hpp"
 #include "actors/api/access/authorization/authorizer.hpp"
 #include "schema/base/result.hpp"
 
@@ -27,5 +28,10 @@ Result<std::shared_ptr<const Impersonation>> impersonation_of(
 // Returns the caller with the identity of the other user, or Forbidden.
 Result<Caller> impersonate(const Authorizer& authorizer, const Caller& caller,
                            const Impersonation& other);
+
+// Checks whether a user may act as a service account. Returns ok if the user is the account itself,
+// may impersonate it, or may create its tokens. Otherwise returns Forbidden, and names the missing
+// permission. The account need not exist.
+Status check_acts_as(const Authorizer& authorizer, const Caller& caller, const Account& account);
 
 }  // namespace shoal::api

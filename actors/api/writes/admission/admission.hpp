@@ -3,6 +3,7 @@
 // refuse the request, or add a warning. Requests of clients and plans of controllers pass through
 // the same plugins. Pure.
 
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -72,5 +73,16 @@ std::string listed(const std::vector<std::string>& errors);
 // Returns Forbidden for the object of the request.
 Status refuse(const AdmissionRequest& request, std::string_view why,
               std::vector<Cause> causes = {});
+
+// Returns the name of the newest StorageClass that is marked as the default, or an empty string.
+std::string default_storage_class(const objects::View& view);
+
+// True for Ingresses, Gateways and routes. Plan their updates only on a current view: no
+// precondition covers the hosts of other namespaces, and a replica that is behind may lack one.
+bool has_hosts(const schema::Kind& kind);
+
+// Validates an admission policy when it is written, and adds an error for each mistake. Checks its
+// expressions with the variables that policies have (policy_input.hpp). Ignores other objects.
+void validate_policy(const schema::Box& object, std::vector<Cause>& errors);
 
 }  // namespace shoal::api

@@ -1,7 +1,7 @@
 // The plugin BackupSettings, which Kubernetes does not have. Whoever chooses the recovery key and
 // the bucket gets the keys of the cluster, so permissions for Secrets are not enough.
 
-#include "actors/api/access/authorization/administrator.hpp"
+#include "actors/api/access/authorization/authorizer.hpp"
 #include "actors/api/writes/admission/plugins.hpp"
 #include "actors/cluster/backup/rules/settings.hpp"
 #include "schema/kinds/core/core.hpp"

@@ -1,8 +1,6 @@
 // The plugins DefaultStorageClass and DefaultIngressClass. New objects that do not choose a class
 // get the one that an annotation marks as the default.
 
-#include "actors/api/writes/admission/default_classes.hpp"
-
 #include "actors/api/writes/admission/plugins.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
 #include "schema/kinds/kinds.hpp"

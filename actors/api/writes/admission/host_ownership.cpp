@@ -7,8 +7,6 @@
 // of the Gateway could each pass on a view without the other one, and take a host together. Each
 // therefore raises a counter, and requires that the counter of the other side has not changed.
 
-#include "actors/api/writes/admission/host_ownership.hpp"
-
 #include <limits>
 
 #include "actors/api/writes/admission/plugins.hpp"

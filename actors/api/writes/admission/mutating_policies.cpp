@@ -3,7 +3,6 @@
 
 #include "actors/api/writes/admission/plugins.hpp"
 #include "actors/api/writes/admission/policy_input.hpp"
-#include "actors/api/writes/admission/subject.hpp"
 #include "actors/api/writes/webhook/admit.hpp"
 #include "actors/api/writes/webhook/review.hpp"
 #include "actors/api/writes/webhook/select.hpp"

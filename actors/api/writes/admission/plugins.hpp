@@ -5,6 +5,7 @@
 #include <span>
 
 #include "actors/api/writes/admission/admission.hpp"
+#include "actors/api/writes/webhook/admission_attributes.hpp"
 
 namespace shoal::api {
 
@@ -81,5 +82,8 @@ Status ask_mutating_webhooks(AdmissionRequest& request);
 Status ask_validating_webhooks(AdmissionRequest& request);
 // resource_quota.cpp
 Status charge_quotas(AdmissionRequest& request);
+
+// Converts a request to the form that webhooks and policies see.
+webhook::AdmissionAttributes admission_attributes(const AdmissionRequest& request);
 
 }  // namespace shoal::api

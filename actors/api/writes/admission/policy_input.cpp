@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "actors/api/writes/admission/admission.hpp"
-#include "actors/api/writes/webhook/authorizer_variable.hpp"
 #include "actors/api/writes/webhook/review.hpp"
+#include "actors/api/writes/webhook/select.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/kinds/core/core.hpp"

@@ -1,4 +1,4 @@
-#include "actors/api/writes/admission/policy_rules.hpp"
+#include "actors/api/writes/admission/admission.hpp"
 
 #include <algorithm>
 #include <set>

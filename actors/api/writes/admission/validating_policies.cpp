@@ -7,7 +7,6 @@
 #include "actors/api/access/auth/audit_trail.hpp"
 #include "actors/api/writes/admission/plugins.hpp"
 #include "actors/api/writes/admission/policy_input.hpp"
-#include "actors/api/writes/admission/subject.hpp"
 #include "actors/api/writes/webhook/select.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"

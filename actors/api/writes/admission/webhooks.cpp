@@ -1,7 +1,6 @@
 // Shows requests to the webhooks of the cluster.
 
 #include "actors/api/writes/admission/plugins.hpp"
-#include "actors/api/writes/admission/subject.hpp"
 #include "actors/api/writes/webhook/admit.hpp"
 
 namespace shoal::api {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "actors/api/writes/admission/policy_rules.hpp"
+#include "actors/api/writes/admission/admission.hpp"
 #include "actors/api/writes/admission/quota_usage.hpp"
 #include "actors/api/writes/registry/metadata_rules.hpp"
 #include "actors/api/writes/registry/service_ip.hpp"

@@ -1,4 +1,4 @@
-#include "actors/api/writes/webhook/authorizer_variable.hpp"
+#include "actors/api/writes/webhook/select.hpp"
 
 #include "actors/api/access/auth/token_claims.hpp"
 #include "actors/api/access/authorization/authorizer.hpp"

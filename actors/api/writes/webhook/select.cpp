@@ -1,7 +1,6 @@
 #include "actors/api/writes/webhook/select.hpp"
 
 #include "actors/api/access/request/errors.hpp"
-#include "actors/api/writes/webhook/authorizer_variable.hpp"
 #include "actors/api/writes/webhook/review.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/cel/evaluate.hpp"

@@ -6,6 +6,7 @@
 #include "actors/api/writes/webhook/admission_attributes.hpp"
 #include "actors/api/writes/webhook/hooks.hpp"
 #include "schema/base/result.hpp"
+#include "schema/cel/value.hpp"
 
 namespace shoal::webhook {
 
@@ -31,5 +32,9 @@ class Selection {
   std::vector<schema::KindPtr> others_;
   bool others_known_ = false;
 };
+
+// Returns the variable `authorizer` for the conditions of webhooks and for admission policies. The
+// view and the caller of `attributes` must outlive the value.
+cel::Value authorizer_variable(const AdmissionAttributes& attributes);
 
 }  // namespace shoal::webhook

@@ -1,6 +1,6 @@
 #include "node/daemon/hosting/streams/pod_streams.hpp"
 
-#include "actors/api/access/auth/tenant.hpp"
+#include "actors/api/access/auth/token_claims.hpp"
 #include "actors/api/access/request/errors.hpp"
 #include "actors/api/server/answer.hpp"
 #include "actors/api/streams/sessions.hpp"

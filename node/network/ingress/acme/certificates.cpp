@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/routing/acme_hosts.hpp"
+#include "actors/routing/hosts.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/operation.hpp"
 

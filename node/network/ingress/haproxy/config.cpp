@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "actors/routing/acme_hosts.hpp"
+#include "actors/routing/hosts.hpp"
 #include "node/network/ingress/haproxy/access.hpp"
 #include "node/network/ingress/haproxy/maps.hpp"
 #include "node/network/ingress/haproxy/sites.hpp"
