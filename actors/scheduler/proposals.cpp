@@ -71,11 +71,16 @@ class Planner {
     if (proposal.pods.size() >= node_pods_max) return;  // left for the next round
     if (!reservations_.can_add(found->second, decision.claims)) return;
     auto planned = api::plan_bind(context_, view_, pod.namespace_, pod.name, node);
-    if (!planned.ok()) return out_.impossible.emplace_back(at, planned.status()), void();
+    if (!planned.ok()) {
+      out_.impossible.emplace_back(at, planned.status());
+      return;
+    }
     const size_t bytes = planned->transaction.writes.at(0).body->size();
     if (!proposal.pods.empty() && proposal.bytes + bytes > proposal_bytes_max) return;
-    if (auto status = reserve(proposal, found->second, pod, decision); !status.ok())
-      return out_.impossible.emplace_back(at, std::move(status)), void();
+    if (auto status = reserve(proposal, found->second, pod, decision); !status.ok()) {
+      out_.impossible.emplace_back(at, std::move(status));
+      return;
+    }
     merge(proposal, std::move(planned->transaction));
     proposal.pods.push_back(at);
   }
@@ -109,8 +114,10 @@ class Planner {
     if (postponed_bytes_ > 2 * group_bytes_max && decision.nomination.node.empty()) return;
     postponed_bytes_ += stored_size(view_, pod);
     auto proposal = fenced(context_, fence_);
-    if (auto status = add_writes(proposal, pod, decision); !status.ok())
-      return out_.impossible.emplace_back(at, std::move(status)), void();
+    if (auto status = add_writes(proposal, pod, decision); !status.ok()) {
+      out_.impossible.emplace_back(at, std::move(status));
+      return;
+    }
     if (proposal.transaction.writes.empty()) return;
     proposal.pods.push_back(at);
     out_.list.push_back(std::move(proposal));

@@ -33,10 +33,16 @@ class Story {
     if (verb == "pod") return put(testing::pod_of(rest));
     if (verb == "gone") return gone(rest);
     if (verb == "space") return namespace_(rest);
-    if (verb == "pass") return now_ += std::chrono::milliseconds(std::stoll(rest)), "";
+    if (verb == "pass") {
+      now_ += std::chrono::milliseconds(std::stoll(rest));
+      return "";
+    }
     if (verb == "schedule") return schedule_all(rest);
     if (verb == "config") return configure(rest);
-    if (verb == "reset") return scheduler_state_ = {}, "";
+    if (verb == "reset") {
+      scheduler_state_ = {};
+      return "";
+    }
     return put_any(line);
   }
 

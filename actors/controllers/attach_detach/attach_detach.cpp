@@ -110,7 +110,10 @@ bool may_detach(const std::string& unique, const OnNode& on, const Inputs& input
     if (is_out_of_service(*on.node)) return true;
   }
   const std::string& fact = on.attachment->metadata.uid;
-  if (on.node && reports_ready(*on.node)) return inputs.times->forget(fact), false;
+  if (on.node && reports_ready(*on.node)) {
+    inputs.times->forget(fact);
+    return false;
+  }
   const Duration left = inputs.times->seen(fact) + unmount_wait_max - inputs.now;
   if (left <= Duration::zero()) return true;
   plan.requeue_after = std::min(left, plan.requeue_after.value_or(left));

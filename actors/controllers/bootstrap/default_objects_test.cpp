@@ -105,7 +105,8 @@ TEST_F(DefaultObjectsTest, every_authenticated_user_can_read_discovery) {
 }
 
 TEST_F(DefaultObjectsTest, missing_rules_are_added_and_others_stay) {
-  complete(), complete();
+  complete();
+  complete();
   auto changed = role("system:basic-user"), kept = role("system:discovery");
   const auto rules = changed.rules;
   changed.rules = {rules[1]};
@@ -123,7 +124,8 @@ TEST_F(DefaultObjectsTest, missing_rules_are_added_and_others_stay) {
 }
 
 TEST_F(DefaultObjectsTest, a_binding_to_another_role_is_replaced) {
-  complete(), complete();
+  complete();
+  complete();
   auto binding = *model_.view().get<rbac::ClusterRoleBinding>("", "system:discovery");
   binding.roleRef.name = "cluster-admin";
   put(binding);

@@ -138,10 +138,19 @@ class Story {
     if (command == "subject") return subject(namespace_, name);
     if (command == "decide") last_ = decision_of(body);
     if (command == "decide" || command == "again") return commit(namespace_, name, last_);
-    if (command == "forget") return memory_ = {}, "";
-    if (command == "lose") return loses_ = true, "";
+    if (command == "forget") {
+      memory_ = {};
+      return "";
+    }
+    if (command == "lose") {
+      loses_ = true;
+      return "";
+    }
     if (command == "audit") return std::exchange(audited_, "");
-    if (command == "wait") return now_ += std::chrono::seconds(std::stoi(first)), "";
+    if (command == "wait") {
+      now_ += std::chrono::seconds(std::stoi(first));
+      return "";
+    }
     if (command == "permissions") {
       const uint64_t now = permissions_of(scope, log.view());
       return std::exchange(permissions_, now) == now

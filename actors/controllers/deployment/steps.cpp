@@ -58,8 +58,10 @@ int32_t drop_available(Rollout& rollout, int32_t available_min) {
 
 bool roll_old(Rollout& rollout) {
   int32_t current = 0, current_available = 0;
-  if (const auto* set = rollout.current_set())
-    current = set->replicas(), current_available = set->stable;
+  if (const auto* set = rollout.current_set()) {
+    current = set->replicas();
+    current_available = set->stable;
+  }
   int32_t all = rollout.replicas();
   if (all == current) return false;
   int32_t available_min = rollout.wanted() - rollout.unavailable_max();

@@ -136,7 +136,8 @@ TEST(Backpressure, counts_only_pods_on_which_the_default_scheduler_or_an_agent_m
   const auto with_condition = [](const char* type, const char* status) {
     return [=](core::Pod& pod) {
       auto& condition = pod.status.conditions.emplace_back();
-      condition.type = type, condition.status = status;
+      condition.type = type;
+      condition.status = status;
     };
   };
   EXPECT_GE(time_with(with_condition("PodScheduled", "True")), no_start_max);

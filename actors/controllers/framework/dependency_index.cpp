@@ -61,7 +61,10 @@ DependencyIndex::Groups::iterator DependencyIndex::group_for(const RecordedRead&
   size_t least = bounds_.selectors_max;
   for (const auto& bucket : buckets) {
     if (const auto same = groups_.find({bucket, read.selector}); same != groups_.end()) return same;
-    if (const size_t count = groups_in(bucket); count < least) best = &bucket, least = count;
+    if (const size_t count = groups_in(bucket); count < least) {
+      best = &bucket;
+      least = count;
+    }
   }
   if (!best) return unselected();
   return groups_.emplace(std::pair(*best, read.selector), Group{std::move(*selector), {}}).first;

@@ -15,14 +15,19 @@ namespace {
 class KeptPods : public ::testing::Test {
  protected:
   static inline size_t examined = 0;
-  static bool is_bound(const core::Pod& pod) { return ++examined, !pod.spec.nodeName.empty(); }
+  static bool is_bound(const core::Pod& pod) {
+    ++examined;
+    return !pod.spec.nodeName.empty();
+  }
   static bool always(const core::Pod&) { return true; }
 
   template <class T>
   void put(T object, const std::string& name, const std::string& owner, bool controls = true) {
-    object.metadata.namespace_ = "default", object.metadata.name = name;
+    object.metadata.namespace_ = "default";
+    object.metadata.name = name;
     auto& reference = object.metadata.ownerReferences.emplace_back();
-    reference.uid = owner, reference.controller = controls;
+    reference.uid = owner;
+    reference.controller = controls;
     model_.put(objects::View::kind_of<T>(), schema::Box::of(std::move(object)));
   }
 

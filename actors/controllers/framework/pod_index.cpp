@@ -152,7 +152,10 @@ class PodIndex {
       return names;
     }
     if (view.revision() == seen_) found->second.update(view);
-    if (!reads.ok()) return namespaces_.erase(found), std::nullopt;
+    if (!reads.ok()) {
+      namespaces_.erase(found);
+      return std::nullopt;
+    }
     found->second.add_candidates(query, names);
     if (!each_newer(view, namespace_, [&](auto pod) { names.emplace_back(pod); })) return {};
     return names;

@@ -16,7 +16,10 @@ struct FailingPlace {
     times.begin_reconcile(inputs.now, mono, false);
     return replacement_delay(pod, "web-0", inputs);
   }
-  void wait(Duration d) { inputs.now += d, mono += d; }
+  void wait(Duration d) {
+    inputs.now += d;
+    mono += d;
+  }
   // Returns how long a new pod stays that fails after `lived`.
   Duration fail(Duration lived = {}) {
     reconcile(nullptr);

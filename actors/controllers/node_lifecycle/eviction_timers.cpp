@@ -70,7 +70,10 @@ WallTime EvictionTimers::since(const std::string& name, AfterOutage rule) {
 
 std::optional<WallTime> EvictionTimers::save(bool awaited, meta::ObjectMeta& metadata) const {
   if (!has_leader()) return {};
-  if (running_.empty()) return metadata.annotations.erase(eviction_timers_annotation), std::nullopt;
+  if (running_.empty()) {
+    metadata.annotations.erase(eviction_timers_annotation);
+    return std::nullopt;
+  }
   bool outdated =
       std::ranges::any_of(saved_, [&](const auto& one) { return !running_.contains(one.first); });
   Counts counts;

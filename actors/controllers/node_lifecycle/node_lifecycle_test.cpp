@@ -23,7 +23,8 @@ TEST(NodeLifecycle, does_what_the_stories_say) {
 std::string address_after_reconcile(bool has_left) {
   auto node = std::make_shared<core::Node>();
   auto& lost = node->status.conditions.emplace_back();
-  lost.type = "Ready", lost.status = "Unknown";
+  lost.type = "Ready";
+  lost.status = "Unknown";
   auto pod = std::make_shared<core::Pod>();
   pod->status.podIP = "10.244.1.5";
   FactTimes times;

@@ -40,7 +40,8 @@ std::optional<objects::Operation::Verb> verb_after(Duration absence, Membership 
   pod->spec.nodeName = "n1";
   pod->metadata.creationTimestamp = api::Time::from_unix_s(1);
   auto& ready = pod->status.conditions.emplace_back();
-  ready.type = "Ready", ready.status = "True";
+  ready.type = "Ready";
+  ready.status = "True";
   FactTimes times;
   objects::Plan plan;
   for (const Duration passed : {Duration(), absence}) {

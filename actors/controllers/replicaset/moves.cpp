@@ -109,7 +109,10 @@ LostPods plan_lost_pods(const ReplicaSetController::Observed& observed,
   const auto is_lost = [](const auto& pod) { return objects::move_of(*pod) == Move::node_lost; };
   ReplicaSetController::Pods lost, unproven;
   std::ranges::copy_if(active, std::back_inserter(lost), is_lost);
-  if (lost.empty()) return StablePods::stop(inputs), LostPods();
+  if (lost.empty()) {
+    StablePods::stop(inputs);
+    return LostPods();
+  }
   std::erase_if(active, is_lost);
   const auto& spec = observed.set->spec;
   StablePods stable(inputs, plan);

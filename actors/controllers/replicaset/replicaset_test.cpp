@@ -19,7 +19,8 @@ TEST(ReplicaSet, does_what_the_stories_say) {
 
 TEST(ReplicaSet, waits_while_too_many_of_its_pods_are_pending) {
   auto pending = std::make_shared<core::Pod>(), running = std::make_shared<core::Pod>();
-  pending->status.phase = "Pending", running->status.phase = "Running";
+  pending->status.phase = "Pending";
+  running->status.phase = "Running";
   core::PodTemplateSpec pod;
   EXPECT_EQ(new_pods_max(pod, std::vector(pending_pods_max - 3, pending)), 3u);
   EXPECT_GT(new_pods_max(pod, std::vector(pending_pods_max, running)), 1000u);
@@ -34,12 +35,14 @@ TEST(ReplicaSet, waits_only_briefly_for_a_scheduler_that_does_nothing) {
   testing::World world(rows);
   world.run_for(1s);
   apps::ReplicaSet set;
-  set.metadata.namespace_ = "default", set.metadata.name = "web";
+  set.metadata.namespace_ = "default";
+  set.metadata.name = "web";
   set.spec.replicas = starting_pods_max + 600;
   set.spec.template_.metadata.labels["app"] = "web";
   set.spec.selector.emplace().matchLabels = set.spec.template_.metadata.labels;
   auto& container = set.spec.template_.spec.containers.emplace_back();
-  container.name = "main", container.image = "web";
+  container.name = "main";
+  container.image = "web";
   world.model().put(objects::View::kind_of<apps::ReplicaSet>(), schema::Box::of(set));
   const auto pods = [&] { return world.model().view().snapshot().count("/pods/"); };
   world.run_for(no_start_max / 2);

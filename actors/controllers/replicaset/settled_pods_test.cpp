@@ -11,12 +11,14 @@ namespace {
 
 apps::ReplicaSet web_set(int32_t replicas) {
   apps::ReplicaSet set;
-  set.metadata.namespace_ = "default", set.metadata.name = "web";
+  set.metadata.namespace_ = "default";
+  set.metadata.name = "web";
   set.spec.replicas = replicas;
   set.spec.template_.metadata.labels["app"] = "web";
   set.spec.selector.emplace().matchLabels = set.spec.template_.metadata.labels;
   auto& container = set.spec.template_.spec.containers.emplace_back();
-  container.name = "main", container.image = "web";
+  container.name = "main";
+  container.image = "web";
   return set;
 }
 
@@ -33,7 +35,8 @@ class CountingSet : public ::testing::Test {
     pod.status.phase = "Running";
     pod.status.containerStatuses.emplace_back().containerID = "c";
     auto& ready = pod.status.conditions.emplace_back();
-    ready.type = "Ready", ready.status = "True";
+    ready.type = "Ready";
+    ready.status = "True";
     ready.lastTransitionTime = api::Time::from_unix_ns(to_unix_ns(clock_.wall()));
     put(std::move(pod));
   }

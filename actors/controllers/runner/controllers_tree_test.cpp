@@ -36,13 +36,15 @@ TEST(ControllersTree, a_controller_reads_a_stream_of_changes_that_do_not_concern
       out.push_back({&objects::View::kind_of<core::Secret>(), "default", "a"});
   })};
   row.reconcile = [](const auto&, const auto&, const auto&) {
-    return ++reconciles, objects::Plan();
+    ++reconciles;
+    return objects::Plan();
   };
   testing::World world({&row, 1});
   world.run_for(1s);
   const auto write = [&](std::string name) {
     core::ConfigMap map;
-    map.metadata.namespace_ = "default", map.metadata.name = std::move(name);
+    map.metadata.namespace_ = "default";
+    map.metadata.name = std::move(name);
     world.model().put(maps, schema::Box::of(std::move(map)));
     world.run_for(1ms);
   };
@@ -69,7 +71,8 @@ TEST(ControllersTree, a_controller_gets_changes_of_pods_only_while_it_has_a_prim
   world.run_for(1s);
   const auto changes_after_writing = [&]<class T>(T object) {
     changes = 0;
-    object.metadata.namespace_ = "default", object.metadata.name = "a";
+    object.metadata.namespace_ = "default";
+    object.metadata.name = "a";
     world.model().put(objects::View::kind_of<T>(), schema::Box::of(std::move(object)));
     world.run_for(1s);
     return changes;

@@ -38,7 +38,8 @@ class KeepingWorkloads : public ::testing::Test {
     found_outlines = 0;
     for (size_t i = 0; i < workloads; ++i) {
       core::Secret secret;
-      secret.metadata.namespace_ = "default", secret.metadata.name = std::to_string(i);
+      secret.metadata.namespace_ = "default";
+      secret.metadata.name = std::to_string(i);
       secret.metadata.labels["write"] = std::to_string(++writes_);
       world_.model().put(*row_.primaries[0], schema::Box::of(std::move(secret)));
     }

@@ -80,8 +80,10 @@ std::string set_fields(const schema::Struct& type, const void* value) {
 std::string set_fields(const schema::Kind& kind, const void* object) {
   json::Writer out;
   out.begin_object();
-  out.plain_key("apiVersion"), out.text(kind.api_version);
-  out.plain_key("kind"), out.text(kind.kind);
+  out.plain_key("apiVersion");
+  out.text(kind.api_version);
+  out.plain_key("kind");
+  out.text(kind.kind);
   write_members(*kind.structure, object, out);
   out.end_object();
   return out.take();

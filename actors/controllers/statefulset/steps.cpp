@@ -60,7 +60,8 @@ void ask_for_pod(Round& round, int64_t ordinal) {
     return round.plan.reports.push_back(
         {true, "FailedCreate",
          event_text(round, "Create", ordinal) + "failed error: " + in_the_way});
-  --round.pods_left, --round.new_pods_left;
+  --round.pods_left;
+  --round.new_pods_left;
   round.to_create.push_back(ordinal);
 }
 
@@ -117,7 +118,10 @@ bool replaces_unready(const apps::StatefulSet& set) {
 bool tend(Round& round, Member& member) {
   const Duration delay =
       replacement_delay(member.pod, member_name(round.set, member.ordinal), round.inputs);
-  if (!member.pod) return ask_for_pod(round, member.ordinal), false;
+  if (!member.pod) {
+    ask_for_pod(round, member.ordinal);
+    return false;
+  }
   if (is_finished(*member.pod)) {
     if (delay > Duration::zero()) {
       round.wait(delay);

@@ -89,7 +89,9 @@ size_t operations_in(const objects::Plan& plan, objects::Operation::Verb verb,
 TEST_P(EveryController, asks_for_the_pods_that_it_creates_and_writes_its_status_while_it_waits) {
   static const ControllerRow* tested;
   static size_t asked, statuses;
-  tested = &row(), asked = statuses = 0;
+  tested = &row();
+  asked = 0;
+  statuses = 0;
   std::vector<ControllerRow> rows(all_controllers().begin(), all_controllers().end());
   rows[GetParam()].reconcile = [](const objects::View& view, const ObjectName& name,
                                   const Inputs& inputs) {
@@ -97,7 +99,8 @@ TEST_P(EveryController, asks_for_the_pods_that_it_creates_and_writes_its_status_
     FactTimes times = *inputs.times;
     PodAllowance none;
     Inputs waiting = inputs;
-    waiting.times = &times, waiting.new_pods = &none;
+    waiting.times = &times;
+    waiting.new_pods = &none;
     const auto held = tested->reconcile(view, name, waiting);
     auto plan = tested->reconcile(view, name, inputs);
     EXPECT_EQ(operations_in(held, Verb::create, "pods"), 0u);

@@ -164,8 +164,14 @@ class FakeProgram {
     return "unknown";
   }
 
-  void on(const external::StandBy&) { open.clear(), actors.clear(); }
-  void on(const external::Lead& lead) { on(external::StandBy{}), epochs.push_back(lead.epoch); }
+  void on(const external::StandBy&) {
+    open.clear();
+    actors.clear();
+  }
+  void on(const external::Lead& lead) {
+    on(external::StandBy{});
+    epochs.push_back(lead.epoch);
+  }
   void on(const external::Reconcile& request) {
     const auto object = json::parse_or_null(request.object);
     const std::string name = json::text_at(json::at(object, "metadata"), "name");

@@ -34,7 +34,10 @@ std::string difference(const std::string& wanted, const std::string& got) {
     if (!more_a && !more_b) break;
     if (!more_a) x = "(end)";
     if (!more_b) y = "(end)";
-    if (x != y) out += "  wanted " + x + "\n  got    " + y + "\n", ++shown;
+    if (x != y) {
+      out += "  wanted " + x + "\n  got    " + y + "\n";
+      ++shown;
+    }
   }
   return out;
 }

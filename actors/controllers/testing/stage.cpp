@@ -190,16 +190,34 @@ std::string Stage::count(const Words& words) {
 
 std::string Stage::control(const Words& words) {
   const auto& verb = words[0];
-  if (verb == "crash") return world_.crash_controllers(), "";
-  if (verb == "kubelet" && words.size() == 2) return world_.set_kubelet(words[1] == "on"), "";
+  if (verb == "crash") {
+    world_.crash_controllers();
+    return "";
+  }
+  if (verb == "kubelet" && words.size() == 2) {
+    world_.set_kubelet(words[1] == "on");
+    return "";
+  }
   if (verb == "run" && words.size() == 1) return world_.run() ? "" : "it never came to rest\n";
   if (words.size() != 2) return "no command " + verb + "\n";
-  if (verb == "leader") return world_.set_leader(words[1] == "on"), "";
-  if (verb == "load") return world_.set_load(std::stoll(words[1])), "";
+  if (verb == "leader") {
+    world_.set_leader(words[1] == "on");
+    return "";
+  }
+  if (verb == "load") {
+    world_.set_load(std::stoll(words[1]));
+    return "";
+  }
   auto duration = duration_of(words[1]);
   if (!duration.ok()) return reported(duration.status());
-  if (verb == "run") return world_.run_for(*duration), "";
-  if (verb == "advance") return world_.clock().advance(*duration), "";
+  if (verb == "run") {
+    world_.run_for(*duration);
+    return "";
+  }
+  if (verb == "advance") {
+    world_.clock().advance(*duration);
+    return "";
+  }
   return "no command " + verb + "\n";
 }
 

@@ -120,7 +120,10 @@ struct SchedulerActor::State {
     for (size_t bytes = 0; seen < target->revision();) {
       if (bytes > step_bytes_max) return Duration{};
       auto got = setup->replica->changes_of(watched_resources(), seen, setup->bounds.changes_max);
-      if (!got.ok()) return begin_redraw(), Duration{};
+      if (!got.ok()) {
+        begin_redraw();
+        return Duration{};
+      }
       if (got->through <= seen) return window_lag;
       Revision end = std::min(got->through, target->revision());
       for (const auto& change : got->changes) {

@@ -105,7 +105,8 @@ TEST(LargePods, do_not_let_pods_of_a_lower_priority_go_first) {
 
 // One device that two nodes can reach, and the claims a and b.
 void offer_one_device(World& w) {
-  w.replica.node("n1 side=left"), w.replica.node("n2 side=right");
+  w.replica.node("n1 side=left");
+  w.replica.node("n2 side=right");
   w.replica.object("deviceclasses any {}");
   w.replica.object(
       "resourceslices net {spec: {driver: a.test, allNodes: true, pool: {name: p, "
