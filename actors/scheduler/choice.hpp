@@ -1,9 +1,9 @@
 #pragma once
-// Choice holds everything that is known about nodes for one class of pods, while a batch of pods is
+// NodeEvaluator filters and scores the nodes for one class of pods, while a batch of pods is
 // scheduled. Results of local filters and scores are kept until the node changes. Relations are
 // updated with each pod that is placed. The next pod of the same class therefore needs one
 // evaluation and a pass over integers. When Cluster::work is exhausted, no node fits, and the
-// choice must be discarded. Pure; not thread safe.
+// evaluator must be discarded. Pure; not thread safe.
 
 #include <array>
 #include <memory>

@@ -1,5 +1,5 @@
 #pragma once
-// EarlyReplacements finds the waiting pods that only stand in for pods of a failed node
+// EarlyReplacements finds the waiting pods that are early replacements for pods of a failed node
 // (Move::node_lost). That node may return, while a preemption cannot be undone, so they must not
 // preempt. The pods of one owner are interchangeable: for each of its lost pods, one waiting pod
 // counts as a replacement. Bounded by the number of lost pods. Not thread safe; pure.

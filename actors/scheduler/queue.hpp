@@ -35,9 +35,9 @@ class Queue {
   // Removes a pod that was bound, was deleted, or belongs to another scheduler.
   void drop(const std::string& key);
 
-  // Returns up to `max` pods to try now. They are in hand until they are parked, dropped or given
-  // back. Pods of a group are returned without other pods, but with the members that are not ready,
-  // up to group_pods_max.
+  // Returns up to `max` pods to try now. They are in progress until they are parked, dropped or
+  // given back. Pods of a group are returned without other pods, but with the members that are not
+  // ready, up to group_pods_max.
   std::vector<PendingPod> take(MonoTime now, size_t max);
   // Call this if the pods of a namespace have used up a round. take() then prefers the pods of
   // other namespaces that have the same priority, until there are none or end_turns() is called.
@@ -45,7 +45,7 @@ class Queue {
   void end_turns() { yielding_.clear(); }
   // Call this if no node fits the pod.
   void park(const std::string& key, std::shared_ptr<const Diagnosis> diagnosis, MonoTime now);
-  // Makes all pods in hand ready again, because their bindings were refused.
+  // Makes all pods in progress ready again, because their bindings were refused.
   void give_back();
   // Call this after a change that may help parked pods: all of them, those that depend on where
   // other pods are placed, or those that have claims.
@@ -59,7 +59,7 @@ class Queue {
   bool has_ready() const { return !ready_.empty(); }
   std::optional<MonoTime> next_due() const;
   size_t size() const { return entries_.size(); }
-  // Pods that are ready or in hand; pods in backoff; pods that wait for a change that may help.
+  // Pods that are ready or in progress; pods in backoff; pods that wait for a change that may help.
   struct Sizes {
     size_t active = 0, backoff = 0, unschedulable = 0;
   };

@@ -18,11 +18,11 @@ constexpr size_t share_max_percent = 50;
 constexpr size_t share_min_percent = 5;
 constexpr size_t nodes_per_percent = 125;
 
-// Number of choices kept during a batch. If a batch contains more different classes, they are
+// Number of evaluators kept during a batch. If a batch contains more different classes, they are
 // computed again from the cluster.
 constexpr size_t choices_max = 32;
 
-// A pod that exhausts its work leaves incomplete choices behind, so it must end its batch.
+// A pod that exhausts its work leaves incomplete evaluators behind, so it must end its batch.
 static_assert(batch_steps_max < pod_steps_max);
 
 std::string key_of(const PendingPod& pod) {
@@ -186,7 +186,8 @@ class Round {
     auto message =
         choice.obstacle() ? obstacle_error(refused.size(), *choice.obstacle()) : fit_error(refused);
     Preemption::Outcome preempted;
-    // Victims of a member of a group would die in vain if another member did not fit.
+    // The victims of one member of a group would be deleted needlessly if another member did not
+    // fit.
     if (profile_of(*pod.cls).preempts && pod.cls->group.empty()) {
       preempted.message = preemption_ban(pod);
       if (preempted.message.empty())

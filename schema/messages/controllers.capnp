@@ -30,8 +30,8 @@ struct ProgramRead {
 }
 
 struct ProxyMail $Mail.mailbox {
-  # The actor that stands for a long-lived actor of a program. The ActorTable has the news of the
-  # first three messages, so they may be lost.
+  # The actor that stands for a long-lived actor of a program. The content of the first three
+  # messages is also in the ActorTable, so they may be lost.
   union {
     configured @0 :Void;  # The desired config has changed.
     report @1 :External.ActorReport;  # The actor has sent a report.
@@ -85,9 +85,9 @@ struct ProgramResult {
   gone @0 :Bool;  # The object does not exist, so the program was not asked.
   decided @1 :Bool;  # The program has sent a decision without an error.
   failureReason @2 :Text;  # Why there is no decision; see FailingObject.
-  failureMessage @3 :Text $Mail.secret;  # The same in words.
+  failureMessage @3 :Text $Mail.secret;  # The reason as a sentence.
   actors @4 :List(External.DesiredActor);  # All actors that the object should have.
-  actorsStart @5 :ActorsStart;  # When those of them start that are new.
+  actorsStart @5 :ActorsStart;  # When the new actors start.
   editsObject @6 :Bool;  # An explicit plan writes the object, and perhaps its spec.
   fights @7 :List(ProgramFight);  # The fields that other managers keep changing.
 }

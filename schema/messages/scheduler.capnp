@@ -1,5 +1,5 @@
 @0xa02ba163f3a02db2;
-# The scheduler.
+# The messages of the scheduler's actor.
 
 using Mail = import "mail.capnp";
 $Mail.folder("actors/scheduler/runner");

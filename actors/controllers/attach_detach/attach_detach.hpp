@@ -20,10 +20,10 @@ struct AttachDetachController {
   struct OnNode {
     objects::Typed<core::Node> node;
     objects::Typed<storage::VolumeAttachment> attachment;
-    objects::Typed<core::PersistentVolume> wanted;  // by a pod of the node
+    objects::Typed<core::PersistentVolume> wanted;  // set if a pod of the node needs it
   };
-  // One object stands for all with the same unique name: the first PersistentVolume, or else the
-  // first attachment. Two plans can therefore never attach a volume at the same time.
+  // Of all objects with the same unique name, only one is reconciled: the first PersistentVolume,
+  // or else the first attachment. Two plans can therefore never attach a volume at the same time.
   struct Observed {
     std::string unique_name;
     std::map<NodeName, OnNode> nodes;

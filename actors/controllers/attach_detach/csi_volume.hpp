@@ -17,7 +17,7 @@ bool allows_many_nodes(const core::PersistentVolume& volume);
 std::string unique_volume_name(const std::string& driver, const std::string& handle);
 std::string attachment_name(const core::CSIPersistentVolumeSource& source, const std::string& node);
 
-// An annotation of the VolumeAttachments that the controller has created: the unique name.
+// This annotation holds the unique name on VolumeAttachments that the controller has created.
 inline constexpr std::string_view attached_volume_key = "shoal.dev/volume";
 std::vector<objects::Typed<storage::VolumeAttachment>> attachments_of(
     const objects::View& view, const std::string& unique_name);

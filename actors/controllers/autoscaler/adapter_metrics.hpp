@@ -2,7 +2,7 @@
 // Metrics of the types Pods, Object and External come from an adapter: an aggregated API server for
 // custom.metrics.k8s.io or external.metrics.k8s.io. If an APIService names a server for
 // metrics.k8s.io, such as metrics-server, CPU and memory come from that server instead of from the
-// nodes. These are the requests and responses of both. Pure.
+// nodes. These functions build the requests to both servers and parse their responses. Pure.
 
 #include "actors/cluster/usage/usage.hpp"
 #include "schema/kinds/autoscaling/autoscaling_v2.hpp"
@@ -20,8 +20,8 @@ Result<std::string> adapter_path(const objects::View& view, const std::string& n
 // Accepts any bytes. A list without values is an error.
 Result<usage::Readings> read_adapter_response(std::string_view body);
 
-// Returns the usage of a pod in a response of metrics.k8s.io. Its window reaches back as far as the
-// measurement may have begun, because the server and this node keep values for some time.
+// Returns the usage of a pod in a response of metrics.k8s.io. Its window starts at the earliest
+// time at which the measurement may have begun, because the server and this node cache values.
 std::optional<usage::PodUsage> usage_in(const usage::Readings& readings, const std::string& pod);
 
 }  // namespace shoal::controllers

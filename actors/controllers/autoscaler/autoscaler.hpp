@@ -23,7 +23,7 @@ struct AutoscalerController {
   struct Observed {
     objects::Typed<Primary> autoscaler;
     Result<Target> target = Target();
-    std::vector<objects::Typed<core::Pod>> pods;     // that the target selects
+    std::vector<objects::Typed<core::Pod>> pods;     // the pods that the target selects
     std::vector<std::string> rivals;                 // other autoscalers with the same target
     std::vector<Result<std::string>> adapter_paths;  // one for each metric
   };

@@ -1,4 +1,4 @@
-# What a cluster has from its first start on.
+# Creates the objects that every cluster has from its first start.
 file(GLOB defaults CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/defaults/*.json)
 shoal_embed(texts shoal::controllers::default_texts ${defaults})
 shoal_module(bootstrap PURE

@@ -1,7 +1,6 @@
 #pragma once
-// Adds to existing roles and bindings what the default ones of this version have in addition, so
-// that an upgraded cluster gets new permissions. Permissions that an administrator has added stay.
-// Pure.
+// Adds missing default permissions and subjects to existing roles and bindings, so that an upgraded
+// cluster gets new permissions. Permissions that an administrator has added stay. Pure.
 
 #include <optional>
 

@@ -17,7 +17,7 @@ using certificates::CertificateSigningRequest;
 using certificates::CertificateSigningRequestCondition;
 
 // Certificates are valid from a moment before they are issued, so that machines with slow clocks
-// accept them. Only long lives are shortened by it.
+// accept them. This shortens only certificates with a long validity.
 constexpr Duration issued_before = std::chrono::minutes(5);
 constexpr Duration short_life = std::chrono::hours(8);
 

@@ -24,11 +24,11 @@ struct CertificateController {
   static std::vector<Watch> watches();
 };
 
-// The longest life of an issued certificate, and the shortest one.
+// The longest and the shortest validity of an issued certificate.
 inline constexpr Duration certificate_life_max = std::chrono::hours(24 * 365);
 inline constexpr Duration certificate_life_min = std::chrono::minutes(10);
 
-// How long requests are kept after they were answered, and without a decision.
+// How long answered requests and undecided requests are kept.
 inline constexpr Duration finished_request_ttl = std::chrono::hours(1);
 inline constexpr Duration pending_request_ttl = std::chrono::hours(24);
 

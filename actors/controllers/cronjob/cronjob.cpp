@@ -172,7 +172,7 @@ Plan CronJobController::reconcile(const Observed& observed, const Inputs& inputs
           objects::unit_of(objects::remove_of(*job), "delete old job " + job->metadata.name));
       plan.units.back().reports.push_back(deleted(*job));
     }
-    // Runs that a suspended CronJob misses may take place later, so their begin is always computed.
+    // Runs that a suspended CronJob misses may take place later, so their start is always computed.
     const WallTime begin = begin_of_runs(step);
     if (!cron_job.spec.suspend.value_or(false)) follow_schedule(begin, step);
   }

@@ -1,5 +1,5 @@
 #pragma once
-// Keeps the status of a CronJob up to date with its Jobs, and finds Jobs that are no longer kept.
+// Keeps the status of a CronJob up to date with its Jobs, and finds old Jobs to delete.
 // Pure.
 
 #include "actors/controllers/cronjob/cronjob.hpp"

@@ -15,7 +15,7 @@ struct NodePods {
   std::string name;
   const core::Node* node = nullptr;  // null: it does not exist
   Eligibility eligible;
-  // Pods with a node first, then the oldest. Without pods that have ended and are being deleted.
+  // Bound pods come first, then older ones. Omits pods that have ended and are being deleted.
   std::vector<const core::Pod*> pods;
 };
 
@@ -38,7 +38,7 @@ struct DaemonRound {
   // Whether the pod has been ready for minReadySeconds. If it will be later, requeues the
   // DaemonSet.
   bool is_available(const core::Pod& pod);
-  // Whether another pod may be taken down because this one serves.
+  // Whether this pod is available and stable, so that another one may be stopped.
   bool is_proven(const core::Pod& pod) { return is_available(pod) && stable.contains(&pod); }
   bool changes_pods() const { return !create_on.empty() || !remove.empty(); }
   void wait(Duration time);

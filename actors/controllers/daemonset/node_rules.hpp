@@ -21,7 +21,7 @@ class NodeRules {
  public:
   explicit NodeRules(const apps::DaemonSet& set);
   Eligibility of(const core::Node& node) const;
-  // Those of the template, and those that every pod of a DaemonSet has.
+  // The tolerations of the template, and those that every pod of a DaemonSet has.
   const std::vector<core::Toleration>& tolerations() const { return pods_.tolerations; }
 
  private:

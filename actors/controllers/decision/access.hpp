@@ -15,17 +15,18 @@
 
 namespace shoal::decision {
 
-// An object, or without a name, all objects of a kind in a namespace or in all of them.
+// The target of a request. With a name, it is one object. Without a name, it is all objects of the
+// kind in the namespace, or in all namespaces if that is empty too.
 struct Place {
   schema::KindPtr kind;
   std::string namespace_, name;
 
-  // Ignores the namespace of a cluster-scoped kind. Code::bad_request: a name would not fit into a
-  // URL. It could otherwise form the key of an object in another namespace.
+  // Ignores the namespace of a cluster-scoped kind. Returns Code::bad_request for a name that is
+  // not valid in a URL, because it could form the key of an object in another namespace.
   static Result<Place> of(schema::KindPtr kind, std::string_view namespace_, std::string_view name);
   std::string key() const;
   std::string text() const;  // "Deployment default/web"
-  // The namespace whose roles apply. A Namespace is a part of itself.
+  // The namespace whose roles apply. For a Namespace object, this is its own name.
   const std::string& home() const;
   api::Attributes request(std::string_view verb, std::string_view subresource = {}) const;
 };

@@ -92,7 +92,7 @@ class Committer {
     for (Draft& draft : drafts.children.drafts) complete &= admit(draft, draft.why(), writes);
     if (!complete) {
       std::erase_if(writes, std::not_fn(is_prerequisite));
-      if (!writes.empty()) decided_.admitted.settled = before;  // the next reconcile will tell
+      if (!writes.empty()) decided_.admitted.settled = before;  // the next reconcile decides
     }
     if (drafts.primary && admit(*drafts.primary, drafts.primary->why(), writes) &&
         !drafts.primary->applied && !writes.empty())
@@ -135,7 +135,7 @@ class Committer {
       add_refusal(decided_.admitted.settled, why, planned.status());
       return false;
     }
-    // This spares the reconcile that follows the write the comparison.
+    // The reconcile that follows the write can then skip the comparison.
     const auto& written = planned->transaction.writes;
     if (draft.applied && !written.empty() && written.front().body)
       decided_.memory.settled.insert(draft.settled_with(*written.front().body));

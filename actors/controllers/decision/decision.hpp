@@ -16,7 +16,7 @@ namespace shoal::decision {
 
 inline constexpr size_t operations_max = 1000;  // children, or operations of a plan
 inline constexpr size_t object_bytes_max = 3u << 20;
-// Of the objects in a decision, together with the stored objects that they are compared with.
+// Limits the size of the objects in a decision plus the stored objects that they are compared with.
 inline constexpr size_t work_bytes_max = 16u << 20;
 inline constexpr size_t events_max = 16;
 // The writes for Desired share one transaction up to these sizes.
@@ -27,8 +27,8 @@ inline constexpr size_t atomic_bytes_max = 2u << 20;
 struct Fight {
   std::string object;    // "Deployment default/web"
   std::string field;     // ".spec.replicas"
-  std::string manager;   // the other one; empty if it is unknown
-  bool removed = false;  // the other one removes the field
+  std::string manager;   // the other manager; empty if it is unknown
+  bool removed = false;  // the other manager removes the field
   bool operator==(const Fight&) const = default;
 };
 
@@ -44,7 +44,7 @@ struct Memory {
     bool unconfirmed = false;  // see confirm_repairs()
   };
   std::map<std::string, Contest> contests;  // by the key of the object
-  // Hashes of configurations, each with the body of an object that it does not change.
+  // Each hash stands for a configuration and a stored body that applying it would not change.
   std::set<uint64_t> settled;
   bool empty() const { return contests.empty() && settled.empty(); }
 };

@@ -23,7 +23,7 @@ struct Draft {
   uint64_t hash = 0;     // of the configuration, if `applied`
   Bytes stored_body = {};
 
-  // The entry of Memory::settled that says: this configuration does not change this body.
+  // Returns the entry of Memory::settled for this configuration and this body.
   uint64_t settled_with(const Bytes& encoded) const;
   std::string why() const;  // "create Deployment default/web"
 };

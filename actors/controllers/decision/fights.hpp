@@ -10,14 +10,14 @@
 
 namespace shoal::decision {
 
-inline constexpr uint32_t fight_repairs = 3;  // so many repairs of one object are a fight
+inline constexpr uint32_t fight_repairs = 3;  // this many repairs of one object are a fight
 inline constexpr Duration fight_forgotten_after = std::chrono::minutes(1);  // without a repair
 // During a fight, the pause between two repairs doubles.
 inline constexpr Duration fight_pause_min = std::chrono::seconds(1);
 inline constexpr Duration fight_pause_max = std::chrono::seconds(16);
 inline constexpr size_t contests_max = 64;  // for one primary object
 
-// Returns a field that another manager than `own` loses by a write, and that manager.
+// Returns a field that a write takes from a manager other than `own`, and that manager.
 std::optional<Fight> taken_field(const Place& place, const meta::ObjectMeta& before,
                                  const meta::ObjectMeta& after, const std::string& own);
 
@@ -28,8 +28,8 @@ std::optional<Fight> added_field(Memory& memory, const Place& place, const meta:
                                  const meta::ObjectMeta& after, const std::string& own);
 // Call this when the controller drops a field, or creates or deletes the object.
 void forget_added_field(Memory& memory, const std::string& key);
-// Call this before each decision. `committed`: the last one has written something. If not, the
-// fields that it has added do not count, because the next decision must add them again.
+// Call this before each decision. `committed` says whether the last decision wrote something. If
+// not, the fields that it added do not count, because the next decision must add them again.
 void confirm_repairs(Memory& memory, bool committed);
 
 // Whether this repair of the object must wait.

@@ -23,8 +23,8 @@ inline Revision last_change_of_permissions(const objects::View& view) {
   return changed;
 }
 
-// Whether the account has lost a permission between the views that it needs for a decision about
-// this primary object. `writes` is Decided::plan.
+// Whether the account had a permission in `older` that it lacks in `newer`, and that a decision
+// about this primary object needs. `writes` is Decided::plan.
 bool is_revoked(const Scope& scope, const objects::View& older, const objects::View& newer,
                 const std::string& namespace_, const std::string& name,
                 const objects::Plan& writes);

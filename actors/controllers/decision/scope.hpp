@@ -37,7 +37,7 @@ struct Scope {
   // A part of shoald: it is not authorized, and its service account need not exist.
   bool built_in = false;
   Audit audit = {};
-  // Says who is low on disk space, as ApiSetup::shortage does. Unset: nobody.
+  // Returns which nodes are low on disk space, as ApiSetup::shortage does. Unset: none.
   std::function<std::string()> shortage = {};
 
   std::string manager() const { return "controller/" + name; }  // in metadata.managedFields

@@ -21,7 +21,7 @@ ConfigCopies observe_copies(const objects::View& view,
                             const objects::Typed<apps::Deployment>& deployment,
                             const std::vector<objects::Typed<apps::ReplicaSet>>& sets);
 void plan_copies(const ConfigCopies& copies, const LastPlan& last, objects::Plan& plan);
-// The watch of ConfigMaps and of Secrets.
+// Enqueues the Deployments that follow a changed ConfigMap or Secret.
 void enqueue_followers(const ObjectChange& seen, const objects::View& view,
                        std::vector<ObjectName>& out);
 

@@ -28,8 +28,8 @@ schema::LabelSelector selector_of_budget(const PodDisruptionBudget& budget) {
 }
 
 struct Needs {
-  int64_t pods = 0;     // that should exist
-  int64_t healthy = 0;  // of them that must be healthy
+  int64_t pods = 0;     // pods that should exist
+  int64_t healthy = 0;  // pods that must be healthy
 };
 
 // Returns the replicas that the controller of a pod should have. A ReplicaSet of a Deployment is

@@ -17,7 +17,7 @@ inline constexpr size_t ports_of_all_groups_max = 100'000;
 
 class PortGroups {
  public:
-  explicit PortGroups(const core::Service& service);  // which must outlive this object
+  explicit PortGroups(const core::Service& service);  // the Service must outlive this object
 
   // Returns the position of the pod's group; a new group gets the next one. Returns nothing if
   // there are too many groups.
@@ -45,7 +45,7 @@ class PortGroups {
   std::optional<int32_t> target_port(const core::ServicePort& port, const Numbers& numbers) const;
 
   const core::Service& service_;
-  // Numbers the named targets, by name and protocol.
+  // The index of each named target port, by name and protocol.
   std::map<std::pair<std::string_view, std::string_view>, size_t> targets_;
   std::map<Numbers, size_t> positions_;
   std::vector<const Numbers*> groups_;  // the keys of positions_

@@ -27,7 +27,7 @@ struct ServicePods {
 };
 ServicePods observe_service(const objects::View& view, const ObjectName& object);
 
-// Pods and nodes: their changes affect endpoints.
+// Watches pods and nodes, whose changes affect endpoints.
 std::vector<Watch> service_watches();
 
 }  // namespace shoal::controllers

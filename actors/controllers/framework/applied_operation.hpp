@@ -1,13 +1,13 @@
 #pragma once
 // The object of an *applied* operation results from a server-side apply, so it has its managed
-// fields already, and admit() records no manager for it. The mark belongs to the operation: every
-// writer of an object can forge its managed fields. Pure.
+// fields already, and admit() records no manager for it. The mark is on the operation and not on
+// the object, because any writer can forge managed fields. Pure.
 
 #include "storage/objects/plan.hpp"
 
 namespace shoal::controllers {
 
-// Only a bind names a node, and no node can have this name.
+// The mark is kept in Operation::node, which only a bind uses. No node can have this name.
 inline constexpr std::string_view applied_mark = "(applied)";
 
 inline void mark_applied(objects::Operation& operation) {

@@ -6,8 +6,8 @@
 // No workload waits for pods that will not start:
 // - A pod counts only until the scheduler or its agent has reported on it, and for 10 s at most.
 // - If none of the pods starts for a second, their number is ignored until one does.
-// - Small plans have a higher limit and a line of their own.
-// - Each line advances every 3 s, whatever the number of pods is.
+// - Small plans have a higher limit and a queue of their own.
+// - Each queue gives a turn at least every 3 s, however many pods are starting.
 //
 // It has an entry for each waiting workload and each starting pod. Pure: the time is an argument.
 // Not thread safe.
@@ -22,7 +22,7 @@ namespace shoal::controllers {
 
 inline constexpr uint32_t small_plan_pods_max = 32;
 inline constexpr uint32_t unlimited_pods = UINT32_MAX;
-// No turn is given at this number of starting pods.
+// No workload gets a turn while this many pods are starting.
 inline constexpr size_t starting_pods_max = 1000;
 inline constexpr size_t small_plans_extra_pods = 1000;  // added to that limit for small plans
 inline constexpr Duration starting_age_max = std::chrono::seconds(10);
@@ -66,7 +66,7 @@ class Backpressure {
   std::map<Revision, MonoTime> starting_;  // since when, by the revision of the creation
   MonoTime last_start_{};
   Line small_{small_plans_extra_pods}, large_;
-  std::map<ObjectName, uint32_t> waiting_;  // the workloads in the lines, with their pods
+  std::map<ObjectName, uint32_t> waiting_;  // the workloads in the queues, with their pods
   std::map<ObjectName, Turn> turns_;
 };
 

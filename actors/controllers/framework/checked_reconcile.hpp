@@ -1,7 +1,7 @@
 #pragma once
-// Reconciles one object, unless the controller reads something that cannot be decoded. Its plan
-// would then rest on the belief that this object is absent: an owner is gone, a namespace is empty.
-// Such a plan is replaced by a warning Event, and the object is reconciled again later. Pure.
+// Reconciles one object and checks its reads. An object that cannot be decoded looks absent, so the
+// controller could wrongly conclude that an owner is gone or that a namespace is empty. Such a plan
+// is replaced by a warning Event, and the object is reconciled again later. Pure.
 
 #include "actors/controllers/framework/controller.hpp"
 

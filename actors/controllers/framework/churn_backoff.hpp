@@ -4,9 +4,9 @@
 // deleted as well, so the backoff is kept in FactTimes and not derived from them. Pure.
 //
 // A *place* is what a pod is created for: a node of a DaemonSet, a number of a StatefulSet, or ""
-// if pods are interchangeable. The first pod of a place that ends young is replaced at once. Then
-// the delay doubles. It ends with a change of the workload's spec, or when pods last. A pod that
-// a user deletes or evicts does not count.
+// if pods are interchangeable. The first short-lived pod of a place is replaced at once. The delay
+// then doubles with each one. It is reset when the workload's spec changes, or when a pod keeps
+// running. A pod that a user deletes or evicts does not count.
 
 #include <map>
 #include <set>
@@ -34,7 +34,7 @@ class ChurnBackoff {
 
   bool may_create(const std::string& place = "");
   void note_created(const core::Pod& pod, const std::string& place = "");
-  // Whether the next reconcile must pass this pod again. The others may be left out.
+  // Whether the next reconcile must pass this pod to the constructor. It may omit other pods.
   bool follows(const core::Pod& pod) const { return young_.contains(pod.metadata.name); }
 
  private:

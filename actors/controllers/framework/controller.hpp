@@ -69,19 +69,20 @@ struct ObjectName {
   std::strong_ordering operator<=>(const ObjectName& other) const;
 };
 
-// The result of the object's last plan. Empty after a restart of the shard.
+// A unit that was refused.
 struct Refused {
   std::string why;  // why the unit was planned
   Status status;
 };
 inline constexpr size_t refused_kept_max = 8;  // further reasons are only counted
+// The result of the object's last plan. Empty after a restart of the shard.
 struct LastPlan {
   uint32_t committed = 0;  // units
   uint32_t refused = 0;
   std::vector<Refused> reasons;  // at most refused_kept_max, the first ones
 };
 
-// The flags of a node that concern the pods of dead nodes.
+// The delays before the pods of a dead node are replaced. Flags of shoald set them.
 struct FailoverTimes {
   Duration default_toleration = std::chrono::minutes(5);  // of the taint `unreachable`
   Duration early_replacement = std::chrono::seconds(3);   // after a node was declared dead
@@ -101,10 +102,10 @@ struct Inputs {
   const api::Tokens* tokens = nullptr;  // issues tokens of service accounts; null: there are none
   const usage::Table* usage = nullptr;  // resource usage of autoscaled pods; null: not measured
   FailoverTimes failover = {};
-  // Since when this node has been running with a leader. max(): it has none now.
+  // The time since which this node has known a leader; max() if it knows none now.
   WallTime leader_since = WallTime::min();
-  // The object is reconciled again when something changes that the controller has noted here. Null
-  // unless the row has `records_reads`, and in tests of single plans.
+  // The controller records its reads here, and the object is reconciled again when one changes.
+  // Null unless the row has `records_reads`, and in tests of single plans.
   RecordedReads* reads = nullptr;
   PodAllowance* new_pods = nullptr;  // see may_create_pods(); null: no backpressure
   // An observe() with a third parameter gets this. It only saves work, and may be null.

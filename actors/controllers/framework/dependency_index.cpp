@@ -7,7 +7,7 @@
 namespace shoal::controllers {
 namespace {
 
-constexpr size_t dependency_entry_bytes = 200;  // about the nodes of the maps
+constexpr size_t dependency_entry_bytes = 200;  // estimates the nodes of the maps
 
 size_t dependency_bytes(const std::pair<std::string, std::string>& group) {
   return dependency_entry_bytes + group.first.size() + 4 * group.second.size();

@@ -20,8 +20,8 @@
 namespace shoal::controllers {
 
 struct DependencyBounds {
-  size_t bytes_max = 32u << 20;  // above it, an object has one entry for each resource
-  size_t selectors_max = 64;     // that a lookup evaluates for one label
+  size_t bytes_max = 32u << 20;  // beyond this, reads are widened to whole resources
+  size_t selectors_max = 64;     // selectors that a lookup evaluates for one label
 };
 
 class DependencyIndex {

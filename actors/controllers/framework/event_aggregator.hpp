@@ -25,7 +25,7 @@ struct EventBounds {
   size_t kept_max = 4096;     // Events remembered
   uint32_t similar_max = 10;  // different messages with the same reason, before they are combined
   Duration similar_for = std::chrono::minutes(10);
-  // Reports about one object at once; afterwards one in each `refill`.
+  // One object may have this many reports in a burst, and then one per `refill`.
   uint32_t burst_max = 25;
   Duration refill = std::chrono::minutes(5);
 };

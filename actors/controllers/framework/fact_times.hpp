@@ -17,7 +17,8 @@
 
 namespace shoal::controllers {
 
-// A timestamp of an object (api::Time; that header names another Duration).
+// Converts an api::Time. It is a template because the header of that type declares another
+// Duration.
 template <class Time>
 WallTime wall_of(const Time& stamp) {
   return WallTime(std::chrono::seconds(stamp.unix_s()));

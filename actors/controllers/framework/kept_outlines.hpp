@@ -16,12 +16,12 @@ class KeptOutlines {
  public:
   using Pods = std::vector<objects::Typed<core::Pod>>;
   using Nodes = std::vector<objects::Typed<core::Node>>;
-  // Whether the controller needs no further field of this pod, and does not update it.
+  // Returns true if the controller needs only the outline of this pod, and will not update it.
   using Suffices = bool (*)(const core::Pod& outline);
 
   // Returns the pods whose controller is `owner`, by name. A pod is an outline
   // (storage/objects/outline.hpp) if the selector matches it and the outline suffices. `kept` may
-  // be null. With `counted`, the pods in `kept->settled` are added to it instead, undecoded.
+  // be null. If `counted` is set, the pods in `kept->settled` go there instead, undecoded.
   static Pods pods_of(const objects::View& view, KeptOutlines* kept, objects::Owner owner,
                       const schema::LabelSelector& selector, Suffices suffices,
                       std::vector<store::ObjectPtr>* counted = nullptr);

@@ -10,8 +10,8 @@
 
 namespace shoal::controllers {
 
-// Adds the next step to the plan: suspend the lease, wait, or remove the pod. The pod is not
-// removed before `leaves`, and never without it.
+// Adds the next step to the plan: suspend the lease, wait, or remove the pod. The pod is removed at
+// `leaves` at the earliest, and never if `leaves` is empty.
 void remove_after_lease(const core::Pod& pod, std::optional<WallTime> leaves, const Inputs& inputs,
                         objects::Plan& plan);
 

@@ -17,7 +17,7 @@ namespace shoal::controllers {
 inline constexpr std::string_view not_ready_taint = "node.kubernetes.io/not-ready";
 inline constexpr std::string_view unreachable_taint = "node.kubernetes.io/unreachable";
 
-// Between the evictions from two nodes, like Kubernetes' --node-eviction-rate of 0.1.
+// The time between the evictions from two nodes, like Kubernetes' --node-eviction-rate of 0.1.
 inline constexpr Duration node_eviction_gap = std::chrono::seconds(10);
 // A change of one node does not cause a reconcile of the others, so they check this often.
 inline constexpr Duration check_other_nodes_every = std::chrono::seconds(5);
@@ -37,10 +37,10 @@ struct NodeCensus {
   size_t nodes = 0;
   std::vector<Unhealthy> unhealthy;  // Ready is False or Unknown
 
-  // The cause is then more likely the network or a bad configuration than the machines, and the
-  // other nodes could not take the pods. Nothing is evicted.
+  // If this is true, nothing is evicted. The likely cause is the network or a bad configuration,
+  // and the other nodes could not take the pods.
   bool most_are_unhealthy() const { return 2 * unhealthy.size() > nodes; }
-  // The time for which evictions from this node wait for those from nodes that failed before it.
+  // Returns how long evictions from this node wait for nodes that failed earlier.
   // `since` is when the timer of its taint began. If that was long after the taint, all timers were
   // restarted together, and the nodes count as having failed at that time.
   Duration eviction_delay(const std::string& node, WallTime since) const;

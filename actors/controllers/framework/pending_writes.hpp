@@ -21,8 +21,7 @@ class PendingWrites {
   // Registers a unit that writes `keys`. Returns false if another unit in flight writes one of
   // them; then end() of that unit will return `name`.
   bool begin(const ObjectName& name, const std::vector<std::string>& keys);
-  // Removes a unit whose outcome is known. Returns the names that begin() turned away because of
-  // it.
+  // Removes a unit whose outcome is known. Returns the names that begin() refused because of it.
   std::set<ObjectName> end(const std::vector<std::string>& keys);
   void clear() { turned_away_.clear(); }
 
@@ -32,7 +31,7 @@ class PendingWrites {
 
 std::vector<std::string> written_keys(const log::Transaction& transaction);
 
-// Whether an object that the transaction depends on has changed since, so that it would be refused.
+// Whether the transaction would be refused, because an object that it depends on has changed.
 bool is_overtaken(const log::Transaction& transaction, const store::Snapshot& now);
 
 }  // namespace shoal::controllers

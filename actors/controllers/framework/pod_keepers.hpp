@@ -1,6 +1,6 @@
 #pragma once
-// Finds the objects that must be reconciled because a pod has changed, for kinds that keep a number
-// of pods running. Pure.
+// Finds the objects that must be reconciled because a pod has changed, for workloads that own pods
+// by a selector. Pure.
 
 #include "actors/controllers/framework/controller.hpp"
 #include "actors/controllers/framework/ownership.hpp"
@@ -10,9 +10,7 @@
 namespace shoal::controllers {
 
 template <class Keeper>
-requires requires(const Keeper& keeper) {
-  keeper.spec.selector;
-}
+  requires requires(const Keeper& keeper) { keeper.spec.selector; }
 schema::LabelSelector selector_of(const Keeper& keeper) {
   return selector_of(keeper.spec.selector);
 }

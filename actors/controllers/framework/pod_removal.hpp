@@ -1,6 +1,6 @@
 #pragma once
-// Deletions of pods that are not to blame for their end. The same write sets the pod's status,
-// which the podFailurePolicy of a Job reads. They are refused if the pod has changed. Pure.
+// Deletes pods because of a disruption, such as a lost node. The same write sets the pod's status,
+// which the podFailurePolicy of a Job reads. The write is refused if the pod has changed. Pure.
 
 #include <string_view>
 
@@ -16,7 +16,7 @@ struct Disruption {
 };
 inline constexpr Disruption node_is_lost{"DeletionByPodGC", "The node of the pod does not answer"};
 
-// The Event on the pod, for the unit that deletes it. Kubernetes' taint manager has this message.
+// Returns the Event for the unit that deletes the pod, with the words of Kubernetes' taint manager.
 objects::Report eviction_report(const core::Pod& pod, std::string reason, std::string_view cause);
 
 // Deletes the pod with its grace period.

@@ -12,8 +12,8 @@
 
 namespace shoal::controllers {
 
-// Further reads are recorded as reads of their whole resource, which causes more reconciles but
-// never misses one. Longer selectors are left out for the same effect.
+// Beyond these limits, a read is widened to its whole resource, or loses its selector. That causes
+// more reconciles, but never misses one.
 inline constexpr size_t recorded_reads_max = 256, recorded_selector_bytes_max = 512;
 
 struct RecordedRead {

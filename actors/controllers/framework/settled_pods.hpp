@@ -1,8 +1,8 @@
 #pragma once
-// SettledPods remembers which pods of one workload are settled: earlier reconciles have found them
-// in order, and they have not changed since. A controller counts these pods without decoding them.
-// A revision identifies one version of one pod, so the list needs only 16 bytes for each pod, and
-// can be kept while the workload is idle. Pure; not thread safe.
+// SettledPods remembers which pods of one workload are settled: earlier reconciles have found that
+// they need no action (they are *in order*), and they have not changed since. A controller counts
+// these pods without decoding them. A revision identifies one version of one pod, so the list needs
+// only 16 bytes for each pod, and can be kept while the workload is idle. Pure; not thread safe.
 
 #include <vector>
 
@@ -11,7 +11,7 @@
 
 namespace shoal::controllers {
 
-// A settled pod is therefore stable, also according to timestamps that are rounded to seconds.
+// The extra second makes a settled pod stable even by timestamps, which are rounded to seconds.
 inline constexpr Duration settled_after = stable_after + std::chrono::seconds(1);
 
 class SettledPods {

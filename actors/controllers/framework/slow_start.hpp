@@ -23,8 +23,8 @@ struct PodAllowance {
   uint32_t asked = 0;  // the number of pods that the controller creates, or would have created
 };
 
-// Ask once in a reconcile, when nothing else keeps the controller from creating these pods. If the
-// answer is false, it creates none of them, and is reconciled again when it has its turn.
+// Call this once in a reconcile, after all other checks. If it returns false, the controller must
+// create none of the pods. The workload is reconciled again when it has its turn.
 inline bool may_create_pods(const Inputs& inputs, size_t pods) {
   if (!inputs.new_pods) return true;
   inputs.new_pods->asked = static_cast<uint32_t>(pods);

@@ -1,7 +1,7 @@
 #pragma once
 // WorkQueue decides which objects of a controller are reconciled next. It holds each name at most
 // once, so any number of changes to an object leads to one reconcile. If an object changes while it
-// is being processed ("in hand"), it is reconciled once more afterwards. Pure: the time and the
+// is in progress, it is reconciled once more afterwards. Pure: the time and the
 // jitter are arguments. Not thread safe.
 
 #include <deque>
@@ -32,10 +32,10 @@ class WorkQueue {
 
   // Requests a reconcile as soon as possible.
   void add(const ObjectName& name, MonoTime now);
-  // Requests a reconcile at this time, and none before it. This also ends a longer rest.
+  // Requests a reconcile at this time, and none before it. Replaces a longer delay.
   void rest_until(const ObjectName& name, MonoTime at);
-  // Returns the objects that are due, at most as many as in_hand_max allows. They are in hand until
-  // done() is called.
+  // Returns the objects that are due, at most as many as in_hand_max allows. They are in progress
+  // until done() is called.
   std::vector<ObjectName> take(MonoTime now);
 
   struct Done {
@@ -50,7 +50,7 @@ class WorkQueue {
 
   // Returns when the next name becomes due, or nothing if that does not depend on time alone.
   std::optional<MonoTime> next_due() const;
-  size_t size() const { return entries_.size(); }  // names that wait or are in hand
+  size_t size() const { return entries_.size(); }  // names that wait or are in progress
   size_t in_hand() const { return in_hand_; }
   size_t waiting() const { return entries_.size() - in_hand_; }
   uint64_t added() const { return added_; }  // total number of names added so far
@@ -61,7 +61,7 @@ class WorkQueue {
  private:
   struct Entry {
     bool in_hand = false;
-    bool enqueued = false;        // added again while in hand
+    bool enqueued = false;        // added again while in progress
     uint32_t failures = 0;        // consecutive failures
     std::optional<MonoTime> due;  // set while the name is in due_
     MonoTime not_before{};        // the end of the gap after the last reconcile

@@ -17,7 +17,7 @@
 
 namespace shoal::controllers {
 
-// approximate number of objects written by one plan
+// One plan writes about this many objects.
 inline constexpr size_t garbage_at_once_max = 128;
 inline constexpr Duration sweep_every = std::chrono::minutes(10);
 
@@ -27,7 +27,7 @@ struct GarbageCollector {
     std::vector<Situation> situations;  // only those that require an action
     bool sweep = false;
     bool more = false;  // there is more to do than fits into one plan
-    Status unreadable;  // why some objects were left alone
+    Status unreadable;  // why some objects were skipped
   };
   // Cluster-scoped kinds. Namespaced objects are found by sweeps of their namespace, and by
   // changes.

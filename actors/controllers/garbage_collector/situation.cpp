@@ -8,7 +8,7 @@
 namespace shoal::controllers {
 namespace {
 
-constexpr size_t ancestors_max = 100;  // limits the search for circles
+constexpr size_t ancestors_max = 100;  // limits the search for cycles
 
 Judged judge(const objects::View& view, const AnyObject& object) {
   Judged judged{object, {}};
@@ -81,7 +81,7 @@ Situation situation_of(const objects::View& view, const AnyObject& object, size_
   if (!orphans && !situation.waits()) return situation;
   const auto ancestors = ancestors_of(view, object);
   each_dependent(view, *object.kind, object.metadata(), [&](const AnyObject& dependent) {
-    // Objects that own each other in a circle do not block each other: they would wait forever.
+    // Objects that own each other in a cycle do not block each other: they would wait forever.
     situation.blocked |=
         !ancestors.contains(dependent.metadata().uid) && blocks(view, dependent.metadata(), object);
     auto judged = judge(view, dependent);

@@ -33,8 +33,8 @@ struct Situation {
   bool blocked = false;
   bool more = false;  // there are more dependents than `dependents_max`
 
-  bool waits() const;    // for its dependents to be deleted
-  bool orphans() const;  // removes itself from its dependents' ownerReferences, then goes
+  bool waits() const;    // it is being deleted in the foreground
+  bool orphans() const;  // it is being deleted, and its dependents are to be kept
   bool needs_action() const;
 };
 

@@ -10,7 +10,8 @@ namespace shoal::controllers {
 
 inline constexpr const char* asking_for_address = "ask for an address";  // Unit::why
 
-// Adds the units that create, correct or delete both. `gateway` is null if shoal does not serve it.
+// Adds the units that create, update or delete the Service and its slice. `gateway` is null if
+// shoal does not serve it.
 void plan_gateway_service(const objects::View& view, const routing::Resource& object,
                           const routing::Gateway* gateway, objects::Plan& plan);
 

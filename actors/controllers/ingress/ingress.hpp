@@ -1,5 +1,5 @@
 #pragma once
-// Writes the addresses of the ready nodes that serve Ingresses into their status, and reports the
+// Writes the addresses of the ready ingress nodes into the status of each Ingress, and reports the
 // parts of an Ingress that have no effect or are closed. Does nothing if no node serves Ingresses.
 // Pure.
 

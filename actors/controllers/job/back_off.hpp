@@ -6,7 +6,7 @@
 
 namespace shoal::controllers {
 
-// After the first failure. Doubles with each further one.
+// The delay after the first failure. It doubles with each further failure.
 inline constexpr Duration job_delay_first = std::chrono::seconds(10);
 inline constexpr Duration job_delay_max = std::chrono::minutes(10);
 

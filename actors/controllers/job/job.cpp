@@ -42,7 +42,7 @@ void follow_ownership(Plan& plan) {
   }
 }
 
-// Deletes the Job when its time after the end has passed.
+// Deletes the Job when ttlSecondsAfterFinished has passed.
 Plan plan_finished(const batch::Job& job, const Inputs& inputs) {
   Plan plan;
   if (!job.spec.ttlSecondsAfterFinished || is_terminating(job.metadata)) return plan;

@@ -7,7 +7,8 @@
 
 namespace shoal::controllers {
 
-// How often a Job with manualSelector looks for pods to adopt. Others are notified about them.
+// How often a Job with manualSelector looks for pods to adopt. Other Jobs are notified about their
+// pods.
 inline constexpr Duration adopt_every = std::chrono::seconds(30);
 
 struct JobController {

@@ -113,7 +113,7 @@ void set_suspended(Step& step) {
   }
 }
 
-// Adds the result of a pod to the status. When the Job has failed, all its pods have.
+// Adds the result of a pod to the status. If the Job has failed, all its pods count as failed.
 void count(const core::Pod& pod, Step& step) {
   const batch::Job& job = step.job;
   if (is_indexed(job) && !index_of(pod, job)) return;

@@ -7,7 +7,7 @@
 
 namespace shoal::controllers {
 
-// Kubernetes waits as long for further changes of pods before it updates a status.
+// As in Kubernetes, a status update waits this long for further changes of pods.
 inline constexpr Duration ready_delay = std::chrono::seconds(1);
 
 objects::Plan plan_job(const batch::Job& job, const JobPods& pods, const Inputs& inputs);

@@ -16,7 +16,7 @@ namespace shoal::controllers {
 // Whether the object records the address of a load balancer.
 bool is_load_balancer_address(const networking::IPAddress& address);
 
-// Get it with View::derived().
+// The assigned addresses. Get this with View::derived().
 struct LoadBalancerAddresses {
   static constexpr std::string_view sources[] = {"networking.k8s.io/ipaddresses/"};
   static LoadBalancerAddresses derive(const objects::View& view);

@@ -14,8 +14,8 @@ std::vector<core::NamespaceCondition> deletion_conditions(
     const std::vector<core::NamespaceCondition>& now_there, const NamespaceContent& content,
     const std::string& failure, WallTime now);
 
-// Whether the conditions differ in more than the number of remaining objects. A write for each of
-// ten thousand deleted objects would be useless.
+// Whether the conditions differ in more than the number of remaining objects. Otherwise each
+// deleted object would cause a write.
 bool worth_writing(const std::vector<core::NamespaceCondition>& before,
                    const std::vector<core::NamespaceCondition>& after);
 

@@ -1,4 +1,4 @@
-# What becomes of the pods of a node that is not ready, and the taints that say so.
+# Taints nodes that are not ready, and evicts or replaces their pods.
 shoal_module(node_lifecycle PURE
              LINKS controllers objects kinds scheduler walk planted cluster_rules
              TEST_LINKS controllers_testing replicaset_controller statefulset_controller daemonset_controller

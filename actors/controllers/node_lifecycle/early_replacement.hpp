@@ -14,10 +14,10 @@
 
 namespace shoal::controllers {
 
-// With the value "false" on a pod, its ReplicaSet or its Deployment: the pod is not replaced early.
+// The value "false" on a pod, its ReplicaSet or its Deployment turns early replacement off.
 inline constexpr std::string_view early_replacement_annotation = "shoal.dev/early-replacement";
 
-// By the uid of a pod: the tolerations of its template, which lack those that admission has added.
+// Maps the uid of a pod to the tolerations of its template, without those that admission adds.
 using ReplaceablePods = std::map<Uid, std::vector<core::Toleration>>;
 
 // `pods` are those of one node. The result omits pods that are being replaced already.

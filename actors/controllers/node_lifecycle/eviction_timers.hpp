@@ -5,7 +5,8 @@
 // continues from there. A timer therefore loses time in a move, but never gains any. Pure.
 //
 // A new host that has recently started, or was without a leader, cannot tell whether the whole
-// cluster was. It assumes so, but only timer_restarts_max times for each timer.
+// cluster had an outage. It assumes so and restarts the timers, each at most timer_restarts_max
+// times.
 
 #include <map>
 #include <optional>
@@ -16,7 +17,8 @@
 
 namespace shoal::controllers {
 
-// For each timer, three words: its name, its seconds, and how often new hosts have restarted it.
+// The annotation has three words for each timer: its name, its seconds, and how often new hosts
+// have restarted it.
 inline constexpr std::string_view eviction_timers_annotation = "shoal.dev/eviction-timers";
 inline constexpr int timer_restarts_max = 3;
 // The time between two saves doubles from the first value to the second.
@@ -32,7 +34,7 @@ class EvictionTimers {
   WallTime since(const std::string& name, AfterOutage rule);
 
   // Updates the annotation if necessary, and returns when to call this again. Progress is saved
-  // only while it is `awaited` by a pod.
+  // only if `awaited` is true, which means that a pod waits for a timer.
   std::optional<WallTime> save(bool awaited, meta::ObjectMeta& metadata) const;
 
  private:

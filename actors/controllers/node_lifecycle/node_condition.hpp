@@ -18,7 +18,7 @@ enum class Readiness : uint8_t {
   lost,  // Unknown: the node was declared dead and its epoch was raised, so its reports are refused
 };
 Readiness readiness_of(const core::Node& node);
-// It has not been ready yet: all its conditions still are as the node first reported them.
+// Whether the node has never been ready: its conditions are unchanged since its first report.
 bool is_new(const core::Node& node);
 
 // Returns the taints that the node should have: those that follow from its conditions and

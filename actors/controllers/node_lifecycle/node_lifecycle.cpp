@@ -79,7 +79,7 @@ bool tolerates_longer(const std::vector<core::Toleration>& tolerations, std::str
          WallTime() + limit;
 }
 
-// Only a new host of the controller believes this time. Timestamps are rounded down to seconds.
+// Only a new host of the controller relies on this time. Timestamps are rounded down to seconds.
 WallTime stamped_arrival(const core::Pod& pod) {
   const auto* bound = condition_of(pod, "PodScheduled");
   const api::Time created = pod.metadata.creationTimestamp;

@@ -4,8 +4,8 @@
 // - While a node is not ready, its pods are not ready, either. Their Ready condition is set to
 //   False at once, so Services stop using them within milliseconds. A pod with a volume claim on
 //   a dead node leaves its Services at once, too, but keeps its condition for a little longer.
-// - Shortly after a node was declared dead or has become not ready, pods that can run next to their
-//   replacements get them (early_replacement.hpp). Their ReplicaSets carry this out.
+// - Shortly after a node was declared dead or has become not ready, pods are replaced if they can
+//   run next to their replacements (early_replacement.hpp). Their ReplicaSets carry this out.
 // - On a stalled node, such pods get replacements at once if it has not started them. Other pods
 //   that it has not started are deleted after their toleration, if their owner then replaces them.
 // - A pod that does not tolerate a NoExecute taint, or whose toleration has expired, is deleted.

@@ -15,8 +15,8 @@ LostPods plan_lost_pods(const ReplicaSetController::Observed& observed,
                         ReplicaSetController::Pods& active, const Inputs& inputs,
                         objects::Plan& plan);
 
-// Takes the moving pods out of `active`, so that they get replacements. Plans the end of those that
-// are no longer needed, and returns the others, which stand in for unavailable pods.
+// Takes the moving pods out of `active`, so that they get replacements. Deletes those that are no
+// longer needed, and returns the others, which serve until their replacements are available.
 ReplicaSetController::Pods plan_moves(const ReplicaSetController::Observed& observed,
                                       ReplicaSetController::Pods& active, const Inputs& inputs,
                                       objects::Plan& plan);

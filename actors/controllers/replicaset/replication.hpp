@@ -1,6 +1,6 @@
 #pragma once
-// ReplicationController keeps the requested number of pods running for objects of this kind, the
-// predecessor of ReplicaSet. It describes them as ReplicaSets, and does the same for them. Pure.
+// ReplicationController reconciles the kind with this name, the predecessor of ReplicaSet. It
+// converts each object to a ReplicaSet, and uses the code of ReplicaSetController. Pure.
 
 #include "actors/controllers/replicaset/replicaset.hpp"
 #include "schema/kinds/core/replication.hpp"

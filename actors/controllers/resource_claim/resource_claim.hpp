@@ -16,7 +16,7 @@ struct ResourceClaimTemplateController {
 
   struct Observed {
     objects::Typed<Primary> template_;
-    std::vector<objects::Typed<core::Pod>> pods;  // that lack a claim from it
+    std::vector<objects::Typed<core::Pod>> pods;  // pods that lack a claim from the template
   };
   static Observed observe(const objects::View& view, const ObjectName& object);
   static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);
@@ -32,7 +32,7 @@ struct ResourceClaimController {
 
   struct Observed {
     objects::Typed<Primary> claim;
-    std::vector<resource::ResourceClaimConsumerReference> consumers;  // that need it
+    std::vector<resource::ResourceClaimConsumerReference> consumers;  // those that need it
     bool owner_ended = false;
   };
   static Observed observe(const objects::View& view, const ObjectName& object);

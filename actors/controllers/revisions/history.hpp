@@ -44,7 +44,7 @@ bool update_history(const History& history, const Versioned& object, objects::Pl
 void clean_up_history(const History& history, const std::set<std::string>& used, int32_t limit,
                       objects::Plan& plan);
 
-// Returns null if the data is not a patch of a pod template.
+// Returns nothing if the data is not a patch of a pod template.
 std::optional<core::PodTemplateSpec> template_of(const apps::ControllerRevision& revision);
 
 }  // namespace shoal::controllers

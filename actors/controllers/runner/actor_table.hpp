@@ -60,8 +60,8 @@ class ActorTable {
     bool changed = false;  // take_changed() has something new
     std::string failure;   // the actor has ended, and the proxy must fail
   };
-  // Starts or configures the actor, and accepts its report or its end. A start waits for the end of
-  // the last actor with this path, unless the proxy is `impatient`.
+  // Starts or configures the actor, and accepts its report or its end. A start waits until the
+  // previous actor with this path has ended, unless `force_start` is set.
   Synced sync(const Proxy& proxy, bool impatient);
   void stop(const Proxy& proxy);
   void forward(const Proxy& sender, const MessageOut& message) const;

@@ -1,9 +1,9 @@
 #pragma once
-// A Consultation is one reconcile of an external controller: it sends the object to the program,
-// serves its reads from one view, and passes its decision through authorization and admission. It
-// answers the request in every case, at the latest after the deadlines of ExternalBounds, and then
-// releases the view. Each step waits for the controller's share of the CPU. It belongs to a
-// WorkloadActor; destroying it abandons the reconcile.
+// An ExternalReconcile is one reconcile of an external controller: it sends the object to the
+// program, serves its reads from one view, and passes its decision through authorization and
+// admission. It answers the request in every case, at the latest after the deadlines of
+// ExternalBounds, and then releases the view. Each step waits for the controller's share of the
+// CPU. It belongs to a WorkloadActor; destroying it abandons the reconcile.
 
 #include <memory>
 

@@ -59,7 +59,7 @@ ControllerActor::~ControllerActor() {
 
 void ControllerActor::measure() {
   if (!measures_) return;
-  // Objects that only wait for a timer are no backlog.
+  // Objects that only wait for a timer do not count as backlog.
   const auto due = queue_.next_due();
   const bool only_timers = due && *due > context().now();
   measures_->show(only_timers ? 0 : queue_.waiting(), queue_.added(), in_flight_);

@@ -120,8 +120,8 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
   MonoTime leader_since_ = context().generation() == 1 ? leader_seen_ : MonoTime::min();
   Revision seen_;       // all changes up to here have been read
   Revision committed_;  // the newest revision committed by this actor
-  // Objects whose last reconcile included changes after seen_, and up to which revision. Under
-  // load, changes are read late, and each of them would cause another reconcile.
+  // For objects whose last reconcile used a view newer than seen_: the revision of that view. Under
+  // load, changes are read late, and those up to this revision need no further reconcile.
   std::map<ObjectName, Revision> looked_ahead_;
   // The namespaces of quarantined objects that have changed; empty for cluster-scoped ones.
   std::set<std::string> unswept_;

@@ -1,4 +1,4 @@
-// Taking over and losing the shard, and reading changes.
+// The parts of ControllerActor that take over the shard, give it up, and read changes.
 
 #include "actors/controllers/runner/controller_actor.hpp"
 #include "actors/controllers/runner/external_events.hpp"

@@ -1,7 +1,7 @@
 #pragma once
-// Most changes of a watched kind do not concern a controller. After some needless reads in quick
-// succession, Doze turns its notifications off. It then reads only once in each period, until a
-// change concerns it again. Only the actor of the shard uses it.
+// AdaptivePolling switches a shard from notifications to polling, because most changes of a watched
+// kind do not concern its controller. After several needless reads in quick succession, the shard
+// reads only once in each period, until a change concerns it again. Only the shard's actor uses it.
 
 #include <algorithm>
 #include <atomic>

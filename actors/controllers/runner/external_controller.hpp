@@ -53,7 +53,7 @@ struct FieldFight {
   bool operator==(const FieldFight&) const = default;
 };
 
-// For the status of the Controller. It is at most 100 ms old.
+// The data for the status of the Controller. It is at most 100 ms old.
 struct ControllerReport {
   uint64_t epoch = 0;  // 0: the shard is not hosted yet
   // Why the controller cannot work as its spec says: KindNotFound, Forbidden or Quarantined. Empty
@@ -67,19 +67,19 @@ struct ControllerReport {
 };
 
 struct ExternalBounds {
-  // The program's time for one reconcile. It begins again when the program answers an older one,
-  // because a program may work on one at a time.
+  // The time that the program has for one reconcile. It restarts when the program answers an older
+  // one, because a program may work on one at a time.
   Duration answer_deadline = std::chrono::seconds(10);
-  Duration answer_deadline_max = std::chrono::minutes(1);  // in all; a snapshot is held so long
+  Duration answer_deadline_max = std::chrono::minutes(1);  // in total; it holds a snapshot
   size_t unanswered_bytes_max = 32u << 20;  // of objects in messages that await an answer
   size_t units_in_flight_max = 128;
   size_t bytes_in_flight_max = 4u << 20;  // of proposals without an outcome
-  // After so many reconciles with writes in quick succession, an object is slowed down.
+  // After this many reconciles with writes in quick succession, an object is slowed down.
   uint32_t write_burst_max = 32;
   size_t actors_per_object_max = 64, actors_max = 10'000;
   size_t actor_text_bytes_max = 64u << 10;  // of a config, a report or a message
   size_t actor_bytes_max = 64u << 20;       // of all configs and reports
-  // A restarted actor waits at most so long for the end of its predecessor.
+  // A restarted actor waits at most this long for the end of its predecessor.
   Duration actor_stop_grace = std::chrono::seconds(5);
 };
 

@@ -82,8 +82,8 @@ std::set<ObjectName> ExternalShard::take_reported() {
   return board_->actors.take_changed();
 }
 
-// They come one after the other, so that the next crash singles one out. The first one of the list
-// is the likeliest cause, and comes last.
+// The suspects are reconciled one by one, so that the next crash identifies the cause. The first
+// one of the list is the likeliest cause, and comes last.
 void ExternalShard::delay_suspects() {
   const auto suspects = std::exchange(suspects_, {});
   const int64_t count = suspects.size();
@@ -204,8 +204,7 @@ void ExternalShard::start_proxy(const Proxy& proxy) {
   auto started = reply_here<Done>(context_, proxy_start_deadline, [this, proxy](Result<Done> done) {
     if (done.ok() || !board_->actors.has(proxy)) return;
     stop_proxies({proxy.path});
-    context_.later(
-        proxy_start_retry, [this, proxy] { start_proxy(proxy); }, "start actor");
+    context_.later(proxy_start_retry, [this, proxy] { start_proxy(proxy); }, "start actor");
   });
   (void)supervisor_.send(StartChild{std::move(spec), std::move(started)});
 }

@@ -1,7 +1,7 @@
 #pragma once
 // ExternalShard is the part of a ControllerActor that only an external controller needs. It follows
 // the definitions of the controller's kinds and its permissions, starts and stops its long-lived
-// actors, lets objects rest that are in trouble, and writes the ControllerReport. The program leads
+// actors, delays objects that keep failing, and writes the ControllerReport. The program leads
 // from lead() until stand_by() or the destructor. Only that actor uses it.
 
 #include <set>
@@ -27,7 +27,7 @@ class ExternalShard {
 
   // Returns true if all objects must be reconciled, because kinds or permissions have changed.
   bool follow(const objects::View& view, const objects::Quarantine& quarantine);
-  std::set<ObjectName> take_reported();  // the objects whose actors have news
+  std::set<ObjectName> take_reported();              // objects whose actors have reported or failed
   bool quarantined() const { return quarantined_; }  // no object may be reconciled
   const store::Resources& resources() const { return resources_; }
   // Returns the stored form of the primary kind or of a kind of children, or null.
@@ -45,7 +45,7 @@ class ExternalShard {
     bool wrote = false;
     bool complete = false;  // all units were committed
   };
-  // Corrects `done` for the work queue. Returns an Event if the object has a new kind of trouble.
+  // Adjusts `done` for the work queue. Returns an Event if the object fails for a new reason.
   std::optional<objects::Report> finish(const ObjectName& name, const Finished& finished,
                                         WorkQueue::Done& done);
 
@@ -77,7 +77,7 @@ class ExternalShard {
   uint64_t permissions_ = 0;
   Status reach_;  // see decision::check_reach()
   bool quarantined_ = false;
-  std::set<ObjectName> known_;  // the objects that may have actors or trouble
+  std::set<ObjectName> known_;  // the objects that may have actors or failures
   ObjectHealth health_;
   ControllerReport report_;
   std::vector<FailingObject> suspects_;  // until the primary kind is known

@@ -10,7 +10,7 @@ namespace {
 
 constexpr size_t excerpt_bytes_max = 512;
 constexpr Duration write_price = 1s;
-// After one crash, most suspects are innocent. They only let some other objects go first.
+// Most suspects of a single crash did not cause it, so they are delayed only briefly.
 constexpr Duration first_crash_rest = 100ms;
 
 Duration doubled_rest(uint32_t times, Duration max) {
@@ -28,8 +28,7 @@ std::string excerpt(std::string_view text) {
     while ((uint8_t(out[end]) & 0xc0) == 0x80) --end;
     out.replace(end, out.npos, "...");
   }
-  std::ranges::replace_if(
-      out, [](unsigned char c) { return c < 0x20 || c == 0x7f; }, ' ');
+  std::ranges::replace_if(out, [](unsigned char c) { return c < 0x20 || c == 0x7f; }, ' ');
   return out;
 }
 

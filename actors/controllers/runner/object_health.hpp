@@ -1,6 +1,7 @@
 #pragma once
-// ObjectHealth remembers which objects of an external controller are in trouble, and decides how
-// long they rest. Pure: the time is an argument. Not thread safe.
+// ObjectHealth remembers which objects of an external controller are failing, and decides how long
+// they *rest*, that is, how long their next reconcile is delayed. Pure: the time is an argument.
+// Not thread safe.
 //
 // - An object rests if the program has not answered for it, or has crashed on it, so that it does
 //   not take the turn of the others.

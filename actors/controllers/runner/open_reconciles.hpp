@@ -1,7 +1,7 @@
 #pragma once
 // OpenReconciles lists the reconciles that wait for the program, and passes its reads and decisions
-// to their workload actors. It admits one read at a time and one decision for each, so a program
-// cannot fill their mailboxes. Thread safe.
+// to their workload actors. For each reconcile, it accepts one read at a time and one decision, so
+// a program cannot fill their mailboxes. Thread safe.
 
 #include <map>
 #include <mutex>

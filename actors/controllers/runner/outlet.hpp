@@ -1,7 +1,7 @@
 #pragma once
-// Outlet passes messages to the program of an external controller. Each message belongs to an epoch
-// of the shard, and is dropped unless the program leads in that epoch. So the program gets nothing
-// of an earlier epoch after `standBy` or `lead`. Thread safe.
+// ProgramSender passes messages to the program of an external controller. Each message belongs to
+// an epoch of the shard, and is dropped unless the program leads in that epoch. So the program gets
+// nothing of an earlier epoch after `standBy` or `lead`. Thread safe.
 
 #include <algorithm>
 #include <functional>
@@ -19,8 +19,8 @@ inline uint64_t next_id(uint64_t last, uint64_t epoch) {
   return std::max(last, epoch << id_epoch_shift) + 1;
 }
 
-// A restore sets the epochs of shards back. But it sets the cluster epoch, which begins at 1, to
-// the time in microseconds, so the sum never decreases.
+// The token never decreases. A restore resets the epochs of shards, but it raises the cluster
+// epoch, which begins at 1, to the time in microseconds.
 inline uint64_t fencing_token_of(ClusterEpoch cluster, ShardEpoch shard) {
   return std::max<uint64_t>(cluster.value, 1) - 1 + shard.value;
 }
@@ -29,7 +29,7 @@ class Outlet {
  public:
   explicit Outlet(std::function<void(external::ToProgram)> send) : send_(std::move(send)) {}
 
-  // With the epoch 0, the program stands by. It knows any other epoch by its fencing token.
+  // Sends `standBy` for the epoch 0, and otherwise `lead` with the fencing token.
   void set_epoch(uint64_t epoch, uint64_t token) {
     const std::lock_guard lock(mutex_);
     if (!send_ || epoch == epoch_) return;

@@ -13,8 +13,8 @@ class QueueMeasures {
  public:
   QueueMeasures(metrics::Registry& registry, std::string_view controller);
   ~QueueMeasures();  // subtracts this shard's values from the gauges
-  // Publishes the current values: the number of waiting objects that are not in hand, the number of
-  // objects ever added, and the number of proposed units without an outcome.
+  // Publishes the current values: the number of waiting objects that are not in progress, the
+  // number of objects ever added, and the number of proposed units without an outcome.
   void show(size_t waiting, uint64_t added, size_t units);
   void took(Duration waited) { waited_.observe(waited); }
   void worked(Duration worked, bool failed);

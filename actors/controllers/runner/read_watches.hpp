@@ -1,7 +1,7 @@
 #pragma once
 // ReadWatches turns the recorded reads of a shard's reconciles into watches. A reconcile reads a
-// snapshot, and its reads are known only when it ends. By then the shard has passed over later
-// changes, so record() searches these once more. Not thread safe.
+// snapshot, and its reads are known only when it ends. By then the shard has already handled later
+// changes, so record() checks these again. Not thread safe.
 
 #include "actors/controllers/framework/dependency_index.hpp"
 #include "actors/controllers/runner/messages.hpp"
@@ -20,7 +20,7 @@ class ReadWatches {
   // The result must be enqueued, unless a reconcile that includes the change is under way.
   std::vector<ObjectName> take_affected(const store::Change& change, const objects::View& view,
                                         const objects::Quarantine& quarantine);
-  // All that were ever read.
+  // All resources that any reconcile has read.
   const store::Resources& resources() const { return resources_; }
 
  private:

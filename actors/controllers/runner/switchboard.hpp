@@ -1,5 +1,5 @@
 #pragma once
-// Switchboard is the state that the actors of one external controller share with each other and
+// ExternalState is the state that the actors of one external controller share with each other and
 // with its ProgramLink. It outlives their incarnations. Thread safe.
 
 #include <mutex>
@@ -16,8 +16,9 @@ class Switchboard {
   explicit Switchboard(ExternalOptions options);
 
   const decision::Scope scope;
-  // The key of the Controller object. A crash or a stall on something that the program has sent is
-  // charged to it, because the program may send the same for every object.
+  // The key of the Controller object. A crash or a stall on something that the program has sent
+  // counts against this object, because the program may send the same data for every primary
+  // object.
   const std::string controller_key;
   Outlet outlet;
   const ExternalOptions options;  // without `send`, which the outlet has

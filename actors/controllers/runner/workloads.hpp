@@ -1,6 +1,6 @@
 #pragma once
-// Workloads starts and stops the workload actors of one shard. It outlives the incarnations of the
-// shard's actor, as they do. Only that actor uses it.
+// Workloads starts and stops the workload actors of one shard. Like them, it outlives the
+// incarnations of the shard's actor. Only that actor uses it.
 
 #include <functional>
 #include <map>

@@ -72,8 +72,8 @@ std::vector<const void*> read_objects(Call& call, const schema::Kind& kind,
   return out;
 }
 
-// A child may be a copy of an object that was read. The fields that the server keeps are not
-// wishes of the controller.
+// A child may be a copy of an object that was read. The fields that the server maintains are not
+// part of the desired state.
 std::string child_text(const schema::Kind& kind, schema::Box& child) {
   meta::ObjectMeta& metadata = metadata_of(kind, child.get());
   metadata.uid = metadata.resourceVersion = "";

@@ -29,7 +29,7 @@ std::vector<core::Volume> volumes_of(const apps::StatefulSet& set, int64_t ordin
 // deleted with an earlier pod. Empty if there is no reason.
 std::string claims_in_the_way(const apps::StatefulSet& set, const Claims& claims, int64_t ordinal);
 
-// Adds the operations that make the claims of a pod as the StatefulSet wants them. `pod` is null if
+// Adds the operations that bring the claims of a pod to their desired state. `pod` is null if
 // it does not exist yet. Missing claims are only created if `create` is set.
 void write_claims(const apps::StatefulSet& set, const Claims& claims, int64_t ordinal,
                   const core::Pod* pod, bool create, objects::Unit& unit);

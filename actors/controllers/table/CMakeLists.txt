@@ -1,4 +1,4 @@
-# The list of controllers a cluster runs, and what is demanded of every one of them. Pure.
+# The table of all controllers, and the tests that each of them must pass. Pure.
 shoal_module(controller_table PURE
              LINKS controllers attach_detach autoscaler_controller certificate_controller cronjob_controller
                custom_resource_controller daemonset_controller deployment_controller disruption_controller

@@ -1,9 +1,8 @@
 #pragma once
-// Properties that every controller must have, tested with injected faults. (They correspond to R1
-// to R12 of the reliability cases.) A scenario is a list of commands as in a story,
-// separated by blank lines and without results. It first runs without faults. Every run with faults
-// must reach the same end state. End states omit what may differ: uids, times, generations,
-// generated names and events.
+// Properties that every controller must have, tested with injected faults. The comments below
+// number them R1 to R12. A scenario is a list of commands as in a story, separated by blank lines
+// and without results. It first runs without faults. Every run with faults must reach the same end
+// state. End states omit what may differ: uids, times, generations, generated names and events.
 //
 // Each function returns a description of what is wrong, or an empty string.
 
@@ -26,8 +25,8 @@ struct Scenario {
 
 struct Run {
   std::string end_state;
-  // It never came to rest, wrote again afterwards, or planned a write without seeing its own
-  // previous ones.
+  // Set if the controllers never came to rest, wrote again afterwards, or planned a write without
+  // seeing their own previous ones.
   std::string trouble;
   uint64_t proposals = 0;
   uint64_t notifications = 0;
@@ -77,7 +76,8 @@ std::string delete_owners_early(const Scenario& scenario);
 // R8: each primary object is deleted, and created again under the same name as soon as it is gone.
 // The result is the same as if all its dependents had disappeared first.
 std::string replace_by_namesakes(const Scenario& scenario);
-// Deletes an object for this purpose. `rest_between`: its dependents disappear, too.
+// Deletes an object so that it can be created again. With `rest_between`, also waits until its
+// dependents are gone.
 void make_room_for_namesake(World& world, const ObjectName& name, bool rest_between);
 // R10: after the scenario, its first objects are written again, without a resource version.
 // The result is the same as if nothing else had happened. This is only asked of scenarios that do

@@ -209,7 +209,7 @@ bool World::catch_up_one() {
   return true;
 }
 
-// Does one thing that is possible now. The order is derived from the seed.
+// Runs one of the steps that are possible now. The order is derived from the seed.
 bool World::turn() {
   if (halted_) return false;
   if (random_.below(log_first_of) == 0 && (commit_one() || catch_up_one())) return true;

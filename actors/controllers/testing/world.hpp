@@ -20,8 +20,8 @@ namespace shoal::controllers::testing {
 // Faults to inject. Functions that are not set inject nothing.
 struct Faults {
   enum class Fate : uint8_t { commit, conflict, lose };
-  // Decides the fate of the n-th proposal (starting with 1). lose: it is committed after a few
-  // later ones, and its outcome is not reported.
+  // Decides what happens to the n-th proposal (starting with 1). With `lose`, it is committed after
+  // a few later ones, and its outcome is not reported.
   std::function<Fate(uint64_t n)> fate;
   // Called immediately before a proposal is applied.
   std::function<void(const log::Transaction&)> committing;
@@ -35,7 +35,7 @@ struct Faults {
 
 // Tells a test what happens. Functions that are not set are not called.
 struct Observer {
-  // The n-th proposal has reached the log, and is about to meet this fate.
+  // The n-th proposal has reached the log, and is about to be committed, refused or lost.
   std::function<void(uint64_t n, const log::Transaction&, Faults::Fate)> proposed;
   // A proposal of this user has changed the objects with these keys.
   std::function<void(const std::string& user, const std::vector<std::string>& keys,
@@ -68,8 +68,8 @@ class World : private objects::LocalReplica {
   void run_for(Duration d);
   // The same for hours or days. It saves the cost of polls, and therefore loses no notifications.
   void run_for_long(Duration d);
-  bool is_behind() const { return !steps_.empty(); }  // the local replica
-  // Nothing runs any more, and all functions that run return at once.
+  bool is_behind() const { return !steps_.empty(); }  // the local replica lags behind the log
+  // Stops the simulation. The run functions then return at once.
   void halt() { halted_ = true; }
 
   // Adds the program of an external controller. `step` returns whether it has done something.

@@ -9,8 +9,8 @@ namespace shoal::scheduler {
 inline constexpr size_t devices_per_claim_max = 32;  // as in Kubernetes
 inline constexpr size_t devices_per_pod_max = 256;   // limits the depth of the search
 
-// A budget has a unit for each step of a CEL expression and each device that the search tries. One
-// attempt to schedule a pod has the first amount, and each node at least the second.
+// Each step of a CEL expression and each device that the search tries costs one unit of a budget.
+// One attempt to schedule a pod gets the first amount, and each node gets at least the second.
 inline constexpr int64_t allocation_budget_of_pod = 1'000'000;
 inline constexpr int64_t allocation_budget_of_node = 500;
 

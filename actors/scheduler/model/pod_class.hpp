@@ -32,8 +32,8 @@ struct HostPort {
   auto operator<=>(const HostPort&) const = default;
 };
 
-// A term of pod affinity or anti-affinity: the pods it selects, and the topology key that defines
-// what counts as the same place.
+// A term of pod affinity or anti-affinity: the pods it selects, and the label key that defines its
+// topology domains.
 struct AffinityTerm {
   schema::LabelSelector pods;
   std::vector<std::string> namespaces;
@@ -67,7 +67,7 @@ struct ClaimUse {
 // A network disk that a pod mounts without a claim.
 struct DiskUse {
   std::string id;
-  bool shareable = false;  // with other pods of the node whose use is shareable, too
+  bool shareable = false;  // other pods of the node may use it if they set this too
   auto operator<=>(const DiskUse&) const = default;
 };
 
@@ -98,7 +98,7 @@ struct PodClass {
   std::vector<std::string> images;  // of all containers and image volumes
   std::vector<ClaimUse> claims;     // without duplicates
   std::vector<DiskUse> disks;
-  // Without duplicates. One that is not created yet has no key, and the name of its template.
+  // Has no duplicates. A claim that is not created yet has no key, and has its template's name.
   std::vector<ClaimUse> resource_claims;
   std::string group;     // namespace/name; empty: none
   size_t group_min = 0;  // 0: missing, or not a number from 1 to group_pods_max

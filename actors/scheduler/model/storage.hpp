@@ -23,7 +23,7 @@ struct StorageClass;
 
 namespace shoal::scheduler {
 
-// On a claim: tells the provisioner for which node it must create the volume.
+// This annotation of a claim tells the provisioner for which node it must create the volume.
 inline constexpr std::string_view selected_node_annotation = "volume.kubernetes.io/selected-node";
 
 // Objects of one kind, by name or by namespace/name.

@@ -13,7 +13,7 @@ namespace shoal::scheduler {
 // A pod or group that needs more steps is unschedulable.
 inline constexpr int64_t pod_steps_max = 25'000'000;
 inline constexpr int64_t group_steps_max = 2 * pod_steps_max;
-// A batch ends with the pod that takes it beyond this.
+// A batch ends after the pod that makes it exceed this number.
 inline constexpr int64_t batch_steps_max = 10'000'000;
 
 inline constexpr int64_t lookup_steps = 8;  // finds, adds or copies one entry of a map

@@ -1,5 +1,6 @@
 #pragma once
-// The scheduler as a component that objects can be quarantined for. It treats them as absent.
+// Marks the object that the scheduler works on, so that a crash quarantines it. The scheduler
+// treats quarantined objects as absent.
 
 #include "actors/scheduler/model/cluster.hpp"
 #include "actors/scheduler/model/decision.hpp"
@@ -9,7 +10,8 @@ namespace shoal::scheduler {
 
 inline constexpr const char* scheduler_component = "scheduler";
 
-// Without a claim, it is unknown which devices are free, so none are allocated.
+// While a ResourceClaim is quarantined, it is unknown which devices are free, so all ResourceSlices
+// are skipped too.
 inline bool is_skipped(const objects::Quarantine::Keys& quarantined, std::string_view key) {
   if (quarantined.contains(key)) return true;
   constexpr std::string_view claims = "resource.k8s.io/resourceclaims/";
@@ -22,7 +24,7 @@ inline WorkMark mark_pod(const PendingPod& pod) {
   return {scheduler_component, "/pods/" + pod.namespace_ + "/" + pod.name};
 }
 
-// While the terms of `other` are evaluated for a pod of another namespace, a failure is charged to
+// While the terms of `other` are evaluated for a pod of another namespace, a failure counts against
 // a pod of that class on `node`.
 inline WorkMark mark_if_foreign(const Cluster& cluster, const PodClass& pod, const PodClass& other,
                                 const NodeState& node) {

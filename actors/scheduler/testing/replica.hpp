@@ -22,7 +22,8 @@ class Replica : public objects::LocalReplica {
                                     size_t examined_max) const override;
   const store::Store& store() const { return store_; }
 
-  // These write as another client, each in one transaction. `words` are lines as in notation.hpp.
+  // These functions write as another client, each in one transaction. `words` are lines as in
+  // notation.hpp.
   void node(std::string_view words);
   void pod(std::string_view words);
   void object(std::string_view words);
