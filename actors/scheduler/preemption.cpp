@@ -98,9 +98,10 @@ std::vector<Preemption::Victim> Preemption::possible_victims(const NodeState& no
 }
 
 // Removes all possible victims from a copy of the node, and puts back each one that can stay.
-std::optional<Preemption::Candidate> Preemption::try_node(Choice& choice, const NodeState& node,
+std::optional<Preemption::Candidate> Preemption::try_node(NodeEvaluator& evaluator,
+                                                          const NodeState& node,
                                                           Histogram& reasons) const {
-  const auto possible = possible_victims(node, choice.pod().priority);
+  const auto possible = possible_victims(node, evaluator.pod().priority);
   if (possible.empty()) {
     ++reasons["No preemption victims found for incoming pod"];
     return {};
@@ -110,10 +111,10 @@ std::optional<Preemption::Candidate> Preemption::try_node(Choice& choice, const 
     if (cluster_.work.is_exhausted()) return;
     const auto& pod = *victim.pod;
     trial.count(*pod.cls, sign);
-    choice.count(*pod.cls, node.position, sign > 0 ? pod.count() : -pod.count());
+    evaluator.count(*pod.cls, node.position, sign > 0 ? pod.count() : -pod.count());
   };
   for (const auto& victim : possible) count(victim, -1);
-  if (const auto verdict = choice.check(trial)) {
+  if (const auto verdict = evaluator.check(trial)) {
     for (const auto& reason : verdict->reasons) ++reasons[reason];
     for (const auto& victim : possible) count(victim, 1);
     return {};
@@ -121,7 +122,7 @@ std::optional<Preemption::Candidate> Preemption::try_node(Choice& choice, const 
   Candidate candidate{&node, {}};
   for (const auto& victim : possible) {
     count(victim, 1);
-    if (!choice.check(trial)) continue;
+    if (!evaluator.check(trial)) continue;
     count(victim, -1);
     candidate.victims.push_back(victim);
   }
@@ -144,11 +145,12 @@ Preemption::Outcome Preemption::accept(Candidate candidate) {
   return outcome;
 }
 
-Preemption::Outcome Preemption::run(Choice& choice, const std::vector<RefusedNode>& refused,
+Preemption::Outcome Preemption::run(NodeEvaluator& evaluator,
+                                    const std::vector<RefusedNode>& refused,
                                     const NodeName& nominated, uint64_t seed) {
   if (const auto* node = cluster_.find(nominated)) {
     Histogram ignored;
-    if (const auto same = try_node(choice, *node, ignored); same && same->victims.empty())
+    if (const auto same = try_node(evaluator, *node, ignored); same && same->victims.empty())
       return {"not eligible due to a terminating pod on the nominated node.", nominated, {}};
   }
   const auto& nodes = cluster_.nodes();
@@ -158,7 +160,7 @@ Preemption::Outcome Preemption::run(Choice& choice, const std::vector<RefusedNod
     const size_t at = (seed % nodes.size() + i) % nodes.size();
     if (!refused[at].resolvable) {
       ++reasons[preemption_not_helpful];
-    } else if (auto candidate = try_node(choice, *nodes[at], reasons)) {
+    } else if (auto candidate = try_node(evaluator, *nodes[at], reasons)) {
       if (!best || candidate->cost() < best->cost()) best = std::move(candidate);
       if (++found >= preemption_candidates_max && best->violations() == 0) break;
     }

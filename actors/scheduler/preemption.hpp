@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/scheduler/choice.hpp"
+#include "actors/scheduler/node_evaluator.hpp"
 
 namespace shoal::scheduler {
 
@@ -27,15 +27,15 @@ class Preemption {
   };
   // `refused` has an entry for each node. `nominated` is the node of the pod's last preemption, or
   // empty. `seed` decides where the search begins. It ends early if Cluster::work is exhausted.
-  Outcome run(Choice& choice, const std::vector<RefusedNode>& refused, const NodeName& nominated,
-              uint64_t seed);
+  Outcome run(NodeEvaluator& evaluator, const std::vector<RefusedNode>& refused,
+              const NodeName& nominated, uint64_t seed);
 
  private:
   struct Victim;
   struct Candidate;
   using Disruptions = std::map<std::string_view, int32_t>;  // by the key of the budget
   std::vector<Victim> possible_victims(const NodeState& node, int32_t priority) const;
-  std::optional<Candidate> try_node(Choice& choice, const NodeState& node,
+  std::optional<Candidate> try_node(NodeEvaluator& evaluator, const NodeState& node,
                                     Histogram& reasons) const;
   void mark_violations(std::vector<Victim>& victims, Disruptions& disruptions) const;
   Outcome accept(Candidate candidate);

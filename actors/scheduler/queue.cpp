@@ -15,8 +15,8 @@ void Queue::move(const std::string& key, Entry& entry, Where to, MonoTime due) {
     case Where::ready:
       ready_.erase(entry.rank);
       break;
-    case Where::in_hand:
-      in_hand_.erase(key);
+    case Where::in_progress:
+      in_progress_.erase(key);
       break;
     case Where::parked:
       parked_.erase(key);
@@ -30,7 +30,7 @@ void Queue::move(const std::string& key, Entry& entry, Where to, MonoTime due) {
   entry.where = to;
   entry.due = due;
   if (to == Where::ready) ready_.emplace(entry.rank, key);
-  if (to == Where::in_hand) in_hand_.insert(key);
+  if (to == Where::in_progress) in_progress_.insert(key);
   if (to == Where::parked) {
     parked_.insert(key);
     if (entry.pod.cls->depends_on_other_pods()) parked_dependent_.insert(key);
@@ -51,7 +51,8 @@ void Queue::put(PendingPod pod) {
   if (!added) members_.erase({entry.pod.cls->group, key});
   if (!pod.cls->group.empty()) members_.emplace(pod.cls->group, key);
   bool another = added || entry.pod.uid != pod.uid;
-  if (!added) move(key, entry, Where::in_hand);  // removes it from the sets that are sorted by rank
+  if (!added)
+    move(key, entry, Where::in_progress);  // removes it from the sets that are sorted by rank
   uint64_t arrival = another ? next_arrival_++ : std::get<2>(entry.rank);
   entry.rank = {-int64_t{pod.priority}, pod.created_unix_s, arrival};
   entry.pod = std::move(pod);
@@ -62,8 +63,8 @@ void Queue::put(PendingPod pod) {
 void Queue::drop(const std::string& key) {
   auto found = entries_.find(key);
   if (found == entries_.end()) return;
-  move(key, found->second, Where::in_hand);
-  in_hand_.erase(key);
+  move(key, found->second, Where::in_progress);
+  in_progress_.erase(key);
   members_.erase({found->second.pod.cls->group, key});
   entries_.erase(found);
 }
@@ -71,7 +72,7 @@ void Queue::drop(const std::string& key) {
 void Queue::take_one(std::string key, std::vector<PendingPod>& out) {
   auto& entry = entries_.at(key);
   out.push_back(entry.pod);
-  move(key, entry, Where::in_hand);
+  move(key, entry, Where::in_progress);
   tried_.push_back(std::move(key));
 }
 
@@ -131,7 +132,7 @@ void Queue::park(const std::string& key, std::shared_ptr<const Diagnosis> diagno
 }
 
 void Queue::give_back() {
-  auto keys = in_hand_;
+  auto keys = in_progress_;
   for (const auto& key : keys) move(key, entries_.at(key), Where::ready);
 }
 

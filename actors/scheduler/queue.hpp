@@ -64,7 +64,7 @@ class Queue {
     size_t active = 0, backoff = 0, unschedulable = 0;
   };
   Sizes sizes() const {
-    const size_t active = ready_.size() + in_hand_.size();
+    const size_t active = ready_.size() + in_progress_.size();
     return {active, entries_.size() - active - parked_.size(), parked_.size()};
   }
   // These return null if the pod is not in the queue.
@@ -73,7 +73,7 @@ class Queue {
 
  private:
   using Rank = std::tuple<int64_t, int64_t, uint64_t>;  // -priority, created, arrival
-  enum class Where : uint8_t { ready, in_hand, waiting, parked };
+  enum class Where : uint8_t { ready, in_progress, waiting, parked };
   struct Entry {
     PendingPod pod;
     Rank rank;
@@ -90,7 +90,7 @@ class Queue {
   std::map<Rank, std::string> ready_;
   // Also contains parked pods, with the time parked_max after they were parked.
   std::set<std::pair<MonoTime, std::string>> waiting_;
-  std::set<std::string> parked_, in_hand_;
+  std::set<std::string> parked_, in_progress_;
   std::set<std::string> parked_dependent_, parked_with_claims_;  // subsets of parked_
   std::set<std::pair<std::string, std::string>> members_;        // group, key
   std::set<std::string, std::less<>> yielding_;                  // namespaces

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "actors/scheduler/choice.hpp"
 #include "actors/scheduler/model/affinity_term.hpp"
 #include "actors/scheduler/model/match.hpp"
 #include "actors/scheduler/model/work_marks.hpp"
+#include "actors/scheduler/node_evaluator.hpp"
 #include "actors/scheduler/plugins/plugins.hpp"
 #include "actors/scheduler/preemption.hpp"
 #include "schema/base/random.hpp"
@@ -20,7 +20,7 @@ constexpr size_t nodes_per_percent = 125;
 
 // Number of evaluators kept during a batch. If a batch contains more different classes, they are
 // computed again from the cluster.
-constexpr size_t choices_max = 32;
+constexpr size_t evaluators_max = 32;
 
 // A pod that exhausts its work leaves incomplete evaluators behind, so it must end its batch.
 static_assert(batch_steps_max < pod_steps_max);
@@ -70,15 +70,15 @@ class Round {
     if (nodes.empty()) return unschedulable("no nodes available to schedule pods");
     if (cluster_.work.is_exhausted()) return too_expensive();
     if (const auto* node = fitting_named_node(*pod.cls)) return place(pod, *node);
-    auto& kept = choice_for(pod);
+    auto& kept = evaluator_for(pod);
     if (kept.diagnosis && kept.ban == preemption_ban(pod)) return {{}, kept.diagnosis};
-    if (const auto* node = fitting_nominated_node(pod, *kept.choice)) return place(pod, *node);
+    if (const auto* node = fitting_nominated_node(pod, *kept.evaluator)) return place(pod, *node);
     const size_t enough = nodes_to_find(nodes.size(), profile_of(*pod.cls).nodes_to_score_percent);
     size_t examined = 0;
-    const auto& feasible = kept.choice->feasible(cluster_.next_start, enough, examined);
+    const auto& feasible = kept.evaluator->feasible(cluster_.next_start, enough, examined);
     cluster_.next_start = (cluster_.next_start + examined) % nodes.size();
-    if (!feasible.empty()) return place(pod, *nodes[kept.choice->best(random_.next())]);
-    auto decision = refuse(pod, *kept.choice);
+    if (!feasible.empty()) return place(pod, *nodes[kept.evaluator->best(random_.next())]);
+    auto decision = refuse(pod, *kept.evaluator);
     kept.diagnosis = decision.nomination.node.empty() ? decision.diagnosis : nullptr;
     kept.ban = preemption_ban(pod);
     return decision;
@@ -90,7 +90,7 @@ class Round {
 
  private:
   struct Kept {
-    std::unique_ptr<Choice> choice;
+    std::unique_ptr<NodeEvaluator> evaluator;
     std::string key;  // of a pod of this class, in the store
     // During a batch, resources only become scarcer. If no node fits a pod, no node will fit the
     // next one of its class.
@@ -107,11 +107,11 @@ class Round {
   Decision place(const PendingPod& pod, const NodeState& node) {
     cluster_.assume(key_of(pod), pod.cls, node.name);
     for (auto& [id, other] : kept_) {
-      const bool is_foreign = other.choice->pod().namespace_ != pod.namespace_;
+      const bool is_foreign = other.evaluator->pod().namespace_ != pod.namespace_;
       const WorkMark mark =
           is_foreign ? WorkMark(scheduler_component, other.key) : WorkMark(nullptr);
-      other.choice->count(*pod.cls, node.position, one_pod);
-      if (other.choice->pod().depends_on_other_pods()) other.diagnosis.reset();
+      other.evaluator->count(*pod.cls, node.position, one_pod);
+      if (other.evaluator->pod().depends_on_other_pods()) other.diagnosis.reset();
     }
     auto claims = take_devices(pod, node);
     auto volumes = plan_volumes(cluster_, *pod.cls, node);
@@ -119,7 +119,7 @@ class Round {
     for (const auto& choice : volumes.choices)
       cluster_.storage.assume(pod.namespace_, choice, node.name);
     std::erase_if(kept_,
-                  [](const auto& kept) { return !kept.second.choice->pod().claims.empty(); });
+                  [](const auto& kept) { return !kept.second.evaluator->pod().claims.empty(); });
     auto decision =
         wait_for_volumes(node.name, "persistentvolumeclaim \"" + volumes.unbound.front() + "\"");
     decision.volumes = std::move(volumes.choices);
@@ -128,8 +128,9 @@ class Round {
 
   std::vector<ClaimPtr> take_devices(const PendingPod& pod, const NodeState& node) {
     if (pod.cls->resource_claims.empty()) return {};
-    std::erase_if(
-        kept_, [](const auto& kept) { return !kept.second.choice->pod().resource_claims.empty(); });
+    std::erase_if(kept_, [](const auto& kept) {
+      return !kept.second.evaluator->pod().resource_claims.empty();
+    });
     return assume_devices(cluster_.devices, pod, node);
   }
 
@@ -157,41 +158,41 @@ class Round {
     return node;
   }
 
-  const NodeState* fitting_nominated_node(const PendingPod& pod, Choice& choice) const {
+  const NodeState* fitting_nominated_node(const PendingPod& pod, NodeEvaluator& evaluator) const {
     const auto* node = cluster_.find(pod.nomination.node);
-    if (!node || choice.check(*node)) return nullptr;
+    if (!node || evaluator.check(*node)) return nullptr;
     // A provisioner that fails on a node removes it from the claim, and asks for a new choice.
     const bool given_up =
         pod.nomination.for_volumes && !plan_volumes(cluster_, *pod.cls, *node).choices.empty();
     return given_up ? nullptr : node;
   }
 
-  Kept& choice_for(const PendingPod& pod) {
-    if (kept_.size() >= choices_max && !kept_.contains(pod.cls->id))
+  Kept& evaluator_for(const PendingPod& pod) {
+    if (kept_.size() >= evaluators_max && !kept_.contains(pod.cls->id))
       kept_.erase(std::ranges::min_element(kept_, {},
                                            [](const auto& kept) { return kept.second.last_use; }));
     auto& kept = kept_[pod.cls->id];
-    if (!kept.choice) {
-      kept.choice = std::make_unique<Choice>(cluster_, pod.cls, profile_of(*pod.cls));
+    if (!kept.evaluator) {
+      kept.evaluator = std::make_unique<NodeEvaluator>(cluster_, pod.cls, profile_of(*pod.cls));
       kept.key = "/pods/" + key_of(pod);
     }
     kept.last_use = ++uses_;
     return kept;
   }
 
-  Decision refuse(const PendingPod& pod, Choice& choice) {
-    auto refused = choice.refusals();
+  Decision refuse(const PendingPod& pod, NodeEvaluator& evaluator) {
+    auto refused = evaluator.refusals();
     if (cluster_.work.is_exhausted()) return too_expensive();
     refusals_ += refused.size();
-    auto message =
-        choice.obstacle() ? obstacle_error(refused.size(), *choice.obstacle()) : fit_error(refused);
+    auto message = evaluator.obstacle() ? obstacle_error(refused.size(), *evaluator.obstacle())
+                                        : fit_error(refused);
     Preemption::Outcome preempted;
     // The victims of one member of a group would be deleted needlessly if another member did not
     // fit.
     if (profile_of(*pod.cls).preempts && pod.cls->group.empty()) {
       preempted.message = preemption_ban(pod);
       if (preempted.message.empty())
-        preempted = preemption_.run(choice, refused, pod.nomination.node,
+        preempted = preemption_.run(evaluator, refused, pod.nomination.node,
                                     inputs_.seed + uses_ * preemption_candidates_max);
       message += " preemption: " + preempted.message;
     }

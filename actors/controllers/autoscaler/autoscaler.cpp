@@ -115,9 +115,9 @@ class Evaluation {
     if (current == 0 && !has_scaled_to_zero())
       return set("ScalingActive", false, "ScalingDisabled",
                  "scaling is disabled since the replica count of the target is zero");
-    if (!observed_.rivals.empty())
+    if (!observed_.conflicting.empty())
       return fail("ScalingActive", "AmbiguousSelector", "",
-                  "the target is also controlled by the HPA " + observed_.rivals.front());
+                  "the target is also controlled by the HPA " + observed_.conflicting.front());
     if (current > next_.spec.maxReplicas)
       return rescale(next_.spec.maxReplicas, "Current number of replicas above Spec.MaxReplicas");
     if (current < least) return rescale(least, "Current number of replicas below Spec.MinReplicas");
@@ -223,7 +223,7 @@ AutoscalerController::Observed AutoscalerController::observe(const objects::View
       continue;
     const auto theirs = target_of(view, *other);
     if (theirs.ok() && theirs->object.metadata().uid == observed.target->object.metadata().uid)
-      observed.rivals.push_back(other->metadata.name);
+      observed.conflicting.push_back(other->metadata.name);
   }
   for (const auto& metric : observed.autoscaler->spec.metrics)
     observed.adapter_paths.push_back(

@@ -24,7 +24,7 @@ struct AutoscalerController {
     objects::Typed<Primary> autoscaler;
     Result<Target> target = Target();
     std::vector<objects::Typed<core::Pod>> pods;     // the pods that the target selects
-    std::vector<std::string> rivals;                 // other autoscalers with the same target
+    std::vector<std::string> conflicting;            // other autoscalers with the same target
     std::vector<Result<std::string>> adapter_paths;  // one for each metric
   };
   static Observed observe(const objects::View& view, const ObjectName& object);

@@ -121,9 +121,9 @@ GarbageCollector::Observed garbage_of(const objects::View& view, const schema::K
         other_owners.insert(store::owner_key(owner.uid, key.namespace_).value);
     }
     if (!is_dependent) return true;
-    Situation situation = situation_of(view, object, 1);
-    if (situation.self.needs_action()) garbage.situations.push_back(std::move(situation));
-    return garbage.situations.size() < garbage_at_once_max;
+    GarbageItem item = garbage_item_of(view, object, 1);
+    if (item.self.needs_action()) garbage.items.push_back(std::move(item));
+    return garbage.items.size() < garbage_at_once_max;
   });
   return garbage;
 }
@@ -133,15 +133,15 @@ void remove_instances(const CustomResourceController::Observed& observed, const 
   const auto& definition = *observed.definition;
   const auto& finalizers = definition.metadata.finalizers;
   if (std::ranges::find(finalizers, definition_finalizer) == finalizers.end()) return;
-  for (const auto& box : observed.doomed)
+  for (const auto& box : observed.to_delete)
     plan.units.push_back(objects::unit_of(
         objects::remove_of(*observed.kind, objects::metadata_of(*observed.kind, *box)),
         "the definition " + definition.metadata.name + " is being deleted"));
   if (observed.remain) {
-    plan.requeue_after = observed.doomed.empty() ? instances_check_every : Duration(0);
+    plan.requeue_after = observed.to_delete.empty() ? instances_check_every : Duration(0);
     return;
   }
-  if (!observed.garbage.situations.empty()) {
+  if (!observed.garbage.items.empty()) {
     plan = GarbageCollector::reconcile(observed.garbage, inputs);
     plan.requeue_after = instances_check_every;
     return;
@@ -193,8 +193,8 @@ CustomResourceController::Observed CustomResourceController::observe(const objec
   view.each(*observed.kind, "", [&](const objects::BoxPtr& box) {
     observed.remain = true;
     if (objects::metadata_of(*observed.kind, *box).deletionTimestamp.is_zero())
-      observed.doomed.push_back(box);
-    return observed.doomed.size() < instances_at_once_max;
+      observed.to_delete.push_back(box);
+    return observed.to_delete.size() < instances_at_once_max;
   });
   if (!observed.remain) observed.garbage = garbage_of(view, *observed.kind);
   return observed;

@@ -28,8 +28,8 @@ struct CustomResourceController {
     NamesInUse in_use;
     // Only if the definition is being deleted:
     schema::KindPtr kind;  // null if it was never established, so that there are no objects
-    std::vector<objects::BoxPtr> doomed;  // not being deleted yet, at most instances_at_once_max
-    bool remain = false;                  // some objects still exist
+    std::vector<objects::BoxPtr> to_delete;  // not being deleted yet, at most instances_at_once_max
+    bool remain = false;                     // some objects still exist
     // Objects that the deleted ones owned. Once the kind is not served, the garbage collector
     // cannot tell that their owners are gone, so they are collected before the definition.
     GarbageCollector::Observed garbage;

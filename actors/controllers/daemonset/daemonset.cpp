@@ -9,7 +9,7 @@
 #include "actors/controllers/framework/new_pod.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
-#include "actors/controllers/framework/pod_keepers.hpp"
+#include "actors/controllers/framework/pod_owners.hpp"
 #include "actors/controllers/framework/slow_start.hpp"
 #include "storage/objects/operation.hpp"
 
@@ -178,7 +178,7 @@ objects::Plan DaemonSetController::reconcile(ObservedDaemonSet observed, const I
 }
 
 std::vector<Watch> DaemonSetController::watches() {
-  return {watch<core::Pod>(enqueue_keepers<apps::DaemonSet>), watch<apps::ControllerRevision>(),
+  return {watch<core::Pod>(enqueue_pod_owners<apps::DaemonSet>), watch<apps::ControllerRevision>(),
           watch<core::Node>(enqueue_daemon_sets_for_node)};
 }
 

@@ -4,7 +4,7 @@
 
 #include "actors/cluster/rules/node_liveness.hpp"
 #include "actors/controllers/daemonset/daemon_round.hpp"
-#include "actors/controllers/framework/node_census.hpp"
+#include "actors/controllers/framework/node_health_summary.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/controllers/framework/stable_pods.hpp"

@@ -25,7 +25,8 @@ std::string uri_of(const api::Attributes& wanted) {
 
 }  // namespace
 
-Result<Place> Place::of(schema::KindPtr kind, std::string_view namespace_, std::string_view name) {
+Result<RequestTarget> RequestTarget::of(schema::KindPtr kind, std::string_view namespace_,
+                                        std::string_view name) {
   if (!kind->namespaced) namespace_ = {};
   if (!namespace_.empty() && !schema::check_dns1123_label(namespace_).empty())
     return api::bad_request("\"" + std::string(namespace_.substr(0, 100)) +
@@ -36,22 +37,22 @@ Result<Place> Place::of(schema::KindPtr kind, std::string_view namespace_, std::
   if (kind->namespaced && namespace_.empty() && !name.empty())
     return api::bad_request(std::string(kind->kind) + " " + std::string(name) +
                             " needs a namespace");
-  return Place{std::move(kind), std::string(namespace_), std::string(name)};
+  return RequestTarget{std::move(kind), std::string(namespace_), std::string(name)};
 }
 
-std::string Place::key() const {
+std::string RequestTarget::key() const {
   return objects::key_of(*kind, namespace_, name);
 }
 
-std::string Place::text() const {
+std::string RequestTarget::text() const {
   return std::string(kind->kind) + " " + (namespace_.empty() ? name : namespace_ + "/" + name);
 }
 
-const std::string& Place::home() const {
+const std::string& RequestTarget::home() const {
   return kind->group.empty() && kind->plural == "namespaces" ? name : namespace_;
 }
 
-api::Attributes Place::request(std::string_view verb, std::string_view subresource) const {
+api::Attributes RequestTarget::request(std::string_view verb, std::string_view subresource) const {
   api::Attributes wanted;
   wanted.verb = verb;
   wanted.group = kind->group;
@@ -136,9 +137,9 @@ std::shared_ptr<const AuditRecord> Access::record(const api::Attributes& wanted,
   return record;
 }
 
-Result<objects::BoxPtr> Access::get(const Place& place) const {
-  objects::BoxPtr object = view_.get(*place.kind, place.namespace_, place.name);
-  if (object) SHOAL_TRY(check_form(*place.kind, *object));
+Result<objects::BoxPtr> Access::get(const RequestTarget& target) const {
+  objects::BoxPtr object = view_.get(*target.kind, target.namespace_, target.name);
+  if (object) SHOAL_TRY(check_form(*target.kind, *object));
   return object;
 }
 
@@ -147,12 +148,13 @@ Status Access::check_form(const schema::Kind& kind, const schema::Box& object) c
   const auto& metadata = objects::metadata_of(kind, object);
   const auto& stored = objects::kind_to_change(view_, kind, metadata.namespace_, metadata.name);
   if (stored.version == kind.version) return {};
-  return {Code::unavailable, Place{&kind, metadata.namespace_, metadata.name}.text() +
+  return {Code::unavailable, RequestTarget{&kind, metadata.namespace_, metadata.name}.text() +
                                  " is still stored as " + std::string(stored.api_version) +
                                  "; convert it with a StorageVersionMigration"};
 }
 
-Result<std::vector<objects::BoxPtr>> Access::children(const schema::Kind& kind, const Place& owner,
+Result<std::vector<objects::BoxPtr>> Access::children(const schema::Kind& kind,
+                                                      const RequestTarget& owner,
                                                       const std::string& uid,
                                                       size_t count_max) const {
   std::vector<objects::BoxPtr> found;
@@ -163,7 +165,7 @@ Result<std::vector<objects::BoxPtr>> Access::children(const schema::Kind& kind, 
         (owner.kind->namespaced ||
          controllers::names_owner(view_, *controllers::controller_of(metadata), *owner.kind,
                                   owner.name)) &&
-        scope_.covers(Place{&kind, metadata.namespace_, metadata.name}.home()))
+        scope_.covers(RequestTarget{&kind, metadata.namespace_, metadata.name}.home()))
       found.push_back(box);
     return found.size() <= count_max;
   });

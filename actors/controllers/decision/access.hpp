@@ -1,7 +1,7 @@
 #pragma once
 // Access checks and audits the requests of one controller at one view. A request has the same
 // attributes as the HTTP request that a client would send for it. Other modules may use only
-// Place and AuditRecord.
+// RequestTarget and AuditRecord.
 
 #include <memory>
 #include <optional>
@@ -17,13 +17,14 @@ namespace shoal::decision {
 
 // The target of a request. With a name, it is one object. Without a name, it is all objects of the
 // kind in the namespace, or in all namespaces if that is empty too.
-struct Place {
+struct RequestTarget {
   schema::KindPtr kind;
   std::string namespace_, name;
 
   // Ignores the namespace of a cluster-scoped kind. Returns Code::bad_request for a name that is
   // not valid in a URL, because it could form the key of an object in another namespace.
-  static Result<Place> of(schema::KindPtr kind, std::string_view namespace_, std::string_view name);
+  static Result<RequestTarget> of(schema::KindPtr kind, std::string_view namespace_,
+                                  std::string_view name);
   std::string key() const;
   std::string text() const;  // "Deployment default/web"
   // The namespace whose roles apply. For a Namespace object, this is its own name.
@@ -62,11 +63,12 @@ class Access {
   std::shared_ptr<const AuditRecord> record(const api::Attributes& wanted,
                                             std::string_view body = {});
   // Returns the object, or null. Fails if a webhook would have to convert it.
-  Result<objects::BoxPtr> get(const Place& place) const;
+  Result<objects::BoxPtr> get(const RequestTarget& target) const;
   Status check_form(const schema::Kind& kind, const schema::Box& object) const;
   // Returns the objects of the kind that `owner` controls, at most `count_max`. Authorizes nothing.
-  Result<std::vector<objects::BoxPtr>> children(const schema::Kind& kind, const Place& owner,
-                                                const std::string& uid, size_t count_max) const;
+  Result<std::vector<objects::BoxPtr>> children(const schema::Kind& kind,
+                                                const RequestTarget& owner, const std::string& uid,
+                                                size_t count_max) const;
 
  private:
   const Scope& scope_;

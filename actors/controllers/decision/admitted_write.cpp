@@ -15,19 +15,20 @@ using Action = objects::Operation::Verb;
 // writing its status.
 Result<api::PlannedWrite> plan_as_client(const api::WriteContext& context,
                                          const objects::View& view, const Draft& draft) {
-  const Place& place = draft.place;
+  const RequestTarget& target = draft.target;
   const objects::Operation& operation = draft.operation;
   if (operation.verb == Action::create)
-    return api::plan_create(context, view, *place.kind, place.namespace_, operation.object.clone());
+    return api::plan_create(context, view, *target.kind, target.namespace_,
+                            operation.object.clone());
   if (operation.verb != Action::remove)
-    return api::plan_update(context, view, *place.kind, place.namespace_, place.name,
+    return api::plan_update(context, view, *target.kind, target.namespace_, target.name,
                             operation.object.clone(),
                             operation.verb == Action::update ? api::Part::main : api::Part::status);
   api::RemoveOptions options;
   options.uid = operation.uid;
   if (operation.expected) options.resource_version = std::to_string(operation.expected.value);
   options.propagation = objects::Propagation::background;
-  return api::plan_remove(context, view, *place.kind, place.namespace_, place.name, options);
+  return api::plan_remove(context, view, *target.kind, target.namespace_, target.name, options);
 }
 
 Status check_space(const Access& access, const Draft& draft, const api::PlannedWrite& planned) {
@@ -37,7 +38,7 @@ Status check_space(const Access& access, const Draft& draft, const api::PlannedW
   const Action action = draft.operation.verb;
   if (action != Action::create && !(action == Action::update && draft.applied)) return {};
   api::Call call;
-  call.kind = draft.place.kind;
+  call.kind = draft.target.kind;
   call.target.verb = action == Action::create ? api::Verb::create : api::Verb::patch;
   call.body = *writes.front().body;
   return api::check_disk_space(call, shortage(), access.view());
@@ -48,26 +49,26 @@ Status check_space(const Access& access, const Draft& draft, const api::PlannedW
 // rules of Kubernetes' admission plugin OwnerReferencesPermissionEnforcement.
 Status check_owners(const Access& access, const Draft& draft, const meta::ObjectMeta& next,
                     const std::string& primary_uid) {
-  const Place& place = draft.place;
+  const RequestTarget& target = draft.target;
   const std::vector<meta::OwnerReference> none;
   const auto& before =
-      draft.stored ? objects::metadata_of(*place.kind, *draft.stored).ownerReferences : none;
+      draft.stored ? objects::metadata_of(*target.kind, *draft.stored).ownerReferences : none;
   if (next.ownerReferences == before) return {};
   const auto needs = [&](const api::Attributes& wanted, std::string_view for_what) {
     const Status allowed = access.check(wanted);
     if (allowed.ok()) return allowed;
     return Status(Code::forbidden, allowed.message() + "; " + std::string(for_what) + " needs it");
   };
-  if (draft.stored) SHOAL_TRY(needs(place.request("delete"), "a change of ownerReferences"));
+  if (draft.stored) SHOAL_TRY(needs(target.request("delete"), "a change of ownerReferences"));
   for (const meta::OwnerReference& owner : next.ownerReferences) {
     if (!owner.blockOwnerDeletion.value_or(false) || owner.uid == primary_uid ||
         std::ranges::find(before, owner) != before.end())
       continue;
     const schema::KindPtr kind = controllers::kind_of_owner(access.view(), owner);
     if (!kind)
-      return {Code::forbidden, place.text() + " cannot block the deletion of an owner of the " +
+      return {Code::forbidden, target.text() + " cannot block the deletion of an owner of the " +
                                    "unknown kind " + owner.kind};
-    const Place blocked{kind, kind->namespaced ? place.namespace_ : "", owner.name};
+    const RequestTarget blocked{kind, kind->namespaced ? target.namespace_ : "", owner.name};
     SHOAL_TRY(needs(blocked.request("update", "finalizers"), "blockOwnerDeletion"));
   }
   return {};
@@ -88,7 +89,7 @@ Result<api::PlannedWrite> admit_draft(const Access& access, api::WriteContext co
     context.options.set("fieldManager", manager);
   SHOAL_ASSIGN(api::PlannedWrite planned, plan_as_client(context, access.view(), draft));
   if (removes) return planned;
-  SHOAL_TRY(check_owners(access, draft, objects::metadata_of(*draft.place.kind, planned.object),
+  SHOAL_TRY(check_owners(access, draft, objects::metadata_of(*draft.target.kind, planned.object),
                          primary_uid));
   SHOAL_TRY(check_space(access, draft, planned));
   return planned;

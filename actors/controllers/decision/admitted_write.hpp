@@ -1,7 +1,7 @@
 #pragma once
 // Admits one drafted write with the code of the API server. Pure. Not for other modules.
 
-#include "actors/controllers/decision/drafter.hpp"
+#include "actors/controllers/decision/draft_builder.hpp"
 
 namespace shoal::decision {
 

@@ -30,7 +30,7 @@ bool is_prerequisite(const Accepted& write) {
   constexpr std::string_view kinds[] = {
       "ClusterRole",  "Namespace",      "PriorityClass",           "Role",
       "RuntimeClass", "ServiceAccount", "CustomResourceDefinition"};
-  const schema::Kind& kind = *write.draft->place.kind;
+  const schema::Kind& kind = *write.draft->target.kind;
   return write.draft->operation.verb == Writing::create && !custom::as_custom(kind) &&
          std::ranges::count(kinds, kind.kind) != 0;
 }
@@ -54,7 +54,7 @@ std::function<void(const Status&)> audit_of(std::span<const Accepted> writes) {
     const Draft& draft = *write.draft;
     const bool prints = write.record->wants_response() && write.planned.object;
     all.push_back({write.record, draft.operation.verb == Writing::create ? 201 : 200,
-                   prints ? api::print_object(*draft.place.kind, write.planned.object, {}) : ""});
+                   prints ? api::print_object(*draft.target.kind, write.planned.object, {}) : ""});
   }
   if (all.empty()) return {};
   return [all = std::move(all)](const Status& outcome) {
@@ -65,9 +65,10 @@ std::function<void(const Status&)> audit_of(std::span<const Accepted> writes) {
 // Admits drafts and combines them into transactions.
 class Committer {
  public:
-  Committer(Access& access, const Drafter& drafter, api::WriteContext context, Decided& decided)
+  Committer(Access& access, const DraftBuilder& builder, api::WriteContext context,
+            Decided& decided)
       : access_(access),
-        drafter_(drafter),
+        builder_(builder),
         context_(std::move(context)),
         random_(context_.seed),
         decided_(decided) {
@@ -128,7 +129,7 @@ class Committer {
     context_.seed = random_.seed();
     context_.audit = record ? record->trail : nullptr;
     auto planned = draft.refused.ok()
-                       ? admit_draft(access_, context_, draft, drafter_.primary_uid())
+                       ? admit_draft(access_, context_, draft, builder_.primary_uid())
                        : Result<api::PlannedWrite>(draft.refused);
     if (!planned.ok()) {
       if (record) ended_.emplace_back(std::move(record), planned.status());
@@ -147,23 +148,23 @@ class Committer {
 
   std::optional<Fight> contested_field(const Draft& draft, const schema::Box& next) {
     if (!draft.stored || draft.operation.verb == Writing::remove) {
-      forget_added_field(decided_.memory, draft.place.key());
+      forget_added_field(decided_.memory, draft.target.key());
       return std::nullopt;
     }
-    const auto& before = objects::metadata_of(*draft.place.kind, *draft.stored);
-    const auto& after = objects::metadata_of(*draft.place.kind, next);
+    const auto& before = objects::metadata_of(*draft.target.kind, *draft.stored);
+    const auto& after = objects::metadata_of(*draft.target.kind, next);
     const std::string own = access_.scope().manager();
-    auto taken = taken_field(draft.place, before, after, own);
+    auto taken = taken_field(draft.target, before, after, own);
     // The decision for another primary object may have removed a field of a shared object.
-    const std::string& primary = drafter_.primary_uid();
+    const std::string& primary = builder_.primary_uid();
     const bool is_shared = before.uid != primary && !controllers::controlled_by(before, primary);
     return taken || is_shared ? taken
-                              : added_field(decided_.memory, draft.place, before, after, own);
+                              : added_field(decided_.memory, draft.target, before, after, own);
   }
 
   bool must_wait(const Accepted& write) const {
     return write.taken &&
-           is_paused(decided_.memory, write.draft->place.key(), *write.taken, context_.now);
+           is_paused(decided_.memory, write.draft->target.key(), *write.taken, context_.now);
   }
 
   void propose(std::span<Accepted> writes, std::string why, bool needs_primary) {
@@ -176,7 +177,7 @@ class Committer {
     proposal.transaction.user = context_.caller.user;
     if (needs_primary)
       proposal.transaction.preconditions.push_back(
-          log::precondition::HasUid{drafter_.primary().key(), drafter_.primary_uid()});
+          log::precondition::HasUid{builder_.primary().key(), builder_.primary_uid()});
     for (Accepted& write : writes) {
       const Status merged =
           controllers::merge(proposal.transaction, std::move(write.planned.transaction));
@@ -188,8 +189,8 @@ class Committer {
     for (Accepted& write : writes) {
       Draft& draft = *write.draft;
       if (write.taken)
-        note_repair(decided_.memory, draft.place.key(),
-                    objects::metadata_of(*draft.place.kind, *draft.stored).resourceVersion,
+        note_repair(decided_.memory, draft.target.key(),
+                    objects::metadata_of(*draft.target.kind, *draft.stored).resourceVersion,
                     std::move(*write.taken), context_.now);
       unit.operations.push_back(std::move(draft.operation));
     }
@@ -197,7 +198,7 @@ class Committer {
   }
 
   Access& access_;
-  const Drafter& drafter_;
+  const DraftBuilder& builder_;
   api::WriteContext context_;
   Random random_;
   Decided& decided_;
@@ -231,16 +232,16 @@ Decided decide(const Scope& scope, const objects::View& view, const std::string&
   const objects::ReadCheck decoded;
   // The ids of audit events must differ from the uids of new objects.
   Access access(scope, view, context.seed.variant(2));
-  Drafter drafter(access, context.now, memory.settled);
-  auto drafts = drafter.draft(namespace_, name, decision);
+  DraftBuilder builder(access, context.now, memory.settled);
+  auto drafts = builder.draft(namespace_, name, decision);
   if (!drafts.ok()) return refused_decision(drafts.status(), memory);
 
   Decided decided;
-  decided.memory = {memory.contests, std::move(drafter.settled())};
-  decided.reads = std::move(drafter.reads());
+  decided.memory = {memory.histories, std::move(builder.settled())};
+  decided.reads = std::move(builder.reads());
   decided.plan.reports = std::move(drafts->reports);
-  expire_contests(decided.memory, context.now);
-  Committer committer(access, drafter, context, decided);
+  expire_histories(decided.memory, context.now);
+  Committer committer(access, builder, context, decided);
   for (Batch& batch : drafts->units) committer.unit(batch);
   committer.desired(*drafts);
   if (drafts->events) committer.events(*drafts->events);
@@ -255,7 +256,7 @@ objects::Plan plan_of(const Scope& scope, const objects::View& view, const std::
                       const std::string& name, const external::Decision& decision, WallTime now) {
   const Access access(scope, view, 0);
   const std::set<uint64_t> unknown;
-  auto drafts = Drafter(access, now, unknown).draft(namespace_, name, decision);
+  auto drafts = DraftBuilder(access, now, unknown).draft(namespace_, name, decision);
   objects::Plan plan;
   if (!drafts.ok()) {
     plan.reports.push_back({true, "InvalidDecision", drafts.status().message(), ""});

@@ -36,17 +36,17 @@ struct Fight {
 // report of a fight.
 struct Memory {
   // The controller has recently taken a field of an object from another manager, or added one.
-  struct Contest {
+  struct RepairHistory {
     Fight fight;
     std::string version;  // of the object that was last repaired
     uint32_t repairs = 0;
     WallTime last{};
     bool unconfirmed = false;  // see confirm_repairs()
   };
-  std::map<std::string, Contest> contests;  // by the key of the object
+  std::map<std::string, RepairHistory> histories;  // by the key of the object
   // Each hash stands for a configuration and a stored body that applying it would not change.
   std::set<uint64_t> settled;
-  bool empty() const { return contests.empty() && settled.empty(); }
+  bool empty() const { return histories.empty() && settled.empty(); }
 };
 
 struct Decided {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/controllers/decision/drafter.hpp"
+#include "actors/controllers/decision/draft_builder.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 #include "schema/apply/managers.hpp"
 #include "storage/objects/codec.hpp"
@@ -11,20 +11,20 @@
 namespace shoal::decision {
 namespace {
 
-json::Value identity_of(const Place& place) {
+json::Value identity_of(const RequestTarget& target) {
   json::Value metadata = json::Value::object();
-  metadata.set("name", place.name);
-  if (place.kind->namespaced) metadata.set("namespace", place.namespace_);
+  metadata.set("name", target.name);
+  if (target.kind->namespaced) metadata.set("namespace", target.namespace_);
   json::Value object = json::Value::object();
-  object.set("apiVersion", place.kind->api_version);
-  object.set("kind", place.kind->kind);
+  object.set("apiVersion", target.kind->api_version);
+  object.set("kind", target.kind->kind);
   object.set("metadata", std::move(metadata));
   return object;
 }
 
 // Adds the owner, and removes the fields of the server, so that a program can return an object that
 // it has read.
-void make_child(json::Value& child, const schema::Kind& kind, const Place& owner,
+void make_child(json::Value& child, const schema::Kind& kind, const RequestTarget& owner,
                 const std::string& uid) {
   if (kind.has_status) child.erase("status");
   json::Value& metadata = *child.find("metadata");
@@ -59,7 +59,7 @@ bool is_of_another_controller(const meta::ObjectMeta& child, const std::string& 
 
 }  // namespace
 
-Status Drafter::desired(const external::Desired& desired, Drafts& drafts) {
+Status DraftBuilder::desired(const external::Desired& desired, Drafts& drafts) {
   if (desired.children.size() > operations_max)
     return {Code::too_large, "the decision has " + std::to_string(desired.children.size()) +
                                  " children, but at most " + std::to_string(operations_max) +
@@ -83,29 +83,29 @@ Status Drafter::desired(const external::Desired& desired, Drafts& drafts) {
   return {};
 }
 
-Status Drafter::child(Draft& draft, std::string_view text, std::set<std::string>& listed) {
+Status DraftBuilder::child(Draft& draft, std::string_view text, std::set<std::string>& listed) {
   SHOAL_ASSIGN(Parsed parsed, parse(text));
-  const Place& place = draft.place = std::move(parsed.place);
-  const schema::Kind& kind = *place.kind;
+  const RequestTarget& target = draft.target = std::move(parsed.target);
+  const schema::Kind& kind = *target.kind;
   draft.applied = true;
   if (std::ranges::none_of(child_kinds_, [&](const schema::KindPtr& declared) {
         return declared->api_version == kind.api_version && declared->kind == kind.kind;
       }))
     return api::bad_request(std::string(kind.kind) + " of " + std::string(kind.api_version) +
                             " is not in spec.children of the Controller; declare it as a child");
-  if (primary_.kind->namespaced && place.namespace_ != primary_.namespace_)
-    return {Code::forbidden, place.text() + " cannot be a child of " + primary_.text() +
+  if (primary_.kind->namespaced && target.namespace_ != primary_.namespace_)
+    return {Code::forbidden, target.text() + " cannot be a child of " + primary_.text() +
                                  ": children must be in the namespace of their owner"};
-  SHOAL_TRY(authorize(draft, place.request("patch"), text));
-  SHOAL_TRY(access_.check(Place{place.kind, place.namespace_, ""}.request("list")));
+  SHOAL_TRY(authorize(draft, target.request("patch"), text));
+  SHOAL_TRY(access_.check(RequestTarget{target.kind, target.namespace_, ""}.request("list")));
   SHOAL_TRY(load(draft));
-  if (!listed.insert(place.key()).second)
-    return api::bad_request(place.text() + " is listed twice among the children");
+  if (!listed.insert(target.key()).second)
+    return api::bad_request(target.text() + " is listed twice among the children");
   const auto* stored = draft.stored ? &objects::metadata_of(kind, *draft.stored) : nullptr;
   if (!stored || !controllers::controlled_by(*stored, uid_)) {
     if (terminating_) return {};
     // The watch of the children does not cover the object that has this name.
-    if (stored) reads_.get(kind, place.namespace_, place.name);
+    if (stored) reads_.get(kind, target.namespace_, target.name);
     if (stored) SHOAL_TRY(check_owner(draft));
   }
   if (stored && controllers::is_terminating(*stored)) return {};  // it is created again afterwards
@@ -115,9 +115,9 @@ Status Drafter::child(Draft& draft, std::string_view text, std::set<std::string>
 
 // The author of a primary object often chooses the names of its children. This must not give the
 // author the existing objects with these names. Only an earlier child without an owner is adopted.
-Status Drafter::check_owner(const Draft& draft) const {
-  const auto& stored = objects::metadata_of(*draft.place.kind, *draft.stored);
-  const std::string refused = draft.place.text() + " cannot become a child of " + primary_.text();
+Status DraftBuilder::check_owner(const Draft& draft) const {
+  const auto& stored = objects::metadata_of(*draft.target.kind, *draft.stored);
+  const std::string refused = draft.target.text() + " cannot become a child of " + primary_.text();
   if (const auto* owner = controllers::controller_of(stored)) {
     const std::string other = stored.managedFields.empty()
                                   ? ""
@@ -139,21 +139,21 @@ Status Drafter::check_owner(const Draft& draft) const {
               "delete it, or give it an owner reference with controller: true"};
 }
 
-Status Drafter::prune(const std::set<std::string>& listed, Batch& batch) {
+Status DraftBuilder::prune(const std::set<std::string>& listed, Batch& batch) {
   std::set<std::string> pruned;  // two of the kinds may be versions of one resource
   for (const auto& kind : child_kinds_) {
     SHOAL_ASSIGN(const auto found,
                  access_.children(*kind, primary_, uid_, ReadBounds().visited_max));
     for (const auto& box : found) {
       const auto& metadata = objects::metadata_of(*kind, *box);
-      Draft draft{Place{kind, metadata.namespace_, metadata.name}};
-      if (listed.contains(draft.place.key()) || controllers::is_terminating(metadata) ||
+      Draft draft{RequestTarget{kind, metadata.namespace_, metadata.name}};
+      if (listed.contains(draft.target.key()) || controllers::is_terminating(metadata) ||
           is_of_another_controller(metadata, access_.scope().manager()) ||
-          !access_.check(Place{kind, metadata.namespace_, ""}.request("list")).ok())
+          !access_.check(RequestTarget{kind, metadata.namespace_, ""}.request("list")).ok())
         continue;
       if (pruned.size() == operations_max) return {};  // the next reconcile deletes more
-      if (!pruned.insert(draft.place.key()).second) continue;
-      draft.refused = authorize(draft, draft.place.request("delete"), {});
+      if (!pruned.insert(draft.target.key()).second) continue;
+      draft.refused = authorize(draft, draft.target.request("delete"), {});
       // Somebody may be removing the owner, to keep the object.
       if (draft.refused.ok()) draft.operation = objects::remove_unchanged(*kind, metadata);
       batch.drafts.push_back(std::move(draft));
@@ -162,7 +162,7 @@ Status Drafter::prune(const std::set<std::string>& listed, Batch& batch) {
   return {};
 }
 
-Status Drafter::finalizer(Draft& draft, bool wanted) {
+Status DraftBuilder::finalizer(Draft& draft, bool wanted) {
   const schema::Kind& kind = *primary_.kind;
   const std::string name = access_.scope().finalizer();
   const bool has = std::ranges::count(objects::metadata_of(kind, *object_).finalizers, name) != 0;
@@ -181,7 +181,7 @@ Status Drafter::finalizer(Draft& draft, bool wanted) {
   return {};
 }
 
-Status Drafter::status(Draft& draft, std::string_view text) {
+Status DraftBuilder::status(Draft& draft, std::string_view text) {
   const std::string_view subresource = primary_.kind->has_status ? "status" : "";
   draft.applied = true;
   draft.wanted.subresource = subresource;

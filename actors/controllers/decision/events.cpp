@@ -8,8 +8,8 @@ namespace shoal::decision {
 namespace {
 
 Draft draft_of_event(const Access& access, const objects::Operation& operation) {
-  Draft draft{Place{operation.kind, operation.namespace_, operation.name}};
-  draft.wanted = Place{operation.kind, operation.namespace_, ""}.request("create");
+  Draft draft{RequestTarget{operation.kind, operation.namespace_, operation.name}};
+  draft.wanted = RequestTarget{operation.kind, operation.namespace_, ""}.request("create");
   draft.refused = access.check(draft.wanted);
   if (access.scope().audit.policy)
     draft.body = api::print_object(*operation.kind, operation.object, {});
@@ -44,7 +44,7 @@ std::vector<controllers::Proposal> admit_events(const Scope& scope, const object
     if (!record) continue;
     std::string response;
     if (record->wants_response())
-      response = api::print_object(*draft.place.kind, planned->object, {});
+      response = api::print_object(*draft.target.kind, planned->object, {});
     proposals.back().ended = [record, response](const Status& outcome) {
       record->end(outcome, 201, response);
     };

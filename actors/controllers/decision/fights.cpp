@@ -9,10 +9,10 @@ namespace {
 
 constexpr size_t field_bytes_max = 256;
 
-WallTime end_of_pause(const Memory::Contest& contest) {
-  if (contest.repairs < fight_repairs) return contest.last;
-  const int doublings = static_cast<int>(std::min(contest.repairs - fight_repairs, 16u));
-  return contest.last + std::min(fight_pause_min * (1 << doublings), fight_pause_max);
+WallTime end_of_pause(const Memory::RepairHistory& history) {
+  if (history.repairs < fight_repairs) return history.last;
+  const int doublings = static_cast<int>(std::min(history.repairs - fight_repairs, 16u));
+  return history.last + std::min(fight_pause_min * (1 << doublings), fight_pause_max);
 }
 
 // The first path that has no other one below it.
@@ -50,14 +50,14 @@ std::string only_updater(const meta::ObjectMeta& metadata, const std::string& ow
   return names.size() == 1 ? *names.begin() : "";
 }
 
-bool is_about(const Memory::Contest& contest, const Fight& fight) {
-  return contest.fight.removed == fight.removed &&
-         (!fight.removed || contest.fight.field == fight.field);
+bool is_about(const Memory::RepairHistory& history, const Fight& fight) {
+  return history.fight.removed == fight.removed &&
+         (!fight.removed || history.fight.field == fight.field);
 }
 
 }  // namespace
 
-std::optional<Fight> taken_field(const Place& place, const meta::ObjectMeta& before,
+std::optional<Fight> taken_field(const RequestTarget& target, const meta::ObjectMeta& before,
                                  const meta::ObjectMeta& after, const std::string& own) {
   for (const auto& entry : before.managedFields) {
     if (entry.manager == own) continue;
@@ -70,70 +70,71 @@ std::optional<Fight> taken_field(const Place& place, const meta::ObjectMeta& bef
     const apply::FieldSet lost = apply::subtract(
         apply::fields_of(entry), stays ? apply::fields_of(*kept) : apply::FieldSet());
     if (lost.empty()) continue;
-    return Fight{place.text(), first_path(lost), entry.manager};
+    return Fight{target.text(), first_path(lost), entry.manager};
   }
   return std::nullopt;
 }
 
-std::optional<Fight> added_field(Memory& memory, const Place& place, const meta::ObjectMeta& before,
-                                 const meta::ObjectMeta& after, const std::string& own) {
+std::optional<Fight> added_field(Memory& memory, const RequestTarget& target,
+                                 const meta::ObjectMeta& before, const meta::ObjectMeta& after,
+                                 const std::string& own) {
   const apply::FieldSet had = owned_fields(before, own), has = owned_fields(after, own);
   if (!apply::subtract(had, has).empty()) {
-    forget_added_field(memory, place.key());
+    forget_added_field(memory, target.key());
     return std::nullopt;
   }
   const apply::FieldSet added = apply::subtract(has, had);
   if (added.empty()) return std::nullopt;
-  Fight fight{place.text(), first_path(added), "", true};
-  if (const auto known = memory.contests.find(place.key()); known != memory.contests.end())
+  Fight fight{target.text(), first_path(added), "", true};
+  if (const auto known = memory.histories.find(target.key()); known != memory.histories.end())
     fight.manager = only_updater(before, own, known->second.last);
   return fight;
 }
 
 void forget_added_field(Memory& memory, const std::string& key) {
-  const auto known = memory.contests.find(key);
-  if (known != memory.contests.end() && known->second.fight.removed) memory.contests.erase(known);
+  const auto known = memory.histories.find(key);
+  if (known != memory.histories.end() && known->second.fight.removed) memory.histories.erase(known);
 }
 
 void confirm_repairs(Memory& memory, bool committed) {
-  for (auto& [key, contest] : memory.contests) {
-    if (!std::exchange(contest.unconfirmed, false) || committed) continue;
-    --contest.repairs;
-    contest.version.clear();
+  for (auto& [key, history] : memory.histories) {
+    if (!std::exchange(history.unconfirmed, false) || committed) continue;
+    --history.repairs;
+    history.version.clear();
   }
 }
 
 bool is_paused(const Memory& memory, const std::string& key, const Fight& fight, WallTime now) {
-  const auto found = memory.contests.find(key);
-  return found != memory.contests.end() && is_about(found->second, fight) &&
+  const auto found = memory.histories.find(key);
+  return found != memory.histories.end() && is_about(found->second, fight) &&
          now < end_of_pause(found->second);
 }
 
 void note_repair(Memory& memory, const std::string& key, const std::string& version, Fight fight,
                  WallTime now) {
-  if (memory.contests.size() >= contests_max && !memory.contests.contains(key)) return;
-  Memory::Contest& contest = memory.contests[key];
+  if (memory.histories.size() >= histories_max && !memory.histories.contains(key)) return;
+  Memory::RepairHistory& history = memory.histories[key];
   // A new field is normal, and must not hide a fight over another one.
-  if (contest.version == version || (fight.removed && !contest.fight.removed && contest.repairs))
+  if (history.version == version || (fight.removed && !history.fight.removed && history.repairs))
     return;
-  const uint32_t earlier = is_about(contest, fight) ? contest.repairs : 0;
+  const uint32_t earlier = is_about(history, fight) ? history.repairs : 0;
   const bool unconfirmed = fight.removed;
-  contest = {std::move(fight), version, earlier + 1, now, unconfirmed};
+  history = {std::move(fight), version, earlier + 1, now, unconfirmed};
 }
 
-void expire_contests(Memory& memory, WallTime now) {
-  std::erase_if(memory.contests, [&](const auto& entry) {
+void expire_histories(Memory& memory, WallTime now) {
+  std::erase_if(memory.histories, [&](const auto& entry) {
     const WallTime last = entry.second.last;
     return now < last || now - last >= fight_forgotten_after;  // the clock may have been set back
   });
 }
 
 void report_fights(Decided& decided, WallTime now) {
-  for (const auto& [key, contest] : decided.memory.contests) {
-    if (contest.repairs < fight_repairs) continue;
-    decided.fights.push_back(contest.fight);
-    const WallTime pause = end_of_pause(contest);
-    const Duration wait = (pause > now ? pause : contest.last + fight_forgotten_after) - now;
+  for (const auto& [key, history] : decided.memory.histories) {
+    if (history.repairs < fight_repairs) continue;
+    decided.fights.push_back(history.fight);
+    const WallTime pause = end_of_pause(history);
+    const Duration wait = (pause > now ? pause : history.last + fight_forgotten_after) - now;
     decided.plan.requeue_after = std::min(decided.plan.requeue_after.value_or(wait), wait);
   }
 }

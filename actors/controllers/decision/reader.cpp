@@ -45,9 +45,9 @@ struct Reader::State {
   }
 
   // Authorizes and audits one request. `fetch` appends its objects to `items`.
-  Status request(const Place& place, Items& items, const std::function<Status()>& fetch) {
-    const bool is_list = place.name.empty();
-    const api::Attributes wanted = place.request(is_list ? "list" : "get");
+  Status request(const RequestTarget& target, Items& items, const std::function<Status()>& fetch) {
+    const bool is_list = target.name.empty();
+    const api::Attributes wanted = target.request(is_list ? "list" : "get");
     const size_t first = items.size();
     const objects::ReadCheck decoded;
     Status status = access.check(wanted);
@@ -57,7 +57,7 @@ struct Reader::State {
     if (!record) return status;
     const auto found = std::span<const std::string>(items).subspan(first);
     if (is_list)
-      record->end(status, 200, record->wants_response() ? list_text(*place.kind, found) : "");
+      record->end(status, 200, record->wants_response() ? list_text(*target.kind, found) : "");
     else if (found.empty())
       record->end(status, 404);
     else
@@ -65,27 +65,27 @@ struct Reader::State {
     return status;
   }
 
-  Result<objects::BoxPtr> get(const Place& place, Items& items) {
+  Result<objects::BoxPtr> get(const RequestTarget& target, Items& items) {
     objects::BoxPtr object;
     const auto fetch = [&] {
-      object = access.view().get(*place.kind, place.namespace_, place.name);
-      return object ? add(*place.kind, *object, items) : Status();
+      object = access.view().get(*target.kind, target.namespace_, target.name);
+      return object ? add(*target.kind, *object, items) : Status();
     };
-    SHOAL_TRY(request(place, items, fetch));
+    SHOAL_TRY(request(target, items, fetch));
     return object;
   }
 
-  Status list(const Place& place, const schema::LabelSelector& selector, Items& items) {
-    return request(place, items, [&] {
+  Status list(const RequestTarget& target, const schema::LabelSelector& selector, Items& items) {
+    return request(target, items, [&] {
       Status status;
-      access.view().each(*place.kind, place.namespace_, [&](const objects::BoxPtr& box) {
-        const auto& metadata = objects::metadata_of(*place.kind, *box);
+      access.view().each(*target.kind, target.namespace_, [&](const objects::BoxPtr& box) {
+        const auto& metadata = objects::metadata_of(*target.kind, *box);
         if (++visited > bounds.visited_max)
           status = beyond(bounds.visited_max, "objects");
         else if (selector.matches(metadata.labels) &&
                  access.scope().covers(
-                     Place{place.kind, metadata.namespace_, metadata.name}.home()))
-          status = add(*place.kind, *box, items);
+                     RequestTarget{target.kind, metadata.namespace_, metadata.name}.home()))
+          status = add(*target.kind, *box, items);
         return status.ok();
       });
       return status;
@@ -101,7 +101,7 @@ struct Reader::State {
 
   // The children of a cluster-scoped object are listed in each namespace that has some. Those that
   // the account may not list are left out, because anybody could create one to stop the controller.
-  Status children(const schema::KindPtr& kind, const Place& owner, const std::string& uid,
+  Status children(const schema::KindPtr& kind, const RequestTarget& owner, const std::string& uid,
                   Items& items) {
     SHOAL_ASSIGN(const auto found, access.children(*kind, owner, uid, bounds.visited_max));
     const bool is_scattered = kind->namespaced && !owner.kind->namespaced;
@@ -110,13 +110,13 @@ struct Reader::State {
     for (const auto& box : found)
       by_namespace[objects::metadata_of(*kind, *box).namespace_].push_back(box.get());
     for (const auto& part : by_namespace) {
-      const Place place{kind, part.first, ""};
-      if (is_scattered && !access.check(place.request("list")).ok()) continue;
+      const RequestTarget target{kind, part.first, ""};
+      if (is_scattered && !access.check(target.request("list")).ok()) continue;
       const auto fetch = [&] {
         for (const schema::Box* child : part.second) SHOAL_TRY(add(*kind, *child, items));
         return Status();
       };
-      SHOAL_TRY(request(place, items, fetch));
+      SHOAL_TRY(request(target, items, fetch));
     }
     return {};
   }
@@ -126,33 +126,33 @@ Reader::Reader(const Scope& scope, objects::View view, Seed seed, ReadBounds bou
     : state_(new State{Access(scope, std::move(view), seed), bounds}) {}
 Reader::~Reader() = default;
 
-Result<Subject> Reader::subject(const std::string& namespace_, const std::string& name) {
+Result<PrimaryObject> Reader::subject(const std::string& namespace_, const std::string& name) {
   const Scope& scope = state_->access.scope();
   const objects::ReadCheck decoded;
   SHOAL_ASSIGN(auto kind,
                find_kind(view(), scope.spec.primary.apiVersion, scope.spec.primary.kind));
-  const Place place{std::move(kind), namespace_, name};
-  Subject subject;
+  const RequestTarget target{std::move(kind), namespace_, name};
+  PrimaryObject subject;
   // A name can come from the status of the Controller. The roles of a namespace must not apply to
   // a cluster-scoped object, whose key ignores the namespace.
-  if (place.kind->namespaced == namespace_.empty()) return subject;
-  if (!scope.covers(place.home()) || !view().snapshot().get(place.key())) return subject;
+  if (target.kind->namespaced == namespace_.empty()) return subject;
+  if (!scope.covers(target.home()) || !view().snapshot().get(target.key())) return subject;
   Items items;
-  const auto found = state_->get(place, items);
+  const auto found = state_->get(target, items);
   // A failure would show the name of the object in the status of the Controller.
   if (found.status().code() == Code::forbidden) return subject;
   // The program has not named the object, so it learns as much as from a list.
-  if (!state_->access.check(place.request("list")).ok()) return subject;
+  if (!state_->access.check(target.request("list")).ok()) return subject;
   SHOAL_ASSIGN(const objects::BoxPtr object, found);
   if (!object) return subject;
-  const auto& metadata = objects::metadata_of(*place.kind, *object);
+  const auto& metadata = objects::metadata_of(*target.kind, *object);
   subject.object = std::move(items.front());
   subject.uid = metadata.uid;
   subject.terminating = controllers::is_terminating(metadata);
   subject.has_finalizer = std::ranges::count(metadata.finalizers, scope.finalizer()) != 0;
   for (const auto& named : scope.spec.children) {
     SHOAL_ASSIGN(const auto child_kind, find_kind(view(), named.apiVersion, named.kind));
-    SHOAL_TRY(state_->children(child_kind, place, subject.uid, subject.children));
+    SHOAL_TRY(state_->children(child_kind, target, subject.uid, subject.children));
   }
   SHOAL_TRY(decoded.status());
   return subject;
@@ -169,24 +169,26 @@ Result<std::vector<std::string>> Reader::read(const external::Read& query) {
     state.recorded.add({"apiextensions.k8s.io/customresourcedefinitions/", ""});
     return kind.status();
   }
-  SHOAL_ASSIGN(const Place place, Place::of(std::move(*kind), query.namespace_, query.name));
+  SHOAL_ASSIGN(const RequestTarget target,
+               RequestTarget::of(std::move(*kind), query.namespace_, query.name));
   Items items;
-  if (!place.name.empty()) {
-    const Status status = state.get(place, items).status();
+  if (!target.name.empty()) {
+    const Status status = state.get(target, items).status();
     if (status.code() != Code::forbidden)
-      state.recorded.get(*place.kind, place.namespace_, place.name);
+      state.recorded.get(*target.kind, target.namespace_, target.name);
     SHOAL_TRY(status);
     return items;
   }
   const auto selector = schema::LabelSelector::parse(query.label_selector);
   if (!selector.ok()) return api::bad_request(selector.status().message());
-  std::vector<std::string> namespaces{place.namespace_};
+  std::vector<std::string> namespaces{target.namespace_};
   const auto& covered = state.access.scope().spec.namespaces;
-  if (place.kind->namespaced && place.namespace_.empty() && !covered.empty()) namespaces = covered;
+  if (target.kind->namespaced && target.namespace_.empty() && !covered.empty())
+    namespaces = covered;
   for (const std::string& namespace_ : namespaces) {
-    const Status status = state.list({place.kind, namespace_, ""}, *selector, items);
+    const Status status = state.list({target.kind, namespace_, ""}, *selector, items);
     if (status.code() != Code::forbidden)
-      state.recorded.list(*place.kind, namespace_, query.label_selector);
+      state.recorded.list(*target.kind, namespace_, query.label_selector);
     if (state.visited > state.bounds.visited_max) state.watch_without_selectors();
     SHOAL_TRY(status);
   }

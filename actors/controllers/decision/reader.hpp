@@ -21,7 +21,7 @@ struct ReadBounds {
   size_t bytes_max = 8u << 20;  // of JSON
 };
 
-struct Subject {
+struct PrimaryObject {
   // Empty: it does not exist, or the controller may not get it. There is nothing to decide.
   std::string object;
   std::vector<std::string> children;
@@ -38,7 +38,7 @@ class Reader {
 
   // Reads the primary object (verb get) and the objects that it controls (verb list for each kind
   // of children). These reads are not recorded, because the kinds are watched anyway.
-  Result<Subject> subject(const std::string& namespace_, const std::string& name);
+  Result<PrimaryObject> subject(const std::string& namespace_, const std::string& name);
   // Errors: Code::forbidden, Code::not_found for the kind, Code::bad_request, and Code::too_large
   // beyond a bound. An object that does not exist gives an empty list.
   Result<std::vector<std::string>> read(const external::Read& query);

@@ -61,24 +61,25 @@ std::set<uint64_t> rules_in(const Access& access, const std::string& namespace_)
 std::vector<api::Attributes> requests_for(const objects::View& view,
                                           const objects::Operation& operation) {
   using Verb = objects::Operation::Verb;
-  const Place place{operation.kind, operation.namespace_, operation.name};
-  if (operation.verb == Verb::remove) return {place.request("delete")};
+  const RequestTarget target{operation.kind, operation.namespace_, operation.name};
+  if (operation.verb == Verb::remove) return {target.request("delete")};
   if (operation.verb == Verb::update_status)
-    return {place.request("update", "status"), place.request("patch", "status")};
-  std::vector<api::Attributes> all{place.request("patch")};
-  const auto& owners = objects::metadata_of(*place.kind, operation.object).ownerReferences;
+    return {target.request("update", "status"), target.request("patch", "status")};
+  std::vector<api::Attributes> all{target.request("patch")};
+  const auto& owners = objects::metadata_of(*target.kind, operation.object).ownerReferences;
   if (operation.verb == Verb::create) {
-    all.push_back(place.request("create"));
-    all.push_back(Place{place.kind, place.namespace_, ""}.request("create"));
+    all.push_back(target.request("create"));
+    all.push_back(RequestTarget{target.kind, target.namespace_, ""}.request("create"));
   } else {
-    all.push_back(place.request("update"));
-    all.push_back(place.request("delete"));
+    all.push_back(target.request("update"));
+    all.push_back(target.request("delete"));
   }
   for (const auto& owner : owners) {
     if (!owner.blockOwnerDeletion.value_or(false)) continue;
     if (const auto kind = controllers::kind_of_owner(view, owner))
-      all.push_back(Place{kind, kind->namespaced ? place.namespace_ : "", owner.name}.request(
-          "update", "finalizers"));
+      all.push_back(
+          RequestTarget{kind, kind->namespaced ? target.namespace_ : "", owner.name}.request(
+              "update", "finalizers"));
   }
   return all;
 }
@@ -190,7 +191,7 @@ bool is_revoked(const Scope& scope, const objects::View& older, const objects::V
     return !now.check(wanted).ok() && before.check(wanted).ok();
   };
   if (const auto kind = find_kind(older, scope.spec.primary.apiVersion, scope.spec.primary.kind);
-      kind.ok() && is_lost(Place{*kind, namespace_, name}.request("get")))
+      kind.ok() && is_lost(RequestTarget{*kind, namespace_, name}.request("get")))
     return true;
   std::set<std::string> granting;  // the namespaces in which it writes roles or bindings
   for (const auto& unit : writes.units)

@@ -166,8 +166,8 @@ void plan_copies(const ConfigCopies& copies, const LastPlan& last, objects::Plan
           {true, "FailedCreate", "Cannot " + refused.why + ": " + refused.status.message()});
 }
 
-void enqueue_followers(const ObjectChange& seen, const objects::View& view,
-                       std::vector<ObjectName>& out) {
+void enqueue_config_users(const ObjectChange& seen, const objects::View& view,
+                          std::vector<ObjectName>& out) {
   const auto& namespace_ = seen.metadata().namespace_;
   for (const auto& deployment :
        view.by_index<apps::Deployment>(objects::config_followers_index, namespace_))

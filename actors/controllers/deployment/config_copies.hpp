@@ -22,7 +22,7 @@ ConfigCopies observe_copies(const objects::View& view,
                             const std::vector<objects::Typed<apps::ReplicaSet>>& sets);
 void plan_copies(const ConfigCopies& copies, const LastPlan& last, objects::Plan& plan);
 // Enqueues the Deployments that follow a changed ConfigMap or Secret.
-void enqueue_followers(const ObjectChange& seen, const objects::View& view,
-                       std::vector<ObjectName>& out);
+void enqueue_config_users(const ObjectChange& seen, const objects::View& view,
+                          std::vector<ObjectName>& out);
 
 }  // namespace shoal::controllers

@@ -254,7 +254,7 @@ objects::Plan DeploymentController::reconcile(const ObservedDeployment& seen,
 
 std::vector<Watch> DeploymentController::watches() {
   return {watch<apps::ReplicaSet>(enqueue_for_set), watch<core::Pod>(enqueue_deployment_of_pod),
-          watch<core::ConfigMap>(enqueue_followers), watch<core::Secret>(enqueue_followers)};
+          watch<core::ConfigMap>(enqueue_config_users), watch<core::Secret>(enqueue_config_users)};
 }
 
 }  // namespace shoal::controllers

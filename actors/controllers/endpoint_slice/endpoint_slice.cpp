@@ -11,7 +11,7 @@ namespace {
 using discovery::EndpointSlice;
 
 // Sets the labels and the owner of a slice, and keeps its other metadata.
-void dress(const core::Service& service, EndpointSlice& slice) {
+void set_metadata(const core::Service& service, EndpointSlice& slice) {
   auto& metadata = slice.metadata;
   api::StringMap<std::string> labels;
   for (const auto& [key, value] : service.metadata.labels)
@@ -54,21 +54,21 @@ std::vector<Watch> EndpointSliceController::watches() {
 EndpointSliceController::Observed EndpointSliceController::observe(const objects::View& view,
                                                                    const ObjectName& object) {
   Observed observed;
-  observed.behind = observe_service(view, object);
-  if (!observed.behind.ours()) return observed;
-  for (auto& slice : view.owned_by<EndpointSlice>(observed.behind.service->metadata)) {
+  observed.backends = observe_service(view, object);
+  if (!observed.backends.ours()) return observed;
+  for (auto& slice : view.owned_by<EndpointSlice>(observed.backends.service->metadata)) {
     if (is_ours(*slice)) observed.slices.push_back(std::move(slice));
   }
   return observed;
 }
 
 objects::Plan EndpointSliceController::reconcile(const Observed& observed, const Inputs&) {
-  if (!observed.behind.ours()) return {};
-  const auto& service = *observed.behind.service;
+  if (!observed.backends.ours()) return {};
+  const auto& service = *observed.backends.service;
   if (!service.metadata.deletionTimestamp.is_zero()) return {};
   objects::Plan plan;
-  auto groups = wanted_groups(observed.behind);
-  size_t left_out = observed.behind.pods.size();
+  auto groups = wanted_groups(observed.backends);
+  size_t left_out = observed.backends.pods.size();
   for (const auto& group : groups) left_out -= group.endpoints.size();
   if (left_out > 0)
     plan.reports.push_back({true, "LimitExceeded",
@@ -77,7 +77,7 @@ objects::Plan EndpointSliceController::reconcile(const Observed& observed, const
                                 "differ in too many ways. Give the Service fewer ports"});
   plan_slices(
       std::move(groups), observed.slices, service.metadata, "IPv4",
-      [&](EndpointSlice& slice) { dress(service, slice); }, plan);
+      [&](EndpointSlice& slice) { set_metadata(service, slice); }, plan);
   return plan;
 }
 

@@ -16,7 +16,7 @@ struct EndpointSliceController {
   static constexpr std::string_view name = "endpointslice";
   using Primary = core::Service;
   struct Observed {
-    ServicePods behind;
+    ServicePods backends;
     // Slices of the Service that this controller manages.
     std::vector<objects::Typed<discovery::EndpointSlice>> slices;
   };

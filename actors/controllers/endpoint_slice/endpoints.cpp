@@ -28,12 +28,12 @@ core::EndpointAddress address_of(const core::Service& service, const core::Pod& 
 }
 
 // Creates one subset for each set of ports. Returns false if there were too many addresses.
-bool fill(const ServicePods& behind, std::vector<core::EndpointSubset>& subsets) {
-  const auto& service = *behind.service;
+bool fill(const ServicePods& backends, std::vector<core::EndpointSubset>& subsets) {
+  const auto& service = *backends.service;
   bool published = service.spec.publishNotReadyAddresses;
   size_t count = 0;
   PortGroups ports(service);
-  for (const auto& pod : behind.pods) {
+  for (const auto& pod : backends.pods) {
     if (pod.terminating && !published) continue;
     if (count++ == endpoints_addresses_max) return false;
     if (count * service.spec.ports.size() > endpoint_combinations_max) return false;
@@ -56,8 +56,8 @@ void sort_by_address(std::vector<core::EndpointSubset>& subsets) {
   }
 }
 
-core::Endpoints wanted(const ServicePods& behind, core::Endpoints endpoints) {
-  const auto& service = *behind.service;
+core::Endpoints wanted(const ServicePods& backends, core::Endpoints endpoints) {
+  const auto& service = *backends.service;
   auto& metadata = endpoints.metadata;
   metadata.name = service.metadata.name;
   metadata.namespace_ = service.metadata.namespace_;
@@ -72,7 +72,7 @@ core::Endpoints wanted(const ServicePods& behind, core::Endpoints endpoints) {
   owner.uid = service.metadata.uid;
   owner.controller = true;
   endpoints.subsets.clear();
-  if (fill(behind, endpoints.subsets)) {
+  if (fill(backends, endpoints.subsets)) {
     metadata.annotations.erase(over_capacity);
   } else {
     metadata.annotations[over_capacity] = "truncated";
@@ -95,15 +95,15 @@ EndpointsController::Observed EndpointsController::observe(const objects::View& 
 }
 
 objects::Plan EndpointsController::reconcile(const Observed& observed, const Inputs&) {
-  const auto& behind = observed.behind;
-  if (!behind.ours() || !behind.service->metadata.deletionTimestamp.is_zero()) return {};
+  const auto& backends = observed.backends;
+  if (!backends.ours() || !backends.service->metadata.deletionTimestamp.is_zero()) return {};
   objects::Plan plan;
   if (!observed.endpoints) {
-    plan.units.push_back(objects::unit_of(objects::create_of(wanted(behind, {})), "endpoints"));
+    plan.units.push_back(objects::unit_of(objects::create_of(wanted(backends, {})), "endpoints"));
     return plan;
   }
   if (!observed.endpoints->metadata.deletionTimestamp.is_zero()) return {};
-  auto next = wanted(behind, *observed.endpoints);
+  auto next = wanted(backends, *observed.endpoints);
   if (next == *observed.endpoints) return {};
   plan.units.push_back(objects::unit_of(objects::update_of(std::move(next)), "endpoints"));
   return plan;

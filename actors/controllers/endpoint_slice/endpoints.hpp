@@ -13,7 +13,7 @@ struct EndpointsController {
   static constexpr std::string_view name = "endpoint";
   using Primary = core::Service;
   struct Observed {
-    ServicePods behind;
+    ServicePods backends;
     objects::Typed<core::Endpoints> endpoints;
   };
   static Observed observe(const objects::View& view, const ObjectName& object);

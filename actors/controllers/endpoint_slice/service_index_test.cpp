@@ -8,10 +8,10 @@ namespace shoal::controllers {
 namespace {
 
 TEST(ServiceIndex, matches_whole_selectors_at_the_revision_of_the_view) {
-  testing::Stage stage{std::span<const ControllerRow>()};
+  testing::StoryRunner runner{std::span<const ControllerRow>()};
   const auto add = [&](const std::string& name, const std::string& selector) {
-    ASSERT_EQ(stage.run("given\nkind: Service\nmetadata: {name: " + name +
-                        "}\nspec: {ports: [{port: 80}], selector: {" + selector + "}}"),
+    ASSERT_EQ(runner.run("given\nkind: Service\nmetadata: {name: " + name +
+                         "}\nspec: {ports: [{port: 80}], selector: {" + selector + "}}"),
               "");
   };
   add("all", "app: shop");
@@ -25,10 +25,10 @@ TEST(ServiceIndex, matches_whole_selectors_at_the_revision_of_the_view) {
   pod.labels["app"] = "shop";
   pod.labels["tier"] = "web";
   using Names = std::vector<std::string>;
-  const auto before = stage.world().model().view();
+  const auto before = runner.world().model().view();
   EXPECT_EQ(services_of(before, pod), (Names{"all", "web"}));
-  ASSERT_EQ(stage.run("patch service default/db\nspec: {selector: {tier: web}}"), "");
-  EXPECT_EQ(services_of(stage.world().model().view(), pod), (Names{"all", "db", "web"}));
+  ASSERT_EQ(runner.run("patch service default/db\nspec: {selector: {tier: web}}"), "");
+  EXPECT_EQ(services_of(runner.world().model().view(), pod), (Names{"all", "db", "web"}));
   EXPECT_EQ(services_of(before, pod), (Names{"all", "web"}));
   pod.namespace_ = "kube-system";
   EXPECT_EQ(services_of(before, pod), Names());

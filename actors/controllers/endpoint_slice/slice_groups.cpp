@@ -11,18 +11,18 @@ namespace {
 using discovery::Endpoint;
 using discovery::EndpointSlice;
 
-Endpoint endpoint_of(const core::Service& service, const ServicePod& behind) {
-  const auto& pod = *behind.pod;
+Endpoint endpoint_of(const core::Service& service, const ServicePod& backend) {
+  const auto& pod = *backend.pod;
   Endpoint endpoint;
   endpoint.addresses = {pod.status.podIP};
   bool published = service.spec.publishNotReadyAddresses;
-  endpoint.conditions.serving = behind.ready;
-  endpoint.conditions.terminating = behind.terminating;
-  endpoint.conditions.ready = published || (behind.ready && !behind.terminating);
+  endpoint.conditions.serving = backend.ready;
+  endpoint.conditions.terminating = backend.terminating;
+  endpoint.conditions.ready = published || (backend.ready && !backend.terminating);
   if (!pod.spec.hostname.empty() && pod.spec.subdomain == service.metadata.name)
     endpoint.hostname = pod.spec.hostname;
   if (!pod.spec.nodeName.empty()) endpoint.nodeName = pod.spec.nodeName;
-  if (!behind.zone.empty()) endpoint.zone = behind.zone;
+  if (!backend.zone.empty()) endpoint.zone = backend.zone;
   auto& target = endpoint.targetRef.emplace();
   target.kind = "Pod";
   target.namespace_ = pod.metadata.namespace_;
@@ -123,11 +123,11 @@ class Group {
 
 }  // namespace
 
-std::vector<SliceContent> wanted_groups(const ServicePods& behind) {
-  const auto& service = *behind.service;
+std::vector<SliceContent> wanted_groups(const ServicePods& backends) {
+  const auto& service = *backends.service;
   std::vector<SliceContent> groups;
   PortGroups ports(service);
-  for (const auto& pod : behind.pods) {
+  for (const auto& pod : backends.pods) {
     const auto group = ports.add(*pod.pod);
     if (!group) continue;
     if (*group == groups.size())

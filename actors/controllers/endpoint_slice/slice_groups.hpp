@@ -20,7 +20,7 @@ struct SliceContent {
 // Groups pods whose ports have the same numbers; a named port can have different numbers in
 // different pods. Without pods, the result is one empty group, which shows that the Service was
 // processed.
-std::vector<SliceContent> wanted_groups(const ServicePods& behind);
+std::vector<SliceContent> wanted_groups(const ServicePods& backends);
 
 struct Arranged {
   // The new content of each existing slice, by position. Nothing: the slice is deleted.

@@ -83,17 +83,17 @@ TEST(Slices, pods_with_thousands_of_named_ports_form_a_limited_number_of_groups)
     port.protocol = "TCP";
     port.targetPort = api::IntOrString(offered.emplace_back().name = "p" + std::to_string(i));
   }
-  ServicePods behind;
-  behind.service.value = std::make_shared<const core::Service>(service);
+  ServicePods backends;
+  backends.service.value = std::make_shared<const core::Service>(service);
   for (int i = 0; i < 60; ++i) {
     offered.back().containerPort = i % 30;
-    behind.pods.emplace_back().pod.value = std::make_shared<const core::Pod>(pod);
+    backends.pods.emplace_back().pod.value = std::make_shared<const core::Pod>(pod);
   }
-  const auto groups = wanted_groups(behind);
+  const auto groups = wanted_groups(backends);
   ASSERT_EQ(groups.size(), 25u);
   EXPECT_EQ(groups[7].ports.back().port, 7);
   EXPECT_EQ(groups[7].endpoints.size(), 2u);
-  const auto plan = EndpointSliceController::reconcile({behind, {}}, {});
+  const auto plan = EndpointSliceController::reconcile({backends, {}}, {});
   ASSERT_EQ(plan.reports.size(), 1u);
   EXPECT_TRUE(plan.reports[0].message.starts_with("10 pods get no endpoints"));
 }

@@ -23,7 +23,7 @@ bool wants_mirror(const core::Endpoints& endpoints) {
   return !(skip && *skip == "true") && !endpoints.metadata.annotations.contains(leader_annotation);
 }
 
-void dress(const core::Endpoints& endpoints, EndpointSlice& slice) {
+void set_metadata(const core::Endpoints& endpoints, EndpointSlice& slice) {
   auto& metadata = slice.metadata;
   metadata.labels = endpoints.metadata.labels;
   metadata.labels[slice_names::service_name] = endpoints.metadata.name;
@@ -119,7 +119,7 @@ objects::Plan EndpointSliceMirror::reconcile(const Observed& observed, const Inp
       if (slice->addressType == type) existing.push_back(slice);
     plan_slices(
         std::move(wanted), existing, endpoints.metadata, type,
-        [&](EndpointSlice& slice) { dress(endpoints, slice); }, plan);
+        [&](EndpointSlice& slice) { set_metadata(endpoints, slice); }, plan);
   }
   return plan;
 }

@@ -9,7 +9,7 @@ using discovery::EndpointSlice;
 
 void plan_slices(std::vector<SliceContent> wanted, const Slices& existing,
                  const meta::ObjectMeta& owner, std::string_view address_type,
-                 const std::function<void(EndpointSlice&)>& dress, objects::Plan& plan) {
+                 const std::function<void(EndpointSlice&)>& set_metadata, objects::Plan& plan) {
   std::vector<const EndpointSlice*> slices;
   for (const auto& slice : existing) slices.push_back(slice.value.get());
   auto arranged = arrange(std::move(wanted), slices);
@@ -22,7 +22,7 @@ void plan_slices(std::vector<SliceContent> wanted, const Slices& existing,
     EndpointSlice slice;
     slice.metadata.generateName = owner.name + "-";
     slice.metadata.namespace_ = owner.namespace_;
-    dress(slice);
+    set_metadata(slice);
     slice.addressType = address_type;
     const auto count = content.endpoints.size();
     slice.endpoints = std::move(content.endpoints);
@@ -39,7 +39,7 @@ void plan_slices(std::vector<SliceContent> wanted, const Slices& existing,
       continue;
     }
     EndpointSlice next = *slices[i];
-    dress(next);
+    set_metadata(next);
     next.endpoints = std::move(arranged.kept[i]->endpoints);
     next.ports = std::move(arranged.kept[i]->ports);
     if (next == *slices[i]) continue;

@@ -73,13 +73,13 @@ bool Backpressure::end(const ObjectName& name) {
 // A workload keeps its place if its plan changes. At worst, its turn costs a needless reconcile.
 void Backpressure::wait(const ObjectName& name, uint32_t pods) {
   if (!waiting_.insert_or_assign(name, pods).second) return;
-  Line& line = pods > small_plan_pods_max ? large_ : small_;
-  line.workloads.push_back(name);
+  WaitQueue& queue = pods > small_plan_pods_max ? large_ : small_;
+  queue.workloads.push_back(name);
 }
 
-bool Backpressure::has_room(const Line& line, MonoTime now) const {
+bool Backpressure::has_room(const WaitQueue& queue, MonoTime now) const {
   return now - last_start_ >= no_start_max ||
-         starting_.size() < starting_pods_max + line.extra_pods;
+         starting_.size() < starting_pods_max + queue.extra_pods;
 }
 
 size_t Backpressure::pods_of_turns(MonoTime now) const {
@@ -89,14 +89,14 @@ size_t Backpressure::pods_of_turns(MonoTime now) const {
   return pods;
 }
 
-bool Backpressure::advance(Line& line, MonoTime now, std::vector<ObjectName>& out) {
-  if (line.workloads.empty()) return false;
-  const bool is_overdue = line.advanced <= now - turn_period_max;
-  if (!is_overdue && (!has_room(line, now) || pods_of_turns(now) >= pods_burst_max)) return false;
-  const ObjectName& name = out.emplace_back(std::move(line.workloads.front()));
-  line.workloads.pop_front();
+bool Backpressure::advance(WaitQueue& queue, MonoTime now, std::vector<ObjectName>& out) {
+  if (queue.workloads.empty()) return false;
+  const bool is_overdue = queue.advanced <= now - turn_period_max;
+  if (!is_overdue && (!has_room(queue, now) || pods_of_turns(now) >= pods_burst_max)) return false;
+  const ObjectName& name = out.emplace_back(std::move(queue.workloads.front()));
+  queue.workloads.pop_front();
   turns_[name] = {waiting_.extract(name).mapped(), now};
-  line.advanced = now;
+  queue.advanced = now;
   return true;
 }
 

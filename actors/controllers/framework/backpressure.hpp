@@ -44,7 +44,7 @@ class Backpressure {
   std::vector<ObjectName> take_turns(MonoTime now);
 
  private:
-  struct Line {
+  struct WaitQueue {
     size_t extra_pods = 0;
     std::deque<ObjectName> workloads = {};  // the next one first
     MonoTime advanced = MonoTime::min();
@@ -57,15 +57,15 @@ class Backpressure {
   };
 
   void wait(const ObjectName& name, uint32_t pods);
-  bool advance(Line& line, MonoTime now, std::vector<ObjectName>& out);
-  bool has_room(const Line& line, MonoTime now) const;
+  bool advance(WaitQueue& queue, MonoTime now, std::vector<ObjectName>& out);
+  bool has_room(const WaitQueue& queue, MonoTime now) const;
   size_t pods_of_turns(MonoTime now) const;
   void forget_old(MonoTime now);
 
   bool creates_pods_ = false;              // most controllers never do, and count nothing
   std::map<Revision, MonoTime> starting_;  // since when, by the revision of the creation
   MonoTime last_start_{};
-  Line small_{small_plans_extra_pods}, large_;
+  WaitQueue small_{small_plans_extra_pods}, large_;
   std::map<ObjectName, uint32_t> waiting_;  // the workloads in the queues, with their pods
   std::map<ObjectName, Turn> turns_;
 };

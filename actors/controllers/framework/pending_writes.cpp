@@ -28,22 +28,22 @@ struct Holds {
 
 bool PendingWrites::begin(const ObjectName& name, const std::vector<std::string>& keys) {
   for (const auto& key : keys) {
-    auto found = turned_away_.find(key);
-    if (found == turned_away_.end()) continue;
+    auto found = postponed_.find(key);
+    if (found == postponed_.end()) continue;
     found->second.insert(name);
     return false;
   }
-  for (const auto& key : keys) turned_away_[key];
+  for (const auto& key : keys) postponed_[key];
   return true;
 }
 
 std::set<ObjectName> PendingWrites::end(const std::vector<std::string>& keys) {
   std::set<ObjectName> names;
   for (const auto& key : keys) {
-    auto found = turned_away_.find(key);
-    if (found == turned_away_.end()) continue;
+    auto found = postponed_.find(key);
+    if (found == postponed_.end()) continue;
     names.merge(found->second);
-    turned_away_.erase(found);
+    postponed_.erase(found);
   }
   return names;
 }

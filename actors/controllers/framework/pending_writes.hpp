@@ -23,10 +23,10 @@ class PendingWrites {
   bool begin(const ObjectName& name, const std::vector<std::string>& keys);
   // Removes a unit whose outcome is known. Returns the names that begin() refused because of it.
   std::set<ObjectName> end(const std::vector<std::string>& keys);
-  void clear() { turned_away_.clear(); }
+  void clear() { postponed_.clear(); }
 
  private:
-  std::map<std::string, std::set<ObjectName>> turned_away_;  // by key of a unit in flight
+  std::map<std::string, std::set<ObjectName>> postponed_;  // by key of a unit in flight
 };
 
 std::vector<std::string> written_keys(const log::Transaction& transaction);

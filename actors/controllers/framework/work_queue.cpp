@@ -17,7 +17,7 @@ void WorkQueue::wait_until(const ObjectName& name, Entry& entry, MonoTime at) {
 void WorkQueue::add(const ObjectName& name, MonoTime now) {
   Entry& entry = entries_[name];
   if (!entry.due && !entry.enqueued) ++added_;
-  if (entry.in_hand) {
+  if (entry.in_progress) {
     entry.enqueued = true;
   } else {
     wait_until(name, entry, now);
@@ -34,15 +34,15 @@ void WorkQueue::rest_until(const ObjectName& name, MonoTime at) {
 std::vector<ObjectName> WorkQueue::take(MonoTime now) {
   std::vector<ObjectName> taken;
   waited_.clear();
-  while (in_hand_ < bounds_.in_hand_max && !due_.empty() && due_.begin()->first <= now) {
+  while (in_progress_ < bounds_.in_progress_max && !due_.empty() && due_.begin()->first <= now) {
     ObjectName name = due_.begin()->second;
     waited_.push_back(now - due_.begin()->first);
     due_.erase(due_.begin());
     Entry& entry = entries_[name];
     entry.due.reset();
-    entry.in_hand = true;
+    entry.in_progress = true;
     entry.enqueued = false;
-    ++in_hand_;
+    ++in_progress_;
     taken.push_back(std::move(name));
   }
   return taken;
@@ -57,10 +57,10 @@ Duration WorkQueue::back_off(uint32_t failures, uint64_t jitter) const {
 
 void WorkQueue::done(const ObjectName& name, MonoTime now, const Done& result) {
   auto found = entries_.find(name);
-  if (found == entries_.end() || !found->second.in_hand) return;
+  if (found == entries_.end() || !found->second.in_progress) return;
   Entry& entry = found->second;
-  entry.in_hand = false;
-  --in_hand_;
+  entry.in_progress = false;
+  --in_progress_;
   entry.not_before = now + std::max(bounds_.gap, result.rest);
   entry.failures = result.failed ? entry.failures + 1 : 0;
   if (result.failed) wait_until(name, entry, now + back_off(entry.failures, result.jitter));
@@ -72,7 +72,7 @@ void WorkQueue::done(const ObjectName& name, MonoTime now, const Done& result) {
 }
 
 std::optional<MonoTime> WorkQueue::next_due() const {
-  if (due_.empty() || in_hand_ >= bounds_.in_hand_max) return std::nullopt;
+  if (due_.empty() || in_progress_ >= bounds_.in_progress_max) return std::nullopt;
   return due_.begin()->first;
 }
 

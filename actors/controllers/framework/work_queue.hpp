@@ -16,7 +16,7 @@
 namespace shoal::controllers {
 
 struct QueueBounds {
-  size_t in_hand_max = 64;  // objects being reconciled or with units that have no outcome
+  size_t in_progress_max = 64;  // objects being reconciled or with units that have no outcome
   // Minimum time between two reconciles of one object. If a thousand pods of a ReplicaSet change
   // one after the other, it is reconciled a hundred times a second, not a thousand times.
   Duration gap = std::chrono::milliseconds(10);
@@ -34,8 +34,8 @@ class WorkQueue {
   void add(const ObjectName& name, MonoTime now);
   // Requests a reconcile at this time, and none before it. Replaces a longer delay.
   void rest_until(const ObjectName& name, MonoTime at);
-  // Returns the objects that are due, at most as many as in_hand_max allows. They are in progress
-  // until done() is called.
+  // Returns the objects that are due, at most as many as in_progress_max allows. They are in
+  // progress until done() is called.
   std::vector<ObjectName> take(MonoTime now);
 
   struct Done {
@@ -51,16 +51,16 @@ class WorkQueue {
   // Returns when the next name becomes due, or nothing if that does not depend on time alone.
   std::optional<MonoTime> next_due() const;
   size_t size() const { return entries_.size(); }  // names that wait or are in progress
-  size_t in_hand() const { return in_hand_; }
-  size_t waiting() const { return entries_.size() - in_hand_; }
+  size_t in_progress() const { return in_progress_; }
+  size_t waiting() const { return entries_.size() - in_progress_; }
   uint64_t added() const { return added_; }  // total number of names added so far
   // The waiting times of the names that take() returned last, since they became due.
   const std::vector<Duration>& waited() const { return waited_; }
-  bool idle() const { return in_hand_ == 0 && due_.empty(); }
+  bool idle() const { return in_progress_ == 0 && due_.empty(); }
 
  private:
   struct Entry {
-    bool in_hand = false;
+    bool in_progress = false;
     bool enqueued = false;        // added again while in progress
     uint32_t failures = 0;        // consecutive failures
     std::optional<MonoTime> due;  // set while the name is in due_
@@ -72,7 +72,7 @@ class WorkQueue {
   QueueBounds bounds_;
   std::map<ObjectName, Entry> entries_;
   std::set<std::pair<MonoTime, ObjectName>> due_;
-  size_t in_hand_ = 0;
+  size_t in_progress_ = 0;
   uint64_t added_ = 0;
   std::vector<Duration> waited_;
 };

@@ -57,7 +57,7 @@ TEST(WorkQueue, further_work_does_not_end_the_back_off_of_a_plan_that_is_always_
 }
 
 TEST(WorkQueue, the_number_of_concurrent_reconciles_is_limited) {
-  WorkQueue queue({.in_hand_max = 2});
+  WorkQueue queue({.in_progress_max = 2});
   for (const char* name : {"a", "b", "c"}) queue.add(named(name), at(1s));
   EXPECT_EQ(queue.take(at(1s)).size(), 2u);
   EXPECT_FALSE(queue.next_due());

@@ -1,6 +1,6 @@
 #include "actors/controllers/garbage_collector/enqueue.hpp"
 
-#include "actors/controllers/garbage_collector/situation.hpp"
+#include "actors/controllers/garbage_collector/garbage_item.hpp"
 #include "schema/kinds/kinds.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
@@ -48,7 +48,7 @@ void enqueue_collector(const ObjectChange& seen, const objects::View& view,
   bool just_terminating = is_terminating(after);
   if (!owners_changed && !just_terminating) return;
   AnyObject object{seen.kind, seen.after};
-  if (situation_of(view, object, 1).needs_action()) push(*seen.kind, after, out);
+  if (garbage_item_of(view, object, 1).needs_action()) push(*seen.kind, after, out);
 }
 
 }  // namespace shoal::controllers

@@ -38,61 +38,61 @@ void drop_finalizer(const AnyObject& object, std::string_view finalizer, std::st
 
 // The object has another owner, so it is kept. Removes references to owners that are gone or that
 // wait for it.
-void forget_owners(const Judged& judged, Plan& plan) {
-  auto operation = changed(judged.object, [&](meta::ObjectMeta& metadata) {
+void forget_owners(const OwnedObject& owned, Plan& plan) {
+  auto operation = changed(owned.object, [&](meta::ObjectMeta& metadata) {
     std::erase_if(metadata.ownerReferences, [&](const auto& reference) {
-      return std::any_of(judged.owners.begin(), judged.owners.end(), [&](const auto& owner) {
+      return std::any_of(owned.owners.begin(), owned.owners.end(), [&](const auto& owner) {
         return owner.uid == reference.uid && owner.state != OwnerState::solid;
       });
     });
   });
   plan.units.push_back(objects::unit_of(
-      std::move(operation), text_of(judged.object) + " has other owners than those that went"));
+      std::move(operation), text_of(owned.object) + " has other owners than those that went"));
 }
 
-Propagation propagation_for(const Judged& judged, bool an_owner_waits) {
-  const auto& metadata = judged.object.metadata();
-  if (an_owner_waits && judged.has_dependents) return Propagation::foreground;
+Propagation propagation_for(const OwnedObject& owned, bool an_owner_waits) {
+  const auto& metadata = owned.object.metadata();
+  if (an_owner_waits && owned.has_dependents) return Propagation::foreground;
   if (has_finalizer(metadata, api::finalizer_orphan)) return Propagation::orphan;
   if (has_finalizer(metadata, api::finalizer_foreground)) return Propagation::foreground;
   return Propagation::background;
 }
 
-void collect(const Judged& judged, Plan& plan) {
-  if (!judged.needs_action()) return;
+void collect(const OwnedObject& owned, Plan& plan) {
+  if (!owned.needs_action()) return;
   auto any = [&](OwnerState state) {
-    return std::any_of(judged.owners.begin(), judged.owners.end(),
+    return std::any_of(owned.owners.begin(), owned.owners.end(),
                        [&](const auto& owner) { return owner.state == state; });
   };
-  if (any(OwnerState::solid)) return forget_owners(judged, plan);
+  if (any(OwnerState::solid)) return forget_owners(owned, plan);
   bool waiting = any(OwnerState::waiting);
-  auto operation = objects::remove_unchanged(*judged.object.kind, judged.object.metadata());
-  operation.propagation = propagation_for(judged, waiting);
+  auto operation = objects::remove_unchanged(*owned.object.kind, owned.object.metadata());
+  operation.propagation = propagation_for(owned, waiting);
   plan.units.push_back(objects::unit_of(
       std::move(operation),
-      text_of(judged.object) + (waiting ? " goes before its owner" : " has no owner left")));
+      text_of(owned.object) + (waiting ? " goes before its owner" : " has no owner left")));
 }
 
-void orphan(const Situation& situation, Plan& plan) {
-  const auto& owner = situation.self.object;
+void orphan(const GarbageItem& item, Plan& plan) {
+  const auto& owner = item.self.object;
   const auto& uid = owner.metadata().uid;
-  for (const auto& dependent : situation.dependents) {
+  for (const auto& dependent : item.dependents) {
     auto operation = changed(dependent.object, [&](meta::ObjectMeta& metadata) {
       std::erase_if(metadata.ownerReferences, [&](const auto& r) { return r.uid == uid; });
     });
     plan.units.push_back(objects::unit_of(
         std::move(operation), text_of(dependent.object) + " outlives " + text_of(owner)));
   }
-  if (situation.dependents.empty())
+  if (item.dependents.empty())
     drop_finalizer(owner, api::finalizer_orphan, text_of(owner) + " owns nothing any more", plan);
 }
 
-void act(const Situation& situation, Plan& plan) {
-  if (situation.orphans()) return orphan(situation, plan);
-  if (!situation.waits()) return collect(situation.self, plan);
-  for (const auto& dependent : situation.dependents) collect(dependent, plan);
-  if (situation.blocked || situation.more) return;
-  const auto& object = situation.self.object;
+void act(const GarbageItem& item, Plan& plan) {
+  if (item.orphans()) return orphan(item, plan);
+  if (!item.waits()) return collect(item.self, plan);
+  for (const auto& dependent : item.dependents) collect(dependent, plan);
+  if (item.blocked || item.more) return;
+  const auto& object = item.self.object;
   drop_finalizer(object, api::finalizer_foreground, "nothing blocks " + text_of(object), plan);
 }
 
@@ -103,15 +103,15 @@ class PlanBudget {
   // Returns false when the limit is reached.
   bool take(const objects::View& view, const AnyObject& object) {
     const objects::ReadCheck reads;
-    auto situation = situation_of(view, object, garbage_at_once_max);
+    auto item = garbage_item_of(view, object, garbage_at_once_max);
     if (!reads.ok()) {  // an owner or a dependent may exist after all
       observed_.unreadable = reads.status();
       return true;
     }
-    observed_.more |= situation.more;
-    if (!situation.needs_action()) return true;
-    used_ += std::max<size_t>(situation.dependents.size(), 1);
-    observed_.situations.push_back(std::move(situation));
+    observed_.more |= item.more;
+    if (!item.needs_action()) return true;
+    used_ += std::max<size_t>(item.dependents.size(), 1);
+    observed_.items.push_back(std::move(item));
     return used_ < garbage_at_once_max;
   }
 
@@ -177,9 +177,9 @@ GarbageCollector::Observed GarbageCollector::observe(const objects::View& view,
 Plan GarbageCollector::reconcile(const Observed& observed, const Inputs& inputs) {
   Plan plan;
   bool again = observed.more;
-  for (const auto& situation : observed.situations) {
-    act(situation, plan);
-    again |= situation.orphans();
+  for (const auto& item : observed.items) {
+    act(item, plan);
+    again |= item.orphans();
   }
   if (observed.sweep) plan.requeue_after = sweep_every;
   if (again && !plan.units.empty()) plan.requeue_after = Duration(0);

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "actors/controllers/framework/controller.hpp"
-#include "actors/controllers/garbage_collector/situation.hpp"
+#include "actors/controllers/garbage_collector/garbage_item.hpp"
 
 namespace shoal::controllers {
 
@@ -24,7 +24,7 @@ inline constexpr Duration sweep_every = std::chrono::minutes(10);
 struct GarbageCollector {
   static constexpr std::string_view name = "garbage-collector";
   struct Observed {
-    std::vector<Situation> situations;  // only those that require an action
+    std::vector<GarbageItem> items;  // only those that require an action
     bool sweep = false;
     bool more = false;  // there is more to do than fits into one plan
     Status unreadable;  // why some objects were skipped

@@ -120,8 +120,8 @@ TEST(Ingress, does_what_the_stories_say) {
 }
 
 TEST(IngressRoutes, prefer_the_most_specific_host_and_path) {
-  testing::Stage stage{std::span<const ControllerRow>()};
-  ASSERT_EQ(stage.run(R"(given
+  testing::StoryRunner runner{std::span<const ControllerRow>()};
+  ASSERT_EQ(runner.run(R"(given
 kind: Ingress
 metadata: {name: web}
 spec:
@@ -145,7 +145,7 @@ spec:
     http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: thief}}}]}
 )"),
             "");
-  const auto routes = *routing::Table::of(stage.world().model().view());
+  const auto routes = *routing::Table::of(runner.world().model().view());
   const std::array<std::string, 3> cases[] = {{"www.example.com", "/a", "default/short"},
                                               {"www.example.com", "/a/bc", "default/short"},
                                               {"www.example.com", "/a/b", "default/exact"},
@@ -163,10 +163,10 @@ spec:
 }
 
 TEST(IngressRoutes, are_not_read_again_after_a_status_update) {
-  testing::Stage stage{std::span<const ControllerRow>()};
+  testing::StoryRunner runner{std::span<const ControllerRow>()};
   const auto table_after = [&](const std::string& command) {
-    EXPECT_EQ(stage.run(command), "");
-    return routing::Table::of(stage.world().model().view());
+    EXPECT_EQ(runner.run(command), "");
+    return routing::Table::of(runner.world().model().view());
   };
   const auto first =
       table_after("given\nkind: Ingress\nmetadata: {name: a}\nspec: {rules: [{host: a.test}]}");
@@ -176,23 +176,23 @@ TEST(IngressRoutes, are_not_read_again_after_a_status_update) {
 }
 
 TEST(HttpRoutes, reuse_regular_expressions) {
-  testing::Stage stage{std::span<const ControllerRow>()};
+  testing::StoryRunner runner{std::span<const ControllerRow>()};
   const auto spec = json::parse_or_null(
       R"({"rules":[{"matches":[{"path":{"type":"RegularExpression","value":"/a"}}]}]})");
   routing::Patterns patterns;
   patterns.reusable["/a"] = routing::starting_with("/reused");
-  const auto route = routing::read_http_route(stage.world().model().view(), spec, "a", patterns);
+  const auto route = routing::read_http_route(runner.world().model().view(), spec, "a", patterns);
   EXPECT_TRUE(route.rules.at(0).matches.at(0).accepts({}, "/reused"));
 }
 
 TEST(HttpRoutes, with_an_invalid_regular_expression_keep_the_paths_that_it_may_mean) {
-  testing::Stage stage{std::span<const ControllerRow>()};
+  testing::StoryRunner runner{std::span<const ControllerRow>()};
   const auto keeps = [&](const std::string& pattern, std::string_view path) {
     const auto spec = json::parse_or_null(
         R"({"rules":[{"matches":[{"path":{"type":"RegularExpression","value":")" + pattern +
         R"("}}]}]})");
     routing::Patterns patterns;
-    const auto route = routing::read_http_route(stage.world().model().view(), spec, "a", patterns);
+    const auto route = routing::read_http_route(runner.world().model().view(), spec, "a", patterns);
     return route.unsupported && route.rules.at(0).matches.at(0).accepts({}, path);
   };
   EXPECT_TRUE(keeps("/ab?(?!x)", "/a"));
@@ -204,8 +204,8 @@ TEST(HttpRoutes, with_an_invalid_regular_expression_keep_the_paths_that_it_may_m
 
 // If each reference parsed the grants, this test would parse 200 million of them and time out.
 TEST(ReferenceGrants, are_indexed_and_do_not_combine) {
-  testing::Stage stage{std::span<const ControllerRow>()};
-  ASSERT_EQ(stage.run(R"(given
+  testing::StoryRunner runner{std::span<const ControllerRow>()};
+  ASSERT_EQ(runner.run(R"(given
 kind: CustomResourceDefinition
 metadata: {name: referencegrants.gateway.networking.k8s.io}
 spec:
@@ -226,13 +226,13 @@ status:
   for (int i = 0; i < 2000; ++i) {
     const auto name = "n" + std::to_string(i);
     ASSERT_EQ(
-        stage.run(
+        runner.run(
             "given\nkind: ReferenceGrant\nmetadata: {name: " + name +
             "}\nspec: {from: [{group: gateway.networking.k8s.io, kind: HTTPRoute, namespace: " +
             name + "}], to: [{kind: Service, name: " + name + "}]}"),
         "");
   }
-  const auto view = stage.world().model().view();
+  const auto view = runner.world().model().view();
   const auto to = json::parse_or_null(R"({"namespace": "default", "name": "n1"})");
   const auto elsewhere = json::parse_or_null(R"({"namespace": "other", "name": "n1"})");
   EXPECT_FALSE(routing::resolve(view, to, "Service", "HTTPRoute", "n1").problem);

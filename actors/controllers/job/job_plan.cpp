@@ -121,7 +121,7 @@ void count(const core::Pod& pod, Step& step) {
   if (pod.status.phase == "Succeeded")
     ++step.status.succeeded;
   else if (job_failed || counts_as_failed(pod, job))
-    step.status.failed += rule_on(pod, job).counts;
+    step.status.failed += failure_action_of(pod, job).counts;
 }
 
 // Whether the result of the pod is known and need not be kept for its replacement.

@@ -91,7 +91,7 @@ void count_failures(const batch::Job& job, const JobProgress& progress, int32_t 
     const core::Pod& failed = *found->second;
     failures = number_in(failed, failures_annotation);
     ignored = number_in(failed, ignored_failures_annotation);
-    ++(rule_on(failed, job).counts ? failures : ignored);
+    ++(failure_action_of(failed, job).counts ? failures : ignored);
   }
   auto& annotations = pod.metadata.annotations;
   annotations[std::string(failures_annotation)] = std::to_string(failures);

@@ -17,11 +17,11 @@ void add_result(const batch::Job& job, const core::Pod& pod, JobProgress& progre
     ++progress.succeeded;
     if (index) progress.succeeded_indexes.add(*index);
   } else if (counts_as_failed(pod, job)) {
-    const FailureRuling ruling = rule_on(pod, job);
-    progress.failed += ruling.counts;
+    const FailureAction action = failure_action_of(pod, job);
+    progress.failed += action.counts;
     const auto& limit = job.spec.backoffLimitPerIndex;
-    const bool past_limit = ruling.counts && limit && number_in(pod, failures_annotation) >= *limit;
-    if (limit && index && (ruling.fails_index || past_limit)) progress.failed_indexes.add(*index);
+    const bool past_limit = action.counts && limit && number_in(pod, failures_annotation) >= *limit;
+    if (limit && index && (action.fails_index || past_limit)) progress.failed_indexes.add(*index);
   }
 }
 
@@ -110,8 +110,8 @@ std::optional<Verdict> verdict_on(const batch::Job& job, const JobPods& pods,
   if (job.spec.podFailurePolicy) {
     for (const auto& pod : pods) {
       if (!counts_as_failed(*pod, job)) continue;
-      if (auto ruling = rule_on(*pod, job); !ruling.fails_job.empty())
-        return failure("PodFailurePolicy", std::move(ruling.fails_job));
+      if (auto action = failure_action_of(*pod, job); !action.fails_job.empty())
+        return failure("PodFailurePolicy", std::move(action.fails_job));
     }
   }
   if (past_back_off_limit(job, pods, progress))

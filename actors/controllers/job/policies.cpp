@@ -46,20 +46,20 @@ std::string match(const core::Pod& pod, const batch::PodFailurePolicyRule& rule)
 
 }  // namespace
 
-FailureRuling rule_on(const core::Pod& failed, const batch::Job& job) {
-  FailureRuling ruling;
-  if (!job.spec.podFailurePolicy) return ruling;
+FailureAction failure_action_of(const core::Pod& failed, const batch::Job& job) {
+  FailureAction action;
+  if (!job.spec.podFailurePolicy) return action;
   const auto& rules = job.spec.podFailurePolicy->rules;
   for (size_t i = 0; i < rules.size(); ++i) {
     const std::string how = match(failed, rules[i]);
     if (how.empty()) continue;
-    ruling.counts = rules[i].action != "Ignore";
-    ruling.fails_index = rules[i].action == "FailIndex";
+    action.counts = rules[i].action != "Ignore";
+    action.fails_index = rules[i].action == "FailIndex";
     if (rules[i].action == "FailJob")
-      ruling.fails_job = how + " matching FailJob rule at index " + std::to_string(i);
+      action.fails_job = how + " matching FailJob rule at index " + std::to_string(i);
     break;
   }
-  return ruling;
+  return action;
 }
 
 std::optional<size_t> met_success_rule(const batch::Job& job, const IndexSet& succeeded) {

@@ -10,13 +10,13 @@
 
 namespace shoal::controllers {
 
-struct FailureRuling {
+struct FailureAction {
   bool counts = true;        // towards backoffLimit and backoffLimitPerIndex
   bool fails_index = false;  // whatever backoffLimitPerIndex is
   std::string fails_job;     // why the failure ends the Job; empty if it does not
 };
 // Finds the first rule that matches a failed pod. Without one, the failure counts.
-FailureRuling rule_on(const core::Pod& failed, const batch::Job& job);
+FailureAction failure_action_of(const core::Pod& failed, const batch::Job& job);
 
 // Returns the position of the first rule of the successPolicy that is met.
 std::optional<size_t> met_success_rule(const batch::Job& job, const IndexSet& succeeded);

@@ -41,8 +41,8 @@ void look_into(const objects::View& view, const schema::Kind& kind, const std::s
     ++content.kinds[resource_of(kind)];
     for (const auto& held : metadata.finalizers) ++content.finalizers[held];
     if (!deletes || !metadata.deletionTimestamp.is_zero()) return true;
-    if (content.doomed.size() < content_at_once_max) {
-      content.doomed.push_back({&kind, box});
+    if (content.to_delete.size() < content_at_once_max) {
+      content.to_delete.push_back({&kind, box});
     } else {
       content.more = true;
     }
@@ -116,15 +116,15 @@ objects::Plan NamespaceController::remove_content(const Observed& observed, cons
     plan.units.push_back(release(namespace_));
     return plan;
   }
-  for (const auto& doomed : content.doomed) {
-    const auto& metadata = objects::metadata_of(*doomed.kind, *doomed.object);
-    plan.units.push_back(objects::unit_of(objects::remove_of(*doomed.kind, metadata),
+  for (const auto& deletion : content.to_delete) {
+    const auto& metadata = objects::metadata_of(*deletion.kind, *deletion.object);
+    plan.units.push_back(objects::unit_of(objects::remove_of(*deletion.kind, metadata),
                                           "empty namespace " + namespace_.metadata.name));
   }
   auto failure = failure_of(inputs.last);
   auto wanted = deletion_conditions(namespace_.status.conditions, content, failure, inputs.now);
   // If there is more to delete, the next reconcile will update the conditions.
-  if (content.doomed.empty() || !failure.empty()) {
+  if (content.to_delete.empty() || !failure.empty()) {
     if (worth_writing(namespace_.status.conditions, wanted)) {
       core::Namespace next = namespace_;
       next.status.conditions = std::move(wanted);

@@ -21,11 +21,11 @@ inline constexpr Duration content_kept_for = std::chrono::seconds(5);
 
 // The objects in a namespace that is being deleted.
 struct NamespaceContent {
-  struct Doomed {
+  struct Deletion {
     schema::KindPtr kind;
     objects::BoxPtr object;
   };
-  std::vector<Doomed> doomed;                // not being deleted yet, at most content_at_once_max
+  std::vector<Deletion> to_delete;           // not being deleted yet, at most content_at_once_max
   bool more = false;                         // there are more of those
   std::map<std::string, size_t> kinds;       // "pods." -> number of objects
   std::map<std::string, size_t> finalizers;  // finalizer -> number of objects that have it

@@ -59,7 +59,7 @@ Readiness readiness_of(const core::Node& node) {
   auto status = node_condition_status(node, "Ready");
   if (status == "True") return Readiness::ready;
   if (status == "False") return Readiness::not_ready;
-  return status.empty() ? Readiness::unsaid : Readiness::lost;
+  return status.empty() ? Readiness::unreported : Readiness::lost;
 }
 
 bool is_new(const core::Node& node) {

@@ -4,15 +4,15 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/controllers/framework/node_census.hpp"
+#include "actors/controllers/framework/node_health_summary.hpp"
 #include "schema/base/time.hpp"
 #include "schema/kinds/core/node.hpp"
 
 namespace shoal::controllers {
 
 enum class Readiness : uint8_t {
-  unsaid,  // there is no Ready condition yet, because the node was just created
-  ready,   // True
+  unreported,  // there is no Ready condition yet, because the node was just created
+  ready,       // True
   // False: reported by the node itself, which can therefore still stop its pods gracefully.
   not_ready,
   lost,  // Unknown: the node was declared dead and its epoch was raised, so its reports are refused

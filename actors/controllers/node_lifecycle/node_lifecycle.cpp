@@ -107,7 +107,7 @@ struct Reconciliation {
   bool full() const { return plan.units.size() >= node_pods_at_once_max; }
   void requeue_at(WallTime when) {
     auto wait = std::max<Duration>(when - now, Duration(0));
-    if (observed.census) wait = std::min(wait, check_other_nodes_every);
+    if (observed.health) wait = std::min(wait, check_other_nodes_every);
     if (!plan.requeue_after || wait < *plan.requeue_after) plan.requeue_after = wait;
   }
 
@@ -130,15 +130,15 @@ struct Reconciliation {
     for (const auto& taint : taints) {
       if (taint.effect != "NoExecute") continue;
       const std::string name = taint.key + "=" + taint.value + "@" + taint.timeAdded.to_string();
-      if (!observed.census || !follows_readiness(taint)) {
+      if (!observed.health || !follows_readiness(taint)) {
         timed.push_back({taint, timers.since(name, continues)});
         timed_for_leases.push_back(timed.back());
         continue;
       }
-      const bool held = observed.census->most_are_unhealthy();
+      const bool held = observed.health->most_are_unhealthy();
       const WallTime since = held ? not_yet() : paused_without_leader(timers.since(name, restarts));
       timed_for_leases.push_back({taint, std::min(since, after_outage(times.seen(name)))});
-      timed.push_back({taint, since + observed.census->eviction_delay(node.metadata.name, since)});
+      timed.push_back({taint, since + observed.health->eviction_delay(node.metadata.name, since)});
     }
   }
 
@@ -344,7 +344,7 @@ NodeLifecycleController::Observed NodeLifecycleController::observe(const objects
   if (observed.pods.empty()) return observed;
   const Readiness readiness = readiness_of(*observed.node);
   if (readiness == Readiness::not_ready || readiness == Readiness::lost) {
-    observed.census = view.derived<NodeCensus>();
+    observed.health = view.derived<NodeHealthSummary>();
     observed.has_left = membership_of(view.snapshot(), object.name) == Membership::former;
     observed.replaceable = replaceable_pods(view, observed.pods);
   } else if (stall_of(*observed.node)) {

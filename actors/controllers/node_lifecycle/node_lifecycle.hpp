@@ -14,7 +14,7 @@
 //   at once, because the node's reports are refused anyway; its controller can then replace it.
 // - The taints not-ready and unreachable delete no pods while there is no leader or most nodes are
 //   not ready, and their timers start again afterwards. Nodes that fail together take turns
-//   (node_census.hpp). Timers outlast a move of the controller (eviction_timers.hpp).
+//   (node_health_summary.hpp). Timers outlast a move of the controller (eviction_timers.hpp).
 // - A lease-bound pod on a dead or stalled node is deleted after its lease has expired. It does not
 //   wait for other nodes, because it has been killed by then.
 // - Any other pod of a StatefulSet may still be running there. It stays terminating until the node
@@ -25,7 +25,7 @@
 #include <vector>
 
 #include "actors/controllers/framework/controller.hpp"
-#include "actors/controllers/framework/node_census.hpp"
+#include "actors/controllers/framework/node_health_summary.hpp"
 #include "actors/controllers/node_lifecycle/early_replacement.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/core/pod.hpp"
@@ -41,9 +41,9 @@ struct NodeLifecycleController {
     objects::Typed<core::Node> node;
     // The node's pods, sorted. Empty if nothing about the node can affect them.
     std::vector<objects::Typed<core::Pod>> pods;
-    std::shared_ptr<const NodeCensus> census;  // set if the node is not ready and has pods
-    ReplaceablePods replaceable;               // empty if the node is ready and not stalled
-    bool has_left = false;                     // the node is a former member of the cluster
+    std::shared_ptr<const NodeHealthSummary> health;  // set if the node is not ready and has pods
+    ReplaceablePods replaceable;                      // empty if the node is ready and not stalled
+    bool has_left = false;                            // the node is a former member of the cluster
   };
   static Observed observe(const objects::View& view, const ObjectName& object);
   static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "actors/controllers/framework/controller.hpp"
-#include "actors/controllers/framework/node_census.hpp"
+#include "actors/controllers/framework/node_health_summary.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/pod.hpp"
 

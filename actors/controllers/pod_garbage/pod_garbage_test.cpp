@@ -14,24 +14,25 @@ TEST(PodGarbage, does_what_the_stories_say) {
 
 TEST(PodGarbage, deletes_the_oldest_ended_pods_beyond_the_limit) {
   const std::vector<ControllerRow> rows{row<PodGarbageController>()};
-  testing::Stage stage(rows);
+  testing::StoryRunner runner(rows);
   const auto pod = [](const std::string& name, const std::string& phase) {
     return "kind: Pod\nmetadata: {name: " + name + "}\nstatus: {phase: " + phase + "}\n";
   };
-  ASSERT_EQ(stage.run("given\n" + pod("waits", "Pending") + "---\n" + pod("oldest", "Failed")), "");
-  ASSERT_EQ(stage.run("advance 2s"), "");
+  ASSERT_EQ(runner.run("given\n" + pod("waits", "Pending") + "---\n" + pod("oldest", "Failed")),
+            "");
+  ASSERT_EQ(runner.run("advance 2s"), "");
   std::string others = "given\n" + pod("late", "Pending");
   for (size_t i = 1; i < ended_pods_max; ++i)
     others += "---\n" + pod("done-" + std::to_string(i), "Succeeded");
-  ASSERT_EQ(stage.run(others), "");
+  ASSERT_EQ(runner.run(others), "");
   const auto exists = [&](const char* name) {
-    stage.world().run_for(std::chrono::seconds(5));
-    return bool(stage.world().model().view().get<core::Pod>("default", name));
+    runner.world().run_for(std::chrono::seconds(5));
+    return bool(runner.world().model().view().get<core::Pod>("default", name));
   };
   EXPECT_TRUE(exists("oldest"));
-  ASSERT_EQ(stage.run("status pod default/late\nphase: Succeeded"), "");
+  ASSERT_EQ(runner.run("status pod default/late\nphase: Succeeded"), "");
   EXPECT_FALSE(exists("oldest"));
-  EXPECT_EQ(stage.world().model().view().list<core::Pod>("default").size(), ended_pods_max + 1);
+  EXPECT_EQ(runner.world().model().view().list<core::Pod>("default").size(), ended_pods_max + 1);
 }
 
 // Returns the first operation for a ready pod whose Node was deleted this long ago.

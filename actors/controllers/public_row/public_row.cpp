@@ -25,7 +25,7 @@ decision::Scope scope_of(const sdk::Controller& controller) {
   return scope;
 }
 
-external::Reconcile request_of(decision::Subject subject, const Inputs& inputs) {
+external::Reconcile request_of(decision::PrimaryObject subject, const Inputs& inputs) {
   external::Reconcile request;
   request.object = std::move(subject.object);
   request.children = std::move(subject.children);

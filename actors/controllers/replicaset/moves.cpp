@@ -1,7 +1,7 @@
 #include "actors/controllers/replicaset/moves.hpp"
 
 #include "actors/controllers/framework/kept_outlines.hpp"
-#include "actors/controllers/framework/node_census.hpp"
+#include "actors/controllers/framework/node_health_summary.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/controllers/framework/pod_removal.hpp"
 #include "actors/controllers/framework/stable_pods.hpp"

@@ -6,10 +6,10 @@
 #include "actors/controllers/framework/churn_backoff.hpp"
 #include "actors/controllers/framework/kept_outlines.hpp"
 #include "actors/controllers/framework/new_pod.hpp"
-#include "actors/controllers/framework/node_census.hpp"
+#include "actors/controllers/framework/node_health_summary.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
-#include "actors/controllers/framework/pod_keepers.hpp"
+#include "actors/controllers/framework/pod_owners.hpp"
 #include "actors/controllers/framework/slow_start.hpp"
 #include "actors/controllers/replicaset/creation_back_off.hpp"
 #include "actors/controllers/replicaset/deletion_order.hpp"
@@ -209,7 +209,7 @@ ReplicaSetController::Observed ReplicaSetController::observe_pods(
     return objects::move_of(*pod) == objects::Move::node_lost;
   };
   if (std::ranges::any_of(observed.owned, is_lost))
-    observed.most_nodes_are_unhealthy = view.derived<NodeCensus>()->most_are_unhealthy();
+    observed.most_nodes_are_unhealthy = view.derived<NodeHealthSummary>()->most_are_unhealthy();
   if (!may_have_surplus(observed, selector)) return observed;
   std::vector<Uid> siblings{metadata.uid};
   if (const auto* owner = controller_of(metadata)) {
@@ -264,7 +264,7 @@ objects::Plan ReplicaSetController::reconcile(ObservedReplicaSet observed, const
 }
 
 std::vector<Watch> ReplicaSetController::watches() {
-  return {watch<core::Pod>(enqueue_keepers<apps::ReplicaSet>)};
+  return {watch<core::Pod>(enqueue_pod_owners<apps::ReplicaSet>)};
 }
 
 }  // namespace shoal::controllers

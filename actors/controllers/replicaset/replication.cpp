@@ -1,6 +1,6 @@
 #include "actors/controllers/replicaset/replication.hpp"
 
-#include "actors/controllers/framework/pod_keepers.hpp"
+#include "actors/controllers/framework/pod_owners.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -67,7 +67,7 @@ objects::Plan ReplicationController::reconcile(Observed observed, const Inputs& 
 }
 
 std::vector<Watch> ReplicationController::watches() {
-  return {watch<core::Pod>(enqueue_keepers<core::ReplicationController>)};
+  return {watch<core::Pod>(enqueue_pod_owners<core::ReplicationController>)};
 }
 
 }  // namespace shoal::controllers

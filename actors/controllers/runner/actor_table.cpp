@@ -87,7 +87,7 @@ ActorTable::Changes ActorTable::set(const ObjectName& owner, const Uid& uid,
                                      actor.name, bounds_.actors_max, bounds_.actor_bytes_max)};
     } else if (is_new) {
       const Proxy proxy{prefix + actor.name, ProxyRef(std::make_shared<Mailbox>())};
-      entries_[proxy.path] = {owner, uid, outlet_.epoch(), proxy.ref, actor};
+      entries_[proxy.path] = {owner, uid, to_program_.epoch(), proxy.ref, actor};
       bytes_ += actor.config.size();
       changes.added.push_back(proxy);
     } else {
@@ -155,15 +155,15 @@ void ActorTable::start_actor(const std::string& path, Entry& entry) {
   entry.id = last_id_ = next_id(last_id_, entry.epoch);
   paths_[entry.id] = path;
   entry.sent_number = entry.config_number;
-  outlet_.send(entry.epoch,
-               external::StartActor{entry.id, path, entry.desired.type, entry.desired.config,
-                                    entry.config_number, outlet_.fencing_token()});
+  to_program_.send(entry.epoch,
+                   external::StartActor{entry.id, path, entry.desired.type, entry.desired.config,
+                                        entry.config_number, to_program_.fencing_token()});
 }
 
 void ActorTable::stop_actor(const std::string& path, Entry& entry) {
   const uint64_t id = std::exchange(entry.id, 0);
   if (id == 0) return;
-  outlet_.send(entry.epoch, external::StopActor{id});
+  to_program_.send(entry.epoch, external::StopActor{id});
   // The program may never answer.
   if (stopping_.size() < bounds_.actors_max)
     stopping_[path] = id;
@@ -171,7 +171,7 @@ void ActorTable::stop_actor(const std::string& path, Entry& entry) {
     paths_.erase(id);
 }
 
-void ActorTable::accept_news(Entry& entry, Synced& synced) {
+void ActorTable::accept_updates(Entry& entry, Synced& synced) {
   bytes_ -= entry.bytes();
   if (auto report = std::exchange(entry.new_report, {})) {
     synced.changed = *report != entry.report || !entry.failure.empty();
@@ -186,20 +186,20 @@ void ActorTable::accept_news(Entry& entry, Synced& synced) {
   if (synced.changed) changed_.insert(entry.owner);
 }
 
-ActorTable::Synced ActorTable::sync(const Proxy& proxy, bool impatient) {
+ActorTable::Synced ActorTable::sync(const Proxy& proxy, bool force_start) {
   const std::lock_guard lock(mutex_);
   Synced synced;
   Entry* entry = find(proxy);
   synced.removed = !entry;
   if (!entry) return synced;
-  accept_news(*entry, synced);
+  accept_updates(*entry, synced);
   if (!synced.failure.empty()) return synced;
   if (entry->id == 0) {
-    if (impatient || !stopping_.contains(proxy.path)) start_actor(proxy.path, *entry);
+    if (force_start || !stopping_.contains(proxy.path)) start_actor(proxy.path, *entry);
   } else if (entry->sent_number != entry->config_number) {
     entry->sent_number = entry->config_number;
-    outlet_.send(entry->epoch,
-                 external::ConfigureActor{entry->id, entry->desired.config, entry->config_number});
+    to_program_.send(entry->epoch, external::ConfigureActor{entry->id, entry->desired.config,
+                                                            entry->config_number});
   }
   return synced;
 }
@@ -219,8 +219,8 @@ void ActorTable::forward(const Proxy& sender, const MessageOut& message) const {
 void ActorTable::receive(const Proxy& receiver, const MessageIn& message) const {
   const std::lock_guard lock(mutex_);
   if (const Entry* entry = find(receiver); entry && entry->id != 0)
-    outlet_.send(entry->epoch,
-                 external::ActorMessage{entry->id, message.sender, message.message->body});
+    to_program_.send(entry->epoch,
+                     external::ActorMessage{entry->id, message.sender, message.message->body});
 }
 
 void ActorTable::fail(const std::string& path, Entry& entry, std::string why) {

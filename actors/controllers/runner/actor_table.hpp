@@ -12,7 +12,7 @@
 
 #include "actors/controllers/runner/controllers.capnp.hpp"
 #include "actors/controllers/runner/external_controller.hpp"
-#include "actors/controllers/runner/outlet.hpp"
+#include "actors/controllers/runner/program_sender.hpp"
 #include "schema/actor/ref.hpp"
 
 namespace shoal::controllers {
@@ -33,8 +33,8 @@ Status check_actors(const std::vector<external::DesiredActor>& actors,
 
 class ActorTable {
  public:
-  ActorTable(const Outlet& outlet, const ExternalBounds& bounds)
-      : outlet_(outlet), bounds_(bounds) {}
+  ActorTable(const ProgramSender& to_program, const ExternalBounds& bounds)
+      : to_program_(to_program), bounds_(bounds) {}
 
   // For the shard, which starts and stops the proxies.
   struct Changes {
@@ -62,7 +62,7 @@ class ActorTable {
   };
   // Starts or configures the actor, and accepts its report or its end. A start waits until the
   // previous actor with this path has ended, unless `force_start` is set.
-  Synced sync(const Proxy& proxy, bool impatient);
+  Synced sync(const Proxy& proxy, bool force_start);
   void stop(const Proxy& proxy);
   void forward(const Proxy& sender, const MessageOut& message) const;
   void receive(const Proxy& receiver, const MessageIn& message) const;
@@ -95,9 +95,9 @@ class ActorTable {
   void start_actor(const std::string& path, Entry& entry);
   void stop_actor(const std::string& path, Entry& entry);
   void fail(const std::string& path, Entry& entry, std::string why);
-  void accept_news(Entry& entry, Synced& synced);
+  void accept_updates(Entry& entry, Synced& synced);
 
-  const Outlet& outlet_;
+  const ProgramSender& to_program_;
   const ExternalBounds& bounds_;
   mutable std::mutex mutex_;
   Entries entries_;

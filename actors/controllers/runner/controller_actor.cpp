@@ -2,7 +2,7 @@
 
 #include "actors/controllers/runner/external_events.hpp"
 #include "actors/controllers/runner/external_shard.hpp"
-#include "actors/controllers/runner/queue_measures.hpp"
+#include "actors/controllers/runner/queue_metrics.hpp"
 #include "actors/controllers/runner/read_watches.hpp"
 
 namespace shoal::controllers {
@@ -48,9 +48,10 @@ ControllerActor::ControllerActor(Context& context, std::shared_ptr<const ShardSe
       shard_(row_.shard(shard_setup_->number)),
       queue_(setup_.bounds.queue),
       events_(component_of(row_), setup_.node) {
-  if (setup_.metrics) measures_ = std::make_unique<QueueMeasures>(*setup_.metrics, row_.name);
-  if (shard_setup_->board)
-    external_ = std::make_unique<ExternalShard>(context, queue_, shard_setup_->board, supervisor);
+  if (setup_.metrics) metrics_ = std::make_unique<QueueMetrics>(*setup_.metrics, row_.name);
+  if (shard_setup_->external_state)
+    external_ =
+        std::make_unique<ExternalShard>(context, queue_, shard_setup_->external_state, supervisor);
 }
 
 ControllerActor::~ControllerActor() {
@@ -58,11 +59,11 @@ ControllerActor::~ControllerActor() {
 }
 
 void ControllerActor::measure() {
-  if (!measures_) return;
+  if (!metrics_) return;
   // Objects that only wait for a timer do not count as backlog.
   const auto due = queue_.next_due();
   const bool only_timers = due && *due > context().now();
-  measures_->show(only_timers ? 0 : queue_.waiting(), queue_.added(), in_flight_);
+  metrics_->show(only_timers ? 0 : queue_.waiting(), queue_.added(), in_flight_);
 }
 
 // Starts as many reconciles as allowed, and sets a timer for the next one that becomes due.
@@ -70,8 +71,8 @@ void ControllerActor::pump() {
   measure();
   if (phase_ != Phase::hosting || (external_ && external_->quarantined())) return;
   const auto names = queue_.take(context().now());
-  if (measures_)
-    for (auto waited : queue_.waited()) measures_->took(waited);
+  if (metrics_)
+    for (auto waited : queue_.waited()) metrics_->took(waited);
   measure();
   for (const auto& name : names) reconcile_object(name);
   auto due = queue_.next_due();
@@ -111,7 +112,7 @@ void ControllerActor::reconcile_object(const ObjectName& name) {
   auto round = round_;
   request.reply = reply_here<ReconciliationPtr>(
       setup_.bounds.reconcile_deadline, [this, name, round](Result<ReconciliationPtr> result) {
-        if (round == round_) looked(name, std::move(result));
+        if (round == round_) on_reconciled(name, std::move(result));
       });
   Job& job = jobs_[name] = {};
   job.began = context().now();
@@ -122,7 +123,7 @@ void ControllerActor::reconcile_object(const ObjectName& name) {
   workloads_->send(context(), name, std::move(request));
 }
 
-void ControllerActor::looked(const ObjectName& name, Result<ReconciliationPtr> result) {
+void ControllerActor::on_reconciled(const ObjectName& name, Result<ReconciliationPtr> result) {
   auto found = jobs_.find(name);
   if (found == jobs_.end()) return;
   if (!result.ok()) {
@@ -259,7 +260,7 @@ void ControllerActor::finish(const ObjectName& name, bool failed) {
   if (found == jobs_.end()) return;
   Job job = std::move(found->second);
   jobs_.erase(found);
-  if (measures_) measures_->worked(context().now() - job.began, failed);
+  if (metrics_) metrics_->worked(context().now() - job.began, failed);
   const bool progress = job.last.committed > 0;
   WorkQueue::Done done{failed, progress, job.requeue_after, context().random().next()};
   if (job.program) {

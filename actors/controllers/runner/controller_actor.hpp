@@ -22,7 +22,7 @@
 #include "actors/controllers/framework/backpressure.hpp"
 #include "actors/controllers/framework/pending_writes.hpp"
 #include "actors/controllers/framework/plan_order.hpp"
-#include "actors/controllers/runner/doze.hpp"
+#include "actors/controllers/runner/adaptive_polling.hpp"
 #include "actors/controllers/runner/workloads.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "schema/actor/actor.hpp"
@@ -32,7 +32,7 @@
 namespace shoal::controllers {
 
 class ExternalShard;
-class QueueMeasures;
+class QueueMetrics;
 class ReadWatches;
 
 class ControllerActor final : public Actor<ControllerActor, ControllerMail>, public WarmsUp {
@@ -93,7 +93,7 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
   void pump();
   void give_turns();
   void reconcile_object(const ObjectName& name);
-  void looked(const ObjectName& name, Result<ReconciliationPtr> result);
+  void on_reconciled(const ObjectName& name, Result<ReconciliationPtr> result);
   void propose_waiting();
   bool may_propose(const Unit& unit, const log::Transaction& transaction);
   void propose(std::shared_ptr<const Unit> unit, log::Transaction transaction, journal::Wake cause);
@@ -137,12 +137,12 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
   size_t in_flight_ = 0, bytes_in_flight_ = 0;
   PendingWrites under_way_;
   Backpressure backpressure_;
-  Doze doze_{*shard_setup_->dozes};
+  AdaptivePolling polling_{*shard_setup_->is_polling};
   std::optional<MonoTime> pump_at_;
   EventAggregator events_;
-  bool writing_events_ = false;              // the timer is set, or a batch waits for webhooks
-  std::unique_ptr<QueueMeasures> measures_;  // null without a metrics registry
-  store::Resources watched_resources_;       // the kinds to read changes of
+  bool writing_events_ = false;            // the timer is set, or a batch waits for webhooks
+  std::unique_ptr<QueueMetrics> metrics_;  // null without a metrics registry
+  store::Resources watched_resources_;     // the kinds to read changes of
   std::map<std::string, const schema::Kind*, std::less<>> kinds_;  // watched kinds, by key prefix
   std::unique_ptr<ReadWatches> reads_;       // null unless the controller records reads
   std::unique_ptr<ExternalShard> external_;  // null for a built-in controller

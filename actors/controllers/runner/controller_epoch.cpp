@@ -242,7 +242,7 @@ void ControllerActor::read_changes() {
                 [&](const auto& reconciliation) { return reconciliation.second <= seen_; });
   pump();
   const auto read_on = [this] { read_changes(); };
-  if (!changes->changes.empty() && !reads_) doze_.after_read(context(), read_on);
+  if (!changes->changes.empty() && !reads_) polling_.after_read(context(), read_on);
   // Only a timer frees the thread; the actor would handle a message to itself at once.
   if (through < changes->through)
     context().later(read_pause, read_on, "read on");
@@ -297,7 +297,7 @@ void ControllerActor::enqueue(const store::Change& change, const objects::View& 
 }
 
 void ControllerActor::enqueue_changed(const ObjectName& name, Revision revision) {
-  doze_.note_concern();
+  polling_.note_concern();
   const auto reconciliation = looked_ahead_.find(name);
   if (reconciliation != looked_ahead_.end() && reconciliation->second >= revision) {
     if (const auto job = jobs_.find(name); job != jobs_.end())

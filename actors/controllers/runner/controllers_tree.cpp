@@ -9,7 +9,7 @@ void ControllersTree::changed(const store::Resources& of) const {
   // If the mailbox is full, it already contains this message.
   for (const auto& shard : shards)
     if (everything ||
-        (shard.watched_resources.meet(of) && !*shard.dozes && setup->hosts(shard.name)))
+        (shard.watched_resources.meet(of) && !*shard.is_polling && setup->hosts(shard.name)))
       (void)shard.ref.send(Changed{});
   setup->subscriptions->notify(of);
 }
@@ -26,8 +26,8 @@ ControllersTree controllers_tree(std::span<const ControllerRow> rows,
     for (uint32_t shard = 0; shard < row.shards; ++shard) {
       auto ref = make_ref<ControllerActor>(controller_letters_max);
       tree.shards.push_back({ref, row.watched_resources(), row.shard(shard)});
-      shells.push_back(
-          shard_actor({setup, row, shard, nullptr, tree.shards.back().dozes}, supervised, ref));
+      shells.push_back(shard_actor({setup, row, shard, nullptr, tree.shards.back().is_polling},
+                                   supervised, ref));
     }
     SupervisorFlags flags;
     // With an ordered strategy, each start or stop would visit all workload actors.

@@ -24,7 +24,7 @@ struct ControllersTree {
     ControllerRef ref;
     store::Resources watched_resources;
     std::string name;
-    std::shared_ptr<std::atomic<bool>> dozes = std::make_shared<std::atomic<bool>>();
+    std::shared_ptr<std::atomic<bool>> is_polling = std::make_shared<std::atomic<bool>>();
   };
   std::vector<Shard> shards;
 

@@ -50,7 +50,7 @@ TEST(ControllersTree, a_controller_reads_a_stream_of_changes_that_do_not_concern
   };
   const auto& shard = world.tree().shards.at(0);
   for (int i = 0; i < 20; ++i) write("m" + std::to_string(i));
-  ASSERT_TRUE(*shard.dozes);
+  ASSERT_TRUE(*shard.is_polling);
   world.tree().changed(store::Resources::of("/configmaps/"));
   EXPECT_EQ(shard.ref.mailbox()->depth(), 0u);
   world.set_faults({.notified = [](uint64_t) { return 0u; }});
@@ -58,7 +58,7 @@ TEST(ControllersTree, a_controller_reads_a_stream_of_changes_that_do_not_concern
   world.run_for(30ms);
   EXPECT_EQ(changes, 21u);
   EXPECT_EQ(reconciles, 1u);
-  EXPECT_FALSE(*shard.dozes);
+  EXPECT_FALSE(*shard.is_polling);
 }
 
 TEST(ControllersTree, a_controller_gets_changes_of_pods_only_while_it_has_a_primary_object) {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/controllers/runner/controller_actor.hpp"
-#include "actors/controllers/runner/switchboard.hpp"
+#include "actors/controllers/runner/external_state.hpp"
 #include "storage/objects/key.hpp"
 
 namespace shoal::controllers {
@@ -19,34 +19,34 @@ decision::Scope scope_of(const ExternalOptions& options) {
 
 }  // namespace
 
-Switchboard::Switchboard(ExternalOptions given)
+ExternalState::ExternalState(ExternalOptions given)
     : scope(scope_of(given)),
       controller_key(
           objects::key_of(objects::View::kind_of<external::Controller>(), "", given.name)),
-      outlet(std::exchange(given.send, nullptr)),
+      to_program(std::exchange(given.send, nullptr)),
       options(std::move(given)) {
   report_.failing = options.suspects;
   std::erase_if(report_.failing, [](const FailingObject& each) { return each.crashes == 0; });
   report_.failing_count = report_.failing.size();
 }
 
-ControllerReport Switchboard::report() const {
+ControllerReport ExternalState::report() const {
   const std::lock_guard lock(mutex_);
   return report_;
 }
 
-void Switchboard::publish(ControllerReport report) {
+void ExternalState::publish(ControllerReport report) {
   const std::lock_guard lock(mutex_);
   report_ = std::move(report);
 }
 
-decision::Memory Switchboard::memory_of(const ObjectName& name) const {
+decision::Memory ExternalState::memory_of(const ObjectName& name) const {
   const std::lock_guard lock(mutex_);
   const auto found = memories_.find(name);
   return found == memories_.end() ? decision::Memory() : found->second;
 }
 
-void Switchboard::remember(const ObjectName& name, decision::Memory memory) {
+void ExternalState::remember(const ObjectName& name, decision::Memory memory) {
   const std::lock_guard lock(mutex_);
   if (memory.empty())
     memories_.erase(name);
@@ -59,31 +59,31 @@ std::string external_shard(std::string_view controller) {
 }
 
 ProgramLink::ProgramLink(ExternalOptions options)
-    : switchboard_(std::make_shared<Switchboard>(std::move(options))) {}
+    : state_(std::make_shared<ExternalState>(std::move(options))) {}
 
 Status ProgramLink::deliver(external::FromProgram message) {
-  Switchboard& board = *switchboard_;
+  ExternalState& external_state = *state_;
   if (auto* read = std::get_if<external::Read>(&message))
-    return board.reconciles.deliver(std::move(*read));
+    return external_state.reconciles.deliver(std::move(*read));
   if (auto* decided = std::get_if<external::Decision>(&message))
-    board.reconciles.deliver(std::move(*decided));
+    external_state.reconciles.deliver(std::move(*decided));
   else if (auto* report = std::get_if<external::ActorReport>(&message))
-    board.actors.deliver(std::move(*report));
+    external_state.actors.deliver(std::move(*report));
   else if (auto* sent = std::get_if<external::ActorMessage>(&message))
-    board.actors.deliver(std::move(*sent));
+    external_state.actors.deliver(std::move(*sent));
   else if (auto* ended = std::get_if<external::ActorEnded>(&message))
-    board.actors.deliver(std::move(*ended));
+    external_state.actors.deliver(std::move(*ended));
   return {};
 }
 
 ControllerReport ProgramLink::report() const {
-  return switchboard_->report();
+  return state_->report();
 }
 
 ControllerReport ProgramLink::close() {
-  const auto open = switchboard_->reconciles.clear();
-  switchboard_->outlet.close();
-  ControllerReport report = switchboard_->report();
+  const auto open = state_->reconciles.clear();
+  state_->to_program.close();
+  ControllerReport report = state_->report();
   // Most programs work in order, so the oldest reconciles are the likeliest causes of a crash.
   std::vector<FailingObject> suspects;
   for (const auto& name : open) {
@@ -109,15 +109,15 @@ ControllerReport ProgramLink::close() {
 
 ActorSpec external_controller(std::shared_ptr<const ControllersSetup> setup,
                               const std::shared_ptr<ProgramLink>& link) {
-  const auto& board = link->switchboard();
-  const auto& scope = board->scope;
+  const auto& external_state = link->state();
+  const auto& scope = external_state->scope;
   const auto& account = scope.spec.serviceAccount;
   const ControllerRow row{
-      .name = scope.name,  // the ShardSetup keeps the switchboard alive
+      .name = scope.name,  // the ShardSetup keeps the state alive
       .records_reads = true,
       .external_user = "system:serviceaccount:" + account.namespace_ + ":" + account.name};
   auto supervised = make_supervisor_ref();
-  auto shard = shard_actor({std::move(setup), row, 0, board}, supervised,
+  auto shard = shard_actor({std::move(setup), row, 0, external_state}, supervised,
                            make_ref<ControllerActor>(controller_letters_max));
   shard.kind = "ExternalControllerActor";  // for `shoal tree` and the selectors of chaos runs
   return supervisor(scope.name, {.strategy = Strategy::simple_one_for_one}, {std::move(shard)},

@@ -32,7 +32,7 @@
 namespace shoal::controllers {
 
 struct ControllersSetup;
-class Switchboard;
+class ExternalState;
 
 inline constexpr size_t reported_objects_max = 16;  // for each list of a ControllerReport
 
@@ -118,10 +118,10 @@ class ProgramLink {
   // the failing objects of the result, with the reason ProgramEnded.
   ControllerReport close();
 
-  const std::shared_ptr<Switchboard>& switchboard() const { return switchboard_; }
+  const std::shared_ptr<ExternalState>& state() const { return state_; }
 
  private:
-  std::shared_ptr<Switchboard> switchboard_;
+  std::shared_ptr<ExternalState> state_;
 };
 
 // A supervisor with the name of the controller. Use each link only once.

@@ -3,7 +3,7 @@
 #include "actors/api/writes/webhook/hooks.hpp"
 #include "actors/controllers/runner/cpu_share.hpp"
 #include "actors/controllers/runner/object_health.hpp"
-#include "actors/controllers/runner/outlet.hpp"
+#include "actors/controllers/runner/program_sender.hpp"
 #include "actors/controllers/testing/fake_program.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/quarantine_records.hpp"
@@ -344,7 +344,7 @@ TEST(ExternalController, pipelines_a_bounded_number_and_waits_for_a_program_that
   for (int i = 0; i < 70; ++i) program.put_widget("w" + std::to_string(i));
   program.connect();
   program.world.run_for(1s);
-  EXPECT_EQ(program.open.size(), QueueBounds().in_hand_max);
+  EXPECT_EQ(program.open.size(), QueueBounds().in_progress_max);
   while (!program.open.empty()) {
     program.decide(Call(program.open.begin()->second), {});
     program.world.run_for(500ms);

@@ -2,7 +2,7 @@
 
 #include "actors/api/writes/webhook/client/ask_all.hpp"
 #include "actors/controllers/decision/events.hpp"
-#include "actors/controllers/runner/switchboard.hpp"
+#include "actors/controllers/runner/external_state.hpp"
 #include "storage/objects/quarantine.hpp"
 
 namespace shoal::controllers {
@@ -19,9 +19,9 @@ struct UnwrittenEvents {
 
 void admit_and_propose(const std::shared_ptr<const UnwrittenEvents>& events) {
   const ShardSetup& shard = *events->shard;
-  const WorkMark mark(component_of(shard.row), shard.board->controller_key);
-  auto proposals =
-      decision::admit_events(shard.board->scope, events->view, events->plan, events->write);
+  const WorkMark mark(component_of(shard.row), shard.external_state->controller_key);
+  auto proposals = decision::admit_events(shard.external_state->scope, events->view, events->plan,
+                                          events->write);
   if (const auto& calls = events->write.webhook_calls; calls && calls->is_waiting())
     return webhook::ask_all(shard.setup->webhooks.webhook_dispatcher, calls, events->actor,
                             [events] { admit_and_propose(events); });

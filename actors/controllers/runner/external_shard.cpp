@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "actors/controllers/decision/permissions.hpp"
+#include "actors/controllers/runner/external_state.hpp"
 #include "actors/controllers/runner/proxy_actor.hpp"
-#include "actors/controllers/runner/switchboard.hpp"
 #include "schema/kinds/common/meta.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
@@ -32,14 +32,15 @@ bool has_new_spec(const ObjectChange& change) {
 
 }  // namespace
 
-ExternalShard::ExternalShard(Context& context, WorkQueue& queue, std::shared_ptr<Switchboard> board,
+ExternalShard::ExternalShard(Context& context, WorkQueue& queue,
+                             std::shared_ptr<ExternalState> external_state,
                              SupervisorRef supervisor)
     : context_(context),
       queue_(queue),
-      board_(std::move(board)),
+      external_state_(std::move(external_state)),
       supervisor_(std::move(supervisor)),
-      health_(board_->options.bounds.write_burst_max),
-      report_(board_->report()),
+      health_(external_state_->options.bounds.write_burst_max),
+      report_(external_state_->report()),
       suspects_(report_.failing) {
   std::erase_if(suspects_, [](const FailingObject& each) { return each.crashes == 0; });
   for (const auto& suspect : suspects_) health_.suspect(suspect);
@@ -50,28 +51,28 @@ ExternalShard::~ExternalShard() {
 }
 
 bool ExternalShard::may_host(const store::Snapshot& snapshot) const {
-  const auto& allowed = board_->options.may_host;
-  return !board_->outlet.closed() && (!allowed || allowed(snapshot));
+  const auto& allowed = external_state_->options.may_host;
+  return !external_state_->to_program.closed() && (!allowed || allowed(snapshot));
 }
 
 void ExternalShard::lead(ClusterEpoch cluster, ShardEpoch epoch) {
-  board_->outlet.set_epoch(epoch.value, fencing_token_of(cluster, epoch));
+  external_state_->to_program.set_epoch(epoch.value, fencing_token_of(cluster, epoch));
   publish();
 }
 
 void ExternalShard::stand_by() {
-  board_->outlet.set_epoch(0, 0);
-  board_->reconciles.clear();
-  stop_proxies(board_->actors.clear());
+  external_state_->to_program.set_epoch(0, 0);
+  external_state_->reconciles.clear();
+  stop_proxies(external_state_->actors.clear());
   publish();
 }
 
 bool ExternalShard::follow(const objects::View& view, const objects::Quarantine& quarantine) {
-  const bool quarantined = quarantine.skips(board_->controller_key);
+  const bool quarantined = quarantine.skips(external_state_->controller_key);
   if (std::exchange(quarantined_, quarantined) != quarantined) publish_later();
   const bool kinds = follow_kinds(view), permissions = follow_permissions(view);
   if (kinds || permissions) {
-    reach_ = decision::check_reach(board_->scope, view);
+    reach_ = decision::check_reach(external_state_->scope, view);
     publish_later();
   }
   if (primary_ && !suspects_.empty()) delay_suspects();
@@ -79,7 +80,7 @@ bool ExternalShard::follow(const objects::View& view, const objects::Quarantine&
 }
 
 std::set<ObjectName> ExternalShard::take_reported() {
-  return board_->actors.take_changed();
+  return external_state_->actors.take_changed();
 }
 
 // The suspects are reconciled one by one, so that the next crash identifies the cause. The first
@@ -99,7 +100,7 @@ bool ExternalShard::follow_kinds(const objects::View& view) {
   auto table = view.kinds();
   if (table == table_) return false;
   table_ = std::move(table);
-  const auto& spec = board_->scope.spec;
+  const auto& spec = external_state_->scope.spec;
   std::vector<external::ControllerKind> names = {spec.primary};
   names.insert(names.end(), spec.children.begin(), spec.children.end());
   const auto before = std::exchange(served_, {});
@@ -133,7 +134,7 @@ bool ExternalShard::follow_kinds(const objects::View& view) {
 bool ExternalShard::follow_permissions(const objects::View& view) {
   const Revision changed = decision::last_change_of_permissions(view);
   if (std::exchange(permissions_changed_, changed) == changed) return false;
-  const uint64_t permissions = decision::permissions_of(board_->scope, view);
+  const uint64_t permissions = decision::permissions_of(external_state_->scope, view);
   return std::exchange(permissions_, permissions) != permissions;
 }
 
@@ -165,20 +166,22 @@ std::vector<ObjectName> ExternalShard::keys_to_enqueue(const ObjectChange& chang
   if (change.kind != primary_ || child_prefixes_.contains(watched_.front().first))
     for (const auto& box : {change.before, change.after})
       if (box) add_owner(objects::metadata_of(*change.kind, *box), names);
-  std::erase_if(names, [&](const auto& name) { return !board_->scope.covers(name.namespace_); });
+  std::erase_if(names,
+                [&](const auto& name) { return !external_state_->scope.covers(name.namespace_); });
   return names;
 }
 
 std::vector<ObjectName> ExternalShard::primaries(const objects::View& view) const {
   std::vector<ObjectName> names;
   if (primary_) names = all_primaries({.primaries = {primary_.get()}}, view);
-  std::erase_if(names, [&](const auto& name) { return !board_->scope.covers(name.namespace_); });
+  std::erase_if(names,
+                [&](const auto& name) { return !external_state_->scope.covers(name.namespace_); });
   names.insert(names.end(), known_.begin(), known_.end());
   return names;
 }
 
 bool ExternalShard::may_propose(size_t units_in_flight, size_t bytes_in_flight) const {
-  const auto& bounds = board_->options.bounds;
+  const auto& bounds = external_state_->options.bounds;
   return units_in_flight < bounds.units_in_flight_max &&
          bytes_in_flight < bounds.bytes_in_flight_max;
 }
@@ -186,10 +189,11 @@ bool ExternalShard::may_propose(size_t units_in_flight, size_t bytes_in_flight) 
 ActorTable::Changes ExternalShard::set_actors(const ObjectName& name, const Finished& finished) {
   const ProgramResult& result = finished.result;
   // Without a decision, only the actors of a predecessor with the same name are stopped.
-  if (!result.gone && !result.decided && !board_->actors.has_others(name, finished.uid)) return {};
+  if (!result.gone && !result.decided && !external_state_->actors.has_others(name, finished.uid))
+    return {};
   const bool may_add = result.actors_start == ActorsStart::now ||
                        (result.actors_start == ActorsStart::if_committed && finished.complete);
-  auto changes = board_->actors.set(name, finished.uid, result.actors, may_add);
+  auto changes = external_state_->actors.set(name, finished.uid, result.actors, may_add);
   stop_proxies(changes.removed);
   for (const auto& proxy : changes.added) start_proxy(proxy);
   return changes;
@@ -197,12 +201,12 @@ ActorTable::Changes ExternalShard::set_actors(const ObjectName& name, const Fini
 
 // A start fails while the proxy of the last actor with this path is still ending.
 void ExternalShard::start_proxy(const Proxy& proxy) {
-  if (!board_->actors.has(proxy)) return;
-  auto spec = worker<ProxyActor>(proxy.path, proxy.ref, board_, proxy.path,
+  if (!external_state_->actors.has(proxy)) return;
+  auto spec = worker<ProxyActor>(proxy.path, proxy.ref, external_state_, proxy.path,
                                  Ref<ControllerMail>(context_.mailbox()));
   spec.restart(Restart::transient);
   auto started = reply_here<Done>(context_, proxy_start_deadline, [this, proxy](Result<Done> done) {
-    if (done.ok() || !board_->actors.has(proxy)) return;
+    if (done.ok() || !external_state_->actors.has(proxy)) return;
     stop_proxies({proxy.path});
     context_.later(proxy_start_retry, [this, proxy] { start_proxy(proxy); }, "start actor");
   });
@@ -229,7 +233,7 @@ void ExternalShard::find_failure(const ObjectName& name, const Finished& finishe
     return;
   }
   if (!of_actors.ok()) out.message = of_actors.message();
-  for (const auto& actor : board_->actors.states(name, finished.uid))
+  for (const auto& actor : external_state_->actors.states(name, finished.uid))
     if (!actor.failure.empty()) out.message = "the actor " + actor.name + ": " + actor.failure;
   if (!out.message.empty()) out.reason = "ActorFailed";
 }
@@ -244,7 +248,7 @@ std::optional<objects::Report> ExternalShard::finish(const ObjectName& name,
   if (result.gone) {
     known_.erase(name);
     health_.forget(key);
-    board_->remember(name, {});
+    external_state_->remember(name, {});
     return std::nullopt;
   }
   // A skipped reconcile says nothing about the object, so its health and its back-off stay.
@@ -283,7 +287,7 @@ std::optional<objects::Report> ExternalShard::finish(const ObjectName& name,
 }
 
 void ExternalShard::publish() {
-  report_.epoch = board_->outlet.fencing_token();
+  report_.epoch = external_state_->to_program.fencing_token();
   report_.problem_reason = quarantined_            ? "Quarantined"
                            : missing_kind_.empty() ? ""
                                                    : "KindNotFound";
@@ -296,7 +300,7 @@ void ExternalShard::publish() {
     report_.problem_message = reach_.message();
   }
   health_.describe(report_);
-  board_->publish(report_);
+  external_state_->publish(report_);
 }
 
 void ExternalShard::publish_later() {

@@ -17,7 +17,7 @@ namespace shoal::controllers {
 class ExternalShard {
  public:
   // `context` and `queue` are those of the actor.
-  ExternalShard(Context& context, WorkQueue& queue, std::shared_ptr<Switchboard> board,
+  ExternalShard(Context& context, WorkQueue& queue, std::shared_ptr<ExternalState> external_state,
                 SupervisorRef supervisor);
   ~ExternalShard();
 
@@ -64,7 +64,7 @@ class ExternalShard {
 
   Context& context_;
   WorkQueue& queue_;
-  std::shared_ptr<Switchboard> board_;
+  std::shared_ptr<ExternalState> external_state_;
   SupervisorRef supervisor_;
   std::shared_ptr<const KindTable> table_;  // that the kinds were found in
   schema::KindPtr primary_;

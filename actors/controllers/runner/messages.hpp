@@ -73,16 +73,16 @@ struct ControllersSetup {
   objects::View view() const { return replica->view(); }
 };
 
-class Switchboard;
+class ExternalState;
 
 // The settings that the actors of one shard share.
 struct ShardSetup {
   std::shared_ptr<const ControllersSetup> setup;
   ControllerRow row;
   uint32_t number = 0;
-  std::shared_ptr<Switchboard> board = nullptr;  // only for an external controller
+  std::shared_ptr<ExternalState> external_state = nullptr;  // only for an external controller
   // While this is true, the shard's actor reads changes on a timer, and needs no notifications.
-  std::shared_ptr<std::atomic<bool>> dozes = std::make_shared<std::atomic<bool>>();
+  std::shared_ptr<std::atomic<bool>> is_polling = std::make_shared<std::atomic<bool>>();
 };
 
 using ReconciliationPtr = std::shared_ptr<Reconciliation>;

@@ -23,7 +23,7 @@ uint64_t OpenReconciles::open(uint64_t epoch, const ObjectName& name, Ref<Worklo
   for (const auto& actor : message.actors) bytes += actor.report.size();
   const std::lock_guard lock(mutex_);
   const uint64_t id = message.id = last_id_ = next_id(last_id_, epoch);
-  if (!outlet_.send(epoch, std::move(message))) return 0;
+  if (!to_program_.send(epoch, std::move(message))) return 0;
   set_bytes(open_[id] = {epoch, name, std::move(workload)}, bytes);
   return id;
 }
@@ -36,7 +36,7 @@ void OpenReconciles::answer_read(external::Objects message) {
   open.reading = false;
   ++open.progress;
   set_bytes(open, total_size(message.items));
-  outlet_.send(open.epoch, std::move(message));
+  to_program_.send(open.epoch, std::move(message));
 }
 
 void OpenReconciles::abandon(uint64_t id) {
@@ -45,7 +45,7 @@ void OpenReconciles::abandon(uint64_t id) {
   if (!gone) return;
   set_bytes(gone.mapped(), 0);
   if (gone.mapped().reading)
-    outlet_.send(gone.mapped().epoch, external::Objects{id, {}, "the reconcile was abandoned"});
+    to_program_.send(gone.mapped().epoch, external::Objects{id, {}, "the reconcile was abandoned"});
 }
 
 uint64_t OpenReconciles::progress(uint64_t id) const {
@@ -69,7 +69,8 @@ Status OpenReconciles::deliver(external::Read read) {
   const uint64_t id = read.reconcile;
   const auto found = open_.find(id);
   if (found == open_.end()) {
-    outlet_.send(id >> id_epoch_shift, external::Objects{id, {}, "the reconcile was abandoned"});
+    to_program_.send(id >> id_epoch_shift,
+                     external::Objects{id, {}, "the reconcile was abandoned"});
     return {};
   }
   Open& open = found->second;

@@ -7,14 +7,14 @@
 #include <mutex>
 
 #include "actors/controllers/runner/controllers.capnp.hpp"
-#include "actors/controllers/runner/outlet.hpp"
+#include "actors/controllers/runner/program_sender.hpp"
 #include "schema/actor/ref.hpp"
 
 namespace shoal::controllers {
 
 class OpenReconciles {
  public:
-  explicit OpenReconciles(const Outlet& outlet) : outlet_(outlet) {}
+  explicit OpenReconciles(const ProgramSender& to_program) : to_program_(to_program) {}
 
   // For workload actors. open() sends the message and returns its id, or 0 if the epoch has ended.
   uint64_t open(uint64_t epoch, const ObjectName& name, Ref<WorkloadMail> workload,
@@ -46,7 +46,7 @@ class OpenReconciles {
   };
   void set_bytes(Open& open, size_t bytes);
 
-  const Outlet& outlet_;
+  const ProgramSender& to_program_;
   mutable std::mutex mutex_;
   std::map<uint64_t, Open> open_;
   uint64_t last_id_ = 0;

@@ -1,18 +1,18 @@
 #include "actors/controllers/runner/proxy_actor.hpp"
 
-#include "actors/controllers/runner/switchboard.hpp"
+#include "actors/controllers/runner/external_state.hpp"
 
 namespace shoal::controllers {
 
-ProxyActor::ProxyActor(Context& context, std::shared_ptr<Switchboard> board, std::string path,
-                       Ref<ControllerMail> shard)
+ProxyActor::ProxyActor(Context& context, std::shared_ptr<ExternalState> external_state,
+                       std::string path, Ref<ControllerMail> shard)
     : Actor(context),
-      board_(std::move(board)),
+      external_state_(std::move(external_state)),
       proxy_{std::move(path), self()},
       shard_(std::move(shard)) {}
 
 ProxyActor::~ProxyActor() {
-  board_->actors.stop(proxy_);
+  external_state_->actors.stop(proxy_);
 }
 
 Status ProxyActor::start() {
@@ -24,7 +24,7 @@ Status ProxyActor::start() {
 // Makes up for lost messages, and ends the wait for an actor that does not stop.
 void ProxyActor::poll_later() {
   context().later(
-      board_->options.bounds.actor_stop_grace,
+      external_state_->options.bounds.actor_stop_grace,
       [this] {
         sync(true);
         poll_later();
@@ -32,19 +32,19 @@ void ProxyActor::poll_later() {
       "poll");
 }
 
-void ProxyActor::sync(bool impatient) {
-  const auto synced = board_->actors.sync(proxy_, impatient);
+void ProxyActor::sync(bool force_start) {
+  const auto synced = external_state_->actors.sync(proxy_, force_start);
   if (synced.changed) (void)shard_.send(Changed{});
   if (synced.removed) context().stop();
   if (!synced.failure.empty()) context().die("the program's actor has failed: " + synced.failure);
 }
 
 void ProxyActor::on(const MessageOut& m) {
-  board_->actors.forward(proxy_, m);
+  external_state_->actors.forward(proxy_, m);
 }
 
 void ProxyActor::on(const MessageIn& m) {
-  board_->actors.receive(proxy_, m);
+  external_state_->actors.receive(proxy_, m);
 }
 
 }  // namespace shoal::controllers

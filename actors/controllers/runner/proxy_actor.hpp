@@ -11,7 +11,7 @@ namespace shoal::controllers {
 
 class ProxyActor final : public Actor<ProxyActor, ProxyMail> {
  public:
-  ProxyActor(Context& context, std::shared_ptr<Switchboard> board, std::string path,
+  ProxyActor(Context& context, std::shared_ptr<ExternalState> external_state, std::string path,
              Ref<ControllerMail> shard);
   ~ProxyActor() override;
   Status start() override;
@@ -23,10 +23,10 @@ class ProxyActor final : public Actor<ProxyActor, ProxyMail> {
   void on(const MessageIn& m);
 
  private:
-  void sync(bool impatient = false);
+  void sync(bool force_start = false);
   void poll_later();
 
-  std::shared_ptr<Switchboard> board_;
+  std::shared_ptr<ExternalState> external_state_;
   Proxy proxy_;
   Ref<ControllerMail> shard_;
 };

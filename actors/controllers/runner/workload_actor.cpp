@@ -4,8 +4,8 @@
 #include "actors/controllers/framework/backpressure.hpp"
 #include "actors/controllers/framework/checked_reconcile.hpp"
 #include "actors/controllers/framework/slow_start.hpp"
-#include "actors/controllers/runner/consultation.hpp"
-#include "actors/controllers/runner/switchboard.hpp"
+#include "actors/controllers/runner/external_reconcile.hpp"
+#include "actors/controllers/runner/external_state.hpp"
 #include "actors/runtime/services/skewed_clock.hpp"
 #include "schema/base/log/logging.hpp"
 #include "storage/objects/quarantine.hpp"
@@ -55,20 +55,20 @@ void WorkloadActor::on(const Reconcile& m) {
     send_later(view_retry, m);
     return;
   }
-  if (!shard_->board) return reconcile(view, m);
+  if (!shard_->external_state) return reconcile(view, m);
   // A request of an earlier epoch must not replace a current one.
-  if (m.epoch != shard_->board->outlet.epoch()) return;
-  consultation_ = nullptr;
-  consultation_ = std::make_shared<Consultation>(context(), *shard_, name_, m);
-  consultation_->start();
+  if (m.epoch != shard_->external_state->to_program.epoch()) return;
+  external_reconcile_ = nullptr;
+  external_reconcile_ = std::make_shared<ExternalReconcile>(context(), *shard_, name_, m);
+  external_reconcile_->start();
 }
 
 void WorkloadActor::on(const ProgramRead& m) {
-  if (consultation_) consultation_->on(m);
+  if (external_reconcile_) external_reconcile_->on(m);
 }
 
 void WorkloadActor::on(const std::shared_ptr<const external::Decision>& m) {
-  if (consultation_) consultation_->on(m);
+  if (external_reconcile_) external_reconcile_->on(m);
 }
 
 // A plan on its way through admission.

@@ -4,7 +4,7 @@
 // webhooks, and replies with the result. It keeps only caches (kept_outlines.hpp), so it may be
 // killed at any time and is stopped when idle. It skips an object that is quarantined for the
 // controller. For an external controller, it asks the program instead of calling functions
-// (consultation.hpp).
+// (external_reconcile.hpp).
 
 #include <memory>
 
@@ -15,7 +15,7 @@
 
 namespace shoal::controllers {
 
-class Consultation;
+class ExternalReconcile;
 
 class WorkloadActor final : public Actor<WorkloadActor, WorkloadMail> {
  public:
@@ -43,7 +43,7 @@ class WorkloadActor final : public Actor<WorkloadActor, WorkloadMail> {
   std::shared_ptr<ShardMemory> memory_;
   size_t kept_bytes_ = 0;  // this actor's part of ShardMemory::kept_bytes
   std::optional<TimerId> drop_timer_;
-  std::shared_ptr<Consultation> consultation_;
+  std::shared_ptr<ExternalReconcile> external_reconcile_;
 };
 
 using WorkloadRef = Ref<WorkloadActor::Mail>;

@@ -3,7 +3,7 @@
 #include "actors/controllers/framework/kept_outlines.hpp"
 #include "actors/controllers/framework/new_pod.hpp"
 #include "actors/controllers/framework/ownership.hpp"
-#include "actors/controllers/framework/pod_keepers.hpp"
+#include "actors/controllers/framework/pod_owners.hpp"
 #include "actors/controllers/framework/slow_start.hpp"
 #include "actors/controllers/statefulset/identity.hpp"
 #include "actors/controllers/statefulset/round.hpp"
@@ -143,8 +143,8 @@ objects::Plan StatefulSetController::reconcile(ObservedStatefulSet observed, con
 }
 
 std::vector<Watch> StatefulSetController::watches() {
-  return {watch<core::Pod>(enqueue_keepers<apps::StatefulSet>), watch<apps::ControllerRevision>(),
-          watch<core::PersistentVolumeClaim>(enqueue_for_claim)};
+  return {watch<core::Pod>(enqueue_pod_owners<apps::StatefulSet>),
+          watch<apps::ControllerRevision>(), watch<core::PersistentVolumeClaim>(enqueue_for_claim)};
 }
 
 }  // namespace shoal::controllers

@@ -14,8 +14,8 @@ TEST(StatefulSet, does_what_the_stories_say) {
 
 TEST(StatefulSet, plans_a_limited_number_of_pods_for_any_size) {
   std::vector<ControllerRow> rows{row<StatefulSetController>()};
-  testing::Stage stage(rows);
-  stage.run(R"(given
+  testing::StoryRunner runner(rows);
+  runner.run(R"(given
 kind: StatefulSet
 metadata: {name: web}
 spec:
@@ -24,8 +24,8 @@ spec:
   selector: {matchLabels: {app: web}}
   template: {metadata: {labels: {app: web}}}
 )");
-  stage.run("step statefulset default/web");  // creates the revision
-  const std::string plan = stage.run("reconcile statefulset default/web");
+  runner.run("step statefulset default/web");  // creates the revision
+  const std::string plan = runner.run("reconcile statefulset default/web");
   size_t pods = 0;
   for (size_t at = plan.find("\ncreate pod "); at != plan.npos;
        at = plan.find("\ncreate pod ", at + 1))

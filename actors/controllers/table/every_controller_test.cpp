@@ -128,23 +128,23 @@ TEST(AllControllers, cope_with_bad_input) {
 }
 
 TEST(AllControllers, complete_ten_thousand_jobs_that_arrive_at_once) {
-  testing::Stage stage(all_controllers());
-  ASSERT_EQ(stage.run("given\nkind: Node\nmetadata: {name: n1}"), "");
+  testing::StoryRunner runner(all_controllers());
+  ASSERT_EQ(runner.run("given\nkind: Node\nmetadata: {name: n1}"), "");
   for (int i = 0; i < 10'000; ++i) {
     const std::string name = "{name: job-" + std::to_string(i) + "}";
-    ASSERT_EQ(
-        stage.run("given\nkind: Job\nmetadata: " + name +
-                  "\nspec: {selector: {matchLabels: " + name +
-                  "}, template: {metadata: {labels: " + name + "}, spec: {restartPolicy: Never}}}"),
-        "");
+    ASSERT_EQ(runner.run("given\nkind: Job\nmetadata: " + name +
+                         "\nspec: {selector: {matchLabels: " + name +
+                         "}, template: {metadata: {labels: " + name +
+                         "}, spec: {restartPolicy: Never}}}"),
+              "");
   }
-  stage.world().run_for(2s);
-  stage.world().set_kubelet(true);
-  stage.world().run_for(0s);
-  stage.world().set_kubelet(false);
-  stage.world().run_for(5s);
-  EXPECT_EQ(stage.run("count jobs status.conditions[Complete].status"), "10000 True\n");
-  EXPECT_EQ(stage.run("count pods"), "10000\n");
+  runner.world().run_for(2s);
+  runner.world().set_kubelet(true);
+  runner.world().run_for(0s);
+  runner.world().set_kubelet(false);
+  runner.world().run_for(5s);
+  EXPECT_EQ(runner.run("count jobs status.conditions[Complete].status"), "10000 True\n");
+  EXPECT_EQ(runner.run("count pods"), "10000\n");
 }
 
 }  // namespace

@@ -169,18 +169,19 @@ std::string content_of(const objects::View& view) {
   return out;
 }
 
-Run play(const Scenario& scenario, uint64_t seed, const MakeFaults& faults, const Finale& finale) {
-  Stage stage(scenario.rows, seed);
-  World& world = stage.world();
+Run play(const Scenario& scenario, uint64_t seed, const MakeFaults& faults,
+         const FinalStep& final_step) {
+  StoryRunner runner(scenario.rows, seed);
+  World& world = runner.world();
   world.set_quiet(quiet);
   if (faults) world.set_faults(faults(world));
   Run run;
   for (const auto& block : blocks_of(scenario.text)) {
-    auto answer = stage.run(block);
+    auto answer = runner.run(block);
     bool question = block.starts_with("show") || block.starts_with("count");
     if (!answer.empty() && !question) run.trouble += block + answer;
   }
-  if (finale) finale(world);
+  if (final_step) final_step(world);
   (void)world.run();  // the reactions to the last command are tested with faults, too
   world.set_faults({});
   if (!world.run()) run.trouble += "it never came to rest\n";

@@ -35,9 +35,9 @@ struct Run {
   std::string dangling;  // objects whose owner does not exist
 };
 // Called after the last command, before the faults end.
-using Finale = std::function<void(World& world)>;
+using FinalStep = std::function<void(World& world)>;
 Run play(const Scenario& scenario, uint64_t seed = 1, const MakeFaults& faults = {},
-         const Finale& finale = {});
+         const FinalStep& final_step = {});
 
 // Returns the lines in which two end states differ.
 std::string difference(const std::string& wanted, const std::string& got);

@@ -12,7 +12,7 @@
 namespace shoal::controllers::testing {
 namespace {
 
-constexpr std::string_view rival_annotation = "example.com/rival";
+constexpr std::string_view writer_annotation = "example.com/rival";
 
 // Replaces an object without a resource version. Returns false if the API refuses it.
 bool replace_object(Model& model, const ObjectName& name, const json::Value& tree) {
@@ -66,7 +66,7 @@ struct SpecWalk {
 };
 
 // Adds an annotation to each object that a controller is about to write, once for each controller.
-struct Rival {
+struct ConcurrentWriter {
   struct Mark {
     std::string key, uid, annotation;
     auto operator<=>(const Mark&) const = default;
@@ -80,8 +80,8 @@ struct Rival {
     return {kind, model.view().get(*kind, parts.namespace_, parts.name)};
   }
 
-  void overtake(Model& model, const log::Transaction& transaction) {
-    const auto annotation = std::string(rival_annotation) + "-" +
+  void write_before(Model& model, const log::Transaction& transaction) {
+    const auto annotation = std::string(writer_annotation) + "-" +
                             transaction.user.substr(transaction.user.rfind(':') + 1);
     for (const auto& write : transaction.writes) {
       const auto [kind, stored] = find(model, write.key);
@@ -143,15 +143,16 @@ std::string change_each_property_and_back(const Scenario& scenario) {
 }
 
 std::string keep_concurrent_updates(const Scenario& scenario) {
-  Rival rival;
+  ConcurrentWriter writer;
   std::string wrong;
   const auto faults = [&](World& world) {
-    return Faults{.committing = [&](const auto& next) { rival.overtake(world.model(), next); }};
+    return Faults{
+        .committing = [&](const auto& next) { writer.write_before(world.model(), next); }};
   };
   const Run run = play(scenario, 1, faults, [&](World& world) {
     (void)world.run();
     if (scenario.text.find("# replaces annotations") == std::string::npos)
-      wrong = rival.lost(world.model());
+      wrong = writer.lost(world.model());
   });
   return wrong + run.trouble + difference(play(scenario).shape, run.shape);
 }

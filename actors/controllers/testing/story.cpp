@@ -19,7 +19,7 @@ std::vector<std::string> words_of(const std::string& line) {
 
 }  // namespace
 
-std::string Stage::run(const std::string& block, const Questions& questions) {
+std::string StoryRunner::run(const std::string& block, const Questions& questions) {
   std::istringstream lines(block);
   std::string command, body;
   for (std::string line; std::getline(lines, line);) {
@@ -47,8 +47,8 @@ std::string Stage::run(const std::string& block, const Questions& questions) {
 std::string failed_stories(const std::string& folder, std::span<const ControllerRow> rows,
                            const Questions& questions) {
   return golden::check_folder(folder, [&] {
-    return [&, stage = std::make_shared<Stage>(rows)](const golden::Block& block) {
-      return stage->run(block.text, questions);
+    return [&, runner = std::make_shared<StoryRunner>(rows)](const golden::Block& block) {
+      return runner->run(block.text, questions);
     };
   });
 }

@@ -33,9 +33,9 @@ namespace shoal::controllers::testing {
 using Questions =
     std::map<std::string, std::string (*)(const objects::View&, const std::vector<std::string>&)>;
 
-class Stage {
+class StoryRunner {
  public:
-  explicit Stage(std::span<const ControllerRow> rows, uint64_t seed = 1, Faults faults = {});
+  explicit StoryRunner(std::span<const ControllerRow> rows, uint64_t seed = 1, Faults faults = {});
   // Runs one command with its input. Returns the result, which is empty or ends with a newline.
   std::string run(const std::string& block, const Questions& questions = {});
   World& world() { return world_; }

@@ -13,18 +13,18 @@ namespace shoal::scheduler {
 bool selects(const AffinityTerm& term, const PodClass& other, const Cluster& cluster);
 
 // A number for each domain of a topology.
-class PlaceCounts {
+class DomainCounts {
  public:
-  explicit PlaceCounts(const Topology& topology)
+  explicit DomainCounts(const Topology& topology)
       : topology_(&topology), counts_(static_cast<size_t>(topology.domains)) {}
-  bool has_place(size_t node) const { return topology_->domain_of[node] >= 0; }
-  int32_t place(size_t node) const { return topology_->domain_of[node]; }
+  bool has_domain(size_t node) const { return topology_->domain_of[node] >= 0; }
+  int32_t domain(size_t node) const { return topology_->domain_of[node]; }
   // Returns 0 for a node without the topology's label.
   int64_t at(size_t node) const {
-    return has_place(node) ? counts_[static_cast<size_t>(topology_->domain_of[node])] : 0;
+    return has_domain(node) ? counts_[static_cast<size_t>(topology_->domain_of[node])] : 0;
   }
   void add(size_t node, int64_t amount) {
-    if (!has_place(node)) return;
+    if (!has_domain(node)) return;
     counts_[static_cast<size_t>(topology_->domain_of[node])] += amount;
     total_ += amount;
   }
@@ -37,7 +37,7 @@ class PlaceCounts {
   int64_t total_ = 0;
 };
 
-// One PlaceCounts for each topology key in use.
-using CountsByKey = std::map<std::string, PlaceCounts>;
+// One DomainCounts for each topology key in use.
+using CountsByKey = std::map<std::string, DomainCounts>;
 
 }  // namespace shoal::scheduler

@@ -54,7 +54,7 @@ class InterPodAffinity final : public Relation {
   }
 
   void count(const PodClass& pod, size_t node, PodCount pods) override {
-    const Add add = [&](PlaceCounts& counts, int64_t weight) {
+    const Add add = [&](DomainCounts& counts, int64_t weight) {
       counts.add(node, pods.all * weight);
     };
     count_neighbour(pod, add);
@@ -69,10 +69,10 @@ class InterPodAffinity final : public Relation {
 
  private:
   // Adds the pods of one class to some counts, with a weight.
-  using Add = std::function<void(PlaceCounts& counts, int64_t weight)>;
+  using Add = std::function<void(DomainCounts& counts, int64_t weight)>;
 
   Add all_pods_of(const PlacedClass* placed) const {
-    return [this, placed](PlaceCounts& counts, int64_t weight) {
+    return [this, placed](DomainCounts& counts, int64_t weight) {
       cluster_.work.add(std::ssize(placed->nodes));
       for (const auto& [name, on] : placed->nodes)
         if (on.node->present) counts.add(on.node->position, on.pods.all * weight);
@@ -127,7 +127,7 @@ class InterPodAffinity final : public Relation {
   bool is_near(size_t node) const {
     bool all = true, anybody = false;
     for (const auto& counts : near_) {
-      if (!counts.has_place(node)) return false;
+      if (!counts.has_domain(node)) return false;
       all &= counts.at(node) > 0;
       anybody |= counts.total() > 0;
     }
@@ -162,9 +162,9 @@ class InterPodAffinity final : public Relation {
 
   const Cluster& cluster_;
   const PodClass& pod_;
-  std::vector<PlaceCounts> near_, apart_;  // for each required term of the pod
-  CountsByKey refused_;                    // placed pods with an anti-affinity to this pod
-  CountsByKey wishes_;                     // sums of weights in both directions
+  std::vector<DomainCounts> near_, apart_;  // for each required term of the pod
+  CountsByKey refused_;                     // placed pods with an anti-affinity to this pod
+  CountsByKey wishes_;                      // sums of weights in both directions
   bool is_its_own_neighbour_ = false;
 };
 

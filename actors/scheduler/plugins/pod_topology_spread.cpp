@@ -16,18 +16,18 @@ namespace {
 // One constraint, with the number of matching pods in each domain.
 struct Spread {
   const SpreadTerm* term;
-  PlaceCounts counts;
+  DomainCounts counts;
   // For each node: whether its pods count. Empty if those of all nodes do.
   std::vector<char> node_counts;
-  std::vector<char> place_counts;  // for each domain: whether it contains such a node
-  int64_t places = 0;
+  std::vector<char> is_eligible;  // for each domain: whether it contains such a node
+  int64_t eligible_domains = 0;
   int64_t fewest = 0;
   // Larger if there are more domains, because the counts per domain are then smaller.
   double weight = 1;
   bool counts_itself = false;
 
   Spread(const SpreadTerm& t, const Topology& topology)
-      : term(&t), counts(topology), place_counts(static_cast<size_t>(topology.domains)) {}
+      : term(&t), counts(topology), is_eligible(static_cast<size_t>(topology.domains)) {}
 
   void add(size_t node, PodCount pods) {
     if (node_counts.empty() || node_counts[node]) counts.add(node, pods.staying);
@@ -40,12 +40,12 @@ struct Spread {
   void find_fewest() {
     if (!term->required) return;
     bool any = false;
-    for (size_t place = 0; place < place_counts.size(); ++place) {
-      if (!place_counts[place]) continue;
-      fewest = any ? std::min(fewest, counts.counts()[place]) : counts.counts()[place];
+    for (size_t domain = 0; domain < is_eligible.size(); ++domain) {
+      if (!is_eligible[domain]) continue;
+      fewest = any ? std::min(fewest, counts.counts()[domain]) : counts.counts()[domain];
       any = true;
     }
-    if (!any || places < term->domains_min) fewest = 0;
+    if (!any || eligible_domains < term->domains_min) fewest = 0;
   }
 };
 
@@ -60,7 +60,7 @@ class PodTopologySpread final : public Relation {
     for (auto& spread : spreads_) {
       if (work_.is_exhausted()) return;
       choose_nodes(cluster, spread);
-      spread.weight = std::log(static_cast<double>(spread.places + 2));
+      spread.weight = std::log(static_cast<double>(spread.eligible_domains + 2));
       count_placed(cluster.placed(), spread);
       spread.find_fewest();
     }
@@ -68,7 +68,7 @@ class PodTopologySpread final : public Relation {
 
   bool fits(const NodeState& node) const override {
     return std::ranges::all_of(spreads_, [at = node.position](const Spread& spread) {
-      return !spread.term->required || (spread.counts.has_place(at) && !spread.is_too_full(at));
+      return !spread.term->required || (spread.counts.has_domain(at) && !spread.is_too_full(at));
     });
   }
 
@@ -76,7 +76,7 @@ class PodTopologySpread final : public Relation {
     const size_t node = state.position;
     for (const auto& spread : spreads_) {
       if (!spread.term->required) continue;
-      if (!spread.counts.has_place(node))
+      if (!spread.counts.has_domain(node))
         return Refusal{
             {"node(s) didn't match pod topology spread constraints (missing required label)"},
             false,
@@ -95,7 +95,7 @@ class PodTopologySpread final : public Relation {
     double sum = 0;
     for (const auto& spread : spreads_) {
       if (spread.term->required) continue;
-      if (spread.counts.has_place(node))
+      if (spread.counts.has_domain(node))
         sum += static_cast<double>(spread.counts.at(node)) * spread.weight +
                static_cast<double>(spread.term->max_skew - 1);
       else if (all_keys_)
@@ -107,7 +107,7 @@ class PodTopologySpread final : public Relation {
   void count(const PodClass& other, size_t node, PodCount pods) override {
     for (auto& spread : spreads_) {
       if (!is_counted(*spread.term, other)) continue;
-      if (spread.term->required) work_.add(std::ssize(spread.place_counts) / 8);
+      if (spread.term->required) work_.add(std::ssize(spread.is_eligible) / 8);
       spread.add(node, pods);
       spread.find_fewest();
     }
@@ -128,24 +128,24 @@ class PodTopologySpread final : public Relation {
 
   void choose_nodes(const Cluster& cluster, Spread& spread) {
     if (counts_all_nodes(*spread.term)) {
-      spread.place_counts.assign(spread.place_counts.size(), true);
-      spread.places = std::ssize(spread.place_counts);
+      spread.is_eligible.assign(spread.is_eligible.size(), true);
+      spread.eligible_domains = std::ssize(spread.is_eligible);
       return;
     }
     const int64_t steps = std::ssize(spreads_) / 4 + steps_to_match_node(pod_);
     for (size_t at = 0; at < cluster.nodes().size(); ++at) {
       const auto& node = *cluster.nodes()[at];
       if (!work_.add(1 + steps + std::ssize(node.taints) * std::ssize(pod_.tolerations))) return;
-      bool counts = spread.counts.has_place(at);
+      bool counts = spread.counts.has_domain(at);
       for (const auto& other : spreads_)
-        counts &= !other.term->required || !spread.term->required || other.counts.has_place(at);
+        counts &= !other.term->required || !spread.term->required || other.counts.has_domain(at);
       if (spread.term->within_affinity) counts &= allows_node(pod_, node.name, node.labels);
       if (spread.term->within_taints) counts &= !untolerated_taint(pod_, node.taints);
       spread.node_counts.push_back(counts);
       if (!counts) continue;
-      auto& place = spread.place_counts[static_cast<size_t>(spread.counts.place(at))];
-      spread.places += !place;
-      place = true;
+      auto& eligible = spread.is_eligible[static_cast<size_t>(spread.counts.domain(at))];
+      spread.eligible_domains += !eligible;
+      eligible = true;
     }
   }
 

@@ -5,7 +5,7 @@
 
 #include "actors/scheduler/model/work_marks.hpp"
 #include "actors/scheduler/proposals.hpp"
-#include "actors/scheduler/runner/scheduler_measures.hpp"
+#include "actors/scheduler/runner/scheduler_metrics.hpp"
 #include "actors/scheduler/scheduler_state.hpp"
 #include "storage/objects/quarantine.hpp"
 #include "storage/store/held_body.hpp"
@@ -58,7 +58,7 @@ struct SchedulerActor::State {
 
   std::shared_ptr<const SchedulerSetup> setup;
   SchedulerState scheduler_state;
-  bool drawn = false;  // the state corresponds to the revision `seen`
+  bool is_built = false;  // the state corresponds to the revision `seen`
   Revision seen;
   // The view that the state is catching up with. It does not change until it is reached, so that
   // a stream of changes cannot postpone the next round forever.
@@ -71,22 +71,22 @@ struct SchedulerActor::State {
   bool raising = false;
   PlannedRound round;
   std::optional<TimerId> timer;
-  std::unique_ptr<SchedulerMeasures> measures;  // null without a metrics registry
+  std::unique_ptr<SchedulerMetrics> metrics;  // null without a metrics registry
 
   explicit State(std::shared_ptr<const SchedulerSetup> s) : setup(std::move(s)) {
-    if (setup->metrics) measures = std::make_unique<SchedulerMeasures>(*setup->metrics);
+    if (setup->metrics) metrics = std::make_unique<SchedulerMetrics>(*setup->metrics);
   }
 
   bool hosts() const { return !setup->hosts || setup->hosts(setup->shard); }
 
-  void begin_redraw() {
+  void begin_rebuild() {
     scheduler_state = {};
     scheduler_state.profiles = setup->profiles ? *setup->profiles : Profiles();
     loading.emplace();
     skipped = objects::Quarantine(*target, scheduler_component).skipped();
     unreadable = objects::Quarantine(*target, allocations_component).skipped();
     seen = target->revision();
-    drawn = true;
+    is_built = true;
   }
 
   // Returns false if the state must be rebuilt. Pods that come and go in a namespace that is on
@@ -112,16 +112,16 @@ struct SchedulerActor::State {
   // Updates the state towards `target`. Returns how long to wait before the next step, or nothing
   // if the state has reached it.
   std::optional<Duration> catch_up(MonoTime now) {
-    if (!drawn || !follow_quarantines() ||
+    if (!is_built || !follow_quarantines() ||
         unreadable != objects::Quarantine(*target, allocations_component).skipped())
-      begin_redraw();
+      begin_rebuild();
     if (loading && !scheduler_state.load(*target, *loading, step_bytes_max)) return Duration{};
     loading.reset();
     for (size_t bytes = 0; seen < target->revision();) {
       if (bytes > step_bytes_max) return Duration{};
       auto got = setup->replica->changes_of(watched_resources(), seen, setup->bounds.changes_max);
       if (!got.ok()) {
-        begin_redraw();
+        begin_rebuild();
         return Duration{};
       }
       if (got->through <= seen) return window_lag;
@@ -208,7 +208,7 @@ Status SchedulerActor::start() {
 }
 
 bool SchedulerActor::warm() const {
-  return !state_->hosts() || (state_->epoch && state_->drawn && !state_->target);
+  return !state_->hosts() || (state_->epoch && state_->is_built && !state_->target);
 }
 
 void SchedulerActor::on(const Changed&) {
@@ -224,24 +224,24 @@ void SchedulerActor::reconcile() {
   const Duration every = s.setup->bounds.poll;
   check_later(every - context().now().time_since_epoch() % every);
   if (!s.hosts()) {
-    if (s.measures && s.drawn) s.measures->show({});
-    if (s.drawn) s.scheduler_state = {};
+    if (s.metrics && s.is_built) s.metrics->show({});
+    if (s.is_built) s.scheduler_state = {};
     s.epoch.reset();
     s.target.reset();
-    s.drawn = false;
+    s.is_built = false;
     return;
   }
   if (!s.epoch) return raise_epoch(s.setup->view());
   if (!s.target) {
     auto newest = s.setup->view();
-    if (s.drawn && newest.revision() < s.seen) return;
+    if (s.is_built && newest.revision() < s.seen) return;
     s.target = std::move(newest);
   }
   if (const auto wait = s.catch_up(context().now())) return check_later(*wait);
   const objects::View view = *std::exchange(s.target, std::nullopt);
   s.scheduler_state.settle();
   run_round(view);
-  if (s.measures) s.measures->show(s.scheduler_state.queue.sizes());
+  if (s.metrics) s.metrics->show(s.scheduler_state.queue.sizes());
   if (s.round.in_flight) return;
   // Notifications that arrived while the state was catching up had no effect.
   const bool behind = std::exchange(s.missed_change, false);
@@ -274,7 +274,7 @@ void SchedulerActor::raise_epoch(const objects::View& view) {
   auto then = [this, next](Result<store::Outcome> outcome) {
     auto& s = *state_;
     s.raising = false;
-    s.drawn = false;
+    s.is_built = false;
     if (!outcome.ok()) return check_later(after_trouble);
     if (outcome->committed()) s.epoch = next;
     check_later({});
@@ -305,9 +305,9 @@ void SchedulerActor::run_round(const objects::View& view) {
     if (round.decisions[at].diagnosis) round.decisions.resize(at);
   round.batch.resize(round.decisions.size());  // settle() makes the other pods ready again
   s.share_rounds(taken);
-  if (s.measures) {
-    s.measures->algorithm.observe(context().now() - round.began);
-    s.measures->round_pods.observe(static_cast<double>(round.batch.size()));
+  if (s.metrics) {
+    s.metrics->algorithm.observe(context().now() - round.began);
+    s.metrics->round_pods.observe(static_cast<double>(round.batch.size()));
   }
   api::WriteContext write;
   write.caller = scheduler_caller();
@@ -338,7 +338,7 @@ void SchedulerActor::park_failed(const std::vector<std::pair<size_t, Status>>& i
     s.scheduler_state.queue.park(pod_key(pod.namespace_, pod.name), why, context().now());
     if (decisions[at].nomination.for_volumes) continue;
     s.record_event(pod, true, "FailedScheduling", why->message);
-    if (s.measures) s.measures->unschedulable.add(context().now() - s.round.began);
+    if (s.metrics) s.metrics->unschedulable.add(context().now() - s.round.began);
   }
 }
 
@@ -374,9 +374,9 @@ void SchedulerActor::propose(Proposal proposal) {
 
 void SchedulerActor::measure(const std::vector<size_t>& pods,
                              const Result<store::Outcome>& outcome) {
-  auto* measures = state_->measures.get();
-  if (!measures) return;
-  auto& attempts = outcome.ok() && outcome->committed() ? measures->scheduled : measures->error;
+  auto* metrics = state_->metrics.get();
+  if (!metrics) return;
+  auto& attempts = outcome.ok() && outcome->committed() ? metrics->scheduled : metrics->error;
   for (size_t i = 0; i < pods.size(); ++i) attempts.add(context().now() - state_->round.began);
 }
 

@@ -28,7 +28,7 @@ struct World {
     system->run({.intensity = 1000},
                 {worker<SchedulerActor>("scheduler", scheduler, replica.setup())});
     settle();
-    replica.let_all_in();  // the transaction that raises the epoch
+    replica.commit_all_waiting();  // the transaction that raises the epoch
     settle();
   }
   void settle() { run_for(*system, clock, 2ms); }
@@ -41,7 +41,7 @@ struct World {
     for (int round = 0; round < 100; ++round) {
       changed();
       if (!replica.waiting()) return;
-      replica.let_all_in();
+      replica.commit_all_waiting();
     }
     FAIL() << "it proposes without end";
   }
@@ -76,10 +76,10 @@ TEST(LargePods, are_read_in_steps_and_do_not_delay_another_namespace) {
   w.replica.pod("first created=2");
   w.start();
   EXPECT_EQ(w.replica.waiting(), 4u) << "a round plans 4 MiB of pods";
-  w.replica.let_all_in();
+  w.replica.commit_all_waiting();
   w.changed();
   ASSERT_EQ(w.replica.waiting(), 1u);
-  w.replica.let_in();
+  w.replica.commit_waiting();
   EXPECT_EQ(w.replica.node_of("first"), "n1") << "before the older pods that are left";
   w.run_dry();
   create("later");
@@ -131,7 +131,7 @@ TEST_P(RunningScheduler, reserves_a_claim_in_the_transaction_that_binds_its_pods
   w.start();
   for (const size_t bound : {2, 3}) {
     ASSERT_EQ(w.replica.waiting(), 1u);
-    w.replica.let_in();
+    w.replica.commit_waiting();
     const auto claim = w.replica.view().get<resource::ResourceClaim>("default", "a");
     EXPECT_EQ(w.pods_on("n1") + w.pods_on("n2"), bound);
     EXPECT_EQ(claim->status.reservedFor.size(), bound);
@@ -149,7 +149,7 @@ TEST_P(RunningScheduler, does_not_allocate_a_device_twice_after_an_unknown_outco
   w.replica.pod("p2 priority=9" + claiming("b", "right"));
   for (int i = 0; i < 5 && w.replica.node_of("p2").empty(); ++i) {
     run_for(*w.system, w.clock, 100ms);
-    if (w.replica.waiting()) w.replica.let_in();
+    if (w.replica.waiting()) w.replica.commit_waiting();
   }
   EXPECT_EQ(w.replica.node_of("p2"), "n2");
   EXPECT_FALSE(w.replica.commit(std::move(late)).committed());
@@ -161,7 +161,7 @@ TEST_P(RunningScheduler, binds_all_pods_of_a_node_in_one_transaction) {
   for (int i = 0; i < 20; ++i) w.replica.pod("web-" + std::to_string(i) + " cpu=1 owner=web");
   w.start();
   EXPECT_EQ(w.replica.waiting(), 4u);
-  w.replica.let_all_in();
+  w.replica.commit_all_waiting();
   w.settle();
   for (const char* node : {"n1", "n2", "n3", "n4"}) EXPECT_EQ(w.pods_on(node), 5u) << node;
   EXPECT_EQ(w.replica.waiting(), 0u);
@@ -183,7 +183,7 @@ TEST_P(RunningScheduler, chooses_again_if_other_pods_were_placed_on_the_node_mea
       std::get<log::precondition::PlacementSequence>(w.replica.peek(0).preconditions.at(1));
   const std::string first = precondition.node;
   w.replica.pod("theirs cpu=1 on=" + first);
-  EXPECT_EQ(w.replica.let_in().refusal, store::Refusal::placement_sequence);
+  EXPECT_EQ(w.replica.commit_waiting().refusal, store::Refusal::placement_sequence);
   w.run_dry();
   EXPECT_EQ(w.replica.node_of("mine"), first == "n1" ? "n2" : "n1");
 }
@@ -197,8 +197,8 @@ TEST_P(RunningScheduler, fences_the_pending_transactions_of_its_killed_predecess
   ASSERT_TRUE(w.system->kill("n1/scheduler").ok());
   run_for(*w.system, w.clock, 1s);
   ASSERT_EQ(w.replica.waiting(), 2u) << "the binding of the dead one, and the new one's raise";
-  w.replica.let_in(1);
-  EXPECT_EQ(w.replica.let_in(0).refusal, store::Refusal::shard_epoch);
+  w.replica.commit_waiting(1);
+  EXPECT_EQ(w.replica.commit_waiting(0).refusal, store::Refusal::shard_epoch);
   w.run_dry();
   EXPECT_EQ(w.replica.node_of("web"), "n1");
 }
@@ -211,7 +211,7 @@ TEST_P(RunningScheduler, sees_the_bindings_of_its_predecessor) {
   w.start();
   ASSERT_TRUE(w.system->kill("n1/scheduler").ok());
   run_for(*w.system, w.clock, 1s);
-  EXPECT_TRUE(w.replica.let_in(0).committed());
+  EXPECT_TRUE(w.replica.commit_waiting(0).committed());
   auto node = w.replica.node_of("web");
   w.run_dry();
   EXPECT_EQ(w.replica.node_of("web"), node);
@@ -256,7 +256,7 @@ TEST_P(RunningScheduler, retries_a_lost_proposal_and_a_late_one_binds_nothing_tw
   run_for(*w.system, w.clock, 200ms);
   ASSERT_EQ(w.replica.waiting(), 1u);
   EXPECT_TRUE(w.replica.commit(lost).committed()) << "it was only late";
-  EXPECT_FALSE(w.replica.let_in().committed());
+  EXPECT_FALSE(w.replica.commit_waiting().committed());
   w.run_dry();
   EXPECT_EQ(w.replica.node_of("web"), "n1");
   EXPECT_EQ(w.pods_on("n1"), 1u);
@@ -301,7 +301,7 @@ TEST_P(RunningScheduler,
   w.replica.pod("high cpu=2 priority=10");
   w.start();
   w.replica.pod("low cpu=1 on=n1 changed=yes");
-  EXPECT_FALSE(w.replica.let_in().committed());
+  EXPECT_FALSE(w.replica.commit_waiting().committed());
   run_for(*w.system, w.clock, 2s);
   w.run_dry();
   const auto pod = [&](const char* name) {
@@ -416,12 +416,12 @@ TEST_P(RunningScheduler, never_overcommits_or_moves_a_pod_and_places_all_when_it
         if (random.below(4) == 0) (void)w.system->kill("n1/scheduler");
         break;
       default:
-        if (w.replica.waiting()) w.replica.let_in(at(w.replica.waiting()));
+        if (w.replica.waiting()) w.replica.commit_waiting(at(w.replica.waiting()));
     }
     random.below(2) ? w.changed() : run_for(*w.system, w.clock, 60ms);
   }
   run_for(*w.system, w.clock, 10s);
-  w.replica.let_all_in();
+  w.replica.commit_all_waiting();
   run_for(*w.system, w.clock, 15s);
   w.run_dry();
 
@@ -454,11 +454,11 @@ TEST(LargeRound, shares_transactions_until_one_is_refused) {
   w.start();
   for (int i = 0; i < 640; ++i) w.replica.node("n" + std::to_string(i) + " cpu=1");
   for (int i = 0; i < 650; ++i) w.replica.pod("web-" + std::to_string(i) + " cpu=1");
-  w.replica.let_all_in();
+  w.replica.commit_all_waiting();
   w.settle();
   ASSERT_EQ(w.replica.waiting(), 640u / 16);
   w.replica.pod("theirs cpu=1 on=n7");
-  w.replica.let_all_in();
+  w.replica.commit_all_waiting();
   w.settle();
   EXPECT_EQ(w.replica.waiting(), 16u + 10u);
   w.run_dry();

@@ -84,7 +84,7 @@ void Replica::remove_pod(const std::string& name) {
   commit(std::move(transaction));
 }
 
-store::Outcome Replica::let_in(size_t at) {
+store::Outcome Replica::commit_waiting(size_t at) {
   Waiting taken = std::move(waiting_[at]);
   waiting_.erase(waiting_.begin() + static_cast<long>(at));
   auto outcome = commit(std::move(taken.transaction));
@@ -92,8 +92,8 @@ store::Outcome Replica::let_in(size_t at) {
   return outcome;
 }
 
-void Replica::let_all_in() {
-  for (size_t n = waiting_.size(); n > 0; --n) let_in();
+void Replica::commit_all_waiting() {
+  for (size_t n = waiting_.size(); n > 0; --n) commit_waiting();
 }
 
 log::Transaction Replica::lose(size_t at) {

@@ -33,8 +33,8 @@ class Replica : public objects::LocalReplica {
   // Transactions proposed by the scheduler that have no outcome yet.
   size_t waiting() const { return waiting_.size(); }
   const log::Transaction& peek(size_t at) const { return waiting_[at].transaction; }
-  store::Outcome let_in(size_t at = 0);
-  void let_all_in();
+  store::Outcome commit_waiting(size_t at = 0);
+  void commit_all_waiting();
   // Tells the scheduler that the outcome is unknown. The returned transaction may still be
   // committed with commit().
   log::Transaction lose(size_t at = 0);

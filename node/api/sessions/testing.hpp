@@ -171,7 +171,7 @@ class SessionsTest : public ::testing::Test {
   std::vector<std::shared_ptr<Program>> programs_;
   std::shared_ptr<api::Tokens> tokens_ = std::make_shared<api::Tokens>();
   std::shared_ptr<SessionsSetup> setup_ = std::make_shared<SessionsSetup>();
-  controllers::testing::Stage stage_{{}};
+  controllers::testing::StoryRunner stage_{{}};
   controllers::testing::World& world_ = stage_.world();
   int changes_ = 0;
 };

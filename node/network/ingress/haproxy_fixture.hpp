@@ -221,7 +221,7 @@ class RealHaproxy : public ::testing::Test {
 
   uint64_t reloads() { return IngressMeasures(registry_).reloads.value(); }
 
-  controllers::testing::Stage stage_{std::span<const controllers::ControllerRow>()};
+  controllers::testing::StoryRunner stage_{std::span<const controllers::ControllerRow>()};
   uint32_t client_ = INADDR_LOOPBACK;  // the source address of requests
   uint32_t server_ = INADDR_LOOPBACK;  // their destination
   std::string preamble_;               // comes before each request

@@ -15,7 +15,7 @@ class SecretOfAHost : public ::testing::Test {
  protected:
   // Returns the text that HAProxy gets, which is empty for an invalid Secret.
   std::string served_for(const std::string& chain) {
-    controllers::testing::Stage stage{std::span<const controllers::ControllerRow>()};
+    controllers::testing::StoryRunner stage{std::span<const controllers::ControllerRow>()};
     EXPECT_EQ(stage.run(fmt::format("given\nkind: Ingress\nmetadata: {{name: a}}\n"
                                     "spec: {{tls: [{{hosts: [a.test], secretName: a}}]}}\n---\n"
                                     "kind: Secret\nmetadata: {{name: a}}\n"

@@ -33,7 +33,7 @@ class NetworkRules : public testing::Test {
 
   const LocalNode node_{"n1", "east", *parse_ipv4("10.0.0.1"), *parse_ipv4_range("10.244.1.0/24"),
                         *parse_ipv4("169.254.20.10")};
-  controllers::testing::Stage stage_{std::span<const controllers::ControllerRow>()};
+  controllers::testing::StoryRunner stage_{std::span<const controllers::ControllerRow>()};
   ServiceRules services_{node_};
   Table policies_{"shoal-policies"};
 };

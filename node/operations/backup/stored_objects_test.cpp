@@ -8,7 +8,7 @@ namespace shoal::backup {
 namespace {
 
 TEST(BackupSettings, are_the_defaults_if_they_are_missing_but_not_if_they_are_unreadable) {
-  controllers::testing::Stage stage{std::span<const controllers::ControllerRow>()};
+  controllers::testing::StoryRunner stage{std::span<const controllers::ControllerRow>()};
   auto& model = stage.world().model();
   EXPECT_TRUE(read_backup_settings(model.view()).ok());
   log::Transaction damage;

@@ -35,7 +35,7 @@ std::string text_of(const std::optional<Resolution>& resolution) {
 TEST(ZoneRecords, has_the_names_of_services_and_pods) {
   const std::map<std::string, Type> types{
       {"A", Type::a}, {"AAAA", Type::aaaa}, {"SRV", Type::srv}, {"PTR", Type::ptr}};
-  controllers::testing::Stage stage{std::span<const controllers::ControllerRow>()};
+  controllers::testing::StoryRunner stage{std::span<const controllers::ControllerRow>()};
   network::ServiceIndex index;
   const Domains domains{"cluster.local"};
   Zone zone(1, domains);

@@ -36,7 +36,7 @@ TEST_F(Acme, repeats_a_request_only_after_a_bad_nonce_and_not_forever) {
 }
 
 TEST_F(Acme, renews_after_two_thirds_or_when_the_order_changes) {
-  controllers::testing::Stage stage{std::span<const controllers::ControllerRow>()};
+  controllers::testing::StoryRunner stage{std::span<const controllers::ControllerRow>()};
   auto& model = stage.world().model();
   const WallTime now(500'000h);
   const auto issued = tls::Authority::create("ca", now)->issue_server("a", {}, now, 48h);
@@ -52,7 +52,7 @@ TEST_F(Acme, renews_after_two_thirds_or_when_the_order_changes) {
 }
 
 TEST_F(Acme, limits_stored_pauses_and_ignores_damaged_ones) {
-  controllers::testing::Stage stage{std::span<const controllers::ControllerRow>()};
+  controllers::testing::StoryRunner stage{std::span<const controllers::ControllerRow>()};
   stage.run(R"(given
 kind: ConfigMap
 metadata: {name: shoal-acme-pauses, namespace: kube-system}

@@ -45,7 +45,7 @@ class Rendering : public ::testing::Test {
         [](const CertificateUse& use) { return use.issued ? "issued\n" : use.tls->secret + "\n"; });
   }
 
-  controllers::testing::Stage stage_{std::span<const controllers::ControllerRow>()};
+  controllers::testing::StoryRunner stage_{std::span<const controllers::ControllerRow>()};
   Services services_{{"default/web", {{"http", 80, false, 0x0a600001, {{0x0af40001, 8080}}}}}};
 };
 

@@ -126,7 +126,7 @@ class Quarantined : public testing::Test {
   }
 
   uint64_t strikes_ = 0;
-  controllers::testing::Stage stage_{std::span<const controllers::ControllerRow>()};
+  controllers::testing::StoryRunner stage_{std::span<const controllers::ControllerRow>()};
 };
 
 TEST_F(Quarantined, a_node_skips_an_object_until_its_strike_is_recorded) {

@@ -1,10 +1,10 @@
-#include "actors/controllers/runner/queue_measures.hpp"
+#include "actors/controllers/runner/queue_metrics.hpp"
 
 #include <utility>
 
 namespace shoal::controllers {
 
-QueueMeasures::QueueMeasures(metrics::Registry& r, std::string_view name)
+QueueMetrics::QueueMetrics(metrics::Registry& r, std::string_view name)
     : adds_(r.counters("workqueue_adds_total", "Objects added to a controller's queue", {"name"})
                 .with({name})),
       depth_(r.gauges("workqueue_depth", "Objects that wait in a controller's queue", {"name"})
@@ -24,11 +24,11 @@ QueueMeasures::QueueMeasures(metrics::Registry& r, std::string_view name)
                       "Units of a controller's plans that have no outcome yet", {"name"})
                  .with({name})) {}
 
-QueueMeasures::~QueueMeasures() {
+QueueMetrics::~QueueMetrics() {
   show(0, shown_adds_, 0);
 }
 
-void QueueMeasures::show(size_t waiting, uint64_t added, size_t units) {
+void QueueMetrics::show(size_t waiting, uint64_t added, size_t units) {
   const auto depth = static_cast<int64_t>(waiting), in_log = static_cast<int64_t>(units);
   depth_.add(depth - std::exchange(shown_depth_, depth));
   units_.add(in_log - std::exchange(shown_units_, in_log));
@@ -37,7 +37,7 @@ void QueueMeasures::show(size_t waiting, uint64_t added, size_t units) {
   adds_.add(added >= before ? added - before : added);
 }
 
-void QueueMeasures::worked(Duration worked, bool failed) {
+void QueueMetrics::worked(Duration worked, bool failed) {
   worked_.observe(worked);
   if (failed) retries_.add();
 }

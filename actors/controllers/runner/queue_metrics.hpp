@@ -9,10 +9,10 @@
 
 namespace shoal::controllers {
 
-class QueueMeasures {
+class QueueMetrics {
  public:
-  QueueMeasures(metrics::Registry& registry, std::string_view controller);
-  ~QueueMeasures();  // subtracts this shard's values from the gauges
+  QueueMetrics(metrics::Registry& registry, std::string_view controller);
+  ~QueueMetrics();  // subtracts this shard's values from the gauges
   // Publishes the current values: the number of waiting objects that are not in progress, the
   // number of objects ever added, and the number of proposed units without an outcome.
   void show(size_t waiting, uint64_t added, size_t units);

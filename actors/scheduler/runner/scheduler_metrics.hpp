@@ -7,11 +7,11 @@
 
 namespace shoal::scheduler {
 
-class SchedulerMeasures {
+class SchedulerMetrics {
  public:
-  explicit SchedulerMeasures(metrics::Registry& registry);
+  explicit SchedulerMetrics(metrics::Registry& registry);
   // Sets the gauges to 0, because the pods now wait for another host's scheduler.
-  ~SchedulerMeasures();
+  ~SchedulerMetrics();
   void show(const Queue::Sizes& sizes);
 
   struct Attempts {

@@ -1,6 +1,6 @@
 #pragma once
 // The garbage collector's input for one object: the state of its owners and, if it waits for its
-// dependents, the dependents. situation_of() reads this from a view; the rest works on these
+// dependents, the dependents. garbage_item_of() reads this from a view; the rest works on these
 // values. Pure.
 
 #include <string>
@@ -10,25 +10,25 @@
 
 namespace shoal::controllers {
 
-struct JudgedOwner {
+struct ObservedOwner {
   std::string uid;
   OwnerState state = OwnerState::solid;
 };
 
-struct Judged {
+struct OwnedObject {
   AnyObject object;
-  std::vector<JudgedOwner> owners;
+  std::vector<ObservedOwner> owners;
   bool has_dependents = false;  // only looked up if an owner waits
 
   // The object is not being deleted, and at least one of its owners is gone or waits for it.
   bool needs_action() const;
 };
 
-struct Situation {
-  Judged self;
+struct GarbageItem {
+  OwnedObject self;
   // Filled if the object is being deleted in the foreground or orphans its dependents: the
   // dependents that have to be changed.
-  std::vector<Judged> dependents;
+  std::vector<OwnedObject> dependents;
   // A dependent that blocks the deletion of this object still exists.
   bool blocked = false;
   bool more = false;  // there are more dependents than `dependents_max`
@@ -39,6 +39,7 @@ struct Situation {
 };
 
 // Collects at most `dependents_max` dependents.
-Situation situation_of(const objects::View& view, const AnyObject& object, size_t dependents_max);
+GarbageItem garbage_item_of(const objects::View& view, const AnyObject& object,
+                            size_t dependents_max);
 
 }  // namespace shoal::controllers

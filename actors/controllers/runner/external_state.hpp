@@ -11,19 +11,19 @@
 
 namespace shoal::controllers {
 
-class Switchboard {
+class ExternalState {
  public:
-  explicit Switchboard(ExternalOptions options);
+  explicit ExternalState(ExternalOptions options);
 
   const decision::Scope scope;
   // The key of the Controller object. A crash or a stall on something that the program has sent
   // counts against this object, because the program may send the same data for every primary
   // object.
   const std::string controller_key;
-  Outlet outlet;
-  const ExternalOptions options;  // without `send`, which the outlet has
-  OpenReconciles reconciles{outlet};
-  ActorTable actors{outlet, options.bounds};
+  ProgramSender to_program;
+  const ExternalOptions options;  // without `send`, which `to_program` holds
+  OpenReconciles reconciles{to_program};
+  ActorTable actors{to_program, options.bounds};
   CpuShare cpu;
 
   ControllerReport report() const;

@@ -1,4 +1,4 @@
-#include "actors/controllers/framework/node_census.hpp"
+#include "actors/controllers/framework/node_health_summary.hpp"
 
 #include <algorithm>
 
@@ -14,27 +14,27 @@ Membership membership_of(const store::Snapshot& state, const std::string& node) 
   return cluster::is_former_member(state, node) ? Membership::former : Membership::none;
 }
 
-NodeCensus NodeCensus::derive(const objects::View& view) {
-  NodeCensus census;
+NodeHealthSummary NodeHealthSummary::derive(const objects::View& view) {
+  NodeHealthSummary health;
   const auto& state = view.snapshot();
   const bool has_members = state.count(cluster::members_prefix) > 0;
   objects::each_node_outline(view, [&](const core::Node& node) {
     if (has_members && membership_of(state, node.metadata.name) == Membership::former) return true;
-    ++census.nodes;
+    ++health.nodes;
     const auto fails = [](const auto& one) { return one.type == "Ready" && one.status != "True"; };
     if (std::ranges::none_of(node.status.conditions, fails)) return true;
-    auto& added = census.unhealthy.emplace_back(Unhealthy{node.metadata.name});
+    auto& added = health.unhealthy.emplace_back(Unhealthy{node.metadata.name});
     for (const auto& taint : node.spec.taints)
       if ((taint.key == not_ready_taint || taint.key == unreachable_taint) &&
           !taint.timeAdded.is_zero())
         added.tainted = std::min(added.tainted, wall_of(taint.timeAdded));
     return true;
   });
-  std::ranges::stable_sort(census.unhealthy, {}, &Unhealthy::tainted);
-  return census;
+  std::ranges::stable_sort(health.unhealthy, {}, &Unhealthy::tainted);
+  return health;
 }
 
-Duration NodeCensus::eviction_delay(const std::string& node, WallTime since) const {
+Duration NodeHealthSummary::eviction_delay(const std::string& node, WallTime since) const {
   const auto own = std::ranges::find(unhealthy, node, &Unhealthy::name);
   if (own == unhealthy.end()) return {};
   const bool restarted = own->tainted < since - node_eviction_gap;

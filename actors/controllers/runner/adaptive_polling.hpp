@@ -12,13 +12,15 @@
 
 namespace shoal::controllers {
 
-class Doze {
+class AdaptivePolling {
  public:
   static constexpr uint32_t needless_reads_max = 8;
   static constexpr Duration period = std::chrono::milliseconds(25);
 
-  // `dozes` is ShardSetup::dozes, which an earlier incarnation may have left set.
-  explicit Doze(std::atomic<bool>& dozes) : dozes_(dozes) { dozes_ = false; }
+  // `is_polling` is ShardSetup::dozes, which an earlier incarnation may have left set.
+  explicit AdaptivePolling(std::atomic<bool>& is_polling) : is_polling_(is_polling) {
+    is_polling_ = false;
+  }
 
   void note_concern() { concerned_ = true; }
   // Call this after each read that has found changes. It may call `read` later.
@@ -27,19 +29,19 @@ class Doze {
     const bool is_quick = std::exchange(last_read_, now) > now - 2 * period;
     const bool is_needless = !std::exchange(concerned_, false) && is_quick;
     needless_reads_ = is_needless ? std::min(needless_reads_ + 1, needless_reads_max) : 0;
-    if (needless_reads_ < needless_reads_max || dozes_.exchange(true)) return;
+    if (needless_reads_ < needless_reads_max || is_polling_.exchange(true)) return;
     // All controllers read at the same multiples of the period.
     context.later(
         period - now.time_since_epoch() % period,
         [this, read = std::move(read)] {
-          dozes_ = false;
+          is_polling_ = false;
           read();
         },
         "doze");
   }
 
  private:
-  std::atomic<bool>& dozes_;
+  std::atomic<bool>& is_polling_;
   bool concerned_ = false;  // by a change of the current read
   uint32_t needless_reads_ = 0;
   MonoTime last_read_ = MonoTime::min();

@@ -1,11 +1,11 @@
-#include "actors/scheduler/runner/scheduler_measures.hpp"
+#include "actors/scheduler/runner/scheduler_metrics.hpp"
 
 namespace shoal::scheduler {
 namespace {
 
 constexpr std::string_view profile = "default-scheduler";
 
-SchedulerMeasures::Attempts attempts(metrics::Registry& r, std::string_view result) {
+SchedulerMetrics::Attempts attempts(metrics::Registry& r, std::string_view result) {
   auto& count = r.counters("scheduler_schedule_attempts_total",
                            "Attempts to schedule a pod, by result", {"result", "profile"});
   auto& seconds = r.histograms("scheduler_scheduling_attempt_duration_seconds",
@@ -23,7 +23,7 @@ metrics::Gauge& pending(metrics::Registry& r, std::string_view queue) {
 
 }  // namespace
 
-SchedulerMeasures::SchedulerMeasures(metrics::Registry& r)
+SchedulerMetrics::SchedulerMetrics(metrics::Registry& r)
     : scheduled(attempts(r, "scheduled")),
       unschedulable(attempts(r, "unschedulable")),
       error(attempts(r, "error")),
@@ -36,11 +36,11 @@ SchedulerMeasures::SchedulerMeasures(metrics::Registry& r)
       backoff_(pending(r, "backoff")),
       unschedulable_(pending(r, "unschedulable")) {}
 
-SchedulerMeasures::~SchedulerMeasures() {
+SchedulerMetrics::~SchedulerMetrics() {
   show({});
 }
 
-void SchedulerMeasures::show(const Queue::Sizes& sizes) {
+void SchedulerMetrics::show(const Queue::Sizes& sizes) {
   active_.set(static_cast<int64_t>(sizes.active));
   backoff_.set(static_cast<int64_t>(sizes.backoff));
   unschedulable_.set(static_cast<int64_t>(sizes.unschedulable));

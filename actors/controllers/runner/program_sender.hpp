@@ -25,9 +25,9 @@ inline uint64_t fencing_token_of(ClusterEpoch cluster, ShardEpoch shard) {
   return std::max<uint64_t>(cluster.value, 1) - 1 + shard.value;
 }
 
-class Outlet {
+class ProgramSender {
  public:
-  explicit Outlet(std::function<void(external::ToProgram)> send) : send_(std::move(send)) {}
+  explicit ProgramSender(std::function<void(external::ToProgram)> send) : send_(std::move(send)) {}
 
   // Sends `standBy` for the epoch 0, and otherwise `lead` with the fencing token.
   void set_epoch(uint64_t epoch, uint64_t token) {

@@ -19,11 +19,11 @@ namespace shoal::scheduler {
 // Returns a copy of the node in which other pods can be counted.
 NodeState copy_of(const NodeState& node, Work& work);
 
-class Choice {
+class NodeEvaluator {
  public:
   // Becomes invalid when a node is added or removed, or when a pod is placed without a call of
   // count(). The cluster and the profile must outlive it.
-  Choice(const Cluster& cluster, ClassPtr pod, const Profile& profile = default_profile());
+  NodeEvaluator(const Cluster& cluster, ClassPtr pod, const Profile& profile = default_profile());
 
   const PodClass& pod() const { return *pod_; }
   // Why the pod cannot run on any node, if a precondition does not hold.

@@ -1,5 +1,5 @@
 #pragma once
-// Drafter turns the JSON of a decision into authorized writes, which are not admitted yet. It
+// DraftBuilder turns the JSON of a decision into authorized writes, which are not admitted yet. It
 // leaves out those that would obviously change nothing. Pure. Not for other modules.
 
 #include <optional>
@@ -13,7 +13,7 @@
 namespace shoal::decision {
 
 struct Draft {
-  Place place;
+  RequestTarget target;
   api::Attributes wanted = {};  // empty if the write is too malformed to be a request
   std::string body = {};        // of the request; only for the audit log
   Status refused = {};          // if this is not ok, the rest is not set
@@ -44,27 +44,27 @@ struct Drafts {
   std::vector<objects::Report> reports;
 };
 
-class Drafter {
+class DraftBuilder {
  public:
   // `access` and `known` must outlive this object. `known` is Memory::settled.
-  Drafter(const Access& access, WallTime now, const std::set<uint64_t>& known)
+  DraftBuilder(const Access& access, WallTime now, const std::set<uint64_t>& known)
       : access_(access), now_(now), known_(known) {}
 
   // Fails if the decision as a whole is unusable.
   Result<Drafts> draft(const std::string& namespace_, const std::string& name,
                        const external::Decision& decision);
 
-  const Place& primary() const { return primary_; }
+  const RequestTarget& primary() const { return primary_; }
   const std::string& primary_uid() const { return uid_; }  // empty: it does not exist
   std::set<uint64_t>& settled() { return settled_; }
   controllers::RecordedReads& reads() { return reads_; }
 
  private:
   struct Parsed {
-    Place place;
+    RequestTarget target;
     json::Value tree;
   };
-  // drafter.cpp. A function that fills a draft leaves it without a kind if there is no write.
+  // draft_builder.cpp. A function that fills a draft leaves it without a kind if there is no write.
   Result<json::Value> parse_json(std::string_view text);
   Result<Parsed> parse(std::string_view text);
   Status authorize(Draft& draft, api::Attributes wanted, std::string_view body);
@@ -86,7 +86,7 @@ class Drafter {
   const Access& access_;
   const WallTime now_;
   const std::set<uint64_t>& known_;
-  Place primary_;
+  RequestTarget primary_;
   objects::BoxPtr object_;  // the primary object
   std::string uid_;
   bool terminating_ = false;

@@ -1,6 +1,7 @@
 #pragma once
-// NodeCensus counts the nodes that are not ready, and derives the limits for evictions from them.
-// They follow those of Kubernetes' node lifecycle controller. Get it with View::derived(). Pure.
+// NodeHealthSummary counts the nodes that are not ready, and derives the limits for evictions from
+// them. They follow those of Kubernetes' node lifecycle controller. Get it with View::derived().
+// Pure.
 //
 // The Nodes of former members do not count. They never return, and after a restore they are usually
 // the majority, which would stop all evictions permanently.
@@ -26,9 +27,9 @@ inline constexpr Duration check_other_nodes_every = std::chrono::seconds(5);
 enum class Membership : uint8_t { none, current, former };
 Membership membership_of(const store::Snapshot& state, const std::string& node);
 
-struct NodeCensus {
+struct NodeHealthSummary {
   static constexpr std::string_view sources[] = {"/nodes/", cluster::members_prefix};
-  static NodeCensus derive(const objects::View& view);
+  static NodeHealthSummary derive(const objects::View& view);
 
   struct Unhealthy {
     std::string name;

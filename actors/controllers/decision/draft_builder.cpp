@@ -1,4 +1,4 @@
-#include "actors/controllers/decision/drafter.hpp"
+#include "actors/controllers/decision/draft_builder.hpp"
 
 #include <xxhash.h>
 
@@ -81,8 +81,8 @@ bool is_in_force(const schema::Kind& kind, const schema::Box& stored,
 Result<schema::Box> merged_object(const Draft& draft, const std::string& manager, WallTime now,
                                   const json::Value& configuration) {
   api::Call call;
-  call.kind = draft.place.kind;
-  call.target.name = draft.place.name;
+  call.kind = draft.target.kind;
+  call.target.name = draft.target.name;
   for (const auto& subresource : call.kind->subresources)
     if (subresource.name == draft.wanted.subresource) call.subresource = &subresource;
   api::WriteContext context;
@@ -102,13 +102,13 @@ uint64_t Draft::settled_with(const Bytes& encoded) const {
 }
 
 std::string Draft::why() const {
-  if (!place.kind) return "read the decision";
+  if (!target.kind) return "read the decision";
   const std::string_view verb = applied ? "apply" : std::string_view(wanted.verb);
-  return std::string(verb) + (wanted.subresource.empty() ? " " : " the status of ") + place.text();
+  return std::string(verb) + (wanted.subresource.empty() ? " " : " the status of ") + target.text();
 }
 
-Result<Drafts> Drafter::draft(const std::string& namespace_, const std::string& name,
-                              const external::Decision& decision) {
+Result<Drafts> DraftBuilder::draft(const std::string& namespace_, const std::string& name,
+                                   const external::Decision& decision) {
   SHOAL_TRY(access_.caller());
   const auto& named = access_.scope().spec.primary;
   SHOAL_ASSIGN(auto kind, find_kind(access_.view(), named.apiVersion, named.kind));
@@ -129,7 +129,7 @@ Result<Drafts> Drafter::draft(const std::string& namespace_, const std::string& 
   return drafts;
 }
 
-Result<json::Value> Drafter::parse_json(std::string_view text) {
+Result<json::Value> DraftBuilder::parse_json(std::string_view text) {
   if (text.size() > object_bytes_max)
     return {Code::too_large,
             "an object has more than " + std::to_string(object_bytes_max >> 20) + " MiB"};
@@ -141,7 +141,7 @@ Result<json::Value> Drafter::parse_json(std::string_view text) {
   return tree;
 }
 
-Result<Drafter::Parsed> Drafter::parse(std::string_view text) {
+Result<DraftBuilder::Parsed> DraftBuilder::parse(std::string_view text) {
   SHOAL_ASSIGN(json::Value tree, parse_json(text));
   const auto api_version = text_in(&tree, "apiVersion"), kind_name = text_in(&tree, "kind");
   json::Value* metadata = tree.find("metadata");
@@ -150,36 +150,37 @@ Result<Drafter::Parsed> Drafter::parse(std::string_view text) {
   SHOAL_ASSIGN(auto kind, find_kind(access_.view(), api_version, kind_name));
   std::string_view namespace_ = text_in(metadata, "namespace");
   if (namespace_.empty()) namespace_ = primary_.namespace_;
-  SHOAL_ASSIGN(Place place, Place::of(std::move(kind), namespace_, text_in(metadata, "name")));
-  if (place.kind->namespaced && place.namespace_.empty())
+  SHOAL_ASSIGN(RequestTarget target,
+               RequestTarget::of(std::move(kind), namespace_, text_in(metadata, "name")));
+  if (target.kind->namespaced && target.namespace_.empty())
     return api::bad_request("the new " + std::string(kind_name) + " needs a namespace");
   metadata->erase("managedFields");
   metadata->erase("namespace");
-  if (place.kind->namespaced) metadata->set("namespace", place.namespace_);
-  return Parsed{std::move(place), std::move(tree)};
+  if (target.kind->namespaced) metadata->set("namespace", target.namespace_);
+  return Parsed{std::move(target), std::move(tree)};
 }
 
-Status Drafter::authorize(Draft& draft, api::Attributes wanted, std::string_view body) {
+Status DraftBuilder::authorize(Draft& draft, api::Attributes wanted, std::string_view body) {
   draft.wanted = std::move(wanted);
   if (access_.scope().audit.policy) draft.body = body;
   return access_.check(draft.wanted);
 }
 
 // Call this only after the request is authorized: errors must not reveal whether an object exists.
-Status Drafter::load(Draft& draft) {
-  if (draft.place.name.empty())
-    return api::bad_request("the " + std::string(draft.place.kind->kind) + " needs metadata.name");
-  if (const auto held = access_.view().snapshot().get(draft.place.key())) {
+Status DraftBuilder::load(Draft& draft) {
+  if (draft.target.name.empty())
+    return api::bad_request("the " + std::string(draft.target.kind->kind) + " needs metadata.name");
+  if (const auto held = access_.view().snapshot().get(draft.target.key())) {
     if ((work_bytes_ += store::body_size(*held)) > work_bytes_max) return too_much_work();
     draft.stored_body = store::body_of(*held);
   }
-  SHOAL_ASSIGN(draft.stored, access_.get(draft.place));
+  SHOAL_ASSIGN(draft.stored, access_.get(draft.target));
   return {};
 }
 
 // `text` determines the configuration. The draft is authorized and loaded.
-Status Drafter::apply(Draft& draft, const json::Value& configuration, std::string_view text) {
-  const schema::Kind& kind = *draft.place.kind;
+Status DraftBuilder::apply(Draft& draft, const json::Value& configuration, std::string_view text) {
+  const schema::Kind& kind = *draft.target.kind;
   const apply::FieldOwner manager{access_.scope().manager(), std::string(kind.api_version),
                                   draft.wanted.subresource};
   // The configuration of a child also contains the uid of its owner.
@@ -191,11 +192,11 @@ Status Drafter::apply(Draft& draft, const json::Value& configuration, std::strin
     settled_.insert(settled);
     return {};
   }
-  if (!draft.stored) SHOAL_TRY(access_.check(draft.place.request("create")));
+  if (!draft.stored) SHOAL_TRY(access_.check(draft.target.request("create")));
   SHOAL_ASSIGN(schema::Box merged, merged_object(draft, manager.name, now_, configuration));
   auto& metadata = objects::metadata_of(kind, merged);
   if (!draft.stored) {
-    if (!metadata.uid.empty()) return api::not_found(api::resource_name(kind), draft.place.name);
+    if (!metadata.uid.empty()) return api::not_found(api::resource_name(kind), draft.target.name);
     metadata.resourceVersion.clear();
     draft.operation = objects::create_of(kind, std::move(merged));
   } else if (manager.subresource.empty()) {
@@ -207,18 +208,18 @@ Status Drafter::apply(Draft& draft, const json::Value& configuration, std::strin
 }
 
 // A create, or an update of the object or its status.
-Status Drafter::replace(Draft& draft, std::string_view text) {
-  const schema::Kind& kind = *draft.place.kind;
+Status DraftBuilder::replace(Draft& draft, std::string_view text) {
+  const schema::Kind& kind = *draft.target.kind;
   const bool creates = draft.wanted.verb == "create";
   if (!creates) SHOAL_TRY(load(draft));
   SHOAL_ASSIGN(api::Body body,
                api::read_body({kind.structure, kind.api_version, kind.kind, &kind},
                               api::Media::json, text, api::FieldValidation::strict));
   SHOAL_TRY(body.wrong_kind);
-  // The write goes to the place that was authorized, however a repeated key was decoded.
+  // The write goes to the target that was authorized, however a repeated key was decoded.
   auto& metadata = objects::metadata_of(kind, body.value);
-  metadata.namespace_ = draft.place.namespace_;
-  metadata.name = draft.place.name;
+  metadata.namespace_ = draft.target.namespace_;
+  metadata.name = draft.target.name;
   metadata.managedFields.clear();  // the program must not write the entries of other managers
   if (creates)
     draft.operation = objects::create_of(kind, std::move(body.value));
@@ -230,10 +231,10 @@ Status Drafter::replace(Draft& draft, std::string_view text) {
 }
 
 // Deleting an object that does not exist succeeds.
-Status Drafter::remove(Draft& draft, const json::Value& tree) {
+Status DraftBuilder::remove(Draft& draft, const json::Value& tree) {
   SHOAL_TRY(load(draft));
   if (!draft.stored) return {};
-  const schema::Kind& kind = *draft.place.kind;
+  const schema::Kind& kind = *draft.target.kind;
   const auto& stored = objects::metadata_of(kind, *draft.stored);
   const auto uid = text_in(tree.find("metadata"), "uid");
   const auto version = text_in(tree.find("metadata"), "resourceVersion");
@@ -246,37 +247,38 @@ Status Drafter::remove(Draft& draft, const json::Value& tree) {
   return {};
 }
 
-Status Drafter::operation(Draft& draft, const external::Operation& asked) {
+Status DraftBuilder::operation(Draft& draft, const external::Operation& asked) {
   SHOAL_ASSIGN(Parsed parsed, parse(asked.object));
-  const Place& place = draft.place = std::move(parsed.place);
+  const RequestTarget& target = draft.target = std::move(parsed.target);
   switch (asked.verb) {
     case external::Verb::create:
       // As in the API, a rule with resourceNames does not allow this verb.
-      SHOAL_TRY(authorize(draft, Place{place.kind, place.namespace_, ""}.request("create"),
+      SHOAL_TRY(authorize(draft,
+                          RequestTarget{target.kind, target.namespace_, ""}.request("create"),
                           asked.object));
-      if (!access_.scope().covers(place.home())) return access_.check(place.request("create"));
+      if (!access_.scope().covers(target.home())) return access_.check(target.request("create"));
       return replace(draft, asked.object);
     case external::Verb::update:
-      SHOAL_TRY(authorize(draft, place.request("update"), asked.object));
+      SHOAL_TRY(authorize(draft, target.request("update"), asked.object));
       return replace(draft, asked.object);
     case external::Verb::update_status:
-      SHOAL_TRY(authorize(draft, place.request("update", "status"), asked.object));
-      if (!place.kind->has_status)
-        return api::bad_request(place.text() + " has no subresource status; use update");
+      SHOAL_TRY(authorize(draft, target.request("update", "status"), asked.object));
+      if (!target.kind->has_status)
+        return api::bad_request(target.text() + " has no subresource status; use update");
       return replace(draft, asked.object);
     case external::Verb::apply:
       draft.applied = true;
-      SHOAL_TRY(authorize(draft, place.request("patch"), asked.object));
+      SHOAL_TRY(authorize(draft, target.request("patch"), asked.object));
       SHOAL_TRY(load(draft));
       return apply(draft, parsed.tree, asked.object);
     case external::Verb::delete_:
-      SHOAL_TRY(authorize(draft, place.request("delete"), {}));
+      SHOAL_TRY(authorize(draft, target.request("delete"), {}));
       return remove(draft, parsed.tree);
   }
   return api::bad_request("an operation has an unknown verb");
 }
 
-Status Drafter::plan(const external::Plan& plan, Drafts& drafts) {
+Status DraftBuilder::plan(const external::Plan& plan, Drafts& drafts) {
   size_t count = 0;
   for (const auto& unit : plan.units) count += std::max<size_t>(1, unit.operations.size());
   if (count > operations_max)
@@ -294,13 +296,13 @@ Status Drafter::plan(const external::Plan& plan, Drafts& drafts) {
   return {};
 }
 
-void Drafter::events(const std::vector<external::Event>& events, Drafts& drafts) {
+void DraftBuilder::events(const std::vector<external::Event>& events, Drafts& drafts) {
   if (events.empty()) return;
   // The Events about cluster-scoped objects are in the default namespace.
-  const Place place{shoal::find_kind("", "v1", "events"),
-                    primary_.kind->namespaced ? primary_.namespace_ : "default", ""};
-  Draft& draft = drafts.events.emplace(Draft{place});
-  draft.refused = authorize(draft, place.request("create"), {});
+  const RequestTarget target{shoal::find_kind("", "v1", "events"),
+                             primary_.kind->namespaced ? primary_.namespace_ : "default", ""};
+  Draft& draft = drafts.events.emplace(Draft{target});
+  draft.refused = authorize(draft, target.request("create"), {});
   if (!draft.refused.ok()) return;
   for (const auto& event : std::span(events).first(std::min(events.size(), events_max)))
     drafts.reports.push_back({event.warning, shortened(event.reason, reason_bytes_max),

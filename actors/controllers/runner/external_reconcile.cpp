@@ -1,4 +1,4 @@
-#include "actors/controllers/runner/consultation.hpp"
+#include "actors/controllers/runner/external_reconcile.hpp"
 
 #include <fmt/format.h>
 #include <xxhash.h>
@@ -8,8 +8,8 @@
 #include "actors/api/writes/webhook/client/ask_all.hpp"
 #include "actors/controllers/decision/fights.hpp"
 #include "actors/controllers/decision/permissions.hpp"
+#include "actors/controllers/runner/external_state.hpp"
 #include "actors/controllers/runner/object_health.hpp"
-#include "actors/controllers/runner/switchboard.hpp"
 #include "actors/runtime/services/cpu.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/quarantine.hpp"
@@ -43,52 +43,53 @@ bool may_change_specs(const external::Plan& plan) {
 
 }  // namespace
 
-Consultation::Consultation(Context& context, const ShardSetup& shard, ObjectName name,
-                           Reconcile request)
+ExternalReconcile::ExternalReconcile(Context& context, const ShardSetup& shard, ObjectName name,
+                                     Reconcile request)
     : context_(context),
       shard_(shard),
-      board_(*shard.board),
+      external_state_(*shard.external_state),
       name_(std::move(name)),
       request_(std::move(request)) {
   result_->program.emplace();
 }
 
-Consultation::~Consultation() {
-  if (id_ != 0) board_.reconciles.abandon(id_);
+ExternalReconcile::~ExternalReconcile() {
+  if (id_ != 0) external_state_.reconciles.abandon(id_);
 }
 
-void Consultation::later(Duration delay, Step step, std::string_view name) {
+void ExternalReconcile::later(Duration delay, Step step, std::string_view name) {
   const auto due = [weak = weak_from_this(), step = std::move(step)] {
     if (const auto self = weak.lock()) self->run(step);
   };
   context_.later(delay, due, name);
 }
 
-void Consultation::run(Step step) {
+void ExternalReconcile::run(Step step) {
   if (!result_) return;
   const MonoTime began = context_.now();
-  if (const Duration wait = board_.cpu.delay(began); wait > Duration::zero())
+  if (const Duration wait = external_state_.cpu.delay(began); wait > Duration::zero())
     return later(wait, std::move(step), "share");
   const MonoTime cpu_before = thread_cpu_clock().mono();
   step(*this);
   // A busy machine stretches the elapsed time, and in a simulation no time elapses.
-  board_.cpu.charge(
+  external_state_.cpu.charge(
       began, std::min<Duration>(context_.now() - began, thread_cpu_clock().mono() - cpu_before));
 }
 
-void Consultation::start() {
-  run(&Consultation::ask);
+void ExternalReconcile::start() {
+  run(&ExternalReconcile::ask);
 }
 
-bool Consultation::is_quarantined(const objects::View& view) const {
+bool ExternalReconcile::is_quarantined(const objects::View& view) const {
   const objects::Quarantine quarantine(view, component_of(shard_.row));
-  return quarantine.skips(board_.controller_key) || quarantine.skips(stored_key(name_));
+  return quarantine.skips(external_state_.controller_key) || quarantine.skips(stored_key(name_));
 }
 
-void Consultation::ask() {
-  if (request_.epoch != board_.outlet.epoch()) return answer();
-  if (board_.reconciles.unanswered_bytes() > board_.options.bounds.unanswered_bytes_max)
-    return later(unanswered_recheck, &Consultation::ask, "backlog");
+void ExternalReconcile::ask() {
+  if (request_.epoch != external_state_.to_program.epoch()) return answer();
+  if (external_state_.reconciles.unanswered_bytes() >
+      external_state_.options.bounds.unanswered_bytes_max)
+    return later(unanswered_recheck, &ExternalReconcile::ask, "backlog");
   const objects::View view = shard_.setup->view();
   result_->revision = view.revision();
   result_->about = about_object(name_, view);
@@ -100,7 +101,8 @@ void Consultation::ask() {
   }
   const WorkMark mark(component_of(shard_.row), stored_key(name_));
   const objects::ReadCheck readable;
-  reader_ = std::make_unique<decision::Reader>(board_.scope, view, context_.random().seed());
+  reader_ =
+      std::make_unique<decision::Reader>(external_state_.scope, view, context_.random().seed());
   auto subject = reader_->subject(name_.namespace_, name_.name);
   if (!readable.ok()) return fail("ReadFailed", readable.status().message());
   if (!subject.ok())
@@ -114,20 +116,20 @@ void Consultation::ask() {
   message.children = std::move(subject->children);
   message.now_unix_ms = to_unix_ns(context_.wall()) / 1'000'000;
   message.seed = XXH3_64bits(subject->uid.data(), subject->uid.size());
-  message.actors = board_.actors.states(name_, subject->uid);
+  message.actors = external_state_.actors.states(name_, subject->uid);
   for (const auto& [why, status] : request_.last.reasons)
     message.refusals.push_back(excerpt((why.empty() ? "" : why + ": ") + status.message()));
-  id_ = board_.reconciles.open(request_.epoch, name_, Ref<WorkloadMail>(context_.mailbox()),
-                               std::move(message));
+  id_ = external_state_.reconciles.open(request_.epoch, name_,
+                                        Ref<WorkloadMail>(context_.mailbox()), std::move(message));
   if (id_ == 0) return answer();
   asked_at_ = progressed_at_ = context_.now();
   check_deadline();
 }
 
-void Consultation::check_deadline() {
-  const auto& bounds = board_.options.bounds;
+void ExternalReconcile::check_deadline() {
+  const auto& bounds = external_state_.options.bounds;
   const MonoTime now = context_.now();
-  const uint64_t progress = board_.reconciles.progress(id_);
+  const uint64_t progress = external_state_.reconciles.progress(id_);
   if (std::exchange(progress_, progress) != progress || serving_) progressed_at_ = now;
   if (now - progressed_at_ >= bounds.answer_deadline ||
       now - asked_at_ >= bounds.answer_deadline_max)
@@ -141,21 +143,23 @@ void Consultation::check_deadline() {
   deadline_timer_ = context_.later(bounds.answer_deadline / deadline_checks, due, "deadline");
 }
 
-void Consultation::on(const ProgramRead& message) {
+void ExternalReconcile::on(const ProgramRead& message) {
   if (id_ == 0 || message.read.reconcile != id_ || message.number <= last_read_) return;
   last_read_ = message.number;
   serving_ = true;
-  run([read = message.read](Consultation& self) { self.serve(read); });
+  run([read = message.read](ExternalReconcile& self) { self.serve(read); });
 }
 
-void Consultation::serve(const external::Read& read) {
+void ExternalReconcile::serve(const external::Read& read) {
   if (id_ == 0) return;
   // The oldest reconcile never waits, because a program may work on one at a time.
-  if (board_.reconciles.unanswered_bytes() > board_.options.bounds.unanswered_bytes_max &&
-      !board_.reconciles.is_oldest(id_))
-    return later(unanswered_recheck, [read](Consultation& self) { self.serve(read); }, "backlog");
+  if (external_state_.reconciles.unanswered_bytes() >
+          external_state_.options.bounds.unanswered_bytes_max &&
+      !external_state_.reconciles.is_oldest(id_))
+    return later(
+        unanswered_recheck, [read](ExternalReconcile& self) { self.serve(read); }, "backlog");
   serving_ = false;
-  const WorkMark mark(component_of(shard_.row), board_.controller_key);
+  const WorkMark mark(component_of(shard_.row), external_state_.controller_key);
   const objects::ReadCheck readable;
   auto items = reader_->read(read);
   external::Objects message;
@@ -166,26 +170,26 @@ void Consultation::serve(const external::Read& read) {
     message.error = items.status().message();
   else
     message.items = std::move(*items);
-  board_.reconciles.answer_read(std::move(message));
+  external_state_.reconciles.answer_read(std::move(message));
 }
 
-void Consultation::on(const std::shared_ptr<const external::Decision>& decided) {
+void ExternalReconcile::on(const std::shared_ptr<const external::Decision>& decided) {
   if (id_ == 0 || decided->reconcile != id_) return;
   id_ = 0;
   decision_ = decided;
-  run(&Consultation::accept);
+  run(&ExternalReconcile::accept);
 }
 
-void Consultation::accept() {
+void ExternalReconcile::accept() {
   const auto sent = decision_;
   const external::Decision& decided = *sent;
-  const WorkMark mark(component_of(shard_.row), board_.controller_key);
+  const WorkMark mark(component_of(shard_.row), external_state_.controller_key);
   ProgramResult& program = *result_->program;
   if (const auto* error = std::get_if<std::string>(&decided.outcome)) {
     program.failure_reason = "ProgramFailed";
     program.failure_message = error->empty() ? "the program gave no reason" : excerpt(*error);
     decision_ = events_only(decided, program.failure_message);
-  } else if (const Status valid = check_actors(decided.actors, board_.options.bounds);
+  } else if (const Status valid = check_actors(decided.actors, external_state_.options.bounds);
              !valid.ok()) {
     add_refusal(result_->settled, "", valid);
     return fail("InvalidDecision", valid.message());
@@ -207,26 +211,26 @@ void Consultation::accept() {
   admit_decision();
 }
 
-void Consultation::admit_decision() {
+void ExternalReconcile::admit_decision() {
   // The view of the reconcile knows neither a later quarantine nor a later revocation.
   const objects::View newest = shard_.setup->view();
   if (is_quarantined(newest))
     return fail("Quarantined", "shoald has failed on an answer of the program");
-  const WorkMark mark(component_of(shard_.row), board_.controller_key);
+  const WorkMark mark(component_of(shard_.row), external_state_.controller_key);
   const objects::ReadCheck readable;
-  decision::Memory memory = board_.memory_of(name_);
+  decision::Memory memory = external_state_.memory_of(name_);
   decision::confirm_repairs(memory, request_.last.committed > 0 && request_.last.refused == 0);
-  auto decided = decision::decide(board_.scope, reader_->view(), name_.namespace_, name_.name,
-                                  *decision_, write_, memory);
+  auto decided = decision::decide(external_state_.scope, reader_->view(), name_.namespace_,
+                                  name_.name, *decision_, write_, memory);
   if (write_.webhook_calls && write_.webhook_calls->is_waiting())
     return webhook::ask_all(shard_.setup->webhooks.webhook_dispatcher, write_.webhook_calls,
                             context_.reentry(), [weak = weak_from_this()] {
                               if (const auto self = weak.lock())
-                                self->run(&Consultation::admit_decision);
+                                self->run(&ExternalReconcile::admit_decision);
                             });
   if (!readable.ok()) return fail("ReadFailed", readable.status().message());
-  if (decision::is_revoked(board_.scope, reader_->view(), newest, name_.namespace_, name_.name,
-                           decided.plan)) {
+  if (decision::is_revoked(external_state_.scope, reader_->view(), newest, name_.namespace_,
+                           name_.name, decided.plan)) {
     result_->program.emplace();  // without a decision or a failure, the reconcile is skipped
     result_->settled = request_.last;
     result_->requeue_after = Duration::zero();
@@ -236,9 +240,9 @@ void Consultation::admit_decision() {
   answer();
 }
 
-void Consultation::note_decided(decision::Decided decided) {
+void ExternalReconcile::note_decided(decision::Decided decided) {
   ProgramResult& program = *result_->program;
-  board_.remember(name_, std::move(decided.memory));
+  external_state_.remember(name_, std::move(decided.memory));
   reads_ = std::move(decided.reads);
   for (auto& fight : decided.fights)
     program.fights.push_back(
@@ -255,7 +259,7 @@ void Consultation::note_decided(decision::Decided decided) {
     program.edits_object = std::ranges::any_of(result_->proposals, writes_object);
 }
 
-void Consultation::fail(std::string_view reason, std::string_view message) {
+void ExternalReconcile::fail(std::string_view reason, std::string_view message) {
   ProgramResult& program = *result_->program;
   program.failure_reason = reason;
   program.failure_message = excerpt(message);
@@ -264,8 +268,8 @@ void Consultation::fail(std::string_view reason, std::string_view message) {
   answer();
 }
 
-void Consultation::answer() {
-  if (id_ != 0) board_.reconciles.abandon(std::exchange(id_, 0));
+void ExternalReconcile::answer() {
+  if (id_ != 0) external_state_.reconciles.abandon(std::exchange(id_, 0));
   if (deadline_timer_) context_.cancel(*deadline_timer_);
   if (reader_)
     for (const auto& read : reader_->recorded().all()) reads_.add(read);

@@ -51,17 +51,17 @@ const ControllerRow* row_named(const std::vector<ControllerRow>& rows, const std
 
 }  // namespace
 
-Stage::Stage(std::span<const ControllerRow> rows, uint64_t seed, Faults faults)
+StoryRunner::StoryRunner(std::span<const ControllerRow> rows, uint64_t seed, Faults faults)
     : rows_(rows.begin(), rows.end()), world_(rows_, seed, std::move(faults)), random_(seed) {}
 
-std::string Stage::given(const std::string& body) {
+std::string StoryRunner::given(const std::string& body) {
   auto objects = objects_of(body, world_.clock().wall(), *world_.kinds());
   if (!objects.ok()) return reported(objects.status());
   for (auto& given : *objects) world_.model().put(*given.kind, std::move(given.object));
   return "";
 }
 
-std::string Stage::reconcile(Words words, bool write) {
+std::string StoryRunner::reconcile(Words words, bool write) {
   bool full = !words.empty() && words.front() == "full";
   if (full) words.erase(words.begin());
   if (words.size() < 2) return "which controller, and which object?\n";
@@ -102,7 +102,7 @@ std::string Stage::reconcile(Words words, bool write) {
   return out;
 }
 
-std::string Stage::patch(const Words& words, const std::string& body, bool status) {
+std::string StoryRunner::patch(const Words& words, const std::string& body, bool status) {
   if (words.size() < 2) return "which object?\n";
   auto place = place_of(words[0], words[1], *world_.kinds());
   auto change = yaml::parse(body);
@@ -129,7 +129,7 @@ std::string Stage::patch(const Words& words, const std::string& body, bool statu
   return "";
 }
 
-std::string Stage::remove(const Words& words) {
+std::string StoryRunner::remove(const Words& words) {
   if (words.size() < 3) return "which object?\n";
   auto place = place_of(words[1], words[2], *world_.kinds());
   if (!place.ok()) return reported(place.status());
@@ -147,7 +147,7 @@ std::string Stage::remove(const Words& words) {
                                                 place->namespace_, place->name, options)));
 }
 
-std::string Stage::show(const Words& words) {
+std::string StoryRunner::show(const Words& words) {
   const auto found = words.empty() ? nullptr : kind_named(words[0], *world_.kinds());
   if (!found) return "show what?\n";
   const auto& kind = *found;
@@ -168,7 +168,7 @@ std::string Stage::show(const Words& words) {
   return out.empty() ? "none\n" : out;
 }
 
-std::string Stage::count(const Words& words) {
+std::string StoryRunner::count(const Words& words) {
   const auto found = words.empty() ? nullptr : kind_named(words[0], *world_.kinds());
   if (!found) return "count what?\n";
   const auto& kind = *found;
@@ -188,7 +188,7 @@ std::string Stage::count(const Words& words) {
   return out.empty() ? "0\n" : out;
 }
 
-std::string Stage::control(const Words& words) {
+std::string StoryRunner::control(const Words& words) {
   const auto& verb = words[0];
   if (verb == "crash") {
     world_.crash_controllers();

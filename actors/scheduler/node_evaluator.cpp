@@ -1,4 +1,4 @@
-#include "actors/scheduler/choice.hpp"
+#include "actors/scheduler/node_evaluator.hpp"
 
 #include <algorithm>
 
@@ -50,7 +50,7 @@ NodeState copy_of(const NodeState& node, Work& work) {
   return node;
 }
 
-Choice::Choice(const Cluster& cluster, ClassPtr pod, const Profile& profile)
+NodeEvaluator::NodeEvaluator(const Cluster& cluster, ClassPtr pod, const Profile& profile)
     : cluster_(cluster),
       profile_(profile),
       pod_(std::move(pod)),
@@ -69,11 +69,11 @@ Choice::Choice(const Cluster& cluster, ClassPtr pod, const Profile& profile)
       relations_.push_back({&row, std::move(relation)});
 }
 
-int64_t Choice::local_steps(const NodeState& node) const {
+int64_t NodeEvaluator::local_steps(const NodeState& node) const {
   return local_steps_ + std::ssize(node.taints) * std::ssize(pod_->tolerations);
 }
 
-const Choice::Known& Choice::local(const NodeState& node) {
+const NodeEvaluator::Known& NodeEvaluator::local(const NodeState& node) {
   auto& known = known_[node.position];
   if (known.generation == node.generation) return known;
   known.generation = node.generation;
@@ -88,14 +88,14 @@ const Choice::Known& Choice::local(const NodeState& node) {
   return known;
 }
 
-bool Choice::fits(const NodeState& node) {
+bool NodeEvaluator::fits(const NodeState& node) {
   if (!cluster_.work.add(relation_steps_)) return false;
   for (const auto& [row, relation] : relations_)
     if (row->filters && !relation->fits(node)) return false;
   return local(node).fits && (node.nominees.empty() || !check(node));
 }
 
-Verdict Choice::run_filters(const NodeState& node) const {
+Verdict NodeEvaluator::run_filters(const NodeState& node) const {
   if (!cluster_.work.add(local_steps(node) + relation_steps_)) return Refusal{};
   for (const auto& filter : profile_.filters)
     if (auto verdict = filter.check(*pod_, node)) return verdict;
@@ -104,7 +104,7 @@ Verdict Choice::run_filters(const NodeState& node) const {
   return cluster_.work.is_exhausted() ? Refusal{} : Verdict();
 }
 
-Verdict Choice::check(const NodeState& node) {
+Verdict NodeEvaluator::check(const NodeState& node) {
   if (obstacle_) return Refusal{{*obstacle_}, false, ""};
   if (auto verdict = run_filters(node); verdict || node.nominees.empty()) return verdict;
   NodeState fuller = copy_of(node, cluster_.work);
@@ -121,7 +121,8 @@ Verdict Choice::check(const NodeState& node) {
   return verdict;
 }
 
-const std::vector<uint32_t>& Choice::feasible(size_t start, size_t enough, size_t& examined) {
+const std::vector<uint32_t>& NodeEvaluator::feasible(size_t start, size_t enough,
+                                                     size_t& examined) {
   feasible_.clear();
   examined = 0;
   const auto& nodes = cluster_.nodes();
@@ -135,7 +136,7 @@ const std::vector<uint32_t>& Choice::feasible(size_t start, size_t enough, size_
 }
 
 template <class Raw>
-void Choice::add_scores(int64_t weight, Scale scale, Raw raw) {
+void NodeEvaluator::add_scores(int64_t weight, Scale scale, Raw raw) {
   if (weight == 0) return;
   int64_t least = INT64_MAX, most = 0;
   if (scale == Scale::between) most = INT64_MIN;
@@ -150,7 +151,7 @@ void Choice::add_scores(int64_t weight, Scale scale, Raw raw) {
     totals_[i] += weight * scaled(scale, raw_[i], least, most);
 }
 
-size_t Choice::best(uint64_t seed) {
+size_t NodeEvaluator::best(uint64_t seed) {
   const auto& nodes = cluster_.nodes();
   raw_.assign(feasible_.size(), 0);
   totals_.assign(feasible_.size(), 0);
@@ -168,12 +169,12 @@ size_t Choice::best(uint64_t seed) {
   return feasible_.front();
 }
 
-void Choice::count(const PodClass& pod, size_t node, PodCount pods) {
+void NodeEvaluator::count(const PodClass& pod, size_t node, PodCount pods) {
   cluster_.work.add(steps_to_count(pod));
   for (auto& [row, relation] : relations_) relation->count(pod, node, pods);
 }
 
-std::vector<RefusedNode> Choice::refusals() {
+std::vector<RefusedNode> NodeEvaluator::refusals() {
   std::vector<RefusedNode> out;
   for (size_t node = 0; node < cluster_.nodes().size(); ++node) {
     auto verdict = check(*cluster_.nodes()[node]);

@@ -13,11 +13,11 @@
 
 namespace shoal::controllers {
 
-class Consultation : public std::enable_shared_from_this<Consultation> {
+class ExternalReconcile : public std::enable_shared_from_this<ExternalReconcile> {
  public:
   // `shard` must outlive it.
-  Consultation(Context& context, const ShardSetup& shard, ObjectName name, Reconcile request);
-  ~Consultation();
+  ExternalReconcile(Context& context, const ShardSetup& shard, ObjectName name, Reconcile request);
+  ~ExternalReconcile();
 
   void start();
   // These ignore messages that are for another reconcile, or that are repeated.
@@ -25,7 +25,7 @@ class Consultation : public std::enable_shared_from_this<Consultation> {
   void on(const std::shared_ptr<const external::Decision>& decided);
 
  private:
-  using Step = std::function<void(Consultation&)>;
+  using Step = std::function<void(ExternalReconcile&)>;
   void run(Step step);
   void later(Duration delay, Step step, std::string_view name);
   void ask();
@@ -40,7 +40,7 @@ class Consultation : public std::enable_shared_from_this<Consultation> {
 
   Context& context_;
   const ShardSetup& shard_;
-  Switchboard& board_;
+  ExternalState& external_state_;
   const ObjectName name_;
   const Reconcile request_;
   ReconciliationPtr result_ = std::make_shared<Reconciliation>();  // null once it was sent

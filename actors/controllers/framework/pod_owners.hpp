@@ -9,10 +9,10 @@
 
 namespace shoal::controllers {
 
-template <class Keeper>
-  requires requires(const Keeper& keeper) { keeper.spec.selector; }
-schema::LabelSelector selector_of(const Keeper& keeper) {
-  return selector_of(keeper.spec.selector);
+template <class Workload>
+  requires requires(const Workload& workload) { workload.spec.selector; }
+schema::LabelSelector selector_of(const Workload& workload) {
+  return selector_of(workload.spec.selector);
 }
 inline schema::LabelSelector selector_of(const core::ReplicationController& controller) {
   meta::LabelSelector selector;
@@ -22,10 +22,10 @@ inline schema::LabelSelector selector_of(const core::ReplicationController& cont
 
 // Enqueues the controller of the pod before and after the change. A pod without one may be adopted
 // by any object that selects it.
-template <class Keeper>
-void enqueue_keepers(const ObjectChange& seen, const objects::View& view,
-                     std::vector<ObjectName>& out) {
-  const auto& kind = objects::View::kind_of<Keeper>();
+template <class Workload>
+void enqueue_pod_owners(const ObjectChange& seen, const objects::View& view,
+                        std::vector<ObjectName>& out) {
+  const auto& kind = objects::View::kind_of<Workload>();
   const auto& namespace_ = seen.metadata().namespace_;
   for (const auto& box : {seen.before, seen.after}) {
     if (!box) continue;
@@ -33,9 +33,9 @@ void enqueue_keepers(const ObjectChange& seen, const objects::View& view,
     if (owner && owner->kind == kind.kind) out.push_back({&kind, namespace_, owner->name});
   }
   if (!seen.after || controller_of(seen.metadata())) return;
-  for (const auto& keeper : view.list<Keeper>(namespace_))
-    if (selector_of(*keeper).matches(seen.metadata().labels))
-      out.push_back({&kind, namespace_, keeper->metadata.name});
+  for (const auto& workload : view.list<Workload>(namespace_))
+    if (selector_of(*workload).matches(seen.metadata().labels))
+      out.push_back({&kind, namespace_, workload->metadata.name});
 }
 
 }  // namespace shoal::controllers

@@ -1,4 +1,4 @@
-#include "actors/controllers/garbage_collector/situation.hpp"
+#include "actors/controllers/garbage_collector/garbage_item.hpp"
 
 #include <algorithm>
 #include <set>
@@ -10,20 +10,20 @@ namespace {
 
 constexpr size_t ancestors_max = 100;  // limits the search for cycles
 
-Judged judge(const objects::View& view, const AnyObject& object) {
-  Judged judged{object, {}};
+OwnedObject observe_owners(const objects::View& view, const AnyObject& object) {
+  OwnedObject owned{object, {}};
   bool waiting = false;
   for (const auto& owner : object.metadata().ownerReferences) {
     auto state = owner_state(view, *object.kind, object.metadata(), owner);
     waiting |= state == OwnerState::waiting;
-    judged.owners.push_back({owner.uid, state});
+    owned.owners.push_back({owner.uid, state});
   }
-  if (!waiting) return judged;
+  if (!waiting) return owned;
   each_dependent(view, *object.kind, object.metadata(), [&](const AnyObject&) {
-    judged.has_dependents = true;
+    owned.has_dependents = true;
     return false;
   });
-  return judged;
+  return owned;
 }
 
 // Returns the uids of the owners of an object, of their owners, and so on.
@@ -53,46 +53,47 @@ bool blocks(const objects::View& view, const meta::ObjectMeta& dependent, const 
 
 }  // namespace
 
-bool Judged::needs_action() const {
+bool OwnedObject::needs_action() const {
   return !is_terminating(object.metadata()) &&
          std::any_of(owners.begin(), owners.end(),
                      [](const auto& owner) { return owner.state != OwnerState::solid; });
 }
 
-bool Situation::waits() const {
+bool GarbageItem::waits() const {
   return waits_for_dependents(self.object.metadata());
 }
 
-bool Situation::orphans() const {
+bool GarbageItem::orphans() const {
   const auto& metadata = self.object.metadata();
   return is_terminating(metadata) && has_finalizer(metadata, api::finalizer_orphan);
 }
 
-bool Situation::needs_action() const {
+bool GarbageItem::needs_action() const {
   if (orphans()) return true;
   if (waits()) return !blocked || !dependents.empty();
   return self.needs_action();
 }
 
-Situation situation_of(const objects::View& view, const AnyObject& object, size_t dependents_max) {
-  Situation situation;
-  situation.self = judge(view, object);
-  bool orphans = situation.orphans();
-  if (!orphans && !situation.waits()) return situation;
+GarbageItem garbage_item_of(const objects::View& view, const AnyObject& object,
+                            size_t dependents_max) {
+  GarbageItem item;
+  item.self = observe_owners(view, object);
+  bool orphans = item.orphans();
+  if (!orphans && !item.waits()) return item;
   const auto ancestors = ancestors_of(view, object);
   each_dependent(view, *object.kind, object.metadata(), [&](const AnyObject& dependent) {
     // Objects that own each other in a cycle do not block each other: they would wait forever.
-    situation.blocked |=
+    item.blocked |=
         !ancestors.contains(dependent.metadata().uid) && blocks(view, dependent.metadata(), object);
-    auto judged = judge(view, dependent);
-    if (!orphans && !judged.needs_action()) return true;
-    situation.more = situation.dependents.size() >= dependents_max;
+    auto owned = observe_owners(view, dependent);
+    if (!orphans && !owned.needs_action()) return true;
+    item.more = item.dependents.size() >= dependents_max;
     // The owner stays anyway until the other dependents have been handled.
-    if (situation.more) return false;
-    situation.dependents.push_back(std::move(judged));
+    if (item.more) return false;
+    item.dependents.push_back(std::move(owned));
     return true;
   });
-  return situation;
+  return item;
 }
 
 }  // namespace shoal::controllers
