@@ -1,7 +1,5 @@
 #include "actors/controllers/bootstrap/default_objects.hpp"
 
-#include "actors/controllers/bootstrap/default_roles.hpp"
-#include "actors/controllers/bootstrap/default_texts.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/kinds/apiregistration/apiregistration.hpp"
 #include "schema/kinds/core/core.hpp"

@@ -1,4 +1,4 @@
-#include "actors/controllers/bootstrap/default_roles.hpp"
+#include "actors/controllers/bootstrap/default_objects.hpp"
 
 #include <algorithm>
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "actors/controllers/cronjob/cron_times.hpp"
-#include "actors/controllers/cronjob/job_history.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/seconds.hpp"
 #include "storage/objects/operation.hpp"

@@ -1,4 +1,4 @@
-#include "actors/controllers/cronjob/job_history.hpp"
+#include "actors/controllers/cronjob/cronjob.hpp"
 
 #include <algorithm>
 #include <tuple>

@@ -1,4 +1,4 @@
-#include "actors/controllers/custom_resource/api_services.hpp"
+#include "actors/controllers/custom_resource/custom_resource.hpp"
 
 #include <set>
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "actors/controllers/daemonset/daemon_round.hpp"
+#include "actors/controllers/framework/churn_backoff.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
-#include "actors/controllers/framework/replacement_delay.hpp"
 #include "actors/controllers/framework/stable_pods.hpp"
 
 namespace shoal::controllers {

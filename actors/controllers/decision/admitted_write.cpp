@@ -1,4 +1,4 @@
-#include "actors/controllers/decision/admitted_write.hpp"
+#include "actors/controllers/decision/draft_builder.hpp"
 
 #include <algorithm>
 

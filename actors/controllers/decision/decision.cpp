@@ -4,9 +4,9 @@
 
 #include "actors/api/rest/print.hpp"
 #include "actors/api/writes/webhook/webhook_calls.hpp"
-#include "actors/controllers/decision/admitted_write.hpp"
+#include "actors/controllers/decision/draft_builder.hpp"
 #include "actors/controllers/decision/fights.hpp"
-#include "actors/controllers/framework/applied_operation.hpp"
+#include "actors/controllers/framework/admit.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
 #include "storage/objects/codec.hpp"

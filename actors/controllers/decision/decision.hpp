@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "actors/controllers/decision/reader.hpp"
+#include "actors/controllers/decision/scope.hpp"
 #include "actors/controllers/framework/admit.hpp"
 
 namespace shoal::decision {
@@ -73,5 +74,15 @@ Decided decide(const Scope& scope, const objects::View& view, const std::string&
 // A part of the decision that is malformed becomes a warning. Fights are not detected.
 objects::Plan plan_of(const Scope& scope, const objects::View& view, const std::string& namespace_,
                       const std::string& name, const external::Decision& decision, WallTime now);
+
+// events.cpp: admits the Events of an external controller. They are written later than its
+// decision, and the warnings of shoald can quote the program, so each one is authorized, admitted
+// and audited when it is written. Pure, except that it passes events to Scope::audit.
+
+// `events` is the result of EventAggregator::take(). An update that counts a repeated Event needs
+// only the verb create. `context` is as for decide(), also if webhooks must be asked.
+std::vector<controllers::Proposal> admit_events(const Scope& scope, const objects::View& view,
+                                                const objects::Plan& events,
+                                                api::WriteContext context);
 
 }  // namespace shoal::decision

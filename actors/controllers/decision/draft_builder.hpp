@@ -101,4 +101,11 @@ inline bool matters(const Draft& draft) {
   return draft.operation.kind || !draft.refused.ok();
 }
 
+// admitted_write.cpp: admits one drafted write with the code of the API server.
+
+// Also checks the permissions for changed owner references; `primary_uid` needs none. The caller of
+// `context` is the controller's.
+Result<api::PlannedWrite> admit_draft(const Access& access, api::WriteContext context,
+                                      const Draft& draft, const std::string& primary_uid);
+
 }  // namespace shoal::decision

@@ -1,8 +1,8 @@
-#include "actors/controllers/decision/events.hpp"
+#include "actors/controllers/decision/decision.hpp"
 
 #include "actors/api/rest/print.hpp"
 #include "actors/api/writes/webhook/webhook_calls.hpp"
-#include "actors/controllers/decision/admitted_write.hpp"
+#include "actors/controllers/decision/draft_builder.hpp"
 
 namespace shoal::decision {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/controllers/deployment/template_hash.hpp"
+#include "actors/controllers/deployment/rollout.hpp"
 #include "actors/controllers/replicaset/replicaset.hpp"
 #include "actors/controllers/testing/story.hpp"
 

@@ -5,7 +5,6 @@
 
 #include "actors/controllers/deployment/rollback.hpp"
 #include "actors/controllers/deployment/rollout.hpp"
-#include "actors/controllers/deployment/template_hash.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 
 namespace shoal::controllers {

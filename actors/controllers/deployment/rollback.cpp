@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/controllers/deployment/template_hash.hpp"
+#include "actors/controllers/deployment/rollout.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
 

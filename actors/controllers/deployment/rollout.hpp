@@ -2,12 +2,14 @@
 // Rollout holds copies of a Deployment and its ReplicaSets while a plan is made. The steps below
 // modify the copies; the plan consists of the differences at the end. Plain values, pure.
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "actors/controllers/framework/controller.hpp"
 #include "schema/kinds/apps/apps.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::controllers {
 
@@ -80,5 +82,19 @@ apps::DeploymentStatus status_of(const Rollout& rollout, bool rolled, const Inpu
 std::optional<Duration> deadline_interval(const apps::Deployment& deployment,
                                           const apps::DeploymentStatus& status,
                                           const Inputs& inputs);
+
+// The hash that identifies a pod template. It is the value of the label pod-template-hash and the
+// suffix of the ReplicaSet's name. Different versions of this program may compute different hashes
+// for the same template. To find the ReplicaSet of a template, therefore compare templates, not
+// hashes.
+
+inline constexpr std::string_view template_hash_label = "pod-template-hash";
+
+// Returns ten characters: letters without vowels, and digits. `collisions`: how often the resulting
+// name was already taken.
+std::string template_hash(const core::PodTemplateSpec& pods, int32_t collisions);
+
+// Whether two templates are equal, ignoring the label pod-template-hash.
+bool same_template(const core::PodTemplateSpec& a, const core::PodTemplateSpec& b);
 
 }  // namespace shoal::controllers

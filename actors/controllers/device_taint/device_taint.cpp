@@ -4,7 +4,7 @@
 
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/controllers/framework/pod_removal.hpp"
-#include "actors/controllers/node_lifecycle/toleration.hpp"
+#include "actors/controllers/node_lifecycle/node_condition.hpp"
 #include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {

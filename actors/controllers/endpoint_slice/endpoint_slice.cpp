@@ -1,8 +1,7 @@
 #include "actors/controllers/endpoint_slice/endpoint_slice.hpp"
 
+#include "actors/controllers/endpoint_slice/service_pods.hpp"
 #include "actors/controllers/endpoint_slice/slice_groups.hpp"
-#include "actors/controllers/endpoint_slice/slice_names.hpp"
-#include "actors/controllers/endpoint_slice/slice_plan.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 
 namespace shoal::controllers {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/controllers/endpoint_slice/port_groups.hpp"
-#include "actors/controllers/endpoint_slice/slice_names.hpp"
+#include "actors/controllers/endpoint_slice/service_pods.hpp"
 #include "schema/kinds/discovery/validation.hpp"
 #include "storage/objects/operation.hpp"
 

@@ -1,4 +1,4 @@
-#include "actors/controllers/endpoint_slice/service_index.hpp"
+#include "actors/controllers/endpoint_slice/service_pods.hpp"
 
 #include <algorithm>
 #include <map>

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "actors/controllers/endpoint_slice/service_index.hpp"
 #include "actors/controllers/framework/pod_index.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "storage/objects/outline.hpp"

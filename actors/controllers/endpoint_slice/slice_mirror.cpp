@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/controllers/endpoint_slice/slice_names.hpp"
+#include "actors/controllers/endpoint_slice/service_pods.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 
 namespace shoal::controllers {

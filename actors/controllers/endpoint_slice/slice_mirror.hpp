@@ -4,7 +4,7 @@
 // selector, whose EndpointSlices have a controller of their own. The garbage collector deletes the
 // slices of a deleted Endpoints object. Pure.
 
-#include "actors/controllers/endpoint_slice/slice_plan.hpp"
+#include "actors/controllers/endpoint_slice/slice_groups.hpp"
 #include "actors/controllers/framework/controller.hpp"
 #include "schema/kinds/core/service.hpp"
 

@@ -1,4 +1,4 @@
-#include "actors/controllers/endpoint_slice/slice_plan.hpp"
+#include "actors/controllers/endpoint_slice/slice_groups.hpp"
 
 #include "actors/controllers/framework/slow_start.hpp"
 #include "storage/objects/operation.hpp"

@@ -4,7 +4,6 @@
 
 #include "actors/api/writes/registry/managed_fields.hpp"
 #include "actors/api/writes/webhook/webhook_calls.hpp"
-#include "actors/controllers/framework/applied_operation.hpp"
 #include "schema/base/text.hpp"
 
 namespace shoal::controllers {

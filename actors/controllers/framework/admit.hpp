@@ -11,6 +11,7 @@
 #include "actors/controllers/framework/controller.hpp"
 #include "actors/controllers/framework/event_aggregator.hpp"
 #include "storage/log/transaction.hpp"
+#include "storage/objects/plan.hpp"
 
 namespace shoal::controllers {
 
@@ -46,5 +47,20 @@ Admitted admit(const api::WriteContext& context, const objects::View& view,
 Status merge(log::Transaction& into, log::Transaction more);
 
 void add_refusal(LastPlan& last, std::string why, Status status);
+
+// The object of an *applied* operation results from a server-side apply, so it has its managed
+// fields already, and admit() records no manager for it. The mark is on the operation and not on
+// the object, because any writer can forge managed fields.
+
+// The mark is kept in Operation::node, which only a bind uses. No node can have this name.
+inline constexpr std::string_view applied_mark = "(applied)";
+
+inline void mark_applied(objects::Operation& operation) {
+  operation.node = applied_mark;
+}
+
+inline bool is_applied(const objects::Operation& operation) {
+  return operation.node == applied_mark;
+}
 
 }  // namespace shoal::controllers

@@ -122,4 +122,21 @@ void ChurnBackoff::requeue_at(WallTime when) {
   plan_.requeue_after = std::min(plan_.requeue_after.value_or(left), left);
 }
 
+Duration replacement_delay(const core::Pod* pod, const std::string& place, const Inputs& inputs) {
+  const std::string failures = "failures in " + place;
+  if (pod && (has_run(*pod) || is_ready(*pod) || pod->status.phase == "Succeeded")) {
+    inputs.times->forget(failures);
+    return {};
+  }
+  if (!pod || pod->status.phase != "Failed") {
+    (void)inputs.times->known(failures);  // keeps it until a pod runs or fails
+    return {};
+  }
+  const WallTime first = inputs.times->seen(failures);
+  const WallTime last = inputs.times->seen("failure of " + pod->metadata.uid);
+  const auto delay =
+      std::clamp<Duration>(last - first, replacement_delay_first, replacement_delay_max);
+  return std::max<Duration>(last + delay - inputs.now, {});
+}
+
 }  // namespace shoal::controllers

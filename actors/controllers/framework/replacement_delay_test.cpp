@@ -1,4 +1,4 @@
-#include "actors/controllers/framework/replacement_delay.hpp"
+#include "actors/controllers/framework/churn_backoff.hpp"
 
 #include <gtest/gtest.h>
 

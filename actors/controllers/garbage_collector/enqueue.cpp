@@ -1,4 +1,4 @@
-#include "actors/controllers/garbage_collector/enqueue.hpp"
+#include "actors/controllers/garbage_collector/garbage_collector.hpp"
 
 #include "actors/controllers/garbage_collector/garbage_item.hpp"
 #include "schema/kinds/kinds.hpp"

@@ -3,8 +3,7 @@
 #include <algorithm>
 
 #include "actors/api/writes/registry/write.hpp"
-#include "actors/controllers/framework/checked_reconcile.hpp"
-#include "actors/controllers/garbage_collector/enqueue.hpp"
+#include "actors/controllers/framework/controller.hpp"
 #include "schema/kinds/apiextensions/apiextensions.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/kinds.hpp"

@@ -37,4 +37,10 @@ struct GarbageCollector {
   static std::vector<Watch> watches();
 };
 
+// enqueue.cpp: adds to `out` the objects that the garbage collector must reconcile because of a
+// change. Objects that need no action are not added, so a change to an object with a healthy owner
+// costs only a lookup.
+void enqueue_collector(const ObjectChange& seen, const objects::View& view,
+                       std::vector<ObjectName>& out);
+
 }  // namespace shoal::controllers

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/controllers/framework/checked_reconcile.hpp"
+#include "actors/controllers/framework/controller.hpp"
 #include "actors/controllers/testing/model.hpp"
 #include "actors/controllers/testing/story.hpp"
 #include "actors/runtime/supervision/system.hpp"

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "actors/controllers/ingress/gateway_service.hpp"
 #include "actors/controllers/load_balancer/load_balancer.hpp"
 #include "actors/routing/http_route.hpp"
 #include "actors/routing/node_label.hpp"

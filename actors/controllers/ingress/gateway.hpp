@@ -4,6 +4,8 @@
 // that ask for an address. Pure.
 
 #include "actors/controllers/framework/controller.hpp"
+#include "actors/routing/gateway.hpp"
+#include "storage/objects/plan.hpp"
 
 namespace shoal::controllers {
 
@@ -21,5 +23,16 @@ struct GatewayController {
   static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);
   static std::vector<Watch> watches();
 };
+
+// gateway_service.cpp: a Gateway gets its own address through a Service of type LoadBalancer, which
+// it owns. The slice of that Service lists the serving nodes, so that one of them announces the
+// address. It has no ports: each node passes the connections to its own proxy.
+
+inline constexpr const char* asking_for_address = "ask for an address";  // Unit::why
+
+// Adds the units that create, update or delete the Service and its slice. `gateway` is null if
+// shoal does not serve it.
+void plan_gateway_service(const objects::View& view, const routing::Resource& object,
+                          const routing::Gateway* gateway, objects::Plan& plan);
 
 }  // namespace shoal::controllers

@@ -1,8 +1,8 @@
-#include "actors/controllers/ingress/gateway_service.hpp"
+#include "actors/controllers/ingress/gateway.hpp"
 
 #include <algorithm>
 
-#include "actors/controllers/endpoint_slice/slice_names.hpp"
+#include "actors/controllers/endpoint_slice/service_pods.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/routing/node_label.hpp"
 #include "actors/routing/serving_nodes.hpp"

@@ -1,4 +1,4 @@
-#include "actors/controllers/job/back_off.hpp"
+#include "actors/controllers/job/job_pod_changes.hpp"
 
 #include <algorithm>
 #include <utility>

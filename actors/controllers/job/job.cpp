@@ -3,7 +3,6 @@
 #include "actors/controllers/framework/kept_outlines.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
-#include "actors/controllers/job/job_plan.hpp"
 #include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {

@@ -3,6 +3,7 @@
 // the finished Job when spec.ttlSecondsAfterFinished has passed. Pure.
 
 #include "actors/controllers/framework/controller.hpp"
+#include "actors/controllers/job/job_pod_changes.hpp"
 #include "actors/controllers/job/job_pods.hpp"
 
 namespace shoal::controllers {
@@ -25,5 +26,14 @@ struct JobController {
   static objects::Plan reconcile(Observed observed, const Inputs& inputs);
   static std::vector<Watch> watches();
 };
+
+// job_plan.cpp: plans the next step of a Job that is not finished. The new status, the pods that it
+// counts and the pods that it creates or stops are written in one transaction. Therefore each pod
+// is counted exactly once, without status.uncountedTerminatedPods.
+
+// As in Kubernetes, a status update waits this long for further changes of pods.
+inline constexpr Duration ready_delay = std::chrono::seconds(1);
+
+objects::Plan plan_job(const batch::Job& job, const JobPods& pods, const Inputs& inputs);
 
 }  // namespace shoal::controllers

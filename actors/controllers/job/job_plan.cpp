@@ -1,4 +1,4 @@
-#include "actors/controllers/job/job_plan.hpp"
+#include "actors/controllers/job/job.hpp"
 
 #include <algorithm>
 
@@ -7,7 +7,7 @@
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/controllers/framework/seconds.hpp"
 #include "actors/controllers/framework/slow_start.hpp"
-#include "actors/controllers/job/policies.hpp"
+#include "actors/controllers/job/job_progress.hpp"
 #include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {

@@ -4,8 +4,7 @@
 
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/slow_start.hpp"
-#include "actors/controllers/job/back_off.hpp"
-#include "actors/controllers/job/policies.hpp"
+#include "actors/controllers/job/job_progress.hpp"
 #include "actors/controllers/replicaset/deletion_order.hpp"
 
 namespace shoal::controllers {

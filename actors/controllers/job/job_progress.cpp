@@ -4,7 +4,6 @@
 
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
-#include "actors/controllers/job/policies.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -7,6 +7,8 @@
 
 #include "actors/controllers/job/index_set.hpp"
 #include "actors/controllers/job/job_pods.hpp"
+#include "schema/kinds/batch/batch.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::controllers {
 
@@ -35,5 +37,18 @@ std::optional<Verdict> verdict_on(const batch::Job& job, const JobPods& pods,
 // The verdict if enough pods have succeeded. `active` is the number of pods that still run.
 std::optional<Verdict> verdict_on_completions(const batch::Job& job, const JobProgress& progress,
                                               size_t active);
+
+// policies.cpp: the podFailurePolicy and the successPolicy of a Job.
+
+struct FailureAction {
+  bool counts = true;        // towards backoffLimit and backoffLimitPerIndex
+  bool fails_index = false;  // whatever backoffLimitPerIndex is
+  std::string fails_job;     // why the failure ends the Job; empty if it does not
+};
+// Finds the first rule that matches a failed pod. Without one, the failure counts.
+FailureAction failure_action_of(const core::Pod& failed, const batch::Job& job);
+
+// Returns the position of the first rule of the successPolicy that is met.
+std::optional<size_t> met_success_rule(const batch::Job& job, const IndexSet& succeeded);
 
 }  // namespace shoal::controllers

@@ -1,4 +1,4 @@
-#include "actors/controllers/job/policies.hpp"
+#include "actors/controllers/job/job_progress.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "actors/controllers/load_balancer/annotations.hpp"
+#include "actors/controllers/load_balancer/load_balancer.hpp"
 
 #include <algorithm>
 #include <set>
@@ -20,9 +20,8 @@ constexpr const char* sharing_key_annotations[] = {
 bool have_common_port(const core::ServiceSpec& one, const core::ServiceSpec& other) {
   std::set<std::pair<std::string_view, int32_t>> ports;
   for (const auto& port : one.ports) ports.emplace(port.protocol, port.port);
-  return std::ranges::any_of(other.ports, [&](const auto& port) {
-    return ports.contains({port.protocol, port.port});
-  });
+  return std::ranges::any_of(
+      other.ports, [&](const auto& port) { return ports.contains({port.protocol, port.port}); });
 }
 
 // With the policy Local, the node that announces the address must have endpoints of both.

@@ -5,7 +5,6 @@
 #include <sstream>
 
 #include "actors/api/writes/api_settings/api_settings.hpp"
-#include "actors/controllers/load_balancer/annotations.hpp"
 #include "schema/base/ipv4.hpp"
 #include "schema/base/sha256.hpp"
 #include "schema/base/text.hpp"

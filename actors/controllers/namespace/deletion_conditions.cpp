@@ -1,4 +1,4 @@
-#include "actors/controllers/namespace/deletion_conditions.hpp"
+#include "actors/controllers/namespace/namespace_controller.hpp"
 
 #include <algorithm>
 

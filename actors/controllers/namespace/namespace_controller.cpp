@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "actors/controllers/namespace/deletion_conditions.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/kinds.hpp"
 #include "storage/objects/codec.hpp"

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/controllers/framework/checked_reconcile.hpp"
+#include "actors/controllers/framework/controller.hpp"
 #include "actors/controllers/framework/slow_start.hpp"
 #include "actors/controllers/namespace/api_only_namespace.hpp"
 #include "actors/controllers/testing/model.hpp"

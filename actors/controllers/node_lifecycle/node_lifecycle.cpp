@@ -3,15 +3,13 @@
 #include <algorithm>
 
 #include "actors/cluster/rules/node_liveness.hpp"
-#include "actors/controllers/framework/lease_expiry.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/controllers/framework/pod_removal.hpp"
 #include "actors/controllers/framework/stable_pods.hpp"
-#include "actors/controllers/framework/stale_address.hpp"
+#include "actors/controllers/framework/unreachable_pods.hpp"
 #include "actors/controllers/node_lifecycle/eviction_timers.hpp"
 #include "actors/controllers/node_lifecycle/node_condition.hpp"
-#include "actors/controllers/node_lifecycle/toleration.hpp"
 #include "storage/objects/operation.hpp"
 #include "storage/objects/outline.hpp"
 #include "storage/objects/pod_move.hpp"

@@ -5,7 +5,7 @@
 #include "actors/controllers/daemonset/daemonset.hpp"
 #include "actors/controllers/job/job.hpp"
 #include "actors/controllers/node_lifecycle/eviction_timers.hpp"
-#include "actors/controllers/replicaset/replication.hpp"
+#include "actors/controllers/replicaset/replicaset.hpp"
 #include "actors/controllers/statefulset/statefulset.hpp"
 #include "actors/controllers/testing/story.hpp"
 

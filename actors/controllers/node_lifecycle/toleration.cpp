@@ -1,4 +1,4 @@
-#include "actors/controllers/node_lifecycle/toleration.hpp"
+#include "actors/controllers/node_lifecycle/node_condition.hpp"
 
 #include <algorithm>
 

@@ -2,11 +2,10 @@
 
 #include <algorithm>
 
-#include "actors/controllers/framework/lease_expiry.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/controllers/framework/pod_removal.hpp"
 #include "actors/controllers/framework/stable_pods.hpp"
-#include "actors/controllers/framework/stale_address.hpp"
+#include "actors/controllers/framework/unreachable_pods.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/operation.hpp"

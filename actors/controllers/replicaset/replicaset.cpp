@@ -11,7 +11,6 @@
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/controllers/framework/pod_owners.hpp"
 #include "actors/controllers/framework/slow_start.hpp"
-#include "actors/controllers/replicaset/creation_back_off.hpp"
 #include "actors/controllers/replicaset/deletion_order.hpp"
 #include "actors/controllers/replicaset/moves.hpp"
 #include "storage/objects/key.hpp"
@@ -265,6 +264,23 @@ objects::Plan ReplicaSetController::reconcile(ObservedReplicaSet observed, const
 
 std::vector<Watch> ReplicaSetController::watches() {
   return {watch<core::Pod>(enqueue_pod_owners<apps::ReplicaSet>)};
+}
+
+Duration creation_back_off(const std::vector<objects::Typed<core::Pod>>& owned, WallTime now) {
+  int64_t ran_s = INT64_MIN, failed_s = INT64_MIN;
+  for (const auto& pod : owned)
+    if (has_run(*pod)) ran_s = std::max(ran_s, pod->metadata.creationTimestamp.unix_s());
+  Duration delay{};
+  for (const auto& pod : owned) {
+    int64_t created_s = pod->metadata.creationTimestamp.unix_s();
+    if (pod->status.phase != "Failed" || has_run(*pod) || created_s < ran_s) continue;
+    delay = delay == Duration::zero() ? creation_back_off_first
+                                      : std::min<Duration>(2 * delay, creation_back_off_max);
+    failed_s = std::max(failed_s, created_s);
+  }
+  if (delay == Duration::zero()) return delay;
+  Duration passed = now - wall_from_unix_ns(failed_s * 1'000'000'000);
+  return delay - std::clamp<Duration>(passed, Duration::zero(), delay);
 }
 
 }  // namespace shoal::controllers

@@ -4,7 +4,6 @@
 
 #include "actors/controllers/framework/backpressure.hpp"
 #include "actors/controllers/framework/slow_start.hpp"
-#include "actors/controllers/replicaset/replication.hpp"
 #include "actors/controllers/testing/story.hpp"
 #include "actors/controllers/testing/world.hpp"
 #include "schema/kinds/core/core.hpp"

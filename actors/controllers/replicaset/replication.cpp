@@ -1,4 +1,4 @@
-#include "actors/controllers/replicaset/replication.hpp"
+#include "actors/controllers/replicaset/replicaset.hpp"
 
 #include "actors/controllers/framework/pod_owners.hpp"
 

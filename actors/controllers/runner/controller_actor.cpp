@@ -1,6 +1,5 @@
 #include "actors/controllers/runner/controller_actor.hpp"
 
-#include "actors/controllers/runner/external_events.hpp"
 #include "actors/controllers/runner/external_shard.hpp"
 #include "actors/controllers/runner/queue_metrics.hpp"
 #include "actors/controllers/runner/read_watches.hpp"

@@ -1,7 +1,6 @@
 // The parts of ControllerActor that take over the shard, give it up, and read changes.
 
 #include "actors/controllers/runner/controller_actor.hpp"
-#include "actors/controllers/runner/external_events.hpp"
 #include "actors/controllers/runner/external_shard.hpp"
 #include "actors/controllers/runner/read_watches.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"

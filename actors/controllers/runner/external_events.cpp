@@ -1,7 +1,7 @@
-#include "actors/controllers/runner/external_events.hpp"
+#include "actors/controllers/runner/external_shard.hpp"
 
 #include "actors/api/writes/webhook/client/ask_all.hpp"
-#include "actors/controllers/decision/events.hpp"
+#include "actors/controllers/decision/decision.hpp"
 #include "actors/controllers/runner/external_state.hpp"
 #include "storage/objects/quarantine.hpp"
 

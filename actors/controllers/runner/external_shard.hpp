@@ -10,6 +10,7 @@
 #include "actors/controllers/runner/messages.hpp"
 #include "actors/controllers/runner/object_health.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
+#include "schema/actor/context.hpp"
 #include "storage/objects/quarantine.hpp"
 
 namespace shoal::controllers {
@@ -84,5 +85,20 @@ class ExternalShard {
   bool publishing_ = false;
   MonoTime next_sweep_{};
 };
+
+// external_events.cpp: writes the Events of an external controller as its service account
+// (decision::admit_events()), and audits its writes.
+
+// Passes the outcome of a write to Proposal::ended first, if that is set. The write must be audited
+// even if the actor ends before the outcome, which a program can cause at will.
+Reply<store::Outcome> with_audit(Reply<store::Outcome> reply,
+                                 std::function<void(const Status&)> audit);
+
+// `events` was planned on `view`. Calls `proposed` in the actor of `context` when the webhooks have
+// answered; it does not wait for outcomes. Events that wait for a webhook are lost if that actor
+// ends.
+void write_external_events(Context& context, std::shared_ptr<const ShardSetup> shard,
+                           objects::View view, objects::Plan events,
+                           std::function<void()> proposed);
 
 }  // namespace shoal::controllers

@@ -2,7 +2,7 @@
 
 #include "actors/api/writes/webhook/client/ask_all.hpp"
 #include "actors/controllers/framework/backpressure.hpp"
-#include "actors/controllers/framework/checked_reconcile.hpp"
+#include "actors/controllers/framework/controller.hpp"
 #include "actors/controllers/framework/slow_start.hpp"
 #include "actors/controllers/runner/external_reconcile.hpp"
 #include "actors/controllers/runner/external_state.hpp"

@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <ranges>
 
+#include "actors/controllers/framework/churn_backoff.hpp"
 #include "actors/controllers/framework/new_pod.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
-#include "actors/controllers/framework/replacement_delay.hpp"
 #include "actors/controllers/framework/slow_start.hpp"
 #include "actors/controllers/framework/stable_pods.hpp"
 #include "actors/controllers/statefulset/identity.hpp"

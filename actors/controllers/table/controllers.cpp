@@ -28,7 +28,6 @@
 #include "actors/controllers/pod_garbage/pod_garbage.hpp"
 #include "actors/controllers/public_row/public_row.hpp"
 #include "actors/controllers/replicaset/replicaset.hpp"
-#include "actors/controllers/replicaset/replication.hpp"
 #include "actors/controllers/resource_claim/resource_claim.hpp"
 #include "actors/controllers/resource_quota/resource_quota.hpp"
 #include "actors/controllers/role_aggregation/role_aggregation.hpp"

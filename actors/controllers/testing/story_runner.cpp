@@ -1,7 +1,7 @@
 // The commands of stories.
 
 #include "actors/controllers/framework/admit.hpp"
-#include "actors/controllers/framework/checked_reconcile.hpp"
+#include "actors/controllers/framework/controller.hpp"
 #include "actors/controllers/testing/notation.hpp"
 #include "actors/controllers/testing/story.hpp"
 #include "schema/codec/yaml/yaml.hpp"

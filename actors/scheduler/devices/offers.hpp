@@ -2,11 +2,28 @@
 // The two sides of an allocation: the devices that a node can reach, and the requests of claims.
 // Both refer to the objects of an Inventory, and are valid until it changes. Pure.
 
-#include "actors/scheduler/devices/selector.hpp"
+#include "actors/scheduler/model/inventory.hpp"
 #include "actors/scheduler/model/node_state.hpp"
+#include "schema/cel/expression.hpp"
 #include "schema/kinds/resource/resource.hpp"
 
 namespace shoal::scheduler {
+
+// selector.cpp: Selector evaluates the CEL expression of a device selector.
+
+inline constexpr size_t cached_selectors_max = 32;  // for each slice
+
+class Selector {
+ public:
+  explicit Selector(const std::string& text);
+  // `device` is a position in the slice. The cost of the evaluation is subtracted from `budget`;
+  // a result that the slice has cached costs one unit.
+  Result<bool> selects(const Slice& slice, size_t device, int64_t& budget) const;
+
+ private:
+  Result<cel::Expression> expression_;
+  std::string hash_;
+};
 
 struct Offer {
   const Slice* slice;

@@ -1,4 +1,4 @@
-#include "actors/scheduler/devices/selector.hpp"
+#include "actors/scheduler/devices/offers.hpp"
 
 #include "schema/base/sha256.hpp"
 #include "schema/cel/domain_map.hpp"

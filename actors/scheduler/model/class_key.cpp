@@ -1,6 +1,6 @@
 // Returns equal texts for two pods exactly if they belong to the same class.
 
-#include "actors/scheduler/model/class_key.hpp"
+#include "actors/scheduler/model/pod_class.hpp"
 
 #include "schema/kinds/core/pod.hpp"
 #include "schema/model/walk/json_encode.hpp"

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <charconv>
 
-#include "actors/scheduler/model/class_key.hpp"
 #include "schema/kinds/core/pod.hpp"
 
 namespace shoal::scheduler {

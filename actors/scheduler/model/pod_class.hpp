@@ -128,4 +128,10 @@ class ClassTable {
   size_t sweep_at_ = 1024;
 };
 
+// class_key.cpp: computes the string that identifies a PodClass.
+
+// `cheap` is a class without selectors, tolerations, affinities and spread constraints, which are
+// expensive to compute. These are read from the pod.
+std::string class_key(const core::Pod& pod, const PodClass& cheap);
+
 }  // namespace shoal::scheduler

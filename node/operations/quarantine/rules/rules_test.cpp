@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "actors/controllers/framework/checked_reconcile.hpp"
+#include "actors/controllers/framework/controller.hpp"
 #include "actors/controllers/namespace/namespace_controller.hpp"
 #include "actors/controllers/testing/story.hpp"
 #include "actors/routing/table.hpp"
