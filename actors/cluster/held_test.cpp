@@ -137,8 +137,10 @@ TEST_F(HeldNode, a_replica_that_applied_a_skipped_entry_is_rebuilt) {
   ASSERT_TRUE(index);
   three.nodes.clear();
   // The states of two members are reset to before the entry, because it was not flushed.
-  three.m1.state->crash(), three.m2.state->crash();
-  three.m1.blame(index), three.m2.blame(index);
+  three.m1.state->crash();
+  three.m2.state->crash();
+  three.m1.blame(index);
+  three.m2.blame(index);
   ASSERT_NO_FATAL_FAILURE(restart("n1"));
   ASSERT_NO_FATAL_FAILURE(restart("n2"));
   ASSERT_EQ(three["n1"].cluster->held().at, index);

@@ -64,7 +64,13 @@ void FeedActor::on(const StateAdvanced&) {
   const Duration wait = advanced_at_ + advance_gap - context().now();
   if (wait <= Duration::zero()) return advance();
   if (std::exchange(advance_due_, true)) return;
-  context().later(wait, [this] { advance_due_ = false, advance(); }, "advance");
+  context().later(
+      wait,
+      [this] {
+        advance_due_ = false;
+        advance();
+      },
+      "advance");
 }
 
 void FeedActor::advance() {
@@ -162,7 +168,9 @@ void FeedActor::open(const NodeName& worker, Follower& follower) {
       context().later(
           follower.may_open_at - began,
           [this, worker] {
-            if (followers_.contains(worker)) followers_[worker].opens_later = false, serve(worker);
+            if (!followers_.contains(worker)) return;
+            followers_[worker].opens_later = false;
+            serve(worker);
           },
           "open");
     return;
@@ -224,7 +232,10 @@ void FeedActor::on(const WorkerRead& m) {
 bool FeedActor::stands_still(const Result<LogIndex>& read_index) {
   if (!router_) return false;
   const LogIndex applied = router_->view().snapshot().applied();
-  if (read_index.ok() && applied >= *read_index) return behind_.reset(), false;
+  if (read_index.ok() && applied >= *read_index) {
+    behind_.reset();
+    return false;
+  }
   if (!behind_ || behind_->first != applied) behind_.emplace(applied, context().now());
   return context().now() - behind_->second >= standstill_max;
 }

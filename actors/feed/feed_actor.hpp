@@ -49,7 +49,10 @@ class FeedHandle {
     shared_->computes = false;
     return result;
   }
-  void note_start() const { shared_->computes = false, note_running(); }
+  void note_start() const {
+    shared_->computes = false;
+    note_running();
+  }
 
  private:
   struct Shared {

@@ -64,7 +64,11 @@ TEST_F(Opening, reads_are_refused_while_the_actor_does_not_run_but_not_while_it_
   EXPECT_FALSE(is_refused());
   clock_.advance(standstill_max);
   EXPECT_TRUE(is_refused());
-  EXPECT_FALSE(handle_.compute([&] { return clock_.advance(1min), is_refused(); }));
+  const bool refused_while_computing = handle_.compute([&] {
+    clock_.advance(1min);
+    return is_refused();
+  });
+  EXPECT_FALSE(refused_while_computing);
   EXPECT_FALSE(is_refused());
 }
 

@@ -200,14 +200,19 @@ live::TimelineStatus build(const Subject& subject, const Journals& journals, con
   size_t hidden = 0;
   for (auto& [revision, entry] : entries) {
     if (!entry.selected) continue;
-    if (entry.parent) entry.shown = entry.parent->shown, entry.hidden = entry.parent->hidden;
+    if (entry.parent) {
+      entry.shown = entry.parent->shown;
+      entry.hidden = entry.parent->hidden;
+    }
     std::string kind = reader.readable_kind(entry.record->key);
     if (kind.empty()) {
-      ++entry.hidden, ++hidden;
+      ++entry.hidden;
+      ++hidden;
       continue;
     }
     status.steps.push_back(step_of(entry, std::move(kind), reader));
-    entry.shown = &entry, entry.hidden = 0;
+    entry.shown = &entry;
+    entry.hidden = 0;
   }
   note_gaps(subject, journals, entries, status.missing);
   if (hidden)

@@ -75,8 +75,10 @@ class TimelineStory {
       if (words[0] == "timeline") return query(line);
       if (words[0] == "write")
         journals_.pages[words[2].substr(0, words[2].find('/'))].records.push_back(record_of(line));
-      if (words[0] == "silent")
-        journals_.pages.erase(words[1]), journals_.silent.push_back(words[1]);
+      if (words[0] == "silent") {
+        journals_.pages.erase(words[1]);
+        journals_.silent.push_back(words[1]);
+      }
       if (words[0] == "started")
         journals_.pages[words[1]].started = WallTime(std::chrono::seconds(std::stoi(words[2])));
       if (words[0] == "forgotten") journals_.pages[words[1]].forgotten = {std::stoull(words[2])};

@@ -125,7 +125,10 @@ void ClusterContext::receive_addresses(const NodeName& from, const Members& repo
 
 bool ClusterContext::note_moved(const PeerAddress& at, bool moved) {
   std::lock_guard lock(moved_mutex_);
-  if (!moved) return moved_.erase(at.name), false;
+  if (!moved) {
+    moved_.erase(at.name);
+    return false;
+  }
   auto& known = moved_[at.name];
   return std::exchange(known, at) != at;
 }

@@ -130,8 +130,10 @@ void list_peers(const ClusterContextPtr& cluster, Reply<std::string> reply) {
              for (const auto& [shard, host] : placed)
                if (host == name) row.shards.push_back(shard);
              if (row.connected) row.status = status_of(*cluster);
-             if (auto answer = answers.find(name); answer != answers.end())
-               row.status = answer->second, row.connected = true;
+             if (auto answer = answers.find(name); answer != answers.end()) {
+               row.status = answer->second;
+               row.connected = true;
+             }
              rows.push_back(std::move(row));
            }
            reply.answer(peers_document(rows));

@@ -95,7 +95,10 @@ TEST_F(Rotation, a_removed_node_cannot_read_secrets_afterwards) {
 
 TEST_F(Rotation, a_node_that_missed_several_rotations_gets_all_keys) {
   const auto away = join("n2");
-  for (const char* name : {"a", "b"}) rotate(), create(name);
+  for (const char* name : {"a", "b"}) {
+    rotate();
+    create(name);
+  }
   EXPECT_TRUE(reads(*away, "a") && reads(*away, "b"));
 }
 

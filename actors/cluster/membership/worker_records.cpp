@@ -40,7 +40,10 @@ Status update_record(const ClusterContextPtr& cluster, const Member& from,
                                          " only when it joins again from there; restart it");
   const RecordAnswer answer{validity.issuer, record.ok() ? withheld_nodes(*record, request.wanted)
                                                          : record.status().message()};
-  if (!record.ok() || *record == before->second) return request.reply.answer(answer), Status();
+  if (!record.ok() || *record == before->second) {
+    request.reply.answer(answer);
+    return {};
+  }
   SHOAL_TRY(cluster->records.take_turn(from.name, cluster->setup.clock->mono()));
   log::Transaction transaction;
   put_member(transaction, *record, state.get(member_key(from.name)));

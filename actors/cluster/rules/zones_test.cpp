@@ -181,7 +181,10 @@ TEST(Zones, every_membership_becomes_as_even_as_possible_and_stays_so) {
     size_t swaps = 0;
     for (int changes = 0; changes < 20; ++changes) {
       auto change = decide_membership(group.members, group.status);
-      if (!change) change = decide_spread(group.members, group.status), swaps += change.has_value();
+      if (!change) {
+        change = decide_spread(group.members, group.status);
+        if (change) ++swaps;
+      }
       if (!change) break;
       carry_out(group, *change);
       const auto& now = group.status.membership.voters;

@@ -92,11 +92,15 @@ void PeerIndex::read_policies(const objects::View& view, const objects::Quaranti
     const WorkMark mark = quarantine.mark(object->key);
     auto known = before.extract(object->key);
     Policy policy = known ? std::move(known.mapped()) : Policy{PeerRules(view, object->key)};
-    policy.own_terms = own_terms += policy.rules.own_terms();
-    policy.wide_terms = wide_terms += policy.rules.wide_terms();
+    own_terms += policy.rules.own_terms();
+    policy.own_terms = own_terms;
+    wide_terms += policy.rules.wide_terms();
+    policy.wide_terms = wide_terms;
     if (policies.size() == namespace_policies_max ||
-        (own_terms + wide_terms) * compared_pods_min > namespace_comparisons_max)
-      return unread_[namespace_] = object->key, false;
+        (own_terms + wide_terms) * compared_pods_min > namespace_comparisons_max) {
+      unread_[namespace_] = object->key;
+      return false;
+    }
     policies.emplace(object->key, std::move(policy));
     return true;
   });
@@ -114,7 +118,10 @@ void PeerIndex::read_pod(const objects::View& view, const objects::Quarantine& q
   const WorkMark mark = quarantine.mark(key);
   std::optional<Peer> next = quarantine.skips(key) ? std::nullopt : read_peer(view, key);
   if (!next && !numbers_.contains(key)) return;
-  if (unused_.empty()) unused_.push_back(pods_.size()), pods_.emplace_back();
+  if (unused_.empty()) {
+    unused_.push_back(pods_.size());
+    pods_.emplace_back();
+  }
   const auto [entry, is_new] = numbers_.try_emplace(key, unused_.back());
   const size_t pod = entry->second;
   if (is_new) unused_.pop_back();

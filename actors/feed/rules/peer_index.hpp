@@ -38,7 +38,8 @@ class PeerIndex {
   void follow(const objects::View& view, const objects::Quarantine& quarantine,
               const std::string& namespace_);
   void drop(const std::string& namespace_) {
-    followed_.erase(namespace_), unread_.erase(namespace_);
+    followed_.erase(namespace_);
+    unread_.erase(namespace_);
   }
   bool has_policies(const std::string& namespace_) const;
   // Returns the key of the first policy beyond the budget, or "" if there is none.

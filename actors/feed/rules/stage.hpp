@@ -86,7 +86,10 @@ struct TestWorker {
   std::vector<std::string> receive(const Router& router, Transfer transfer) {
     for (;; ++extra_parts) {
       const auto batch = mirror->take(transfer.take_part(router.view().keys()));
-      if (!batch.ok()) return ADD_FAILURE() << batch.status().message(), std::vector<std::string>();
+      if (!batch.ok()) {
+        ADD_FAILURE() << batch.status().message();
+        return {};
+      }
       if (!*batch) continue;
       store.apply(**batch);
       std::vector<std::string> keys;

@@ -92,8 +92,10 @@ TEST_F(Visible, the_status_of_a_pod_opens_only_claims_that_are_reserved_for_it) 
 TEST_F(Visible, a_worker_gets_the_peers_of_the_policies_of_its_pods) {
   stage_.put("/namespaces/a");
   stage_.put("/namespaces/b", "metadata: {labels: {team: b}, annotations: {private: x}}");
-  put_peer("a/db", "db"), put_peer("a/web", "web"), put_peer("b/db", "db"),
-      put_peer("b/log", "log");
+  put_peer("a/db", "db");
+  put_peer("a/web", "web");
+  put_peer("b/db", "db");
+  put_peer("b/log", "log");
   put_peer("a/done", "db", "phase: Succeeded");
   stage_.put(policies + "a/in",
              "spec: {podSelector: {matchLabels: {app: own}}, policyTypes: "

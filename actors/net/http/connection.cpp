@@ -128,7 +128,10 @@ void SocketConnection::on_readable() {
 }
 
 void SocketConnection::end_input_turn() {
-  if (backlog_.empty()) return flush(), wait_readable();
+  if (backlog_.empty()) {
+    flush();
+    return wait_readable();
+  }
   context_->loop->post([self = shared_from_this()] {
     if (self->closed_) return;
     self->contain([&] {

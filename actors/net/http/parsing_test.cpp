@@ -155,7 +155,11 @@ TEST(WebSocketDecoder, survives_any_bytes_and_reads_what_was_encoded) {
     std::string frame(encode_frame(Opcode::binary, payload, draw.next()).view());
     std::string got;
     WebSocketDecoder good(WebSocketDecoder::Side::server);
-    ASSERT_EQ(good.push(frame, [&got](WebSocketMessage m) { return got = m.payload, true; }), 0);
+    const auto keep_payload = [&got](WebSocketMessage m) {
+      got = m.payload;
+      return true;
+    };
+    ASSERT_EQ(good.push(frame, keep_payload), 0);
     ASSERT_EQ(got, payload);
     WebSocketDecoder decoder(WebSocketDecoder::Side::server);
     (void)decoder.push(draw.mutate(frame), [](WebSocketMessage) { return true; });

@@ -108,7 +108,10 @@ void Stream::compress() {
 
 bool Stream::write_compressed(std::string_view plain, bool last) {
   auto packed = deflation_->add(plain, last);
-  if (!packed.ok()) return abort(), false;
+  if (!packed.ok()) {
+    abort();
+    return false;
+  }
   if (packed->empty()) return true;
   {
     std::lock_guard lock(mutex_);

@@ -237,8 +237,10 @@ void Connection::hold(Direction direction, Wire type, Bytes body) {
 
 void Connection::release_held() {
   std::unique_lock lock(mutex_);
-  if (held_bytes_ > held_bytes_max)
-    return lock.unlock(), close(CloseReason::closed, "a fault holds too much data");
+  if (held_bytes_ > held_bytes_max) {
+    lock.unlock();
+    return close(CloseReason::closed, "a fault holds too much data");
+  }
   const MonoTime now = system_clock().mono();
   MonoTime next = now + held_check_gap;
   for (const Direction direction : {Direction::incoming, Direction::outgoing}) {
@@ -272,8 +274,10 @@ void Connection::release_held() {
 }
 
 void Connection::close_after_write(CloseReason why, std::string text) {
-  if (std::unique_lock lock(mutex_); !awaits_room_)
-    return lock.unlock(), close(why, std::move(text));
+  if (std::unique_lock lock(mutex_); !awaits_room_) {
+    lock.unlock();
+    return close(why, std::move(text));
+  }
   close_when_written_ = true;
   close_reason_ = why;
   last_text_ = std::move(text);

@@ -54,7 +54,10 @@ void CpuMeter::begin() {
 Duration CpuMeter::end() {
   const MonoTime now = elapsed_.mono();
   const Duration took = now - began_;
-  if (took <= short_work_max) return counted_ += took, took;
+  if (took <= short_work_max) {
+    counted_ += took;
+    return took;
+  }
   read_again_at_ = now + reading_age_max;
   const MonoTime before = std::exchange(counted_, cpu_.mono());
   return std::clamp<Duration>(counted_ - before, Duration::zero(), took);

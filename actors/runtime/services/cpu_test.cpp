@@ -6,7 +6,10 @@ namespace shoal {
 namespace {
 
 struct CountedClock final : Clock {
-  MonoTime mono() const override { return ++readings, time; }
+  MonoTime mono() const override {
+    ++readings;
+    return time;
+  }
   WallTime wall() const override { return {}; }
   MonoTime time{1s};
   mutable int readings = 0;

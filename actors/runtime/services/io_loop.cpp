@@ -84,7 +84,10 @@ void IoLoop::post(std::function<void()> job) {
 
 void IoLoop::call(const std::function<void()>& job) {
   std::unique_lock lock(mutex_);
-  if (here() || !running_) return lock.unlock(), job();
+  if (here() || !running_) {
+    lock.unlock();
+    return job();
+  }
   auto done = std::make_shared<std::promise<void>>();
   post([&job, done] {
     run_supervised(job);

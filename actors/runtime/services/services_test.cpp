@@ -40,9 +40,12 @@ TEST(BlockingPool, hanging_kinds_leave_threads_for_others) {
   std::atomic<size_t> started = 0;
   Signal done(0);
   auto pool = make_blocking_pool(16);
+  const auto hang = [&] {
+    ++started;
+    release.wait();
+  };
   for (const char* kind : {"pull", "stop", "mount"})
-    for (int i = 0; i < 100; ++i)
-      EXPECT_TRUE(pool->post({kind}, [&] { ++started, release.wait(); }).ok());
+    for (int i = 0; i < 100; ++i) EXPECT_TRUE(pool->post({kind}, hang).ok());
   EXPECT_TRUE(pool->post({"files"}, [&] { done.release(); }).ok());
   EXPECT_TRUE(done.try_acquire_for(patience));
   EXPECT_LT(started, 16u);
@@ -54,7 +57,10 @@ TEST(BlockingPool, hanging_kinds_leave_threads_for_others) {
 TEST(BlockingPool, its_threads_have_ended_completely_when_it_is_destroyed) {
   static std::atomic<int> ended;
   struct SlowToEnd {
-    ~SlowToEnd() { std::this_thread::sleep_for(20ms), ++ended; }
+    ~SlowToEnd() {
+      std::this_thread::sleep_for(20ms);
+      ++ended;
+    }
   };
   ended = 0;
   std::latch all_run(3);
@@ -99,7 +105,10 @@ TEST(BlockingPool, a_group_waits_for_another_one_only_for_a_job_with_its_key) {
   std::string order;
   auto pool = make_blocking_pool(16);
   auto executor = make_grouped_executor(*pool, "files");
-  executor->post("slow", "pod", [&] { resume.acquire(), order += "1"; });
+  executor->post("slow", "pod", [&] {
+    resume.acquire();
+    order += "1";
+  });
   executor->post("", "pod", [&] { order += "2"; });
   executor->post("slow", "another pod", [&] { order += "3"; });
   executor->post("fast", "third pod", [&] { finished.release(); });
@@ -187,7 +196,10 @@ TEST(IoLoop, its_own_job_may_release_the_last_reference) {
 TEST(Service, log_lines_of_threads_loops_and_blocking_jobs_name_their_actor) {
   std::set<std::string> lines;
   Signal logged(0);
-  const LogListener listener([&](std::string_view line) { lines.emplace(line), logged.release(); });
+  const LogListener listener([&](std::string_view line) {
+    lines.emplace(line);
+    logged.release();
+  });
   const auto say = [](const char* event) { return [event] { log_info(event); }; };
   const auto loop = std::make_shared<IoLoop>();
   loop->run_in_thread("test");
@@ -222,8 +234,15 @@ TEST(ThreadExecutor, killing_its_actor_replaces_the_thread_and_loses_no_job) {
   std::latch entered(1), release(1);
   std::vector<pid_t> threads;
   std::promise<void> done;
-  executor->post([&] { threads.push_back(gettid()), entered.count_down(), release.wait(); });
-  executor->post([&] { threads.push_back(gettid()), done.set_value(); });
+  executor->post([&] {
+    threads.push_back(gettid());
+    entered.count_down();
+    release.wait();
+  });
+  executor->post([&] {
+    threads.push_back(gettid());
+    done.set_value();
+  });
   entered.wait();
   EXPECT_TRUE(system->kill("n1/disk").ok());
   run_for(*system, clock, 1s);

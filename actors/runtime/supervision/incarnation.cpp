@@ -250,7 +250,10 @@ bool Incarnation::handle_under_faults(const Injections::List& faults, uint8_t st
   FaultyTurn turn(faults, world_.record, stage);
   turn.before_handler(in_hand_);
   if (in_hand_ && !handle(&turn)) return false;
-  if (turn.death().empty()) return turn.after_handler(in_hand_), true;
+  if (turn.death().empty()) {
+    turn.after_handler(in_hand_);
+    return true;
+  }
   in_hand_ = nullptr;  // its handler has returned
   end(Exit::failure, turn.death());
   return false;

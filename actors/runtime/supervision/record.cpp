@@ -93,7 +93,10 @@ void Record::died(Recovery recovery) {
 void Record::reach(Milestone milestone, MonoTime now) {
   std::lock_guard lock(mutex_);
   if (recovery_) recovery_->reach(milestone, now);
-  if (milestone == Milestone::started) started_at_ = now, working_at_.reset();
+  if (milestone == Milestone::started) {
+    started_at_ = now;
+    working_at_.reset();
+  }
   if (milestone >= Milestone::working) working_at_ = now;
 }
 

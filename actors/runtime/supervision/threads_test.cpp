@@ -66,7 +66,10 @@ TEST(Threads, a_scheduler_answers_and_restarts_actors_while_the_others_are_busy)
               .on(each));
     system->run({}, std::move(branches));
     for (const Scheduler each : all) ask(echoes[each]).wait();
-    const auto block = [&](Result<uint64_t>) { entered.count_down(), released.wait(); };
+    const auto block = [&](Result<uint64_t>) {
+      entered.count_down();
+      released.wait();
+    };
     for (const Scheduler each : all)
       if (each != free) (void)echoes[each].send(Ping{Reply<uint64_t>(block)});
     entered.wait();
@@ -88,8 +91,7 @@ struct CallerRunsTest : testing::Test {
   }
 
   // Returns true if this thread has handled a message to `to`, which then runs `then`.
-  bool runs_here(
-      const EchoRef& to, const std::function<void()>& then = [] {}) {
+  bool runs_here(const EchoRef& to, const std::function<void()>& then = [] {}) {
     const auto thread = std::make_shared<std::promise<std::thread::id>>();
     auto answered = thread->get_future();
     {

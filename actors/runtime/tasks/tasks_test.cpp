@@ -39,8 +39,12 @@ class Tasks : public testing::Test {
 };
 
 TEST_F(Tasks, take_turns_by_key_and_priority) {
-  start(group_, "x", "a"), start(group_, "x", "b"), start(group_, "", "c");
-  start(group_, "y", "d", Turns::Priority::low), start(group_, "y", "e"), start(group_, "", "f");
+  start(group_, "x", "a");
+  start(group_, "x", "b");
+  start(group_, "", "c");
+  start(group_, "y", "d", Turns::Priority::low);
+  start(group_, "y", "e");
+  start(group_, "", "f");
   EXPECT_EQ(settle(), "ac");
   EXPECT_EQ(settle("c"), "acf");
   EXPECT_EQ(settle("f"), "acfd");
@@ -54,9 +58,11 @@ TEST_F(Tasks, give_their_turn_back_when_they_are_cancelled) {
   EXPECT_EQ(settle(), "aa");
   EXPECT_EQ(refused_, 1u);
   other.cancel();
-  start(group_, "", "b"), start(group_, "", "c");
+  start(group_, "", "b");
+  start(group_, "", "c");
   EXPECT_EQ(settle("a"), "aabc");
-  settle("b"), settle("c");
+  settle("b");
+  settle("c");
   EXPECT_TRUE(group_.empty());
 }
 
@@ -77,7 +83,11 @@ TEST(Waits, end_with_the_descriptor_or_the_deadline) {
 TEST_F(Tasks, may_end_before_their_blocking_job) {
   std::promise<void> began, may_end;
   auto pool = make_blocking_pool(4);
-  const auto work = [&] { return began.set_value(), may_end.get_future().wait(), 1; };
+  const auto work = [&] {
+    began.set_value();
+    may_end.get_future().wait();
+    return 1;
+  };
   group_.start(in_pool(loop_, *pool, {"test"}, work), [](int) { ADD_FAILURE(); });
   began.get_future().wait();
   group_.cancel();

@@ -162,7 +162,10 @@ GrpcServer::GrpcServer(std::shared_ptr<IoLoop> loop, int listener, Serve serve)
 }
 
 GrpcServer::~GrpcServer() {
-  loop_->call([this] { accepting_ = {}, clients_.clear(); });
+  loop_->call([this] {
+    accepting_ = {};
+    clients_.clear();
+  });
   close(listener_);
 }
 
