@@ -3,8 +3,8 @@
 // (docs/internals/workers.md). Without workers it has no state and gets no messages. When it dies,
 // the workers open their sessions again.
 //
-// A worker is patient with a slow replica, so one that stands still must tell it: reads get
-// `unavailable` if the replica applies nothing although it is behind, or this actor does not run.
+// A worker waits long for a slow replica, so a replica that makes no progress must say so. Reads
+// get `unavailable` if the replica is behind and applies nothing, or if this actor does not run.
 
 #include <atomic>
 
@@ -19,7 +19,7 @@
 
 namespace shoal::feed {
 
-// A worker may open this many sessions at once, and then one in each gap.
+// A worker may open this many sessions at once, and then one per open_gap.
 inline constexpr int open_burst = 4;
 inline constexpr Duration open_gap = std::chrono::seconds(1);
 // The session of a worker that sends no request for this time is closed.
@@ -113,11 +113,11 @@ class FeedActor final : public Actor<FeedActor, FeedMail> {
   const FeedSetup setup_;
   std::optional<Router> router_;
   std::map<NodeName, Follower> followers_;
-  std::set<NodeName> ahead_;  // they wait until this replica has applied more
+  std::set<NodeName> ahead_;  // workers that wait until this replica has applied more
   std::vector<WorkerRead> reads_;
   bool reading_ = false, advance_due_ = false;
   MonoTime advanced_at_{};
-  // The position at which reads have not found this replica current, and since when.
+  // While reads find this replica behind: its applied index, and since when that has not changed.
   std::optional<std::pair<LogIndex, MonoTime>> behind_;
 };
 

@@ -1,2 +1,2 @@
-# What runs actors.
+# The runtime of actors: supervision, threads, I/O loops and coroutines.
 shoal_subfolders()

@@ -1,2 +1,2 @@
-# Puts the journals of the nodes together to the timeline of an object.
+# Builds the timeline of an object from the journals of the nodes.
 shoal_module(timeline PURE LINKS base authorization journal kinds objects store values TEST_LINKS golden)

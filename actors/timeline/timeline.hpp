@@ -1,7 +1,7 @@
 #pragma once
 // Builds the timeline of an object from the journals of the nodes. It contains the writes of the
-// object and of its dependents, all that these have caused, and all that has caused them. Steps are
-// connected only by the revisions that their writers have recorded, never by time. Pure.
+// object and of its dependents, and their effects and causes. Steps are connected only by the
+// revisions that their writers have recorded, never by time. Pure.
 
 #include <functional>
 #include <map>
@@ -13,7 +13,7 @@
 
 namespace shoal::timeline {
 
-// The newest steps are kept. Their causes may add as many again.
+// At most this many of the newest steps are kept, plus up to the same number of their causes.
 inline constexpr size_t steps_max = 2000;
 
 struct Subject {

@@ -10,7 +10,7 @@ struct UpstreamMail $Mail.mailbox {
   # Addressed to the path "feed" of a replica. The link says which worker asks.
   union {
     poll @0 :Poll;  # Send the next part of my state.
-    read @1 :Read;  # Find out what a read that begins now must see, and bring me that far.
+    read @1 :Read;  # Get a read index, and send my state up to that index.
   }
 }
 
@@ -54,7 +54,7 @@ struct SentObject {
   uid @1 :Text;  # The uid of the object.
   revision @2 :Mail.Revision;  # The revision of its last write.
   created @3 :Mail.Revision;  # The revision of its first write.
-  flags @4 :UInt32;  # Those of the store, and whether it is a reduced form.
+  flags @4 :UInt32;  # The flags of the store, and flag_reduced.
   node @5 :Text;  # The node of one of the worker's pods.
   encoding @6 :UInt8;  # Of the body (store::Encoding).
   body @7 :Data $Mail.secret;  # A Secret is not encrypted.

@@ -1,6 +1,6 @@
 @0xf22c57af20d9026d;
-# The messages between nodes. Nodes of different versions exchange them: add fields and messages only
-# at the end and never renumber them. actors/cluster/rules/senders.cpp says who may send which.
+# The messages between nodes. Nodes of different versions exchange them: add fields and messages
+# only at the end and never renumber them. actors/cluster/rules/senders.cpp says who may send which.
 
 using Mail = import "mail.capnp";
 using Cluster = import "cluster.capnp";
@@ -148,7 +148,7 @@ struct NodeStatus {
   notified @5 :Mail.LogIndex;
   # The last entry that it has applied, saved and told its actors about.
   unheard @6 :List(Observation) $Mail.max(1024);  # The members that it does not hear.
-  faultsAllowed @7 :Bool;  # It runs with --allow-faults.
+  faultsAllowed @7 :Bool;  # The node runs with --allow-faults.
   faultsStoppedAt @8 :Mail.WallTime;  # When a user last ended all of its faults. 0: never.
   faultsStoppedBy @9 :Text;  # That user.
 }

@@ -7,8 +7,8 @@
 //                           return_noticed_max
 //   controllers_progress    a controller or the scheduler leaves work undone for progress_max
 //
-// A cluster can be blamed only for time in which it could act. The limits therefore count from the
-// last sample that was not calm, or in which the health of any node changed. Pure: a fold over
+// The limits apply only while the cluster can act. They count from the last sample that was not
+// calm (ClusterSample::calm), or in which the health of any node changed. Pure: a fold over
 // samples.
 
 #include <map>
@@ -53,8 +53,8 @@ struct NodeSample {
 
 struct ClusterSample {
   Duration now{0};
-  // The healthy nodes are a majority and all reach each other, and no fault was injected since the
-  // previous sample that the health of the nodes does not show.
+  // The healthy nodes are a majority and all reach each other, and each fault that was injected
+  // since the previous sample shows in the health of a node.
   bool calm = true;
   std::vector<NodeSample> nodes;
   // Work that waits for a controller or the scheduler. The text stays the same while it waits.

@@ -26,7 +26,7 @@ struct Violation {
   std::vector<WitnessLine> witness;  // the shortest piece of history that shows it
 };
 
-inline constexpr size_t violations_max = 100;  // that are kept; the first ones matter most
+inline constexpr size_t violations_max = 100;  // later ones are only counted
 
 // Formats a time or a duration for the text of a violation: "12.3 s".
 inline std::string seconds_text(Duration time) {

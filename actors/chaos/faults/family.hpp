@@ -23,7 +23,8 @@
 namespace shoal::chaos {
 
 struct Evidence {
-  // When the fault took effect. The actor sets it after begin(), unless the fault has a moment.
+  // When the fault took effect. The actor sets it after begin(), unless the fault waits for a
+  // *moment*, such as a message or a write.
   std::optional<MonoTime> triggered;
   std::map<std::string, int64_t> counters;  // totals, with names such as droppedPackets
   std::string summary;                      // for example "dropped 312 packets"

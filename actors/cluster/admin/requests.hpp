@@ -13,7 +13,8 @@
 namespace shoal::cluster {
 
 inline constexpr std::string_view admin_path = "/shoal/admin/";
-// Is no message, because a link knows the answer from its handshake: the id of the cluster.
+// Asks for the id of the cluster. It is not an AdminMail, because a link learns the id in its
+// handshake.
 inline constexpr std::string_view cluster_id_request = "cluster-id";
 
 // The name for the audit log, such as kill-process for the message killProcess.

@@ -1,8 +1,7 @@
 #pragma once
-// CheckTimer calls a function of an actor regularly: after a short time while the actor waits for
-// something without a notification, otherwise after a long time. Notifications are handled
-// immediately and independently of this. Only one timer is active. Belongs to one actor and must
-// only be used by it.
+// CheckTimer calls a function of an actor periodically. It uses the short interval while the actor
+// waits for something that sends no notification, and the long one otherwise. Notifications do not
+// depend on it. At most one timer is active. Only its own actor may use it.
 
 #include <functional>
 

@@ -74,7 +74,7 @@ struct ClusterSetup {
   std::shared_ptr<HostedShards> shards = std::make_shared<HostedShards>();
   Duration spread_after = cluster::spread_after;
   Duration extra_patience{};  // for slow networks: added to the limits for dead and stalled nodes
-  uint32_t worker_simulated_nodes_max = 0;  // that this replica grants to each worker
+  uint32_t worker_simulated_nodes_max = 0;  // the limit that this replica grants to each worker
   Retention retention;
   // Reports the cluster's feature level to a witness, which cannot read it from its own state.
   // Called on the links' thread.
@@ -150,7 +150,7 @@ class Cluster : public replica::LeaderRoute {
   virtual std::vector<ActorSpec> actors() = 0;
   // Returns the actors of real links (RealLinks::actors()). Call it once, before close().
   virtual std::vector<ActorSpec> link_actors() = 0;
-  // Faults that are set here affect only real links.
+  // The faults that are set in the result affect only real links.
   virtual std::shared_ptr<link::LinkFaults> link_faults() const = 0;
   // Returns the actor that a worker runs instead of RaftActor.
   virtual ActorSpec upstream(Ref<replica::RaftActor::Mail> mailbox) = 0;
@@ -164,7 +164,8 @@ class Cluster : public replica::LeaderRoute {
   // All members, sorted by name. The node's own record contains its range of pod addresses.
   virtual Members members() const = 0;
   virtual bool connected(const NodeName& node) const = 0;
-  // Whether the leader misses this node. Without a leader: is_partly_cut_off() in rules/death.hpp.
+  // Whether the leader cannot hear this node. If there is no leader, it returns is_partly_cut_off()
+  // (rules/death.hpp).
   virtual bool partly_cut_off() const = 0;
 
   // Names the other members whose disks are too full to create objects, in the format of
@@ -198,7 +199,8 @@ class Cluster : public replica::LeaderRoute {
   virtual void poll_trace(tap::Poll poll, Reply<tap::Page> reply) = 0;
   // Passes the request to a member, which may be this node.
   virtual void ask_faults(const NodeName& node, const FaultRequest& request, Duration deadline) = 0;
-  // The state of Raft on every node that answers, and on this node alone.
+  // list_raft() returns the state of Raft on every node that answers, raft_status() only on this
+  // one.
   virtual void list_raft(Reply<std::string> reply) = 0;
   virtual void raft_status(Reply<std::string> reply) = 0;
   // `name` is the name in the list: the actor's path with ':' instead of '/'. Returns not_found if

@@ -35,7 +35,7 @@ struct ClusterContext {
   // The last entry that Cluster::applied() was called for. It is behind the store's index while the
   // applier waits for the disk.
   std::atomic<uint64_t> notified{0};
-  // The actors that follow the members. Set before anything runs.
+  // The actors that are notified when the members change. Set before anything runs.
   std::vector<Notifier> followers;
   // Runs a job on the thread that reads snapshots. Set before anything runs.
   std::function<void(std::function<void()> job)> read_later;
@@ -64,7 +64,7 @@ struct ClusterContext {
   // Records what this node observes about a peer, and informs all others if it has changed.
   void see(const NodeName& peer, PeerHealth health, MonoTime since);
   void observed(const NodeName& peer) const;  // call this when an observation has changed
-  // Replaces all observations of another member: it hears everybody except these.
+  // Replaces all observations that the member `from` has made: it hears all nodes except `unheard`.
   void receive_unheard(const NodeName& from, const std::vector<Observation>& unheard);
 
   // Call this when the members or their observed states have changed.
@@ -79,8 +79,8 @@ struct ClusterContext {
   // members with their feed.
   void send_members(const Member& to) const;
   void receive_members(MemberList reported);
-  // Members that have moved are found again without a leader: each tells its neighbours where it
-  // listens, and which of its other neighbours have moved.
+  // These find members that have changed their address, even without a leader. Each member tells
+  // its peers its own address, and the new addresses of its other peers.
   void send_addresses(const NodeName& to) const;
   void receive_addresses(const NodeName& from, const Members& reported);
   // Send and receive reports about free disk space.
@@ -95,7 +95,8 @@ struct ClusterContext {
   void request(const NodeName& to, const PeerMail& message, Duration deadline) const;
   void request(const NodeName& to, std::string_view target, RemoteMessage remote, LinkClass lane,
                Duration deadline) const;
-  // The answer of a worker is reduced to facts about itself. A worker inspects no other node.
+  // Sends an Inspection. The answer of a worker is reduced to facts about itself. A worker inspects
+  // no other node.
   void inspect(const NodeName& to, Inspection inspection, Duration deadline) const;
   // Like Links::join(): for a node that may not know this one.
   void ask_stranger(const PeerAddress& at, const KeyPin& pin, Bytes request, Duration deadline,

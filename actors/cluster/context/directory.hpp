@@ -13,8 +13,8 @@ class Directory {
  public:
   explicit Directory(Members known) : index_(std::make_shared<const Index>(std::move(known))) {}
 
-  // The members whose links have to be changed after an update. A name that has got another key
-  // is in both lists.
+  // The members whose links have to be changed after an update. A member whose key has changed is
+  // in both lists.
   struct News {
     std::vector<Member> remember;
     std::vector<NodeName> forget;

@@ -10,7 +10,7 @@
 
 namespace shoal::cluster {
 
-// Every change of a record costs work on all nodes.
+// The minimum time between two writes for one worker. Each write causes work on all nodes.
 inline constexpr Duration worker_record_gap = std::chrono::seconds(2);
 
 class MemberRecords {

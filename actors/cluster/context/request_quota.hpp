@@ -15,7 +15,8 @@ class RequestQuota {
  public:
   explicit RequestQuota(size_t open_max) : open_max_(open_max) {}
 
-  // Counts the request until it is answered. Otherwise, it answers it and returns false.
+  // Counts the request until it is answered. If the worker is at its limit, refuses the request and
+  // returns false.
   bool admit(const NodeName& worker, RemoteMessage& request) const {
     if (!counts_->add(worker, open_max_)) {
       request.reply.answer(Status(Code::too_many_requests,

@@ -19,12 +19,13 @@ inline constexpr std::string_view node_index = "node";
 inline constexpr uint32_t flag_reduced = 1u << 31;
 
 // Identifies one version of an object. It is the same on all replicas, and on a worker that has got
-// this version. A tenant cannot make two of them equal.
+// this version. A tenant cannot cause a collision.
 uint64_t fingerprint_of(const store::Object& object);
 
 class Mirror {
  public:
-  // Begins a session that continues this state. Only the batches of this Mirror may change it.
+  // Begins a session that continues this state. Only the batches of this session may change the
+  // state.
   Mirror(uint64_t session, store::Snapshot state);
 
   Poll next_poll(LogIndex wanted) const;  // without a reply

@@ -6,7 +6,7 @@
 
 namespace shoal::cluster {
 
-// Links are not followed, because they may lead to the disk that is lost.
+// Symbolic links are not followed, because they may lead to the disk that is lost.
 inline std::string cluster_note_of(const std::string& data_dir) {
   std::error_code error;
   std::string path = std::filesystem::absolute(data_dir, error).lexically_normal();

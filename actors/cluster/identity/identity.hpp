@@ -48,7 +48,7 @@ struct Identity {
   // nobody.
   raft::Membership first_membership;
   Members known;  // at the last start or join, until the replicated state is available
-  std::string join_issuer = {};  // on a worker: the last one that it has heard, see join_key.hpp
+  std::string join_issuer = {};  // on a worker: the last known JoinKey::issuer()
 };
 
 // Saves the addresses of the members, in case this node loses its log. `identity` is DATA/identity.
@@ -87,7 +87,7 @@ struct EntryOptions {
   std::string token;  // content of the token file, for `join`
   // Why the token file could not be read. Only returned if a token is needed.
   Status token_problem;
-  std::string identity_dir;  // "": DATA/identity, which else becomes a link to it
+  std::string identity_dir;  // "": DATA/identity; otherwise that becomes a link to it
   Duration timeout = std::chrono::seconds(30);  // for join; tries again while unavailable
 };
 

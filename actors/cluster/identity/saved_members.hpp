@@ -5,7 +5,8 @@
 
 namespace shoal::cluster {
 
-// Omits other workers, and all verdicts: a node learns that it is stalled when its disk hangs.
+// Omits other workers, and clears `dead` and `stalled`. Otherwise, a node would write the file when
+// it is declared stalled, which is just when its disk hangs.
 inline Members members_to_save(const Members& all, const NodeName& self) {
   Members saved = without_workers(all, self);
   for (auto& [name, member] : saved) member.dead = member.stalled = false;

@@ -23,7 +23,7 @@ void report_raft(const ClusterContextPtr& cluster, Reply<RaftReport> reply);
 void raft_status(const ClusterContextPtr& cluster, Reply<std::string> reply);
 void list_raft(const ClusterContextPtr& cluster, Reply<std::string> reply);
 
-// Answers the request of another node.
+// Answers an Inspection from another node.
 void answer_inspection(const ClusterContextPtr& cluster, const Inspection& inspection);
 
 }  // namespace shoal::cluster

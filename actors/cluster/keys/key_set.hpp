@@ -23,8 +23,8 @@ struct KeySet {
   std::vector<std::string> data_keys;     // newest first; never empty
   uint32_t active = 0;                    // above 0 until every member can get the newest key
   std::vector<tls::KeyPair> authorities;  // one; during a rotation, the old and the new one
-  // Private keys (PEM) for service account tokens. Each begins and ends with the authority of the
-  // same index.
+  // Private keys (PEM) for service account tokens. Each is created and removed together with the
+  // authority of the same index.
   std::vector<std::string> token_keys;
   uint32_t signer = 0;  // index of the authority and of the token key that sign
 

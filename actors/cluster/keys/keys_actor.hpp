@@ -40,7 +40,8 @@ class KeysActor final : public Actor<KeysActor, KeysMail> {
   uint64_t installed_ = 0;  // generation of the keys
   uint64_t checks_while_inactive_ = 0;
   std::string cursor_;  // the last Secret of the previous batch
-  // The generation of the keys and the last change of a Secret when no Secret was outdated.
+  // From the last check that found no outdated Secret: the generation of the keys, and the revision
+  // of the last change of a Secret.
   std::pair<uint64_t, Revision> encrypted_;
 };
 

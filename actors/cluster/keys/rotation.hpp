@@ -11,8 +11,8 @@
 namespace shoal::keys {
 
 inline constexpr std::string_view secrets_prefix = "/secrets/";
-// The entry of the recovery key's Secret that has the decimal id of the data key for which the
-// recovery key is sealed. No rotation drops that data key.
+// An entry of the Secret that holds the recovery key. Its value is the decimal id of the data key
+// that the recovery key is sealed for. No rotation drops that data key.
 inline constexpr const char* needed_key_entry = "data-key-id";
 
 // `step` is "data-key", "ca start", "ca switch", "ca finish" or "all". Returns conflict if the step

@@ -50,7 +50,7 @@ class MembersActor final : public Actor<MembersActor, MembersMail> {
   std::string refusal_;  // of the last report
   bool token_asked_ = false;
   std::shared_ptr<const Members> kept_;  // the members saved in identity/members
-  size_t noted_count_ = 0;               // the number of all members at that time
+  size_t noted_count_ = 0;  // the number of members, including workers, when they were saved
   MonoTime tokens_checked_at_{};
 };
 

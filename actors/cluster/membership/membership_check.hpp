@@ -1,6 +1,7 @@
 #pragma once
 // MembershipCheck asks the replicas that this node has no link to, and the node at --join, whether
-// this node is still a member (cluster_epoch.hpp). If it is not, and it has no leader, it ends.
+// this node is still a member (cluster_epoch.hpp). If the node is no longer a member and has no
+// leader, its process ends.
 //
 // A node with a leader only raises an alarm. Its cluster works and has the newest data, so only an
 // administrator can tell which of the two clusters is the mistake. Belongs to one actor.
@@ -16,7 +17,7 @@ class MembershipCheck {
   // Call this every few seconds, and when the leader changes.
   void reconcile();
 
-  std::string worker_issuer;  // the newest that a worker has heard of, see Identity::join_issuer
+  std::string worker_issuer;  // on a worker: the newest Identity::join_issuer
 
  private:
   bool is_served() const;

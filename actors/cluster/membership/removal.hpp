@@ -11,10 +11,10 @@ namespace shoal::cluster {
 enum class Removal : uint8_t { leaves, gone };
 
 // Deletes the member's record and the outcomes of its transactions, and releases its range of pod
-// addresses. MembersActor then removes it
-// from the Raft group. Returns not_found if there is no such member, and conflict if it is the last
-// one or, with `gone`, not declared dead. The only voter also answers conflict, and passes its vote
-// on, so that a later request succeeds.
+// addresses. MembersActor then removes the member from the Raft group. Returns not_found if there
+// is no such member, and conflict if it is the last one or, with `gone`, not declared dead.
+// Removing the only voter also returns conflict, but makes another replica the voter, so that a
+// later request succeeds.
 void remove_member(ClusterContext& cluster, const NodeName& node, Removal removal,
                    Reply<Done> reply);
 

@@ -16,7 +16,7 @@ namespace shoal::cluster {
 void make_token(const ClusterContextPtr& cluster, Duration lifetime, JoinRole role,
                 Reply<std::string> reply);
 
-// Answer the requests of `shoal token`, when this replica has caught up with the leader.
+// These answer the requests of `shoal token`, when this replica has caught up with the leader.
 void serve_tokens(const ClusterContextPtr& cluster, const CreateToken& request);
 void serve_tokens(const ClusterContextPtr& cluster, const ListTokens& request);
 void serve_tokens(const ClusterContextPtr& cluster, const RevokeToken& request);

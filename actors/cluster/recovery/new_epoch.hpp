@@ -22,9 +22,9 @@ struct Recovered {
 };
 
 // Returns the number of the epoch that follows a state at `revision`. This number is also the first
-// revision of the epoch. It is the time in microseconds, because a cluster makes less than a
-// million changes a second: the revisions of all earlier attempts to restore the same backup are
-// lower, although nothing is known about them. `random` separates attempts if the clock is wrong.
+// revision of the epoch. It is the time in microseconds. A cluster makes fewer than a million
+// changes a second, so the number exceeds all revisions of earlier attempts to restore the same
+// backup, without knowing them. `random` separates attempts if the clock is wrong.
 ClusterEpoch choose_cluster_epoch(Revision revision, WallTime now, uint64_t random);
 
 // `state` contains the old state, and `log` is empty. Afterwards, `member` (64 random bits) is the

@@ -102,9 +102,9 @@ struct RestoreRequest {
   std::optional<tls::PrivateKey> recovery_key;
   MemberId member;  // 64 random bits
   WallTime now;
-  // Is shown the state of the backup before anything is written. May be null.
+  // Called with the state of the backup before anything is written. May be null.
   std::function<void(const store::Snapshot&)> look_at = nullptr;
-  bool needs_all_secrets = false;  // the error is `invalid` if the keys do not decrypt one
+  bool needs_all_secrets = false;  // fail with `invalid` if a Secret cannot be decrypted
 };
 struct Restored {
   archive::Summary from;

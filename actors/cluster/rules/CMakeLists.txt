@@ -1,5 +1,5 @@
-# The decisions of the cluster's layer: who is a member and votes, who is dead, who hosts what; and the
-# forms of what is stored and said about it.
+# Decides which nodes are members and voters, which are dead, and where shards run. It also defines
+# the records and messages for this. Pure.
 shoal_module(cluster_rules PURE
              LINKS base raft raft_codec disk_pressure store log feature_level kinds objects json mail usage
                values journal planted tap

@@ -17,8 +17,8 @@ inline constexpr std::string_view hosted_by_annotation = "shoal.dev/hosted-by";
 core::Node declare_dead(core::Node node, WallTime now);
 bool is_declared_dead(const core::Node& node);
 
-// Whether the node's agent has reported Ready since then. Reports with an older epoch are refused,
-// so the taints can be removed.
+// Whether the node's agent has reported Ready since the node was declared dead. Reports with an
+// older epoch are refused, so the taints can be removed.
 bool is_back(const core::Node& node);
 core::Node declare_back(core::Node node);
 

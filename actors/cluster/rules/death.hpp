@@ -31,11 +31,11 @@ struct DeathRules {
   // The time that links need to come back after an outage, because of the backoff of TCP and of
   // LinkOptions.
   Duration reconnect = std::chrono::seconds(2);
-  // Replaces grace_refused for these nodes (planned_restart.hpp). They are not suspected meanwhile,
-  // so they are declared stalled, which moves their duties and leaves their pods in service.
+  // Replaces grace_refused for these nodes (planned_restart.hpp). Meanwhile they are declared
+  // stalled instead of dead, which moves their duties but leaves their pods in service.
   std::map<NodeName, Duration> planned_restarts = {};
-  // Workers that have no Node yet. A machine listens only some time after its admission, and these
-  // have neither pods nor duties that would wait for the verdict.
+  // Workers that have no Node yet. They get grace_joining, because a machine starts to listen only
+  // some time after it was admitted. No pods or duties wait for a verdict about them.
   std::set<NodeName> joining = {};
   Duration grace_joining = std::chrono::minutes(1);
 };
@@ -62,17 +62,18 @@ struct Verdict {
 Verdict decide_deaths(const Members& members, const Observations& seen,
                       const ObservingLeader& leader, MonoTime now, const DeathRules& rules = {});
 
-// Whether `self` misses a replica that a member of `group` which it hears does not miss.
+// Whether there is a replica that `self` does not hear, but that a member of `group` hears. Only
+// members that `self` hears count.
 bool is_partly_cut_off(const NodeName& self, const Members& group, const Observations& seen);
 
-// FlapDamping keeps a node dead that keeps coming and going, because each return moves duties and
-// endpoints twice. A node flaps from its third death in a row, each within `stable_after` of its
-// return. It then comes back only when it has not failed for that time.
+// FlapDamping delays the return of a node that dies repeatedly, because each return moves duties
+// and endpoints twice. A node flaps from its third death in a row, each within `stable_after` of
+// its return. It then comes back only when it has not failed for that time.
 class FlapDamping {
  public:
   static constexpr Duration stable_after = std::chrono::seconds(10);
 
-  // Call this regularly on every replica, so that a new leader knows the past too.
+  // Call this regularly on every replica, so that a new leader knows the history too.
   void follow(const Members& members, MonoTime now);
   // Removes the flapping nodes from `verdict.back`, except for the leader.
   void hold_back(Verdict& verdict, const NodeName& leader, MonoTime now);

@@ -38,7 +38,7 @@ Bytes encode(const Introduction& introduction);
 //
 //   unauthorized    the token is wrong or has expired
 //   already_exists  the name belongs to another key
-//   unavailable     a new worker must wait until all replicas know workers
+//   unavailable     a new worker must wait until all replicas support workers
 //   conflict        the key, the id or a worker's address belongs to another name
 //   forbidden       the request names another key or a role that its sender may not have, or
 //                   its program does not support the cluster's feature level

@@ -67,8 +67,8 @@ Bytes encode(const Members& members);
 
 // Returns the members in the replicated state whose records can be decoded.
 Members members_of(const store::Snapshot& snapshot);
-// Returns the names of the others. They are still members: nothing may be concluded from their
-// absence in members_of().
+// Returns the names of the members whose records cannot be decoded. They are still members: nothing
+// may be concluded from their absence in members_of().
 std::vector<NodeName> unreadable_members(const store::Snapshot& snapshot);
 
 // Whether the worker may act as this Node: its own, or a simulated one that it hosts.
@@ -81,7 +81,7 @@ std::string_view simulating_host(std::string_view node);
 Members without_workers(const Members& members, std::string_view kept = {});
 size_t count_replicas(const Members& members);
 
-// Return null if there is no such member.
+// These return null if there is no such member.
 const Member* find_member(const Members& members, MemberId id);
 const Member* find_pin(const Members& members, const KeyPin& pin);
 

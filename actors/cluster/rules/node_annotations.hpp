@@ -4,7 +4,7 @@
 
 namespace shoal::cluster {
 
-// The networks to which the machine's cards are attached, separated by commas.
+// The networks to which the machine's network cards are attached, separated by commas.
 inline constexpr const char* networks_annotation = "shoal.dev/networks";
 // The address of the probe with which other nodes test the network, if the node has one.
 inline constexpr const char* probe_annotation = "shoal.dev/probe-address";

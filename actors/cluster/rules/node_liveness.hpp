@@ -12,7 +12,8 @@
 //
 // If a Node has a spec.podCIDR, it is the range of the member with that name. The Node of a former
 // member loses it, because the next member may get that range. A Node also loses the annotation of
-// a planned restart that has expired, and so does the stand-in of a member without a Node.
+// a planned restart that has expired, and so does the ConfigMap of a member without a Node
+// (stand_in_name()).
 
 #include <array>
 #include <map>

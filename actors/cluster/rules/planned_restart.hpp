@@ -28,7 +28,7 @@ class PlannedRestarts {
     std::map<NodeName, Duration> valid;  // for DeathRules
     std::set<NodeName> expired;          // or malformed
   };
-  // `announced` has the values of the annotation of all Nodes and stand-ins.
+  // `announced` has the annotation's values from all Nodes and from these ConfigMaps.
   Plans decide(const std::map<NodeName, std::string>& announced, MonoTime now);
 
  private:

@@ -20,7 +20,7 @@ struct Retention {
 };
 
 // RevisionAge finds the changes that are older than `age`. It keeps a bounded number of samples, so
-// a change may count as old up to a sixteenth of `age` too late, but never too early.
+// it may report a change late by up to a sixteenth of `age`, but never early.
 class RevisionAge {
  public:
   static constexpr int age_samples_max = 16;

@@ -11,8 +11,8 @@
 
 namespace shoal::cluster {
 
-// How many entries such a follower may be behind the leader's log. The fewer it is behind, the
-// fewer entries must be sent after the snapshot.
+// How many entries such a follower may be behind the leader's log. The closer it is, the fewer
+// entries must be sent after the snapshot.
 inline constexpr uint64_t source_lag_max = 1000;
 // Members to try before the leader sends the snapshot itself.
 inline constexpr size_t delegates_max = 2;

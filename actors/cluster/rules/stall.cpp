@@ -118,7 +118,7 @@ StallVerdict StallDetector::decide(const Members& members, const std::set<NodeNa
     if (!member.dead && !member.witness) judge(member, suspected.contains(name), now, verdict);
   if (verdict.keeping_up.empty()) verdict.stalled.clear();
   spare_workers_if_most_lag(members, now, verdict);
-  // If no other replica can host the duties, those that keep up need not prove it any longer.
+  // If no other replica can host the duties, a stalled one that keeps up recovers without delay.
   const bool has_host = std::ranges::any_of(members, [&](const auto& each) {
     const Member& member = each.second;
     return member.has_replica() && !member.dead && !member.stalled &&

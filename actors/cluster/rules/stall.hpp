@@ -30,8 +30,9 @@ struct StallRules {
   Duration worker_lag_max = std::chrono::seconds(10);
   Duration worker_keeps_up_lag = std::chrono::seconds(4);  // also the lag from which it is asked
   Duration worker_ask_gap = std::chrono::milliseconds(500);
-  // No worker is declared stalled while more than half of them, and this many, do not keep up.
-  // The exception is one that has not advanced at all for `spared_standstill_max`.
+  // No worker is declared stalled while more than half of all workers lag, and at least
+  // `late_workers_min` of them. The exception is a worker that has not advanced at all for
+  // `spared_standstill_max`.
   size_t late_workers_min = 3;
   Duration spared_standstill_max = std::chrono::minutes(1);
   // A stalled member must keep up for this time before it gets duties again. The time doubles if
@@ -54,7 +55,7 @@ class StallDetector {
 
   void note_committed(LogIndex index, MonoTime now);
   void note_applied(const NodeName& member, LogIndex index, MonoTime now);
-  // `suspected` is that of decide_deaths(). These members are probably dead instead of stalled.
+  // `suspected` comes from decide_deaths(). These members are probably dead instead of stalled.
   StallVerdict decide(const Members& members, const std::set<NodeName>& suspected, MonoTime now);
 
  private:

@@ -7,7 +7,8 @@
 
 namespace shoal::cluster {
 
-// A larger answer is not decoded, because that would delay the other links.
+// Returns the size limit of an answer. A larger answer is not decoded, because that would delay the
+// other links.
 size_t answer_bytes_max(const Member& worker);
 inline constexpr size_t error_bytes_max = 4096;
 

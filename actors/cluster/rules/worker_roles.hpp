@@ -21,8 +21,9 @@ Member with_joining_role(Member joining, const Members& known);
 // Sets the role that `known` contains for this member, if any.
 Member with_known_role(Member self, const Members& known);
 
-// Of several transactions that were planned on the same members and that add or promote one, at
-// most one commits. So the limits of replicas and of members hold for simultaneous requests.
+// Adds a guard to a transaction that adds or promotes a member. If several such transactions were
+// planned on the same state, at most one commits. Simultaneous requests therefore cannot exceed the
+// limits of replicas and members.
 void serialize_admission(log::Transaction& transaction, const store::Snapshot& state);
 
 // Returns `record` with the addresses, the zone and the program of `wanted`. The number of

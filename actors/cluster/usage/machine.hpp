@@ -1,6 +1,6 @@
 #pragma once
-// The usage of a whole machine. It travels among the samples of pods, as a pod with one container.
-// Pure.
+// The usage of a whole machine. It is reported among the samples of pods, as a pod with one
+// container. Pure.
 
 #include <optional>
 

@@ -48,11 +48,11 @@ struct Table {
 };
 
 // Returns the usage of the pods in the last of the rounds, which are ordered by age, oldest first.
-// Each pod is compared with its oldest sample since which none of its containers has started. Pods
-// without such a sample are omitted.
+// Each pod is compared with its oldest sample that was taken after the last start of one of its
+// containers. Pods without such a sample are omitted.
 std::map<Uid, PodUsage> rates(std::span<const Samples> rounds);
 
-// For a sample from another node: rates() needs a time that is not negative.
+// Checks a sample from another node, because rates() requires a time that is not negative.
 Status check_time(const PodSample& sample);
 
 }  // namespace shoal::usage

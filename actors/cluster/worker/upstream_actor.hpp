@@ -14,16 +14,17 @@
 
 namespace shoal::cluster {
 
-// Short enough that lease-bound pods survive an upstream that hangs.
+// This is short enough that lease-bound pods survive an upstream that hangs.
 inline constexpr Duration upstream_timeout = std::chrono::seconds(1);
-// A move fails the open writes, and the next replica must open a session. So that workers do not
-// drive each other from one overloaded replica to the next, a worker that has moved by timeout uses
-// the longer one until no read has been late for upstream_calm_after. That concerns only slow
-// replicas: the link reports a silent one, and one that stands still refuses reads.
+// Changing the upstream fails the open writes, and the next replica must open a session. Workers
+// must not overload one replica after another in this way. After a change because of a timeout, a
+// worker therefore uses this longer timeout, until no read has been late for upstream_calm_after.
+// This matters only for slow replicas: the link reports a silent replica, and a replica that makes
+// no progress refuses reads.
 inline constexpr Duration upstream_timeout_after_trouble = std::chrono::seconds(8);
 inline constexpr Duration upstream_calm_after = std::chrono::seconds(30);
-// A worker that has left a replica stays with the next one for this long, and for a random part of
-// that again. The time doubles while its returns fail within upstream_calm_after.
+// After leaving a replica, a worker waits between one and two times this long before it returns.
+// The time doubles whenever it must leave again within upstream_calm_after of a return.
 inline constexpr Duration upstream_return_first = std::chrono::seconds(4);
 inline constexpr Duration upstream_return_max = std::chrono::seconds(64);
 inline constexpr size_t upstream_reads_max = 65536;
@@ -79,8 +80,8 @@ class UpstreamActor final : public Actor<UpstreamActor, replica::RaftMail> {
   uint64_t poll_ = 0;      // number of the newest poll; older answers are ignored
   bool applying_ = false;  // no session may begin or end meanwhile
   LogIndex wanted_;        // the highest read index
-  LogIndex awaited_;       // the first one that the state has not reached; 0: none
-  LogIndex reached_;       // by the last batch
+  LogIndex awaited_;       // the first read index that the state has not reached; 0: none
+  LogIndex reached_;       // the index that the last batch has reached
   // Since when the worker waits for this upstream to make its state current.
   std::optional<MonoTime> waiting_since_;
   std::optional<MonoTime> failing_since_;  // all reads since then have failed, at any upstream

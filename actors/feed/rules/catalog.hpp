@@ -27,7 +27,7 @@ class Relation {
   std::map<std::string, Values, std::less<>> all_;
 };
 
-// The functions that update something must be called for each key that has changed.
+// Call update_shared() and update_owner() for each key that has changed.
 class Catalog {
  public:
   explicit Catalog(const objects::View& view);

@@ -14,7 +14,7 @@ namespace shoal::feed {
 // budget have no peers. A selector or requirement costs one comparison for each pod of the
 // namespace or, if it can select pods of other namespaces, for each pod of the cluster.
 inline constexpr size_t namespace_policies_max = 2048, namespace_comparisons_max = 20'000'000;
-// Fewer pods count as this many. That limits the cost of the change of one pod.
+// The budget assumes at least this many pods. That limits the work when a single pod changes.
 inline constexpr size_t compared_pods_min = 1000;
 
 // A set of pods, by their numbers in a PeerIndex.
@@ -46,10 +46,10 @@ class PeerIndex {
   std::string first_beyond_budget(const std::string& namespace_) const;
 
   struct Changes {
-    std::set<std::string> namespaces;  // the peers of their pods, or their forms, may differ
-    std::vector<size_t> pods;          // their forms differ
+    std::set<std::string> namespaces;  // their pods may have other peers, or peers with other forms
+    std::vector<size_t> pods;          // pods whose forms have changed
   };
-  // `keys` are all that have changed, or whose quarantine has begun or ended.
+  // `keys` names all objects that have changed, or whose quarantine has begun or ended.
   Changes update(const objects::View& view, const objects::Quarantine& quarantine,
                  const std::set<std::string>& keys);
 
@@ -64,13 +64,13 @@ class PeerIndex {
  private:
   struct Policy {
     PeerRules rules;
-    size_t own_terms = 0, wide_terms = 0;  // with those of all earlier policies
+    size_t own_terms = 0, wide_terms = 0;  // including those of all earlier policies
     bool is_selecting = false;             // it is within the budget, and the sets are filled
     PodSet isolated, peers;
   };
   using Policies = std::map<std::string, Policy>;  // by key
   using ByNamespace = std::map<std::string, std::set<size_t>>;
-  // A pod that shows an address in its status. The newest one is the first.
+  // A pod whose status contains an address. The newest pod sorts first.
   struct Holder {
     decltype(Peer::created) created;
     std::string key;
@@ -96,7 +96,7 @@ class PeerIndex {
   bool select(const std::string& namespace_, Policy& policy, std::span<const Group> groups) const;
 
   std::map<std::string, Policies> followed_;   // by namespace
-  std::map<std::string, std::string> unread_;  // by namespace: the first policy that is not there
+  std::map<std::string, std::string> unread_;  // by namespace: the first policy that was not read
   bool has_pods_ = false;
   std::vector<Peer> pods_;  // by number
   std::vector<size_t> unused_, deleted_;

@@ -10,8 +10,8 @@
 
 namespace shoal::feed {
 
-// The selectors of a policy and their requirements that count. The worker does not learn the peers
-// of further ones, so it allows less traffic, never more.
+// The limit of selectors and requirements in one policy. The worker does not learn the peers that
+// further ones select, so it allows less traffic, never more.
 inline constexpr size_t peer_terms_max = 4096;
 
 // The parts of a pod that policies read.
@@ -37,14 +37,15 @@ class PeerRules {
 
   // The pod must be in the namespace of the policy.
   bool isolates(const Peer& pod) const { return isolated_.matches(pod.labels); }
-  // Returns the selectors for the pods of a namespace. It has no labels if it does not exist.
+  // Returns the selectors for the pods of a namespace. `labels` is empty if the namespace does not
+  // exist.
   using Selectors = std::vector<const schema::LabelSelector*>;
   Selectors selectors_in(bool is_own, const std::optional<schema::Labels>& labels) const;
   bool selects(const Selectors& selectors, const Peer& pod) const;
 
  private:
   struct Term {
-    std::optional<schema::LabelSelector> namespaces;  // nothing: that of the policy
+    std::optional<schema::LabelSelector> namespaces;  // nothing: the namespace of the policy
     schema::LabelSelector pods;
   };
   template <class Peers>

@@ -1,5 +1,6 @@
 #pragma once
-// For the functions of this folder that make reduced forms. Pure.
+// Helpers for making *reduced forms*: copies of objects with only the fields that workers need.
+// Pure.
 
 #include "actors/feed/rules/visible.hpp"
 #include "storage/objects/codec.hpp"

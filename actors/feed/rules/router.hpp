@@ -10,7 +10,7 @@
 
 namespace shoal::feed {
 
-// A session with more changed objects that its worker has not asked for is closed.
+// A session is closed if more changed objects than this wait for its worker to fetch them.
 inline constexpr size_t unsent_keys_max = 65536;
 
 class Router {
@@ -73,8 +73,8 @@ class Router {
   std::map<NodeName, Session> sessions_;
   Relation by_node_, by_source_, by_key_, by_namespace_;  // to workers
   Relation by_input_;                                     // to the sources of grants
-  std::set<NodeName> concerned_;                          // by the current step
-  std::set<NodeName> outdated_peers_;                     // the same
+  std::set<NodeName> concerned_;                          // workers that the current step affects
+  std::set<NodeName> outdated_peers_;  // workers whose peers the current step has changed
   std::vector<std::pair<std::string, std::string>> shortages_;
 };
 

@@ -1,5 +1,5 @@
 #pragma once
-// Transfer: one batch for a worker, which is sent in parts of limited size. Pure.
+// Transfer is one batch for a worker, which is sent in parts of limited size. Pure.
 
 #include <deque>
 
@@ -9,7 +9,7 @@
 
 namespace shoal::feed {
 
-inline constexpr size_t part_bytes_max = 512u << 10;  // and one more object
+inline constexpr size_t part_bytes_max = 512u << 10;  // exceeded by at most one object
 
 struct Transfer {
   std::deque<store::ObjectPtr> objects;

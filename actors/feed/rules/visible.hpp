@@ -12,7 +12,8 @@
 
 namespace shoal::feed {
 
-// A quarantined pod gives its worker no other objects, and a quarantined policy no peers.
+// The name of the feed in quarantine records. A worker gets neither the objects that a quarantined
+// pod uses, nor the peers of a quarantined policy.
 inline constexpr const char* feed_component = "feed";
 
 inline constexpr std::string_view pods_prefix = "/pods/", nodes_prefix = "/nodes/";
@@ -66,7 +67,8 @@ using References = std::map<std::string, PodReferences>;
 Grant grant_of_pods(const objects::View& view, const objects::Quarantine& quarantine,
                     const NodeName& node, const std::string& namespace_, References& known);
 
-// Stands for an object that the replica cannot read. The worker cannot read it either.
+// Returns a placeholder for an object that the replica cannot read. The worker cannot read it
+// either.
 store::ObjectPtr unreadable_form(const store::Object& object);
 // Returns a reduced form of the object with this packed body.
 store::ObjectPtr reduced_form(const store::Object& object, Bytes body);

@@ -21,7 +21,8 @@ class Deflation {
  public:
   Deflation();
   ~Deflation();
-  // Returns the output that is complete, in buffers of 64 KiB. After the last piece, that is all.
+  // Returns the full output buffers, of 64 KiB each. For the last piece, it returns all that
+  // remains.
   Result<std::vector<Bytes>> add(std::string_view plain, bool last);
 
  private:

@@ -21,7 +21,7 @@ class Listener : public std::enable_shared_from_this<Listener> {
 
   ActorSpec actor(std::string id);
   uint16_t port() const { return options_.port; }
-  // These two are described in Server.
+  // See Server for these two functions.
   Status set_certificate(const tls::KeyPair& certificate, const std::string& client_ca_pem);
   void disconnect_clients(Duration drain);
   // Closes the port for good, and waits up to `drain` for open requests.

@@ -60,7 +60,7 @@ struct Request {
   Query query;
   std::string authority;  // Host or :authority
   Headers headers;
-  Bytes body;                         // complete and decompressed
+  Bytes body;                         // complete, as it was sent
   std::optional<tls::Identity> peer;  // of a client certificate that the client CA signed
   std::string peer_error;             // why the client's certificate was not accepted
   std::string remote_address;         // without the port

@@ -3,8 +3,9 @@
 // I/O threads and connections. All functions are thread safe. stop() and the destructor wait for
 // the I/O threads, so they must not be called from one.
 //
-// An exception of the responder costs one request, and one in a connection's handler costs that
-// connection. Any other ends the actor that has started the server; see also Listener.
+// An exception in the responder fails only that request, and an exception in a connection's handler
+// closes only that connection. Any other exception ends the actor that has started the server; see
+// also Listener.
 
 #include <cstddef>
 #include <cstdint>
@@ -30,7 +31,7 @@ class TlsContext;
 // connections do not apply.
 struct ServerLimits {
   size_t header_bytes_max = 64 * 1024;  // names and values of one request
-  // The size limit for the decompressed body of a request; larger bodies get status 413.
+  // The size limit for the body of a request; larger bodies get status 413.
   size_t body_bytes_max = 3 * 1024 * 1024;
   // At either limit, further connections wait in the kernel's queue until the server has made room.
   size_t connections_max = 4096;
@@ -45,8 +46,8 @@ struct ServerLimits {
   size_t connection_body_bytes_max = 16 * 1024 * 1024;
   // The same for all connections together, as a SharedLimit; further requests get status 429.
   size_t server_body_bytes_max = 256 * 1024 * 1024;
-  // What a connection can always use for incomplete requests. An anonymous one gets no more for
-  // them, and no more for its output.
+  // The memory that a connection can always use for incomplete requests. For an anonymous
+  // connection, this is also the limit for incomplete requests and for output.
   size_t connection_bytes_min = 128 * 1024;
   Duration handshake_timeout = std::chrono::seconds(10);
   Duration header_timeout = std::chrono::seconds(10);  // from the first byte to the complete header

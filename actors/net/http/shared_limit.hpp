@@ -1,6 +1,7 @@
 #pragma once
 // SharedLimit is a limit that one user cannot use up: a user gets more only while it holds no more
-// than is still free. So one user gets about half, the next a quarter, and so on. Thread safe.
+// than is still free. The first user can therefore take about half, the next one a quarter, and so
+// on. Thread safe.
 
 #include <map>
 #include <mutex>

@@ -1,3 +1,3 @@
-# Links between nodes: TLS, pins, two connections per peer, credit, evidence of death.
+# The links between nodes: two TLS connections to each peer, with flow control and heartbeats.
 shoal_module(link LINKS mail base data_directory http_server metrics services supervision tls EXTERNAL asio openssl
              MESSAGES frame.capnp link.capnp)

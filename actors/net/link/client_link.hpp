@@ -40,7 +40,7 @@ class ClientLink {
   [[nodiscard]] static Result<std::unique_ptr<ClientLink>> open(const ClientLinkOptions& options,
                                                                 Duration timeout);
   virtual ~ClientLink() = default;
-  virtual const std::string& cluster() const = 0;  // its id
+  virtual const std::string& cluster() const = 0;  // the id of the cluster
   // Sends an encoded request (actors/cluster/admin/requests.hpp). `name` is for the audit log.
   virtual void request(std::string_view name, Bytes payload, Duration deadline,
                        std::function<void(Result<Bytes>)> done) = 0;

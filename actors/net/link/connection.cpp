@@ -17,7 +17,7 @@ namespace {
 constexpr int tcp_user_timeout_ms = 3000;
 // A fault that is ended early releases its messages within this time.
 constexpr Duration held_check_gap = 50ms;
-// After a larger read, this thread is probably busy, so Raft runs on another one.
+// After a larger read, this thread is probably busy, so it does not run the Raft actor itself.
 constexpr size_t small_read_bytes = 4096;
 
 }  // namespace

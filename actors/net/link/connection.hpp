@@ -34,7 +34,8 @@ constexpr size_t chunk_bytes = 256 * 1024;        // larger frames are split int
 constexpr size_t peer_message_max = chunk_bytes;  // after the Hello was accepted
 constexpr size_t write_buffer_max = 256 * 1024;   // small messages are collected up to this size
 constexpr size_t read_buffer_bytes = 16 * 1024;   // the size of one read from the socket
-constexpr size_t held_bytes_max = 160 << 20;      // by a fault; more than a frame in each direction
+// What a fault may hold back; more than one frame in each direction.
+constexpr size_t held_bytes_max = 160 << 20;
 
 class Connection : public std::enable_shared_from_this<Connection> {
  public:

@@ -27,7 +27,8 @@ struct Handshake {
 // another. A handshake that makes progress is kept unless its source has more than its share.
 std::optional<size_t> choose_displaced(std::span<const Handshake> open, std::string_view source);
 
-// Per second. The addresses of no member share the second limit, because a machine can use many.
+// Limits for each second. All addresses that belong to no member share the second limit, because
+// one machine can use many addresses.
 inline constexpr size_t handshakes_of_source_max = 30, handshakes_of_strangers_max = 150;
 
 class HandshakeRates {

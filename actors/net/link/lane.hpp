@@ -44,7 +44,8 @@ class Lane {
         frame_bytes_max_(frame_bytes_max) {}
 
   Sent queue(const Frame& frame);
-  // Returns true if the caller must see to a call of flush(), and false if another one has to.
+  // Returns true if the caller must arrange a call of flush(), and false if another caller already
+  // has.
   bool claim_flush() { return !flush_claimed_.exchange(true); }
   bool up() const { return up_; }
   // Call this before anything is queued. The gauge must outlive the lane.

@@ -61,7 +61,7 @@ struct LinkOptions {
   std::function<void(const std::string&)> log = [](const std::string&) {};
   metrics::Registry* metrics = nullptr;      // may be null
   std::shared_ptr<link::LinkFaults> faults;  // may be null
-  // Returns nothing for a peer that is trusted. May be null.
+  // Returns the limits for a peer, or nothing if the peer is trusted. May be null.
   std::function<std::optional<link::PeerLimits>(const NodeName& peer)> limits_of;
   // Links::join() connects from this address, if the machine has it.
   std::string join_source;
@@ -76,7 +76,7 @@ class RealLinks : public Links {
   // Returns the actors that supervise the links, which also work without them. Call it once.
   //   peer-listener   owns the thread; its death closes all connections
   //   links/PEER      its death closes the connections to that peer
-  // The port stays open, so that no peer takes this node for dead, and all reconnect at once.
+  // The port stays open, so that no peer considers this node dead, and all peers reconnect at once.
   virtual std::vector<ActorSpec> actors() = 0;
 };
 

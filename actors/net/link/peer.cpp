@@ -358,8 +358,8 @@ Sent Peer::queue(const Frame& frame, LinkClass lane) {
 Sent Peer::send(Frame frame, LinkClass lane) {
   const Sent sent = queue(frame, lane);
   if (sent != Sent::queued || !line(lane).lane.claim_flush()) return sent;
-  // A thread that runs actors as their caller is not busy, and has few frames to send. Otherwise
-  // the I/O thread sends all frames that have gathered until its turn.
+  // A thread that runs actors itself (CallerRuns) is not busy, so it sends the frame at once.
+  // Otherwise, the I/O thread later sends all queued frames together.
   if (CallerRuns::is_running() && !context_.io.get_executor().running_in_this_thread())
     line(lane).lane.flush();
   else

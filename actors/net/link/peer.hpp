@@ -62,7 +62,7 @@ class Peer : public std::enable_shared_from_this<Peer> {
         : lane(io, queue, window, frame), retry(io) {}
     Lane lane;
     ReadBudget budget;         // a new connection does not refill it
-    ReadBudget connections;    // of a peer with limits
+    ReadBudget connections;    // limits how often an untrusted peer connects
     MonoTime blocked_until{};  // no new connection is made or accepted before
     asio::steady_timer retry;
     std::shared_ptr<Connection> dialing;
@@ -70,7 +70,7 @@ class Peer : public std::enable_shared_from_this<Peer> {
     bool greeted = false;  // `dialing` has sent its Hello, so the peer may have accepted it
     asio::steady_timer::time_point up_since{};
     asio::steady_timer::time_point dialed_at{};
-    bool refused = false;  // that was the last report
+    bool refused = false;  // the last report was that the peer refuses connections
     uint32_t dials = 0;
     Duration wait{};
     int tries_at_once = 0;           // remaining reconnects without delay after a lost connection

@@ -39,7 +39,7 @@ class PeerActors : public std::enable_shared_from_this<PeerActors> {
       : gate_(std::move(gate)), reconnect_(std::move(reconnect)) {}
 
   ActorSpec tree() const;
-  // Both do nothing if the actor already exists, or does not exist.
+  // add() does nothing if the peer has an actor, and remove() does nothing if it has none.
   void add(const NodeName& peer);
   void remove(const NodeName& peer);
 

@@ -14,7 +14,7 @@ struct PeerLimits {
   size_t frame_bytes_max = 0;  // a larger frame closes the connection
   size_t bytes_per_second = 1;
   size_t messages_per_second = 1;  // of all types, also heartbeats and the parts of frames
-  Duration burst = std::chrono::seconds(2);  // the rates of this period may be used at once
+  Duration burst = std::chrono::seconds(2);  // the allowance for this period may be used at once
 };
 
 // A token bucket. Bytes and messages both use it up.

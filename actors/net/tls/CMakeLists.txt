@@ -1,2 +1,2 @@
-# Certificates, keys, tokens: everything that calls OpenSSL outside a socket.
+# Certificates, keys and tokens, implemented with OpenSSL. TLS connections are in net/http.
 shoal_module(tls LINKS base pkix EXTERNAL openssl simdjson fmt)

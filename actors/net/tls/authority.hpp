@@ -17,7 +17,8 @@ namespace shoal::tls {
 
 constexpr Duration authority_life = std::chrono::hours(24 * 3652);
 constexpr Duration leaf_life = std::chrono::hours(24);
-// An authority is rarely replaced, so it has to survive that the founder's clock was ahead.
+// An authority is rarely replaced, so it must be valid even if the clock of the node that created
+// it was ahead.
 constexpr Duration authority_backdate = std::chrono::hours(24 * 365);
 
 struct ServerNames {
@@ -48,8 +49,8 @@ Result<std::string> make_signing_request(const PrivateKey& key, const LeafReques
 // How to answer a certificate signing request. Only the key and the subject come from the request.
 struct SigningOrder {
   std::string_view request_pem;
-  // Those of the subject. A request with others is refused, so that the certificate cannot belong
-  // to another user than the one that was approved.
+  // The expected subject. A request with another subject is refused, so that the certificate cannot
+  // belong to another user than the one that was approved.
   std::string common_name;
   std::vector<std::string> organizations;
   ServerNames names;

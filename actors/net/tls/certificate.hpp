@@ -14,8 +14,8 @@
 
 namespace shoal::tls {
 
-// Leaves are valid from so long before they were issued, so that machines with slow clocks accept
-// them.
+// A leaf certificate becomes valid this long before it is issued, so that machines with slow clocks
+// accept it.
 constexpr Duration backdate = std::chrono::hours(24);
 
 class Certificate {

@@ -19,7 +19,8 @@ constexpr size_t token_bytes_max = 16 * 1024;
 // key, as in Kubernetes.
 std::string key_id(const PublicKey& key);
 
-// Returns the algorithm of tokens that are signed with this key. Code::invalid: there is none.
+// Returns the algorithm of tokens that are signed with this key. Returns Code::invalid if there is
+// none.
 Result<std::string> jwt_algorithm(const PublicKey& key);
 
 // Returns the compact serialization. `claims_json` is signed unchanged.
@@ -46,11 +47,12 @@ std::string unverified_claims(std::string_view token);
 // Returns the key as a JSON Web Key, for relying parties that verify tokens.
 Result<std::string> json_web_key(const PublicKey& key);
 
-// Reads a JSON Web Key Set. Skips keys that cannot verify tokens. Code::invalid: there is none.
+// Reads a JSON Web Key Set. Skips keys that cannot verify tokens. Returns Code::invalid if there is
+// none.
 Result<std::vector<VerificationKey>> read_key_set(std::string_view json);
 
 // Reads all keys of a PEM text: public keys, and those of certificates and private keys. Other
-// blocks are skipped. Code::invalid: there is none.
+// blocks are skipped. Returns Code::invalid if there is none.
 Result<std::vector<PublicKey>> read_public_keys(std::string_view pem);
 
 }  // namespace shoal::tls

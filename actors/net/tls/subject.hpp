@@ -10,7 +10,8 @@
 namespace shoal::tls {
 
 constexpr size_t common_name_bytes_max = 64;  // the limit of X.520, which OpenSSL also checks
-// Alternative names in one certificate. That of a replica has the address of every worker.
+// The limit of alternative names in one certificate. A replica's certificate contains the address
+// of every worker.
 constexpr size_t names_max = 1280;
 
 // Checks limits first, because OpenSSL's error messages are hard to understand.

@@ -1,5 +1,5 @@
 #pragma once
-// Random secrets, comparison in constant time, hashes and base64.
+// Random secrets, and comparison in constant time.
 
 #include <string>
 #include <string_view>

@@ -27,7 +27,7 @@ class IoLoop {
   ~IoLoop();
   // The loop belongs to the current actor, until another one calls adopt().
   void run_in_thread(const std::string& name);
-  // The loop belongs to the current actor from now on. For a loop that outlives incarnations
+  // Makes the current actor the owner of the loop. Use it for a loop that outlives incarnations
   // (service.hpp).
   void adopt();
   void stop();  // joins the thread; runs jobs that were posted before
@@ -39,7 +39,7 @@ class IoLoop {
   boost::asio::io_context& context();
 
  private:
-  struct Core;  // the thread shares it
+  struct Core;  // shared with the thread
 
   const std::shared_ptr<Core> core_;
   std::mutex mutex_;  // for running_

@@ -1,7 +1,7 @@
 #pragma once
 // A service owns sockets or threads, and an actor supervises it. The actor opens the service when
 // it starts, and destroys it when it ends. An exception on a thread of the service ends the actor
-// (thread.hpp). Killing the actor therefore builds the service anew, with the backoff of its
+// (thread.hpp). Killing the actor therefore recreates the service, with the backoff of its
 // supervisor:
 //
 //   service("listener", "HttpListener", [=](Context&) { return open_listener(options); })

@@ -26,12 +26,12 @@ class SkewedClock final : public Clock {
 
   const Clock& true_clock() const { return true_clock_; }
 
-  void begin(const Skew& skew);  // ends the current one
+  void begin(const Skew& skew);  // replaces the current skew
   void end();
 
   struct Effects {
     int64_t readings = 0;  // of a clock that the skew affects
-    Duration offset{};     // that the skew has added so far
+    Duration offset{};     // what the skew has added so far
   };
   Effects effects() const;  // of the last skew
   // Returns how long to sleep so that this clock advances by at most `span`.
@@ -58,7 +58,7 @@ class SkewedClock final : public Clock {
 // Returns the clock without its skews. Tokens and certificates are issued and checked by this
 // clock, because a fault must neither revive a credential nor leave one behind that lives too long.
 const Clock& true_clock_of(const Clock& clock);
-// As SkewedClock::gain_during(). Any other clock gains nothing.
+// Like SkewedClock::gain_during(). Any other clock gains nothing.
 Duration gain_during(const Clock& clock, Duration span);
 
 // Whether the clock advances by itself, unlike that of a simulation.

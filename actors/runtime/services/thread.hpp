@@ -1,7 +1,7 @@
 #pragma once
 // Thread is the only way to start a thread in shoald. A thread belongs to the actor that starts it.
 // Its log lines name that actor, and an exception on it ends that actor, whose supervisor then
-// builds it anew. Threads that the thread starts belong to the same actor.
+// restarts it. Threads that the thread starts belong to the same actor.
 
 #include <functional>
 #include <string>
@@ -13,7 +13,7 @@
 
 namespace shoal {
 
-// The actor that a thread or a job works for. A new value names that of the calling thread.
+// The actor that a thread or a job works for. By default, it is the actor of the calling thread.
 struct OwningActor {
   Reentry reentry = current_actor();
   std::string path{log_context().actor};

@@ -1,6 +1,6 @@
 #pragma once
-// The numbers of threads of a node. They follow the number of cores; docs/internals/runtime.md has
-// a table.
+// The numbers of threads of a node. They depend on the number of cores; docs/internals/runtime.md
+// has a table.
 
 #include <cstddef>
 
@@ -9,7 +9,8 @@ namespace shoal {
 struct ThreadCounts {
   size_t consensus = 1;
   size_t control = 2;
-  // The scheduler of requests has a thread for each actor of both groups.
+  // The numbers of actors for short and for long requests. Each of them adds a thread to the
+  // scheduler of requests.
   size_t short_requests = 2;
   size_t long_requests = 1;
   size_t api_loops = 1;

@@ -1,6 +1,6 @@
 #pragma once
 // The CPU time of the threads that belong to actors (thread.hpp), by the path of the actor. The
-// kernel does the counting, so a running thread pays nothing. Thread safe.
+// kernel does the counting, so a running thread has no overhead. Thread safe.
 
 #include <map>
 #include <string>
@@ -9,10 +9,11 @@
 
 namespace shoal {
 
-// Charges this actor for the calling thread, until the next call or the end of the thread.
+// Attributes the CPU time of the calling thread to this actor, until the next call or the end of
+// the thread.
 void charge_thread_to(const std::string& path);
 
-// Includes the threads that have ended.
+// The result includes the threads that have ended.
 std::map<std::string, Duration> thread_time_by_actor();
 
 // Call this when the actor is gone for good.

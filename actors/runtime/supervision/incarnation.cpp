@@ -113,7 +113,8 @@ class Incarnation : public caf::event_based_actor {
   const RunsOnCaller* on_caller_ = nullptr;  // the same
   std::unique_ptr<Letter> in_hand_;
   MonoTime now_;  // in process(): the end of the last handler
-  // For a crash report. A process can have 100,000 cells, so these are smaller than HandledMessage.
+  // For a crash report. A process can have 100,000 actors, so these are smaller than
+  // HandledMessage.
   struct Recent {
     std::string_view name;
     TraceId trace;
@@ -326,7 +327,7 @@ std::shared_ptr<IncarnationHandle> spawn_incarnation(caf::actor_system& system,
   const auto record = world.record;
   world.alive->fetch_add(1);
   caf::actor incarnation = system.spawn<Incarnation, caf::lazy_init>(std::move(world), handle);
-  // A kill must find the cell as soon as it finds the handle.
+  // A kill must find the CAF actor as soon as it finds the handle.
   handle->set(incarnation);
   record->starting(handle);
   caf::anon_send(incarnation, WakeAtom::value);

@@ -1,6 +1,6 @@
 #pragma once
-// A cell is the CAF actor that runs one incarnation of one of our actors. CAF only schedules it.
-// Messages stay in our own mailbox, from which the cell takes a few at a time. A kill therefore
+// Each incarnation of one of our actors runs inside a CAF actor. CAF only schedules it. Messages
+// stay in our own mailbox, from which the incarnation takes a few at a time. A kill therefore
 // overtakes waiting messages, and they are not lost when the incarnation ends. Used only by
 // system.cpp and incarnation.cpp.
 
@@ -18,7 +18,7 @@
 
 namespace shoal {
 
-// After so many messages, or after this time, the other actors of the scheduler get their turn.
+// After this many messages, or after this time, the other actors of the scheduler get their turn.
 constexpr size_t batch_messages_max = 50;
 constexpr Duration batch_time_max = 2ms;
 
@@ -38,10 +38,10 @@ struct IncarnationSetup {
   Injections* injections = nullptr;
   MessageTap* tap = nullptr;
   const std::function<void(const CrashReport&)>* on_crash = nullptr;
-  std::atomic<size_t>* alive = nullptr;  // number of cells that have not ended yet
+  std::atomic<size_t>* alive = nullptr;  // number of incarnations that have not ended yet
 };
 
-// Starts the cell. Its handle is stored in the record before the cell runs.
+// Starts the incarnation. Its handle is stored in the record before it runs.
 std::shared_ptr<IncarnationHandle> spawn_incarnation(caf::actor_system& system,
                                                      IncarnationSetup world);
 

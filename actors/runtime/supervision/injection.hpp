@@ -21,7 +21,7 @@ namespace shoal {
 // A message passes the faults of its receiver in this order.
 enum class Effect : uint8_t { kill, crash, spin, drop, delay, suspend, slow, duplicate };
 
-// Decides the fate of a dropped message.
+// Says what happens to a dropped message.
 enum class Loss : uint8_t {
   silent,  // it is destroyed at once
   // A request. It is destroyed at the end of the fault, because that answers its Reply with
@@ -31,14 +31,14 @@ enum class Loss : uint8_t {
   redelivered,  // the sender relies on the mailbox: all are delivered at the end, in order
 };
 
-// If a fault holds more messages, it lets go of the oldest one early.
+// If a fault holds more messages, it releases the oldest one early.
 inline constexpr size_t held_letters_max = 4096;
 inline constexpr size_t seen_types_max = 16;
 
 struct Trigger {
   MonoTime at;
   std::string actor;
-  std::string message;  // its type; empty if the fault had no moment
+  std::string message;  // its type; empty if the fault did not wait for a message or a write
 };
 
 struct InjectionSpec {
@@ -47,7 +47,8 @@ struct InjectionSpec {
   std::string path;
   bool below = false;  // the targets are the actors below `path`
 
-  // At most one moment. Only kill, crash and spin can wait for a write.
+  // The *moment* that the fault waits for: a type of message, or the n-th write. Set at most one.
+  // Only kill, crash and spin can wait for a write.
   std::string handling = {};
   uint32_t before_write = 0;
 
@@ -102,7 +103,7 @@ class Injection : public std::enable_shared_from_this<Injection> {
   void begin();
   bool targets(const Record& record) const;
   bool has_moment() const { return !spec_.handling.empty() || spec_.before_write != 0; }
-  // These return true if the fault, which happens once, must strike now.
+  // For a fault that happens only once: these return true if it must trigger now.
   bool strikes_at(const Record& record, std::string_view message);
   bool strikes_before_write(const Record& record, std::string_view message);
   // Takes the letter if it must not be handled now.

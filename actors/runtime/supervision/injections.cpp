@@ -100,7 +100,7 @@ bool FaultyTurn::allows_write() {
 }
 
 void FaultyTurn::strike(Injection& fault, const std::string& moment) {
-  // The innermost mark is charged for a failure of the process, and this one names no object.
+  // A crash of the process is blamed on the innermost WorkMark. This one names no object.
   const WorkMark no_object("fault", "");
   const InjectionSpec& spec = fault.spec_;
   if (spec.on_trigger) spec.on_trigger(*fault.report().trigger);

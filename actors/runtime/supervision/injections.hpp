@@ -49,11 +49,11 @@ class FaultyTurn final : public WriteGate {
   FaultyTurn(const FaultyTurn&) = delete;
   FaultyTurn& operator=(const FaultyTurn&) = delete;
 
-  // Call these in this order. The first and the last may take the letter.
+  // Call these in this order. before_handler() and after_handler() may take the letter.
   void before_handler(std::unique_ptr<Letter>& letter);
   void in_handler();
   void after_handler(std::unique_ptr<Letter>& letter);
-  // If it is not empty, the actor must die for this reason.
+  // Returns the reason for which the actor must die, or an empty string.
   const std::string& death() const { return death_; }
 
   bool allows_write() override;

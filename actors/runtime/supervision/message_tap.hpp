@@ -20,7 +20,7 @@ class MessageTap {
   void observe(std::string_view path, uint64_t generation, const Letter& letter,
                const Registry& registry, const Clock& clock);
 
-  // Logs the beginning of a trace.
+  // Answers a poll like Sessions::poll(), and logs the beginning of a trace.
   Result<tap::Page> poll(const tap::Poll& poll, MonoTime now);
 
  private:

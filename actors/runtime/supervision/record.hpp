@@ -24,8 +24,8 @@ class IncarnationHandle {
   virtual ~IncarnationHandle() = default;
   virtual void stop() = 0;  // lets the current message finish
   virtual void kill() = 0;
-  virtual void dismiss() = 0;   // as kill, by its supervisor's plan: no death, and not reported
-  virtual void wake() = 0;      // makes it look for letters
+  virtual void dismiss() = 0;   // a planned kill by its supervisor, which does not count as a death
+  virtual void wake() = 0;      // makes it check its mailbox
   virtual void announce() = 0;  // tells the supervisor that the actor has started; called once
 };
 
@@ -52,7 +52,8 @@ class Record {
   void died(Recovery recovery);
   void reach(Milestone milestone, MonoTime now);
 
-  // The actor handles these letters before those of the mailbox. The result may have no letter.
+  // The actor handles returned letters before those in the mailbox. If there is none, the `letter`
+  // of the result is null.
   Returned take_returned();
   void give_back(Returned letter, End end);
   void close();  // drops all letters
@@ -62,8 +63,8 @@ class Record {
   void unpause() { update_mailbox(-1, std::nullopt); }
   void suspend(bool suspended) { update_mailbox(0, suspended); }
 
-  // Makes the id of a letter unique in the System. It is the `cause` of the letters that its
-  // handler sends, and so names their sender.
+  // Returns an id for the letter that is unique in the System. Letters that its handler sends carry
+  // this id as their `cause`, which identifies their sender.
   uint64_t message_id(uint64_t letter_id) const;
 
   ActorView view(MonoTime now) const;

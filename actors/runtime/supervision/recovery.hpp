@@ -10,7 +10,7 @@ namespace shoal {
 
 enum class Milestone : uint8_t {
   died,
-  noticed,  // the supervisor has handled the news of the death
+  noticed,  // the supervisor has handled the report of the death
   started,  // start() of a new incarnation has returned
   // The incarnation is warm (schema/actor/warms_up.hpp) and has handled a message to its end.
   working,
@@ -29,7 +29,7 @@ struct Recovery {
   void reach(Milestone milestone, MonoTime now) {
     const Duration since = now - died;
     if (milestone == Milestone::died || working) return;
-    // The children of a dead supervisor are noticed only by being started again.
+    // If the supervisor has died too, the restart is the first sign that the death was noticed.
     if (!noticed) noticed = since;
     if (milestone == Milestone::noticed) return;
     if (!started) started = since;

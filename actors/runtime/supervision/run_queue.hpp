@@ -13,7 +13,8 @@ namespace shoal {
 
 enum class Handlers : uint8_t {
   may_be_long,
-  // An actor that a handler wakes may wait for that handler's thread, and CallerRuns applies.
+  // If a handler wakes another actor, that actor may wait until the handler's thread is free.
+  // CallerRuns also applies.
   are_short,
 };
 

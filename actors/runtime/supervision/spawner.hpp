@@ -13,13 +13,13 @@
 
 namespace shoal {
 
-// A message about a child, sent by its cell to its supervisor; or (end_yourself) an order to a
-// supervisor from its own supervisor.
+// Tells a supervisor that a child has started or ended. With end_yourself, it is an order to a
+// supervisor from its parent.
 struct ChildEvent {
   enum class What : uint8_t { started, ended, end_yourself };
   What what = What::started;
   std::string id;
-  uint64_t parent_generation = 0;  // news for an earlier incarnation of the supervisor is ignored
+  uint64_t parent_generation = 0;  // a later incarnation of the supervisor ignores the event
   uint64_t run = 0;                // number of this start of the child, assigned by the supervisor
   Exit exit = Exit::normal;
   std::string reason;

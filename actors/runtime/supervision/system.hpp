@@ -29,7 +29,7 @@ struct SystemOptions {
   const Clock* clock = nullptr;  // defaults to &system_clock(); must outlive the system
   Seed seed = 1;
   bool deterministic = false;
-  ThreadCounts threads;  // in deterministic mode, all schedulers are one
+  ThreadCounts threads;  // ignored in deterministic mode, which has one scheduler
   // Must outlive the system. If it is null, the system creates its own; in deterministic mode, that
   // one has no threads.
   BlockingPool* blocking_pool = nullptr;

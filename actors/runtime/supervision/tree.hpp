@@ -57,7 +57,7 @@ struct ActorView {
   // Sums over all incarnations.
   Duration cpu_time{};      // of its handlers and its own threads; 0 in deterministic mode
   Duration handler_time{};  // of the handlers that have returned
-  Duration wait_time{};     // that the handled messages spent in the mailbox
+  Duration wait_time{};     // how long the handled messages waited in the mailbox
 
   // These use System::true_clock().
   std::optional<Recovery> recovery;  // from the last death

@@ -35,7 +35,8 @@ class Sessions {
   struct Session {
     Poll wanted;
     MonoTime polled;
-    // The time at which the rate has paid for all kept messages. A second's worth may come at once.
+    // The rate limit: each kept message advances this time by 1 / rate. The messages of one second
+    // may come in a burst.
     MonoTime paid;
     uint64_t kept = 0, left_out = 0;
     std::deque<Message> buffer = {};

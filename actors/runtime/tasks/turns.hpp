@@ -17,9 +17,9 @@ class Turns {
   Turns(std::shared_ptr<IoLoop> loop, size_t running_max)
       : loop_(std::move(loop)), running_max_(running_max) {}
 
-  // Runs the task when it is its turn. Tasks with the same key run one at a time, in order, unless
-  // the key is empty. One with a low priority waits while a normal one of another key can run.
-  // Returns `unavailable` if too many are waiting. T is a Status or a Result.
+  // Runs the task as soon as the limit allows it. Tasks with the same key run one at a time, in
+  // order, unless the key is empty. A task with a low priority waits while a normal task with
+  // another key can run. Returns `unavailable` if too many are waiting. T is a Status or a Result.
   enum class Priority : uint8_t { normal, low };
   template <class T>
   Task<T> run(std::string key, Task<T> task, Priority priority = Priority::normal) {

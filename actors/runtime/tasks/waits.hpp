@@ -37,7 +37,8 @@ class Completion {
   ~Completion() { state_->waiting = nullptr; }
   Completion(const Completion&) = delete;
 
-  // Only the first call of the result counts. Any thread may call it, also after the task's end.
+  // Returns a function that completes the wait. Only its first call counts. Any thread may call it,
+  // also after the task's end.
   std::function<void(T)> callback() const {
     return [loop = loop_, state = state_](T value) {
       loop->post([state, value = std::move(value)]() mutable {

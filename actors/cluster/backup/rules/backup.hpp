@@ -1,6 +1,6 @@
 #pragma once
-// Backup describes one file in a node's folder or in a bucket. Its name says everything but its
-// size, so a listing is the only catalog: shoal-CLUSTER-EPOCH-20260102T030405Z-NODE.shoal. Pure.
+// Backup describes one file in a node's folder or in a bucket. Its name contains all fields except
+// the size, so no catalog is needed: shoal-CLUSTER-EPOCH-20260102T030405Z-NODE.shoal. Pure.
 
 #include <optional>
 #include <string>
@@ -15,7 +15,7 @@ struct Backup {
   uint64_t epoch = 1;   // each restored copy of a cluster has its own
   int64_t taken_s = 0;  // Unix time
   std::string node;
-  bool tried = true;  // it was restored on trial; otherwise the name ends in .untried
+  bool tried = true;  // a trial restore has succeeded; otherwise the name ends in .untried
   uint64_t bytes = 0;
 
   std::string name() const;

@@ -15,7 +15,7 @@ inline constexpr const char* request_entry = "_request";
 struct Report {
   Backups backups;      // on the node's disk, the newest first
   std::string error;    // why the last attempt has failed
-  std::string request;  // the last one that the node has carried out
+  std::string request;  // the last value of request_entry that the node has carried out
 
   std::string bucket;              // Bucket::location(), to which the next fields refer
   std::optional<Backup> uploaded;  // the last upload of this node

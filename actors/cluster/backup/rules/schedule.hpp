@@ -15,8 +15,8 @@ struct Turn {
   size_t count = 1;
 };
 
-// The nodes take turns at equal distances within the interval, so that they are not busy together.
-// Returns whether the node has made no good backup since its last turn began.
+// The nodes take turns at evenly spaced times within the interval, so that they are not busy
+// together. Returns whether the node has made no good backup since its last turn began.
 bool is_due(const Backups& own, int64_t interval_s, Turn turn, int64_t now_s);
 
 // Returns the pause after this number of failures in a row.
@@ -27,11 +27,12 @@ struct Disk {
   uint64_t backups = 0;         // the bytes that backups use now
 };
 
-// Returns the free space that backups must leave. Below `needed`, the node refuses writes. Below
-// each of `wanted`, it evicts pods; such a limit does not count if the disk would be below it even
-// without backups.
+// Returns the free space that backups must leave. With less than `needed`, the node refuses writes.
+// `wanted` are the thresholds at which it evicts pods. A threshold is ignored if the free space
+// would be below it even without backups.
 uint64_t free_bytes_min(const Disk& disk, uint64_t needed, std::span<const uint64_t> wanted);
-// Returns how much space the stored backups may use. It leaves room for the next one and its trial.
+// Returns how much space the stored backups may use. It leaves room for the next backup and its
+// trial restore.
 uint64_t stored_bytes_max(const Disk& disk, uint64_t free_min);
 
 // Returns the backups to delete. The newest good one always stays, and so does an untried one that
@@ -39,7 +40,8 @@ uint64_t stored_bytes_max(const Disk& disk, uint64_t free_min);
 Backups expired_backups(Backups backups, const Retention& retention, int64_t now_s,
                         uint64_t bytes_max = UINT64_MAX);
 
-// The first of the `healthy` nodes uploads. The next one does so too while those before it fail.
+// The first of the `healthy` nodes uploads. Each further node also uploads while all nodes before
+// it fail.
 bool is_uploader(const std::string& self, std::span<const std::string> healthy,
                  const Reports& reports, const Settings& settings, int64_t now_s);
 // Returns the newest backup of the uploader `self`, unless the bucket has one that is as new.

@@ -2,7 +2,7 @@
 // Keeps backups in a bucket of S3 or of a compatible server. libcurl sends and signs the requests,
 // with the bucket in the path, and through the proxy that https_proxy names. The functions block.
 // They fail if there is no connection after 10 s, or no progress for 30 s. Each error names the
-// server and its answer, and contains no credentials. For one thread of a process.
+// server and its answer, and contains no credentials. Only one thread of a process may use them.
 
 #include <functional>
 
@@ -15,7 +15,8 @@ namespace shoal::backup {
 // `invalid` if the server reports success, but its answer is not a listing.
 Result<Backups> list_bucket(const Bucket& bucket, std::string_view series);
 
-// Returns the piece with this number, from 0, or "" after the last. Each is read twice.
+// Returns the piece with this number, from 0, or "" after the last. upload_backup() reads each
+// piece twice.
 using Pieces = std::function<Result<std::string>(uint64_t number)>;
 // The server checks the digest of the content, and stores all of it or nothing. Returns `backup`
 // with the size of the object.

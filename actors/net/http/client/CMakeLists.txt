@@ -1,4 +1,4 @@
-# HTTPS/1.1 client, reverse proxy, probes, gRPC, and the TCP forwarder that gives a local cluster one address.
+# An HTTP/1.1 client, a reverse proxy, and a TCP forwarder in front of several servers.
 shoal_module(http_client
              LINKS base tls http_server tasks
              EXTERNAL asio cares openssl nghttp2 fmt

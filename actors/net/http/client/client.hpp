@@ -2,7 +2,7 @@
 // Client sends HTTP/1.1 requests to one server, over TLS or plain TCP with keep-alive. Used by the
 // command line, by probes, by tests, and to read pod logs from other nodes. Thread safe: any number
 // of requests can run at the same time, each on its own connection. Idle connections are reused.
-// Each client has one I/O thread, unless it shares that of others.
+// Each client has one I/O thread, unless it is given a shared one.
 
 #include <cstdint>
 #include <functional>

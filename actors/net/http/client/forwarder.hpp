@@ -30,12 +30,12 @@ struct ForwarderOptions {
   std::vector<Backend> backends;
   Duration connect_timeout = std::chrono::milliseconds(500);
   Duration dead_for = std::chrono::seconds(2);  // how long a backend that refused is tried last
-  // At this number, the forwarder closes the connections whose client has not read for a second, or
-  // whose backend has ended its output that long ago. Further connections wait.
+  // At this limit, new connections wait. To make room, the forwarder closes connections whose
+  // client has not read for a second, or whose backend ended its output over a second ago.
   size_t connections_max = 1024;
   size_t buffer_bytes = 64 * 1024;  // for each direction of a connection
   std::shared_ptr<IoLoop> loop;     // null: the forwarder starts its own
-  // How long a client may go on sending after its backend has ended its output; not set: for ever.
+  // How long a client may go on sending after its backend has ended its output; not set: no limit.
   std::optional<Duration> linger_max = {};
 };
 

@@ -16,7 +16,7 @@ namespace shoal::http {
 namespace {
 
 constexpr size_t unsent_input_bytes_max = 256 * 1024;
-constexpr size_t own_requests_max = 2048;  // of send(), which clients therefore cannot make fail
+constexpr size_t own_requests_max = 2048;  // reserved for send(), so clients cannot use them up
 constexpr size_t proxy_servers_max = 64;   // above this, servers without requests are forgotten
 
 // Removes the headers that describe one connection and not the message (RFC 9110, 7.6.1).

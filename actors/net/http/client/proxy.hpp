@@ -15,7 +15,7 @@
 
 namespace shoal::http {
 
-// Further requests fail with too_many_requests. Half of the connections of a server stay available.
+// Further requests fail with too_many_requests. This is half of ServerLimits::connections_max.
 inline constexpr size_t proxy_sessions_max = 2048;
 // For a response without an upgrade, such as a watch or a log.
 inline constexpr Duration proxy_response_timeout = std::chrono::hours(4);
@@ -31,12 +31,13 @@ class Proxy {
   ~Proxy();  // closes
   // Returns the actor that supervises the thread (client_service()). Call it before any request.
   ActorSpec actor(std::string id);
-  // For other sockets. Its thread runs from the call of actor() until close().
+  // Other sockets may use this loop too. Its thread runs from the call of actor() until close().
   const std::shared_ptr<IoLoop>& loop() const;
 
   // If the server gives no answer, `on_unreachable` is called and must answer the exchange. If the
   // client disconnects, the request is cancelled.
-  // The sessions are a SharedLimit of tenants. A request beyond it fails with too_many_requests.
+  // Tenants share the sessions through a SharedLimit. A request beyond that limit fails with
+  // too_many_requests.
   void forward(std::string tenant, ClientOptions server, ClientRequest request,
                std::shared_ptr<Exchange> client, std::function<void(const Status&)> on_unreachable);
   // Like Client::send, with the connections of the proxy. `done` must not block.

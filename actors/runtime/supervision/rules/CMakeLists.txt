@@ -1,2 +1,2 @@
-# Whom a supervisor stops and starts, and when: OTP's rules and the ones OTP lacks, as a pure machine.
+# Decides which children a supervisor starts and stops, and when. Pure; it extends OTP's rules.
 shoal_module(supervision_rules PURE LINKS base EXTERNAL fmt TEST_LINKS golden)

@@ -39,15 +39,15 @@ struct Child {
   bool wanted = true;
   bool forget = false;             // removed: erase it from the list once it is down
   bool cycle = false;              // must be stopped before anything is started (group restart)
-  bool waiting = false;            // for its RetryDue event
+  bool waiting = false;            // waits for its RetryDue event
   bool degraded = false;           // has used up its restart budget
   std::vector<MonoTime> failures;  // within the period, oldest first; at most intensity + 1
   uint32_t streak = 0;             // failures since it last ran for a whole period without one
   MonoTime up_since{};
 };
 
-// Children in start order. Finding one by id takes logarithmic time, because a family may have many
-// thousands.
+// Children in start order. Finding one by id takes logarithmic time, because a supervisor may have
+// many thousands.
 class ChildList {
  public:
   using Map = std::map<uint64_t, Child>;  // by the order in which they were added
