@@ -55,7 +55,7 @@ Bytes spoiled(Random& random, const Member& self, MemberId victim) {
   const PeerMail valid[] = {message,
                             Transactions{{data()}},
                             Chunk{{}, random.below(3), true, data(), done},
-                            FeedRequest{self.id},
+                            TransferRequest{self.id},
                             Observation{self.name},
                             ReportedHashes{},
                             RetiredChanges{},

@@ -4,7 +4,7 @@
 // that a new leader continues where the old one stopped. After a restart of the actor, ages start
 // at zero, so existing data is kept for one more retention period.
 
-#include "actors/cluster/context/check_rounds.hpp"
+#include "actors/cluster/context/check_timer.hpp"
 #include "actors/cluster/context/cluster_context.hpp"
 #include "actors/cluster/rules/cluster_actors.capnp.hpp"
 #include "actors/cluster/rules/retention.hpp"

@@ -49,7 +49,7 @@ TEST_F(HostileWitness, cannot_write_read_or_kill) {
                                Inspection(ListActors{}),
                                Inspection(SampleUsage{}),
                                RetiredChanges{},
-                               FeedRequest{},
+                               TransferRequest{},
                                Chunk{},
                                RetiredRelay{}};
   for (const PeerMail& message : messages)

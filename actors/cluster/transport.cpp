@@ -17,8 +17,8 @@ EntryTags entry_tags(const ClusterContext& cluster) {
 
 Transport::Transport(ClusterContextPtr cluster)
     : cluster_(std::move(cluster)),
-      feeds_(std::make_shared<SnapshotFeeds>(cluster_)),
-      sender_(std::make_shared<SnapshotSender>(cluster_, feeds_)) {
+      transfers_(std::make_shared<SnapshotTransfers>(cluster_)),
+      sender_(std::make_shared<SnapshotSender>(cluster_, transfers_)) {
   if (const auto& make = cluster_->setup.make_snapshot_reader) {
     reader_ = make();
     return;
@@ -35,7 +35,7 @@ void Transport::close() {
     ending.swap(reader_);
   }
   ending.reset();
-  feeds_->close();
+  transfers_->close();
 }
 
 void Transport::send(const raft::Message& message) {

@@ -34,8 +34,8 @@ class Transport final : public replica::PeerSender, public std::enable_shared_fr
   // disk.
   void take_chunk(const NodeName& from, Chunk chunk);
   // Handles a leader's request to send this node's state to another member.
-  void take_feed_request(const FeedRequest& request) { feeds_->take_ask(request); }
-  void link_up(const NodeName& peer) { feeds_->reached(peer); }
+  void take_transfer_request(const TransferRequest& request) { transfers_->take_request(request); }
+  void link_up(const NodeName& peer) { transfers_->reached(peer); }
   // Runs a job on the thread that reads snapshots, after those already waiting. Jobs are dropped
   // when this node stops.
   void on_reader(std::function<void()> job);
@@ -58,7 +58,7 @@ class Transport final : public replica::PeerSender, public std::enable_shared_fr
   std::unique_ptr<Executor> reader_;
   std::mutex mutex_;  // guards reader_
   std::optional<ActorSpec> reader_actor_;
-  std::shared_ptr<SnapshotFeeds> feeds_;
+  std::shared_ptr<SnapshotTransfers> transfers_;
   std::shared_ptr<SnapshotSender> sender_;
   std::atomic<bool> forgery_logged_{false};
 };

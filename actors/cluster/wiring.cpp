@@ -41,13 +41,13 @@ class RealCluster final : public Cluster {
     cluster_->read_later = [weak = std::weak_ptr(transport_)](std::function<void()> job) {
       if (auto transport = weak.lock()) transport->on_reader(std::move(job));
     };
-    auto& followers = cluster_->followers;
-    followers = {{members_, CheckMembers{}}, {disk_, CheckDisks{}}};
+    auto& notifiers = cluster_->notifiers;
+    notifiers = {{members_, CheckMembers{}}, {disk_, CheckDisks{}}};
     if (!cluster_->setup.self.has_replica()) return;
     workers_->serve(record_target, std::bind_front(serve_record_request, cluster_));
-    followers.emplace_back(watch_, CheckLiveness{});
-    followers.emplace_back(placement_, CheckPlacement{});
-    followers.emplace_back(retention_, CheckRetention{});
+    notifiers.emplace_back(watch_, CheckLiveness{});
+    notifiers.emplace_back(placement_, CheckPlacement{});
+    notifiers.emplace_back(retention_, CheckRetention{});
   }
   ~RealCluster() override { close(); }
 
@@ -211,7 +211,7 @@ struct Inbox {
     transport->take_transactions(from, std::move(m.all));
   }
   void on(const Member& from, Chunk& m) const { transport->take_chunk(from.name, std::move(m)); }
-  void on(const Member&, FeedRequest& m) const { transport->take_feed_request(m); }
+  void on(const Member&, TransferRequest& m) const { transport->take_transfer_request(m); }
   void on(const Member&, MemberList& m) const { cluster->receive_members(std::move(m)); }
   void on(const Member& from, Addresses& m) const {
     cluster->receive_addresses(from.name, m.members);
@@ -292,7 +292,7 @@ LinkCallbacks RealCluster::callbacks() {
   callbacks.on_join = [cluster](const JoinHello& hello, JoinDone done) {
     if (cluster->setup.disk->held_at())
       return done(Status(Code::unavailable, "this replica takes no writes; ask another node"));
-    let_join(cluster, hello, std::move(done));
+    serve_join(cluster, hello, std::move(done));
   };
   return callbacks;
 }
@@ -329,7 +329,7 @@ Status RealCluster::open() {
   real_links_ = links.get();
   if (!setup.self.port) cluster_->setup.self.port = port_;
   if (!setup.identity_dir.empty())
-    if (auto kept = keep_address(setup.identity_dir, {cluster_->name(), setup.listen_host, port_});
+    if (auto kept = save_address(setup.identity_dir, {cluster_->name(), setup.listen_host, port_});
         !kept.ok())
       log_error("address_not_saved", {{"reason", kept.message()}});
   cluster_->open(std::move(links));

@@ -1,6 +1,6 @@
 #include "actors/feed/feed_actor.hpp"
 
-#include "actors/cluster/feed/mirror.hpp"
+#include "actors/cluster/feed/receiver.hpp"
 #include "storage/store/key.hpp"
 
 namespace shoal::feed {
@@ -81,18 +81,18 @@ void FeedActor::advance() {
   auto concerned = setup_.handle.compute([&] { return router_->advance(*setup_.replica); });
   if (concerned.ok()) {
     due.merge(*concerned);
-    report_shortages();
+    report_budget_warnings();
   } else {
     router_.reset();
-    for (const auto& [worker, follower] : followers_) due.insert(worker);
+    for (const auto& [worker, subscriber] : subscribers_) due.insert(worker);
   }
   for (const NodeName& worker : due) serve(worker);
   setup_.measures.sessions.set(router_ ? int64_t(router_->sessions()) : 0);
 }
 
-void FeedActor::report_shortages() {
+void FeedActor::report_budget_warnings() {
   objects::PodReports reports;
-  for (auto& [key, message] : router_->take_shortages()) {
+  for (auto& [key, message] : router_->take_budget_warnings()) {
     const auto pod = router_->view().snapshot().get(key);
     const auto parts = store::split_key(key);
     if (pod)
@@ -104,18 +104,18 @@ void FeedActor::report_shortages() {
   if (!reports.all.empty() && setup_.events) (void)setup_.events.send(std::move(reports));
 }
 
-FeedActor::Follower& FeedActor::hear(const NodeName& worker) {
+FeedActor::Subscriber& FeedActor::hear(const NodeName& worker) {
   setup_.handle.note_running();
-  if (followers_.empty())
+  if (subscribers_.empty())
     context().later(session_idle_max / 2, [this] { drop_idle(); }, "drop idle");
-  Follower& follower = followers_[worker];
-  follower.heard_at = context().now();
-  return follower;
+  Subscriber& subscriber = subscribers_[worker];
+  subscriber.heard_at = context().now();
+  return subscriber;
 }
 
 void FeedActor::drop_idle() {
   const MonoTime now = context().now();
-  std::erase_if(followers_, [&](auto& each) {
+  std::erase_if(subscribers_, [&](auto& each) {
     if (now - each.second.heard_at < session_idle_max || now < each.second.may_open_at)
       return false;
     if (each.second.poll)
@@ -124,93 +124,93 @@ void FeedActor::drop_idle() {
     return true;
   });
   setup_.measures.sessions.set(router_ ? int64_t(router_->sessions()) : 0);
-  if (followers_.empty()) return router_.reset();
+  if (subscribers_.empty()) return router_.reset();
   context().later(session_idle_max / 2, [this] { drop_idle(); }, "drop idle");
 }
 
 // A worker has one open poll. An earlier one gets an error, which the worker ignores.
 void FeedActor::on(const WorkerPoll& m) {
-  Follower& follower = hear(m.worker.name);
+  Subscriber& subscriber = hear(m.worker.name);
   if (m.poll.received != 0 &&
-      (m.poll.session != follower.session || m.poll.received != follower.sent ||
-       m.worker.pin != follower.member.pin))
+      (m.poll.session != subscriber.session || m.poll.received != subscriber.sent ||
+       m.worker.pin != subscriber.member.pin))
     return m.poll.reply.answer(Status(Code::expired, "this replica does not have the session"));
-  follower.member = m.worker;
-  follower.poll = m.poll;
-  follower.wanted = std::max(follower.wanted, m.poll.wanted);
+  subscriber.member = m.worker;
+  subscriber.poll = m.poll;
+  subscriber.wanted = std::max(subscriber.wanted, m.poll.wanted);
   serve(m.worker.name);
 }
 
 // Answers the poll of a worker if there is a reason to.
 void FeedActor::serve(const NodeName& worker) {
-  const auto found = followers_.find(worker);
-  if (found == followers_.end() || !found->second.poll) return;
-  Follower& follower = found->second;
-  if (follower.poll->received == 0) return open(worker, follower);
+  const auto found = subscribers_.find(worker);
+  if (found == subscribers_.end() || !found->second.poll) return;
+  Subscriber& subscriber = found->second;
+  if (subscriber.poll->received == 0) return open(worker, subscriber);
   if (!router_ || !router_->is_open(worker)) {
-    follower.transfer.reset();
-    return std::exchange(follower.poll, {})
+    subscriber.transfer.reset();
+    return std::exchange(subscriber.poll, {})
         ->reply.answer(Status(Code::expired, "the session ended"));
   }
-  const bool waits = follower.poll->applied < follower.wanted;
+  const bool waits = subscriber.poll->applied < subscriber.wanted;
   const LogIndex applied = router_->view().snapshot().applied();
-  if (!follower.transfer &&
-      (router_->has_changes(worker) || (waits && follower.poll->applied < applied)))
-    follower.transfer = setup_.handle.compute([&] { return router_->take(worker); });
-  if (follower.transfer) return send_part(follower);
+  if (!subscriber.transfer &&
+      (router_->has_changes(worker) || (waits && subscriber.poll->applied < applied)))
+    subscriber.transfer = setup_.handle.compute([&] { return router_->take(worker); });
+  if (subscriber.transfer) return send_part(subscriber);
   if (waits) ahead_.insert(worker);
 }
 
-void FeedActor::open(const NodeName& worker, Follower& follower) {
+void FeedActor::open(const NodeName& worker, Subscriber& subscriber) {
   const MonoTime began = context().now();
-  if (began < follower.may_open_at) {
-    if (!std::exchange(follower.opens_later, true))
+  if (began < subscriber.may_open_at) {
+    if (!std::exchange(subscriber.opens_later, true))
       context().later(
-          follower.may_open_at - began,
+          subscriber.may_open_at - began,
           [this, worker] {
-            if (!followers_.contains(worker)) return;
-            followers_[worker].opens_later = false;
+            if (!subscribers_.contains(worker)) return;
+            subscribers_[worker].opens_later = false;
             serve(worker);
           },
           "open");
     return;
   }
-  if (began - follower.heard_at > waiting_silence_max)
-    return std::exchange(follower.poll, {})
+  if (began - subscriber.heard_at > waiting_silence_max)
+    return std::exchange(subscriber.poll, {})
         ->reply.answer(Status(Code::expired, "the request for a session has waited too long"));
   if (!router_) {
     setup_.handle.listen();
     setup_.handle.compute([&] { return &router_.emplace(setup_.replica->view()); });
   }
-  Poll& poll = *follower.poll;
+  Poll& poll = *subscriber.poll;
   const store::Snapshot& state = router_->view().snapshot();
   // A restore ends all memberships, so no session continues in another epoch.
   if (poll.applied && state.applied() && poll.cluster_epoch != state.cluster_epoch().value)
-    return std::exchange(follower.poll, {})
+    return std::exchange(subscriber.poll, {})
         ->reply.answer(Status(Code::forbidden, "the state of " + worker +
                                                    " is from another cluster epoch; restart it"));
   // The worker must not go back in time.
   if (state.applied() < poll.applied) return void(ahead_.insert(worker));
   auto transfer =
-      setup_.handle.compute([&] { return router_->open(follower.member, std::move(poll.held)); });
-  report_shortages();
-  follower.may_open_at =
-      std::max(follower.may_open_at, began - (open_burst - 1) * open_gap) +
+      setup_.handle.compute([&] { return router_->open(subscriber.member, std::move(poll.held)); });
+  report_budget_warnings();
+  subscriber.may_open_at =
+      std::max(subscriber.may_open_at, began - (open_burst - 1) * open_gap) +
       std::clamp<Duration>(open_cost_factor * (context().now() - began), open_gap, open_delay_max);
   setup_.measures.sessions.set(int64_t(router_->sessions()));
-  if (!transfer.ok()) return std::exchange(follower.poll, {})->reply.answer(transfer.status());
+  if (!transfer.ok()) return std::exchange(subscriber.poll, {})->reply.answer(transfer.status());
   setup_.measures.opened.add();
-  follower.session = poll.session;
-  follower.sent = 0;
-  follower.transfer = std::move(*transfer);
-  send_part(follower);
+  subscriber.session = poll.session;
+  subscriber.sent = 0;
+  subscriber.transfer = std::move(*transfer);
+  send_part(subscriber);
 }
 
-void FeedActor::send_part(Follower& follower) {
+void FeedActor::send_part(Subscriber& subscriber) {
   Part part =
-      setup_.handle.compute([&] { return follower.transfer->take_part(router_->view().keys()); });
+      setup_.handle.compute([&] { return subscriber.transfer->take_part(router_->view().keys()); });
   if (part.end) {
-    follower.transfer.reset();
+    subscriber.transfer.reset();
     part.end->leader = setup_.leadership->leader();
     part.end->term = setup_.leadership->term();
   }
@@ -219,8 +219,8 @@ void FeedActor::send_part(Follower& follower) {
   for (const std::string& key : part.removed) bytes += key.size();
   setup_.measures.objects.add(part.objects.size());
   setup_.measures.bytes.add(bytes);
-  ++follower.sent;
-  std::exchange(follower.poll, {})->reply.answer(std::move(part));
+  ++subscriber.sent;
+  std::exchange(subscriber.poll, {})->reply.answer(std::move(part));
 }
 
 void FeedActor::on(const WorkerRead& m) {
@@ -251,8 +251,8 @@ void FeedActor::send_reads() {
       index = Status(Code::unavailable, "it does not apply the log");
     for (const auto& [worker, read] : reads) {
       read.reply.answer(index);
-      const auto found = followers_.find(worker);
-      if (!index.ok() || found == followers_.end()) continue;
+      const auto found = subscribers_.find(worker);
+      if (!index.ok() || found == subscribers_.end()) continue;
       found->second.wanted = std::max(found->second.wanted, *index);
       serve(worker);
     }

@@ -91,7 +91,7 @@ class FeedActor final : public Actor<FeedActor, FeedMail> {
   void on(const WorkerRead& m);
 
  private:
-  struct Follower {
+  struct Subscriber {
     cluster::Member member;
     std::optional<Poll> poll;  // has no answer yet
     uint64_t session = 0, sent = 0;
@@ -100,19 +100,19 @@ class FeedActor final : public Actor<FeedActor, FeedMail> {
     MonoTime heard_at{}, may_open_at{};
     bool opens_later = false;
   };
-  Follower& hear(const NodeName& worker);
+  Subscriber& hear(const NodeName& worker);
   void advance();
   void serve(const NodeName& worker);
-  void open(const NodeName& worker, Follower& follower);
-  void send_part(Follower& follower);
+  void open(const NodeName& worker, Subscriber& subscriber);
+  void send_part(Subscriber& subscriber);
   void send_reads();
   bool stands_still(const Result<LogIndex>& read_index);
-  void report_shortages();
+  void report_budget_warnings();
   void drop_idle();
 
   const FeedSetup setup_;
   std::optional<Router> router_;
-  std::map<NodeName, Follower> followers_;
+  std::map<NodeName, Subscriber> subscribers_;
   std::set<NodeName> ahead_;  // workers that wait until this replica has applied more
   std::vector<WorkerRead> reads_;
   bool reading_ = false, advance_due_ = false;

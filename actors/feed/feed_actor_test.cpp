@@ -1,12 +1,12 @@
 #include "actors/feed/feed_actor.hpp"
 
-#include "actors/feed/rules/stage.hpp"
+#include "actors/feed/rules/test_replica.hpp"
 #include "actors/runtime/supervision/system.hpp"
 
 namespace shoal::feed::testing {
 namespace {
 
-class Opening : public ::testing::Test, public Stage {
+class Opening : public ::testing::Test, public TestReplica {
  protected:
   Opening() {
     put(worker_named("w1"));
@@ -21,12 +21,12 @@ class Opening : public ::testing::Test, public Stage {
 
   objects::View view() const override {
     clock_.advance(std::exchange(cost_, {}));
-    return Stage::view();
+    return TestReplica::view();
   }
   void open(LogIndex applied = {}) {
     Poll poll;
     poll.applied = applied;
-    poll.cluster_epoch = Stage::view().snapshot().cluster_epoch().value;
+    poll.cluster_epoch = TestReplica::view().snapshot().cluster_epoch().value;
     poll.reply = Reply<Part>([this](const Result<Part>& part) { answer_ = part.status().code(); });
     answer_.reset();
     handle_.actor().send_unbounded(WorkerPoll{worker_named("w1"), std::move(poll)});

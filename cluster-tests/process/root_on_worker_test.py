@@ -334,7 +334,7 @@ class RootOnWorker(group.Group):
         self.ask("cluster", PEER_MAIL, messages.pop("killActor"))
         self.ask("cluster", PEER_MAIL, messages.pop("faults"))
         self.until("the fault exists", lambda: "event=fault_created" in self.nodes["n1"].log.read_text())
-        for name in ("raft", "submit", "observation", "members", "snapshotFeed"):
+        for name in ("raft", "submit", "observation", "members", "snapshotTransfer"):
             _, text = until("n1 is reached", lambda: self.peer.send_once("ask", "n1", "cluster", encode(PEER_MAIL, messages[name])),
                             lambda result: "not connected" not in str(result[1]))
             self.assertNotIn("Forbidden", str(text), name)

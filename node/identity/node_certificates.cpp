@@ -132,7 +132,7 @@ Status NodeCertificates::install_keys(const keys::KeySet& keys) {
   const auto& oldest = keys.authorities.front().certificate_pem;
   if (std::exchange(oldest_authority_, oldest) != oldest && servers_)
     servers_->disconnect_clients(retired_connections_grace);
-  SHOAL_TRY(cluster::keep_rotated_keys(options_.data_dir + "/identity", encode(keys)));
+  SHOAL_TRY(cluster::save_rotated_keys(options_.data_dir + "/identity", encode(keys)));
   return renewed;
 }
 

@@ -20,7 +20,7 @@ struct PeerMail $Mail.mailbox {
     raft @0 :Raft.Message;  # For the receiver's Raft actor.
     submit @1 :Transactions;  # For the log of the receiver, which is the leader.
     snapshotChunk @2 :Chunk;  # A part of a snapshot. All parts come before Raft's `snapshot`.
-    snapshotFeed @3 :FeedRequest;  # Send your state to a member.
+    snapshotTransfer @3 :TransferRequest;  # Send your state to a member.
     observation @4 :Observation;
     # Whether the sender reaches another node. Sent to all when it changes.
     members @5 :MemberList;  # All members, for a node whose own state may not know them.
@@ -47,17 +47,17 @@ struct Chunk {
   reply @4 :Mail.Reply(Mail.Done);  # Answered when the part is on the receiver's disk.
 }
 
-struct FeedRequest {
+struct TransferRequest {
   # The sender repeats the request until the state has arrived.
   receiver @0 :Mail.MemberId;  # The member that needs the state.
   atLeast @1 :Mail.LogIndex;
   # The lowest acceptable index of the state. With a lower one, the leader's log would not continue
   # the state.
   seen @2 :UInt64;  # The number of accepted parts that the sender knows of. 0: start.
-  reply @3 :Mail.Reply(FeedProgress);  # Answered when more than `seen` parts were accepted.
+  reply @3 :Mail.Reply(TransferProgress);  # Answered when more than `seen` parts were accepted.
 }
 
-struct FeedProgress {
+struct TransferProgress {
   taken @0 :UInt64;  # The number of accepted parts.
   done @1 :Bool;  # All parts were accepted.
   meta @2 :Raft.SnapshotMeta;  # Describes the snapshot that is being sent.

@@ -26,7 +26,7 @@ struct DepartureTest : ::testing::Test {
     departure.run_shoal = [this](const std::vector<std::string>& words) {
       if (words[0] == "status") return status;
       steps += "leave ";
-      if (removes) cluster::keep_removal_note(departure.data_dir, {Code::gone, "removed"});
+      if (removes) cluster::save_removal_note(departure.data_dir, {Code::gone, "removed"});
       return leaving;
     };
     write("data/VERSION", "");

@@ -62,7 +62,7 @@ struct ClusterSetup {
   // An additional address of some member (--join), besides those in the state. Port 0: none.
   PeerAddress seed;
   std::string data_dir;  // join-token is written here by the founder ("": not written)
-  bool init = false;     // the node runs with --init, see keep_cluster_note()
+  bool init = false;     // the node runs with --init, see save_cluster_note()
   std::optional<Ipv4Range> cluster_cidr;  // the range of all pods, if this node founds the cluster
   // DATA/identity, where the members are kept for a node that lost its log ("": not kept).
   std::string identity_dir;

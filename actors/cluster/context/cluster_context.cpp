@@ -108,16 +108,16 @@ void ClusterContext::send_addresses(const NodeName& to) const {
 }
 
 void ClusterContext::receive_addresses(const NodeName& from, const Members& reported) {
-  bool news = false;
+  bool changed = false;
   for (const auto& [of, place] : reported) {
     const auto member = directory.find(of);
     if (!member || of == name() || place.port == 0 || !has_link_to(*member)) continue;
     const bool moved = place.address() != member->address();
     if (moved) suggest(place.address());
-    if (of == from) news = note_moved(place.address(), moved);
+    if (of == from) changed = note_moved(place.address(), moved);
   }
   // Forward only addresses that members report about themselves, so that old ones cannot circulate.
-  if (!news) return;
+  if (!changed) return;
   const auto members = directory.members();
   for (const auto& [other, member] : *members)
     if (other != name() && other != from && is_up(other)) send_addresses(other);
@@ -153,8 +153,8 @@ void ClusterContext::follow(Members now) {
     own->second.worker = worker();
     own->second.role_changes = setup.self.role_changes;
   }
-  auto news = directory.set(std::move(now), name());
-  for (const auto& gone : news.forget) {
+  auto changes = directory.set(std::move(now), name());
+  for (const auto& gone : changes.forget) {
     std::shared_lock lock(links_mutex_);
     if (links_) links_->forget(gone);
     peer_observations.forget(gone);
@@ -162,7 +162,7 @@ void ClusterContext::follow(Members now) {
     std::lock_guard moved(moved_mutex_);
     moved_.erase(gone);
   }
-  for (const auto& member : news.remember) remember(member);
+  for (const auto& member : changes.remember) remember(member);
   notify_actors();
 }
 

@@ -36,7 +36,7 @@ struct ClusterContext {
   // applier waits for the disk.
   std::atomic<uint64_t> notified{0};
   // The actors that are notified when the members change. Set before anything runs.
-  std::vector<Notifier> followers;
+  std::vector<Notifier> notifiers;
   // Runs a job on the thread that reads snapshots. Set before anything runs.
   std::function<void(std::function<void()> job)> read_later;
 
@@ -69,7 +69,7 @@ struct ClusterContext {
 
   // Call this when the members or their observed states have changed.
   void notify_actors() const {
-    for (const Notifier& follower : followers) follower.notify();
+    for (const Notifier& notifier : notifiers) notifier.notify();
   }
   // Reads the members from the replicated state again and updates the links.
   void refresh();

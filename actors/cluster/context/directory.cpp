@@ -8,25 +8,25 @@ Directory::Index::Index(Members members) : all(std::move(members)), group(withou
   for (const auto& [name, member] : all) owners.emplace(member.pin, name);
 }
 
-Directory::News Directory::set(Members members, const NodeName& self) {
+Directory::LinkChanges Directory::set(Members members, const NodeName& self) {
   const auto next = std::make_shared<const Index>(std::move(members));
   std::shared_ptr<const Index> before;
   {
     std::lock_guard lock(mutex_);
     before = std::exchange(index_, next);
   }
-  News news;
+  LinkChanges changes;
   for (const auto& [name, member] : next->all) {
     const auto old = before->all.find(name);
     if (name != self && (old == before->all.end() || old->second != member))
-      news.remember.push_back(member);
+      changes.remember.push_back(member);
   }
   for (const auto& [name, member] : before->all) {
     const auto now = next->all.find(name);
     if (name != self && (now == next->all.end() || now->second.pin != member.pin))
-      news.forget.push_back(name);
+      changes.forget.push_back(name);
   }
-  return news;
+  return changes;
 }
 
 std::shared_ptr<const Directory::Index> Directory::index() const {

@@ -15,11 +15,11 @@ class Directory {
 
   // The members whose links have to be changed after an update. A member whose key has changed is
   // in both lists.
-  struct News {
+  struct LinkChanges {
     std::vector<Member> remember;
     std::vector<NodeName> forget;
   };
-  News set(Members members, const NodeName& self);
+  LinkChanges set(Members members, const NodeName& self);
 
   std::shared_ptr<const Members> members() const;
   std::shared_ptr<const Members> group() const;  // all except the workers

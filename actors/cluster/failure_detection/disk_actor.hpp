@@ -6,7 +6,7 @@
 
 #include <optional>
 
-#include "actors/cluster/context/check_rounds.hpp"
+#include "actors/cluster/context/check_timer.hpp"
 #include "actors/cluster/context/cluster_context.hpp"
 #include "actors/cluster/rules/cluster_actors.capnp.hpp"
 #include "schema/actor/actor.hpp"

@@ -61,13 +61,14 @@ void FailureDetectorActor::reconcile() {
   rounds_.check(now + watch_round - now.time_since_epoch() % watch_round);
   const MonoTime running_since = cluster_->peer_observations.note_running(now);
   flaps_.follow(*cluster_->directory.members(), now);
-  if (!cluster_->leads()) return tenure_.reset();
-  if (tenure_ && tenure_->term != cluster_->setup.leadership->term()) tenure_.reset();
-  if (tenure_ && tenure_->leader.running_since != running_since) {
-    tenure_->leader.running_since = running_since;
-    tenure_->stalls = stall_detector(cluster_->setup.extra_patience);
+  if (!cluster_->leads()) return leader_state_.reset();
+  if (leader_state_ && leader_state_->term != cluster_->setup.leadership->term())
+    leader_state_.reset();
+  if (leader_state_ && leader_state_->leader.running_since != running_since) {
+    leader_state_->leader.running_since = running_since;
+    leader_state_->stalls = stall_detector(cluster_->setup.extra_patience);
   }
-  if (tenure_) judge();
+  if (leader_state_) judge();
   if (std::exchange(asking_raft_, true)) return;
   cluster_->setup.raft.send_unbounded(replica::GetStatus{
       reply_here<raft::RaftStatus>(status_deadline, [this](Result<raft::RaftStatus> status) {
@@ -78,33 +79,33 @@ void FailureDetectorActor::reconcile() {
 
 // The role and the term come from one answer, so a verdict never gets the term of a successor.
 void FailureDetectorActor::take_status(const raft::RaftStatus& status) {
-  if (status.role != raft::Role::leader) return tenure_.reset();
-  if (!tenure_ || tenure_->term != status.term) {
+  if (status.role != raft::Role::leader) return leader_state_.reset();
+  if (!leader_state_ || leader_state_->term != status.term) {
     const MonoTime running_since = cluster_->peer_observations.running_since(context().now());
-    tenure_ = Tenure{status.term,
-                     {cluster_->name(), {}, running_since},
-                     stall_detector(cluster_->setup.extra_patience)};
+    leader_state_ = LeaderState{status.term,
+                                {cluster_->name(), {}, running_since},
+                                stall_detector(cluster_->setup.extra_patience)};
     rounds_.soon();
   }
-  tenure_->leader.group = status.membership;
-  tenure_->stalls.note_committed(status.committed, context().now());
+  leader_state_->leader.group = status.membership;
+  leader_state_->stalls.note_committed(status.committed, context().now());
 }
 
 void FailureDetectorActor::judge() {
   const MonoTime now = context().now();
-  tenure_->stalls.note_applied(cluster_->name(), LogIndex{cluster_->notified.load()}, now);
+  leader_state_->stalls.note_applied(cluster_->name(), LogIndex{cluster_->notified.load()}, now);
   const objects::View view(cluster_->snapshot(), cache_);
   const auto stored = cluster_->records.of(view.snapshot());
   const Members& members = stored->all;
   const auto seen = cluster_->peer_observations.seen();
-  const auto restarts = tenure_->restarts.decide(nodes_.announced_restarts(view), now);
+  const auto restarts = leader_state_->restarts.decide(nodes_.announced_restarts(view), now);
   DeathRules rules{.planned_restarts = restarts.valid,
                    .joining = workers_without_node(members, view.snapshot())};
   rules.grace_silent += cluster_->setup.extra_patience;
   rules.reconnect += cluster_->setup.extra_patience;
-  auto deaths = decide_deaths(members, seen, tenure_->leader, now, rules);
+  auto deaths = decide_deaths(members, seen, leader_state_->leader, now, rules);
   flaps_.hold_back(deaths, cluster_->name(), now);
-  const auto stalls = tenure_->stalls.decide(members, deaths.suspected, now);
+  const auto stalls = leader_state_->stalls.decide(members, deaths.suspected, now);
   Members wanted = members;
   for (const auto& name : deaths.dead) wanted.at(name).dead = true;
   for (const auto& name : deaths.back) wanted.at(name).dead = false;
@@ -112,7 +113,7 @@ void FailureDetectorActor::judge() {
   for (const auto& name : stalls.recovered) wanted.at(name).stalled = false;
   reconcile(view, members, wanted, restarts.expired);
   if (stalls.stalled.contains(cluster_->name())) hand_over(members, stalls.keeping_up);
-  std::erase_if(tenure_->asked,
+  std::erase_if(leader_state_->asked,
                 [&](const auto& each) { return now - each.second >= member_ask_gap; });
   for (const auto& name : stalls.ask) ask(name);
   // Observations are sent when they change, and that message may have been lost.
@@ -126,14 +127,15 @@ void FailureDetectorActor::judge() {
 
 // Asks a member for its position in the log, and for the members that it does not hear.
 void FailureDetectorActor::ask(const NodeName& name) {
-  if (name == cluster_->name() || !tenure_->asked.try_emplace(name, context().now()).second) return;
+  if (name == cluster_->name() || !leader_state_->asked.try_emplace(name, context().now()).second)
+    return;
   const Reply<NodeStatus> reply(
       [back = context().reentry(), cluster = cluster_, this, name](Result<NodeStatus> status) {
         if (!status.ok()) return;
         cluster->receive_unheard(name, status->unheard);
         back.post(
             [this, name, index = status->notified] {
-              if (tenure_) tenure_->stalls.note_applied(name, index, context().now());
+              if (leader_state_) leader_state_->stalls.note_applied(name, index, context().now());
             },
             "position");
       });
@@ -144,20 +146,20 @@ void FailureDetectorActor::ask(const NodeName& name) {
 // In an idle cluster, a disk may hang unnoticed. An empty transaction reveals that during the grace
 // period of a suspected node, so that working controllers take over its pods when it is dead.
 void FailureDetectorActor::probe_disks() {
-  if (context().now() - tenure_->probed < disk_probe_gap) return;
-  tenure_->probed = context().now();
+  if (context().now() - leader_state_->probed < disk_probe_gap) return;
+  leader_state_->probed = context().now();
   cluster_->propose({}, write_timeout, [](const auto&) {});
 }
 
 // A leader that does not apply the log decides about an old state.
 void FailureDetectorActor::hand_over(const Members& members,
                                      const std::vector<NodeName>& keeping_up) {
-  if (context().now() - tenure_->handed_over < hand_over_gap) return;
+  if (context().now() - leader_state_->handed_over < hand_over_gap) return;
   const auto successor = std::ranges::find_if(keeping_up, [&](const NodeName& name) {
-    return tenure_->leader.group.is_voter(members.at(name).id);
+    return leader_state_->leader.group.is_voter(members.at(name).id);
   });
   if (successor == keeping_up.end()) return;
-  tenure_->handed_over = context().now();
+  leader_state_->handed_over = context().now();
   log_warning("leader_stalled", {{"successor", *successor}});
   context().later(
       hand_over_delay,
@@ -170,7 +172,7 @@ void FailureDetectorActor::hand_over(const Members& members,
 void FailureDetectorActor::reconcile(const objects::View& view, const Members& stored,
                                      const Members& wanted,
                                      const std::set<NodeName>& expired_restarts) {
-  std::erase_if(tenure_->writes, [&](const auto& each) {
+  std::erase_if(leader_state_->writes, [&](const auto& each) {
     return !each.second.in_flight && context().now() - each.second.ended >= write_backoff_reset;
   });
   auto outdated = nodes_.outdated(view, wanted, cluster_->name(), expired_restarts);
@@ -191,9 +193,9 @@ void FailureDetectorActor::write(const objects::View& view, const NodeName& host
   const bool lost = outdated.host == HostState::lost;
   if (planted::on(planted::Bug::verdict_after_own_pause) && lost && !verdict) return;
   const auto in_flight = std::ranges::count_if(
-      tenure_->writes, [](const auto& each) { return each.second.in_flight; });
+      leader_state_->writes, [](const auto& each) { return each.second.in_flight; });
   if (static_cast<size_t>(in_flight) >= verdicts_in_flight_max) return;
-  Writes& writes = tenure_->writes[host];
+  Writes& writes = leader_state_->writes[host];
   if (writes.in_flight) return;
   const MonoTime due = writes.ended + (verdict ? write_backoff_first : writes.backoff);
   if (due > context().now()) return rounds_.check(due);
@@ -234,14 +236,14 @@ void FailureDetectorActor::log_verdict(const NodeName& host, Verdict verdict) {
 void FailureDetectorActor::propose(const NodeName& host, log::Transaction transaction,
                                    Verdict verdict) {
   if (!planted::on(planted::Bug::verdict_after_own_pause))
-    transaction.preconditions.push_back(log::in_term(tenure_->term));
-  tenure_->writes[host].in_flight = true;
+    transaction.preconditions.push_back(log::in_term(leader_state_->term));
+  leader_state_->writes[host].in_flight = true;
   auto reply = reply_here<store::Outcome>(
       2 * write_timeout, [this, host, verdict](Result<store::Outcome> outcome) {
         const bool committed = outcome.ok() && outcome->committed();
         if (committed) log_verdict(host, verdict);
-        if (!tenure_) return;
-        Writes& writes = tenure_->writes[host];
+        if (!leader_state_) return;
+        Writes& writes = leader_state_->writes[host];
         writes = {false, !committed, context().now(), writes.backoff};
         rounds_.soon();
       });

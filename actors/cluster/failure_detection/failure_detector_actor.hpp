@@ -9,7 +9,7 @@
 
 #include <map>
 
-#include "actors/cluster/context/check_rounds.hpp"
+#include "actors/cluster/context/check_timer.hpp"
 #include "actors/cluster/context/cluster_context.hpp"
 #include "actors/cluster/rules/cluster_actors.capnp.hpp"
 #include "actors/cluster/rules/node_liveness.hpp"
@@ -35,7 +35,7 @@ class FailureDetectorActor final : public Actor<FailureDetectorActor, FailureDet
     Duration backoff{};  // before the next one that only corrects Nodes
   };
   // The observations of this node as the leader of one term, since its last pause.
-  struct Tenure {
+  struct LeaderState {
     Term term;
     ObservingLeader leader;
     StallDetector stalls;
@@ -63,7 +63,7 @@ class FailureDetectorActor final : public Actor<FailureDetectorActor, FailureDet
   std::shared_ptr<objects::Cache> cache_;
   NodeLiveness nodes_;
   FlapDamping flaps_;
-  std::optional<Tenure> tenure_;
+  std::optional<LeaderState> leader_state_;
   bool asking_raft_ = false;
   CheckTimer rounds_;
 };

@@ -70,8 +70,8 @@ Result<Bytes> try_addresses(Links& links, const std::vector<MemberAddress>& addr
 
 }  // namespace
 
-Result<std::unique_ptr<RealLinks>> asking_links(const NodeName& name, const std::string& cluster,
-                                                const NodeKey& key, const std::string& source) {
+Result<std::unique_ptr<RealLinks>> make_join_links(const NodeName& name, const std::string& cluster,
+                                                   const NodeKey& key, const std::string& source) {
   LinkOptions link;
   link.join_source = source;
   link.name = name;
@@ -86,7 +86,7 @@ Result<std::unique_ptr<RealLinks>> asking_links(const NodeName& name, const std:
 }
 
 Result<JoinAnswer> ask_to_join(const JoinOptions& options, const NodeKey& key, const Clock& clock) {
-  SHOAL_ASSIGN(auto links, asking_links(options.self.name, options.token.cluster, key));
+  SHOAL_ASSIGN(auto links, make_join_links(options.self.name, options.token.cluster, key));
   JoinRequest reported{options.token.id, options.token.secret, options.self, {}};
   reported.member.pin = key.pin;
   const Bytes request = encode(reported);
@@ -103,7 +103,7 @@ Result<JoinAnswer> ask_to_join(const JoinOptions& options, const NodeKey& key, c
     if (!refuses_source(answer.status())) return answer;
     // On a machine with several addresses, the kernel may have chosen another one.
     SHOAL_ASSIGN(const auto bound,
-                 asking_links(options.self.name, options.token.cluster, key, options.self.host));
+                 make_join_links(options.self.name, options.token.cluster, key, options.self.host));
     auto again = try_addresses(*bound, addresses, request);
     if (again.status().code() != Code::unavailable) return again;
     return Status(Code::unavailable, answer.status().message() + " (from " + options.self.host +

@@ -30,9 +30,9 @@ struct JoinOptions {
                                              const Clock& clock);
 
 // Returns temporary links for a node that is not a member yet. See LinkOptions::join_source.
-[[nodiscard]] Result<std::unique_ptr<RealLinks>> asking_links(const NodeName& name,
-                                                              const std::string& cluster,
-                                                              const NodeKey& key,
-                                                              const std::string& source = "");
+[[nodiscard]] Result<std::unique_ptr<RealLinks>> make_join_links(const NodeName& name,
+                                                                 const std::string& cluster,
+                                                                 const NodeKey& key,
+                                                                 const std::string& source = "");
 
 }  // namespace shoal::cluster

@@ -20,7 +20,7 @@ struct Inquiry {
 
   // `take` runs on the thread of the returned links. Destroying them ends the questions.
   Result<std::unique_ptr<RealLinks>> ask(const Take& take) const {
-    SHOAL_ASSIGN(auto links, asking_links(question.self.name, question.cluster, key));
+    SHOAL_ASSIGN(auto links, make_join_links(question.self.name, question.cluster, key));
     MembershipQuestion sent = question;
     sent.send = [links = links.get()](const auto& at, const auto& pin, Bytes request, auto done) {
       links->join(at, pin, std::move(request), cluster_epoch_late_timeout, std::move(done));

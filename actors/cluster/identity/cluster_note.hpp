@@ -1,5 +1,5 @@
 #pragma once
-// The file DATA-cluster, which keep_cluster_note() writes (identity.hpp).
+// The file DATA-cluster, which save_cluster_note() writes (identity.hpp).
 
 #include <filesystem>
 #include <string>

@@ -42,7 +42,7 @@ Status write_secrets(const Files& files, const Secrets& secrets) {
   SHOAL_TRY(
       tls::write_private_file(files.at("service-account.key"), secrets.service_account_key_pem));
   if (!secrets.rotated_keys.empty() || files.has("keys"))
-    SHOAL_TRY(keep_rotated_keys(files.directory, secrets.rotated_keys));
+    SHOAL_TRY(save_rotated_keys(files.directory, secrets.rotated_keys));
   return tls::write_private_file(files.at("data.key"), secrets.data_key);
 }
 
@@ -158,9 +158,9 @@ Status enter_by_answer(const EntryOptions& options, const Files& files, const Jo
                answer.data_key,   answer.rotated_keys};
     SHOAL_TRY(tls::Authority::from_pem(secrets.ca_certificate_pem, secrets.ca_key_pem));
   }
-  if (!answer.issuer.empty()) SHOAL_TRY(keep_join_issuer(files.directory, answer.issuer));
+  if (!answer.issuer.empty()) SHOAL_TRY(save_join_issuer(files.directory, answer.issuer));
   SHOAL_TRY(write_secrets(files, secrets));
-  SHOAL_TRY(keep_members(files.directory, answer.members));
+  SHOAL_TRY(save_members(files.directory, answer.members));
   SHOAL_TRY(tls::write_private_file(files.at("cluster"), secrets.cluster));
   return log::claim_directory(options.data_dir, secrets.cluster);
 }
@@ -319,11 +319,11 @@ Status place_identity(const EntryOptions& options) {
 
 }  // namespace
 
-Status keep_members(const std::string& identity, const Members& members) {
+Status save_members(const std::string& identity, const Members& members) {
   return tls::write_private_file(identity + "/members", std::string(encode(members).view()));
 }
 
-Status keep_cluster_note(const std::string& data_dir, const NodeName& self,
+Status save_cluster_note(const std::string& data_dir, const NodeName& self,
                          const Members& members) {
   std::string others;
   size_t count = 0;
@@ -343,7 +343,7 @@ Status keep_cluster_note(const std::string& data_dir, const NodeName& self,
                                                  : tls::write_private_file(note, others + "\n");
 }
 
-Status keep_address(const std::string& identity, const PeerAddress& listening) {
+Status save_address(const std::string& identity, const PeerAddress& listening) {
   const std::string path = identity + "/address";
   const std::string text = listening.name + " " +
                            (listening.host == "0.0.0.0" ? "127.0.0.1" : listening.host) + " " +
@@ -352,11 +352,11 @@ Status keep_address(const std::string& identity, const PeerAddress& listening) {
   return before.ok() && *before == text ? Status() : tls::write_private_file(path, text);
 }
 
-Status keep_join_issuer(const std::string& identity, std::string_view issuer) {
+Status save_join_issuer(const std::string& identity, std::string_view issuer) {
   return tls::write_private_file(identity + "/issuer", issuer);
 }
 
-Status keep_rotated_keys(const std::string& identity, std::string_view keys) {
+Status save_rotated_keys(const std::string& identity, std::string_view keys) {
   return tls::write_private_file(identity + "/keys", keys);
 }
 
@@ -366,7 +366,7 @@ Result<Secrets> read_cluster_secrets(const std::string& identity) {
   return read_secrets(files, cluster, false);
 }
 
-Status keep_cluster_secrets(const std::string& identity, const Secrets& secrets) {
+Status save_cluster_secrets(const std::string& identity, const Secrets& secrets) {
   const Files files{identity};
   SHOAL_TRY(make_private_directory(identity));
   SHOAL_TRY(write_secrets(files, secrets));

@@ -52,23 +52,23 @@ struct Identity {
 };
 
 // Saves the addresses of the members, in case this node loses its log. `identity` is DATA/identity.
-[[nodiscard]] Status keep_members(const std::string& identity, const Members& members);
+[[nodiscard]] Status save_members(const std::string& identity, const Members& members);
 
 // For a node that runs with --init. Names some of its other members in the file DATA-cluster, which
 // survives the loss of the data directory. While it exists, enter_cluster() creates no cluster.
 // Deletes the file if the node is alone, because nobody else would continue its cluster.
-[[nodiscard]] Status keep_cluster_note(const std::string& data_dir, const NodeName& self,
+[[nodiscard]] Status save_cluster_note(const std::string& data_dir, const NodeName& self,
                                        const Members& members);
 
 // Saves the node's name and the address of its peer port, where client_of() finds them.
-[[nodiscard]] Status keep_address(const std::string& identity, const PeerAddress& listening);
+[[nodiscard]] Status save_address(const std::string& identity, const PeerAddress& listening);
 
-[[nodiscard]] Status keep_join_issuer(const std::string& identity, std::string_view issuer);
-[[nodiscard]] Status keep_rotated_keys(const std::string& identity, std::string_view keys);
+[[nodiscard]] Status save_join_issuer(const std::string& identity, std::string_view issuer);
+[[nodiscard]] Status save_rotated_keys(const std::string& identity, std::string_view keys);
 
 // For backups. `identity` is DATA/identity. The bytes contain the keys in the clear.
 [[nodiscard]] Result<Secrets> read_cluster_secrets(const std::string& identity);
-[[nodiscard]] Status keep_cluster_secrets(const std::string& identity, const Secrets& secrets);
+[[nodiscard]] Status save_cluster_secrets(const std::string& identity, const Secrets& secrets);
 Bytes encode(const Secrets& secrets);
 [[nodiscard]] Result<Secrets> decode_secrets(const Bytes& bytes);
 

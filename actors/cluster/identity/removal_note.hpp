@@ -13,7 +13,7 @@ inline std::string removal_note_of(const std::string& data_dir) {
 }
 
 // Errors are ignored. Without the file, `shoal reset` still works, but needs --yes.
-inline void keep_removal_note(const std::string& data_dir, const Status& why) {
+inline void save_removal_note(const std::string& data_dir, const Status& why) {
   (void)tls::write_private_file(removal_note_of(data_dir), why.message() + "\n");
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// Selects the members that a node passes to keep_members() (identity.hpp).
+// Selects the members that a node passes to save_members() (identity.hpp).
 
 #include "actors/cluster/rules/member.hpp"
 

@@ -185,7 +185,7 @@ Result<Bytes> point_to_replicas(const ClusterContext& cluster, const JoinRequest
 
 }  // namespace
 
-void let_join(const ClusterContextPtr& cluster, const JoinHello& hello, JoinDone done) {
+void serve_join(const ClusterContextPtr& cluster, const JoinHello& hello, JoinDone done) {
   auto request = decode_join_request(hello.token);
   if (!request.ok()) return done(request.status());
   if (!cluster->setup.self.has_replica()) return done(point_to_replicas(*cluster, *request));

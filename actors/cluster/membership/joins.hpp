@@ -11,7 +11,7 @@ using JoinDone = std::function<void(Result<Bytes>)>;
 // Handles a join: checks the token, assigns a range of pod addresses, and writes the new member's
 // record. When that is committed, a new replica gets the cluster's secrets. A witness or a worker
 // only answers with the members that can handle a join.
-void let_join(const ClusterContextPtr& cluster, const JoinHello& hello, JoinDone done);
+void serve_join(const ClusterContextPtr& cluster, const JoinHello& hello, JoinDone done);
 
 // Writes this node's own record if it is missing or if its address or program has changed. Returns
 // true if nothing has to be written or if another node must do it.

@@ -44,7 +44,7 @@ void MembersActor::reconcile() {
     requeue_after_ = true;
     return;
   }
-  keep_members_file();
+  save_members_file();
   follow_own_role();
   if (cluster_->witness())
     return report_levels();  // never leads, and was registered when it joined
@@ -102,7 +102,7 @@ void MembersActor::judge(const raft::RaftStatus& status) {
 }
 
 // Saves the addresses of the replicas, in case this node loses its log (identity.hpp).
-void MembersActor::keep_members_file() {
+void MembersActor::save_members_file() {
   const auto& directory = cluster_->setup.identity_dir;
   if (directory.empty()) return;
   const auto all = cluster_->directory.members();
@@ -114,14 +114,14 @@ void MembersActor::keep_members_file() {
   std::error_code error;
   if (cluster_->setup.init ||
       std::filesystem::is_regular_file(cluster_note_of(cluster_->setup.data_dir), error))
-    if (auto noted = keep_cluster_note(cluster_->setup.data_dir, cluster_->name(), *all);
+    if (auto noted = save_cluster_note(cluster_->setup.data_dir, cluster_->name(), *all);
         !noted.ok())
       log_error("cluster_note_not_saved", {{"reason", noted.message()},
                                            {"remedy",
                                             "remove --init, because this machine would not notice "
                                             "the loss of its data directory"}});
   if (saved) return;
-  auto status = keep_members(directory, *now);
+  auto status = save_members(directory, *now);
   if (status.ok())
     kept_ = std::move(now);
   else

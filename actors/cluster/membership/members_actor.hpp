@@ -4,7 +4,7 @@
 // decided by plan_raise(). On a worker, it asks a replica to write the record. It keeps no state of
 // its own: every check starts with the replicated state.
 
-#include "actors/cluster/context/check_rounds.hpp"
+#include "actors/cluster/context/check_timer.hpp"
 #include "actors/cluster/context/cluster_context.hpp"
 #include "actors/cluster/membership/membership_check.hpp"
 #include "actors/cluster/rules/cluster_actors.capnp.hpp"
@@ -33,7 +33,7 @@ class MembersActor final : public Actor<MembersActor, MembersMail> {
   bool join_from_new_host();
   void note_refusal(const std::string& refusal);
   void follow_own_role();
-  void keep_members_file();
+  void save_members_file();
   void write_token_file();
   void drop_expired_tokens();
 

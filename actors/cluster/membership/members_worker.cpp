@@ -59,7 +59,7 @@ void MembersActor::take_answer(const RecordAnswer& answer) {
   if (answer.refusal.empty() || !join_from_new_host()) note_refusal(answer.refusal);
   if (answer.issuer == membership_.worker_issuer) return;
   const auto& directory = cluster_->setup.identity_dir;
-  const Status kept = directory.empty() ? Status() : keep_join_issuer(directory, answer.issuer);
+  const Status kept = directory.empty() ? Status() : save_join_issuer(directory, answer.issuer);
   if (!kept.ok()) return log_warning("members_not_saved", {{"reason", kept.message()}});
   membership_.worker_issuer = answer.issuer;
 }

@@ -81,13 +81,13 @@ TEST_F(JoinedWorker, gets_the_keys_only_after_its_promotion) {
   Members forged = identity_.known;
   forged.at("w").worker = false;
   forged.at("w").role_changes = 1;
-  ASSERT_TRUE(keep_members(machine_.data_dir + "/identity", forged).ok());
+  ASSERT_TRUE(save_members(machine_.data_dir + "/identity", forged).ok());
   ASSERT_TRUE(enter_cluster(entry_, system_clock()).ok());
   EXPECT_FALSE(has_file("data.key") || has_file("ca.key") || has_file("service-account.key"));
 
   connect();
   ASSERT_TRUE(eventually([&] { return administer(PromoteMember{"w"}).ok(); }));
-  ASSERT_TRUE(keep_members(machine_.data_dir + "/identity", forged).ok());
+  ASSERT_TRUE(save_members(machine_.data_dir + "/identity", forged).ok());
   const auto promoted = enter_cluster(entry_, system_clock());
   ASSERT_TRUE(promoted.ok()) << promoted.status().to_string();
   EXPECT_EQ(promoted->secrets.data_key.size(), 32u);
@@ -95,7 +95,7 @@ TEST_F(JoinedWorker, gets_the_keys_only_after_its_promotion) {
 
 TEST_F(JoinedWorker, deletes_the_keys_that_it_had_as_a_replica) {
   const auto secrets = read_cluster_secrets(three_.m1.data_dir + "/identity");
-  ASSERT_TRUE(keep_cluster_secrets(machine_.data_dir + "/identity", *secrets).ok());
+  ASSERT_TRUE(save_cluster_secrets(machine_.data_dir + "/identity", *secrets).ok());
   ASSERT_TRUE(has_file("ca.key"));
   EXPECT_EQ(enter_cluster(entry_, system_clock())->secrets.data_key, "");
   EXPECT_FALSE(has_file("data.key") || has_file("ca.key") || has_file("service-account.key"));
@@ -121,7 +121,7 @@ TEST_F(JoinedWorker, changes_its_zone_but_neither_its_role_nor_anything_else) {
                                DiskReport{},
                                MemberList{},
                                Program{wanted},
-                               FeedRequest{}};
+                               TransferRequest{}};
   for (const PeerMail& message : messages)
     EXPECT_EQ(ask(frame_for(message)).status().code(), Code::forbidden) << mail::render(message);
 }

@@ -54,7 +54,7 @@ struct Trial {
     for (size_t i = 0; i < nodes; ++i) {
       disks.push_back({root + "/" + name_of(i), MemberId{random.next() | 1}, LogIndex{length}});
       const Secrets secrets{cluster, "ca", "ca key", "token key", std::string(32, 'k')};
-      EXPECT_TRUE(keep_cluster_secrets(disks[i].data_dir + "/identity", secrets).ok());
+      EXPECT_TRUE(save_cluster_secrets(disks[i].data_dir + "/identity", secrets).ok());
       pins.push_back(load_or_make_node_key(disks[i].data_dir + "/identity")->pin);
       group.voters.push_back(disks.back().id);
     }
@@ -301,7 +301,9 @@ TEST(Recovery, a_state_that_does_not_reach_the_beginning_of_its_log_is_lost) {
   trial.write();
   const auto& data_dir = trial.disks[0].data_dir;
   fs::remove_all(data_dir + "/state");
-  { ASSERT_TRUE(engine::open_rocks(data_dir + "/state", engine::Durability::state).ok()); }
+  {
+    ASSERT_TRUE(engine::open_rocks(data_dir + "/state", engine::Durability::state).ok());
+  }
   const auto looked = inspect(data_dir).status();
   EXPECT_EQ(looked.code(), Code::bad_request);
   EXPECT_NE(looked.message().find("its state is lost, and its log begins at"), std::string::npos)

@@ -144,7 +144,7 @@ Result<Restored> restore_snapshot(const RestoreRequest& request) {
   };
   SHOAL_ASSIGN(const auto begun,
                stage_new_epoch(data_dir, fill, checked.keys.pin, request.member, request.now));
-  SHOAL_TRY(keep_cluster_secrets(data_dir + "/identity", checked.keys.secrets));
+  SHOAL_TRY(save_cluster_secrets(data_dir + "/identity", checked.keys.secrets));
   SHOAL_TRY(log::write_version(data_dir,
                                {.cluster = backup.head.cluster, .level = checked.feature_level}));
   SHOAL_TRY(activate_new_epoch(data_dir, request.member));

@@ -77,7 +77,7 @@ class Restore : public testing::Test {
     return restore_snapshot({file_, target_, std::move(key), MemberId{77}, time_ + later});
   }
   void give_identity(const Secrets& secrets) {
-    ASSERT_TRUE(keep_cluster_secrets(target_ + "/identity", secrets).ok());
+    ASSERT_TRUE(save_cluster_secrets(target_ + "/identity", secrets).ok());
   }
 
   std::map<std::string, fs::file_time_type> files() const {

@@ -23,7 +23,7 @@ LinkClass lane_of(const PeerMail& message) {
 }
 
 bool waits_long(const PeerMail& message) {
-  return holds_one_of<FeedRequest>(message);
+  return holds_one_of<TransferRequest>(message);
 }
 
 std::vector<Transactions> split_transactions(std::vector<Bytes> transactions) {

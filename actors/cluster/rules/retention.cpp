@@ -30,16 +30,16 @@ Revision RevisionAge::old(MonoTime now) const {
 }
 
 std::vector<log::Record> decide_removal(const store::Snapshot& state,
-                                        const store::WatchWindow& window, const Aged& aged,
-                                        size_t history_bytes_max) {
+                                        const store::WatchWindow& window,
+                                        const RetentionCutoffs& cutoffs, size_t history_bytes_max) {
   std::vector<log::Record> records;
-  const auto horizon = window.horizon_due(aged.history, history_bytes_max);
+  const auto horizon = window.horizon_due(cutoffs.history, history_bytes_max);
   if (horizon) records.emplace_back(log::record::Compaction{horizon});
-  if (!aged.events) return records;
+  if (!cutoffs.events) return records;
   for (const auto prefix : event_prefixes)
-    if (has_older(state, prefix, aged.events))
+    if (has_older(state, prefix, cutoffs.events))
       records.emplace_back(
-          log::record::Expiry{std::string(prefix), aged.events, expired_at_once_max});
+          log::record::Expiry{std::string(prefix), cutoffs.events, expired_at_once_max});
   return records;
 }
 

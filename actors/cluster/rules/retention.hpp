@@ -39,7 +39,7 @@ class RevisionAge {
   std::deque<Sample> samples_;  // ascending; at most one is older than `age`
 };
 
-struct Aged {
+struct RetentionCutoffs {
   Revision history;  // changes up to this revision are older than Retention::history
   Revision events;   // the same for Retention::events
 };
@@ -47,7 +47,7 @@ struct Aged {
 // Returns the records that bring the state back within its limits, if any. One expiry removes a
 // limited number of Events, so the caller must ask again after these records are applied.
 std::vector<log::Record> decide_removal(const store::Snapshot& state,
-                                        const store::WatchWindow& window, const Aged& aged,
-                                        size_t history_bytes_max);
+                                        const store::WatchWindow& window,
+                                        const RetentionCutoffs& cutoffs, size_t history_bytes_max);
 
 }  // namespace shoal::cluster

@@ -57,13 +57,14 @@ struct Retained {
       apply(std::move(transaction));
     }
   }
-  std::vector<log::Record> decide(const Aged& aged, size_t bytes_max = no_limit) const {
-    return decide_removal(store.snapshot(), store.window(), aged, bytes_max);
+  std::vector<log::Record> decide(const RetentionCutoffs& cutoffs,
+                                  size_t bytes_max = no_limit) const {
+    return decide_removal(store.snapshot(), store.window(), cutoffs, bytes_max);
   }
   // Applies decisions until nothing is left to remove. Returns the number of rounds.
-  int remove(const Aged& aged) {
+  int remove(const RetentionCutoffs& cutoffs) {
     int times = 0;
-    for (auto records = decide(aged); !records.empty(); records = decide(aged), ++times) {
+    for (auto records = decide(cutoffs); !records.empty(); records = decide(cutoffs), ++times) {
       log::Transaction transaction;
       transaction.records = std::move(records);
       apply(std::move(transaction));

@@ -10,7 +10,7 @@ namespace {
 using Change = std::optional<raft::ConfChange>;
 using raft::ChangeKind;
 
-struct Scene {
+struct RaftGroup {
   const Members& members;
   const raft::RaftStatus& status;
 
@@ -67,8 +67,8 @@ struct Scene {
       if (!dead(id)) return id;
     for (const auto& [name, member] : members)
       if (member.witness && !member.dead) return member.id;
-    const auto& group = status.membership.witnesses;
-    return group.empty() ? MemberId{} : group.front();
+    const auto& witnesses = status.membership.witnesses;
+    return witnesses.empty() ? MemberId{} : witnesses.front();
   }
   // With only two replicas, a third voter is needed to survive the loss of one.
   bool wants_witness() const { return replicas() == 2 && witness(); }
@@ -80,31 +80,31 @@ Change one(ChangeKind kind, MemberId id) {
 }
 
 // First removes nodes from the Raft group that have left, lost their log or become workers.
-Change drop_strangers(const Scene& scene) {
-  for (MemberId id : scene.status.membership.members())
-    if (scene.stranger(id) && id != scene.status.id) return one(ChangeKind::remove, id);
+Change drop_strangers(const RaftGroup& group) {
+  for (MemberId id : group.status.membership.members())
+    if (group.stranger(id) && id != group.status.id) return one(ChangeKind::remove, id);
   return {};
 }
 
-Change add_learner(const Scene& scene) {
-  if (scene.status.membership.members().size() >= replicas_max) return {};
+Change add_learner(const RaftGroup& group) {
+  if (group.status.membership.members().size() >= replicas_max) return {};
   std::vector<MemberId> others;
-  for (const auto& [name, member] : scene.members)
-    if (!member.dead && member.has_replica() && !scene.status.membership.contains(member.id))
+  for (const auto& [name, member] : group.members)
+    if (!member.dead && member.has_replica() && !group.status.membership.contains(member.id))
       others.push_back(member.id);
   if (others.empty()) return {};
-  return one(ChangeKind::add_learner, scene.emptiest(others, scene.status.membership.members()));
+  return one(ChangeKind::add_learner, group.emptiest(others, group.status.membership.members()));
 }
 
-Change replace_dead(const Scene& scene) {
-  const auto& voters = scene.status.membership.voters;
+Change replace_dead(const RaftGroup& group) {
+  const auto& voters = group.status.membership.voters;
   for (MemberId id : voters) {
-    if (id == scene.status.id || !scene.dead(id) || scene.status.membership.is_witness(id))
+    if (id == group.status.id || !group.dead(id) || group.status.membership.is_witness(id))
       continue;
-    auto hot = scene.hot_learners();
+    auto hot = group.hot_learners();
     if (!hot.empty())
       return raft::ConfChange{raft::Transition::joint_implicit,
-                              {{ChangeKind::add_voter, scene.emptiest(hot, scene.living_voters())},
+                              {{ChangeKind::add_voter, group.emptiest(hot, group.living_voters())},
                                {ChangeKind::add_learner, id}},
                               {}};
     if (voters.size() > 3) return one(ChangeKind::add_learner, id);
@@ -118,15 +118,15 @@ raft::ConfChange joint(std::vector<raft::MemberChange> changes) {
 
 // A witness votes only while there are exactly two replicas. It is added together with the second
 // voter, and removed when a third replica becomes a voter, so there are never two voters.
-Change place_witness(const Scene& scene) {
-  const auto& group = scene.status.membership;
-  const MemberId wanted = scene.wants_witness() ? scene.witness() : MemberId{};
-  const size_t voting = group.voters.size() - group.witnesses.size();
-  const auto hot = scene.hot_learners();
-  for (MemberId id : group.witnesses) {
+Change place_witness(const RaftGroup& group) {
+  const auto& membership = group.status.membership;
+  const MemberId wanted = group.wants_witness() ? group.witness() : MemberId{};
+  const size_t voting = membership.voters.size() - membership.witnesses.size();
+  const auto hot = group.hot_learners();
+  for (MemberId id : membership.witnesses) {
     if (id == wanted) return {};
     if (wanted) return joint({{ChangeKind::add_witness, wanted}, {ChangeKind::remove, id}});
-    if (scene.replicas() < 2) return one(ChangeKind::remove, id);
+    if (group.replicas() < 2) return one(ChangeKind::remove, id);
     if (!hot.empty())
       return joint({{ChangeKind::add_voter, hot.front()}, {ChangeKind::remove, id}});
     return {};
@@ -139,9 +139,9 @@ Change place_witness(const Scene& scene) {
 }
 
 // Adds all missing voters at once, so that the number of voters never is two.
-Change promote(const Scene& scene, size_t wanted) {
-  size_t voters = scene.status.membership.voters.size();
-  auto hot = scene.hot_learners();
+Change promote(const RaftGroup& group, size_t wanted) {
+  size_t voters = group.status.membership.voters.size();
+  auto hot = group.hot_learners();
   if (voters >= wanted || hot.empty()) return {};
   size_t missing = wanted - voters;
   if (voters == 1 && hot.size() < missing) {
@@ -149,8 +149,8 @@ Change promote(const Scene& scene, size_t wanted) {
     missing = 2;
   }
   raft::ConfChange change;
-  for (auto voting = scene.living_voters(); !hot.empty() && change.changes.size() < missing;) {
-    const MemberId next = scene.emptiest(hot, voting);
+  for (auto voting = group.living_voters(); !hot.empty() && change.changes.size() < missing;) {
+    const MemberId next = group.emptiest(hot, voting);
     change.changes.push_back({ChangeKind::add_voter, next});
     voting.push_back(next);
     std::erase(hot, next);
@@ -159,11 +159,11 @@ Change promote(const Scene& scene, size_t wanted) {
 }
 
 // If both of two voters are needed, neither may fail. One of them therefore becomes a learner.
-Change demote(const Scene& scene, size_t wanted) {
-  const auto& voters = scene.status.membership.voters;
+Change demote(const RaftGroup& group, size_t wanted) {
+  const auto& voters = group.status.membership.voters;
   if (voters.size() <= wanted || wanted != 1) return {};
   for (MemberId id : voters)
-    if (id != scene.status.id && !scene.dead(id)) return one(ChangeKind::add_learner, id);
+    if (id != group.status.id && !group.dead(id)) return one(ChangeKind::add_learner, id);
   return {};
 }
 
@@ -174,31 +174,31 @@ size_t voters_wanted(size_t replicas) {
 }
 
 Change decide_membership(const Members& members, const raft::RaftStatus& status) {
-  Scene scene{members, status};
+  RaftGroup group{members, status};
   // Wait until the leader has written its own member record.
   if (status.membership.joint() || !find_member(members, status.id)) return {};
-  const size_t wanted = scene.voters_wanted();
-  if (auto change = replace_dead(scene)) return change;
-  if (auto change = drop_strangers(scene)) return change;
-  if (auto change = add_learner(scene)) return change;
-  if (auto change = place_witness(scene)) return change;
-  if (auto change = promote(scene, wanted)) return change;
-  return demote(scene, wanted);
+  const size_t wanted = group.voters_wanted();
+  if (auto change = replace_dead(group)) return change;
+  if (auto change = drop_strangers(group)) return change;
+  if (auto change = add_learner(group)) return change;
+  if (auto change = place_witness(group)) return change;
+  if (auto change = promote(group, wanted)) return change;
+  return demote(group, wanted);
 }
 
 Change decide_spread(const Members& members, const raft::RaftStatus& status) {
-  Scene scene{members, status};
-  const auto& group = status.membership;
-  if (group.learners.empty() || !group.witnesses.empty()) return {};
-  if (decide_membership(members, status) || group.joint()) return {};
-  for (MemberId id : group.members())
-    if (scene.dead(id) || !scene.hot(id)) return {};
-  auto counts = scene.zones(group.voters);
-  const MemberId in = scene.emptiest(group.learners, group.voters);
+  RaftGroup group{members, status};
+  const auto& membership = status.membership;
+  if (membership.learners.empty() || !membership.witnesses.empty()) return {};
+  if (decide_membership(members, status) || membership.joint()) return {};
+  for (MemberId id : membership.members())
+    if (group.dead(id) || !group.hot(id)) return {};
+  auto counts = group.zones(membership.voters);
+  const MemberId in = group.emptiest(membership.learners, membership.voters);
   MemberId out;  // from the zone with the most voters
-  for (MemberId id : group.voters)
-    if (id != status.id && (!out || counts[scene.zone(id)] > counts[scene.zone(out)])) out = id;
-  if (!out || counts[scene.zone(out)] < counts[scene.zone(in)] + 2) return {};
+  for (MemberId id : membership.voters)
+    if (id != status.id && (!out || counts[group.zone(id)] > counts[group.zone(out)])) out = id;
+  if (!out || counts[group.zone(out)] < counts[group.zone(in)] + 2) return {};
   return joint({{ChangeKind::add_voter, in}, {ChangeKind::add_learner, out}});
 }
 
@@ -212,13 +212,13 @@ Change SpreadDelay::due(Change wanted, MonoTime now) {
 }
 
 bool settled(const Members& members, const raft::RaftStatus& status) {
-  Scene scene{members, status};
+  RaftGroup group{members, status};
   const auto& membership = status.membership;
-  if (membership.joint() || drop_strangers(scene) || add_learner(scene)) return false;
+  if (membership.joint() || drop_strangers(group) || add_learner(group)) return false;
   for (MemberId id : membership.voters)
-    if (scene.dead(id)) return false;
-  return membership.voters.size() == scene.voters_wanted() &&
-         membership.witnesses.empty() != scene.wants_witness();
+    if (group.dead(id)) return false;
+  return membership.voters.size() == group.voters_wanted() &&
+         membership.witnesses.empty() != group.wants_witness();
 }
 
 }  // namespace shoal::cluster

@@ -36,7 +36,7 @@ struct SenderRules {
   bool operator()(const MemberList&) const { return !sender.witness; }
   bool operator()(const Observation&) const { return true; }
   bool operator()(const RetiredChanges&) const { return false; }
-  bool operator()(const FeedRequest&) const { return !sender.witness; }
+  bool operator()(const TransferRequest&) const { return !sender.witness; }
   bool operator()(const RetiredRead&) const { return false; }
   bool operator()(const Inspection&) const { return !sender.witness; }
   bool operator()(const RetiredRelay&) const { return false; }

@@ -6,12 +6,12 @@ namespace shoal::cluster {
 namespace {
 
 bool may_send(const raft::RaftStatus& status, const Members& members, const raft::PeerStatus& peer,
-              const SourceQuestion& question) {
+              const SourceCriteria& criteria) {
   const auto* member = find_member(members, peer.id);
   if (!member || member->dead || member->stalled || !member->has_replica()) return false;
-  if (peer.id == question.receiver || !status.membership.contains(peer.id)) return false;
-  if (question.tried.contains(peer.id) || question.sending.contains(peer.id)) return false;
-  return question.reached.contains(peer.id) && peer.recently_active &&
+  if (peer.id == criteria.receiver || !status.membership.contains(peer.id)) return false;
+  if (criteria.tried.contains(peer.id) || criteria.sending.contains(peer.id)) return false;
+  return criteria.reached.contains(peer.id) && peer.recently_active &&
          peer.state == raft::ReplicaState::replicate &&
          peer.match.value + source_lag_max >= status.last.value;
 }
@@ -19,8 +19,8 @@ bool may_send(const raft::RaftStatus& status, const Members& members, const raft
 }  // namespace
 
 std::optional<MemberId> choose_source(const raft::RaftStatus& status, const Members& members,
-                                      const SourceQuestion& question) {
-  if (status.role != raft::Role::leader || question.tried.size() >= delegates_max)
+                                      const SourceCriteria& criteria) {
+  if (status.role != raft::Role::leader || criteria.tried.size() >= delegates_max)
     return std::nullopt;
   const raft::PeerStatus* best = nullptr;
   // Learners are preferred, because their disks do not delay commits. Among equals, the member
@@ -30,7 +30,7 @@ std::optional<MemberId> choose_source(const raft::RaftStatus& status, const Memb
                       peer.id);
   };
   for (const auto& peer : status.peers) {
-    if (!may_send(status, members, peer, question)) continue;
+    if (!may_send(status, members, peer, criteria)) continue;
     if (!best || rank(peer) < rank(*best)) best = &peer;
   }
   return best ? std::optional(best->id) : std::nullopt;

@@ -17,7 +17,7 @@ inline constexpr uint64_t source_lag_max = 1000;
 // Members to try before the leader sends the snapshot itself.
 inline constexpr size_t delegates_max = 2;
 
-struct SourceQuestion {
+struct SourceCriteria {
   MemberId receiver;
   std::set<MemberId> reached;  // members with a working control link
   std::set<MemberId> sending;  // members that are already sending a snapshot for this leader
@@ -26,6 +26,6 @@ struct SourceQuestion {
 
 // Returns nothing if the leader should send the snapshot itself. `status` is that of the leader.
 std::optional<MemberId> choose_source(const raft::RaftStatus& status, const Members& members,
-                                      const SourceQuestion& question);
+                                      const SourceCriteria& criteria);
 
 }  // namespace shoal::cluster

@@ -12,7 +12,7 @@ using raft::ReplicaState;
 struct SourceGroup {
   raft::RaftStatus status;
   Members members;
-  SourceQuestion question;
+  SourceCriteria criteria;
 
   SourceGroup() {
     status.id = {1};
@@ -33,13 +33,13 @@ struct SourceGroup {
       peer.match = {id == 5 ? 0 : 9000 - id};
       peer.recently_active = true;
       status.peers.push_back(peer);
-      question.reached.insert({id});
+      criteria.reached.insert({id});
     }
-    question.receiver = {5};
+    criteria.receiver = {5};
   }
   raft::PeerStatus& peer(uint64_t id) { return status.peers[id - 2]; }
   std::string source() const {
-    const auto chosen = choose_source(status, members, question);
+    const auto chosen = choose_source(status, members, criteria);
     return chosen ? "n" + std::to_string(chosen->value) : "the leader";
   }
 };
@@ -62,13 +62,13 @@ TEST(ChooseSnapshotSource, unsuitable_members_are_not_chosen) {
       {"a witness", [](SourceGroup& g) { g.members["n4"].witness = true; }},
       {"no member", [](SourceGroup& g) { g.members.erase("n4"); }},
       {"not in the group", [](SourceGroup& g) { g.status.membership.learners = {{5}}; }},
-      {"no link", [](SourceGroup& g) { g.question.reached.erase({4}); }},
+      {"no link", [](SourceGroup& g) { g.criteria.reached.erase({4}); }},
       {"not heard", [](SourceGroup& g) { g.peer(4).recently_active = false; }},
       {"itself being probed", [](SourceGroup& g) { g.peer(4).state = ReplicaState::probe; }},
       {"behind", [](SourceGroup& g) { g.peer(4).match = {9000 - source_lag_max - 1}; }},
-      {"sending already", [](SourceGroup& g) { g.question.sending.insert({4}); }},
-      {"asked before", [](SourceGroup& g) { g.question.tried.insert({4}); }},
-      {"the receiver", [](SourceGroup& g) { g.question.receiver = {4}; }},
+      {"sending already", [](SourceGroup& g) { g.criteria.sending.insert({4}); }},
+      {"asked before", [](SourceGroup& g) { g.criteria.tried.insert({4}); }},
+      {"the receiver", [](SourceGroup& g) { g.criteria.receiver = {4}; }},
   };
   for (const auto& [why, make_so] : reasons) {
     SourceGroup group;
@@ -82,10 +82,10 @@ TEST(ChooseSnapshotSource, unsuitable_members_are_not_chosen) {
 
 TEST(ChooseSnapshotSource, the_leader_sends_if_no_other_member_can_or_all_have_failed) {
   SourceGroup group;
-  group.question.tried = {{4}, {2}};
+  group.criteria.tried = {{4}, {2}};
   EXPECT_EQ(group.source(), "the leader") << "two have been asked";
   SourceGroup alone;
-  alone.question.reached = {{5}};
+  alone.criteria.reached = {{5}};
   EXPECT_EQ(alone.source(), "the leader");
   SourceGroup deposed;
   deposed.status.role = raft::Role::follower;

@@ -26,11 +26,11 @@ void SnapshotSender::choose(const SendingPtr& sending) {
 }
 
 void SnapshotSender::chosen(const SendingPtr& sending, const Result<raft::RaftStatus>& status) {
-  if (!status.ok()) return feed(sending);
-  SourceQuestion question{sending->message.to, reached(), delegates(), sending->tried};
-  const auto source = choose_source(*status, *cluster_->directory.members(), question);
+  if (!status.ok()) return send_own_state(sending);
+  SourceCriteria criteria{sending->message.to, reached(), delegates(), sending->tried};
+  const auto source = choose_source(*status, *cluster_->directory.members(), criteria);
   const auto delegate = source ? cluster_->directory.find(*source) : std::nullopt;
-  if (!delegate) return feed(sending);
+  if (!delegate) return send_own_state(sending);
   {
     std::lock_guard lock(mutex_);
     sending->delegate = source;
@@ -42,36 +42,37 @@ void SnapshotSender::chosen(const SendingPtr& sending, const Result<raft::RaftSt
 }
 
 void SnapshotSender::ask(const SendingPtr& sending, const NodeName& delegate, uint64_t seen) {
-  const Reply<FeedProgress> reply(
-      [weak = weak_from_this(), cluster = cluster_, sending, delegate](Result<FeedProgress> news) {
-        cluster->read_later([weak, sending, delegate, news = std::move(news)] {
-          if (auto self = weak.lock()) self->heard(sending, delegate, news);
-        });
-      });
-  cluster_->request(delegate, FeedRequest{sending->message.to, sending->at_least, seen, reply},
+  const Reply<TransferProgress> reply([weak = weak_from_this(), cluster = cluster_, sending,
+                                       delegate](Result<TransferProgress> progress) {
+    cluster->read_later([weak, sending, delegate, progress = std::move(progress)] {
+      if (auto self = weak.lock()) self->heard(sending, delegate, progress);
+    });
+  });
+  cluster_->request(delegate, TransferRequest{sending->message.to, sending->at_least, seen, reply},
                     delegate_timeout);
 }
 
 void SnapshotSender::heard(const SendingPtr& sending, const NodeName& delegate,
-                           const Result<FeedProgress>& news) {
-  if (news.ok() && news->done) return arrived(sending, news->meta);
-  if (news.ok()) return ask(sending, delegate, news->taken);
+                           const Result<TransferProgress>& progress) {
+  if (progress.ok() && progress->done) return arrived(sending, progress->meta);
+  if (progress.ok()) return ask(sending, delegate, progress->taken);
   log_warning("snapshot_delegate_failed",
-              {{"from", delegate}, {"to", sending->to}, {"reason", news.status().message()}});
+              {{"from", delegate}, {"to", sending->to}, {"reason", progress.status().message()}});
   choose(sending);
 }
 
-void SnapshotSender::feed(const SendingPtr& sending) {
+void SnapshotSender::send_own_state(const SendingPtr& sending) {
   {
     std::lock_guard lock(mutex_);
     sending->delegate.reset();
   }
-  feeds_->follow({sending->message.to, {}, only_the_end},
-                 [weak = weak_from_this(), sending](const Result<FeedProgress>& news) {
-                   auto self = weak.lock();
-                   if (!self) return;
-                   news.ok() ? self->arrived(sending, news->meta) : self->end(sending, false);
-                 });
+  transfers_->follow({sending->message.to, {}, only_the_end},
+                     [weak = weak_from_this(), sending](const Result<TransferProgress>& progress) {
+                       auto self = weak.lock();
+                       if (!self) return;
+                       progress.ok() ? self->arrived(sending, progress->meta)
+                                     : self->end(sending, false);
+                     });
 }
 
 void SnapshotSender::arrived(const SendingPtr& sending, const raft::SnapshotMeta& meta) {

@@ -10,7 +10,7 @@
 #include <mutex>
 #include <set>
 
-#include "actors/cluster/snapshots/snapshot_feeds.hpp"
+#include "actors/cluster/snapshots/snapshot_transfers.hpp"
 
 namespace shoal::cluster {
 
@@ -20,8 +20,8 @@ inline constexpr Duration delegate_timeout = std::chrono::seconds(3);
 
 class SnapshotSender : public std::enable_shared_from_this<SnapshotSender> {
  public:
-  SnapshotSender(ClusterContextPtr cluster, std::shared_ptr<SnapshotFeeds> feeds)
-      : cluster_(std::move(cluster)), feeds_(std::move(feeds)) {}
+  SnapshotSender(ClusterContextPtr cluster, std::shared_ptr<SnapshotTransfers> transfers)
+      : cluster_(std::move(cluster)), transfers_(std::move(transfers)) {}
   // Reports the result to Raft with a SnapshotReport.
   void send(raft::Message message, const Member& to);
 
@@ -38,15 +38,16 @@ class SnapshotSender : public std::enable_shared_from_this<SnapshotSender> {
   void choose(const SendingPtr& sending);
   void chosen(const SendingPtr& sending, const Result<raft::RaftStatus>& status);
   void ask(const SendingPtr& sending, const NodeName& delegate, uint64_t seen);
-  void heard(const SendingPtr& sending, const NodeName& delegate, const Result<FeedProgress>& news);
-  void feed(const SendingPtr& sending);
+  void heard(const SendingPtr& sending, const NodeName& delegate,
+             const Result<TransferProgress>& progress);
+  void send_own_state(const SendingPtr& sending);
   void arrived(const SendingPtr& sending, const raft::SnapshotMeta& meta);
   void end(const SendingPtr& sending, bool delivered);
   std::set<MemberId> reached() const;
   std::set<MemberId> delegates() const;
 
   ClusterContextPtr cluster_;
-  std::shared_ptr<SnapshotFeeds> feeds_;
+  std::shared_ptr<SnapshotTransfers> transfers_;
   mutable std::mutex mutex_;
   std::map<MemberId, SendingPtr> sending_;  // by receiver
 };

@@ -1,6 +1,6 @@
 #include "actors/cluster/worker/requests.hpp"
 
-#include "actors/cluster/feed/mirror.hpp"
+#include "actors/cluster/feed/receiver.hpp"
 #include "actors/cluster/rules/worker_answers.hpp"
 
 namespace shoal::cluster {

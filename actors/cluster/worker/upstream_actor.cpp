@@ -89,8 +89,7 @@ void UpstreamActor::leave(const std::string& why) {
   requests_->set_upstream("");
   set_leader({}, cluster_->setup.leadership->term());
   retry_after_ = std::clamp(2 * retry_after_, upstream_retry_first, upstream_retry_max);
-  context().later(
-      retry_after_, [this] { choose(); }, "choose");
+  context().later(retry_after_, [this] { choose(); }, "choose");
 }
 
 void UpstreamActor::postpone_return() {
@@ -102,12 +101,12 @@ void UpstreamActor::postpone_return() {
 }
 
 void UpstreamActor::open_session() {
-  mirror_.emplace(context().random().next(), cluster_->snapshot());
+  receiver_.emplace(context().random().next(), cluster_->snapshot());
   poll();
 }
 
 void UpstreamActor::poll() {
-  ask(mirror_->next_poll(wanted_), upstream_poll_deadline,
+  ask(receiver_->next_poll(wanted_), upstream_poll_deadline,
       [this, number = ++poll_](Result<feed::Part> part) {
         if (number != poll_) return;
         if (part.ok()) return take(std::move(*part));
@@ -120,7 +119,7 @@ void UpstreamActor::poll() {
 
 void UpstreamActor::take(feed::Part part) {
   if (part.end) set_leader(part.end->leader, part.end->term);
-  auto batch = mirror_->take(std::move(part));
+  auto batch = receiver_->take(std::move(part));
   if (!batch.ok()) return leave(batch.status().message());
   if (!*batch) {
     // A large batch may take long. is_late() limits the time for a stream of small ones.
@@ -172,8 +171,7 @@ bool UpstreamActor::is_late(Duration timeout) const {
 // An upstream that is cut off or cannot apply entries looks like an idle one. A read index tells
 // them apart.
 void UpstreamActor::check() {
-  context().later(
-      upstream_check_every, [this] { check(); }, "check");
+  context().later(upstream_check_every, [this] { check(); }, "check");
   const MonoTime now = context().now();
   // The upstream is not blamed for a pause of this node.
   const bool paused = now - std::exchange(checked_at_, now) > upstream_check_every + pause_min;

@@ -9,7 +9,7 @@
 
 #include <set>
 
-#include "actors/cluster/feed/mirror.hpp"
+#include "actors/cluster/feed/receiver.hpp"
 #include "actors/cluster/worker/requests.hpp"
 
 namespace shoal::cluster {
@@ -76,7 +76,7 @@ class UpstreamActor final : public Actor<UpstreamActor, replica::RaftMail> {
   NodeName upstream_;
   std::set<NodeName> failed_;  // upstreams that were left since the state was last current
   bool tried_all_ = false;     // failed_ has contained all linked replicas since then
-  std::optional<feed::Mirror> mirror_;
+  std::optional<feed::FeedReceiver> receiver_;
   uint64_t poll_ = 0;      // number of the newest poll; older answers are ignored
   bool applying_ = false;  // no session may begin or end meanwhile
   LogIndex wanted_;        // the highest read index

@@ -1,6 +1,6 @@
 #include "actors/feed/rules/catalog.hpp"
 
-#include "actors/cluster/feed/mirror.hpp"
+#include "actors/cluster/feed/receiver.hpp"
 
 namespace shoal::feed {
 namespace {

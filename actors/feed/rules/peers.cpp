@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/cluster/feed/mirror.hpp"
+#include "actors/cluster/feed/receiver.hpp"
 #include "actors/feed/rules/reduce.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/networking/networking.hpp"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/cluster/feed/mirror.hpp"
+#include "actors/cluster/feed/receiver.hpp"
 #include "storage/store/held_body.hpp"
 #include "storage/store/key.hpp"
 
@@ -25,14 +25,14 @@ std::string namespace_of_group(const std::string& source) {
   return source.substr(source.rfind('/') + 1);
 }
 
-std::string objects_shortage(const NodeName& node) {
+std::string objects_warning(const NodeName& node) {
   return "The pods of this namespace on the worker " + node + " name more than " +
          std::to_string(references_max) + " objects or " +
          std::to_string(referenced_bytes_max >> 20) +
          " MiB, so this pod does not get all of its objects; move or delete some pods";
 }
 
-std::string policies_shortage(const std::string& policy) {
+std::string policies_warning(const std::string& policy) {
   return "The NetworkPolicies of this namespace are too many or too large for workers, so " +
          std::string(store::split_key(policy).name) +
          " and those with later names match no pods of other nodes; merge or delete some";
@@ -157,9 +157,9 @@ void Router::set_grant(const NodeName& worker, const std::string& source, Grant 
   auto& grants = sessions_.at(worker).grants;
   const auto old = grants.extract(source);
   if (old && old.mapped() == grant) return void(grants.emplace(source, std::move(grant)));
-  for (const std::string& pod : grant.short_pods)
-    if (!old || !std::ranges::binary_search(old.mapped().short_pods, pod))
-      shortages_.emplace_back(pod, objects_shortage(node_of_group(source)));
+  for (const std::string& pod : grant.over_budget_pods)
+    if (!old || !std::ranges::binary_search(old.mapped().over_budget_pods, pod))
+      budget_warnings_.emplace_back(pod, objects_warning(node_of_group(source)));
   if (!grant.keys.empty()) by_source_.add(source, worker);
   for (const std::string& key : grant.keys)
     if (by_key_.add(key, worker)) mark_granted(worker, key);
@@ -209,7 +209,7 @@ void Router::update_peers(const NodeName& worker, const std::vector<size_t>& cha
     const std::string policy = peers_.first_beyond_budget(namespace_);
     if (!policy.empty() && session.ignored_policies.insert(policy).second &&
         !reported.contains(policy))
-      shortages_.emplace_back(at->second.pods.front(), policies_shortage(policy));
+      budget_warnings_.emplace_back(at->second.pods.front(), policies_warning(policy));
   }
   std::vector<size_t> changed = peers.differences(session.peers);
   for (const size_t pod : changed_pods)

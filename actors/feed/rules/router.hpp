@@ -31,8 +31,8 @@ class Router {
 
   // Returns the keys of the pods that a budget has begun to affect since the last call, each with a
   // message for its owner. A new session reports its pods again.
-  std::vector<std::pair<std::string, std::string>> take_shortages() {
-    return std::exchange(shortages_, {});
+  std::vector<std::pair<std::string, std::string>> take_budget_warnings() {
+    return std::exchange(budget_warnings_, {});
   }
 
   // These need an open session.
@@ -75,7 +75,7 @@ class Router {
   Relation by_input_;                                     // to the sources of grants
   std::set<NodeName> concerned_;                          // workers that the current step affects
   std::set<NodeName> outdated_peers_;  // workers whose peers the current step has changed
-  std::vector<std::pair<std::string, std::string>> shortages_;
+  std::vector<std::pair<std::string, std::string>> budget_warnings_;
 };
 
 }  // namespace shoal::feed

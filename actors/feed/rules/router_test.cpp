@@ -1,4 +1,4 @@
-#include "actors/feed/rules/stage.hpp"
+#include "actors/feed/rules/test_replica.hpp"
 #include "schema/codec/mail/mail.hpp"
 #include "storage/objects/quarantine_records.hpp"
 
@@ -58,21 +58,22 @@ std::string filled(std::string text, Random& random) {
   return text;
 }
 
-void change_something(Stage& stage, Random& random) {
+void change_something(TestReplica& replica, Random& random) {
   const Template& chosen = templates[random.below(std::size(templates))];
   const std::string key = filled(chosen.key, random);
   const uint64_t dice = random.below(100);
   const std::string record = "shoal.dev/quarantines/feed/" + key;
-  if (dice < 70) return stage.put(key, filled(chosen.fields, random));
-  if (dice < 88) return stage.remove(stage.view().snapshot().get(record) ? record : key);
+  if (dice < 70) return replica.put(key, filled(chosen.fields, random));
+  if (dice < 88) return replica.remove(replica.view().snapshot().get(record) ? record : key);
   if (dice < 91)
-    return stage.put_bytes(record,
-                           mail::encode(objects::QuarantineRecord{"feed", key, {{}, {}}}).bytes);
-  if (dice < 93) return stage.put(worker_named("w1", uint32_t(random.below(2))));
-  if (dice < 95) return stage.put(worker_named("n1"));
-  if (dice < 97) return stage.remove(cluster::member_key("n1"));
-  if (dice < 98) return stage.record(log::record::Compaction{stage.view().revision()});
-  stage.record(log::record::NodeEpochRaise{"w1", stage.view().snapshot().node_epoch("w1").next()});
+    return replica.put_bytes(record,
+                             mail::encode(objects::QuarantineRecord{"feed", key, {{}, {}}}).bytes);
+  if (dice < 93) return replica.put(worker_named("w1", uint32_t(random.below(2))));
+  if (dice < 95) return replica.put(worker_named("n1"));
+  if (dice < 97) return replica.remove(cluster::member_key("n1"));
+  if (dice < 98) return replica.record(log::record::Compaction{replica.view().revision()});
+  replica.record(
+      log::record::NodeEpochRaise{"w1", replica.view().snapshot().node_epoch("w1").next()});
 }
 
 void expect_equal(const TestWorker& worker, const objects::View& view) {
@@ -93,15 +94,15 @@ void expect_equal(const TestWorker& worker, const objects::View& view) {
 // Two replicas advance at different times. Workers fetch batches late, and move between them.
 void run_workers(uint64_t seed) {
   Random random(seed);
-  Stage stage;
+  TestReplica replica;
   TestWorker workers[] = {{worker_named("w1", 1)}, {worker_named("w2")}};
-  for (const TestWorker& worker : workers) stage.put(worker.member);
-  std::optional<Router> routers[] = {Router(stage.view()), Router(stage.view())};
+  for (const TestWorker& worker : workers) replica.put(worker.member);
+  std::optional<Router> routers[] = {Router(replica.view()), Router(replica.view())};
   size_t upstreams[] = {0, 0};
   for (int step = 0; step < 150 && !::testing::Test::HasFailure(); ++step) {
-    for (auto left = random.below(5); left > 0; --left) change_something(stage, random);
+    for (auto left = random.below(5); left > 0; --left) change_something(replica, random);
     auto& advancing = routers[random.below(2)];
-    if (!advancing->advance(stage).ok()) advancing.emplace(stage.view());
+    if (!advancing->advance(replica).ok()) advancing.emplace(replica.view());
     const size_t number = random.below(2);
     TestWorker& worker = workers[number];
     const bool moves = random.below(8) == 0;
@@ -126,22 +127,22 @@ TEST(Router, a_worker_always_has_the_visible_set) {
 class Routing : public ::testing::Test {
  protected:
   void SetUp() override {
-    stage_.put(worker_.member);
-    stage_.put(other_.member);
-    stage_.put("/secrets/a/old");
-    stage_.put("/services/a/s");
-    stage_.put("/nodes/w2");
-    router_.emplace(stage_.view());
+    replica_.put(worker_.member);
+    replica_.put(other_.member);
+    replica_.put("/secrets/a/old");
+    replica_.put("/services/a/s");
+    replica_.put("/nodes/w2");
+    router_.emplace(replica_.view());
     worker_.open(*router_);
     other_.open(*router_);
   }
-  std::set<NodeName> concerned() { return *router_->advance(stage_); }
+  std::set<NodeName> concerned() { return *router_->advance(replica_); }
   Keys next_batch() {
     concerned();
     return worker_.receive(*router_, router_->take("w1"));
   }
 
-  Stage stage_;
+  TestReplica replica_;
   std::optional<Router> router_;
   TestWorker worker_{worker_named("w1")}, other_{worker_named("w2")};
 };
@@ -150,50 +151,50 @@ const std::string pod_with_secrets =
     "spec: {nodeName: w1, imagePullSecrets: [{name: old}, {name: late}]}";
 
 TEST_F(Routing, a_pod_arrives_with_its_secrets_which_follow_it) {
-  stage_.put("/pods/a/p", pod_with_secrets);
+  replica_.put("/pods/a/p", pod_with_secrets);
   EXPECT_EQ(concerned(), std::set<NodeName>{"w1"});
   EXPECT_EQ(next_batch(), (Keys{"/pods/a/p", "/secrets/a/old"}));
-  stage_.put("/secrets/a/late");
-  stage_.put("/pods/a/p", pod_with_secrets + ", status: {phase: Running}");
+  replica_.put("/secrets/a/late");
+  replica_.put("/pods/a/p", pod_with_secrets + ", status: {phase: Running}");
   EXPECT_EQ(next_batch(), (Keys{"/pods/a/p", "/secrets/a/late"}));
-  stage_.remove("/pods/a/p");
+  replica_.remove("/pods/a/p");
   EXPECT_EQ(next_batch(), Keys{});
   EXPECT_EQ(worker_.store.snapshot().count("/secrets/"), 0u);
 }
 
 TEST_F(Routing, other_pods_and_unchanged_reduced_forms_concern_no_worker) {
-  stage_.put("/pods/a/p", "spec: {nodeName: n1}");
-  stage_.put("/secrets/a/old", "metadata: {labels: {a: b}}");
+  replica_.put("/pods/a/p", "spec: {nodeName: n1}");
+  replica_.put("/secrets/a/old", "metadata: {labels: {a: b}}");
   EXPECT_EQ(concerned(), std::set<NodeName>{});
-  stage_.put("/nodes/w2", "metadata: {labels: {a: b}}");
+  replica_.put("/nodes/w2", "metadata: {labels: {a: b}}");
   EXPECT_EQ(concerned(), std::set<NodeName>{"w2"});
 }
 
 TEST_F(Routing, a_worker_that_changes_its_upstream_gets_only_the_difference) {
-  stage_.put("/pods/a/p", pod_with_secrets);
+  replica_.put("/pods/a/p", pod_with_secrets);
   next_batch();
-  stage_.put("/nodes/w2", "metadata: {labels: {a: b}}");
-  stage_.put("/services/a/t");
-  stage_.remove("/services/a/s");
-  Router next(stage_.view());
+  replica_.put("/nodes/w2", "metadata: {labels: {a: b}}");
+  replica_.put("/services/a/t");
+  replica_.remove("/services/a/s");
+  Router next(replica_.view());
   EXPECT_EQ(worker_.open(next), Keys{"/services/a/t"});
-  expect_equal(worker_, stage_.view());
+  expect_equal(worker_, replica_.view());
 }
 
 TEST_F(Routing, a_worker_refuses_an_older_state) {
-  Router behind(stage_.view());
-  stage_.put("/services/a/t");
+  Router behind(replica_.view());
+  replica_.put("/services/a/t");
   next_batch();
-  Mirror mirror(2, worker_.store.snapshot());
-  EXPECT_FALSE(mirror.take(behind.open(worker_.member, {})->take_part(nullptr)).ok());
+  FeedReceiver receiver(2, worker_.store.snapshot());
+  EXPECT_FALSE(receiver.take(behind.open(worker_.member, {})->take_part(nullptr)).ok());
 }
 
 TEST_F(Routing, only_the_record_of_a_worker_gives_it_rights) {
-  stage_.put("/pods/a/p", "spec: {nodeName: w1-sim-0}");
+  replica_.put("/pods/a/p", "spec: {nodeName: w1-sim-0}");
   worker_.member.simulated_nodes = 1;
   concerned();
   EXPECT_EQ(worker_.open(*router_), Keys{});
-  stage_.remove(cluster::member_key("w1"));
+  replica_.remove(cluster::member_key("w1"));
   EXPECT_TRUE(concerned().contains("w1"));
   EXPECT_FALSE(router_->is_open("w1"));
   EXPECT_EQ(router_->open(worker_.member, {}).status().code(), Code::forbidden);
@@ -203,15 +204,15 @@ TEST_F(Routing, only_the_record_of_a_worker_gives_it_rights) {
 
 TEST_F(Routing, the_epoch_of_a_simulated_node_arrives_with_the_session_and_with_its_node) {
   const auto epoch = [&](const char* node) { return worker_.store.snapshot().node_epoch(node); };
-  stage_.put(worker_named("w1", 1));
-  stage_.record(log::record::NodeEpochRaise{"w1-sim-0", NodeEpoch{1}});
+  replica_.put(worker_named("w1", 1));
+  replica_.record(log::record::NodeEpochRaise{"w1-sim-0", NodeEpoch{1}});
   concerned();
   worker_.open(*router_);
   EXPECT_EQ(epoch("w1-sim-0"), NodeEpoch{1});
-  stage_.put("/nodes/w1-sim-0");
-  stage_.record(log::record::NodeEpochRaise{"w1-sim-0", NodeEpoch{2}});
-  stage_.put("/nodes/w2", "metadata: {annotations: {shoal.dev/networks: a}}");
-  stage_.record(log::record::NodeEpochRaise{"w2", NodeEpoch{1}});
+  replica_.put("/nodes/w1-sim-0");
+  replica_.record(log::record::NodeEpochRaise{"w1-sim-0", NodeEpoch{2}});
+  replica_.put("/nodes/w2", "metadata: {annotations: {shoal.dev/networks: a}}");
+  replica_.record(log::record::NodeEpochRaise{"w2", NodeEpoch{1}});
   EXPECT_EQ(next_batch(), (Keys{"/nodes/w1-sim-0", "/nodes/w2"}));
   EXPECT_EQ(epoch("w1-sim-0"), NodeEpoch{2});
   EXPECT_EQ(epoch("w2"), NodeEpoch{});
@@ -224,32 +225,32 @@ std::string pod_that_names(const std::string& prefix, size_t count) {
   return "spec: {nodeName: w1, imagePullSecrets: [" + names + "{name: " + prefix + "0}]}";
 }
 
-Keys short_pods(Router& router, const std::string& text = "does not get all of its objects") {
+Keys over_budget_pods(Router& router, const std::string& text = "does not get all of its objects") {
   Keys pods;
-  for (const auto& [pod, message] : router.take_shortages())
+  for (const auto& [pod, message] : router.take_budget_warnings())
     pods.push_back(message.find(text) == message.npos ? message : pod);
   return pods;
 }
 
 TEST_F(Routing, missing_objects_are_not_sent_and_references_have_a_budget_in_each_namespace) {
   for (const char* name : {"a/z0", "a/y0", "a/x0", "b/x0"})
-    stage_.put(std::string("/secrets/") + name);
+    replica_.put(std::string("/secrets/") + name);
   for (const std::string name : {"z", "y", "x"})
-    stage_.put("/pods/a/" + name, pod_that_names(name, references_max / 2 - 1));
-  stage_.put("/pods/b/x", pod_that_names("x", 1));
+    replica_.put("/pods/a/" + name, pod_that_names(name, references_max / 2 - 1));
+  replica_.put("/pods/b/x", pod_that_names("x", 1));
   concerned();
   Transfer transfer = router_->take("w1");
   EXPECT_EQ(transfer.removed.size(), 0u);
   EXPECT_EQ(worker_.receive(*router_, std::move(transfer)),
             (Keys{"/pods/a/x", "/pods/a/y", "/pods/a/z", "/pods/b/x", "/secrets/a/y0",
                   "/secrets/a/z0", "/secrets/b/x0"}));
-  EXPECT_EQ(short_pods(*router_), Keys{"/pods/a/x"});
-  stage_.put("/secrets/a/y1");
+  EXPECT_EQ(over_budget_pods(*router_), Keys{"/pods/a/x"});
+  replica_.put("/secrets/a/y1");
   next_batch();
-  EXPECT_EQ(short_pods(*router_), Keys{}) << "a pod is reported once";
-  stage_.remove("/pods/a/z");
+  EXPECT_EQ(over_budget_pods(*router_), Keys{}) << "a pod is reported once";
+  replica_.remove("/pods/a/z");
   EXPECT_EQ(next_batch(), Keys{"/secrets/a/x0"});
-  expect_equal(worker_, stage_.view());
+  expect_equal(worker_, replica_.view());
 }
 
 TEST_F(Routing, the_bytes_that_pods_name_have_a_budget_in_each_namespace) {
@@ -260,26 +261,26 @@ TEST_F(Routing, the_bytes_that_pods_name_have_a_budget_in_each_namespace) {
     return keys;
   };
   const Bytes large = Bytes::copy(std::string(referenced_bytes_max / 64, 'x'));
-  for (int i = 0; i < 65; ++i) stage_.put_bytes("/secrets/a/s" + std::to_string(i), large);
-  stage_.put_bytes("/secrets/b/s0", large);
+  for (int i = 0; i < 65; ++i) replica_.put_bytes("/secrets/a/s" + std::to_string(i), large);
+  replica_.put_bytes("/secrets/b/s0", large);
   for (const char* pod : {"/pods/a/p", "/pods/a/q", "/pods/b/p"})
-    stage_.put(pod, pod_that_names("s", 65));
+    replica_.put(pod, pod_that_names("s", 65));
   EXPECT_EQ(sent().size(), 3u + 64u + 1u);
-  EXPECT_EQ(short_pods(*router_), (Keys{"/pods/a/p", "/pods/a/q"}));
-  stage_.remove("/secrets/a/s0");
+  EXPECT_EQ(over_budget_pods(*router_), (Keys{"/pods/a/p", "/pods/a/q"}));
+  replica_.remove("/secrets/a/s0");
   EXPECT_EQ(sent(), Keys{"/secrets/a/s9"});
 }
 
 TEST_F(Routing, a_pod_that_finishes_leaves_its_budget_to_newer_ones) {
-  for (const char* name : {"old0", "new0"}) stage_.put(std::string("/secrets/a/") + name);
+  for (const char* name : {"old0", "new0"}) replica_.put(std::string("/secrets/a/") + name);
   const std::string greedy = pod_that_names("old", references_max - 1);
-  stage_.put("/pods/a/old", greedy);
-  stage_.put("/pods/a/new", pod_that_names("new", 1));
+  replica_.put("/pods/a/old", greedy);
+  replica_.put("/pods/a/new", pod_that_names("new", 1));
   EXPECT_EQ(next_batch(), (Keys{"/pods/a/new", "/pods/a/old", "/secrets/a/old0"}));
-  stage_.put("/pods/a/old", greedy + ", status: {phase: Succeeded}");
+  replica_.put("/pods/a/old", greedy + ", status: {phase: Succeeded}");
   EXPECT_EQ(next_batch(), (Keys{"/pods/a/old", "/secrets/a/new0"}));
-  expect_equal(worker_, stage_.view());
-  stage_.remove("/pods/a/new");
+  expect_equal(worker_, replica_.view());
+  replica_.remove("/pods/a/new");
   EXPECT_EQ(next_batch(), Keys{"/secrets/a/old0"}) << "a finished pod gets the rest";
 }
 
@@ -300,19 +301,19 @@ std::string policy_for(const std::string& app, size_t terms = 2) {
 TEST_F(Routing, a_peer_is_dropped_while_a_newer_pod_has_its_address) {
   const auto has_peer = [&] {
     next_batch();
-    expect_equal(worker_, stage_.view());
+    expect_equal(worker_, replica_.view());
     return worker_.store.snapshot().get("/pods/a/allowed") != nullptr;
   };
-  stage_.put("/namespaces/a");
-  stage_.put("/pods/a/own", "spec: {nodeName: w1}");
-  stage_.put(std::string(policies_prefix) + "a/in", policy_for("db"));
-  stage_.put("/pods/a/allowed", peer_with("db", "2021", 1));
-  stage_.put("/pods/a/older", peer_with("web", "2020", 1));
+  replica_.put("/namespaces/a");
+  replica_.put("/pods/a/own", "spec: {nodeName: w1}");
+  replica_.put(std::string(policies_prefix) + "a/in", policy_for("db"));
+  replica_.put("/pods/a/allowed", peer_with("db", "2021", 1));
+  replica_.put("/pods/a/older", peer_with("web", "2020", 1));
   EXPECT_TRUE(has_peer());
   for (const char* newer : {"/pods/a/newer", "/pods/b/newer"}) {
-    stage_.put(newer, peer_with("web", "2022", 1));
+    replica_.put(newer, peer_with("web", "2022", 1));
     EXPECT_FALSE(has_peer());
-    stage_.remove(newer);
+    replica_.remove(newer);
     EXPECT_TRUE(has_peer());
   }
 }
@@ -320,31 +321,31 @@ TEST_F(Routing, a_peer_is_dropped_while_a_newer_pod_has_its_address) {
 TEST_F(Routing, the_policies_beyond_the_budget_of_their_namespace_have_no_peers) {
   const auto peers = [&] {
     next_batch();
-    expect_equal(worker_, stage_.view());
+    expect_equal(worker_, replica_.view());
     std::string apps;
     for (const char* app : {"p", "q", "r", "s"})
       if (worker_.store.snapshot().get(std::string("/pods/c/") + app)) apps += app;
     return apps;
   };
   const std::string policies(policies_prefix);
-  stage_.put("/namespaces/c");
+  replica_.put("/namespaces/c");
   for (const char* app : {"p", "q", "r", "s"})
-    stage_.put(std::string("/pods/c/") + app, peer_with(app, "2020", app[0]));
-  for (const char* pod : {"/pods/a/own", "/pods/b/own"}) stage_.put(pod, "spec: {nodeName: w1}");
+    replica_.put(std::string("/pods/c/") + app, peer_with(app, "2020", app[0]));
+  for (const char* pod : {"/pods/a/own", "/pods/b/own"}) replica_.put(pod, "spec: {nodeName: w1}");
   // With up to 1,000 pods, the budget has 20,000 terms. The first five policies have 19,995.
   for (const char* name : {"a/1", "a/2", "a/3", "a/4"})
-    stage_.put(policies + name, policy_for("p", 3998));
-  stage_.put(policies + "a/5", policy_for("q", 3998));
-  stage_.put(policies + "a/6", policy_for("r", 6));
-  stage_.put(policies + "b/1", policy_for("s"));
+    replica_.put(policies + name, policy_for("p", 3998));
+  replica_.put(policies + "a/5", policy_for("q", 3998));
+  replica_.put(policies + "a/6", policy_for("r", 6));
+  replica_.put(policies + "b/1", policy_for("s"));
   EXPECT_EQ(peers(), "pqs");
-  EXPECT_EQ(short_pods(*router_, "so 6 and those with later names"), Keys{"/pods/a/own"});
-  for (size_t i = 0; i < compared_pods_min - 5; ++i) stage_.put("/pods/d/" + std::to_string(i));
+  EXPECT_EQ(over_budget_pods(*router_, "so 6 and those with later names"), Keys{"/pods/a/own"});
+  for (size_t i = 0; i < compared_pods_min - 5; ++i) replica_.put("/pods/d/" + std::to_string(i));
   EXPECT_EQ(peers(), "ps");
-  EXPECT_EQ(short_pods(*router_, "so 5 and those with later names"), Keys{"/pods/a/own"});
-  stage_.remove("/pods/d/0");
+  EXPECT_EQ(over_budget_pods(*router_, "so 5 and those with later names"), Keys{"/pods/a/own"});
+  replica_.remove("/pods/d/0");
   EXPECT_EQ(peers(), "pqs");
-  stage_.remove(policies + "a/1");
+  replica_.remove(policies + "a/1");
   EXPECT_EQ(peers(), "pqrs");
 }
 
@@ -352,18 +353,18 @@ TEST_F(Routing, a_large_batch_has_several_parts_and_enters_the_window_as_one_ste
   const Revision before = worker_.store.snapshot().revision();
   const std::string large =
       "metadata: {annotations: {a: " + std::string(part_bytes_max / 2, 'x') + "}}";
-  for (const char* name : {"t", "u", "v"}) stage_.put(std::string("/services/a/") + name, large);
-  stage_.put("/pods/a/p", pod_with_secrets);
+  for (const char* name : {"t", "u", "v"}) replica_.put(std::string("/services/a/") + name, large);
+  replica_.put("/pods/a/p", pod_with_secrets);
   next_batch();
   EXPECT_EQ(worker_.extra_parts, 1u);
   const auto read = worker_.store.window().changes_since(before, "", 1);
   EXPECT_EQ(read->changes.size(), 5u);
-  EXPECT_EQ(read->through, stage_.view().revision());
+  EXPECT_EQ(read->through, replica_.view().revision());
   const store::Snapshot state = worker_.store.snapshot();
   EXPECT_LT(state.get("/secrets/a/old")->revision, before);
   EXPECT_GT(state.last_change(store::Resources::place_of("/secrets/")), before);
   for (const char* name : {"t", "u", "v", "w"}) {
-    stage_.put(std::string("/services/a/") + name, large);
+    replica_.put(std::string("/services/a/") + name, large);
     next_batch();
   }
   EXPECT_LE(worker_.store.window().bytes(), store::batch_history_bytes_max);

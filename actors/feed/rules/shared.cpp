@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/api/writes/api_settings/api_settings.hpp"
-#include "actors/cluster/feed/mirror.hpp"
+#include "actors/cluster/feed/receiver.hpp"
 #include "actors/cluster/rules/join_token.hpp"
 #include "actors/cluster/rules/node_annotations.hpp"
 #include "actors/cluster/rules/upgrade.hpp"

@@ -1,6 +1,6 @@
 #include "actors/feed/rules/transfer.hpp"
 
-#include "actors/cluster/feed/mirror.hpp"
+#include "actors/cluster/feed/receiver.hpp"
 #include "actors/feed/rules/visible.hpp"
 #include "storage/store/held_body.hpp"
 

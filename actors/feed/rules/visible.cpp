@@ -4,7 +4,7 @@
 #include <set>
 
 #include "actors/api/access/authorization/node_references.hpp"
-#include "actors/cluster/feed/mirror.hpp"
+#include "actors/cluster/feed/receiver.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/controllers/persistent_volume/local_path.hpp"
 #include "actors/feed/rules/peer_index.hpp"
@@ -229,9 +229,10 @@ Grant grant_of_pods(const objects::View& view, const objects::Quarantine& quaran
       grant.pods.push_back(pod->key);
       for (const std::string& key : named.keys) used.add(key, pod->uid);
     }
-    if ((used.take_refusal() || !fits) && !named.finished) grant.short_pods.push_back(pod->key);
+    if ((used.take_refusal() || !fits) && !named.finished)
+      grant.over_budget_pods.push_back(pod->key);
   }
-  std::ranges::sort(grant.short_pods);
+  std::ranges::sort(grant.over_budget_pods);
   if (known.empty()) return grant;
   grant.keys = {store::key_prefix("shoal.dev", "pushedimages", namespace_),
                 std::string(policies_prefix) + namespace_ + "/"};

@@ -46,7 +46,7 @@ struct Grant {
   // The grant must be computed again when one of these changes.
   std::vector<std::string> inputs;
   // The unfinished pods that do not get all their objects, because of the budget below. Sorted.
-  std::vector<std::string> short_pods;
+  std::vector<std::string> over_budget_pods;
   bool operator==(const Grant&) const = default;
 };
 Grant grant_of_node(const NodeName& node);

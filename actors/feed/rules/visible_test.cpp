@@ -1,4 +1,4 @@
-#include "actors/feed/rules/stage.hpp"
+#include "actors/feed/rules/test_replica.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/networking/networking.hpp"
@@ -11,21 +11,21 @@ class Visible : public ::testing::Test {
   // The keys under a prefix, without it. Reduced forms end with a tilde.
   std::string under(const std::string& prefix) const {
     std::string out;
-    for (const auto& [key, object] : visible_set(stage_.view(), worker_.member))
+    for (const auto& [key, object] : visible_set(replica_.view(), worker_.member))
       if (key.starts_with(prefix))
         out += (out.empty() ? "" : " ") + key.substr(prefix.size()) +
                (object->flags & flag_reduced ? "~" : "");
     return out;
   }
   objects::View on_worker() {
-    stage_.put(worker_.member);
-    Router router(stage_.view());
+    replica_.put(worker_.member);
+    Router router(replica_.view());
     worker_.open(router);
     return worker_.view();
   }
   void put_pod(const std::string& name, const std::string& node, const std::string& spec,
                const std::string& rest = "") {
-    stage_.put("/pods/" + name, "spec: {nodeName: " + node + ", " + spec + "}, " + rest);
+    replica_.put("/pods/" + name, "spec: {nodeName: " + node + ", " + spec + "}, " + rest);
   }
   void put_peer(const std::string& name, const std::string& app, const std::string& status = "") {
     put_pod(name, "n1",
@@ -36,7 +36,7 @@ class Visible : public ::testing::Test {
   }
 
   int peers_ = 0;
-  Stage stage_;
+  TestReplica replica_;
   TestWorker worker_{worker_named("w", 1)};
 };
 
@@ -45,7 +45,7 @@ const std::string policies(policies_prefix);
 
 TEST_F(Visible, a_worker_gets_its_pods_and_only_the_secrets_that_they_name) {
   for (const char* name : {"a/own", "a/other", "a/mirrored", "a/hosted", "b/own"})
-    stage_.put(std::string("/secrets/") + name, "data: {k: dg==}");
+    replica_.put(std::string("/secrets/") + name, "data: {k: dg==}");
   put_pod("a/p", "w", "volumes: [{name: v, secret: {secretName: own}}]");
   put_pod("a/q", "w-sim-0", "imagePullSecrets: [{name: hosted}, {name: missing}]");
   put_pod("a/r", "w-sim-1", "imagePullSecrets: [{name: other}]");
@@ -56,11 +56,11 @@ TEST_F(Visible, a_worker_gets_its_pods_and_only_the_secrets_that_they_name) {
 }
 
 TEST_F(Visible, a_name_cannot_stand_for_many_objects) {
-  stage_.put("/secrets/a/s");
-  stage_.put("/persistentvolumeclaims/a/c", "spec: {volumeName: v}");
-  stage_.put("/persistentvolumes/v",
-             "spec: {claimRef: {namespace: a, name: c}, csi: {nodeStageSecretRef: {name: a/}, "
-             "nodeExpandSecretRef: {name: a/s}}}");
+  replica_.put("/secrets/a/s");
+  replica_.put("/persistentvolumeclaims/a/c", "spec: {volumeName: v}");
+  replica_.put("/persistentvolumes/v",
+               "spec: {claimRef: {namespace: a, name: c}, csi: {nodeStageSecretRef: {name: a/}, "
+               "nodeExpandSecretRef: {name: a/s}}}");
   put_pod("a/p", "w",
           "imagePullSecrets: [{name: ''}, {name: /}], "
           "volumes: [{name: v, persistentVolumeClaim: {claimName: c}}]");
@@ -69,20 +69,20 @@ TEST_F(Visible, a_name_cannot_stand_for_many_objects) {
 }
 
 TEST_F(Visible, a_volume_and_its_secret_need_a_claim_that_is_bound_in_both_directions) {
-  stage_.put("/secrets/storage/login");
-  stage_.put("/persistentvolumeclaims/a/c", "spec: {volumeName: v}");
+  replica_.put("/secrets/storage/login");
+  replica_.put("/persistentvolumeclaims/a/c", "spec: {volumeName: v}");
   put_pod("a/p", "w", "volumes: [{name: v, persistentVolumeClaim: {claimName: c}}]");
   const std::string source = "csi: {nodeStageSecretRef: {namespace: storage, name: login}}}";
-  stage_.put("/persistentvolumes/v", "spec: {claimRef: {namespace: b, name: c}, " + source);
+  replica_.put("/persistentvolumes/v", "spec: {claimRef: {namespace: b, name: c}, " + source);
   EXPECT_EQ(under("/persistentvolumes/") + under("/secrets/"), "");
-  stage_.put("/persistentvolumes/v", "spec: {claimRef: {namespace: a, name: c}, " + source);
+  replica_.put("/persistentvolumes/v", "spec: {claimRef: {namespace: a, name: c}, " + source);
   EXPECT_EQ(under("/persistentvolumes/") + " " + under("/secrets/"), "v storage/login");
 }
 
 TEST_F(Visible, the_status_of_a_pod_opens_only_claims_that_are_reserved_for_it) {
   const std::string claims = "resource.k8s.io/resourceclaims/";
-  stage_.put(claims + "a/own", "status: {reservedFor: [{uid: /pods/a/p}]}");
-  stage_.put(claims + "a/other", "status: {reservedFor: [{uid: /pods/a/q}]}");
+  replica_.put(claims + "a/own", "status: {reservedFor: [{uid: /pods/a/p}]}");
+  replica_.put(claims + "a/other", "status: {reservedFor: [{uid: /pods/a/q}]}");
   put_pod("a/p", "w", "",
           "status: {resourceClaimStatuses: [{name: x, resourceClaimName: own}, "
           "{name: z, resourceClaimName: other}]}");
@@ -90,26 +90,27 @@ TEST_F(Visible, the_status_of_a_pod_opens_only_claims_that_are_reserved_for_it) 
 }
 
 TEST_F(Visible, a_worker_gets_the_peers_of_the_policies_of_its_pods) {
-  stage_.put("/namespaces/a");
-  stage_.put("/namespaces/b", "metadata: {labels: {team: b}, annotations: {private: x}}");
+  replica_.put("/namespaces/a");
+  replica_.put("/namespaces/b", "metadata: {labels: {team: b}, annotations: {private: x}}");
   put_peer("a/db", "db");
   put_peer("a/web", "web");
   put_peer("b/db", "db");
   put_peer("b/log", "log");
   put_peer("a/done", "db", "phase: Succeeded");
-  stage_.put(policies + "a/in",
-             "spec: {podSelector: {matchLabels: {app: own}}, policyTypes: "
-             "[Ingress], ingress: [{from: [{podSelector: {matchLabels: {app: db}}}]}]}");
-  stage_.put(policies + "a/unrelated",
-             "spec: {podSelector: {matchLabels: {app: db}}, policyTypes: "
-             "[Ingress], ingress: [{from: [{namespaceSelector: {}}]}]}");
+  replica_.put(policies + "a/in",
+               "spec: {podSelector: {matchLabels: {app: own}}, policyTypes: "
+               "[Ingress], ingress: [{from: [{podSelector: {matchLabels: {app: db}}}]}]}");
+  replica_.put(policies + "a/unrelated",
+               "spec: {podSelector: {matchLabels: {app: db}}, policyTypes: "
+               "[Ingress], ingress: [{from: [{namespaceSelector: {}}]}]}");
   put_pod("a/own", "w", "", "metadata: {labels: {app: own}}");
   EXPECT_EQ(under("/pods/"), "a/db~ a/own");
-  stage_.put(policies + "a/out", "spec: {policyTypes: [Egress], egress: [{ports: [{port: log}]}]}");
+  replica_.put(policies + "a/out",
+               "spec: {policyTypes: [Egress], egress: [{ports: [{port: log}]}]}");
   EXPECT_EQ(under("/pods/"), "a/db~ a/own b/log~");
-  stage_.put(policies + "a/out",
-             "spec: {policyTypes: [Egress], egress: [{to: "
-             "[{namespaceSelector: {matchLabels: {team: b}}}]}]}");
+  replica_.put(policies + "a/out",
+               "spec: {policyTypes: [Egress], egress: [{to: "
+               "[{namespaceSelector: {matchLabels: {team: b}}}]}]}");
   EXPECT_EQ(under("/pods/"), "a/db~ a/own b/db~ b/log~");
 
   const auto view = on_worker();
@@ -122,10 +123,10 @@ TEST_F(Visible, a_worker_gets_the_peers_of_the_policies_of_its_pods) {
 
 TEST_F(Visible, a_mirror_pod_stays_isolated_and_opens_nothing_of_its_namespace) {
   put_peer("a/db", "db");
-  stage_.put("shoal.dev/pushedimages/a/private");
-  stage_.put("shoal.dev/pushedimages/kube-public/base");
-  stage_.put(policies + "a/in",
-             "spec: {policyTypes: [Ingress], ingress: [{from: [{podSelector: {}}]}]}");
+  replica_.put("shoal.dev/pushedimages/a/private");
+  replica_.put("shoal.dev/pushedimages/kube-public/base");
+  replica_.put(policies + "a/in",
+               "spec: {policyTypes: [Ingress], ingress: [{from: [{podSelector: {}}]}]}");
   put_pod("a/m", "w", "", mirror_pod);
   EXPECT_EQ(under("/pods/") + " " + under(policies), "a/m a/in~");
   EXPECT_EQ(under("shoal.dev/pushedimages/"), "kube-public/base");
@@ -135,16 +136,17 @@ TEST_F(Visible, a_mirror_pod_stays_isolated_and_opens_nothing_of_its_namespace) 
 }
 
 TEST_F(Visible, other_nodes_are_reduced_and_credentials_stay_on_the_replicas) {
-  stage_.put(worker_named("x"));
+  replica_.put(worker_named("x"));
   for (const std::string name : {"w", "x", "x-sim-0"}) {
-    stage_.put("/nodes/" + name, "metadata: {annotations: {shoal.dev/networks: 10.0.0.0/8, a: b}}");
-    stage_.put("coordination.k8s.io/leases/kube-node-lease/" + name);
-    stage_.put("storage.k8s.io/volumeattachments/" + name, "spec: {nodeName: " + name + "}");
+    replica_.put("/nodes/" + name,
+                 "metadata: {annotations: {shoal.dev/networks: 10.0.0.0/8, a: b}}");
+    replica_.put("coordination.k8s.io/leases/kube-node-lease/" + name);
+    replica_.put("storage.k8s.io/volumeattachments/" + name, "spec: {nodeName: " + name + "}");
   }
   for (const char* name : {"shoal-api", "shoal-dns", "shoal-backup-status"})
-    stage_.put(std::string("/configmaps/kube-system/") + name);
-  stage_.put_bytes("shoal.dev/jointokens/t", Bytes::copy("token"));
-  stage_.put_bytes("shoal.dev/keys/cluster", Bytes::copy("sealed keys"));
+    replica_.put(std::string("/configmaps/kube-system/") + name);
+  replica_.put_bytes("shoal.dev/jointokens/t", Bytes::copy("token"));
+  replica_.put_bytes("shoal.dev/keys/cluster", Bytes::copy("sealed keys"));
   EXPECT_EQ(under(""),
             "/configmaps/kube-system/shoal-api "
             "/configmaps/kube-system/shoal-dns /nodes/w /nodes/x~ "

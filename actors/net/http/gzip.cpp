@@ -20,22 +20,22 @@ Bytef* in_bytes(std::string_view text) {
 
 }  // namespace
 
-struct Deflation::State {
+struct GzipCompressor::State {
   z_stream stream{};
   bool started = false;
   Bytes buffer;  // the one that is being filled
 };
 
-Deflation::Deflation() : state_(std::make_unique<State>()) {
+GzipCompressor::GzipCompressor() : state_(std::make_unique<State>()) {
   state_->started = deflateInit2(&state_->stream, gzip_level, Z_DEFLATED, gzip_window, 8,
                                  Z_DEFAULT_STRATEGY) == Z_OK;
 }
 
-Deflation::~Deflation() {
+GzipCompressor::~GzipCompressor() {
   deflateEnd(&state_->stream);
 }
 
-Result<std::vector<Bytes>> Deflation::add(std::string_view plain, bool last) {
+Result<std::vector<Bytes>> GzipCompressor::add(std::string_view plain, bool last) {
   if (!state_->started) return Status(Code::internal, "gzip does not start");
   z_stream& stream = state_->stream;
   Bytes& buffer = state_->buffer;
@@ -75,11 +75,11 @@ bool accepts_gzip(std::string_view accept_encoding) {
 }
 
 Result<std::vector<Bytes>> gzip(const std::vector<Bytes>& plain) {
-  Deflation deflation;
+  GzipCompressor compressor;
   std::vector<Bytes> packed;
   for (size_t i = 0; i <= plain.size(); ++i) {
     const bool last = i == plain.size();
-    SHOAL_ASSIGN(const auto buffers, deflation.add(last ? "" : plain[i].view(), last));
+    SHOAL_ASSIGN(const auto buffers, compressor.add(last ? "" : plain[i].view(), last));
     packed.insert(packed.end(), buffers.begin(), buffers.end());
   }
   return packed;

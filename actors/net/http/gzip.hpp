@@ -17,10 +17,10 @@ constexpr size_t gzip_bytes_min = 128 * 1024;
 bool accepts_gzip(std::string_view accept_encoding);
 
 // Compresses a text piece by piece.
-class Deflation {
+class GzipCompressor {
  public:
-  Deflation();
-  ~Deflation();
+  GzipCompressor();
+  ~GzipCompressor();
   // Returns the full output buffers, of 64 KiB each. For the last piece, it returns all that
   // remains.
   Result<std::vector<Bytes>> add(std::string_view plain, bool last);

@@ -3,10 +3,10 @@
 
 #include <charconv>
 
-#include "actors/net/http/body.hpp"
 #include "actors/net/http/h1_parser.hpp"
 #include "actors/net/http/incoming_request.hpp"
 #include "actors/net/http/protocol.hpp"
+#include "actors/net/http/refusal.hpp"
 #include "actors/net/http/stream.hpp"
 #include "actors/net/http/uri.hpp"
 #include "schema/base/text.hpp"

@@ -6,9 +6,9 @@
 #include <cstring>
 #include <map>
 
-#include "actors/net/http/body.hpp"
 #include "actors/net/http/incoming_request.hpp"
 #include "actors/net/http/protocol.hpp"
+#include "actors/net/http/refusal.hpp"
 #include "actors/net/http/stream.hpp"
 #include "actors/net/http/uri.hpp"
 

@@ -15,10 +15,10 @@ namespace {
 // Lets the server answer the request that has killed its actor.
 constexpr Duration drain_after_death = 100ms;
 
-class Serving final : public Service {
+class ServerService final : public Service {
  public:
-  explicit Serving(std::shared_ptr<Server> server) : server_(std::move(server)) {}
-  ~Serving() override { server_->stop(drain_after_death); }
+  explicit ServerService(std::shared_ptr<Server> server) : server_(std::move(server)) {}
+  ~ServerService() override { server_->stop(drain_after_death); }
   std::vector<std::shared_ptr<IoLoop>> loops() const override { return server_->loops(); }
 
  private:
@@ -41,12 +41,13 @@ Listener::~Listener() {
 }
 
 ActorSpec Listener::actor(std::string id) {
-  return service(std::move(id), "HttpListener",
-                 [self = shared_from_this()](Context&) -> Result<std::unique_ptr<Service>> {
-                   SHOAL_ASSIGN(auto server, self->start_server());
-                   if (!server) return std::make_unique<Service>();
-                   return std::unique_ptr<Service>(std::make_unique<Serving>(std::move(server)));
-                 });
+  return service(
+      std::move(id), "HttpListener",
+      [self = shared_from_this()](Context&) -> Result<std::unique_ptr<Service>> {
+        SHOAL_ASSIGN(auto server, self->start_server());
+        if (!server) return std::make_unique<Service>();
+        return std::unique_ptr<Service>(std::make_unique<ServerService>(std::move(server)));
+      });
 }
 
 // Returns null after stop().

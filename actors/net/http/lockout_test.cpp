@@ -14,10 +14,10 @@ namespace shoal::http {
 namespace {
 
 // Believes the header "user", after a detour through another thread. /watch never ends.
-class Believer final : public IdentifyingResponder {
+class TrustingResponder final : public IdentifyingResponder {
  public:
-  Believer() { issuer_.run_in_thread("issuer"); }
-  ~Believer() override { issuer_.stop(); }
+  TrustingResponder() { issuer_.run_in_thread("issuer"); }
+  ~TrustingResponder() override { issuer_.stop(); }
   void identify(const Request& head, Identified done) override {
     issuer_.post([done, user = std::string(head.headers.find("user"))] { done(user); });
   }
@@ -37,7 +37,7 @@ class Believer final : public IdentifyingResponder {
 class Lockout : public ::testing::Test {
  protected:
   void serve(ServerLimits limits) {
-    server_ = Server::start({.plain = true, .limits = limits}, believer_).value();
+    server_ = Server::start({.plain = true, .limits = limits}, responder_).value();
     port_ = server_->port();
   }
   // Opens a connection, and sends a request without the last `missing` bytes of its body.
@@ -54,7 +54,7 @@ class Lockout : public ::testing::Test {
   }
   static bool is_closed(RawPeer& peer) { return peer.read_to_close().ends_with("<closed>"); }
 
-  const std::shared_ptr<Believer> believer_ = std::make_shared<Believer>();
+  const std::shared_ptr<TrustingResponder> responder_ = std::make_shared<TrustingResponder>();
   std::unique_ptr<Server> server_;
   uint16_t port_ = 0;
   std::deque<RawPeer> peers_;

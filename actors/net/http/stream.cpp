@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "actors/net/http/body.hpp"
+#include "actors/net/http/refusal.hpp"
 
 namespace shoal::http {
 namespace {
@@ -103,11 +103,11 @@ void Stream::respond(Response response) {
 }
 
 void Stream::compress() {
-  if (gzip_ && !head_request_) deflation_ = std::make_unique<Deflation>();
+  if (gzip_ && !head_request_) compressor_ = std::make_unique<GzipCompressor>();
 }
 
 bool Stream::write_compressed(std::string_view plain, bool last) {
-  auto packed = deflation_->add(plain, last);
+  auto packed = compressor_->add(plain, last);
   if (!packed.ok()) {
     abort();
     return false;
@@ -123,7 +123,7 @@ bool Stream::write_compressed(std::string_view plain, bool last) {
 }
 
 void Stream::start(int status, Headers headers) {
-  if (deflation_) {
+  if (compressor_) {
     headers.add("content-encoding", "gzip");
     headers.add("vary", "Accept-Encoding");
   }
@@ -154,16 +154,16 @@ bool Stream::write(Bytes chunk) {
       return false;
     }
     if (chunk.empty() || head_request_) return true;
-    if (!deflation_) push(std::move(chunk));
+    if (!compressor_) push(std::move(chunk));
   }
-  if (deflation_) return write_compressed(chunk.view(), false);
+  if (compressor_) return write_compressed(chunk.view(), false);
   wake();
   return true;
 }
 
 void Stream::finish() {
-  if (deflation_) write_compressed({}, true);
-  deflation_ = nullptr;
+  if (compressor_) write_compressed({}, true);
+  compressor_ = nullptr;
   {
     std::lock_guard lock(mutex_);
     if (state_ != State::started || closed_) return;

@@ -88,7 +88,7 @@ class Stream final : public Exchange, public std::enable_shared_from_this<Stream
   const bool get_request_;
   const bool head_request_;
   std::atomic<bool> input_held_ = false;
-  std::unique_ptr<Deflation> deflation_;  // used by the caller only
+  std::unique_ptr<GzipCompressor> compressor_;  // used by the caller only
 
   mutable std::mutex mutex_;  // guards all members below
   State state_ = State::unanswered;

@@ -16,7 +16,7 @@ namespace shoal::http {
 using tls::openssl_error;
 
 struct TlsContext::Impl {
-  std::unique_ptr<SSL_CTX, tls::Freer<SSL_CTX_free>> context;
+  std::unique_ptr<SSL_CTX, tls::Deleter<SSL_CTX_free>> context;
   bool is_server = false;
   TlsClientRules rules;  // only for clients
   Chooser choose;
@@ -235,7 +235,7 @@ bool is_ip(const std::string& name) {
 struct TlsChannel::Impl {
   std::shared_ptr<const TlsContext> context;
   Pipe pipe;
-  std::unique_ptr<SSL, tls::Freer<SSL_free>> ssl;
+  std::unique_ptr<SSL, tls::Deleter<SSL_free>> ssl;
   bool established = false;
   bool ended = false;
   std::string peer_error;

@@ -64,32 +64,32 @@ void Peer::set_address(const PeerAddress& address) {
   if (address == address_) return;
   address_ = address;
   if (suggested_ == address) suggested_ = {};
-  for (auto lane : {LinkClass::control, LinkClass::bulk}) line(lane).dials = 0;
+  for (auto lane : {LinkClass::control, LinkClass::bulk}) state_of(lane).dials = 0;
   connect_now();
 }
 
 void Peer::suggest(const PeerAddress& address) {
   if (address == suggested_ || address == address_) return;
   suggested_ = address;
-  for (auto lane : {LinkClass::control, LinkClass::bulk}) line(lane).dials = 1;
+  for (auto lane : {LinkClass::control, LinkClass::bulk}) state_of(lane).dials = 1;
   connect_now();
 }
 
 // Alternates between the known address and the suggested one.
-const PeerAddress& Peer::next_address(Line& l) const {
+const PeerAddress& Peer::next_address(LaneState& state) const {
   if (address_.port == 0) return suggested_;
-  return suggested_.port != 0 && l.dials++ % 2 ? suggested_ : address_;
+  return suggested_.port != 0 && state.dials++ % 2 ? suggested_ : address_;
 }
 
 void Peer::connect_now() {
   for (auto lane : {LinkClass::control, LinkClass::bulk}) {
-    Line& l = line(lane);
+    LaneState& state = state_of(lane);
     if (context_.options.client && lane == LinkClass::bulk) continue;
-    if (l.lane.up() || (l.dialing && l.greeted)) continue;
+    if (state.lane.up() || (state.dialing && state.greeted)) continue;
     // The pending attempt may use an outdated address.
-    if (auto dialing = std::exchange(l.dialing, nullptr))
+    if (auto dialing = std::exchange(state.dialing, nullptr))
       dialing->close(Connection::CloseReason::local, "new address");
-    l.wait = {};
+    state.wait = {};
     if (dials_first())
       dial(lane);
     else
@@ -98,12 +98,12 @@ void Peer::connect_now() {
 }
 
 bool Peer::accepts(LinkClass lane, const Connection& offered) const {
-  const Line& l = line(lane);
-  if (is_blocked(l)) return false;
+  const LaneState& state = state_of(lane);
+  if (is_blocked(state)) return false;
   if (!dials_first()) return true;
-  if (l.dialing && l.greeted) return false;
+  if (state.dialing && state.greeted) return false;
   // Refuse a connection that is older than the current one.
-  return !l.lane.up() || offered.began() > l.up_since;
+  return !state.lane.up() || offered.began() > state.up_since;
 }
 
 void Peer::forget() {
@@ -112,12 +112,12 @@ void Peer::forget() {
   probe_timer_.cancel();
   flush_timer_.cancel();
   for (auto lane : {LinkClass::control, LinkClass::bulk}) {
-    line(lane).retry.cancel();
-    if (auto dialing = line(lane).dialing)
+    state_of(lane).retry.cancel();
+    if (auto dialing = state_of(lane).dialing)
       dialing->close(Connection::CloseReason::local, "forgotten");
-    bool was_up = line(lane).lane.up();
-    auto connection = line(lane).lane.connection();
-    line(lane).lane.detach();
+    bool was_up = state_of(lane).lane.up();
+    auto connection = state_of(lane).lane.connection();
+    state_of(lane).lane.detach();
     if (connection) connection->close(Connection::CloseReason::local, "forgotten");
     fail_pending(lane, "the peer was forgotten");
     if (measures_) measures_->active.set(0);
@@ -127,25 +127,25 @@ void Peer::forget() {
 
 void Peer::reconnect() {
   for (auto lane : {LinkClass::control, LinkClass::bulk}) {
-    const auto connection = line(lane).lane.connection();
+    const auto connection = state_of(lane).lane.connection();
     if (!connection) continue;
-    line(lane).lane.flush();  // the answer to the request that has asked for this
+    state_of(lane).lane.flush();  // the answer to the request that has asked for this
     connection->close(Connection::CloseReason::closed, "its actor has restarted");
   }
   if (has_address()) connect_now();
 }
 
 void Peer::dial(LinkClass lane) {
-  Line& l = line(lane);
-  if (forgotten_ || l.lane.up() || !has_address()) return;
-  if (is_blocked(l)) return redial_later(lane);
-  l.dialed = next_address(l);
-  l.dialed_at = asio::steady_timer::clock_type::now();
-  l.greeted = false;
+  LaneState& state = state_of(lane);
+  if (forgotten_ || state.lane.up() || !has_address()) return;
+  if (is_blocked(state)) return redial_later(lane);
+  state.dialed = next_address(state);
+  state.dialed_at = asio::steady_timer::clock_type::now();
+  state.greeted = false;
   auto connection = std::make_shared<Connection>(context_.io, context_.client_tls,
                                                  context_.options.handshake_max);
   connection->subject_to(context_.options.faults, name_);
-  l.dialing = connection;
+  state.dialing = connection;
   Connection::Events events;
   auto self = shared_from_this();
   events.on_ready = [self, lane, raw = connection.get()] { self->dialed(lane, *raw); };
@@ -154,10 +154,10 @@ void Peer::dial(LinkClass lane) {
   };
   events.on_closed = [self, lane, raw = connection.get()](Connection::CloseReason why,
                                                           const std::string& text) {
-    if (self->line(lane).dialing.get() == raw) self->dial_failed(lane, why, text);
+    if (self->state_of(lane).dialing.get() == raw) self->dial_failed(lane, why, text);
   };
   connection->set_events(std::move(events));
-  connection->connect(endpoint(l.dialed));
+  connection->connect(endpoint(state.dialed));
 }
 
 void Peer::dialed(LinkClass lane, Connection& connection) {
@@ -166,7 +166,7 @@ void Peer::dialed(LinkClass lane, Connection& connection) {
     // A peer that is not trusted may have passed this connection on.
     update_limits();
     if (!owner.empty() && context_.on_found && !limits_)
-      context_.on_found({owner, line(lane).dialed.host, line(lane).dialed.port});
+      context_.on_found({owner, state_of(lane).dialed.host, state_of(lane).dialed.port});
     report(lane, LinkDown::wrong_peer, "its key is not the one pinned to " + name_);
     return connection.close(Connection::CloseReason::local, "wrong key");
   }
@@ -176,12 +176,12 @@ void Peer::dialed(LinkClass lane, Connection& connection) {
   hello.purpose = context_.options.client      ? Purpose::client
                   : lane == LinkClass::control ? Purpose::control
                                                : Purpose::bulk;
-  line(lane).greeted = true;
+  state_of(lane).greeted = true;
   connection.write(Wire::hello, encode(hello));
 }
 
 void Peer::answered(LinkClass lane, const Bytes& message) {
-  auto connection = line(lane).dialing;
+  auto connection = state_of(lane).dialing;
   auto answer = decode_answer(message.view());
   if (answer.ok() && std::holds_alternative<Welcome>(*answer)) return adopt(lane, connection);
   std::string text = "malformed answer";
@@ -190,7 +190,7 @@ void Peer::answered(LinkClass lane, const Bytes& message) {
     text = refusal.text;
     // This is not a failure: the peer keeps another connection, or a later attempt succeeds.
     if (refusal.reason == RefusalReason::busy && !context_.options.client) {
-      line(lane).tries_at_once = 0;
+      state_of(lane).tries_at_once = 0;
       return connection->close(Connection::CloseReason::local, text);
     }
   }
@@ -199,17 +199,18 @@ void Peer::answered(LinkClass lane, const Bytes& message) {
 }
 
 void Peer::dial_failed(LinkClass lane, Connection::CloseReason why, const std::string& text) {
-  Line& l = line(lane);
-  l.dialing = nullptr;
-  if (forgotten_ || l.lane.up()) return;
-  const std::string place = text_of(l.dialed) + ": " + text;
+  LaneState& state = state_of(lane);
+  state.dialing = nullptr;
+  if (forgotten_ || state.lane.up()) return;
+  const std::string place = text_of(state.dialed) + ": " + text;
   // A refused connection is always evidence that the process has died; report() reports it only
   // once.
   if (why == Connection::CloseReason::refused && lane == LinkClass::control)
     report(lane, LinkDown::peer_refused, place);
-  else if (l.refused && asio::steady_timer::clock_type::now() - l.dialed_at >= silent_dial_min)
+  else if (state.refused &&
+           asio::steady_timer::clock_type::now() - state.dialed_at >= silent_dial_min)
     report(lane, LinkDown::silent, place);  // its machine is gone too
-  else if (l.tries_at_once > 0 && l.tries_at_once--)
+  else if (state.tries_at_once > 0 && state.tries_at_once--)
     return dial(lane);
   else if (why != Connection::CloseReason::local && lane == LinkClass::control &&
            is_news(lane, place))
@@ -218,60 +219,60 @@ void Peer::dial_failed(LinkClass lane, Connection::CloseReason why, const std::s
 }
 
 void Peer::redial_later(LinkClass lane) {
-  Line& l = line(lane);
+  LaneState& state = state_of(lane);
   const auto& options = context_.options;
-  l.wait = std::clamp(l.wait * 2, options.reconnect_first, options.reconnect_max);
-  l.retry.expires_after(l.wait + (dials_first() ? Duration() : options.second_waits));
-  l.retry.async_wait([self = shared_from_this(), lane](boost::system::error_code error) {
-    if (!error && !self->line(lane).dialing) self->dial(lane);
+  state.wait = std::clamp(state.wait * 2, options.reconnect_first, options.reconnect_max);
+  state.retry.expires_after(state.wait + (dials_first() ? Duration() : options.second_waits));
+  state.retry.async_wait([self = shared_from_this(), lane](boost::system::error_code error) {
+    if (!error && !self->state_of(lane).dialing) self->dial(lane);
   });
 }
 
 bool Peer::is_news(LinkClass lane, const std::string& failure) {
-  auto& failures = line(lane).failures;
+  auto& failures = state_of(lane).failures;
   if (failures.size() >= failures_max) failures.clear();
   return failures.insert(failure).second;
 }
 
 void Peer::report(LinkClass lane, LinkDown down, const std::string& text) {
-  line(lane).refused = down == LinkDown::peer_refused;
+  state_of(lane).refused = down == LinkDown::peer_refused;
   if (is_news(lane, std::to_string(static_cast<int>(down)) + text))
     context_.callbacks.on_down(name_, lane, down, text);
 }
 
 void Peer::adopt(LinkClass lane, std::shared_ptr<Connection> connection) {
-  Line& l = line(lane);
-  if (auto old = l.lane.connection()) {
+  LaneState& state = state_of(lane);
+  if (auto old = state.lane.connection()) {
     lost(lane, Connection::CloseReason::closed, "replaced by a new connection");
     old->close(Connection::CloseReason::local, "replaced");
   }
-  const auto dialing = std::exchange(l.dialing, nullptr);
+  const auto dialing = std::exchange(state.dialing, nullptr);
   if (dialing == connection)
-    l.dials = l.dialed == suggested_ ? 1 : 0;  // next time, try this address first
+    state.dials = state.dialed == suggested_ ? 1 : 0;  // next time, try this address first
   else if (dialing)
     dialing->close(Connection::CloseReason::local, "the peer connected first");
-  l.up_since = asio::steady_timer::clock_type::now();
-  l.retry.cancel();
-  l.wait = {};
-  l.tries_at_once = 0;
-  l.failures.clear();
+  state.up_since = asio::steady_timer::clock_type::now();
+  state.retry.cancel();
+  state.wait = {};
+  state.tries_at_once = 0;
+  state.failures.clear();
   Connection::Events events;
   auto self = shared_from_this();
   std::weak_ptr<Connection> weak = connection;
   events.on_message = [self, lane](Wire type, Bytes body) {
     self->message(lane, type, std::move(body));
   };
-  events.on_writable = [self, lane] { self->line(lane).lane.flush(); };
+  events.on_writable = [self, lane] { self->state_of(lane).lane.flush(); };
   events.on_closed = [self, lane, weak](Connection::CloseReason why, const std::string& text) {
-    auto current = self->line(lane).lane.connection();
+    auto current = self->state_of(lane).lane.connection();
     if (current && current == weak.lock()) self->lost(lane, why, text);
   };
   connection->trust(peer_message_max);
   connection->set_events(std::move(events));
-  l.lane.attach(connection);
+  state.lane.attach(connection);
   update_limits();
   if (const MonoTime now = context_.clock.mono(); limits_)
-    l.blocked_until = now + l.connections.spend(connection_limits, 0, now);
+    state.blocked_until = now + state.connections.spend(connection_limits, 0, now);
   if (lane == LinkClass::control) {
     suspicion_ = std::make_unique<Suspicion>(suspicion_options(), context_.clock.mono());
     suspected_ = false;
@@ -282,8 +283,8 @@ void Peer::adopt(LinkClass lane, std::shared_ptr<Connection> connection) {
 }
 
 void Peer::lost(LinkClass lane, Connection::CloseReason why, const std::string& text) {
-  Line& l = line(lane);
-  l.lane.detach();
+  LaneState& state = state_of(lane);
+  state.lane.detach();
   if (lane == LinkClass::control) ticker_.cancel();
   if (measures_ && lane == LinkClass::control) {
     measures_->active.set(0);
@@ -296,7 +297,7 @@ void Peer::lost(LinkClass lane, Connection::CloseReason why, const std::string& 
   if (forgotten_ || !has_address()) {
     // There is no port to check.
   } else if (dials_first()) {
-    l.tries_at_once = tries_at_once_max;
+    state.tries_at_once = tries_at_once_max;
     dial(lane);
   } else {
     if (lane == LinkClass::control && address_.port != 0) {
@@ -349,7 +350,7 @@ void Peer::probe_again() {
 }
 
 Sent Peer::queue(const Frame& frame, LinkClass lane) {
-  const Sent sent = line(lane).lane.queue(frame);
+  const Sent sent = state_of(lane).lane.queue(frame);
   if (measures_ && sent == Sent::queued) measures_->sent_bytes.add(frame.payload.size());
   if (measures_ && sent != Sent::queued) measures_->not_sent.add();
   return sent;
@@ -357,13 +358,14 @@ Sent Peer::queue(const Frame& frame, LinkClass lane) {
 
 Sent Peer::send(Frame frame, LinkClass lane) {
   const Sent sent = queue(frame, lane);
-  if (sent != Sent::queued || !line(lane).lane.claim_flush()) return sent;
+  if (sent != Sent::queued || !state_of(lane).lane.claim_flush()) return sent;
   // A thread that runs actors itself (CallerRuns) is not busy, so it sends the frame at once.
   // Otherwise, the I/O thread later sends all queued frames together.
   if (CallerRuns::is_running() && !context_.io.get_executor().running_in_this_thread())
-    line(lane).lane.flush();
+    state_of(lane).lane.flush();
   else
-    asio::post(context_.io, [self = shared_from_this(), lane] { self->line(lane).lane.flush(); });
+    asio::post(context_.io,
+               [self = shared_from_this(), lane] { self->state_of(lane).lane.flush(); });
   return sent;
 }
 
@@ -417,11 +419,11 @@ void Peer::fail_pending(LinkClass lane, const std::string& why) {
 }
 
 void Peer::message(LinkClass lane, Wire type, Bytes body) {
-  Line& l = line(lane);
-  if (!l.lane.up()) return;
+  LaneState& state = state_of(lane);
+  if (!state.lane.up()) return;
   if (limits_) {
-    const Duration pause = l.budget.spend(*limits_, body.size(), context_.clock.mono());
-    l.lane.connection()->pause(pause);
+    const Duration pause = state.budget.spend(*limits_, body.size(), context_.clock.mono());
+    state.lane.connection()->pause(pause);
     // The limits may have been raised. That matters only for much data and for large frames.
     if (pause > Duration() || type == Wire::part) update_limits();
   }
@@ -429,14 +431,16 @@ void Peer::message(LinkClass lane, Wire type, Bytes body) {
     suspicion_->heard(context_.clock.mono(), type == Wire::heartbeat);
   }
   if (type == Wire::heartbeat) return;
-  if (type == Wire::credit) return l.lane.credit(body);
+  if (type == Wire::credit) return state.lane.credit(body);
   if (type != Wire::frame && type != Wire::part) {
-    return l.lane.connection()->close(Connection::CloseReason::protocol,
-                                      "unexpected handshake message");
+    return state.lane.connection()->close(Connection::CloseReason::protocol,
+                                          "unexpected handshake message");
   }
-  auto frame = l.lane.receive(type, std::move(body), limits_ ? limits_->frame_bytes_max : SIZE_MAX);
+  auto frame =
+      state.lane.receive(type, std::move(body), limits_ ? limits_->frame_bytes_max : SIZE_MAX);
   if (!frame.ok()) {
-    return l.lane.connection()->close(Connection::CloseReason::protocol, frame.status().message());
+    return state.lane.connection()->close(Connection::CloseReason::protocol,
+                                          frame.status().message());
   }
   if (*frame) deliver(std::move(**frame));
 }

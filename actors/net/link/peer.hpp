@@ -52,13 +52,13 @@ class Peer : public std::enable_shared_from_this<Peer> {
 
   Sent send(Frame frame, LinkClass lane);  // thread safe
   Sent send_with_next(Frame frame);        // thread safe; see RealLinks
-  bool up(LinkClass lane) const { return line(lane).lane.up(); }
+  bool up(LinkClass lane) const { return state_of(lane).lane.up(); }
   void request(Frame frame, LinkClass lane, Duration deadline,
                std::function<void(Result<Frame>)> done);
 
  private:
-  struct Line {
-    Line(asio::io_context& io, size_t queue, size_t window, size_t frame)
+  struct LaneState {
+    LaneState(asio::io_context& io, size_t queue, size_t window, size_t frame)
         : lane(io, queue, window, frame), retry(io) {}
     Lane lane;
     ReadBudget budget;         // a new connection does not refill it
@@ -82,13 +82,17 @@ class Peer : public std::enable_shared_from_this<Peer> {
     std::unique_ptr<asio::steady_timer> deadline;
   };
 
-  Line& line(LinkClass lane) { return lane == LinkClass::control ? control_ : bulk_; }
-  const Line& line(LinkClass lane) const { return lane == LinkClass::control ? control_ : bulk_; }
+  LaneState& state_of(LinkClass lane) { return lane == LinkClass::control ? control_ : bulk_; }
+  const LaneState& state_of(LinkClass lane) const {
+    return lane == LinkClass::control ? control_ : bulk_;
+  }
   bool dials_first() const { return context_.options.client || context_.options.name < name_; }
   bool has_address() const { return address_.port != 0 || suggested_.port != 0; }
-  bool is_blocked(const Line& line) const { return context_.clock.mono() < line.blocked_until; }
+  bool is_blocked(const LaneState& state) const {
+    return context_.clock.mono() < state.blocked_until;
+  }
   void connect_now();
-  const PeerAddress& next_address(Line& line) const;
+  const PeerAddress& next_address(LaneState& state) const;
   void dial(LinkClass lane);
   void dialed(LinkClass lane, Connection& connection);
   void dial_failed(LinkClass lane, Connection::CloseReason why, const std::string& text);
@@ -117,8 +121,8 @@ class Peer : public std::enable_shared_from_this<Peer> {
   PeerAddress address_;
   PeerAddress suggested_;
   std::optional<PeerLimits> limits_;
-  Line control_;
-  Line bulk_;
+  LaneState control_;
+  LaneState bulk_;
   asio::steady_timer ticker_;
   asio::steady_timer probe_timer_;
   asio::steady_timer flush_timer_;  // for frames that wait for the next one

@@ -64,7 +64,7 @@ class Impl final : public RealLinks {
             std::function<void(Result<Bytes>)> done) override;
 
  private:
-  using Guest = std::shared_ptr<Connection>;
+  using ConnectionPtr = std::shared_ptr<Connection>;
   struct Slot {
     std::string source;     // the IP address
     bool reserved = false;  // belongs to the pool for the addresses of members
@@ -85,16 +85,16 @@ class Impl final : public RealLinks {
   void close_connections();
   std::shared_ptr<Peer> obtain(const NodeName& name);
   LinkCallbacks client_callbacks();
-  void welcome_client(const Guest& guest);
+  void welcome_client(const ConnectionPtr& accepted);
   void listen();
   void accept();
   bool make_room(const Slot& wanted);
   bool is_within_rates(const Tcp::socket& socket, const Slot& slot);
   void receive(Tcp::socket socket);
-  void greeted(const Guest& guest, Wire type, const Bytes& body);
-  void welcome(const Guest& guest, const Hello& hello);
-  void refuse(const Guest& guest, Refusal refusal);
-  void let_join(const Guest& guest, const Hello& hello);
+  void greeted(const ConnectionPtr& accepted, Wire type, const Bytes& body);
+  void welcome(const ConnectionPtr& accepted, const Hello& hello);
+  void refuse(const ConnectionPtr& accepted, Refusal refusal);
+  void serve_join(const ConnectionPtr& accepted, const Hello& hello);
   void log(const std::string& line);
 
   const LinkOptions options_;
@@ -111,7 +111,7 @@ class Impl final : public RealLinks {
   Tcp::acceptor acceptor_;
   asio::steady_timer accept_again_;
   uint16_t port_ = 0;
-  std::map<Guest, Slot> strangers_;
+  std::map<ConnectionPtr, Slot> strangers_;
   std::map<NodeName, std::string> member_hosts_;
   HandshakeRates handshakes_;
   PerSecond joins_;
@@ -152,8 +152,8 @@ std::vector<ActorSpec> Impl::actors() {
 }
 
 void Impl::close_connections() {
-  for (const auto& [guest, slot] : strangers_)
-    guest->close(Connection::CloseReason::local, "the listener has restarted");
+  for (const auto& [accepted, slot] : strangers_)
+    accepted->close(Connection::CloseReason::local, "the listener has restarted");
   for (const auto& [name, peer] : all_peers()) peer->reconnect();
   if (!options_.client) accept();
 }
@@ -190,8 +190,8 @@ Impl::~Impl() {
     acceptor_.close(ignored);
     accept_again_.cancel();
     if (discovery_) discovery_->end();
-    for (const auto& [guest, slot] : strangers_) {
-      guest->close(Connection::CloseReason::local, "stopping");
+    for (const auto& [accepted, slot] : strangers_) {
+      accepted->close(Connection::CloseReason::local, "stopping");
     }
     std::map<NodeName, std::shared_ptr<Peer>> peers;
     {
@@ -334,18 +334,18 @@ void Impl::accept() {
 
 bool Impl::make_room(const Slot& wanted) {
   const auto now = asio::steady_timer::clock_type::now();
-  std::vector<Guest> guests;
+  std::vector<ConnectionPtr> connections;
   std::vector<Handshake> open;
-  for (const auto& [guest, slot] : strangers_) {
+  for (const auto& [accepted, slot] : strangers_) {
     if (slot.reserved != wanted.reserved) continue;
-    guests.push_back(guest);
-    open.push_back({slot.source, !guest->began_tls(), now - guest->began()});
+    connections.push_back(accepted);
+    open.push_back({slot.source, !accepted->began_tls(), now - accepted->began()});
   }
   if (open.size() < options_.strangers_max) return true;
   const auto displaced = choose_displaced(open, wanted.source);
   if (!displaced) return false;
-  guests[*displaced]->close(Connection::CloseReason::local, "too many handshakes at once");
-  strangers_.erase(guests[*displaced]);
+  connections[*displaced]->close(Connection::CloseReason::local, "too many handshakes at once");
+  strangers_.erase(connections[*displaced]);
   return true;
 }
 
@@ -363,10 +363,10 @@ void Impl::receive(Tcp::socket socket) {
   slot.reserved = std::ranges::any_of(
       member_hosts_, [&](const auto& member) { return member.second == slot.source; });
   if (error || !is_within_rates(socket, slot) || !make_room(slot)) return;  // closes the socket
-  auto guest = std::make_shared<Connection>(io_, server_tls_, options_.handshake_max);
-  std::weak_ptr<Connection> weak = guest;
+  auto accepted = std::make_shared<Connection>(io_, server_tls_, options_.handshake_max);
+  std::weak_ptr<Connection> weak = accepted;
   Connection::Events events;
-  events.on_ready = [this, raw = guest.get()] {
+  events.on_ready = [this, raw = accepted.get()] {
     if (options_.faults) raw->subject_to(options_.faults, callbacks_.is_pinned(raw->pin()));
   };
   events.on_message = [this, weak](Wire type, Bytes body) {
@@ -379,44 +379,45 @@ void Impl::receive(Tcp::socket socket) {
       log("link: closed a connection from " + g->remote() + ": " + text);
     }
   };
-  guest->set_events(std::move(events));
-  strangers_.emplace(guest, std::move(slot));
-  guest->accept(std::move(socket));
+  accepted->set_events(std::move(events));
+  strangers_.emplace(accepted, std::move(slot));
+  accepted->accept(std::move(socket));
 }
 
-void Impl::greeted(const Guest& guest, Wire type, const Bytes& body) {
-  if (type != Wire::hello) return guest->close(Connection::CloseReason::protocol, "no greeting");
+void Impl::greeted(const ConnectionPtr& accepted, Wire type, const Bytes& body) {
+  if (type != Wire::hello) return accepted->close(Connection::CloseReason::protocol, "no greeting");
   auto hello = decode_hello(body.view());
-  if (!hello.ok()) return refuse(guest, {RefusalReason::malformed, hello.status().message()});
-  bool own = guest->pin() == options_.key.pin;
+  if (!hello.ok()) return refuse(accepted, {RefusalReason::malformed, hello.status().message()});
+  bool own = accepted->pin() == options_.key.pin;
   auto refusal =
-      judge(*hello, options_.cluster, own ? options_.name : callbacks_.is_pinned(guest->pin()));
-  if (refusal) return refuse(guest, *refusal);
-  if (hello->purpose == Purpose::join) return let_join(guest, *hello);
-  if (hello->purpose == Purpose::client) return welcome_client(guest);
-  welcome(guest, *hello);
+      judge(*hello, options_.cluster, own ? options_.name : callbacks_.is_pinned(accepted->pin()));
+  if (refusal) return refuse(accepted, *refusal);
+  if (hello->purpose == Purpose::join) return serve_join(accepted, *hello);
+  if (hello->purpose == Purpose::client) return welcome_client(accepted);
+  welcome(accepted, *hello);
 }
 
-void Impl::welcome(const Guest& guest, const Hello& hello) {
+void Impl::welcome(const ConnectionPtr& accepted, const Hello& hello) {
   auto lane = hello.purpose == Purpose::control ? LinkClass::control : LinkClass::bulk;
   auto peer = obtain(hello.name);
-  if (!peer->accepts(lane, *guest)) {
+  if (!peer->accepts(lane, *accepted)) {
     const Refusal refusal{RefusalReason::busy, "another connection of the two nodes is kept"};
-    guest->write(Wire::answer, encode(Answer(refusal)));
-    return guest->close_after_write(Connection::CloseReason::local, refusal.text);
+    accepted->write(Wire::answer, encode(Answer(refusal)));
+    return accepted->close_after_write(Connection::CloseReason::local, refusal.text);
   }
-  guest->write(Wire::answer, encode(Answer(Welcome{})));
-  strangers_.erase(guest);
-  peer->adopt(lane, guest);
+  accepted->write(Wire::answer, encode(Answer(Welcome{})));
+  strangers_.erase(accepted);
+  peer->adopt(lane, accepted);
 }
 
-void Impl::welcome_client(const Guest& guest) {
-  if (guest->pin() != options_.key.pin || !callbacks_.on_client)
-    return refuse(guest, {RefusalReason::key, "local clients must present the key of this node"});
+void Impl::welcome_client(const ConnectionPtr& accepted) {
+  if (accepted->pin() != options_.key.pin || !callbacks_.on_client)
+    return refuse(accepted,
+                  {RefusalReason::key, "local clients must present the key of this node"});
   if (clients_ >= options_.clients_max)
-    return refuse(guest, {RefusalReason::busy, "too many programs are connected; try again"});
-  guest->write(Wire::answer, encode(Answer(Welcome{})));
-  strangers_.erase(guest);
+    return refuse(accepted, {RefusalReason::busy, "too many programs are connected; try again"});
+  accepted->write(Wire::answer, encode(Answer(Welcome{})));
+  strangers_.erase(accepted);
   ++clients_;
   const NodeName name = client_prefix + std::to_string(next_client_++);
   auto client = std::make_shared<Peer>(
@@ -425,24 +426,24 @@ void Impl::welcome_client(const Guest& guest) {
     std::lock_guard lock(mutex_);
     peers_[name] = client;
   }
-  client->adopt(LinkClass::control, guest);
+  client->adopt(LinkClass::control, accepted);
 }
 
-void Impl::refuse(const Guest& guest, Refusal refusal) {
-  log("link: refused a connection from " + guest->remote() + ": " + refusal.text);
-  guest->write(Wire::answer, encode(Answer(refusal)));
-  guest->close_after_write(Connection::CloseReason::local, refusal.text);
+void Impl::refuse(const ConnectionPtr& accepted, Refusal refusal) {
+  log("link: refused a connection from " + accepted->remote() + ": " + refusal.text);
+  accepted->write(Wire::answer, encode(Answer(refusal)));
+  accepted->close_after_write(Connection::CloseReason::local, refusal.text);
 }
 
-void Impl::let_join(const Guest& guest, const Hello& hello) {
-  const NodeName member = callbacks_.is_pinned(guest->pin());
+void Impl::serve_join(const ConnectionPtr& accepted, const Hello& hello) {
+  const NodeName member = callbacks_.is_pinned(accepted->pin());
   PerSecond& limit =
       member.empty() ? joins_
                      : returns_.try_emplace(member, options_.joins_per_second_max).first->second;
   if (!callbacks_.on_join || !limit.take(system_clock().mono())) {
-    return refuse(guest, {RefusalReason::busy, "too many joins at once; try again"});
+    return refuse(accepted, {RefusalReason::busy, "too many joins at once; try again"});
   }
-  std::weak_ptr<Connection> weak = guest;
+  std::weak_ptr<Connection> weak = accepted;
   auto answer = [this, weak, gate = gate_](Result<Bytes> result) {
     auto finish = [this, weak, result = std::move(result)] {
       auto g = weak.lock();
@@ -461,7 +462,8 @@ void Impl::let_join(const Guest& guest, const Hello& hello) {
     };
     gate->post(finish);
   };
-  callbacks_.on_join(JoinHello{guest->pin(), guest->remote(), hello.token}, std::move(answer));
+  callbacks_.on_join(JoinHello{accepted->pin(), accepted->remote(), hello.token},
+                     std::move(answer));
 }
 
 // Makes sure that `done` is called only once.

@@ -22,7 +22,7 @@ bool set_validity(X509* certificate, WallTime from, WallTime until) {
 bool set_serial(X509* certificate) {
   std::string bytes = random_bytes(16);
   bytes[0] = static_cast<char>((bytes[0] & 0x3f) | 0x40);
-  std::unique_ptr<BIGNUM, Freer<BN_free>> number(
+  std::unique_ptr<BIGNUM, Deleter<BN_free>> number(
       BN_bin2bn(reinterpret_cast<const unsigned char*>(bytes.data()), 16, nullptr));
   return BN_to_ASN1_INTEGER(number.get(), X509_get_serialNumber(certificate)) != nullptr;
 }

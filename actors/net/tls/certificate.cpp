@@ -115,8 +115,8 @@ PublicKey Certificate::public_key() const {
 
 Status Certificate::verified_by(const Certificate& authority, Use use, WallTime now) const {
   struct Freed {
-    std::unique_ptr<X509_STORE, Freer<X509_STORE_free>> store{X509_STORE_new()};
-    std::unique_ptr<X509_STORE_CTX, Freer<X509_STORE_CTX_free>> context{X509_STORE_CTX_new()};
+    std::unique_ptr<X509_STORE, Deleter<X509_STORE_free>> store{X509_STORE_new()};
+    std::unique_ptr<X509_STORE_CTX, Deleter<X509_STORE_CTX_free>> context{X509_STORE_CTX_new()};
   } check;
   X509_STORE_add_cert(check.store.get(), authority.impl().certificate.get());
   X509_STORE_CTX_init(check.context.get(), check.store.get(), impl_->certificate.get(), nullptr);

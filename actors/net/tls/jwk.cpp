@@ -12,7 +12,7 @@
 namespace shoal::tls {
 namespace {
 
-using NumberPtr = std::unique_ptr<BIGNUM, Freer<BN_free>>;
+using NumberPtr = std::unique_ptr<BIGNUM, Deleter<BN_free>>;
 
 // Returns a number of the key as base64url. Coordinates have a fixed length, other numbers as many
 // bytes as they need.

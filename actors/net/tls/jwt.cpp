@@ -15,7 +15,7 @@
 namespace shoal::tls {
 namespace {
 
-using SignaturePtr = std::unique_ptr<ECDSA_SIG, Freer<ECDSA_SIG_free>>;
+using SignaturePtr = std::unique_ptr<ECDSA_SIG, Deleter<ECDSA_SIG_free>>;
 
 struct Algorithm {
   std::string_view name;

@@ -132,7 +132,7 @@ static KeyPtr decode_private_key(const PemBlock& block) {
   constexpr size_t other_bytes_max = 300;
   const auto* start = reinterpret_cast<const unsigned char*>(block.der.data());
   const auto* at = start;
-  const std::unique_ptr<PKCS8_PRIV_KEY_INFO, Freer<PKCS8_PRIV_KEY_INFO_free>> wrapped(
+  const std::unique_ptr<PKCS8_PRIV_KEY_INFO, Deleter<PKCS8_PRIV_KEY_INFO_free>> wrapped(
       d2i_PKCS8_PRIV_KEY_INFO(nullptr, &at, std::ssize(block.der)));
   int type = block.label == "RSA PRIVATE KEY" ? EVP_PKEY_RSA : EVP_PKEY_EC;
   const ASN1_OBJECT* algorithm = nullptr;

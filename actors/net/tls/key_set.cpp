@@ -14,9 +14,9 @@
 namespace shoal::tls {
 namespace {
 
-using KeyPartsPtr = std::unique_ptr<OSSL_PARAM_BLD, Freer<OSSL_PARAM_BLD_free>>;
-using KeyParamsPtr = std::unique_ptr<OSSL_PARAM, Freer<OSSL_PARAM_free>>;
-using BigNumberPtr = std::unique_ptr<BIGNUM, Freer<BN_free>>;
+using KeyPartsPtr = std::unique_ptr<OSSL_PARAM_BLD, Deleter<OSSL_PARAM_BLD_free>>;
+using KeyParamsPtr = std::unique_ptr<OSSL_PARAM, Deleter<OSSL_PARAM_free>>;
+using BigNumberPtr = std::unique_ptr<BIGNUM, Deleter<BN_free>>;
 
 // Returns the text of a member, or an empty one.
 std::string_view member_of(simdjson::dom::object key, std::string_view name) {

@@ -37,9 +37,9 @@ using CertificatePtr = std::unique_ptr<x509_st, Release>;
 using SigningRequestPtr = std::unique_ptr<X509_req_st, Release>;
 using ExtensionPtr = std::unique_ptr<X509_extension_st, Release>;
 
-// A deleter for types that only one file uses: Freer<SSL_free>.
+// A deleter for types that only one file uses: Deleter<SSL_free>.
 template <auto Free>
-struct Freer {
+struct Deleter {
   template <class T>
   void operator()(T* object) const {
     Free(object);

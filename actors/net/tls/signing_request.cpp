@@ -9,13 +9,13 @@
 namespace shoal::tls {
 namespace {
 
-struct ExtensionsFreer {
+struct ExtensionsDeleter {
   void operator()(STACK_OF(X509_EXTENSION) * list) const {
     sk_X509_EXTENSION_pop_free(list, X509_EXTENSION_free);
   }
 };
-using ExtensionsPtr = std::unique_ptr<STACK_OF(X509_EXTENSION), ExtensionsFreer>;
-using GeneralNamesPtr = std::unique_ptr<GENERAL_NAMES, Freer<GENERAL_NAMES_free>>;
+using ExtensionsPtr = std::unique_ptr<STACK_OF(X509_EXTENSION), ExtensionsDeleter>;
+using GeneralNamesPtr = std::unique_ptr<GENERAL_NAMES, Deleter<GENERAL_NAMES_free>>;
 
 }  // namespace
 

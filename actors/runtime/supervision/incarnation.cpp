@@ -35,19 +35,19 @@ class Handle final : public IncarnationHandle {
       end->what = ChildEvent::What::end_yourself;
       return SupervisorRef(mailbox_).send_unbounded(std::shared_ptr<const ChildEvent>(end));
     }
-    if (auto incarnation = cell()) {
+    if (auto incarnation = caf_actor()) {
       caf::anon_send<caf::message_priority::high>(incarnation, StopAtom::value);
     }
   }
   void kill() override {
     // The high priority lets this message overtake all waiting ones.
-    if (auto incarnation = cell()) {
+    if (auto incarnation = caf_actor()) {
       caf::anon_send<caf::message_priority::high>(
           incarnation, caf::exit_msg{incarnation.address(), caf::exit_reason::kill});
     }
   }
   void wake() override {
-    if (auto incarnation = cell()) caf::anon_send(incarnation, WakeAtom::value);
+    if (auto incarnation = caf_actor()) caf::anon_send(incarnation, WakeAtom::value);
   }
   void dismiss() override {
     dismissed_ = true;
@@ -60,7 +60,7 @@ class Handle final : public IncarnationHandle {
   }
 
  private:
-  caf::actor cell() const { return caf::actor_cast<caf::actor>(incarnation_); }
+  caf::actor caf_actor() const { return caf::actor_cast<caf::actor>(incarnation_); }
   void notify(ChildEvent::What what, Exit exit, std::string reason) {
     if (notified_[static_cast<int>(what)].exchange(true)) return;
     ChildEvent child_event = news_;
@@ -81,8 +81,8 @@ class Handle final : public IncarnationHandle {
 
 class Incarnation : public caf::event_based_actor {
  public:
-  Incarnation(caf::actor_config& config, IncarnationSetup world, std::shared_ptr<Handle> handle)
-      : caf::event_based_actor(config), world_(std::move(world)), handle_(std::move(handle)) {}
+  Incarnation(caf::actor_config& config, IncarnationSetup setup, std::shared_ptr<Handle> handle)
+      : caf::event_based_actor(config), setup_(std::move(setup)), handle_(std::move(handle)) {}
 
   caf::behavior make_behavior() override;
   void on_exit() override { end(handle_->exit_when_killed(), "killed"); }
@@ -93,7 +93,7 @@ class Incarnation : public caf::event_based_actor {
   bool start();
   void process();
   // These return false if the incarnation has ended.
-  bool handle(FaultyTurn* turn);
+  bool handle(FaultInterceptor* interceptor);
   bool handle_under_faults(const Injections::List& faults, uint8_t stage);
   void run(const Letter& letter);
   void note_if_working();
@@ -103,7 +103,7 @@ class Incarnation : public caf::event_based_actor {
   template <class Action>
   bool guarded(Action action);
 
-  IncarnationSetup world_;
+  IncarnationSetup setup_;
   std::shared_ptr<Handle> handle_;
   std::unique_ptr<Context> context_;
   Reentry self_;
@@ -145,14 +145,14 @@ bool Incarnation::is_on_wrong_thread() const {
 
 void Incarnation::on_wake() {
   const ActorScope scope(self_);
-  const LogScope log_scope(world_.path);
+  const LogScope log_scope(setup_.path);
   if (ended_) return;
   if (is_on_wrong_thread()) return caf::anon_send(this, WakeAtom::value);
   thread_local CpuMeter meter(system_clock(), thread_cpu_clock());
-  const bool measures = !world_.injections->world.deterministic;
+  const bool measures = !setup_.injections->setup.deterministic;
   if (measures) meter.begin();
   if (body_ || start()) process();
-  if (measures) world_.record->add_cpu_time(meter.end());
+  if (measures) setup_.record->add_cpu_time(meter.end());
 }
 
 template <class Action>
@@ -174,16 +174,16 @@ bool Incarnation::guarded(Action action) {
 // failed.
 bool Incarnation::start() {
   auto wake = [incarnation = caf::actor(this)] { caf::anon_send(incarnation, WakeAtom::value); };
-  auto generation = world_.spec.mailbox->attach(std::move(wake), *world_.clock);
+  auto generation = setup_.spec.mailbox->attach(std::move(wake), *setup_.clock);
   if (!generation) return false;
   context_ = std::make_unique<Context>(
-      Context::World{world_.path, world_.spec.mailbox, *generation, world_.clock, world_.timers,
-                     world_.spawner, world_.seed, world_.blocking_pool, world_.scheduler});
+      Context::World{setup_.path, setup_.spec.mailbox, *generation, setup_.clock, setup_.timers,
+                     setup_.spawner, setup_.seed, setup_.blocking_pool, setup_.scheduler});
   self_ = context_->reentry();
-  const TraceScope scope({{}, world_.record->message_id(0)});
+  const TraceScope scope({{}, setup_.record->message_id(0)});
   Status started;
   if (!guarded([&] {
-        body_ = world_.spec.make(*context_);
+        body_ = setup_.spec.make(*context_);
         object_ = dynamic_cast<const WorksOnObject*>(body_.get());
         warms_up_ = dynamic_cast<const WarmsUp*>(body_.get());
         on_caller_ = dynamic_cast<const RunsOnCaller*>(body_.get());
@@ -196,28 +196,28 @@ bool Incarnation::start() {
     end(Exit::failure, "start: " + started.to_string());
     return false;
   }
-  world_.record->running(*generation, world_.clock->wall());
-  world_.injections->reach(*world_.record, Milestone::started, *generation);
-  if (world_.spec.rules.type == ChildType::worker) handle_->announce();
+  setup_.record->running(*generation, setup_.clock->wall());
+  setup_.injections->reach(*setup_.record, Milestone::started, *generation);
+  if (setup_.spec.rules.type == ChildType::worker) handle_->announce();
   if (context_->stopping()) end(Exit::normal, "done");
   return !ended_;
 }
 
 void Incarnation::process() {
-  RunningPage* page = world_.running_page;
-  now_ = world_.clock->mono();
+  RunningPage* page = setup_.running_page;
+  now_ = setup_.clock->mono();
   const MonoTime until = now_ + batch_time_max;
   for (size_t i = 0; i < batch_messages_max && now_ < until; ++i) {
     // Read before the letter is taken, so that the letter cannot overtake those which an ending
     // fault returns.
-    auto faults = world_.injections->any() ? world_.injections->list() : nullptr;
+    auto faults = setup_.injections->any() ? setup_.injections->list() : nullptr;
     // A fault must not block the links or the disk.
     if (is_on_wrong_thread() || (faults && CallerRuns::is_running())) break;
-    auto [returned, stage] = world_.record->take_returned();
-    if (returned) faults = world_.injections->list();  // it may come from a new fault
-    in_hand_ = returned ? std::move(returned) : world_.spec.mailbox->take();
+    auto [returned, stage] = setup_.record->take_returned();
+    if (returned) faults = setup_.injections->list();  // it may come from a new fault
+    in_hand_ = returned ? std::move(returned) : setup_.spec.mailbox->take();
     if (!in_hand_) return note_if_working();
-    if (page) page->begin(world_.path, in_hand_->id);
+    if (page) page->begin(setup_.path, in_hand_->id);
     const bool alive = faults ? handle_under_faults(*faults, stage) : handle(nullptr);
     if (page) page->end();
     if (!alive) return;
@@ -227,20 +227,20 @@ void Incarnation::process() {
   caf::anon_send(this, WakeAtom::value);
 }
 
-bool Incarnation::handle(FaultyTurn* turn) {
+bool Incarnation::handle(FaultInterceptor* interceptor) {
   const Letter& letter = *in_hand_;
-  const MonoTime began = world_.clock->mono();
+  const MonoTime began = setup_.clock->mono();
   if (last_.size() == crash_messages_max) last_.erase(last_.begin());
   last_.push_back({letter.name, letter.trace, began});
-  world_.record->begin(letter, began);
-  const TraceScope scope({letter.trace, world_.record->message_id(letter.id)});
-  if (world_.tap->active())
-    world_.tap->observe(world_.path, context_->generation(), letter,
-                        *world_.injections->world.registry, *world_.clock);
-  if (turn) turn->in_handler();
+  setup_.record->begin(letter, began);
+  const TraceScope scope({letter.trace, setup_.record->message_id(letter.id)});
+  if (setup_.tap->active())
+    setup_.tap->observe(setup_.path, context_->generation(), letter,
+                        *setup_.injections->setup.registry, *setup_.clock);
+  if (interceptor) interceptor->in_handler();
   if (!guarded([&] { run(letter); })) return false;
-  now_ = world_.clock->mono();
-  world_.record->finish(now_);
+  now_ = setup_.clock->mono();
+  setup_.record->finish(now_);
   if (!context_->stopping()) return true;
   in_hand_ = nullptr;
   end(Exit::normal, "done");
@@ -248,15 +248,15 @@ bool Incarnation::handle(FaultyTurn* turn) {
 }
 
 bool Incarnation::handle_under_faults(const Injections::List& faults, uint8_t stage) {
-  FaultyTurn turn(faults, world_.record, stage);
-  turn.before_handler(in_hand_);
-  if (in_hand_ && !handle(&turn)) return false;
-  if (turn.death().empty()) {
-    turn.after_handler(in_hand_);
+  FaultInterceptor interceptor(faults, setup_.record, stage);
+  interceptor.before_handler(in_hand_);
+  if (in_hand_ && !handle(&interceptor)) return false;
+  if (interceptor.death().empty()) {
+    interceptor.after_handler(in_hand_);
     return true;
   }
   in_hand_ = nullptr;  // its handler has returned
-  end(Exit::failure, turn.death());
+  end(Exit::failure, interceptor.death());
   return false;
 }
 
@@ -270,63 +270,63 @@ void Incarnation::run(const Letter& letter) {
 
 void Incarnation::note_if_working() {
   if (working_ || (warms_up_ && !warms_up_->warm())) return;
-  if (!has_handled_ && world_.record->waiting() > 0) return;
+  if (!has_handled_ && setup_.record->waiting() > 0) return;
   working_ = true;
-  world_.injections->reach(*world_.record, has_handled_ ? Milestone::working : Milestone::idle);
+  setup_.injections->reach(*setup_.record, has_handled_ ? Milestone::working : Milestone::idle);
 }
 
 void Incarnation::report(const std::string& reason) {
   CrashReport report;
-  report.path = world_.path;
-  report.kind = world_.spec.kind;
+  report.path = setup_.path;
+  report.kind = setup_.spec.kind;
   report.generation = context_ ? context_->generation() : 0;
   report.reason = reason;
-  report.at = world_.clock->wall();
+  report.at = setup_.clock->wall();
   for (const auto& [name, trace, at] : last_) report.last.push_back({std::string(name), trace, at});
   report.quarantined = quarantined_;
-  world_.record->crashed(report);
-  const LogScope scope(world_.path);
+  setup_.record->crashed(report);
+  const LogScope scope(setup_.path);
   const TraceScope trace({last_.empty() ? TraceId{} : last_.back().trace, 0});
   log_warning("actor_died", {{"kind", report.kind},
                              {"reason", reason},
                              {"message", last_.empty() ? "" : last_.back().name},
                              {"quarantined", quarantined_}});
-  if (*world_.on_crash) (*world_.on_crash)(report);
+  if (*setup_.on_crash) (*setup_.on_crash)(report);
 }
 
 // Every incarnation ends here, whatever the reason. None of its code runs after detach().
 void Incarnation::end(Exit exit, std::string reason) {
   if (std::exchange(ended_, true)) return;
   if (in_hand_ && exit == Exit::failure) {
-    quarantined_ = world_.spec.mailbox->put_back(std::move(in_hand_));
+    quarantined_ = setup_.spec.mailbox->put_back(std::move(in_hand_));
   }
   in_hand_ = nullptr;
   if (exit == Exit::failure) {
-    world_.injections->reach(*world_.record, Milestone::died,
+    setup_.injections->reach(*setup_.record, Milestone::died,
                              context_ ? context_->generation() : 0);
     report(reason);
   }
   // The destructor of a service joins threads, so it can hang like a handler.
-  if (world_.running_page) world_.running_page->begin(world_.path, 0);
+  if (setup_.running_page) setup_.running_page->begin(setup_.path, 0);
   body_ = nullptr;
-  if (world_.running_page) world_.running_page->end();
-  if (context_) world_.spec.mailbox->detach();
+  if (setup_.running_page) setup_.running_page->end();
+  if (context_) setup_.spec.mailbox->detach();
   context_ = nullptr;
-  world_.record->ended(handle_.get());
+  setup_.record->ended(handle_.get());
   handle_->ended(exit, std::move(reason));
-  world_.alive->fetch_sub(1);
+  setup_.alive->fetch_sub(1);
   quit(exit == Exit::failure ? caf::exit_reason::unhandled_exception : caf::exit_reason::normal);
 }
 
 }  // namespace
 
 std::shared_ptr<IncarnationHandle> spawn_incarnation(caf::actor_system& system,
-                                                     IncarnationSetup world) {
-  auto handle = std::make_shared<Handle>(world.spec.rules.type == ChildType::supervisor,
-                                         world.spec.mailbox, world.child_event, world.notify);
-  const auto record = world.record;
-  world.alive->fetch_add(1);
-  caf::actor incarnation = system.spawn<Incarnation, caf::lazy_init>(std::move(world), handle);
+                                                     IncarnationSetup setup) {
+  auto handle = std::make_shared<Handle>(setup.spec.rules.type == ChildType::supervisor,
+                                         setup.spec.mailbox, setup.child_event, setup.notify);
+  const auto record = setup.record;
+  setup.alive->fetch_add(1);
+  caf::actor incarnation = system.spawn<Incarnation, caf::lazy_init>(std::move(setup), handle);
   // A kill must find the CAF actor as soon as it finds the handle.
   handle->set(incarnation);
   record->starting(handle);

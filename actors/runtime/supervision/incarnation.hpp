@@ -28,7 +28,7 @@ struct IncarnationSetup {
   ChildEvent child_event;
   NotifyParent notify;
   Seed seed = 0;
-  std::shared_ptr<Record> record;
+  std::shared_ptr<ActorRecord> record;
   const Clock* clock = nullptr;
   Timers* timers = nullptr;
   Spawner* spawner = nullptr;
@@ -43,6 +43,6 @@ struct IncarnationSetup {
 
 // Starts the incarnation. Its handle is stored in the record before it runs.
 std::shared_ptr<IncarnationHandle> spawn_incarnation(caf::actor_system& system,
-                                                     IncarnationSetup world);
+                                                     IncarnationSetup setup);
 
 }  // namespace shoal

@@ -23,11 +23,11 @@ Loss loss_of(const InjectionSpec& spec, const Letter& letter) {
 }  // namespace
 
 Injection::Injection(InjectionSpec spec, Injections& owner, Seed seed)
-    : spec_(std::move(spec)), owner_(owner), clock_(*owner.world.true_clock), random_(seed) {}
+    : spec_(std::move(spec)), owner_(owner), clock_(*owner.setup.true_clock), random_(seed) {}
 
 void Injection::begin() {
   retry_kill();
-  const auto record = owner_.world.registry->find(spec_.path);
+  const auto record = owner_.setup.registry->find(spec_.path);
   const std::lock_guard lock(mutex_);
   if (ended_) return;
   deadline_ = call_at(spec_.ends, &Injection::end);
@@ -39,13 +39,13 @@ void Injection::begin() {
   // A crash or a spin needs a handler to run in. No incarnation has the generation 0.
   auto letter = std::make_unique<JobLetter>(0, nullptr);
   letter->name = "fault";
-  record->give_back({std::move(letter), 0}, Record::End::front);
+  record->give_back({std::move(letter), 0}, ActorRecord::End::front);
 }
 
 void Injection::retry_kill() {
   std::unique_lock lock(mutex_);
   if (ended_ || spec_.effect != Effect::kill || has_moment() || report_.trigger) return;
-  const auto record = owner_.world.registry->find(spec_.path);
+  const auto record = owner_.setup.registry->find(spec_.path);
   const auto incarnation = record ? record->incarnation() : nullptr;
   if (!incarnation) return;
   const Trigger trigger{clock_.mono(), spec_.path, ""};
@@ -64,7 +64,7 @@ void Injection::end() {
   while (!held_.empty()) let_go_oldest(lost);
   measure(report_);
   for (const auto& record : std::exchange(paused_, {})) record->unpause();
-  owner_.world.timers->cancel(deadline_);
+  owner_.setup.timers->cancel(deadline_);
   // This comes last: an actor that no longer sees the fault finds the returned letters first.
   owner_.remove(*this);
 }
@@ -83,13 +83,13 @@ void Injection::measure(InjectionReport& report) const {
 }
 
 // A supervisor must keep restarting its children, so only deaths and spins affect it.
-bool Injection::targets(const Record& record) const {
+bool Injection::targets(const ActorRecord& record) const {
   if (spec_.effect >= Effect::drop && record.supervisor()) return false;
   return spec_.below ? is_at_or_below(record.path(), spec_.path) : record.path() == spec_.path;
 }
 
 // Triggers the fault if this message is its moment.
-bool Injection::is_due(const Record& record, std::string_view message) {
+bool Injection::is_due(const ActorRecord& record, std::string_view message) {
   if (report_.seen.size() < seen_types_max) report_.seen.insert(message);
   if (report_.trigger) return true;
   if (spec_.before_write != 0 || (has_moment() && message != spec_.handling)) return false;
@@ -97,13 +97,13 @@ bool Injection::is_due(const Record& record, std::string_view message) {
   return true;
 }
 
-bool Injection::strikes_at(const Record& record, std::string_view message) {
+bool Injection::strikes_at(const ActorRecord& record, std::string_view message) {
   if (spec_.effect == Effect::kill && !has_moment()) return false;
   const std::lock_guard lock(mutex_);
   return !ended_ && !report_.trigger && is_due(record, message);
 }
 
-bool Injection::strikes_before_write(const Record& record, std::string_view message) {
+bool Injection::strikes_before_write(const ActorRecord& record, std::string_view message) {
   const std::lock_guard lock(mutex_);
   if (ended_ || spec_.before_write == 0 || report_.trigger) return false;
   if (++report_.writes < spec_.before_write) return false;
@@ -115,7 +115,7 @@ bool Injection::chooses(const Letter& letter) {
   return letter.name == spec_.message && random_.below(100) < spec_.percent;
 }
 
-void Injection::intercept(const std::shared_ptr<Record>& record, LetterPtr& letter) {
+void Injection::intercept(const std::shared_ptr<ActorRecord>& record, LetterPtr& letter) {
   std::deque<Held> lost;
   const std::lock_guard lock(mutex_);
   const uint8_t next = stage_after(spec_.effect);
@@ -123,19 +123,19 @@ void Injection::intercept(const std::shared_ptr<Record>& record, LetterPtr& lett
   if (ended_) {
     // The actor took this letter while the fault ended. It must not overtake the returned ones.
     if (holds && letter->name == spec_.message)
-      record->give_back({std::move(letter), next}, Record::End::back);
+      record->give_back({std::move(letter), next}, ActorRecord::End::back);
     return;
   }
   if (!is_due(*record, letter->name) || spec_.effect == Effect::duplicate) return;
   if (holds) return chooses(*letter) ? hold(record, letter, lost) : void();
   pause(record);
-  record->give_back({std::move(letter), next}, Record::End::front);
+  record->give_back({std::move(letter), next}, ActorRecord::End::front);
   if (spec_.effect != Effect::slow) return;
   ++report_.affected;
   call_at(clock_.mono() + spec_.delay, [record](Injection& self) { self.resume(record); });
 }
 
-void Injection::hold(const std::shared_ptr<Record>& record, LetterPtr& letter,
+void Injection::hold(const std::shared_ptr<ActorRecord>& record, LetterPtr& letter,
                      std::deque<Held>& lost) {
   ++report_.affected;
   const Loss loss = loss_of(spec_, *letter);
@@ -159,7 +159,8 @@ void Injection::let_go_oldest(std::deque<Held>& lost) {
   held_.pop_front();
   if (loss_of(spec_, *held.letter) == Loss::unanswered) return lost.push_back(std::move(held));
   report_.redelivered += spec_.effect == Effect::drop;
-  held.receiver->give_back({std::move(held.letter), stage_after(spec_.effect)}, Record::End::back);
+  held.receiver->give_back({std::move(held.letter), stage_after(spec_.effect)},
+                           ActorRecord::End::back);
   lost.push_back(std::move(held));  // it may be the last owner of the record and its letters
 }
 
@@ -171,36 +172,36 @@ void Injection::release_due() {
 }
 
 // The same letter is handled again, so both handlers share its Reply and the first answer counts.
-void Injection::duplicate(Record& record, LetterPtr& letter) {
+void Injection::duplicate(ActorRecord& record, LetterPtr& letter) {
   const std::lock_guard lock(mutex_);
   if (ended_ || !report_.trigger || is_job(*letter) || !chooses(*letter)) return;
   ++report_.affected;
-  record.give_back({std::move(letter), stage_after(spec_.effect)}, Record::End::front);
+  record.give_back({std::move(letter), stage_after(spec_.effect)}, ActorRecord::End::front);
 }
 
-void Injection::spin(const std::shared_ptr<Record>& record) {
+void Injection::spin(const std::shared_ptr<ActorRecord>& record) {
   std::unique_lock lock(mutex_);
   if (ended_) return;
   // Simulated time cannot pass inside a handler, so the actor only stops taking messages.
-  if (owner_.world.deterministic) return pause(record);
+  if (owner_.setup.deterministic) return pause(record);
   lock.unlock();
   while (!ended_.load(std::memory_order_relaxed) && clock_.mono() < spec_.ends) {
   }
 }
 
-void Injection::pause(const std::shared_ptr<Record>& record) {
+void Injection::pause(const std::shared_ptr<ActorRecord>& record) {
   if (paused_.insert(record).second) record->pause();
 }
 
-void Injection::resume(const std::shared_ptr<Record>& record) {
+void Injection::resume(const std::shared_ptr<ActorRecord>& record) {
   const std::lock_guard lock(mutex_);
   if (paused_.erase(record) != 0) record->unpause();
 }
 
 // The clock of the timers may run fast during a clock fault, so each timer checks the true one.
 TimerId Injection::call_at(MonoTime at, std::function<void(Injection&)> action) {
-  const MonoTime due = owner_.world.timer_clock->mono() + (at - clock_.mono());
-  return owner_.world.timers->schedule(due, [weak = weak_from_this(), at, action] {
+  const MonoTime due = owner_.setup.timer_clock->mono() + (at - clock_.mono());
+  return owner_.setup.timers->schedule(due, [weak = weak_from_this(), at, action] {
     const auto self = weak.lock();
     if (!self) return;
     if (self->clock_.mono() >= at) return action(*self);

@@ -12,7 +12,7 @@
 #include <set>
 #include <string>
 
-#include "actors/runtime/supervision/record.hpp"
+#include "actors/runtime/supervision/actor_record.hpp"
 #include "schema/actor/timers.hpp"
 #include "schema/base/random.hpp"
 
@@ -92,34 +92,34 @@ class Injection : public std::enable_shared_from_this<Injection> {
 
  private:
   friend class Injections;
-  friend class FaultyTurn;
+  friend class FaultInterceptor;
   using LetterPtr = std::unique_ptr<Letter>;
   struct Held {
-    std::shared_ptr<Record> receiver;
+    std::shared_ptr<ActorRecord> receiver;
     LetterPtr letter;
     MonoTime due;
   };
 
   void begin();
-  bool targets(const Record& record) const;
+  bool targets(const ActorRecord& record) const;
   bool has_moment() const { return !spec_.handling.empty() || spec_.before_write != 0; }
   // For a fault that happens only once: these return true if it must trigger now.
-  bool strikes_at(const Record& record, std::string_view message);
-  bool strikes_before_write(const Record& record, std::string_view message);
+  bool strikes_at(const ActorRecord& record, std::string_view message);
+  bool strikes_before_write(const ActorRecord& record, std::string_view message);
   // Takes the letter if it must not be handled now.
-  void intercept(const std::shared_ptr<Record>& record, LetterPtr& letter);
-  void duplicate(Record& record, LetterPtr& letter);
-  void spin(const std::shared_ptr<Record>& record);
+  void intercept(const std::shared_ptr<ActorRecord>& record, LetterPtr& letter);
+  void duplicate(ActorRecord& record, LetterPtr& letter);
+  void spin(const std::shared_ptr<ActorRecord>& record);
   void release_due();
-  void resume(const std::shared_ptr<Record>& record);
+  void resume(const std::shared_ptr<ActorRecord>& record);
   void reach(const std::string& path, Milestone milestone, uint64_t generation, MonoTime now);
 
   // These need the lock.
-  bool is_due(const Record& record, std::string_view message);
+  bool is_due(const ActorRecord& record, std::string_view message);
   bool chooses(const Letter& letter);
-  void hold(const std::shared_ptr<Record>& record, LetterPtr& letter, std::deque<Held>& lost);
+  void hold(const std::shared_ptr<ActorRecord>& record, LetterPtr& letter, std::deque<Held>& lost);
   void let_go_oldest(std::deque<Held>& lost);
-  void pause(const std::shared_ptr<Record>& record);
+  void pause(const std::shared_ptr<ActorRecord>& record);
   TimerId call_at(MonoTime at, std::function<void(Injection&)> action);
   void measure(InjectionReport& report) const;
 
@@ -132,7 +132,7 @@ class Injection : public std::enable_shared_from_this<Injection> {
   Random random_;
   InjectionReport report_;
   std::deque<Held> held_;
-  std::set<std::shared_ptr<Record>> paused_;
+  std::set<std::shared_ptr<ActorRecord>> paused_;
   TimerId deadline_{};
 };
 

@@ -43,10 +43,10 @@ void Injections::end_all() {
   for (const auto& each : *all) each->end();
 }
 
-void Injections::reach(Record& record, Milestone milestone, uint64_t generation) {
-  const MonoTime now = world.true_clock->mono();
+void Injections::reach(ActorRecord& record, Milestone milestone, uint64_t generation) {
+  const MonoTime now = setup.true_clock->mono();
   if (milestone == Milestone::died)
-    record.died({generation, now, world.true_clock->wall()});
+    record.died({generation, now, setup.true_clock->wall()});
   else
     record.reach(milestone, now);
   if (!any()) return;
@@ -54,15 +54,15 @@ void Injections::reach(Record& record, Milestone milestone, uint64_t generation)
   for (const auto& each : *all) each->reach(record.path(), milestone, generation, now);
 }
 
-FaultyTurn::FaultyTurn(const Injections::List& all, const std::shared_ptr<Record>& record,
-                       uint8_t stage)
+FaultInterceptor::FaultInterceptor(const Injections::List& all,
+                                   const std::shared_ptr<ActorRecord>& record, uint8_t stage)
     : record_(record), stage_(stage) {
   for (const auto& each : all)
     if (each->targets(*record)) faults_.push_back(each.get());
   if (!faults_.empty()) current_write_gate = this;
 }
 
-void FaultyTurn::before_handler(std::unique_ptr<Letter>& letter) {
+void FaultInterceptor::before_handler(std::unique_ptr<Letter>& letter) {
   message_ = letter->name;
   for (Injection* fault : faults_) {
     const Effect effect = fault->spec_.effect;
@@ -72,12 +72,12 @@ void FaultyTurn::before_handler(std::unique_ptr<Letter>& letter) {
     } else if (effect == Effect::kill && fault->strikes_at(*record_, message_)) {
       strike(*fault, "while it handled " + std::string(message_));
       // Unlike Mailbox::put_back(), this does not count the death against the message.
-      record_->give_back({std::move(letter), stage_}, Record::End::front);
+      record_->give_back({std::move(letter), stage_}, ActorRecord::End::front);
     }
   }
 }
 
-void FaultyTurn::in_handler() {
+void FaultInterceptor::in_handler() {
   for (Injection* fault : faults_) {
     const Effect effect = fault->spec_.effect;
     if (effect != Effect::crash && effect != Effect::spin) continue;
@@ -85,21 +85,21 @@ void FaultyTurn::in_handler() {
   }
 }
 
-void FaultyTurn::after_handler(std::unique_ptr<Letter>& letter) {
+void FaultInterceptor::after_handler(std::unique_ptr<Letter>& letter) {
   if (stage_ > static_cast<uint8_t>(Effect::duplicate)) return;
   for (Injection* fault : faults_)
     if (letter && fault->spec_.effect == Effect::duplicate) fault->duplicate(*record_, letter);
 }
 
 // A kill does not throw, because an exception would give the handler's object a strike.
-bool FaultyTurn::allows_write() {
+bool FaultInterceptor::allows_write() {
   for (Injection* fault : faults_)
     if (death_.empty() && fault->strikes_before_write(*record_, message_))
       strike(*fault, "before write " + std::to_string(fault->spec_.before_write));
   return death_.empty();
 }
 
-void FaultyTurn::strike(Injection& fault, const std::string& moment) {
+void FaultInterceptor::strike(Injection& fault, const std::string& moment) {
   // A crash of the process is blamed on the innermost WorkMark. This one names no object.
   const WorkMark no_object("fault", "");
   const InjectionSpec& spec = fault.spec_;

@@ -13,14 +13,14 @@ namespace shoal {
 class Injections {
  public:
   using List = std::vector<std::shared_ptr<Injection>>;  // sorted by effect
-  struct World {
-    Registry* registry = nullptr;
+  struct Setup {
+    ActorRegistry* registry = nullptr;
     Timers* timers = nullptr;
     const Clock* timer_clock = nullptr;
     const Clock* true_clock = nullptr;
     bool deterministic = false;
   };
-  explicit Injections(World system) : world(system) {}
+  explicit Injections(Setup parts) : setup(parts) {}
 
   bool any() const { return any_.load(std::memory_order_acquire); }
   std::shared_ptr<const List> list() const;
@@ -28,9 +28,9 @@ class Injections {
   void remove(const Injection& injection);
   void end_all();
   // Notes a step of a recovery in the record, and in the faults that may have caused it.
-  void reach(Record& record, Milestone milestone, uint64_t generation = 0);
+  void reach(ActorRecord& record, Milestone milestone, uint64_t generation = 0);
 
-  const World world;
+  const Setup setup;
 
  private:
   void replace(List list);
@@ -41,13 +41,14 @@ class Injections {
 };
 
 // Applies the faults to one message. It is the thread's write gate while it exists.
-class FaultyTurn final : public WriteGate {
+class FaultInterceptor final : public WriteGate {
  public:
   // The message has already passed the faults whose effects are less than `stage`.
-  FaultyTurn(const Injections::List& all, const std::shared_ptr<Record>& record, uint8_t stage);
-  ~FaultyTurn() { current_write_gate = nullptr; }
-  FaultyTurn(const FaultyTurn&) = delete;
-  FaultyTurn& operator=(const FaultyTurn&) = delete;
+  FaultInterceptor(const Injections::List& all, const std::shared_ptr<ActorRecord>& record,
+                   uint8_t stage);
+  ~FaultInterceptor() { current_write_gate = nullptr; }
+  FaultInterceptor(const FaultInterceptor&) = delete;
+  FaultInterceptor& operator=(const FaultInterceptor&) = delete;
 
   // Call these in this order. before_handler() and after_handler() may take the letter.
   void before_handler(std::unique_ptr<Letter>& letter);
@@ -61,7 +62,7 @@ class FaultyTurn final : public WriteGate {
  private:
   void strike(Injection& fault, const std::string& moment);
 
-  const std::shared_ptr<Record>& record_;
+  const std::shared_ptr<ActorRecord>& record_;
   const uint8_t stage_;
   std::vector<Injection*> faults_;  // those that target the actor
   std::string_view message_;

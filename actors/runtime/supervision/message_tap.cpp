@@ -1,12 +1,12 @@
 #include "actors/runtime/supervision/message_tap.hpp"
 
-#include "actors/runtime/supervision/record.hpp"
+#include "actors/runtime/supervision/actor_record.hpp"
 #include "schema/base/log/logging.hpp"
 
 namespace shoal {
 
 void MessageTap::observe(std::string_view path, uint64_t generation, const Letter& letter,
-                         const Registry& registry, const Clock& clock) {
+                         const ActorRegistry& registry, const Clock& clock) {
   const MonoTime now = clock.mono();
   const auto describe = [&] {
     tap::Message message;

@@ -10,7 +10,7 @@
 
 namespace shoal {
 
-class Registry;
+class ActorRegistry;
 
 class MessageTap {
  public:
@@ -18,7 +18,7 @@ class MessageTap {
   bool active() const { return active_.load(std::memory_order_relaxed); }
   // The actor's thread calls this before the handler runs.
   void observe(std::string_view path, uint64_t generation, const Letter& letter,
-               const Registry& registry, const Clock& clock);
+               const ActorRegistry& registry, const Clock& clock);
 
   // Answers a poll like Sessions::poll(), and logs the beginning of a trace.
   Result<tap::Page> poll(const tap::Poll& poll, MonoTime now);

@@ -6,7 +6,7 @@
 #include <memory>
 #include <string>
 
-#include "actors/runtime/supervision/record.hpp"
+#include "actors/runtime/supervision/actor_record.hpp"
 #include "actors/runtime/supervision/rules/rules.hpp"
 #include "schema/actor/actor_spec.hpp"
 #include "schema/base/random.hpp"

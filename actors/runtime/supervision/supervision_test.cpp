@@ -18,7 +18,7 @@ namespace {
 constexpr uint64_t seeds = 30;
 
 // Events of all incarnations.
-struct Diary {
+struct EventLog {
   std::vector<std::string> lines;
   int starts = 0;
   bool fail_to_start = false;
@@ -26,17 +26,17 @@ struct Diary {
 
 class CounterActor final : public Actor<CounterActor, CounterMail> {
  public:
-  CounterActor(Context& context, std::string name, std::shared_ptr<Diary> diary)
-      : Actor(context), name_(std::move(name)), diary_(std::move(diary)) {}
-  ~CounterActor() override { diary_->lines.push_back("gone " + name_); }
+  CounterActor(Context& context, std::string name, std::shared_ptr<EventLog> events)
+      : Actor(context), name_(std::move(name)), events_(std::move(events)) {}
+  ~CounterActor() override { events_->lines.push_back("gone " + name_); }
 
   Status start() override {
-    ++diary_->starts;
-    if (diary_->fail_to_start) return {Code::internal, "not today"};
-    diary_->lines.push_back("start " + name_);
+    ++events_->starts;
+    if (events_->fail_to_start) return {Code::internal, "not today"};
+    events_->lines.push_back("start " + name_);
     return {};
   }
-  void stopped() override { diary_->lines.push_back("stopped " + name_); }
+  void stopped() override { events_->lines.push_back("stopped " + name_); }
   void on(const Add& m) { sum_ += m.amount; }
   void on(const Get& m) { m.reply.answer(sum_); }
   void on(const Throw&) { throw std::runtime_error("poison"); }
@@ -49,7 +49,7 @@ class CounterActor final : public Actor<CounterActor, CounterMail> {
 
  private:
   std::string name_;
-  std::shared_ptr<Diary> diary_;
+  std::shared_ptr<EventLog> events_;
   int sum_ = 0;
 };
 using CounterRef = Ref<CounterActor::Mail>;
@@ -64,7 +64,7 @@ struct World {
     system = System::create(std::move(options));
   }
   ActorSpec counter(std::string id, CounterRef ref) {
-    return worker<CounterActor>(id, ref, id, diary);
+    return worker<CounterActor>(id, ref, id, events);
   }
   std::optional<Result<int>> ask(const CounterRef& ref) {
     auto got = std::make_shared<std::optional<Result<int>>>();
@@ -75,7 +75,7 @@ struct World {
   void pass(Duration d) { run_for(*system, clock, d); }
 
   ManualClock clock;
-  std::shared_ptr<Diary> diary = std::make_shared<Diary>();
+  std::shared_ptr<EventLog> events = std::make_shared<EventLog>();
   std::vector<CrashReport> crashes;
   std::unique_ptr<System> system;
 };
@@ -90,7 +90,7 @@ TEST_P(Shuffled, children_start_left_to_right_and_stop_right_to_left) {
                 {w.counter("a", a), supervisor("sub", {}, {w.counter("b", b)}), w.counter("c", c)});
   w.system->run_ready();
   w.system->stop();
-  EXPECT_EQ(w.diary->lines,
+  EXPECT_EQ(w.events->lines,
             (std::vector<std::string>{"start a", "start b", "start c", "stopped c", "gone c",
                                       "stopped b", "gone b", "stopped a", "gone a"}));
 }
@@ -139,17 +139,17 @@ TEST_P(Shuffled, a_message_that_crashes_its_receiver_three_times_is_quarantined)
 
 TEST_P(Shuffled, a_failing_child_is_degraded_and_its_sibling_serves) {
   World w(GetParam());
-  auto bad_diary = std::make_shared<Diary>();
-  bad_diary->fail_to_start = true;
+  auto bad_events = std::make_shared<EventLog>();
+  bad_events->fail_to_start = true;
   auto bad = make_ref<CounterActor>(), good = make_ref<CounterActor>();
-  w.system->run({}, {worker<CounterActor>("bad", bad, std::string("bad"), bad_diary),
+  w.system->run({}, {worker<CounterActor>("bad", bad, std::string("bad"), bad_events),
                      w.counter("good", good)});
   w.pass(20s);
   EXPECT_EQ(w.system->find("n1/bad")->state, ActorState::degraded);
   EXPECT_EQ(w.ask(good)->value(), 0);
   EXPECT_EQ(w.system->find("n1/good")->restarts, 0u);
   (void)bad.send(Add{3});  // is delivered after the next successful start
-  bad_diary->fail_to_start = false;
+  bad_events->fail_to_start = false;
   w.pass(60s);
   EXPECT_EQ(w.system->find("n1/bad")->state, ActorState::running);
   EXPECT_EQ(w.ask(bad)->value(), 3);
@@ -279,7 +279,7 @@ TEST(System, the_root_and_unknown_paths_are_refused) {
 }
 
 TEST(System, equal_seeds_give_equal_runs) {
-  auto diary = [](uint64_t seed) {
+  auto events = [](uint64_t seed) {
     World w(seed);
     auto pods = make_supervisor_ref();
     w.system->run({}, {supervisor("pods", {.strategy = Strategy::simple_one_for_one}, {}, pods)});
@@ -287,10 +287,10 @@ TEST(System, equal_seeds_give_equal_runs) {
       (void)pods.send(StartChild{w.counter(std::to_string(i), make_ref<CounterActor>()), {}});
     }
     w.system->run_ready();
-    return w.diary->lines;
+    return w.events->lines;
   };
-  EXPECT_EQ(diary(5), diary(5));
-  EXPECT_NE(diary(5), diary(6));
+  EXPECT_EQ(events(5), events(5));
+  EXPECT_NE(events(5), events(6));
 }
 
 }  // namespace

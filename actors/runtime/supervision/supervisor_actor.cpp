@@ -44,7 +44,9 @@ void SupervisorActor::Table::add(ActorSpec spec) {
 
 SupervisorActor::SupervisorActor(Context& context, SupervisorFlags flags,
                                  std::shared_ptr<Table> table)
-    : Actor(context), table_(std::move(table)), family_(make_family(flags, rules_of(*table_))) {}
+    : Actor(context),
+      table_(std::move(table)),
+      state_(make_supervisor_state(flags, rules_of(*table_))) {}
 
 // Children are still running only if the supervisor was killed or crashed. They are killed with it.
 // Children of the next incarnation attach to the same mailboxes, and therefore wait until the old
@@ -74,7 +76,7 @@ const ActorSpec* SupervisorActor::spec(const std::string& id) const {
 void SupervisorActor::on(const StartChild& m) {
   const auto& id = m.spec.rules.id;
   if (spec(id)) return m.reply.answer(Status(Code::already_exists, "child " + id + " exists"));
-  if (family_.ending) return m.reply.answer(Status(Code::unavailable, "the supervisor is ending"));
+  if (state_.ending) return m.reply.answer(Status(Code::unavailable, "the supervisor is ending"));
   m.spec.mailbox->reopen();
   table_->add(m.spec);
   if (m.reply) runs_[id].started.push_back(m.reply);
@@ -88,7 +90,8 @@ void SupervisorActor::on(const StopChild& m) {
 }
 
 void SupervisorActor::on(const std::shared_ptr<const ChildEvent>& child_event) {
-  if (child_event->what == ChildEvent::What::end_yourself) return step(EndFamily{"told to end"});
+  if (child_event->what == ChildEvent::What::end_yourself)
+    return step(EndSupervisor{"told to end"});
   if (child_event->parent_generation != context().generation()) return;
   auto run = runs_.find(child_event->id);
   if (run == runs_.end() || run->second.number != child_event->run) return;
@@ -103,13 +106,13 @@ void SupervisorActor::on(const std::shared_ptr<const ChildEvent>& child_event) {
   step(ChildEnded{child_event->id, child_event->exit});
 }
 
-void SupervisorActor::step(const std::optional<FamilyEvent>& event) {
-  auto decision = decide(std::move(family_), event, context().now(), context().random().next());
-  family_ = std::move(decision.family);
+void SupervisorActor::step(const std::optional<SupervisorEvent>& event) {
+  auto decision = decide(std::move(state_), event, context().now(), context().random().next());
+  state_ = std::move(decision.state);
   for (const auto& action : decision.actions) {
     std::visit([this](const auto& a) { carry_out(a); }, action);
   }
-  if (family_.ever_up && !announced_) {
+  if (state_.ever_up && !announced_) {
     announced_ = true;
     context().spawner().supervisor_started(context().path());
   }

@@ -39,7 +39,7 @@ class SupervisorActor final : public Actor<SupervisorActor, SupervisorMail>, pub
     std::vector<Reply<Done>> started;  // replies to send after the first start
     std::vector<Reply<Done>> ended;
   };
-  void step(const std::optional<FamilyEvent>& event);
+  void step(const std::optional<SupervisorEvent>& event);
   void carry_out(const StartChildNow& action);
   void carry_out(const StopChildNow& action);
   void carry_out(const RetryLater& action);
@@ -50,7 +50,7 @@ class SupervisorActor final : public Actor<SupervisorActor, SupervisorMail>, pub
   std::string path_of(const std::string& id) const { return context().path() + "/" + id; }
 
   std::shared_ptr<Table> table_;
-  Family family_;
+  SupervisorState state_;
   std::map<std::string, Run> runs_;
   uint64_t next_run_ = 0;
   bool announced_ = false;

@@ -129,7 +129,7 @@ class RealSystem final : public System, public Spawner {
   Timers& timers() override { return *timers_; }
   BlockingPool& blocking_pool() override { return *options_.blocking_pool; }
   const Clock& clock() const override { return *options_.clock; }
-  const Clock& true_clock() const override { return *injections_.world.true_clock; }
+  const Clock& true_clock() const override { return *injections_.setup.true_clock; }
   bool run_one() override;
   size_t run_ready(size_t jobs_max) override;
   std::optional<MonoTime> next_timer() const override { return timers_->next(); }
@@ -148,7 +148,7 @@ class RealSystem final : public System, public Spawner {
     return static_cast<caf::scheduler::test_coordinator&>(
         workers_.at(Scheduler::control)->system.scheduler());
   }
-  Result<std::shared_ptr<Record>> target(const std::string& path) const;
+  Result<std::shared_ptr<ActorRecord>> target(const std::string& path) const;
   Status set_suspended(const std::string& path, bool suspended);
   void start_root();
   void wait_for_end(Duration limit);
@@ -158,7 +158,7 @@ class RealSystem final : public System, public Spawner {
   Random random_;
   std::atomic<size_t> alive_{0};
   std::atomic<bool> stopping_{false};
-  Registry registry_;
+  ActorRegistry registry_;
   ActorSpec root_;
   std::unique_ptr<TimerQueue> timers_;
   Injections injections_;
@@ -252,7 +252,7 @@ std::optional<ActorView> RealSystem::find(const std::string& path) const {
   return record->view(options_.clock->mono());
 }
 
-Result<std::shared_ptr<Record>> RealSystem::target(const std::string& path) const {
+Result<std::shared_ptr<ActorRecord>> RealSystem::target(const std::string& path) const {
   auto record = registry_.find(path);
   if (!record) return Status(Code::not_found, "no actor at " + path);
   if (path == options_.node)
@@ -303,26 +303,26 @@ std::shared_ptr<IncarnationHandle> RealSystem::spawn(const ActorSpec& spec, cons
                                                      ChildEvent child_event, NotifyParent notify,
                                                      Seed seed, Scheduler inherited) {
   spec.mailbox->set_path(path);
-  IncarnationSetup world;
-  world.spec = spec;
-  world.path = path;
-  world.child_event = std::move(child_event);
-  world.notify = std::move(notify);
-  world.seed = seed;
-  world.record =
+  IncarnationSetup setup;
+  setup.spec = spec;
+  setup.path = path;
+  setup.child_event = std::move(child_event);
+  setup.notify = std::move(notify);
+  setup.seed = seed;
+  setup.record =
       registry_.record(path, spec.kind, spec.rules.type == ChildType::supervisor, spec.mailbox);
-  world.clock = options_.clock;
-  world.timers = timers_.get();
-  world.spawner = this;
-  world.running_page = options_.running_page;
-  world.injections = &injections_;
-  world.tap = &tap_;
-  world.on_crash = &options_.on_crash;
-  world.alive = &alive_;
-  world.blocking_pool = options_.blocking_pool;
-  world.scheduler = spec.rules.scheduler == Scheduler::inherited ? inherited : spec.rules.scheduler;
-  Workers& workers = *workers_.at(options_.deterministic ? Scheduler::control : world.scheduler);
-  auto incarnation = spawn_incarnation(workers.system, std::move(world));
+  setup.clock = options_.clock;
+  setup.timers = timers_.get();
+  setup.spawner = this;
+  setup.running_page = options_.running_page;
+  setup.injections = &injections_;
+  setup.tap = &tap_;
+  setup.on_crash = &options_.on_crash;
+  setup.alive = &alive_;
+  setup.blocking_pool = options_.blocking_pool;
+  setup.scheduler = spec.rules.scheduler == Scheduler::inherited ? inherited : spec.rules.scheduler;
+  Workers& workers = *workers_.at(options_.deterministic ? Scheduler::control : setup.scheduler);
+  auto incarnation = spawn_incarnation(workers.system, std::move(setup));
   release_caf_logger();
   return incarnation;
 }

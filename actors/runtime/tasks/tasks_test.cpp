@@ -3,7 +3,7 @@
 
 #include "actors/runtime/services/blocking_pool.hpp"
 #include "actors/runtime/tasks/task_group.hpp"
-#include "actors/runtime/tasks/turns.hpp"
+#include "actors/runtime/tasks/task_limiter.hpp"
 
 namespace shoal {
 namespace {
@@ -20,8 +20,9 @@ class Tasks : public testing::Test {
     co_await end;
     co_return Status();
   }
-  void start(TaskGroup& group, const char* key, const char* name, Turns::Priority priority = {}) {
-    group.start(turns_.run(key, job(name), priority), [this](Status s) { refused_ += !s.ok(); });
+  void start(TaskGroup& group, const char* key, const char* name,
+             TaskLimiter::Priority priority = {}) {
+    group.start(limiter_.run(key, job(name), priority), [this](Status s) { refused_ += !s.ok(); });
   }
   // Returns the jobs that have begun, once the loop has nothing more to do.
   std::string settle(const char* ending = nullptr) {
@@ -31,7 +32,7 @@ class Tasks : public testing::Test {
   }
 
   std::shared_ptr<IoLoop> loop_ = std::make_shared<IoLoop>();
-  Turns turns_{loop_, 2};
+  TaskLimiter limiter_{loop_, 2};
   std::map<std::string, std::function<void(bool)>> ends_;
   std::string begun_;
   size_t refused_ = 0;
@@ -42,7 +43,7 @@ TEST_F(Tasks, take_turns_by_key_and_priority) {
   start(group_, "x", "a");
   start(group_, "x", "b");
   start(group_, "", "c");
-  start(group_, "y", "d", Turns::Priority::low);
+  start(group_, "y", "d", TaskLimiter::Priority::low);
   start(group_, "y", "e");
   start(group_, "", "f");
   EXPECT_EQ(settle(), "ac");
@@ -54,7 +55,7 @@ TEST_F(Tasks, take_turns_by_key_and_priority) {
 
 TEST_F(Tasks, give_their_turn_back_when_they_are_cancelled) {
   TaskGroup other(loop_);
-  for (size_t i = 0; i < turns_waiting_max + 3; ++i) start(other, "", "a");
+  for (size_t i = 0; i < tasks_waiting_max + 3; ++i) start(other, "", "a");
   EXPECT_EQ(settle(), "aa");
   EXPECT_EQ(refused_, 1u);
   other.cancel();

@@ -5,7 +5,7 @@
 #include <latch>
 
 #include "actors/runtime/tasks/task_group.hpp"
-#include "actors/runtime/tasks/turns.hpp"
+#include "actors/runtime/tasks/task_limiter.hpp"
 #include "node/runtime/cri/client.hpp"
 
 namespace {
@@ -49,11 +49,11 @@ struct Baseline {
   std::vector<Duration> run_all(std::vector<Task<Status>> tasks) const {
     std::vector<Duration> times;
     std::latch ended(ptrdiff_t(tasks.size()));
-    Turns turns(loop, parallel_max);
+    TaskLimiter limiter(loop, parallel_max);
     TaskGroup group(loop);
     const MonoTime began = loop->now();
     for (Task<Status>& task : tasks)
-      group.start(turns.run({}, std::move(task)), [&](const Status& status) {
+      group.start(limiter.run({}, std::move(task)), [&](const Status& status) {
         exit_unless_ok(status);
         times.push_back(loop->now() - began);
         ended.count_down();

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "actors/cluster/feed/mirror.hpp"
+#include "actors/cluster/feed/receiver.hpp"
 #include "actors/feed/rules/visible.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "storage/store/held_body.hpp"

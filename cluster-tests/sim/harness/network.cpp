@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "actors/cluster/snapshots/snapshot_feeds.hpp"
+#include "actors/cluster/snapshots/snapshot_transfers.hpp"
 #include "actors/net/link/frame_codec.hpp"
 
 namespace shoal::sim {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/cluster/admin/requests.hpp"
-#include "actors/cluster/feed/mirror.hpp"
+#include "actors/cluster/feed/receiver.hpp"
 #include "actors/cluster/rules/worker_roles.hpp"
 #include "actors/feed/rules/visible.hpp"
 #include "cluster-tests/sim/harness/administrator.hpp"

@@ -57,8 +57,8 @@ Status ProberActor::start() {
 
 void ProberActor::on(const RunNetworkCheck& m) {
   PodChecks& pod = pods_.try_emplace(m.pod, loop_).first->second;
-  Turns& turns = m.check.of_hook ? pod.hooks : pod.probes;
-  pod.tasks.start(turns.run({}, run_check(loop_, m.check, m.timeout)),
+  TaskLimiter& limiter = m.check.of_hook ? pod.hooks : pod.probes;
+  pod.tasks.start(limiter.run({}, run_check(loop_, m.check, m.timeout)),
                   [reply = m.reply](Result<CheckOutcome> outcome) { reply.answer(outcome); });
 }
 

@@ -6,7 +6,7 @@
 #include <map>
 
 #include "actors/runtime/tasks/task_group.hpp"
-#include "actors/runtime/tasks/turns.hpp"
+#include "actors/runtime/tasks/task_limiter.hpp"
 #include "node/agent/parts/pod.capnp.hpp"
 #include "schema/actor/actor.hpp"
 
@@ -26,7 +26,7 @@ class ProberActor final : public Actor<ProberActor, ProberMail> {
  private:
   struct PodChecks {
     const std::shared_ptr<IoLoop> loop;
-    Turns probes{loop, pod_network_checks_max}, hooks{loop, pod_network_checks_max};
+    TaskLimiter probes{loop, pod_network_checks_max}, hooks{loop, pod_network_checks_max};
     TaskGroup tasks{loop};
   };
 

@@ -38,7 +38,7 @@ void exit_to_change_role(bool worker) {
 }
 
 void exit_former_member(const std::string& data_dir, const Status& why) {
-  cluster::keep_removal_note(data_dir, why);
+  cluster::save_removal_note(data_dir, why);
   log_error("membership_ended", {{"reason", why.message()}});
   exit_with(guard::do_not_restart);
 }

@@ -42,7 +42,7 @@ Status follow_promotion(Parts& node) {
   const cluster::Members members = node.cluster->members();
   if (cluster::with_known_role(self, members).worker) return {};
   const cluster::Members saved = cluster::members_to_save(members, self.name);
-  SHOAL_TRY(cluster::keep_members(node.options.data_dir + "/identity", saved));
+  SHOAL_TRY(cluster::save_members(node.options.data_dir + "/identity", saved));
   node.environment.change_role(false);
   return {};
 }

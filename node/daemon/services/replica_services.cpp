@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/cluster/feed/mirror.hpp"
+#include "actors/cluster/feed/receiver.hpp"
 #include "actors/cluster/identity/cluster_epoch.hpp"
 #include "actors/cluster/identity/removal_note.hpp"
 #include "actors/feed/feed_actor.hpp"
@@ -89,7 +89,7 @@ Status check_cluster_epoch(Parts& node) {
   auto late_check = cluster::check_cluster_epoch(state.identity(), data_key, state.self(), epoch,
                                                  std::bind_front(exit_former_member, data_dir));
   if (late_check.status().code() == Code::gone)
-    cluster::keep_removal_note(data_dir, late_check.status());
+    cluster::save_removal_note(data_dir, late_check.status());
   SHOAL_TRY(late_check.status());
   node.add(std::move(*late_check));
   return {};

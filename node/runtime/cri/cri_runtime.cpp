@@ -54,7 +54,7 @@ class CriDriver final : public Driver {
 
   // When many pods arrive, those that have a sandbox start their containers first.
   void on(const RunSandbox& m) {
-    run(changes_.run(m.spec->uid, run_sandbox(m.spec), Turns::Priority::low), m.reply);
+    run(changes_.run(m.spec->uid, run_sandbox(m.spec), TaskLimiter::Priority::low), m.reply);
   }
 
   void on(const LimitSandbox& m) {
@@ -174,18 +174,18 @@ class CriDriver final : public Driver {
     const bool has_sandbox = co_await pods_.has_sandbox(request.pod_uid);
     if (!has_sandbox) co_return Status(Code::unavailable, "the pod has no sandbox");
     pulling.answer(Done{});
-    const std::shared_ptr<Turns> share = downloads_of(request.pod_namespace);
+    const std::shared_ptr<TaskLimiter> share = downloads_of(request.pod_namespace);
     if (pushed)
       co_return co_await share->run(pushed->id, loads_.run(pushed->id, images_.load(*pushed)));
     // It does not wait for another namespace's pull of this name, which that tenant can stall.
     co_return co_await share->run(request.image, pulls_.run("", pull(request)));
   }
 
-  std::shared_ptr<Turns> downloads_of(const std::string& namespace_) {
+  std::shared_ptr<TaskLimiter> downloads_of(const std::string& namespace_) {
     std::erase_if(downloads_, [](const auto& each) { return each.second.use_count() == 1; });
-    auto& turns = downloads_[namespace_];
-    if (!turns) turns = std::make_shared<Turns>(loop_, downloads_of_namespace_max);
-    return turns;
+    auto& limiter = downloads_[namespace_];
+    if (!limiter) limiter = std::make_shared<TaskLimiter>(loop_, downloads_of_namespace_max);
+    return limiter;
   }
 
   Task<Result<Image>> pull(ImageRequest request) {
@@ -211,10 +211,10 @@ class CriDriver final : public Driver {
   cri::Images images_{client_, pods_, options_};
   ExitQueue exits_;
   cri::Monitor monitor_{client_, pods_, *options_.pool, exits_};
-  Turns queries_{loop_, queries_max}, changes_{loop_, changes_max}, pulls_{loop_, pulls_max};
-  Turns stops_{loop_, stops_max}, execs_{loop_, execs_max}, log_reads_{loop_, log_reads_max};
-  Turns loads_{loop_, loads_max}, sandbox_image_{loop_, 1};
-  std::map<std::string, std::shared_ptr<Turns>> downloads_;  // by namespace
+  TaskLimiter queries_{loop_, queries_max}, changes_{loop_, changes_max}, pulls_{loop_, pulls_max};
+  TaskLimiter stops_{loop_, stops_max}, execs_{loop_, execs_max}, log_reads_{loop_, log_reads_max};
+  TaskLimiter loads_{loop_, loads_max}, sandbox_image_{loop_, 1};
+  std::map<std::string, std::shared_ptr<TaskLimiter>> downloads_;  // by namespace
   bool has_sandbox_image_ = false;
   std::map<Uid, TaskGroup> image_tasks_;  // the removal of a pod's sandbox cancels them
   TaskGroup calls_{loop_};

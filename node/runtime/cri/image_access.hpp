@@ -1,7 +1,7 @@
 #pragma once
 // ImageAccess keeps the PullRecords of the node in a file. Its tasks run on the client's loop.
 
-#include "actors/runtime/tasks/turns.hpp"
+#include "actors/runtime/tasks/task_limiter.hpp"
 #include "node/runtime/cri/client.hpp"
 #include "node/runtime/cri/cri_runtime.hpp"
 #include "node/runtime/cri/image_listing.hpp"
@@ -40,7 +40,7 @@ class ImageAccess {
   const std::shared_ptr<File> file_;
   PullRecords records_;
   // A list of images that is older than a grant must not remove its record.
-  Turns changes_{client_.loop(), 1};
+  TaskLimiter changes_{client_.loop(), 1};
 };
 
 }  // namespace shoal::runtime::cri

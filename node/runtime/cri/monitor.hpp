@@ -5,7 +5,7 @@
 // that this misses. Used only on the client's loop, except for problem() and features().
 
 #include "actors/runtime/tasks/task_group.hpp"
-#include "actors/runtime/tasks/turns.hpp"
+#include "actors/runtime/tasks/task_limiter.hpp"
 #include "node/runtime/cri/pods.hpp"
 #include "node/runtime/mailbox/serving.hpp"
 #include "node/runtime/shim/host/files.hpp"
@@ -58,7 +58,7 @@ class Monitor {
   std::optional<Features> features_;
   MonoTime healthy_at_;
 
-  Turns questions_;
+  TaskLimiter questions_;
   TaskGroup tasks_;
 };
 

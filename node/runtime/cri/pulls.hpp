@@ -43,7 +43,7 @@ class Pulls {
   ImageAccess& access_;
   Client& client_;
   const CriOptions& options_;
-  Turns isolated_{client_.loop(), SIZE_MAX};  // one for each namespace
+  TaskLimiter isolated_{client_.loop(), SIZE_MAX};  // one for each namespace
   std::multiset<std::string> unverified_;
   std::map<std::string, ImageParts> parts_;  // a cache, by id
 };

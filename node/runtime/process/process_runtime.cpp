@@ -9,7 +9,7 @@
 #include <filesystem>
 #include <set>
 
-#include "actors/runtime/tasks/turns.hpp"
+#include "actors/runtime/tasks/task_limiter.hpp"
 #include "node/runtime/logs/read_log.hpp"
 #include "node/runtime/process/records.hpp"
 #include "node/runtime/process/shims.hpp"
@@ -174,7 +174,7 @@ class ProcessDriver final : public Driver {
   ExitQueue exits_;
   Shims shims_{loop_, options_, isolation_, exits_};
   // One change at a time for each pod. Pods do not wait for each other, because a shim may hang.
-  Turns changes_{loop_, turns_waiting_max};
+  TaskLimiter changes_{loop_, tasks_waiting_max};
   TaskGroup calls_{loop_};
 };
 

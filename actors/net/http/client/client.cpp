@@ -100,7 +100,7 @@ class Client::Impl : public std::enable_shared_from_this<Impl> {
   void disconnect();
   void shut_down();
 
-  class Exchanging;
+  class ActiveCall;
   std::shared_ptr<ClientConnection> take_idle();
   void put_idle(std::shared_ptr<ClientConnection> connection);
 
@@ -110,14 +110,14 @@ class Client::Impl : public std::enable_shared_from_this<Impl> {
   Status tls_status_;
   // Used on the I/O thread only:
   std::list<std::shared_ptr<ClientConnection>> idle_;
-  std::set<std::shared_ptr<Exchanging>> calls_;
+  std::set<std::shared_ptr<ActiveCall>> calls_;
 };
 
 // Handles one request from start to end. Runs on the I/O thread, except cancel().
-class Client::Impl::Exchanging final : public Call,
-                                       public std::enable_shared_from_this<Exchanging> {
+class Client::Impl::ActiveCall final : public Call,
+                                       public std::enable_shared_from_this<ActiveCall> {
  public:
-  Exchanging(std::shared_ptr<Impl> client, ClientRequest request, StreamEvents events)
+  ActiveCall(std::shared_ptr<Impl> client, ClientRequest request, StreamEvents events)
       : client_(std::move(client)),
         loop_(client_->loop_),
         request_(std::move(request)),
@@ -182,7 +182,7 @@ class Client::Impl::Exchanging final : public Call,
   bool finishing_ = false;
 };
 
-void Client::Impl::Exchanging::start() {
+void Client::Impl::ActiveCall::start() {
   client_->calls_.insert(shared_from_this());
   clients_on(*loop_).try_emplace(client_.get(), [weak = std::weak_ptr(client_)] {
     if (const auto client = weak.lock()) client->disconnect();
@@ -194,14 +194,14 @@ void Client::Impl::Exchanging::start() {
   attempt(connection_ == nullptr);
 }
 
-void Client::Impl::Exchanging::end_after(Duration timeout) {
+void Client::Impl::ActiveCall::end_after(Duration timeout) {
   timer_.expires_after(timeout);
   timer_.async_wait([self = shared_from_this()](auto error) {
     if (!error) self->end(Status(Code::timeout, "no complete response in time"));
   });
 }
 
-void Client::Impl::Exchanging::upgrade() {
+void Client::Impl::ActiveCall::upgrade() {
   if (!request_.headers.has("upgrade"))
     return end(Status(Code::unavailable, "the server switched protocols without being asked"));
   upgraded_ = true;
@@ -210,13 +210,13 @@ void Client::Impl::Exchanging::upgrade() {
   if (!input_.empty()) on_bytes(std::exchange(input_, {}));
 }
 
-void Client::Impl::Exchanging::on_sent() {
+void Client::Impl::ActiveCall::on_sent() {
   if (!std::exchange(sending_, false)) return;
   if (events_.on_sent) events_.on_sent();
   if (finishing_) cancel();
 }
 
-void Client::Impl::Exchanging::new_parser() {
+void Client::Impl::ActiveCall::new_parser() {
   parser_ = std::make_unique<H1Parser>(H1Parser::Kind::response,
                                        H1Parser::Limits{response_header_bytes_max, UINT64_MAX},
                                        [this](std::string_view piece) {
@@ -226,7 +226,7 @@ void Client::Impl::Exchanging::new_parser() {
   if (request_.method == "HEAD") parser_->expect_no_body();
 }
 
-void Client::Impl::Exchanging::attempt(bool fresh) {
+void Client::Impl::ActiveCall::attempt(bool fresh) {
   fresh_ = fresh;
   new_parser();
   if (fresh) connection_ = make_client_connection(client_->loop_, client_->tls_);
@@ -244,13 +244,13 @@ void Client::Impl::Exchanging::attempt(bool fresh) {
   connection_->open(client_->options_.host, client_->options_.port);
 }
 
-void Client::Impl::Exchanging::send() {
+void Client::Impl::ActiveCall::send() {
   connect_timer_.cancel();
   if (request_.before_sending) request_.before_sending();
   connection_->send(print_request(request_, client_->options_));
 }
 
-void Client::Impl::Exchanging::on_bytes(std::string_view bytes) {
+void Client::Impl::ActiveCall::on_bytes(std::string_view bytes) {
   auto self = shared_from_this();
   if (upgraded_) {
     if (events_.on_body) events_.on_body(bytes);
@@ -279,7 +279,7 @@ void Client::Impl::Exchanging::on_bytes(std::string_view bytes) {
   if (client_ && parser_->done()) end(Status());
 }
 
-void Client::Impl::Exchanging::on_broken(Status status) {
+void Client::Impl::ActiveCall::on_broken(Status status) {
   auto self = shared_from_this();
   if (!client_) return;
   if (upgraded_) return end(Status());
@@ -292,7 +292,7 @@ void Client::Impl::Exchanging::on_broken(Status status) {
   end(std::move(status));
 }
 
-void Client::Impl::Exchanging::end(Status status) {
+void Client::Impl::ActiveCall::end(Status status) {
   auto client = std::exchange(client_, nullptr);
   if (!client) return;
   auto self = shared_from_this();
@@ -354,7 +354,7 @@ void Client::Impl::put_idle(std::shared_ptr<ClientConnection> connection) {
 
 std::shared_ptr<Call> Client::Impl::stream(ClientRequest request, StreamEvents events) {
   auto call =
-      std::make_shared<Exchanging>(shared_from_this(), std::move(request), std::move(events));
+      std::make_shared<ActiveCall>(shared_from_this(), std::move(request), std::move(events));
   loop_->post([call] { call->start(); });
   return call;
 }

@@ -23,21 +23,21 @@ bool count_failure(std::vector<MonoTime>& failures, const SupervisorFlags& flags
 
 class Machine {
  public:
-  Machine(Family& family, MonoTime now, uint64_t chance)
-      : family_(family), now_(now), chance_(chance) {}
+  Machine(SupervisorState& state, MonoTime now, uint64_t chance)
+      : state_(state), now_(now), chance_(chance) {}
 
   void on(const ChildStarted& event);
   void on(const ChildEnded& event);
   void on(const RetryDue& event);
   void on(const AddChild& event);
   void on(const RemoveChild& event);
-  void on(const EndFamily& event) { end(event.reason, false); }
+  void on(const EndSupervisor& event) { end(event.reason, false); }
   void advance(bool begin);
 
-  std::vector<FamilyAction> actions;
+  std::vector<SupervisorAction> actions;
 
  private:
-  bool ordered() const { return family_.flags.strategy != Strategy::simple_one_for_one; }
+  bool ordered() const { return state_.flags.strategy != Strategy::simple_one_for_one; }
   Child* find(const std::string& id);
   void set(Child& child, Condition condition);
   void end(const std::string& reason, bool failed);
@@ -46,7 +46,7 @@ class Machine {
   void cycle_group(const Child& cause);
   void wait(Child& child, Duration delay);
   void drop_forgotten();
-  bool must_stop(const Child& c) const { return c.cycle || !c.wanted || family_.ending; }
+  bool must_stop(const Child& c) const { return c.cycle || !c.wanted || state_.ending; }
   void stop(Child& child);
   bool stop_ordered();
   void stop_unordered();
@@ -55,7 +55,7 @@ class Machine {
   void start_unordered(bool all);
   void note_first_start();
 
-  Family& family_;
+  SupervisorState& state_;
   MonoTime now_;
   uint64_t chance_;
   Child* touched_ = nullptr;  // the child that the event is about
@@ -66,21 +66,21 @@ bool runs(const Child& c) {
 }
 
 Child* Machine::find(const std::string& id) {
-  touched_ = family_.children.find(id);
+  touched_ = state_.children.find(id);
   return touched_;
 }
 
 void Machine::set(Child& child, Condition condition) {
-  if (child.condition == Condition::down) ++family_.not_down;
+  if (child.condition == Condition::down) ++state_.not_down;
   child.condition = condition;
-  if (condition == Condition::down) --family_.not_down;
+  if (condition == Condition::down) --state_.not_down;
 }
 
 void Machine::end(const std::string& reason, bool failed) {
-  if (family_.ending) return;
-  family_.ending = true;
-  family_.end_failed = failed;
-  family_.end_reason = reason;
+  if (state_.ending) return;
+  state_.ending = true;
+  state_.end_failed = failed;
+  state_.end_reason = reason;
 }
 
 void Machine::on(const ChildStarted& event) {
@@ -89,7 +89,7 @@ void Machine::on(const ChildStarted& event) {
   set(*child, Condition::up);
   child->up_since = now_;
   // The child stops being degraded after a whole period without a failure.
-  if (child->degraded) actions.push_back(RetryLater{event.id, family_.flags.period});
+  if (child->degraded) actions.push_back(RetryLater{event.id, state_.flags.period});
 }
 
 void Machine::on(const ChildEnded& event) {
@@ -99,15 +99,15 @@ void Machine::on(const ChildEnded& event) {
   set(*child, Condition::down);
   bool expected = before == Condition::stopping || must_stop(*child);
   child->cycle = false;
-  if (family_.ending) return;
+  if (state_.ending) return;
   if (expected) {
     if (child->rules.restart == Restart::temporary) child->forget = true;
     return;
   }
   bool again = child->rules.restart == Restart::permanent ||
                (child->rules.restart == Restart::transient && event.exit == Exit::failure);
-  bool first = before == Condition::starting && !family_.ever_up;
-  if (first && family_.flags.exceeded == Exceeded::escalate) {
+  bool first = before == Condition::starting && !state_.ever_up;
+  if (first && state_.flags.exceeded == Exceeded::escalate) {
     return end("child " + event.id + " failed to start", true);
   }
   if (again) {
@@ -124,17 +124,17 @@ void Machine::ended_by_itself(Child& child, Exit) {
   child.forget = child.rules.restart == Restart::temporary || !ordered();
   if (!child.rules.significant) return;
   bool others = false;
-  for (const auto& [place, c] : family_.children) {
+  for (const auto& [place, c] : state_.children) {
     others = others || (&c != &child && c.rules.significant && c.wanted);
   }
-  auto rule = family_.flags.auto_shutdown;
+  auto rule = state_.flags.auto_shutdown;
   if (rule == AutoShutdown::any_significant || (rule == AutoShutdown::all_significant && !others)) {
     end("significant child " + child.rules.id + " ended", false);
   }
 }
 
 void Machine::failed(Child& child, bool was_up) {
-  const auto& flags = family_.flags;
+  const auto& flags = state_.flags;
   if (was_up && now_ - child.up_since >= flags.period) {
     child.streak = 0;
     if (child.degraded) actions.push_back(MarkDegraded{child.rules.id, false});
@@ -143,7 +143,7 @@ void Machine::failed(Child& child, bool was_up) {
   ++child.streak;
   Duration delay = back_off_delay(flags.back_off, child.streak, chance_);
   if (flags.exceeded == Exceeded::escalate) {
-    if (count_failure(family_.failures, flags, now_)) {
+    if (count_failure(state_.failures, flags, now_)) {
       return end("restart intensity exceeded by " + child.rules.id, false);
     }
   } else if (count_failure(child.failures, flags, now_) || child.degraded) {
@@ -157,10 +157,10 @@ void Machine::failed(Child& child, bool was_up) {
 }
 
 void Machine::cycle_group(const Child& cause) {
-  auto strategy = family_.flags.strategy;
+  auto strategy = state_.flags.strategy;
   if (strategy != Strategy::one_for_all && strategy != Strategy::rest_for_one) return;
   bool after = false;
-  for (auto& [place, child] : family_.children) {
+  for (auto& [place, child] : state_.children) {
     if (&child == &cause) {
       after = true;
     } else if (strategy == Strategy::one_for_all || after) {
@@ -184,7 +184,7 @@ void Machine::on(const RetryDue& event) {
   if (!child) return;
   child->waiting = false;
   if (child->degraded && child->condition == Condition::up &&
-      now_ - child->up_since >= family_.flags.period) {
+      now_ - child->up_since >= state_.flags.period) {
     child->degraded = false;
     child->streak = 0;
     actions.push_back(MarkDegraded{event.id, false});
@@ -192,8 +192,8 @@ void Machine::on(const RetryDue& event) {
 }
 
 void Machine::on(const AddChild& event) {
-  if (find(event.rules.id) || family_.ending) return;
-  family_.children.add(event.rules);
+  if (find(event.rules.id) || state_.ending) return;
+  state_.children.add(event.rules);
   find(event.rules.id);
 }
 
@@ -208,7 +208,7 @@ void Machine::drop_forgotten() {
   if (!touched_ || !touched_->forget || touched_->condition != Condition::down) return;
   std::string id = touched_->rules.id;
   touched_ = nullptr;
-  family_.children.erase(id);
+  state_.children.erase(id);
   actions.push_back(ForgetChild{id});
 }
 
@@ -221,10 +221,10 @@ void Machine::stop(Child& child) {
 // Stops children from last to first, one at a time. Returns true while starts have to wait for
 // this.
 bool Machine::stop_ordered() {
-  for (const auto& [place, child] : family_.children) {
+  for (const auto& [place, child] : state_.children) {
     if (child.condition == Condition::stopping) return true;
   }
-  for (auto at = family_.children.end(); at != family_.children.begin();) {
+  for (auto at = state_.children.end(); at != state_.children.begin();) {
     Child& child = (--at)->second;
     if (!runs(child) || !must_stop(child)) continue;
     stop(child);
@@ -235,12 +235,12 @@ bool Machine::stop_ordered() {
 
 // With simple_one_for_one, an event affects only its own child, or all children once.
 void Machine::stop_unordered() {
-  if (!family_.ending) {
+  if (!state_.ending) {
     if (touched_ && runs(*touched_) && must_stop(*touched_)) stop(*touched_);
     return;
   }
-  if (std::exchange(family_.stops_asked, true)) return;
-  for (auto at = family_.children.end(); at != family_.children.begin();) {
+  if (std::exchange(state_.stops_asked, true)) return;
+  for (auto at = state_.children.end(); at != state_.children.begin();) {
     Child& child = (--at)->second;
     if (runs(child)) stop(child);
   }
@@ -249,16 +249,16 @@ void Machine::stop_unordered() {
 // Starts children from first to last. Depending on the strategy, a child that is starting or waits
 // for a retry delays the others.
 void Machine::start_ordered() {
-  auto strategy = family_.flags.strategy;
-  bool in_turn = strategy != Strategy::one_for_one || !family_.ever_up;
+  auto strategy = state_.flags.strategy;
+  bool in_turn = strategy != Strategy::one_for_one || !state_.ever_up;
   bool waiting = false;
   bool starting = false;
-  for (const auto& [place, child] : family_.children) {
+  for (const auto& [place, child] : state_.children) {
     if (!child.wanted) continue;
     waiting = waiting || (child.waiting && strategy == Strategy::one_for_all);
     starting = starting || child.condition == Condition::starting;
   }
-  for (auto& [place, child] : family_.children) {
+  for (auto& [place, child] : state_.children) {
     if (!child.wanted) continue;
     waiting = waiting || (child.waiting && strategy == Strategy::rest_for_one);
     if (waiting || (starting && in_turn)) return;
@@ -279,17 +279,17 @@ void Machine::start_unordered(bool all) {
   };
   if (touched_ && due(*touched_)) start(*touched_);
   if (!all) return;
-  for (auto& [place, child] : family_.children) {
+  for (auto& [place, child] : state_.children) {
     if (due(child)) start(child);
   }
 }
 
 void Machine::note_first_start() {
-  if (family_.ever_up) return;
-  family_.ever_up = true;
-  for (const auto& [place, c] : family_.children) {
+  if (state_.ever_up) return;
+  state_.ever_up = true;
+  for (const auto& [place, c] : state_.children) {
     if (c.wanted && !c.waiting && c.condition != Condition::up) {
-      family_.ever_up = false;
+      state_.ever_up = false;
       return;
     }
   }
@@ -303,7 +303,7 @@ void Machine::advance(bool begin) {
   } else {
     stop_unordered();
   }
-  if (!family_.ending && !stopping) {
+  if (!state_.ending && !stopping) {
     if (ordered()) {
       start_ordered();
     } else {
@@ -311,9 +311,9 @@ void Machine::advance(bool begin) {
     }
     note_first_start();
   }
-  if (family_.ending && family_.not_down == 0 && !family_.ended) {
-    family_.ended = true;
-    actions.push_back(EndSelf{family_.end_reason, family_.end_failed});
+  if (state_.ending && state_.not_down == 0 && !state_.ended) {
+    state_.ended = true;
+    actions.push_back(EndSelf{state_.end_reason, state_.end_failed});
   }
 }
 
@@ -336,19 +336,19 @@ void ChildList::erase(const std::string& id) {
   places_.erase(place);
 }
 
-Family make_family(SupervisorFlags flags, std::vector<ChildRules> children) {
-  Family family;
-  family.flags = flags;
-  for (auto& rules : children) family.children.add(std::move(rules));
-  return family;
+SupervisorState make_supervisor_state(SupervisorFlags flags, std::vector<ChildRules> children) {
+  SupervisorState state;
+  state.flags = flags;
+  for (auto& rules : children) state.children.add(std::move(rules));
+  return state;
 }
 
-Decision decide(Family family, const std::optional<FamilyEvent>& event, MonoTime now,
+Decision decide(SupervisorState state, const std::optional<SupervisorEvent>& event, MonoTime now,
                 uint64_t chance) {
-  Machine machine(family, now, chance);
+  Machine machine(state, now, chance);
   if (event) std::visit([&](const auto& e) { machine.on(e); }, *event);
   machine.advance(!event);
-  return {std::move(family), std::move(machine.actions)};
+  return {std::move(state), std::move(machine.actions)};
 }
 
 Duration back_off_delay(const BackOff& back_off, uint32_t streak, uint64_t chance) {

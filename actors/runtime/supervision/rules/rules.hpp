@@ -1,7 +1,7 @@
 #pragma once
-// The rules of a supervisor. `decide` takes the state of the children (Family), an event and the
-// time. It returns the new state and the actions to carry out. Pure: time and random numbers are
-// arguments, and nothing is started or stopped here.
+// The rules of a supervisor. `decide` takes the state of the children (SupervisorState), an event
+// and the time. It returns the new state and the actions to carry out. Pure: time and random
+// numbers are arguments, and nothing is started or stopped here.
 //
 // The rules are level-triggered: an event only changes the condition of a child, and the next
 // actions follow from the conditions of all children. Children are stopped from last to first; when
@@ -66,7 +66,7 @@ class ChildList {
   uint64_t next_ = 0;
 };
 
-struct Family {
+struct SupervisorState {
   SupervisorFlags flags;
   ChildList children;
   size_t not_down = 0;       // how many children are starting, up or stopping
@@ -101,11 +101,11 @@ struct AddChild {
 struct RemoveChild {
   std::string id;
 };  // stop the child and forget it
-struct EndFamily {
+struct EndSupervisor {
   std::string reason;
 };
-using FamilyEvent =
-    std::variant<ChildStarted, ChildEnded, RetryDue, AddChild, RemoveChild, EndFamily>;
+using SupervisorEvent =
+    std::variant<ChildStarted, ChildEnded, RetryDue, AddChild, RemoveChild, EndSupervisor>;
 
 struct StartChildNow {
   std::string id;
@@ -135,19 +135,19 @@ struct EndSelf {
   bool failed;
   bool operator==(const EndSelf&) const = default;
 };
-using FamilyAction =
+using SupervisorAction =
     std::variant<StartChildNow, StopChildNow, RetryLater, ForgetChild, MarkDegraded, EndSelf>;
 
 struct Decision {
-  Family family;
-  std::vector<FamilyAction> actions;  // to be carried out in this order
+  SupervisorState state;
+  std::vector<SupervisorAction> actions;  // to be carried out in this order
 };
 
-Family make_family(SupervisorFlags flags, std::vector<ChildRules> children);
+SupervisorState make_supervisor_state(SupervisorFlags flags, std::vector<ChildRules> children);
 
 // `chance` is a fresh random number; it is used only for jitter. Events with an unknown id change
 // nothing. The first call passes no event: it starts the children.
-Decision decide(Family family, const std::optional<FamilyEvent>& event, MonoTime now,
+Decision decide(SupervisorState state, const std::optional<SupervisorEvent>& event, MonoTime now,
                 uint64_t chance);
 
 // The delay before restart number `streak` (1: the first one, which is not delayed).

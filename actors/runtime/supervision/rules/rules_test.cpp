@@ -67,7 +67,7 @@ class Story {
     if (verb == "supervisor") return flags();
     if (verb == "child") return children_.push_back(child());
     if (verb == "begin") {
-      family_ = make_family(flags_, children_);
+      state_ = make_supervisor_state(flags_, children_);
       return step(std::nullopt);
     }
     if (verb == "wait") return void(now_ += parse_duration(words_[0]));
@@ -76,7 +76,7 @@ class Story {
     step(event(verb));
   }
 
-  FamilyEvent event(const std::string& verb) {
+  SupervisorEvent event(const std::string& verb) {
     static const std::map<std::string, Exit> exits = {
         {"failure", Exit::failure}, {"normal", Exit::normal}, {"shutdown", Exit::shutdown}};
     if (verb == "started") return ChildStarted{words_[0]};
@@ -85,7 +85,7 @@ class Story {
     if (verb == "add") return AddChild{child()};
     if (verb == "remove") return RemoveChild{words_[0]};
     if (verb != "end") ADD_FAILURE() << "unknown command " << verb;
-    return EndFamily{"told to"};
+    return EndSupervisor{"told to"};
   }
 
   void flags() {
@@ -143,9 +143,9 @@ class Story {
     return rules;
   }
 
-  void step(const std::optional<FamilyEvent>& event) {
-    auto decision = decide(std::move(family_), event, now_, 0);
-    family_ = std::move(decision.family);
+  void step(const std::optional<SupervisorEvent>& event) {
+    auto decision = decide(std::move(state_), event, now_, 0);
+    state_ = std::move(decision.state);
     for (const auto& action : decision.actions) {
       out_ += std::visit(Printer(), action) + "\n";
       asked_.push_back(action);
@@ -164,7 +164,7 @@ class Story {
 
   void state() {
     static const char* const names[] = {"down", "starting", "up", "stopping"};
-    for (const auto& [place, c] : family_.children) {
+    for (const auto& [place, c] : state_.children) {
       out_ += c.rules.id + " " + names[static_cast<int>(c.condition)];
       if (c.waiting) out_ += " waiting";
       if (c.degraded) out_ += " degraded";
@@ -174,9 +174,9 @@ class Story {
 
   SupervisorFlags flags_;
   std::vector<ChildRules> children_;
-  Family family_;
+  SupervisorState state_;
   MonoTime now_{1000s};
-  std::deque<FamilyAction> asked_;
+  std::deque<SupervisorAction> asked_;
   std::vector<std::string> words_;
   std::string out_;
 };

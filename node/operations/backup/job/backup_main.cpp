@@ -119,7 +119,7 @@ Status restore_on_trial(const Task& task, const std::string& file,
     SHOAL_ASSIGN(request.recovery_key, private_half(task.entries, data_keys));
   } else {
     mkdir(request.data_dir.c_str(), 0700);
-    SHOAL_TRY(cluster::keep_cluster_secrets(request.data_dir + "/identity", secrets));
+    SHOAL_TRY(cluster::save_cluster_secrets(request.data_dir + "/identity", secrets));
   }
   SHOAL_TRY(cluster::restore_snapshot(request));
   return cluster::inspect(request.data_dir).status();

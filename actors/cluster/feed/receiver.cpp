@@ -1,4 +1,4 @@
-#include "actors/cluster/feed/mirror.hpp"
+#include "actors/cluster/feed/receiver.hpp"
 
 #include <algorithm>
 #include <set>
@@ -33,7 +33,7 @@ uint64_t fingerprint_of(const store::Object& object) {
   return fingerprint;
 }
 
-Mirror::Mirror(uint64_t session, store::Snapshot state)
+FeedReceiver::FeedReceiver(uint64_t session, store::Snapshot state)
     : session_(session), applied_(state.applied()), cluster_epoch_(state.cluster_epoch()) {
   state.scan("", "", [this](const store::ObjectPtr& object) {
     held_.push_back(fingerprint_of(*object));
@@ -43,13 +43,13 @@ Mirror::Mirror(uint64_t session, store::Snapshot state)
   before_ = std::move(state);
 }
 
-Poll Mirror::next_poll(LogIndex wanted) const {
+Poll FeedReceiver::next_poll(LogIndex wanted) const {
   Poll poll{session_, received_, applied_, cluster_epoch_.value, wanted};
   if (received_ == 0) poll.held = held_;
   return poll;
 }
 
-Result<std::optional<store::Batch>> Mirror::take(Part part) {
+Result<std::optional<store::Batch>> FeedReceiver::take(Part part) {
   ++received_;
   for (SentObject& sent : part.objects) batch_.objects.push_back(received_object(std::move(sent)));
   std::ranges::move(part.removed, std::back_inserter(batch_.removed));
@@ -58,7 +58,7 @@ Result<std::optional<store::Batch>> Mirror::take(Part part) {
   return std::optional(std::exchange(batch_, {}));
 }
 
-Status Mirror::finish(BatchEnd end) {
+Status FeedReceiver::finish(BatchEnd end) {
   if (end.applied < applied_)
     return {Code::bad_request, "the replica has sent a state that is older than this worker's"};
   if (before_) remove_outdated(std::move(end.outdated));
@@ -73,7 +73,7 @@ Status Mirror::finish(BatchEnd end) {
 }
 
 // An object stays only if the replica has seen its fingerprint and has not objected.
-void Mirror::remove_outdated(std::vector<uint64_t> outdated) {
+void FeedReceiver::remove_outdated(std::vector<uint64_t> outdated) {
   std::ranges::sort(outdated);
   std::set<std::string_view> replaced;
   for (const store::Object& object : batch_.objects) replaced.insert(object.key);

@@ -1,5 +1,5 @@
 #pragma once
-// The worker's side of one session of its feed (docs/internals/workers.md). Pure.
+// FeedReceiver is the worker's side of one session of its feed (docs/internals/workers.md). Pure.
 
 #include <optional>
 
@@ -22,11 +22,11 @@ inline constexpr uint32_t flag_reduced = 1u << 31;
 // this version. A tenant cannot cause a collision.
 uint64_t fingerprint_of(const store::Object& object);
 
-class Mirror {
+class FeedReceiver {
  public:
   // Begins a session that continues this state. Only the batches of this session may change the
   // state.
-  Mirror(uint64_t session, store::Snapshot state);
+  FeedReceiver(uint64_t session, store::Snapshot state);
 
   Poll next_poll(LogIndex wanted) const;  // without a reply
   // Takes the answer to next_poll(). Returns a batch after its last part, which the caller must

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/cluster/feed/mirror.hpp"
+#include "actors/cluster/feed/receiver.hpp"
 #include "actors/feed/rules/router.hpp"
 #include "schema/codec/yaml/yaml.hpp"
 #include "schema/model/walk/json_decode.hpp"
@@ -23,9 +23,9 @@ inline cluster::Member worker_named(const NodeName& name, uint32_t simulated_nod
 }
 
 // Writes without validation, so tests can also create what only a modified program could.
-class Stage : public objects::LocalReplica {
+class TestReplica : public objects::LocalReplica {
  public:
-  Stage() {
+  TestReplica() {
     cache_->use(*objects::make_keyring({std::string(objects::data_key_bytes, 'k')}));
     record(log::record::OriginOpen{"node/n1", 1});
   }
@@ -78,14 +78,14 @@ struct TestWorker {
 
   // These return the keys of the objects that were sent.
   std::vector<std::string> open(Router& router) {
-    mirror.emplace(1, store.snapshot());
-    auto transfer = router.open(member, mirror->next_poll({}).held);
+    receiver.emplace(1, store.snapshot());
+    auto transfer = router.open(member, receiver->next_poll({}).held);
     EXPECT_TRUE(transfer.ok()) << transfer.status().message();
     return transfer.ok() ? receive(router, std::move(*transfer)) : std::vector<std::string>();
   }
   std::vector<std::string> receive(const Router& router, Transfer transfer) {
     for (;; ++extra_parts) {
-      const auto batch = mirror->take(transfer.take_part(router.view().keys()));
+      const auto batch = receiver->take(transfer.take_part(router.view().keys()));
       if (!batch.ok()) {
         ADD_FAILURE() << batch.status().message();
         return {};
@@ -100,7 +100,7 @@ struct TestWorker {
 
   cluster::Member member;
   store::Store store = {};
-  std::optional<Mirror> mirror = {};
+  std::optional<FeedReceiver> receiver = {};
   size_t extra_parts = 0;
 };
 

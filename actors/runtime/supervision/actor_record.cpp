@@ -1,4 +1,4 @@
-#include "actors/runtime/supervision/record.hpp"
+#include "actors/runtime/supervision/actor_record.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -29,28 +29,28 @@ std::string_view actor_state_name(ActorState state) {
   return "unknown";
 }
 
-Record::Record(uint32_t number, std::string path, std::string_view kind, bool supervisor,
-               std::shared_ptr<Mailbox> mailbox)
+ActorRecord::ActorRecord(uint32_t number, std::string path, std::string_view kind, bool supervisor,
+                         std::shared_ptr<Mailbox> mailbox)
     : number_(number),
       path_(std::move(path)),
       kind_(kind),
       supervisor_(supervisor),
       mailbox_(std::move(mailbox)) {}
 
-void Record::starting(std::shared_ptr<IncarnationHandle> incarnation) {
+void ActorRecord::starting(std::shared_ptr<IncarnationHandle> incarnation) {
   std::lock_guard lock(mutex_);
   incarnation_.swap(incarnation);
   ++starts_;
 }
 
-void Record::running(uint64_t generation, WallTime now) {
+void ActorRecord::running(uint64_t generation, WallTime now) {
   std::lock_guard lock(mutex_);
   up_ = true;
   generation_ = generation;
   started_ = now;
 }
 
-void Record::ended(const IncarnationHandle* incarnation) {
+void ActorRecord::ended(const IncarnationHandle* incarnation) {
   std::shared_ptr<IncarnationHandle> gone;
   std::lock_guard lock(mutex_);
   if (incarnation_.get() != incarnation) return;
@@ -59,12 +59,12 @@ void Record::ended(const IncarnationHandle* incarnation) {
   handling_since_ = {};
 }
 
-void Record::degraded(bool degraded) {
+void ActorRecord::degraded(bool degraded) {
   std::lock_guard lock(mutex_);
   degraded_ = degraded;
 }
 
-void Record::begin(const Letter& letter, MonoTime now) {
+void ActorRecord::begin(const Letter& letter, MonoTime now) {
   std::lock_guard lock(mutex_);
   if (letter.posted != MonoTime{}) wait_time_ += std::max(now - letter.posted, 0ns);
   handling_ = letter.name;
@@ -72,25 +72,25 @@ void Record::begin(const Letter& letter, MonoTime now) {
   ++handled_;
 }
 
-void Record::finish(MonoTime now) {
+void ActorRecord::finish(MonoTime now) {
   std::lock_guard lock(mutex_);
   handler_time_ += now - handling_since_;
   handling_since_ = {};
 }
 
-void Record::crashed(CrashReport report) {
+void ActorRecord::crashed(CrashReport report) {
   std::lock_guard lock(mutex_);
   quarantined_ += report.quarantined;
   last_crash_ = std::move(report);
 }
 
-void Record::died(Recovery recovery) {
+void ActorRecord::died(Recovery recovery) {
   std::lock_guard lock(mutex_);
   recovery_ = recovery;
   started_at_ = working_at_ = std::nullopt;
 }
 
-void Record::reach(Milestone milestone, MonoTime now) {
+void ActorRecord::reach(Milestone milestone, MonoTime now) {
   std::lock_guard lock(mutex_);
   if (recovery_) recovery_->reach(milestone, now);
   if (milestone == Milestone::started) {
@@ -100,7 +100,7 @@ void Record::reach(Milestone milestone, MonoTime now) {
   if (milestone >= Milestone::working) working_at_ = now;
 }
 
-Record::Returned Record::take_returned() {
+ActorRecord::Returned ActorRecord::take_returned() {
   if (!has_returned_.load(std::memory_order_acquire) || mailbox_->suspended()) return {};
   std::lock_guard lock(mutex_);
   if (returned_.empty()) return {};
@@ -110,7 +110,7 @@ Record::Returned Record::take_returned() {
   return first;
 }
 
-void Record::give_back(Returned letter, End end) {
+void ActorRecord::give_back(Returned letter, End end) {
   {
     std::lock_guard lock(mutex_);
     returned_.insert(end == End::front ? returned_.begin() : returned_.end(), std::move(letter));
@@ -120,7 +120,7 @@ void Record::give_back(Returned letter, End end) {
 }
 
 // Destroying a letter may call back, so it happens after the lock is released.
-void Record::close() {
+void ActorRecord::close() {
   mailbox_->close();
   std::list<Returned> gone;
   std::lock_guard lock(mutex_);
@@ -128,13 +128,13 @@ void Record::close() {
   has_returned_ = false;
 }
 
-size_t Record::waiting() const {
+size_t ActorRecord::waiting() const {
   const size_t in_mailbox = mailbox_->depth();
   std::lock_guard lock(mutex_);
   return in_mailbox + returned_.size();
 }
 
-void Record::update_mailbox(int pauses, std::optional<bool> suspended) {
+void ActorRecord::update_mailbox(int pauses, std::optional<bool> suspended) {
   std::lock_guard lock(pause_mutex_);
   pauses_ += pauses;
   suspended_ = suspended.value_or(suspended_);
@@ -143,11 +143,11 @@ void Record::update_mailbox(int pauses, std::optional<bool> suspended) {
   if (const auto running = incarnation(); running && has_returned_) running->wake();
 }
 
-uint64_t Record::message_id(uint64_t letter_id) const {
+uint64_t ActorRecord::message_id(uint64_t letter_id) const {
   return uint64_t{number_} << letter_id_bits | static_cast<uint32_t>(letter_id);
 }
 
-ActorView Record::view(MonoTime now) const {
+ActorView ActorRecord::view(MonoTime now) const {
   ActorView view;
   view.path = path_;
   if (auto slash = path_.rfind('/'); slash != path_.npos) view.parent = path_.substr(0, slash);
@@ -185,42 +185,43 @@ ActorView Record::view(MonoTime now) const {
   return view;
 }
 
-std::shared_ptr<IncarnationHandle> Record::incarnation() const {
+std::shared_ptr<IncarnationHandle> ActorRecord::incarnation() const {
   std::lock_guard lock(mutex_);
   return incarnation_;
 }
 
-std::shared_ptr<Record> Registry::record(const std::string& path, std::string_view kind,
-                                         bool supervisor, const std::shared_ptr<Mailbox>& mailbox) {
-  std::shared_ptr<Record> old;
+std::shared_ptr<ActorRecord> ActorRegistry::record(const std::string& path, std::string_view kind,
+                                                   bool supervisor,
+                                                   const std::shared_ptr<Mailbox>& mailbox) {
+  std::shared_ptr<ActorRecord> old;
   std::lock_guard lock(mutex_);
   auto& record = records_[path];
   if (!record || record->mailbox() != mailbox) {
     do ++last_number_;
     while (last_number_ == 0 || by_number_.contains(last_number_));
-    old = std::exchange(record,
-                        std::make_shared<Record>(last_number_, path, kind, supervisor, mailbox));
+    old = std::exchange(
+        record, std::make_shared<ActorRecord>(last_number_, path, kind, supervisor, mailbox));
     by_number_[last_number_] = record.get();
     if (old) by_number_.erase(old->number());
   }
   return record;
 }
 
-std::shared_ptr<Record> Registry::find(const std::string& path) const {
+std::shared_ptr<ActorRecord> ActorRegistry::find(const std::string& path) const {
   std::lock_guard lock(mutex_);
   auto at = records_.find(path);
   return at == records_.end() ? nullptr : at->second;
 }
 
-void Registry::forget(const std::string& path) {
+void ActorRegistry::forget(const std::string& path) {
   decltype(records_)::node_type gone;
   std::lock_guard lock(mutex_);
   gone = records_.extract(path);
   if (gone) by_number_.erase(gone.mapped()->number());
 }
 
-std::vector<std::shared_ptr<Record>> Registry::all(const std::string& under) const {
-  std::vector<std::shared_ptr<Record>> all;
+std::vector<std::shared_ptr<ActorRecord>> ActorRegistry::all(const std::string& under) const {
+  std::vector<std::shared_ptr<ActorRecord>> all;
   std::lock_guard lock(mutex_);
   for (auto at = records_.lower_bound(under); at != records_.end(); ++at) {
     if (!at->first.starts_with(under)) break;
@@ -229,7 +230,7 @@ std::vector<std::shared_ptr<Record>> Registry::all(const std::string& under) con
   return all;
 }
 
-std::string Registry::sender_of(const Letter& letter) const {
+std::string ActorRegistry::sender_of(const Letter& letter) const {
   std::lock_guard lock(mutex_);
   const auto at = by_number_.find(static_cast<uint32_t>(letter.cause >> letter_id_bits));
   return at == by_number_.end() ? "" : at->second->path();

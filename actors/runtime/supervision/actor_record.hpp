@@ -1,6 +1,6 @@
 #pragma once
-// Record holds what is known about the actor at one path, across incarnations, from its first start
-// until it is forgotten. Registry holds all records of a System. Both are thread safe.
+// ActorRecord holds what is known about the actor at one path, across incarnations, from its first
+// start until it is forgotten. ActorRegistry holds all records of a System. Both are thread safe.
 
 #include <atomic>
 #include <list>
@@ -29,17 +29,17 @@ class IncarnationHandle {
   virtual void announce() = 0;  // tells the supervisor that the actor has started; called once
 };
 
-class Record {
+class ActorRecord {
  public:
   // A letter that a fault has taken from the mailbox and given back.
   struct Returned {
     std::unique_ptr<Letter> letter;
-    uint8_t stage = 0;  // see FaultyTurn
+    uint8_t stage = 0;  // see FaultInterceptor
   };
   enum class End : uint8_t { front, back };
 
-  Record(uint32_t number, std::string path, std::string_view kind, bool supervisor,
-         std::shared_ptr<Mailbox> mailbox);
+  ActorRecord(uint32_t number, std::string path, std::string_view kind, bool supervisor,
+              std::shared_ptr<Mailbox> mailbox);
 
   void starting(std::shared_ptr<IncarnationHandle> incarnation);
   void running(uint64_t generation, WallTime now);
@@ -107,24 +107,24 @@ class Record {
   bool suspended_ = false;
 };
 
-class Registry {
+class ActorRegistry {
  public:
   // Returns the record of this path. Creates a new one if there is none or if it belongs to another
   // mailbox.
-  std::shared_ptr<Record> record(const std::string& path, std::string_view kind, bool supervisor,
-                                 const std::shared_ptr<Mailbox>& mailbox);
-  std::shared_ptr<Record> find(const std::string& path) const;
+  std::shared_ptr<ActorRecord> record(const std::string& path, std::string_view kind,
+                                      bool supervisor, const std::shared_ptr<Mailbox>& mailbox);
+  std::shared_ptr<ActorRecord> find(const std::string& path) const;
   void forget(const std::string& path);
   // Sorted by path. Unless `under` is empty, it returns only that path and those below it.
-  std::vector<std::shared_ptr<Record>> all(const std::string& under = "") const;
+  std::vector<std::shared_ptr<ActorRecord>> all(const std::string& under = "") const;
   // Returns the path of the actor whose handler has sent the letter. It is empty if another thread
   // has sent it, or if that actor is gone.
   std::string sender_of(const Letter& letter) const;
 
  private:
   mutable std::mutex mutex_;
-  std::map<std::string, std::shared_ptr<Record>> records_;
-  std::unordered_map<uint32_t, const Record*> by_number_;
+  std::map<std::string, std::shared_ptr<ActorRecord>> records_;
+  std::unordered_map<uint32_t, const ActorRecord*> by_number_;
   uint32_t last_number_ = 0;
 };
 

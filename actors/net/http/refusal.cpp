@@ -1,4 +1,4 @@
-#include "actors/net/http/body.hpp"
+#include "actors/net/http/refusal.hpp"
 
 namespace shoal::http {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
-// Turns limits how many tasks do one kind of work at the same time. Used only on its loop, and must
-// outlive the tasks.
+// TaskLimiter limits how many tasks do one kind of work at the same time. Used only on its loop,
+// and must outlive the tasks.
 
 #include <list>
 #include <set>
@@ -10,11 +10,11 @@
 
 namespace shoal {
 
-inline constexpr size_t turns_waiting_max = 4096;
+inline constexpr size_t tasks_waiting_max = 4096;
 
-class Turns {
+class TaskLimiter {
  public:
-  Turns(std::shared_ptr<IoLoop> loop, size_t running_max)
+  TaskLimiter(std::shared_ptr<IoLoop> loop, size_t running_max)
       : loop_(std::move(loop)), running_max_(running_max) {}
 
   // Runs the task as soon as the limit allows it. Tasks with the same key run one at a time, in
@@ -23,29 +23,29 @@ class Turns {
   enum class Priority : uint8_t { normal, low };
   template <class T>
   Task<T> run(std::string key, Task<T> task, Priority priority = Priority::normal) {
-    if (waiting_.size() >= turns_waiting_max)
+    if (waiting_.size() >= tasks_waiting_max)
       co_return Status(Code::unavailable, "too many calls are waiting");
-    Turn turn(*this, std::move(key), priority);
-    co_await turn.granted;
+    Permit permit(*this, std::move(key), priority);
+    co_await permit.granted;
     co_return co_await task;
   }
 
  private:
-  struct Turn {
-    Turn(Turns& turns, std::string key, Priority priority);
-    ~Turn();
-    Turns& turns;
+  struct Permit {
+    Permit(TaskLimiter& limiter, std::string key, Priority priority);
+    ~Permit();
+    TaskLimiter& limiter;
     const std::string key;
     const Priority priority;
     Completion<bool> granted;
-    std::optional<std::list<Turn*>::iterator> place;  // while it waits
+    std::optional<std::list<Permit*>::iterator> place;  // while it waits
   };
-  Turn* next() const;
+  Permit* next() const;
   void grant();
 
   const std::shared_ptr<IoLoop> loop_;
   const size_t running_max_;
-  std::list<Turn*> waiting_;
+  std::list<Permit*> waiting_;
   std::set<std::string> running_keys_;
   size_t running_ = 0;
 };
