@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/services/log_thread.hpp"
+#include "actors/runtime/services/thread_executor.hpp"
 #include "node/agent/resources/eviction/shutdown.hpp"
 #include "node/daemon/fsync.hpp"
 #include "node/daemon/own_address.hpp"

@@ -5,7 +5,7 @@
 #include <fstream>
 #include <set>
 
-#include "actors/cluster/identity/cluster_note.hpp"
+#include "actors/cluster/identity/note_files.hpp"
 #include "actors/cluster/rules/dead_node.hpp"
 #include "actors/cluster/rules/planned_restart.hpp"
 #include "actors/cluster/three_nodes.hpp"

@@ -5,7 +5,7 @@
 #include <cstdio>
 #include <ctime>
 
-#include "actors/cluster/identity/removal_note.hpp"
+#include "actors/cluster/identity/note_files.hpp"
 #include "actors/runtime/services/blocking_pool.hpp"
 #include "node/daemon/data_directory.hpp"
 #include "node/daemon/hosting/agents.hpp"

@@ -5,8 +5,7 @@
 #include <filesystem>
 #include <set>
 
-#include "actors/cluster/identity/cluster_note.hpp"
-#include "actors/cluster/identity/removal_note.hpp"
+#include "actors/cluster/identity/note_files.hpp"
 #include "actors/cluster/rules/member.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/json/lookup.hpp"

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "actors/cluster/identity/removal_note.hpp"
+#include "actors/cluster/identity/note_files.hpp"
 #include "actors/cluster/rules/member.hpp"
 #include "schema/base/text.hpp"
 

@@ -5,7 +5,7 @@
 #include <map>
 
 #include "actors/cluster/admin/requests.hpp"
-#include "actors/cluster/rules/raft_document.hpp"
+#include "actors/cluster/rules/documents.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"

@@ -3,7 +3,7 @@
 #include <thread>
 
 #include "actors/cluster/admin/requests.hpp"
-#include "actors/cluster/rules/raft_document.hpp"
+#include "actors/cluster/rules/documents.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/cli/upgrade_view.hpp"

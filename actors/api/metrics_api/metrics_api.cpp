@@ -2,7 +2,7 @@
 
 #include "actors/api/access/request/errors.hpp"
 #include "actors/api/rest/filter.hpp"
-#include "actors/cluster/usage/machine.hpp"
+#include "actors/cluster/usage/usage.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "storage/objects/codec.hpp"

@@ -9,7 +9,7 @@
 #include "actors/api/server/request_actor.hpp"
 #include "actors/api/server/setup.hpp"
 #include "actors/api/server/watch_actor.hpp"
-#include "actors/net/http/identifying_responder.hpp"
+#include "actors/net/http/exchange.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 
 namespace shoal::api {

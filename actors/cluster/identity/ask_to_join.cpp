@@ -4,7 +4,7 @@
 #include <thread>
 
 #include "actors/cluster/identity/join_key.hpp"
-#include "actors/cluster/rules/worker_host.hpp"
+#include "actors/cluster/rules/worker_roles.hpp"
 #include "schema/base/log/logging.hpp"
 
 namespace shoal::cluster {

@@ -1,4 +1,5 @@
-// Members of an old cluster epoch are refused when they start.
+// Members of an old cluster epoch are refused when they start, and only the join key certifies a
+// member.
 #include "actors/cluster/identity/cluster_epoch.hpp"
 
 #include "actors/cluster/identity/join_key.hpp"
@@ -108,6 +109,20 @@ TEST(ClusterEpochCheck, unreachable_members_do_not_prevent_a_start) {
   self.id = MemberId{5};
   const std::string data_key(32, 'k');
   EXPECT_TRUE(check_cluster_epoch(identity, data_key, self, {1}, [](const Status&) {}).ok());
+}
+
+TEST(JoinKey, only_the_key_of_the_token_certifies_a_member) {
+  const auto key = *JoinKey::of(std::string(32, 'a'));
+  const auto other = *JoinKey::of(std::string(32, 'b'));
+  const JoinToken token{"cluster", "id", "secret", key.issuer()};
+  const KeyPin member(pin_bytes, 'm'), stranger(pin_bytes, 's');
+  auto introduction = *key.introduce("cluster", member);
+  EXPECT_TRUE(is_certified(introduction, token));
+  introduction.pin = stranger;
+  EXPECT_FALSE(is_certified(introduction, token));
+  EXPECT_FALSE(is_certified(*other.introduce("cluster", stranger), token));
+  EXPECT_FALSE(is_certified(*key.introduce("another", member), token));
+  EXPECT_FALSE(JoinKey::of("").ok()) << "a witness has no data key";
 }
 
 }  // namespace

@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "actors/net/tls/hmac.hpp"
 #include "actors/net/tls/token.hpp"
 #include "storage/store/binary.hpp"
 

@@ -3,7 +3,7 @@
 #include <filesystem>
 
 #include "actors/cluster/identity/ask_to_join.hpp"
-#include "actors/cluster/identity/cluster_note.hpp"
+#include "actors/cluster/identity/note_files.hpp"
 #include "actors/net/tls/authority.hpp"
 #include "actors/net/tls/pem_file.hpp"
 #include "actors/net/tls/token.hpp"

@@ -1,11 +1,10 @@
 #include "actors/cluster/inspection/clients.hpp"
 
 #include "actors/cluster/admin/requests.hpp"
-#include "actors/cluster/inspection/skip.hpp"
+#include "actors/cluster/inspection/held_actor.hpp"
 #include "actors/cluster/inspection/views.hpp"
-#include "actors/cluster/membership/removal.hpp"
+#include "actors/cluster/membership/member_changes.hpp"
 #include "actors/cluster/membership/tokens.hpp"
-#include "actors/cluster/membership/worker_records.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/view.hpp"
 

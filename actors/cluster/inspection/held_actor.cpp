@@ -1,6 +1,5 @@
 #include "actors/cluster/inspection/held_actor.hpp"
 
-#include "actors/cluster/inspection/skip.hpp"
 #include "schema/base/log/logging.hpp"
 
 namespace shoal::cluster {
@@ -20,8 +19,7 @@ void HeldActor::on(const CheckPositions&) {
 }
 
 void HeldActor::check_later() {
-  context().later(
-      check_every, [this] { reconcile(); }, "reconcile");
+  context().later(check_every, [this] { reconcile(); }, "reconcile");
 }
 
 // The configuration must be taken from the log. The one in the state is from the time when the
@@ -36,13 +34,13 @@ void HeldActor::reconcile() {
   cluster_->setup.raft.send_unbounded(replica::GetStatus{
       reply_here<raft::RaftStatus>(status_deadline, [this, held](Result<raft::RaftStatus> status) {
         if (!status.ok()) return check_later();
-        ask_positions(cluster_, [back = context().reentry(), this, held,
-                                 group =
-                                     status->membership](std::vector<ReplicaPosition> reachable) {
-          back.post([this, held, group,
-                     reachable = std::move(reachable)] { judge(held, reachable, group); },
-                    "standing");
-        });
+        ask_positions(
+            cluster_, [back = context().reentry(), this, held,
+                       group = status->membership](std::vector<ReplicaPosition> reachable) {
+              back.post([this, held, group,
+                         reachable = std::move(reachable)] { judge(held, reachable, group); },
+                        "standing");
+            });
       })});
 }
 

@@ -4,6 +4,7 @@
 // rebuilt from it. If a quorum has stopped at the same entry, reads of this replica are allowed. It
 // never skips an entry by itself.
 
+#include "actors/cluster/admin/admin.capnp.hpp"
 #include "actors/cluster/context/cluster_context.hpp"
 #include "actors/cluster/rules/cluster_actors.capnp.hpp"
 #include "actors/cluster/rules/replica_position.hpp"
@@ -25,5 +26,12 @@ class HeldActor final : public Actor<HeldActor, HeldMail> {
              const raft::Membership& group);
   ClusterContextPtr cluster_;
 };
+
+// Returns the positions of the replicas that answer within view_deadline, starting with this node.
+void ask_positions(const ClusterContextPtr& cluster,
+                   std::function<void(std::vector<ReplicaPosition>)> done);
+
+// Serves an operator's request to skip the entry.
+void serve_skip(const ClusterContextPtr& cluster, const SkipEntry& request);
 
 }  // namespace shoal::cluster

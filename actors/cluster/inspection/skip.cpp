@@ -1,4 +1,4 @@
-#include "actors/cluster/inspection/skip.hpp"
+#include "actors/cluster/inspection/held_actor.hpp"
 
 #include "actors/cluster/inspection/gather.hpp"
 #include "actors/cluster/inspection/views.hpp"

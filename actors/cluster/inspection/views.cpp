@@ -5,7 +5,6 @@
 #include "actors/cluster/inspection/gather.hpp"
 #include "actors/cluster/rules/documents.hpp"
 #include "actors/cluster/rules/placement.hpp"
-#include "actors/cluster/rules/raft_document.hpp"
 #include "actors/runtime/supervision/message_tap.hpp"
 #include "actors/runtime/supervision/system.hpp"
 #include "schema/base/actor_path.hpp"

@@ -1,7 +1,6 @@
-#include "actors/cluster/membership/joins.hpp"
+#include "actors/cluster/membership/member_changes.hpp"
 
 #include "actors/cluster/membership/tokens.hpp"
-#include "actors/cluster/rules/worker_host.hpp"
 #include "actors/cluster/rules/worker_roles.hpp"
 #include "actors/net/tls/token.hpp"
 #include "schema/base/log/logging.hpp"

@@ -2,9 +2,9 @@
 
 #include <filesystem>
 
-#include "actors/cluster/identity/cluster_note.hpp"
-#include "actors/cluster/identity/saved_members.hpp"
-#include "actors/cluster/membership/joins.hpp"
+#include "actors/cluster/identity/identity.hpp"
+#include "actors/cluster/identity/note_files.hpp"
+#include "actors/cluster/membership/member_changes.hpp"
 #include "actors/cluster/membership/tokens.hpp"
 #include "actors/net/tls/pem_file.hpp"
 #include "schema/base/log/logging.hpp"

@@ -1,6 +1,6 @@
 // The part of MembersActor that runs on a worker.
+#include "actors/cluster/membership/member_changes.hpp"
 #include "actors/cluster/membership/members_actor.hpp"
-#include "actors/cluster/membership/worker_records.hpp"
 #include "actors/cluster/rules/join.hpp"
 #include "actors/cluster/rules/worker_roles.hpp"
 #include "schema/base/log/logging.hpp"
@@ -28,7 +28,7 @@ void MembersActor::report_record() {
   upstream_->ask(record_target, to_remote(WorkerRecordMail(std::move(request))), 2 * write_timeout);
 }
 
-// Only a join changes the address (worker_host.hpp). Returns whether one was begun.
+// Only a join changes the address (check_worker_host()). Returns whether one was begun.
 bool MembersActor::join_from_new_host() {
   const auto members = cluster_->directory.members();
   JoinRequest request{.member = cluster_->setup.self};

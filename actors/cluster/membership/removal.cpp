@@ -1,4 +1,4 @@
-#include "actors/cluster/membership/removal.hpp"
+#include "actors/cluster/membership/member_changes.hpp"
 
 #include "storage/store/held_body.hpp"
 #include "storage/store/outcome.hpp"

@@ -1,4 +1,4 @@
-#include "actors/cluster/membership/worker_records.hpp"
+#include "actors/cluster/membership/member_changes.hpp"
 
 #include <fmt/format.h>
 
@@ -35,7 +35,7 @@ Status update_record(const ClusterContextPtr& cluster, const Member& from,
   SHOAL_ASSIGN(const auto validity, token_validity(*cluster));
   auto record = updated_worker(before->second, request.wanted, stored->all,
                                cluster->setup.worker_simulated_nodes_max);
-  if (record.ok() && record->host != before->second.host)  // see worker_host.hpp
+  if (record.ok() && record->host != before->second.host)  // see check_worker_host()
     record = Status(Code::forbidden, "the address of " + from.name + " changes to " + record->host +
                                          " only when it joins again from there; restart it");
   const RecordAnswer answer{validity.issuer, record.ok() ? withheld_nodes(*record, request.wanted)

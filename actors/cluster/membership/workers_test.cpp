@@ -2,9 +2,9 @@
 
 #include "actors/cluster/admin/requests.hpp"
 #include "actors/cluster/identity/ask_to_join.hpp"
-#include "actors/cluster/membership/worker_records.hpp"
+#include "actors/cluster/membership/member_changes.hpp"
 #include "actors/cluster/rules/member.capnp.hpp"
-#include "actors/cluster/rules/worker_host.hpp"
+#include "actors/cluster/rules/worker_roles.hpp"
 #include "actors/cluster/three_nodes.hpp"
 
 namespace shoal::cluster {

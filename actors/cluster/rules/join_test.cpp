@@ -2,7 +2,6 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/cluster/rules/worker_host.hpp"
 #include "actors/cluster/rules/worker_roles.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/networking/networking.hpp"

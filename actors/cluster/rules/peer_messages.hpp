@@ -1,6 +1,8 @@
 #pragma once
-// The messages between nodes (schema/messages/peers.capnp), and how they travel. Pure.
+// The messages between nodes (schema/messages/peers.capnp), how they travel, and who may send them.
+// Pure.
 
+#include "actors/cluster/rules/member.hpp"
 #include "actors/cluster/rules/peers.capnp.hpp"
 
 namespace shoal::cluster {
@@ -16,5 +18,14 @@ bool waits_long(const PeerMail& message);
 // its own message.
 inline constexpr size_t submit_bytes_max = 1u << 20;
 std::vector<Transactions> split_transactions(std::vector<Bytes> transactions);
+
+// Decides which messages a member may send to other nodes. A link proves only who the sender is.
+// The receiver takes the sender's role from its own list of members, never from the message.
+//
+// - A witness runs on a machine that is trusted less. It may vote, acknowledge entries, and report
+//   what it observes. It may not write, read the state, or control other nodes.
+// - A worker sends none of these messages. It only answers inspections (worker_answers.hpp), and
+//   sends requests to the services for workers (Cluster::serve_workers).
+bool role_allows(const Member& sender, const PeerMail& message);
 
 }  // namespace shoal::cluster

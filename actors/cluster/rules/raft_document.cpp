@@ -1,4 +1,4 @@
-#include "actors/cluster/rules/raft_document.hpp"
+#include "actors/cluster/rules/documents.hpp"
 
 #include <algorithm>
 
@@ -144,8 +144,8 @@ std::string raft_item(const RaftReport& report) {
   const auto* self = find_reported(members, report.id);
   member(out, "role",
          self && self->worker ? "Worker"
-         : report.raft      ? role_name(*report.raft)
-                            : "Unknown");
+         : report.raft        ? role_name(*report.raft)
+                              : "Unknown");
   if (const auto& raft = report.raft) {
     member(out, "term", raft->term.value);
     member(out, "vote", name_of(members, raft->vote));

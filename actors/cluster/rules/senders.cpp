@@ -1,4 +1,4 @@
-#include "actors/cluster/rules/senders.hpp"
+#include "actors/cluster/rules/peer_messages.hpp"
 
 namespace shoal::cluster {
 namespace {

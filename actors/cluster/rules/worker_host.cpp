@@ -1,4 +1,4 @@
-#include "actors/cluster/rules/worker_host.hpp"
+#include "actors/cluster/rules/worker_roles.hpp"
 
 #include <fmt/format.h>
 

@@ -1,8 +1,8 @@
 #pragma once
-// SnapshotTransfers sends this node's state to members that need a snapshot. It does so as the leader
-// or on behalf of the leader. Parts are sent in order, and rules/snapshot_window.hpp limits how
-// many are in flight. There is at most one transfer to each member. A transfer fails if a part is
-// not accepted in time; the total time is not limited. Its result is kept until it is requested.
+// SnapshotTransfers sends this node's state to members that need a snapshot. It does so as the
+// leader or on behalf of the leader. Parts are sent in order, and rules/snapshot_window.hpp limits
+// how many are in flight. There is at most one transfer to each member. A transfer fails if a part
+// is not accepted in time; the total time is not limited. Its result is kept until it is requested.
 // Thread safe. For this folder only.
 
 #include <map>

@@ -4,6 +4,7 @@
 // log. Plain values; pure.
 
 #include <map>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -54,5 +55,15 @@ std::map<Uid, PodUsage> rates(std::span<const Samples> rounds);
 
 // Checks a sample from another node, because rates() requires a time that is not negative.
 Status check_time(const PodSample& sample);
+
+// The usage of a whole machine is reported among the samples of pods, as a pod with one container
+// and with this key.
+inline Uid machine_key(const std::string& node) {
+  return "node/" + node;
+}
+
+// Reads the texts of /proc/stat and /proc/meminfo. Memory that the kernel can reclaim does not
+// count. Returns nothing if a value is missing.
+std::optional<Counters> machine_counters(const std::string& stat, const std::string& meminfo);
 
 }  // namespace shoal::usage

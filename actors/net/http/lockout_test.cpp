@@ -4,7 +4,7 @@
 #include <deque>
 
 #include "actors/net/http/client/forwarder.hpp"
-#include "actors/net/http/identifying_responder.hpp"
+#include "actors/net/http/exchange.hpp"
 #include "actors/net/http/server.hpp"
 #include "actors/net/http/shared_limit.hpp"
 #include "actors/net/http/testing/raw_peer.hpp"

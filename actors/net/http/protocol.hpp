@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "actors/net/http/identifying_responder.hpp"
+#include "actors/net/http/exchange.hpp"
 #include "actors/net/http/server.hpp"
 #include "actors/net/http/shared_limit.hpp"
 #include "actors/runtime/services/io_loop.hpp"

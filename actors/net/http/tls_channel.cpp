@@ -8,7 +8,6 @@
 
 #include <cstring>
 
-#include "actors/net/tls/key_exchange.hpp"
 #include "actors/net/tls/openssl_types.hpp"
 
 namespace shoal::http {
@@ -28,6 +27,14 @@ TlsContext::~TlsContext() = default;
 namespace {
 
 constexpr long peer_chain_bytes_max = 32 << 10;  // each certificate takes 0.3 ms to decode
+
+// Returns the groups that a peer may choose for the key exchange, for SSL_CTX_set1_groups_list().
+// By default, OpenSSL 3.0 also offers ffdhe8192, with which one handshake takes 0.3 s
+// (docs/decisions/0052-costly-curves.md).
+constexpr const char* key_exchange_groups(long openssl_version) {
+  return openssl_version >= 0x30500000 ? "?*X25519MLKEM768/?*X25519:P-256/P-384:P-521"
+                                       : "X25519:P-256:P-384:P-521";
+}
 
 // Accepts every certificate during the handshake; it is checked afterwards. This way a server can
 // answer with status 401, as Kubernetes does, and a client can report the reason instead of a TLS
@@ -103,7 +110,7 @@ std::unique_ptr<TlsContext::Impl> new_context(bool is_server) {
                            "TLS_CHACHA20_POLY1305_SHA256");
   // The peer chooses the numbers for Diffie-Hellman and DSA, and so the time that they take.
   SSL_CTX_set_cipher_list(context, "DEFAULT:!kDHE:!aDSS");
-  SSL_CTX_set1_groups_list(context, tls::key_exchange_groups(OPENSSL_VERSION_NUMBER));
+  SSL_CTX_set1_groups_list(context, key_exchange_groups(OPENSSL_VERSION_NUMBER));
   SSL_CTX_set_max_cert_list(context, peer_chain_bytes_max);
   SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS);
   SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION |

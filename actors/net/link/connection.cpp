@@ -6,7 +6,8 @@
 #include <algorithm>
 #include <boost/asio/post.hpp>
 
-#include "actors/net/link/key_pin.hpp"
+#include "actors/net/link/node_key.hpp"
+#include "actors/net/tls/certificate.hpp"
 #include "actors/runtime/services/thread.hpp"
 #include "schema/actor/caller_runs.hpp"
 

@@ -1,6 +1,5 @@
 #include "actors/net/link/node_key.hpp"
 
-#include "actors/net/link/key_pin.hpp"
 #include "actors/net/tls/authority.hpp"
 #include "actors/net/tls/pem_file.hpp"
 #include "schema/base/files.hpp"

@@ -7,6 +7,10 @@
 #include "schema/base/link.hpp"
 #include "schema/base/result.hpp"
 
+namespace shoal::tls {
+class Certificate;
+}
+
 namespace shoal {
 
 struct NodeKey {
@@ -19,5 +23,10 @@ Result<NodeKey> make_node_key();
 // Reads node.key and node.crt from `directory`. Creates them with mode 0600 if both are missing.
 Result<NodeKey> load_or_make_node_key(const std::string& directory);
 std::string pin_text(const KeyPin& pin);  // hexadecimal
+
+namespace link {
+// Returns the pin of a certificate's public key.
+KeyPin pin_of(const tls::Certificate& certificate);
+}  // namespace link
 
 }  // namespace shoal

@@ -9,7 +9,6 @@
 #include <algorithm>
 #include <array>
 
-#include "actors/net/tls/hmac.hpp"
 #include "actors/net/tls/openssl_types.hpp"
 #include "actors/net/tls/token.hpp"
 #include "schema/base/sha256.hpp"

@@ -6,7 +6,7 @@
 #include <future>
 #include <optional>
 
-#include "actors/runtime/services/thread_time.hpp"
+#include "actors/runtime/services/thread.hpp"
 
 namespace shoal {
 

@@ -3,7 +3,6 @@
 #include <pthread.h>
 
 #include "actors/runtime/services/cpu.hpp"
-#include "actors/runtime/services/thread_time.hpp"
 
 namespace shoal {
 

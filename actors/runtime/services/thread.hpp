@@ -4,12 +4,14 @@
 // restarts it. Threads that the thread starts belong to the same actor.
 
 #include <functional>
+#include <map>
 #include <string>
 #include <thread>
 
 #include "schema/actor/context.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/status.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal {
 
@@ -53,5 +55,18 @@ class Thread {
  private:
   std::jthread thread_;
 };
+
+// The CPU time of threads is summed up by the path of their actor. The kernel does the counting, so
+// a running thread has no overhead. These functions are thread safe.
+
+// Attributes the CPU time of the calling thread to this actor, until the next call or the end of
+// the thread.
+void charge_thread_to(const std::string& path);
+
+// The result includes the threads that have ended.
+std::map<std::string, Duration> thread_time_by_actor();
+
+// Call this when the actor is gone for good.
+void forget_thread_time(const std::string& path);
 
 }  // namespace shoal

@@ -10,6 +10,7 @@
 
 #include "actors/runtime/services/service.hpp"
 #include "actors/runtime/services/thread.hpp"
+#include "schema/base/log/line_writer.hpp"
 #include "schema/base/metrics/metrics.hpp"
 
 namespace shoal {
@@ -162,6 +163,15 @@ bool OwnThreadExecutor::start_successor() {
 
 std::unique_ptr<ThreadExecutor> make_thread_executor(std::string name, ThreadOptions options) {
   return std::make_unique<OwnThreadExecutor>(std::move(name), options);
+}
+
+ThreadExecutor& log_thread() {
+  static ThreadExecutor* const thread = [] {
+    ThreadExecutor* started = make_thread_executor("shoal-logging").release();
+    stderr_writer().write_on(*started);
+    return started;
+  }();
+  return *thread;
 }
 
 }  // namespace shoal

@@ -39,4 +39,9 @@ class ThreadExecutor : public Executor {
 
 std::unique_ptr<ThreadExecutor> make_thread_executor(std::string name, ThreadOptions options = {});
 
+// Returns the executor that writes the log of the process. It outlives its actor, because lines are
+// logged before the actors start and after they have stopped.
+// The first call starts the thread, which never ends. Block the signals of the process before it.
+ThreadExecutor& log_thread();
+
 }  // namespace shoal

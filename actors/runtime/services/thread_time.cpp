@@ -1,4 +1,4 @@
-#include "actors/runtime/services/thread_time.hpp"
+#include "actors/runtime/services/thread.hpp"
 
 #include <pthread.h>
 

@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <caf/all.hpp>
 #include <caf/scheduler/test_coordinator.hpp>
 #include <chrono>
@@ -6,7 +7,6 @@
 
 #include "actors/runtime/services/blocking_pool.hpp"
 #include "actors/runtime/services/thread.hpp"
-#include "actors/runtime/services/thread_time.hpp"
 #include "actors/runtime/supervision/incarnation.hpp"
 #include "actors/runtime/supervision/run_queue.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
@@ -356,6 +356,19 @@ void RealSystem::mark_degraded(const std::string& path, bool degraded) {
 
 std::unique_ptr<System> System::create(SystemOptions options) {
   return std::make_unique<RealSystem>(std::move(options));
+}
+
+void run_for(System& system, ManualClock& clock, Duration d) {
+  MonoTime end = clock.mono() + d;
+  system.run_ready();
+  for (;;) {
+    auto next = system.next_timer();
+    MonoTime until = next ? std::min(*next, end) : end;
+    if (until > clock.mono()) clock.advance(until - clock.mono());
+    if (system.fire_timers() == 0 && clock.mono() >= end) break;
+    system.run_ready();
+  }
+  system.run_ready();
 }
 
 }  // namespace shoal

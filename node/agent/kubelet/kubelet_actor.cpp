@@ -3,7 +3,7 @@
 #include <filesystem>
 
 #include "actors/api/rest/print.hpp"
-#include "actors/cluster/usage/machine.hpp"
+#include "actors/cluster/usage/usage.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "node/agent/agent.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"

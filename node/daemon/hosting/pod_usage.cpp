@@ -2,7 +2,7 @@
 
 #include <mutex>
 
-#include "actors/cluster/usage/machine.hpp"
+#include "actors/cluster/usage/usage.hpp"
 #include "schema/base/files.hpp"
 
 namespace shoal::node {

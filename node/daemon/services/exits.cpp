@@ -2,7 +2,7 @@
 
 #include <cstdlib>
 
-#include "actors/cluster/identity/removal_note.hpp"
+#include "actors/cluster/identity/note_files.hpp"
 #include "actors/net/tls/pem_file.hpp"
 #include "node/guard/decide.hpp"
 #include "schema/base/log/logging.hpp"

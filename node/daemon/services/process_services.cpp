@@ -3,9 +3,9 @@
 #include <signal.h>
 #include <thread>
 
-#include "actors/cluster/identity/saved_members.hpp"
+#include "actors/cluster/identity/identity.hpp"
 #include "actors/cluster/rules/worker_roles.hpp"
-#include "actors/runtime/services/log_thread.hpp"
+#include "actors/runtime/services/thread_executor.hpp"
 #include "node/daemon/services/measures.hpp"
 #include "node/daemon/services/services.hpp"
 #include "node/guard/watchdog/watchdog.hpp"

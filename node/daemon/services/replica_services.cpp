@@ -4,7 +4,7 @@
 
 #include "actors/cluster/feed/receiver.hpp"
 #include "actors/cluster/identity/cluster_epoch.hpp"
-#include "actors/cluster/identity/removal_note.hpp"
+#include "actors/cluster/identity/note_files.hpp"
 #include "actors/feed/feed_actor.hpp"
 #include "actors/runtime/services/skewed_clock.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"

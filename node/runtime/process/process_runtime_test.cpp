@@ -203,7 +203,7 @@ TEST_F(RealShims, a_shim_whose_start_blocks_delays_no_other_pod) {
   const std::string errors = dir_ + "/pods/slow/shim/errors";
   std::filesystem::create_directories(dir_ + "/pods/slow/shim");
   ASSERT_EQ(mkfifo(errors.c_str(), 0600), 0);
-  ASSERT_EQ(link(errors.c_str(), (dir_ + "/fifo").c_str()), 0);
+  ASSERT_EQ(::link(errors.c_str(), (dir_ + "/fifo").c_str()), 0);
   RunSandbox slow{std::make_shared<SandboxSpec>(sandbox("slow"))};
   RunSandbox other{std::make_shared<SandboxSpec>(sandbox("other"))};
   auto slow_made = expect(slow.reply), other_made = expect(other.reply);

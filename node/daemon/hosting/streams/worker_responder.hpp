@@ -10,7 +10,7 @@
 
 #include "actors/api/server/health.hpp"
 #include "actors/api/server/setup.hpp"
-#include "actors/net/http/identifying_responder.hpp"
+#include "actors/net/http/exchange.hpp"
 #include "storage/replica/handles.hpp"
 
 namespace shoal::node {
