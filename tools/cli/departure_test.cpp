@@ -19,9 +19,15 @@ struct DepartureTest : ::testing::Test {
     departure = {.data_dir = folder + "/data", .volumes_dir = folder + "/volumes"};
     departure.identity_dir = folder + "/keys";
     departure.member_mark = folder + "/member";
-    departure.confirm = [this] { return steps += "ask ", answer; };
+    departure.confirm = [this] {
+      steps += "ask ";
+      return answer;
+    };
     departure.say = [this](const std::string& line) {
-      if (line.starts_with("warning")) steps += "warn ", warnings += line;
+      if (line.starts_with("warning")) {
+        steps += "warn ";
+        warnings += line;
+      }
     };
     departure.run_shoal = [this](const std::vector<std::string>& words) {
       if (words[0] == "status") return status;
@@ -139,7 +145,8 @@ TEST_F(DepartureTest, a_node_whose_data_is_not_mounted_is_erased_only_with_yes) 
   for (const std::string trace : {"member", "data-cluster", "keys/cluster"}) {
     SCOPED_TRACE(trace);
     write(trace, "");
-    departure.insists = departure.resumed = false;
+    departure.resumed = false;
+    departure.insists = false;
     EXPECT_EQ(run(), "refused");
     EXPECT_NE(error.find("mount it"), std::string::npos) << error;
     departure.insists = true;

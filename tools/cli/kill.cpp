@@ -77,7 +77,8 @@ Result<Outcome> kill_node(ClusterAccess& cluster, const std::string& node, Durat
       json::Members{{"killed", node}, {"monotonic_ns", at_ns}, {"recovered", declared.has_value()}};
   std::string text = fmt::format("Killed node {} with its pods.\n", node);
   if (led) {
-    out.set("leader", leader), out.set("leaderSeconds", *led);
+    out.set("leader", leader);
+    out.set("leaderSeconds", *led);
     text += fmt::format("{} was the leader after {}.\n", leader, local::format_seconds(*led));
   } else if (wait > 0s) {
     text += "The cluster has no leader; `shoal status` says why.\n";

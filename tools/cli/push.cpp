@@ -65,7 +65,10 @@ Status run_push(const Arguments& arguments) {
           ? "Pods of all namespaces can run it. To keep an image private, push it with -n "
             "NAMESPACE."
           : "Pods of the namespace " + namespace_ + " can run it.");
-  if (arguments.json()) return print(pushed_json(pushed, namespace_)), Status();
+  if (arguments.json()) {
+    print(pushed_json(pushed, namespace_));
+    return {};
+  }
   for (const push::Image& image : archive.contents.images) print(image.pinned_name() + "\n");
   return {};
 }

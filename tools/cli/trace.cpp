@@ -75,7 +75,8 @@ Status follow_trace(ApiSession& session, const TraceRequest& request,
     auto answer = poll_trace(session, fmt::format("{}&after={}", request.target, printer.after()));
     backlog = answer.ok() && answer->messages.size() >= trace_backlog_min;
     if (answer.ok()) {
-      answered = now, failing = false;
+      answered = now;
+      failing = false;
       const auto room = static_cast<size_t>(request.count - printer.printed());
       if (answer->messages.size() > room) answer->messages.resize(room);
       print(printer.lines(*answer));

@@ -22,7 +22,11 @@ class JsonTokens {
     return next_ != end_ && *next_ > ' ' ? *next_ : peek_after_space();
   }
   // Takes the character if it is next.
-  [[gnu::always_inline]] bool take(char c) { return peek() == c && ++next_; }
+  [[gnu::always_inline]] bool take(char c) {
+    if (peek() != c) return false;
+    ++next_;
+    return true;
+  }
   [[gnu::always_inline]] void expect(char c) {
     if (!take(c)) missing(c);
   }

@@ -21,7 +21,10 @@ class LiveControl final : public ClusterControl {
 
   Result<std::string> id() override {
     std::string found;
-    SHOAL_TRY(with_link("", [&](ClientLink& link) { return found = link.cluster(), Status(); }));
+    SHOAL_TRY(with_link("", [&](ClientLink& link) {
+      found = link.cluster();
+      return Status();
+    }));
     return found;
   }
 

@@ -208,7 +208,10 @@ TEST(Removal, needs_force_if_only_the_node_has_a_volume_that_is_bound_or_retaine
       if (!is_member) api.members.erase("c");
       add_volume(api, phase, policy, nodes);
       bool erased = false;
-      const auto erase = [&] { return erased = true, Status(); };
+      const auto erase = [&] {
+        erased = true;
+        return Status();
+      };
       const std::string error = remove_node(api, {.node = "c"}, erase).status().message();
       EXPECT_EQ(erased, !refuses);
       if (!refuses) continue;

@@ -247,8 +247,11 @@ TEST(Rollout, all_nodes_go_back_if_some_fail_after_their_health_check) {
 }
 
 TEST(Rollout, without_the_api_it_restarts_no_node_and_its_advice_works) {
-  const std::function<void(World&)> relapses[] = {
-      relapse_of("bc"), [](World& its) { its.api_node = "b", its.hosts["b"].stalled = true; }};
+  const auto stall_api_node = [](World& its) {
+    its.api_node = "b";
+    its.hosts["b"].stalled = true;
+  };
+  const std::function<void(World&)> relapses[] = {relapse_of("bc"), stall_api_node};
   for (const auto& relapse : relapses)
     for (const std::string at : {"c: healthy", "a: healthy"}) {
       World world;
@@ -256,8 +259,11 @@ TEST(Rollout, without_the_api_it_restarts_no_node_and_its_advice_works) {
       world.relapse = relapse;
       EXPECT_NE(world.apply("2").find("dpkg --install"), std::string::npos) << world.error;
       EXPECT_EQ(world.installs, at[0] == 'c' ? "b2 c2 " : "b2 c2 a2 ");
-      for (auto& [name, host] : world.hosts)
-        if (!world.works(host)) host.version = host.saved, host.stalled = false;
+      for (auto& [name, host] : world.hosts) {
+        if (world.works(host)) continue;
+        host.version = host.saved;
+        host.stalled = false;
+      }
       EXPECT_EQ(world.apply("1"), "ok") << world.error;
       EXPECT_EQ(world.summary(), "111");
     }
@@ -426,7 +432,10 @@ TEST(Rollout, an_interrupted_installation_does_not_go_back_behind_a_level_that_h
 TEST(Rollout, it_only_stops_if_the_level_is_released_meanwhile) {
   World world;
   world.relapse_at = "c: healthy";
-  world.relapse = [](World& its) { its.held = false, its.hosts["b"].stalled = true; };
+  world.relapse = [](World& its) {
+    its.held = false;
+    its.hosts["b"].stalled = true;
+  };
   EXPECT_TRUE(world.apply("2").starts_with("The previous package might refuse")) << world.error;
   EXPECT_EQ(world.installs, "b2 c2 ");
 }
@@ -504,9 +513,15 @@ TEST(Rollout, failed_checks_change_nothing) {
       {"c: no route", [](World& world) { world.hosts["c"].off = true; }},
       {"c does not answer", [](World& world) { world.hosts["c"].fails_with = "1"; }},
       {"c has no complete installation",
-       [](World& world) { world.hosts["c"].version = "", world.hosts["c"].fails_with = "x"; }},
+       [](World& world) {
+         world.hosts["c"].version = "";
+         world.hosts["c"].fails_with = "x";
+       }},
       {"the cluster would lose its majority without b: c does not answer",
-       [](World& world) { world.hosts["c"].off = true, world.request.skipped = {"c"}; }},
+       [](World& world) {
+         world.hosts["c"].off = true;
+         world.request.skipped = {"c"};
+       }},
   };
   for (const auto& [message, spoil] : cases) {
     World world;

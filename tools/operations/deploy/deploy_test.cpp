@@ -43,7 +43,9 @@ class Deploy : public testing::Test, public Clock {
 };
 
 TEST_F(Deploy, makes_ordinary_objects) {
-  app_.acme = true, app_.environment = {"A=b=c"}, app_.arguments = {"--fast"};
+  app_.acme = true;
+  app_.environment = {"A=b=c"};
+  app_.arguments = {"--fast"};
   std::string text;
   for (const Object& object : objects_of(app_)) text += "---\n" + yaml::print(object.content);
   EXPECT_EQ(golden::check_text("testdata/objects.yaml", text), "");
@@ -106,7 +108,8 @@ TEST_F(Deploy, knows_an_application_by_its_host) {
 
 TEST_F(Deploy, another_image_does_not_take_a_name_if_only_one_of_them_has_a_host) {
   const auto code = [&](const char* image, const char* host, Chosen chosen = {}) {
-    app_.image = image, app_.host = host;
+    app_.image = image;
+    app_.host = host;
     return survey(api(), app_, chosen).code();
   };
   answer("/deployments/app", "{" + own_ + R"(, "spec": {"template": {"spec": {"containers":

@@ -121,20 +121,26 @@ std::string row_line(const TopRow& row, const std::string& name, size_t width, d
 
 void write_numbers(const TopRow& row, double window_s, json::Writer& out) {
   const auto number = [&](std::string_view key, double value) {
-    out.key(key), out.number(std::round(value * 1e6) / 1e6);
+    out.key(key);
+    out.number(std::round(value * 1e6) / 1e6);
   };
-  out.key("actors"), out.integer(row.actors);
-  out.key("messages"), out.integer(row.messages);
+  out.key("actors");
+  out.integer(row.actors);
+  out.key("messages");
+  out.integer(row.messages);
   number("messagesPerSecond", static_cast<double>(row.messages) / window_s);
   number("meanWaitSeconds", per_message(row.waited_s, row));
   number("meanHandlingSeconds", per_message(row.handling_s, row));
-  out.key("mailbox"), out.integer(row.mailbox);
+  out.key("mailbox");
+  out.integer(row.mailbox);
   number("oldestMessageSeconds", row.oldest_s);
   number("cpuPercent", 100 * row.cpu_s / window_s);
   number("cpuSeconds", row.cpu_s);
   number("totalCpuSeconds", row.total_cpu_s);
-  out.key("restarts"), out.integer(row.restarts);
-  out.key("totalRestarts"), out.integer(row.total_restarts);
+  out.key("restarts");
+  out.integer(row.restarts);
+  out.key("totalRestarts");
+  out.integer(row.total_restarts);
 }
 
 }  // namespace
@@ -191,19 +197,28 @@ std::string top_text(const Top& top, bool by_kind, size_t columns) {
 std::string top_json(const Top& top, bool by_kind) {
   json::Writer out;
   out.begin_object();
-  out.key("windowSeconds"), out.number(std::round(top.window_s * 1e3) / 1e3);
-  out.key("silentNodes"), out.begin_array();
+  out.key("windowSeconds");
+  out.number(std::round(top.window_s * 1e3) / 1e3);
+  out.key("silentNodes");
+  out.begin_array();
   for (const auto& node : top.silent) out.text(node);
   out.end_array();
-  out.key("total"), out.begin_object();
+  out.key("total");
+  out.begin_object();
   write_numbers(top.total, top.window_s, out);
   out.end_object();
-  out.key("rows"), out.begin_array();
+  out.key("rows");
+  out.begin_array();
   for (const TopRow& row : top.rows) {
     out.begin_object();
-    if (!by_kind) out.key("path"), out.text(row.name);
-    out.key("kind"), out.text(row.kind);
-    out.key("state"), out.text(row.state);
+    if (!by_kind) {
+      out.key("path");
+      out.text(row.name);
+    }
+    out.key("kind");
+    out.text(row.kind);
+    out.key("state");
+    out.text(row.state);
     write_numbers(row, top.window_s, out);
     out.end_object();
   }

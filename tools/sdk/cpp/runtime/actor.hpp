@@ -61,8 +61,10 @@ class Actor : public UntypedActor {
   using Report = ReportStruct;
   using Message = MessageStruct;
   static_assert(
-      requires { Config::descriptor(), Report::descriptor(); },
-      "the config and the report of an actor must be structs of the schema");
+      requires {
+        Config::descriptor();
+        Report::descriptor();
+      }, "the config and the report of an actor must be structs of the schema");
 
  protected:
   // Called first, and again when the config changes. Earlier reports then no longer count.
@@ -80,7 +82,8 @@ class Actor : public UntypedActor {
 
  private:
   void take_config(std::string_view json) final {
-    decode(json, Config::descriptor(), &(config_ = Config()));
+    config_ = Config();
+    decode(json, Config::descriptor(), &config_);
     on_config(config_);
   }
   void take_message(const std::string& from, std::string_view json) final {

@@ -117,11 +117,20 @@ void handle_signals() {
 }
 
 int answer_flag(std::string_view flag, const Controller& controller) {
-  if (flag == "--help" || flag == "-h") return std::fputs(usage, stdout), 0;
-  if (flag != "--definition") return std::fputs(usage, stderr), 2;
-  if (controller.definition.empty())
-    return std::fputs("This controller does not define its kind.\n", stderr), 1;
-  return std::puts(std::string(controller.definition).c_str()), 0;
+  if (flag == "--help" || flag == "-h") {
+    std::fputs(usage, stdout);
+    return 0;
+  }
+  if (flag != "--definition") {
+    std::fputs(usage, stderr);
+    return 2;
+  }
+  if (controller.definition.empty()) {
+    std::fputs("This controller does not define its kind.\n", stderr);
+    return 1;
+  }
+  std::puts(std::string(controller.definition).c_str());
+  return 0;
 }
 
 }  // namespace
@@ -129,18 +138,25 @@ int answer_flag(std::string_view flag, const Controller& controller) {
 int run(int argc, char** argv, Program program) {
   if (argc > 1) return answer_flag(argc == 2 ? argv[1] : "", program.controller);
   const auto& types = program.controller.actor_types;
-  if (std::set(types.begin(), types.end()).size() != types.size())
-    return std::fputs("Two actors in sdk::Runs<...> have the same `type`.\n", stderr), 2;
+  if (std::set(types.begin(), types.end()).size() != types.size()) {
+    std::fputs("Two actors in sdk::Runs<...> have the same `type`.\n", stderr);
+    return 2;
+  }
   const std::string inherited = variable("SHOAL_CONTROLLER_FD");
   const auto servers = configured_servers();
-  if (inherited.empty() && servers.empty()) return std::fputs(usage, stderr), 2;
+  if (inherited.empty() && servers.empty()) {
+    std::fputs(usage, stderr);
+    return 2;
+  }
   handle_signals();
   const auto workers = std::make_shared<Workers>(program.controller);
   if (inherited.empty()) serve_cluster(program, *workers, servers);
   int socket = -1;
   std::from_chars(inherited.data(), inherited.data() + inherited.size(), socket);
-  if (fcntl(socket, F_SETFD, FD_CLOEXEC) != 0)
-    return std::fputs("SHOAL_CONTROLLER_FD is not an open file descriptor.\n", stderr), 2;
+  if (fcntl(socket, F_SETFD, FD_CLOEXEC) != 0) {
+    std::fputs("SHOAL_CONTROLLER_FD is not an open file descriptor.\n", stderr);
+    return 2;
+  }
   serve_inherited(program, *workers, socket);
 }
 
