@@ -50,7 +50,7 @@ Result<std::vector<std::string>> nodes_that_back_up(ApiSession& session) {
   return names;
 }
 
-// A later request replaces this one, and serves as well. A node that never reports runs an older
+// A later request replaces this one, and also satisfies it. A node that never reports runs an older
 // version, or only the API.
 Result<backup::Progress> backup_progress(ApiSession& session, Duration waited) {
   SHOAL_ASSIGN(auto nodes, nodes_that_back_up(session));

@@ -13,7 +13,7 @@ Command backup_key_verb();
 
 // The options that say where a bucket is.
 std::vector<Option> with_s3_options(std::vector<Option> own);
-// Enters them, and the credentials and defaults in the environment, into the settings.
+// Copies these options into `settings`, with the credentials and defaults of the environment.
 Status read_s3_options(const Arguments& arguments, backup::Entries& settings);
 
 backup::GetObject getter_of(ApiSession& session);

@@ -1,7 +1,7 @@
 #pragma once
 // ClusterAccess finds the cluster that a command refers to, and connects to it. Every command uses
-// it, so all have the same order (cluster_help). Connecting to a local cluster may move the calling
-// thread into one of its network namespaces. Not thread safe.
+// it, so all search in the same order (cluster_help). Connecting to a local cluster may move the
+// calling thread into one of its network namespaces. Not thread safe.
 
 #include <memory>
 #include <optional>

@@ -6,7 +6,7 @@
 
 namespace shoal::cli {
 
-// `shoal node` ends with it if the cluster cannot do without the node.
+// The exit code of `shoal node` if the cluster needs the node for its majority.
 constexpr int exit_majority_needed = 3;
 
 // The arguments must outlive the result.

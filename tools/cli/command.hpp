@@ -22,12 +22,13 @@ struct Command {
   std::vector<Option> options;
   Status (*run)(const Arguments& arguments);
   bool hidden = false;  // for internal use
-  // Replaces `run` for a command whose exit code is its result. Each error ends with exit_usage, so
-  // that it cannot be taken for a result.
+  // Replaces `run` for a command whose exit code is its result. Every error exits with exit_usage,
+  // so that it cannot be mistaken for a result.
   Result<int> (*run_with_code)(const Arguments& arguments) = nullptr;
   // Replaces `run` for a command whose first word chooses among these. Each is named "NAME VERB".
   std::vector<Command> (*verbs)() = nullptr;
-  // Replaces all but `name` and `summary`: the program beside shoal that has the command.
+  // If set, this program in shoal's folder implements the command, and only `name` and `summary`
+  // are used here.
   std::string program;
 };
 

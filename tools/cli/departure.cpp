@@ -59,7 +59,7 @@ Standing standing_of(const Departure& departure, const std::string& node) {
   return worker || departure.resumed ? Standing::unlisted : Standing::in_group;
 }
 
-// Returns "" if the standing alone does not forbid a reset.
+// Returns "" if the membership alone does not forbid a reset.
 std::string objection_to(Standing standing, const std::string& data_dir) {
   switch (standing) {
     case Standing::last_replica:

@@ -12,14 +12,14 @@ struct Departure {
   std::string member_mark;  // a file outside the data directory, see install::member_mark
   bool resumed = false;     // an earlier reset has begun to erase the node
   bool insists = false;     // --yes
-  // Called once, before anything changes. Without `insists`, no warning follows it.
+  // Called once, before anything changes. Unless `insists` is set, all warnings come before it.
   std::function<Status()> confirm;
   // Runs `shoal` with these words for the node of this machine.
   std::function<Result<remote::Finished>(std::vector<std::string> words)> run_shoal;
   std::function<void(const std::string& line)> say;
 };
 
-// Returns whether the node has left in this call. After an error, it must not be erased.
+// Returns whether the node has left in this call. After an error, the node must not be erased.
 Result<bool> depart(const Departure& departure);
 
 }  // namespace shoal::cli

@@ -9,7 +9,7 @@ namespace shoal::cli {
 std::vector<Option> with_node_options(std::vector<Option> own);  // --set, --skip-checks, --output
 std::vector<Option> with_new_cluster_options(std::vector<Option> own);  // these, and those of init
 
-// The settings that the options of a new cluster ask for. Each is empty if its option is missing.
+// The parsed options of a new cluster. A field is empty if its option was not given.
 struct ClusterWishes {
   install::Settings settings;
   std::string api_config, acme_config;  // ConfigMaps, as JSON

@@ -10,7 +10,8 @@ namespace shoal::cli {
 std::string commands_json(const std::vector<Command>& commands);
 
 // `words` are the arguments up to the cursor; the last one is being typed and may be empty. Returns
-// one line for each candidate: the word, a tab and a description. Without any, shells offer files.
+// one line for each candidate: the word, a tab and a description. If there are no candidates,
+// shells offer file names.
 std::string completions(const std::vector<Command>& commands,
                         const std::vector<std::string>& words);
 

@@ -104,7 +104,7 @@ Status run_verify(const Arguments& arguments, const std::string& file) {
   });
 }
 
-// The restored node cannot stop them, because a rehearsal must not stop the real cluster.
+// The restored node cannot stop the old nodes, because a rehearsal must not stop the real cluster.
 void warn_about_old_nodes(const std::vector<PeerAddress>& nodes) {
   constexpr size_t named_max = 20;
   if (nodes.empty()) return;

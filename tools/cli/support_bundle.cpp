@@ -54,8 +54,8 @@ constexpr std::pair<const char*, const char*> bundle_scripts[] = {
                     "nft list ruleset"}};
 // clang-format on
 
-// A part that cannot be collected is a problem and no error: a bundle matters most when the cluster
-// is broken.
+// A part that cannot be collected is noted, but does not fail the command: a bundle matters most
+// when the cluster is broken.
 struct SupportBundle {
   std::map<std::string, std::string> texts;  // by path; redacted when they are written
   std::map<std::string, std::string> lists;  // JSON that is redacted already

@@ -19,8 +19,8 @@ bool disables_node(const live::FaultSpec& spec) {
 }
 
 // Whether the node may stay broken after the fault has ended. It can lose its data, or stay off.
-// Crashes while it applies the log can make it hold its replica. Without its guard, nothing starts
-// or resumes a shoald that another fault has hit.
+// Repeated crashes while it applies the log can leave its replica held. Without its guard, nothing
+// starts or resumes a shoald that another fault has hit.
 bool may_last(const live::FaultSpec& spec, const std::vector<FaultTarget>& step) {
   if (spec.type == "CrashProcess") return spec.actor.starts_with(spec.node + "/disk");
   if (spec.type == "KillProcess" && spec.process == "guard")

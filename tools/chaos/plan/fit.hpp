@@ -12,9 +12,10 @@ namespace shoal::chaos {
 using TryFault = std::function<Status(const live::FaultSpec&)>;
 
 // Finds each step whose selector matches nothing, whose damage is too large, or which a node
-// refuses. A preset leaves it out, and fails only if no step remains. Any other game day fails with
-// the line of the step. Faults of the workload's pods are not checked, because those do not exist
-// yet. Errors: invalid, and unavailable if try_fault returns that.
+// refuses. In a preset, such a step is left out, and the call fails only if no step remains. In any
+// other game day, it is an error that names the step's line. Faults of the workload's pods are not
+// checked, because the pods do not exist yet. Errors: invalid, and unavailable if try_fault returns
+// that.
 Status fit_to_cluster(ChaosPlan& plan, const ClusterShape& cluster, bool force,
                       const TryFault& try_fault);
 

@@ -32,7 +32,7 @@ struct TargetSelector {
   std::vector<std::string> actors;  // patterns of paths; one of them must match
   std::string actor_kind;           // as `shoal tree` shows it
   std::string pods;                 // a label selector
-  std::string pod_namespace;        // empty: that of the kubeconfig
+  std::string pod_namespace;        // empty: the kubeconfig's namespace
   bool own_pods = false;            // the pods are those of the run's workload
   std::vector<std::string> peers;   // names, leader or follower; empty: all other nodes
   size_t count = 1;                 // of targets

@@ -61,7 +61,7 @@ std::optional<PlannedStep> planned_step(const ChaosPlan& plan, size_t index) {
     std::swap(order[i - 1], order[of_round.below(i)]);
   Random random = random_at(plan.seed, index);
   PlannedStep planned{&steps[order[index % steps.size()]], random.next()};
-  // The pause varies, so that faults do not keep step with the timers of the cluster.
+  // The pause varies, so that faults do not synchronize with the timers of the cluster.
   if (index > 0 && !planned.step->faults.empty())
     planned.pause = plan.day.pause / 1000 * static_cast<int64_t>(500 + random.below(1001));
   return planned;

@@ -1,7 +1,7 @@
 #pragma once
-// ChaosPlan is the sequence of steps that follows from a game day and a seed. Selectors stay in it,
-// because the leader and the pods change; a step has the random number that decides between their
-// matches. Pure.
+// ChaosPlan is the sequence of steps that follows from a game day and a seed. Selectors are
+// resolved only when a step runs, because the leader and the pods change. Each step has a random
+// number that chooses among the matches. Pure.
 
 #include <optional>
 #include <string>

@@ -34,7 +34,7 @@ struct ClusterShape {
   std::vector<ShapeNode> nodes;
   std::vector<ShapeActor> actors;
   std::vector<ShapePod> pods;  // only running ones
-  bool local = false;          // its nodes can be powered off
+  bool local = false;          // a cluster of `shoal up`, whose nodes can be powered off
   std::string current_namespace = "default";
   std::string workload_namespace;
 };
@@ -43,7 +43,7 @@ struct FaultTarget {
   live::FaultSpec spec;  // complete
   std::string actor_type;
   Duration after{0};
-  bool may_be_voter = false;  // another seed or another leader could make it one
+  bool may_be_voter = false;  // another seed or leader could select a voter
 };
 
 std::string namespace_of(const TargetSelector& select, const ClusterShape& cluster);

@@ -1,7 +1,7 @@
 #pragma once
 // PackedList stores many records in about an eighth of the memory of a vector. Records are encoded
-// when they are added, and decoded each time they are read. It exists for Call, Change and
-// WatchStep of run.hpp. Pure. Not thread safe.
+// when they are added, and decoded each time they are read. It is instantiated for Call, Change and
+// WatchStep (run.hpp). Pure. Not thread safe.
 
 #include <cstdint>
 #include <deque>

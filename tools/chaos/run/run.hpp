@@ -120,7 +120,7 @@ struct WatchRecord {
 struct NodeState {
   std::string name;
   bool responds = true;  // its own API answered a request that needs no quorum, within a second
-  // The remaining fields are the cluster's view, and count only in a current sample.
+  // The remaining fields are the cluster's view, and are valid only if Sample::current is set.
   std::string health;   // of its Peer: Healthy, Stalled or Dead; empty if unknown
   bool ready = true;    // its Node is Ready
   bool serves = false;  // one of its pods is a ready endpoint of the workload's Service

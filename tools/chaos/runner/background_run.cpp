@@ -140,7 +140,7 @@ Result<std::unique_ptr<Workload>> Runner::start_workload(const ClusterShape& clu
 void Runner::record(Run& run, const Injector& injector, const Workload& workload) const {
   run = description_;
   workload.fill(run);
-  run.faults = injector.records();  // afterwards, so that no effect is there without its fault
+  run.faults = injector.records();  // last, so that every recorded effect has its fault
   run.elapsed = control_.now();
 }
 

@@ -1,7 +1,7 @@
 #pragma once
-// The requests for Fault objects. They go to the node of the fault where that is possible, so they
-// also arrive while its links to the other nodes are cut. They block for a few seconds at most.
-// Thread safe.
+// Sends the requests for Fault objects. They go to the node of the fault where that is possible, so
+// they also arrive while its links to the other nodes are cut. They block for a few seconds at
+// most. Thread safe.
 
 #include <string>
 #include <vector>
@@ -22,8 +22,8 @@ Status refusal_of(const Reply& reply);
 // Returns the fault. not_found: the node has no such fault; unavailable: it has not answered.
 Result<live::Fault> get_fault(Connections& connections, const std::string& node,
                               const std::string& name, std::stop_token cancel);
-// The same, but ends the fault first. It stays visible, with its evidence. `hurry` cancels the
-// request; if it was set before the call, it only shortens the wait.
+// The same, but ends the fault first. It stays visible, with its evidence. A stop request on
+// `hurry` cancels the request; one that came before the call only shortens the timeout.
 Result<live::Fault> end_fault(Connections& connections, const std::string& node,
                               const std::string& name, std::stop_token hurry);
 

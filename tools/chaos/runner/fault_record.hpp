@@ -8,8 +8,9 @@ namespace shoal::chaos {
 
 FaultRecord new_fault_record(const std::string& name, const FaultTarget& target, Duration now);
 
-// Maps the times of a node to those of the run. A fault was armed between the request and the first
-// answer. Within this range, the wall clocks decide, so they need not agree.
+// Returns when the fault was armed, on the run's clock. The node's wall clock gives an estimate,
+// which is clamped to the time between the request and the first answer. The clocks of the two
+// machines therefore need not agree.
 Duration armed_time(const FaultRecord& record, const live::FaultStatus& status, Duration answered,
                     WallTime run_started);
 

@@ -17,8 +17,9 @@ class Injector {
   // `local_cluster` is its name, or empty.
   Injector(Connections& connections, RunControl& control, std::string local_cluster);
 
-  // Injects the faults together, and blocks until each is over or its node is given up. If the run
-  // is halted, ends them at once. Returns the first refusal by a node; such a fault gets no record.
+  // Injects the faults together, and blocks until each is over or the wait for its node times out.
+  // If the run is halted, ends them at once. Returns the first refusal by a node; such a fault gets
+  // no record.
   Status inject(const std::vector<FaultTarget>& targets);
 
   std::vector<FaultRecord> records() const;

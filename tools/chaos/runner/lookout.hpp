@@ -1,6 +1,6 @@
 #pragma once
-// Lookout halts a run for reasons outside of it: `shoal chaos stop` has reached a node, somebody
-// has killed a node, or no node answers any more. It has a thread of its own.
+// Lookout halts a run after an external event: `shoal chaos stop` has reached a node, somebody has
+// killed a node, or no node answers any more. It has a thread of its own.
 
 #include <thread>
 

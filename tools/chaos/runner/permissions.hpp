@@ -11,8 +11,7 @@ namespace shoal::chaos {
 // Sends a SelfSubjectAccessReview, which is given as JSON, and returns its decision.
 using AskReview = std::function<Result<bool>(const std::string& review)>;
 
-// The error is `forbidden` and lists all missing permissions as rules of a role, or is that of
-// `ask`.
+// Returns `forbidden` with all missing permissions as rules of a role, or the error of `ask`.
 Status check_permissions(const AskReview& ask);
 
 }  // namespace shoal::chaos

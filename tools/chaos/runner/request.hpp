@@ -18,7 +18,7 @@ struct RunRequest {
   std::string game_day;
   std::string game_day_file;        // for messages
   std::optional<Duration> length;   // replaces that of the game day
-  std::optional<uint64_t> seed;     // the same; random if neither has one
+  std::optional<uint64_t> seed;     // likewise; random if neither sets one
   std::vector<std::string> probes;  // in addition to those of the game day
   std::string image;                // of the workload; empty: the default
   bool force = false;

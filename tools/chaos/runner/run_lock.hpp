@@ -1,6 +1,6 @@
 #pragma once
 // RunLock lets one run at a time use a cluster. It is the Lease kube-system/shoal-chaos, which a
-// thread renews every second. It has expired when it stays unchanged for ten seconds in which the
+// thread renews every second. The Lease expires when it stays unchanged for ten seconds while the
 // cluster answers, so no two clocks are compared.
 
 #include <functional>
@@ -22,7 +22,7 @@ class RunLock {
                                                   const std::string& holder, const SayLine& say,
                                                   std::stop_token interrupt,
                                                   std::function<void()> on_lost = {});
-  // False also if the cluster does not answer.
+  // Also returns false if the cluster does not answer.
   static bool exists(Connections& connections);
 
   RunLock(Connections& connections, std::string holder, std::function<void()> on_lost);

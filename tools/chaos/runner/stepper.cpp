@@ -26,7 +26,7 @@ Result<std::vector<FaultTarget>> Stepper::find_targets(const PlannedStep& planne
     lookout.check_stops(cluster.nodes);
     auto targets =
         surveyed.ok() ? choose_targets(*planned.step, cluster, planned.choice) : surveyed;
-    // The limits of the damage assume that all nodes are healthy.
+    // The damage limits assume that all nodes are healthy.
     const std::string problems = force ? "" : health_problems(cluster.nodes);
     if (surveyed.ok() && !problems.empty())
       targets = Status(Code::unavailable, problems);

@@ -12,7 +12,8 @@ namespace shoal::chaos {
 // Needs no quorum. The nodes have no labels.
 Result<std::vector<ShapeNode>> survey_members(Connections& connections, std::stop_token stop = {});
 
-// Renews the nodes of `cluster`, and the labels, actors and pods that these steps select.
+// Updates `cluster` with the current nodes, and with the labels, actors and pods that these steps
+// select.
 Status survey_for(std::span<const GameStep> steps, Connections& connections, ClusterShape& cluster);
 
 // Returns what is wrong, such as "n2 is stalled", or an empty text.

@@ -141,7 +141,7 @@ bool node_had_fault(const Run& run, const std::string& node, Duration from, Dura
   });
 }
 
-// The first half of the wait does not count, because every recovery is restless.
+// The first half of the wait does not count, because the state changes often early in any recovery.
 std::string sign_of_overload(const Run& run, const Convergence& wait) {
   Duration seen = wait.began + (wait.ended - wait.began) / 2;
   const Sample* before = nullptr;

@@ -1,5 +1,5 @@
 #pragma once
-// Derives from the recorded faults how each node really was during a run. The runner knows the
+// Derives from the recorded faults the true health of each node during a run. The runner knows the
 // beginning and the end of a fault only approximately. A fault therefore excuses the cluster for
 // all the time in which it may have been active, but it demands a reaction only for the time in
 // which it certainly was. Pure.
@@ -38,7 +38,7 @@ bool node_had_fault(const Run& run, const std::string& node, Duration from, Dura
 // keeps losing and regaining its nodes, its reads or its leader.
 std::string sign_of_overload(const Run& run, const Convergence& wait);
 
-// The real state of the cluster during a current sample, and its beliefs.
+// A current sample, with the true health of each node beside the health that the cluster reported.
 struct Condition {
   const Sample* sample = nullptr;
   ClusterSample cluster;  // its nodes are in the order of the sample's

@@ -21,7 +21,7 @@ struct HistoryWindow {
   // All states from `from` to `through` are known.
   Revision from;
   Revision through;
-  // The next window is responsible from this revision on. Empty for the last window.
+  // The next window checks the calls from this revision on. Empty for the last window.
   std::optional<Revision> next;
   bool reaches_end = false;  // of the recorded history
 };

@@ -53,7 +53,7 @@ struct Spread {
   Duration p50{0};
   Duration worst{0};
 };
-// The faults of one type on one type of target. Times count from the beginning of a fault.
+// The faults of one type on one type of target. Times are measured from the beginning of a fault.
 struct RecoveryRow {
   std::string fault;
   std::string target;

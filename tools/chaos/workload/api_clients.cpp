@@ -14,7 +14,7 @@ constexpr size_t lanes_min = 3, lanes_max = 7;
 // average intervals with lanes_min lanes.
 constexpr size_t clients_per_lane = 3;
 constexpr Duration client_interval = 200ms, creator_interval = 500ms;
-constexpr Duration lane_stays = 10s;  // with its node, if there are more nodes than lanes
+constexpr Duration lane_stays = 10s;  // on one node, if there are more nodes than lanes
 constexpr uint64_t first_watcher_client = 100, first_final_client = 200;
 constexpr size_t final_readers_max = 64;
 constexpr Duration last_answers_max = 500ms, final_timeout = 1200ms, catch_up_max = 1s;

@@ -50,7 +50,7 @@ inline constexpr int web_port = 80, witness_port = 8081;
 
 std::string namespace_manifest(const std::string& name);
 std::string web_service_manifest();
-// Leads to the caller on the client's own node.
+// The Service through which the singleton reports to the caller on its own node.
 std::string witness_service_manifest();
 size_t web_replicas(const PodSettings& settings);
 std::string web_manifest(const PodSettings& settings, bool uses_dns);

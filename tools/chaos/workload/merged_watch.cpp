@@ -9,7 +9,7 @@ namespace shoal::chaos {
 namespace {
 
 constexpr size_t merged_streams_max = 5;
-constexpr int merged_stream_s = 3;  // short, because a stream from a silent node has no other end
+constexpr int merged_stream_s = 3;  // short, because a silent node never closes its stream
 constexpr Duration reconnect_pause = 200ms;
 // A node that has just started has a short history. The others get this long to continue.
 constexpr Duration expired_max = 3s;

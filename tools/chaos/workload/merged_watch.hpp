@@ -12,11 +12,11 @@ namespace shoal::chaos {
 
 class MergedWatch {
  public:
-  // They are called one at a time, on any thread, and must not block.
+  // These callbacks are called one at a time, on any thread, and must not block.
   struct Events {
-    // At the start, and again if no node could resume the watch. Events in between are lost.
+    // Called at the start, and again if no node could resume the watch. Events in between are lost.
     std::function<void(const json::Value& list)> listed;
-    // Also for bookmarks.
+    // Called for each event, including bookmarks.
     std::function<void(const json::Value& event)> received;
   };
 

@@ -30,9 +30,9 @@ struct PodGroup {
 };
 PodGroup pod_group(const json::Value& pods, const json::Value& events, const std::string& app);
 
-// Returns the pods that the workload deletes before it waits for convergence. Containers that
-// faults have killed several times would wait for minutes. And failovers gather the web pods on few
-// nodes, so that later faults would miss them.
+// These return pods that the workload deletes before it waits for convergence. A container in
+// backoff would take minutes to restart. Failovers crowd the web pods onto a few nodes, where later
+// faults would miss them.
 std::vector<std::string> pods_in_backoff(const json::Value& pods);
 std::vector<std::string> crowded_pods(const json::Value& pods, size_t nodes);
 
@@ -45,12 +45,12 @@ struct Conditions {
 };
 // If this condition is not met, the others are unknown.
 inline constexpr const char* reads_subject = "reads";
-// Removes the conditions that have never been met since before the first fault. A condition that is
-// met now leaves `earlier`, so that it counts from now on.
+// `earlier` has the conditions that have been unmet since before the first fault. Removes them from
+// `conditions`. One that is met now is removed from `earlier`, so that it counts from now on.
 void excuse_earlier_problems(std::map<std::string, std::string>& earlier, Conditions& conditions);
 
 void require_healthy_nodes(const Sample& sample, Conditions& conditions);
-// `actors` lists those that do not run.
+// `actors` lists the actors that are not running.
 void require_running_actors(const json::Value& actors, Conditions& conditions);
 // `wanted` has the number of pods for each app.
 void require_ready_pods(const json::Value& pods, const std::map<std::string, size_t>& wanted,

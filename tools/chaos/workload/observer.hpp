@@ -28,14 +28,14 @@ class Observer {
   Sample latest() const;
   // Returns the timeout, or a longer one while even the fastest node answers slowly.
   Duration patience(Duration timeout) const;
-  // Stops scaling tick and reporting its waiting work, if that cannot succeed on this cluster.
+  // Stops scaling tick and reporting its waiting work, for a cluster on which that cannot work.
   void give_up_ticks() { ticks_ = false; }
   bool has_ticks() const { return ticks_; }
 
  private:
   struct Pings {
-    bool answered = true;  // the last one that has ended
-    Duration took{0};      // that one, also if it failed
+    bool answered = true;  // whether the last finished ping succeeded
+    Duration took{0};      // its duration, also if it failed
     Moment failed;         // when the last failure became known
   };
   void run_pinger(const std::string& node, const std::stop_token& stop);

@@ -16,7 +16,7 @@ namespace {
 
 constexpr size_t probes_max = 16;
 constexpr Duration first_success_max = 5s;
-// A log from a machine that has lost its power has no other end.
+// A machine that has lost power never closes its log stream, so the stream needs a time limit.
 constexpr Duration log_stream_lasts = 5s;
 // A call that lasts this much longer than its timeout shows that the caller itself was frozen.
 constexpr Duration frozen_after = 1500ms;

@@ -1,6 +1,6 @@
 #pragma once
 // ControllerRegistration prepares a cluster for the program that `shoal controller run` starts, and
-// keeps the program's credentials in a private folder, which it removes at its end. Not thread
+// keeps the program's credentials in a private folder, which the destructor removes. Not thread
 // safe.
 
 #include <map>
@@ -18,8 +18,8 @@ class ControllerRegistration {
   ~ControllerRegistration();
   ControllerRegistration(const ControllerRegistration&) = delete;
 
-  // Applies the objects that the program needs (tools/sdk/project/manifests/ownership.hpp), and gets
-  // a token. Returns lines for the user.
+  // Applies the objects that the program needs (tools/sdk/project/manifests/ownership.hpp), and
+  // gets a token. Returns lines for the user.
   Result<std::vector<std::string>> install(const external::Description& description);
   // Replaces the token when half of its lifetime has passed.
   Status keep_token_fresh();

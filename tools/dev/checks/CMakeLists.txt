@@ -1,4 +1,4 @@
-# The rules no compiler checks, as tests: the rules themselves, and the tree under them.
+# Tests the rules that no compiler checks, and checks the source tree against them.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME tidy COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/tools/tidy)
 add_test(NAME tidy_test COMMAND ${Python3_EXECUTABLE} -B tidy_test.py

@@ -1,5 +1,5 @@
 #pragma once
-// Makes a cluster of machines through ssh. Each step first looks at what the machines have, so the
+// Makes a cluster of machines through ssh. Each step first checks the state of the machines, so the
 // operation can be repeated after any failure, and with further machines.
 
 #include "schema/base/ipv4.hpp"
@@ -10,18 +10,18 @@
 namespace shoal::install {
 
 struct CreateRequest {
-  std::vector<std::string> destinations;  // the first one has the cluster, or founds it
+  std::vector<std::string> destinations;  // the first is a member, or creates the cluster
   remote::SshOptions ssh;
   std::string package;     // a file; empty: see find_package()
   std::string kubeconfig;  // the file that gets the context
   std::string api_host;    // an IPv4 address or a DNS name; may be empty
   std::optional<Ipv4Range> network;
-  Settings cluster_settings;            // that `shoal init` gets, and passes on
+  Settings cluster_settings;            // for `shoal init`; all nodes inherit them
   Settings node_settings;               // for every new node
   std::vector<std::string> init_words;  // further arguments of `shoal init`
   std::string init_input;
   size_t workers = 0;  // the last destinations, which get a token for workers
-  // Takes an existing cluster back to this backup of the first machine: a name or an absolute path.
+  // Restores an existing cluster from this backup on the first machine: a name or an absolute path.
   std::string backup;
   std::string recovery_key;  // PEM; may be empty
   bool add = false;
@@ -35,11 +35,12 @@ struct CreatedNode {
 
 struct CreatedCluster {
   std::string id, context, server;
-  std::string recovery_key_file;  // empty if the cluster has a key of the user
+  std::string recovery_key_file;  // empty if the user has supplied the key
   std::vector<CreatedNode> nodes;
 };
 
-// Returns when all nodes are ready and have their votes. An error has a line for each problem.
+// Returns when all nodes are ready and have their votes in Raft. An error has a line for each
+// problem.
 Result<CreatedCluster> create_cluster(const CreateRequest& request, const Say& say);
 
 }  // namespace shoal::install

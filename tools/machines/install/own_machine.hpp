@@ -12,12 +12,12 @@
 namespace shoal::install {
 
 inline constexpr const char* config_file = "/etc/shoal/shoald.conf";
-// Holds what `shoal reset` restores.
+// Holds the original state of the machine, which `shoal reset` restores.
 inline constexpr const char* setup_folder = "/var/lib/shoal-setup";
-// Says that the machine has entered a cluster, also while the disk of its data is not mounted.
+// This file shows that the machine has joined a cluster, even if its data disk is not mounted.
 inline constexpr const char* member_mark = "/var/lib/shoal-setup/member";
 
-// How a machine becomes a node.
+// The parameters with which a machine becomes a node.
 struct Entry {
   Settings settings;                         // that the user has asked for
   std::string join_address = "";             // IP:PORT of a member; empty: create a cluster
@@ -27,7 +27,7 @@ struct Entry {
   bool skip_checks = false;
 };
 
-// A link counts only if its target exists.
+// A symbolic link counts only if its target exists.
 bool exists(const std::string& path);
 
 // Fails if a folder that `shoal reset` would empty has files that are not a node's.
@@ -41,19 +41,21 @@ class OwnMachine {
   OwnMachine(const OwnMachine&) = delete;
 
   // Checks the machine, configures it, starts the service, and waits until `is_ready` no longer
-  // returns `unavailable`. A machine that is a node of the right cluster already is only started.
-  // If the node does not enter the cluster, the service is stopped and its configuration restored.
+  // returns `unavailable`. If the machine is already a node of the right cluster, it only starts
+  // the service. If the node does not enter the cluster, the service is stopped and its
+  // configuration restored.
   Status enter(const Entry& entry, const std::function<Status()>& is_ready);
 
   // Fails if erase() would harm another Kubernetes on this machine.
   Status check_erasable() const;
-  // Removes the node with its pods, data, volumes and network; see tools/packaging/debian/clean_machine.
+  // Removes the node with its pods, data, volumes and network; see
+  // tools/packaging/debian/clean_machine.
   Status erase();
 
   Settings settings() const;
   std::string data_dir() const;
   std::string volumes_dir() const;
-  std::string cluster() const;  // its ID; empty if the machine is no node
+  std::string cluster() const;  // its ID; empty if the machine is not a node
   bool has_traces() const;      // of a node, or of an attempt to become one
 
  private:

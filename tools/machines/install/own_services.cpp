@@ -26,7 +26,7 @@ bool is_oom_score_restricted() {
          read_file("/proc/self/uid_map").find("4294967295") == std::string::npos;
 }
 
-// Returns the lines of the service's current run that are no routine events.
+// Returns the lines of the service's current run that are not routine events.
 std::string recent_problems(const std::string& invocation) {
   const auto log = remote::output_of(
       {"journalctl", "-q", "-o", "cat", "-n", "200", "_SYSTEMD_INVOCATION_ID=" + invocation});

@@ -1,5 +1,5 @@
 #pragma once
-// The services shoal and containerd of this machine. For this folder only.
+// Manages the systemd services shoal and containerd of this machine. For this folder only.
 
 #include "tools/machines/install/progress.hpp"
 
@@ -10,7 +10,7 @@ Status systemctl(std::vector<std::string> words);
 // Replaces a file atomically. Everybody can read it.
 Status write_config(const std::string& path, const std::string& text);
 
-// Notes in setup_folder how the machine was before its first node, unless that has been done.
+// Saves the machine's original state in setup_folder, unless it is saved already.
 Status remember_original_state();
 
 // Corrects the configuration of containerd, and starts it. Returns whether it uses systemd's

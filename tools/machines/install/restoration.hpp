@@ -1,12 +1,12 @@
 #pragma once
-// Takes the machines of a cluster back to a backup. Their pods, volumes, images and settings stay.
+// Restores the machines of a cluster from a backup. Their pods, volumes, images and settings stay.
 
 #include "tools/machines/install/creation.hpp"
 #include "tools/machines/install/rules/machine_checks.hpp"
 
 namespace shoal::install {
 
-// Checks the machines, and restores `request.backup` on trial. Stops no node.
+// Checks the machines, and does a trial restore of `request.backup`. Stops no node.
 Status check_restoration(remote::Machine& first, Surveys surveys, const CreateRequest& request);
 
 // Returns the token that each machine needs to get its role back. Only the first machine is asked,

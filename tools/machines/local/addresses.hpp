@@ -9,8 +9,8 @@
 
 namespace shoal::local {
 
-// Returns unavailable if a local cluster could have this address, and the calling thread has no
-// other route to it than the default route.
+// Returns unavailable if a local cluster could have this address, and the calling thread has only
+// the default route to it.
 Status check_route(const std::string& host);
 
 // If a node of a local cluster has this address, moves the calling thread into the network of that

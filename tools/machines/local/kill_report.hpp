@@ -19,7 +19,7 @@ using SendRequest =
 struct KilledActor {
   std::string path;
   std::string kind;
-  // That of ActorStatus, or "gone" if its supervisor does not restart it, or "replaced" if its
+  // The state in ActorStatus, or "gone" if its supervisor does not restart it, or "replaced" if its
   // owner has created a new actor with the same path.
   std::string state;
   int64_t generation_before = 0;

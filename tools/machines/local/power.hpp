@@ -1,7 +1,7 @@
 #pragma once
-// Powers a node of a local cluster off for a limited time. A process of its own, `shoal power-on`,
-// starts the node again, so that also happens if the caller is killed. A file in the node's folder
-// holds the deadline. The functions block briefly, and are thread safe.
+// Powers a node of a local cluster off for a limited time. A separate process, `shoal power-on`,
+// starts the node again, even if the caller is killed. A file in the node's folder holds the
+// deadline. The functions block briefly, and are thread safe.
 
 #include <string>
 #include <vector>

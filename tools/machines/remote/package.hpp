@@ -37,7 +37,7 @@ Result<std::string> installed_version(Machine& machine);
 // Builds a package from the installed files, however they were installed, and returns its path in
 // package_folder. Deletes the other files there (not folders), so call it before upload_package().
 Result<std::string> save_installed_package(Machine& machine);
-// These build it in the same way, but write it to the file `path` of this machine.
+// These build the package in the same way, but write it to the file `path` of this machine.
 Status copy_installed_package(Machine& machine, const std::string& path);
 Status copy_own_package(const std::string& path);  // needs no root
 

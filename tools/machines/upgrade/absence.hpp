@@ -14,8 +14,9 @@ Status mark_maintenance(ClusterControl& cluster, const std::string& node, bool m
 Status mark_restart(ClusterControl& cluster, const std::string& node, const std::string& plan);
 Status delete_stand_in(ClusterControl& cluster, const std::string& node);
 
-// Waits until `check` accepts the cluster, and leaves the node marked if it does. The last check
-// follows the mark, so of two commands that run at once, at least one sees the mark of the other.
+// Waits until `check` accepts the cluster, marks the node, and checks again. If the second check
+// fails, it removes the mark and retries. Of two commands that run at once, at least one therefore
+// sees the other's mark.
 Status begin_absence(ClusterControl& cluster, Duration patience,
                      const std::function<Status(const ClusterState&)>& check,
                      const std::function<Status(bool marked)>& mark);

@@ -1,6 +1,6 @@
 #pragma once
 // ClusterControl reads and changes a cluster whose nodes are being restarted. Its functions block.
-// Tests replace it, together with the passing of time.
+// Tests replace it with a fake, which also simulates time.
 
 #include <functional>
 #include <memory>

@@ -27,7 +27,7 @@ struct NodeState {
   std::string ssh;   // the destination that `shoal create` has used; may be empty
   bool connected = false;
   bool learner = false;
-  bool worker = false;   // as it has answered
+  bool worker = false;   // as the node itself reports
   bool follows = false;  // it has the leader's log, or needs none
   bool stalled = false;  // or declared dead
   uint32_t highest_level = 0;

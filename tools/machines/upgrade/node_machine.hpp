@@ -17,7 +17,7 @@ struct Progress {
     prepared,    // it has both packages, and runs the previous one
     installing,  // one of them is being installed, or its node has not been seen healthy yet
     installed,   // its node is healthy with the new package
-    finished,    // so are all others
+    finished,    // all other nodes are healthy with it too
   } stage = none;
   std::string digest;        // of the new package
   bool holds_level = false;  // the upgrade has held the feature level, and must release it
@@ -43,8 +43,8 @@ class NodeMachine {
   virtual ~NodeMachine() = default;
   // Waits for an installation that is still running.
   virtual Result<Survey> survey() = 0;
-  // Takes the machine from any other command. That command's calls then return `gone`, so an
-  // interrupted upgrade leaves no lock, and two upgrades never go on at once.
+  // Claims the machine for this command. The calls of any earlier command then return `gone`, so an
+  // interrupted upgrade leaves no lock, and two upgrades never run at once.
   virtual Status claim(const std::string& run_id) = 0;
   virtual Status record(const Progress& progress) = 0;
   virtual Status save_installed() = 0;  // deletes uploads

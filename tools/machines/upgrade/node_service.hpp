@@ -1,6 +1,6 @@
 #pragma once
-// Takes a node out of service, for a while or for good (docs/how-to/maintenance.md). After an error
-// or an interruption, each function can be called again. If the cluster cannot do without the
+// Takes a node out of service, temporarily or permanently (docs/how-to/maintenance.md). After an
+// error or an interruption, each function can be called again. If the cluster cannot do without the
 // node, the error is `majority_needed`.
 
 #include "tools/machines/upgrade/cluster_control.hpp"
@@ -10,7 +10,7 @@ namespace shoal::upgrade {
 struct DrainRequest {
   std::string node;
   Duration timeout = std::chrono::minutes(5);
-  bool force = false;  // accept the losses that the checks would name
+  bool force = false;  // proceed although the checks report a loss
 };
 
 // Lists the first names for a message: "a, b, c, d, e and 2 more".

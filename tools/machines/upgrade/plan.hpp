@@ -15,14 +15,15 @@ struct Request {
   std::set<std::string> skipped;               // nodes that stay as they are, and may be down
   Duration timeout = std::chrono::minutes(2);  // for each node to become healthy
   std::string run_id;                          // differs between two commands
-  bool keep_hold = false;                      // of the feature level, after a success
+  bool keep_hold = false;                      // keep the feature level held after a success
   std::function<Result<std::unique_ptr<NodeMachine>>(const std::string& destination)> connect;
 };
 
 struct Target {
   std::unique_ptr<NodeMachine> machine;
   Survey found;  // when the command began; its progress is kept up to date
-  // An unfinished upgrade had seen its node healthy, but it was not when the command began.
+  // The node was healthy after an earlier, unfinished upgrade, but unhealthy when this command
+  // began.
   bool relapsed = false;
   const std::string& name() const { return found.node; }
 };
@@ -32,10 +33,10 @@ struct Target {
 // that the cluster elects only once. The workers follow.
 Result<std::vector<Target>> plan_upgrade(ClusterControl& cluster, const Request& request);
 
-// Whether the node runs this very package and was seen healthy with it.
+// Whether the node runs exactly this package and was seen healthy with it.
 bool has_package(const Survey& machine, const remote::Package& package);
 
-// Whether the saved package is sure to know the cluster's feature level.
+// Whether the saved package is known to support the cluster's feature level.
 bool can_go_back(const Progress& progress, const ClusterState& state);
 // Whether the stage is still `installed`, although the upgrade has ended with the release of the
 // level. It then counts as `finished`.
@@ -57,7 +58,8 @@ Status check_restart(const ClusterState& state, const std::string& node,
                      const std::set<std::string>& excused);
 // A cluster with one voter cannot keep its majority, and is only interrupted.
 Status check_majority_for_restart(const ClusterState& state, const std::string& node);
-// Nodes are repaired in the reverse of this order, so that each restart has the most votes left.
+// The most damaged nodes are repaired first, so that as many voters as possible are up during each
+// restart.
 enum class Damage : uint8_t { none, stalled, without_vote };
 Damage damage_of(const ClusterState& state, const std::string& node);
 // A node without a vote may always be restarted. For a stalled one, other stalled voters count as

@@ -12,9 +12,9 @@ namespace shoal::upgrade {
 namespace {
 
 constexpr Duration healthy_time_min = std::chrono::seconds(5);  // many crashes follow the start
-constexpr int instances_max = 4;                                // more show a crash loop
+constexpr int instances_max = 4;                                // more starts mean a crash loop
 constexpr int restore_attempts_max = 3;
-// There is no alternative to going back, so a slow machine gets this much more time for it.
+// A rollback has no fallback, so a slow machine gets this much more time for it.
 constexpr Duration extra_time_back = std::chrono::minutes(10);
 // A planned restart cannot be renewed during an installation, so it must outlast a slow one.
 constexpr std::chrono::seconds plan_life = cluster::planned_restart_max;
@@ -58,7 +58,7 @@ class RestartPlan {
   RestartPlan(ClusterControl& cluster, std::string run_id)
       : cluster_(cluster), run_id_(std::move(run_id)) {}
 
-  // The leader counts anew when the value changes.
+  // The leader restarts its timer when the value changes.
   Status begin(const std::string& node) {
     node_ = node;
     written_ = cluster_.now();
@@ -293,7 +293,7 @@ class Rollout {
       std::string trouble = service.answers ? trouble_of(target) : "does not answer";
       if (is_new && trouble.empty() && instances.size() > 1) trouble = "has crashed";
       if (!trouble.empty()) healthy_since = cluster_.now();
-      // One slow look does not show that the node has stayed up.
+      // One slow poll does not show that the node has stayed up.
       if (!is_new && cluster_.now() - healthy_since >= healthy_time_min) return {};
       if (!trouble.empty() && cluster_.now() >= deadline)
         return {Code::timeout, fmt::format("{}: the node {} after {} s", target.name(), trouble,
@@ -313,7 +313,7 @@ class Rollout {
     });
   }
 
-  // Returns an upgraded node that is unhealthy at every look for the time of the timeout, while its
+  // Returns an upgraded node that is unhealthy at every poll for the whole timeout although its
   // machine answers, or null. An outage or a reboot thus does not count against the new package.
   Result<Target*> find_relapsed_node() {
     std::vector<Target*> suspects;
@@ -474,7 +474,7 @@ class Rollout {
   const Request& request_;
   std::vector<Target> targets_;
   RestartPlan plan_;
-  ClusterState seen_;  // at the last look that has succeeded
+  ClusterState seen_;  // from the last successful poll
   bool going_back_ = false;
   bool holds_level_ = false;  // otherwise an administrator holds it, and it stays held
 };

@@ -1,9 +1,9 @@
 #pragma once
 // Plans moves (storage/objects/pod_move.hpp) that spread pods more evenly, for example after a node
-// has returned. A pod is moved only if the scheduler would put its replacement on a node that has
-// at least two pods fewer: of the same ReplicaSet, or in all, if that does not crowd the
-// ReplicaSet. Only pods of complete Deployments that allow a surge are moved, and none with data on
-// their node. Pure.
+// has returned. A pod is moved only if the scheduler would put its replacement on a node with at
+// least two fewer pods of the same ReplicaSet. Two fewer pods in total also suffice, unless the
+// move would unbalance the ReplicaSet. Only pods of complete Deployments that allow a surge are
+// moved, and none with data on their node. Pure.
 
 #include <string>
 #include <vector>
@@ -18,7 +18,7 @@ struct PodMove {
   NodeName from, to;  // `to` is a forecast; the scheduler decides when the pod is moved
 };
 
-// The kinds of which the view must have all objects.
+// The view must have all objects of these kinds.
 std::vector<const schema::Kind*> rebalancing_kinds();
 // Returns the moves in the order in which to make them. An empty namespace means all.
 std::vector<PodMove> plan_rebalance(const objects::View& view, const std::string& namespace_,

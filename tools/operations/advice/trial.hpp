@@ -7,7 +7,7 @@
 
 namespace shoal::advice {
 
-// The kinds of which a view must have all objects for a trial.
+// A dry run needs a view with all objects of these kinds.
 std::vector<const schema::Kind*> scheduling_kinds();
 
 class Trial {

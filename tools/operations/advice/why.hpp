@@ -21,11 +21,12 @@ struct Diagnosis {
   std::vector<std::string> details{};  // the evidence, from the object down to the cause
   std::vector<scheduler::NodeReasons> nodes{};
   std::vector<std::string> path{};  // "deployment/web", "pod/web-6d4-x2x"
-  // A view with all objects of scheduling_kinds() would give the reasons for each node.
+  // Set if the reasons for each node need a view with all objects of scheduling_kinds().
   bool needs_nodes = false;
 };
 
-// Finds a kind that can be diagnosed by one of the names that kubectl accepts. Else bad_request.
+// Finds a kind that can be diagnosed by one of the names that kubectl accepts. Returns bad_request
+// if there is none.
 Result<const schema::Kind*> diagnosed_kind(std::string name);
 // Other kinds whose objects the view should have, in the namespace of the object.
 std::vector<const schema::Kind*> related_kinds(const schema::Kind& kind);

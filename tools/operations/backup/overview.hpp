@@ -47,10 +47,10 @@ Progress progress_of(const Overview& overview, const std::string& request,
                      const std::vector<std::string>& nodes);
 
 // Returns the newest good backup. The error is `conflict` if the backups are of several clusters or
-// epochs, because the newest one may then be that of a rehearsal. It is the same if only some are
-// from the future, because their names then do not tell which is the newest.
+// epochs, because the newest one may then be that of a rehearsal. It is also `conflict` if only
+// some backups are dated in the future, because their names then do not tell which is the newest.
 Result<Backup> choose_backup(Backups backups, int64_t now_s);
-// Returns the newest backup if it is untried and newer than `chosen`.
+// Returns the newest backup if it has had no trial restore and is newer than `chosen`.
 std::optional<Backup> newer_untried(Backups backups, const Backup& chosen);
 
 }  // namespace shoal::backup

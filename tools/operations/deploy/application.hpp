@@ -12,7 +12,7 @@ namespace shoal::deploy {
 inline constexpr std::string_view name_label = "app.kubernetes.io/name";
 inline constexpr std::string_view manager_label = "app.kubernetes.io/managed-by";
 inline constexpr std::string_view manager_name = "shoal-deploy";
-// Tells the pods of this call from those of earlier ones.
+// Distinguishes the pods of this deployment from those of earlier ones.
 inline constexpr std::string_view version_annotation = "shoal.dev/deployed";
 
 struct Application {

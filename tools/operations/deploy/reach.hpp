@@ -1,6 +1,7 @@
 #pragma once
 // Waits until the URL of an application answers. It connects to the cluster's own addresses, so it
-// works before the DNS record exists, and another server behind that name cannot pass for it.
+// works before the DNS record exists, and another server behind that name cannot be mistaken for
+// it.
 
 #include "tools/operations/deploy/survey.hpp"
 
@@ -13,7 +14,8 @@ struct Reached {
 };
 
 // Returns the addresses for the DNS record of a site, which has answered at the address `reached`.
-// An address that outlives the nodes, or one that leads to them from outside, replaces theirs.
+// An address that outlives the nodes, or that leads to them from outside, is preferred to the
+// nodes' own addresses.
 std::vector<std::string> addresses_for_dns(const ClusterApi& api, std::vector<std::string> nodes,
                                            const std::string& reached);
 

@@ -16,10 +16,11 @@ struct Chosen {
   bool name = false, replicas = false;
 };
 
-// Completes the application: it takes the name of the one that serves its host, uses ACME if the
-// cluster does, keeps its number of replicas, and names a pushed image by its digest, so that a new
-// version starts a rollout. Returns already_exists if the objects would replace those of somebody
-// else, or if another Ingress has the host.
+// Completes `application` from the state of the cluster. If an application already serves the host,
+// its name is used. The current number of replicas is kept, and ACME is used if the cluster has it.
+// A pushed image is named by its digest, so that a new version starts a rollout. Returns
+// already_exists if the objects would replace those of somebody else, or if another Ingress has the
+// host.
 Status survey(const ClusterApi& api, Application& application, Chosen chosen);
 
 }  // namespace shoal::deploy

@@ -1,5 +1,5 @@
 #pragma once
-// Small texts that the commands of this folder share. Pure.
+// Formats the table cells that the commands of this folder share. Pure.
 
 #include <string>
 #include <string_view>
@@ -8,7 +8,7 @@
 
 namespace shoal::observe {
 
-// One decimal place of a number that is not negative. fmt 9.1 prints 9.96 as "10." with {:.1f}.
+// Formats a non-negative number with one decimal place. fmt 9.1 prints 9.96 as "10." with {:.1f}.
 std::string with_tenths(double number);
 // Two or three digits and a unit: 85us, 1.2ms, 340ms, 3.0s, 12m05s.
 std::string short_duration(double seconds);

@@ -5,10 +5,10 @@
 
 namespace shoal::observe {
 
-// A tree that is deeper continues further down, so that a long rollout fits on the screen.
+// Deeper steps are printed as a separate tree below, so that a long rollout fits on the screen.
 inline constexpr size_t timeline_depth_max = 12;
 
-// Objects of other namespaces than `namespace_` are printed with theirs.
+// Objects outside `namespace_` are printed with their namespace.
 std::string timeline_text(const live::TimelineStatus& timeline, std::string_view namespace_);
 
 }  // namespace shoal::observe

@@ -14,7 +14,7 @@ namespace shoal::observe {
 struct TopRow {
   std::string name;  // the path, or the kind
   std::string kind;
-  std::string state;  // of a group: that of a member that does not run, if there is one
+  std::string state;  // for a kind: the state of an actor that is not running, if any
   int64_t actors = 0;
   int64_t messages = 0;
   double waited_s = 0, handling_s = 0, cpu_s = 0;
@@ -45,7 +45,8 @@ Status check_top_options(const TopOptions& options);  // bad_request
 Top compute_top(std::span<const live::ActorStatus> before, std::span<const live::ActorStatus> after,
                 double window_s, const TopOptions& options);
 
-// Long names lose their middle, so that lines fit into `columns` if possible. 0: no limit.
+// Long names are shortened in the middle, so that lines fit into `columns` if possible. 0: no
+// limit.
 std::string top_text(const Top& top, bool by_kind, size_t columns);
 std::string top_json(const Top& top, bool by_kind);
 

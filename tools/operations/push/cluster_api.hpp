@@ -1,6 +1,6 @@
 #pragma once
-// What `shoal push` and `shoal deploy` need from the outside. Tests replace it. All functions
-// block.
+// ClusterApi gives `shoal push` and `shoal deploy` the API, a clock and progress output. Tests
+// replace it. All functions block.
 
 #include <functional>
 #include <string>

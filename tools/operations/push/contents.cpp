@@ -88,7 +88,7 @@ class ContentsReader {
   Status add_layout(const json::Value& index) {
     std::map<std::string, json::Array> by_name;
     for (const json::Value& entry : list_of(index, "manifests")) {
-      // Signatures and attestations refer to an image, and are none themselves.
+      // Signatures and attestations refer to an image, but are not images themselves.
       if (member_of(entry, "annotations").find("io.containerd.manifest.subject") ||
           member_of(member_of(entry, "platform"), "os").text_or_empty() == "unknown")
         continue;

@@ -14,7 +14,7 @@ struct Image {
   oci::Blob root;  // the manifest or the index
   std::set<oci::Blob> blobs;
   std::set<std::string> architectures;
-  std::set<int> tcp_ports;  // that it says it listens on
+  std::set<int> tcp_ports;  // the ports that the image exposes
 
   // NAME:TAG@DIGEST, which refers to this version also after the tag has moved.
   std::string pinned_name() const { return name.text() + "@" + root.digest; }
@@ -33,7 +33,8 @@ Result<Contents> contents_of(const ArchiveMembers& members, const std::string& u
 // Returns the repository that a file's name suggests: app for ./build/App.tar.gz. May be empty.
 std::string repository_for_file(const std::string& path);
 
-// Leaves one image with this name. Fails if the archive has different images.
+// Replaces all names of the archive's image with this one. Fails if the archive has several
+// different images.
 Status rename_image(Contents& contents, const oci::Name& name);
 
 }  // namespace shoal::push

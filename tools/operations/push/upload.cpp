@@ -24,7 +24,8 @@ Result<uint64_t> Upload::put(const oci::Blob& blob, uint64_t offset, std::string
 }
 
 Status Upload::send_piece(Pending& pending, uint64_t offset, std::string_view piece) {
-  // If the node has less than the offset, it is another one now. The next round starts again.
+  // If the node has fewer bytes than the offset, another node has taken over. The next round starts
+  // again.
   if (pending.present < offset || pending.present >= offset + piece.size()) return {};
   piece.remove_prefix(pending.present - offset);
   SHOAL_ASSIGN(pending.present, put(pending.blob, pending.present, piece));

@@ -32,8 +32,8 @@ http::Response json_response(const Result<json::Value>& result) {
                           json::print(json::Members{{"message", result.status().message()}}));
 }
 
-// Another site can point its own name at 127.0.0.1, and is then the browser's "same origin". The
-// port is free, because the user may forward it with ssh.
+// Another site can point its own name at 127.0.0.1, and is then the browser's "same origin". Any
+// port is accepted, because the user may forward it with ssh.
 bool names_loopback(std::string_view authority) {
   const size_t colon = std::min(authority.rfind(':'), authority.size());
   const auto host = authority.substr(0, colon);

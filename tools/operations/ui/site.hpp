@@ -15,7 +15,7 @@
 
 namespace shoal::ui {
 
-// Routes that may run at the same time. Further requests get status 429.
+// At most this many routes run at the same time. Further requests get status 429.
 constexpr size_t running_routes_max = 32;
 
 struct Route {
@@ -27,7 +27,8 @@ struct Route {
 
 class Site final : public http::Responder {
  public:
-  // A route needs the header "Authorization: Bearer TOKEN". The files hold no secrets and do not.
+  // A route needs the header "Authorization: Bearer TOKEN". The files hold no secrets, so they need
+  // no token.
   Site(std::string token, std::vector<Route> routes)
       : token_(std::move(token)), routes_(std::move(routes)) {}
 

@@ -1,7 +1,7 @@
 #pragma once
-// Command lines of the programs that shoal stands in for, as those programs read them:
-// --name=value, --name value, or --name for a switch. A flag is either used, or known and without
-// an effect, or refused; no flag is ignored silently. Pure.
+// Parses command lines as etcd and kube-apiserver do: --name=value, --name value, or --name for a
+// switch. A flag is either used, or known and without an effect, or refused; no flag is ignored
+// silently. Pure.
 
 #include <span>
 #include <string>

@@ -20,8 +20,8 @@ Result<HttpAddress> parse_http_address(std::string_view url);
 
 // Returns the body for a path, or nothing if there is no such path.
 using Answers = std::function<std::string(std::string_view path)>;
-// Answers one client after the other. A client that sends no request is given up after a second.
-// Returns only if listening fails.
+// Answers one client after the other. A client that sends no request is disconnected after a
+// second. Returns only if listening fails.
 Status serve_http(const HttpAddress& address, const Answers& answers);
 
 // Returns the body. Tries again until `timeout` while nobody listens at the address.

@@ -1,5 +1,5 @@
 #pragma once
-// Asks the program of a controller what it is.
+// Asks the program of a controller for its description.
 
 #include "actors/controllers/external/external.capnp.hpp"
 #include "tools/sdk/project/process.hpp"

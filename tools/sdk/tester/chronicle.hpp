@@ -1,6 +1,6 @@
 #pragma once
-// Chronicle watches the log of a World. It tells the program's writes and the faults in a story,
-// and keeps the facts about them that the checks need.
+// Chronicle watches the log of a World. It appends the program's writes and the faults to a Story,
+// and records the details that the checks need.
 
 #include <set>
 
@@ -22,7 +22,7 @@ struct Write {
 
 class Chronicle {
  public:
-  // `user` is the program's.
+  // `user` is the name under which the program writes.
   Chronicle(Cluster& cluster, const scenario::Scenario& scenario, std::string user, Story& story);
   ~Chronicle();
 
@@ -30,14 +30,15 @@ class Chronicle {
   // A change of the config of an actor counts as a write.
   void note_actors(const ObjectId& owner, const std::vector<external::DesiredActor>& actors);
   MonoTime active_at() const { return active_at_; }
-  MonoTime wrote_at() const { return wrote_at_; }  // the program
+  MonoTime wrote_at() const { return wrote_at_; }  // the program's last write
 
   const std::vector<Write>& writes() const { return writes_; }
   const std::vector<uint64_t>& proposals() const { return proposals_; }  // the program's numbers
   uint64_t foreign_commits() const { return foreign_commits_; }
   // Whether the program has written at a time when the cluster was at rest.
   bool timer_has_written() const { return timer_has_written_; }
-  // The primary objects and those that the program has written, without what may differ by chance.
+  // The primary objects and those that the program has written, without the fields that may differ
+  // by chance.
   State state();
 
  private:

@@ -1,6 +1,5 @@
 #pragma once
-// A Finding is something that a test has found wrong, with the story that leads to it. Plain
-// values.
+// A Finding is a problem that a test has found, with the events that led to it. Plain values.
 
 #include <string>
 #include <string_view>
@@ -21,7 +20,7 @@ enum class Mistake : uint8_t {
   crash,
   hang,
   nonsense,
-  // These say nothing about the program.
+  // These are not the program's fault.
   bad_scenario,
   out_of_time,
 };

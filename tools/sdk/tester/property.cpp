@@ -34,7 +34,7 @@ Attempts with_faults(const Baseline& baseline) {
   return attempts;
 }
 
-// Returns the beginnings of the scenario that end with a write, without expectations.
+// Returns the prefixes of the scenario that end with a write, without expectations.
 Attempts after_writes(const Baseline& baseline, Ending ending) {
   using enum scenario::Step::Verb;
   Attempts attempts;
@@ -69,7 +69,7 @@ Attempts with_early_deletions(const Baseline& baseline) {
   return attempts;
 }
 
-// Returns the longest beginning that deletes no primary object.
+// Returns the longest prefix that deletes no primary object.
 Attempts explorations(const Baseline& baseline) {
   Attempts all = after_writes(baseline, Ending::exploration);
   const std::string& kind = baseline.bench().description.primary.kind;
@@ -143,7 +143,7 @@ std::optional<Finding> Baseline::compare(const Outcome& outcome) {
     const auto wanted = outcome_.states.find(step);
     if (wanted == outcome_.states.end()) continue;
     for (const auto& change : differences(wanted->second, state, bench_.scenario)) {
-      // A status may tell of refused writes.
+      // A status may report refused writes.
       if (outcome.saw_refusals && change.field.starts_with("status.")) continue;
       if (noise().fields.contains({change.object.kind, change.field})) continue;
       const std::string what =

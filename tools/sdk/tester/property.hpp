@@ -5,7 +5,7 @@
 
 namespace shoal::tester {
 
-// Steps of a scenario with their run without faults, which other runs are compared with.
+// Baseline runs the steps of a scenario without faults, and compares other runs with that run.
 class Baseline {
  public:
   Baseline(Bench& bench, Steps steps, Ending ending = Ending::deletion);

@@ -15,7 +15,7 @@ using Verb = scenario::Step::Verb;
 // Each step ends at a multiple of this time, so that faults rarely change the time of later steps.
 constexpr Duration slot = 10s;
 constexpr Duration expect_within = 10s;
-// Only others may be active for this long, such as a pod that keeps restarting.
+// Limits the wait while only others are active, such as a pod that keeps restarting.
 constexpr Duration foreign_activity_max = 60s;
 // The rounds of a burst. Each primary object adds to both limits.
 constexpr size_t rounds_alone_max = 100, rounds_max = 300, rounds_per_object = 10;

@@ -34,7 +34,7 @@ struct Outcome {
   std::map<size_t, State> states;  // after each step, by its number; `last_state`: after the ending
   std::map<size_t, size_t> story_lengths;  // at the times of these states
   std::set<size_t> unmet;                  // the numbers of steps
-  std::vector<uint64_t> proposals;         // the program's
+  std::vector<uint64_t> proposals;         // the sequence numbers of the program's proposals
   uint64_t notifications = 0;
   bool follows_time = false;  // a timer of the program has caused a write
   bool saw_refusals = false;  // in the input of a call

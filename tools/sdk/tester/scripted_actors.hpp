@@ -1,6 +1,6 @@
 #pragma once
-// ScriptedActors plays the long-lived actors of a program by the rules of the scenario, because the
-// real ones need the outside world. It tracks what they would leave there.
+// ScriptedActors simulates the long-lived actors of a program according to the rules of the
+// scenario, because the real ones need the outside world. It tracks what they would leave there.
 
 #include <map>
 #include <set>
@@ -19,7 +19,7 @@ class ScriptedActors {
   ScriptedActors(const scenario::Scenario& scenario, Story& story)
       : scenario_(scenario), story_(story) {}
 
-  // Takes any message for the program.
+  // Accepts any message for the program, and acts on those that concern actors.
   void handle(const external::ToProgram& message, MonoTime now);
   // Returns a message of an actor that is due.
   std::optional<external::FromProgram> next(MonoTime now);

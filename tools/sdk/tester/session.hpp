@@ -18,7 +18,7 @@ struct Call {
   external::Reconcile request;
   std::vector<std::pair<external::Read, external::Objects>> reads = {};
   external::Decision decision = {};
-  std::optional<external::Read> other_read = {};  // in a replay: the original did not make it
+  std::optional<external::Read> other_read = {};  // a replay's read that the original lacks
 };
 
 struct Launch {
@@ -28,7 +28,7 @@ struct Launch {
 };
 
 // After an error, the session is of no further use. Code::timeout: the program hangs.
-// Code::unavailable: it has ended. Other codes: it has sent nonsense.
+// Code::unavailable: it has ended. Other codes: it has sent an invalid message.
 class Session {
  public:
   // Does not wait for the program.

@@ -1,6 +1,6 @@
 #pragma once
-// Invents the record of a run on a correct cluster of the nodes n1, n2 and n3. Tests add faults and
-// change records to make it wrong. Pure.
+// Generates the record of a run on a correct cluster of the nodes n1, n2 and n3. Tests add faults
+// and change records to make it wrong. Pure.
 
 #include <functional>
 

@@ -10,7 +10,7 @@
 
 namespace shoal::install {
 
-using Surveys = std::span<const Survey>;  // the first machine has the cluster, or will found it
+using Surveys = std::span<const Survey>;  // the first is a member, or creates the cluster
 
 // Returns an error with these lines, or ok if there are none.
 Status refusal_of(const std::vector<std::string>& problems);
@@ -18,11 +18,11 @@ Status refusal_of(const std::vector<std::string>& problems);
 // Checks the systems, the names and the clusters. With `add`, the first machine must be a node, and
 // its cluster may have other members than these.
 Status check_machines(Surveys machines, bool add);
-// The part of that which concerns a machine with the package, for `shoal init` and `shoal join`.
+// The checks of check_machines() that `shoal init` and `shoal join` make on their own machine.
 Status check_own_machine(const Survey& machine);
-// Another part, for `shoal init`: a node whose data is missing must not found a second cluster.
+// For `shoal init`: a node whose data is missing must not create a second cluster.
 Status check_founder(const Survey& machine);
-// The part that `add` omits: a mistake in the first name must not add machines to another cluster.
+// The check that `add` skips: a mistake in the first name must not add machines to another cluster.
 Status check_intent(Surveys machines);
 
 // Compares the data of a ConfigMap in kube-system. Unless it is empty, it must have these values.
@@ -35,13 +35,15 @@ struct ListedMember {
   bool says_worker = false;  // each node reports its own role, so false proves nothing
 };
 enum class TokenRole { none, worker, witness, node };
-// Chooses the join token of a machine. A token for nodes opens all keys, so no member gets one,
-// whatever its survey says. `resolved` are the addresses of the name that ssh has connected to.
+// Chooses the join token of a machine. A token for nodes gives access to all keys, so an existing
+// member never gets one, whatever the machine reports about itself. `resolved` are the addresses of
+// the name that ssh has connected to.
 Result<TokenRole> choose_token(const Survey& machine, bool as_worker,
                                std::span<const ListedMember> members,
                                std::span<const uint32_t> resolved);
 
-// Checks the machines that are no nodes yet. `bytes` are those of the file and of its contents.
+// Checks the machines that are not nodes yet. `bytes` is the size of the package plus that of its
+// installed files.
 Status check_package_fits(Surveys machines, const std::string& architecture, uint64_t bytes);
 
 struct NetworkWishes {

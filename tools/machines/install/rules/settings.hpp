@@ -22,7 +22,7 @@ Settings settings_in(std::string_view file);
 std::string value_of(const Settings& settings, std::string_view name,
                      std::string_view otherwise = "");
 bool is_witness(const Settings& settings);
-// Returns those that all nodes of a cluster must have in common.
+// Returns the settings that all nodes of a cluster must have in common.
 Settings shared_settings(const Settings& settings);
 
 // Replaces all lines with the names of `settings`.

@@ -1,5 +1,5 @@
 #pragma once
-// Survey is what a shell script finds out about a machine, which need not have shoal yet. Pure.
+// A shell script gathers facts about a machine, which need not have shoal installed. Pure.
 
 #include <optional>
 #include <string>

@@ -1,4 +1,4 @@
-# From the schema of a controller to its C++ structs and its CustomResourceDefinition.
+# Generates the C++ structs and the CustomResourceDefinition from a controller's schema.
 shoal_capnp(sdk_annotations ../../shoal.capnp)
 shoal_module(sdk_generator PURE LINKS base json descriptor schema_compiler sdk_annotations EXTERNAL capnp re2 fmt
              TEST_LINKS golden)

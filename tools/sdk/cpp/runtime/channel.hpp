@@ -24,8 +24,8 @@ class Channel {
   Channel(const Channel&) = delete;
   ~Channel();
 
-  // Opens the session of a controller at https://HOST[:PORT][/PATH]. Blocks; each step may take 3
-  // s.
+  // Opens the session of a controller at https://HOST[:PORT][/PATH]. Blocks for up to 3 s in each
+  // step.
   static Result<std::unique_ptr<Channel>> open(std::string_view url, std::string_view controller,
                                                const Credentials& credentials);
 

@@ -18,7 +18,7 @@ class Outbox {
   // Waits while the outbox is full. Returns false, and sends nothing, if the message is larger
   // than shoald accepts. After close(), messages are dropped.
   bool send(const external::FromProgram& message);
-  // Does not wait: for the small answers of the thread that calls take().
+  // Like send(), but never waits. The thread that calls take() uses it for small answers.
   void answer(const external::FromProgram& message);
   void limit_messages(size_t bytes_max);
   void close();

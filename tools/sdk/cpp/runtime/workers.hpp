@@ -11,7 +11,7 @@
 
 namespace shoal::sdk {
 
-// The time for which the program is the active replica in one session.
+// One period in which the program is the active replica. Reconciles read and answer through it.
 class Term {
  public:
   explicit Term(std::shared_ptr<Outbox> outbox) : outbox_(std::move(outbox)) {}
@@ -32,7 +32,7 @@ class Term {
 
 class Workers : public std::enable_shared_from_this<Workers> {
  public:
-  // shoald opens at most 64 reconciles; the others are for those that never return.
+  // shoald opens at most 64 reconciles; the other threads allow for reconciles that hang.
   static constexpr size_t threads_max = 256;
   // shoald retries an object whose reconcile does not answer. After this time, the retry fails at
   // once, so that one object cannot occupy all threads.

@@ -26,7 +26,8 @@ class Baseline {
   explicit Baseline(const std::vector<Trace>& references);
 
   // Compares the end of a run, which may be incomplete, with the end of the same stage in the
-  // references. If the operator `may_skip` states, it may create and delete less.
+  // references. With `may_skip`, the operator may have missed states, so fewer creations and
+  // deletions are accepted.
   std::vector<Difference> compare(const Trace& run, bool may_skip) const;
 
  private:

@@ -15,7 +15,7 @@ struct RunEnd {
 
 struct Confirmation {
   std::vector<Difference> differences;  // those that the fault causes
-  std::string_view doubt;               // the reason why there is none
+  std::string_view doubt;               // why `differences` is empty
 };
 
 // Keeps the differences of `first` that each repetition shows after its fault, and that the run

@@ -131,7 +131,7 @@ class Deriver {
         const bool deletes = std::ranges::any_of(trace_.writes, [&](const Write& write) {
           return write.verb == "delete" && write.step >= from && write.step <= step_of(restart);
         });
-        // The operator sees the wishes of the previous step, but none of an earlier one.
+        // The operator sees the desired state of the previous step, but not that of an earlier one.
         const bool one_behind = restart == stage + (nth > 0);
         add(deletes && one_behind && stage > 1 ? first
             : one_behind                       ? middle

@@ -22,7 +22,7 @@ struct Plan {
   size_t from = 0;   // merge: the first step whose changes are merged; `step` is the last
 
   bool hits_write() const { return fault <= Fault::lose_answer; }
-  // Whether the operator may miss states, so that it rightly creates and deletes less.
+  // Whether the operator may miss states, so that fewer creations and deletions are correct.
   bool hides_states() const { return !hits_write(); }
   bool operator==(const Plan&) const = default;
 };
@@ -39,7 +39,8 @@ std::string describe(const Plan& plan);
 // Returns the plans that are worth trying after a run without faults, the most promising first.
 std::vector<Plan> derive_plans(const Trace& reference);
 
-// Returns the older revision of a stale plan, unless the run had no such change.
+// Returns the revision that a plan with Fault::stale serves, or nothing if the run had no such
+// change.
 std::optional<uint64_t> stale_revision(const Plan& plan, const Trace& run);
 
 }  // namespace shoal::operators

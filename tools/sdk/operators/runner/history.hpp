@@ -23,7 +23,7 @@ class History {
   // Starts those watches again that have ended. Call it regularly.
   void resume();
 
-  // A number that grows with each change of more than times and counters.
+  // Counts the changes, except those that affect only times and counters.
   uint64_t progress() const;
   std::string last_changed() const;  // the title of an object
   std::vector<Change> changes() const;

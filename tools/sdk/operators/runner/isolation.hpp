@@ -1,6 +1,7 @@
 #pragma once
 // Gives each run a network of its own, so that several copies of an operator can listen on the same
-// ports, and none reaches anything outside its test cluster. Also tells whether processes are busy.
+// ports, and none reaches anything outside its test cluster. It also detects whether processes are
+// busy.
 
 #include <sys/types.h>
 

@@ -28,7 +28,7 @@ struct Report {
   bool interrupted = false;
   Duration duration{};
 
-  // 0: no difference. 1: at least one. 3: nothing can be said.
+  // 0: no difference. 1: at least one. 3: inconclusive.
   int exit_code() const;
 };
 

@@ -34,10 +34,11 @@ struct TrialSetup {
   const Reference* reference = nullptr;  // null for the runs that make it
   std::optional<Plan> plan;
   Duration patience{};          // a cluster that differs must be at rest for this long
-  std::function<bool()> stops;  // is asked regularly; true ends the trial with an error
+  std::function<bool()> stops;  // polled regularly; true ends the trial with an error
   // The trial ends with this step, which is compared once more after several quiet periods.
   std::optional<size_t> last_step;
-  // Is set to the share of the last second in which the trial has used or awaited a CPU.
+  // The trial sets this to the share of the last second in which the trial has used or awaited a
+  // CPU.
   std::atomic<double>* cpu_demand = nullptr;
 };
 

@@ -16,8 +16,8 @@ class WatchRelay : public std::enable_shared_from_this<WatchRelay> {
 
   void start(http::Client& cluster, http::ClientRequest request);
   void hold();
-  // Sends the events that were held, or their merged form. Returns how many were held, or in the
-  // second case how many the operator does not see.
+  // Sends the held events, and returns their number. With `merges`, it merges them first, and
+  // returns the number of events that the merge has removed.
   size_t release(bool merges);
 
  private:

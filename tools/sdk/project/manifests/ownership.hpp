@@ -1,6 +1,6 @@
 #pragma once
-// Decides which objects `shoal controller run` may write. An object is its own if no other field
-// manager has written anything but its status. It changes no other object unless it is forced, so
+// Decides which objects `shoal controller run` may write. The command owns an object if no other
+// field manager has written anything but its status. It changes other objects only with --force, so
 // that a developer cannot replace a deployed controller by accident. Pure.
 
 #include <string>
