@@ -4,7 +4,7 @@
 #include "schema/base/json/parse.hpp"
 #include "tools/chaos/run/run_file.hpp"
 #include "tools/chaos/verdict/report.hpp"
-#include "tools/chaos/verdict/testing/invented_run.hpp"
+#include "tools/chaos/verdict/testing/synthetic_run.hpp"
 
 namespace shoal::fuzz {
 namespace {
@@ -36,7 +36,7 @@ bool read_chaos_run(std::string_view text) {
 Texts chaos_run_seeds() {
   Texts seeds;
   for (const char* type : {"KillActor", "PauseNode", "HangDisk"}) {
-    chaos::Run run = chaos::invented_run(1s, 50ms, seeds.size());
+    chaos::Run run = chaos::synthetic_run(1s, 50ms, seeds.size());
     add_fault(run, type, "n2", 100ms, 900ms);
     run.verdicts = {{500ms, {12}, "n1", true}};
     run.lifetimes = {{"db-0", "a", "n1", 0s, 1s}, {"db-0", "b", "n2", 1s, 2s}};

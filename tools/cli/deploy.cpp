@@ -18,10 +18,10 @@ namespace {
 
 using deploy::Application;
 
-struct DeployOrder {
+struct DeployRequest {
   Application application;
   std::optional<push::Archive> archive;
-  deploy::Chosen chosen;
+  deploy::ExplicitOptions explicit_options;
   Duration timeout{};
 };
 
@@ -34,13 +34,13 @@ bool means_archive(const std::string& word) {
          std::filesystem::is_regular_file(word, error);
 }
 
-Status read_deployed_image(const Arguments& arguments, DeployOrder& order) {
+Status read_deployed_image(const Arguments& arguments, DeployRequest& request) {
   const std::string& word = arguments.words()[0];
-  Application& application = order.application;
+  Application& application = request.application;
   oci::Name name;
   if (means_archive(word)) {
-    SHOAL_ASSIGN(order.archive, read_image_archive(word, arguments));
-    push::Contents& contents = order.archive->contents;
+    SHOAL_ASSIGN(request.archive, read_image_archive(word, arguments));
+    push::Contents& contents = request.archive->contents;
     name = contents.images.front().name;
     if (const Status one = push::rename_image(contents, name); !one.ok())
       return {one.code(), word + ": " + one.message() + ". Push it, and deploy one by its name"};
@@ -53,15 +53,16 @@ Status read_deployed_image(const Arguments& arguments, DeployOrder& order) {
     SHOAL_ASSIGN(name, oci::parse_name(word));
     application.image = word;
   }
-  application.name = order.chosen.name ? arguments.get("app") : deploy::application_name(name);
+  application.name =
+      request.explicit_options.name ? arguments.get("app") : deploy::application_name(name);
   return {};
 }
 
-Result<DeployOrder> read_deploy_order(const Arguments& arguments) {
+Result<DeployRequest> read_deploy_request(const Arguments& arguments) {
   if (arguments.words().size() != 1) return Status(Code::bad_request, "name one archive or image");
-  DeployOrder order;
-  Application& application = order.application;
-  order.chosen = {arguments.has("app"), arguments.has("replicas")};
+  DeployRequest request;
+  Application& application = request.application;
+  request.explicit_options = {arguments.has("app"), arguments.has("replicas")};
   application.host = to_lower(arguments.get("host"));
   application.tls = !arguments.has("no-tls");
   if (application.host.empty() && (!application.tls || arguments.has("host")))
@@ -71,30 +72,31 @@ Result<DeployOrder> read_deploy_order(const Arguments& arguments) {
   if (arguments.has("port")) {
     SHOAL_ASSIGN(application.port, arguments.number("port"));
   }
-  if (order.chosen.replicas) {
+  if (request.explicit_options.replicas) {
     SHOAL_ASSIGN(application.replicas, arguments.number("replicas"));
   }
   SHOAL_ASSIGN(const int64_t seconds, arguments.seconds("timeout"));
-  order.timeout = std::chrono::seconds(seconds);
-  SHOAL_TRY(read_deployed_image(arguments, order));
+  request.timeout = std::chrono::seconds(seconds);
+  SHOAL_TRY(read_deployed_image(arguments, request));
   SHOAL_TRY(deploy::check_application(application));
-  return order;
+  return request;
 }
 
 // The objects can be printed without a cluster.
-Status print_objects(const Arguments& arguments, DeployOrder order) {
-  Application& application = order.application;
+Status print_objects(const Arguments& arguments, DeployRequest request) {
+  Application& application = request.application;
   auto session = ApiSession::open(arguments);
   if (session.status().code() == Code::bad_request) return session.status();
   application.namespace_ = session.ok() ? session->current_namespace() : arguments.get("namespace");
   if (!application.namespace_.empty()) SHOAL_TRY(checked_namespace(application.namespace_));
-  const Status surveyed = session.ok()
-                              ? deploy::survey(cluster_api(*session, ""), application, order.chosen)
-                              : Status(Code::unavailable, session.status().message());
-  if (surveyed.code() == Code::unavailable)
-    say("note: the objects ignore the settings of the cluster: " + surveyed.message());
-  else if (!surveyed.ok())
-    say("warning: without --dry-run, the command would fail: " + surveyed.message());
+  const Status completed = session.ok()
+                               ? deploy::complete_application(cluster_api(*session, ""),
+                                                              application, request.explicit_options)
+                               : Status(Code::unavailable, session.status().message());
+  if (completed.code() == Code::unavailable)
+    say("note: the objects ignore the settings of the cluster: " + completed.message());
+  else if (!completed.ok())
+    say("warning: without --dry-run, the command would fail: " + completed.message());
   json::Array items;
   std::string text;
   for (const deploy::Object& object : deploy::objects_of(application)) {
@@ -103,7 +105,7 @@ Status print_objects(const Arguments& arguments, DeployOrder order) {
   }
   const json::Value list = json::Members{{"apiVersion", "v1"}, {"kind", "List"}, {"items", items}};
   print(arguments.json() ? json::print(list) + "\n" : text);
-  if (order.archive) say("note: the image was not pushed; `shoal push` does that");
+  if (request.archive) say("note: the image was not pushed; `shoal push` does that");
   return {};
 }
 
@@ -140,23 +142,23 @@ void print_deployed(const Arguments& arguments, const Application& application,
 }
 
 Status run_deploy(const Arguments& arguments) {
-  SHOAL_ASSIGN(DeployOrder order, read_deploy_order(arguments));
-  if (arguments.has("dry-run")) return print_objects(arguments, std::move(order));
-  Application& application = order.application;
+  SHOAL_ASSIGN(DeployRequest request, read_deploy_request(arguments));
+  if (arguments.has("dry-run")) return print_objects(arguments, std::move(request));
+  Application& application = request.application;
   SHOAL_ASSIGN(auto session, ApiSession::open(arguments));
   SHOAL_ASSIGN(application.namespace_, checked_namespace(session.current_namespace()));
   const auto api = cluster_api(session, std::string(deploy::manager_name));
-  SHOAL_TRY(deploy::survey(api, application, order.chosen));
+  SHOAL_TRY(deploy::complete_application(api, application, request.explicit_options));
   const auto objects = deploy::objects_of(application);
   for (const auto& [path, content] : objects)
     SHOAL_TRY(api.apply(path, json::print(content), true));
-  if (order.archive) SHOAL_TRY(push_images(api, *order.archive, application.namespace_));
+  if (request.archive) SHOAL_TRY(push_images(api, *request.archive, application.namespace_));
   for (const auto& [path, content] : objects) {
     SHOAL_TRY(api.apply(path, json::print(content), false));
     say(fmt::format("Applied the {} {}/{}", content.find("kind")->text(), application.namespace_,
                     application.name));
   }
-  const MonoTime deadline = system_clock().mono() + order.timeout;
+  const MonoTime deadline = system_clock().mono() + request.timeout;
   if (const Status rollout = deploy::await_rollout(api, application, deadline); !rollout.ok())
     return with_diagnosis(rollout, session, application);
   std::optional<deploy::Reached> reached;

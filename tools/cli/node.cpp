@@ -61,7 +61,7 @@ Result<std::unique_ptr<upgrade::NodeMachine>> machine_to_reset(upgrade::ClusterC
   auto machine = upgrade::connect_machine(destination, ssh_options_of(arguments));
   if (!machine.ok())
     return Status(machine.status().code(), destination + ": " + machine.status().message());
-  SHOAL_ASSIGN(const auto found, (*machine)->survey());
+  SHOAL_ASSIGN(const auto found, (*machine)->inspect());
   SHOAL_ASSIGN(const auto id, cluster.id());
   if (!node && found.node.empty()) return std::unique_ptr<upgrade::NodeMachine>();
   if (found.node != name || found.cluster != id)

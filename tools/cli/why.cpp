@@ -10,7 +10,7 @@
 #include "schema/kinds/external/controller.hpp"
 #include "schema/kinds/kinds.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/operations/advice/trial.hpp"
+#include "tools/operations/advice/scheduler_dry_run.hpp"
 #include "tools/operations/advice/why_controller.hpp"
 #include "tools/operations/ui/objects.hpp"
 

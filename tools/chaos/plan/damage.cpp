@@ -31,9 +31,9 @@ bool may_last(const live::FaultSpec& spec, const std::vector<FaultTarget>& step)
 }
 
 // A witness votes only while exactly two nodes do.
-size_t voters_of(const ClusterShape& cluster) {
+size_t voters_of(const ClusterInventory& cluster) {
   const auto count = [&](const char* role) {
-    return static_cast<size_t>(std::ranges::count(cluster.nodes, role, &ShapeNode::role));
+    return static_cast<size_t>(std::ranges::count(cluster.nodes, role, &InventoryNode::role));
   };
   const size_t nodes = count("Leader") + count("Voter");
   return std::max<size_t>(nodes + (nodes == 2 && count("Witness") > 0), 1);
@@ -45,7 +45,7 @@ Status exceeds(std::string message) {
 
 }  // namespace
 
-Status check_damage(const std::vector<FaultTarget>& targets, const ClusterShape& cluster,
+Status check_damage(const std::vector<FaultTarget>& targets, const ClusterInventory& cluster,
                     const DamageLimits& limits, bool force) {
   std::set<std::string> disabled, endangered, pods;
   for (const auto& target : targets) {

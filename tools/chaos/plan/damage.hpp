@@ -8,7 +8,7 @@ namespace shoal::chaos {
 
 // Returns forbidden if the faults exceed a limit, or could destroy the quorum permanently. `force`
 // lifts only the limits that the game day has not set itself.
-Status check_damage(const std::vector<FaultTarget>& targets, const ClusterShape& cluster,
+Status check_damage(const std::vector<FaultTarget>& targets, const ClusterInventory& cluster,
                     const DamageLimits& limits, bool force);
 
 }  // namespace shoal::chaos

@@ -11,7 +11,7 @@
 namespace shoal::chaos {
 namespace {
 
-Status check_step(GameStep step, const ChaosPlan& plan, const ClusterShape& cluster, bool force,
+Status check_step(GameStep step, const ChaosPlan& plan, const ClusterInventory& cluster, bool force,
                   const TryFault& try_fault) {
   std::erase_if(step.faults, [](const FaultTemplate& fault) { return fault.select.own_pods; });
   SHOAL_ASSIGN(const auto targets, choose_targets(step, cluster, plan.seed));
@@ -23,9 +23,9 @@ Status check_step(GameStep step, const ChaosPlan& plan, const ClusterShape& clus
 
 }  // namespace
 
-Status fit_to_cluster(ChaosPlan& plan, const ClusterShape& cluster, bool force,
+Status fit_to_cluster(ChaosPlan& plan, const ClusterInventory& cluster, bool force,
                       const TryFault& try_fault) {
-  if (std::ranges::none_of(cluster.nodes, &ShapeNode::allows_faults))
+  if (std::ranges::none_of(cluster.nodes, &InventoryNode::allows_faults))
     return {Code::invalid, "faults are off on every node; start shoald with --allow-faults"};
   std::vector<GameStep> kept;
   std::set<std::string> passed;  // a repeated step is checked once

@@ -16,7 +16,7 @@ using TryFault = std::function<Status(const live::FaultSpec&)>;
 // other game day, it is an error that names the step's line. Faults of the workload's pods are not
 // checked, because the pods do not exist yet. Errors: invalid, and unavailable if try_fault returns
 // that.
-Status fit_to_cluster(ChaosPlan& plan, const ClusterShape& cluster, bool force,
+Status fit_to_cluster(ChaosPlan& plan, const ClusterInventory& cluster, bool force,
                       const TryFault& try_fault);
 
 }  // namespace shoal::chaos

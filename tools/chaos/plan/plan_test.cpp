@@ -17,8 +17,8 @@ namespace {
 // Each word is the role of a node n1, n2, ..., or "local", or "off" for faults on the last node.
 // "website" lets the last node host an external controller.
 // Node number N is in zone zN and runs the pod shop/web-N. Only n1 hosts controllers.
-ClusterShape cluster_of(const std::string& words) {
-  ClusterShape cluster;
+ClusterInventory cluster_of(const std::string& words) {
+  ClusterInventory cluster;
   std::istringstream in(words);
   for (std::string word; in >> word;) {
     cluster.local |= word == "local";
@@ -86,7 +86,7 @@ class PlanStory {
     return text;
   }
 
-  ClusterShape cluster_;
+  ClusterInventory cluster_;
 };
 
 TEST(ChaosPlan, stories) {
@@ -117,7 +117,7 @@ TEST(ChaosPlan, the_presets_have_every_type_of_fault_and_touch_only_their_own_po
 }
 
 TEST(ChaosPlan, selectors_and_the_preset_reach_the_actors_of_external_controllers) {
-  const ClusterShape cluster = cluster_of("Leader Voter website Voter");
+  const ClusterInventory cluster = cluster_of("Leader Voter website Voter");
   const auto target_of = [&](const GameStep& step) {
     const live::FaultSpec spec = choose_targets(step, cluster, 1).value().front().spec;
     return spec.actor;

@@ -10,22 +10,23 @@
 namespace shoal::chaos {
 namespace {
 
-using ShapeNodes = std::vector<const ShapeNode*>;
+using InventoryNodes = std::vector<const InventoryNode*>;
 
 // In a cluster with one voter, the other nodes count as its followers.
-bool has_role(const ShapeNode& node, const std::string& wanted, const ClusterShape& cluster) {
+bool has_role(const InventoryNode& node, const std::string& wanted,
+              const ClusterInventory& cluster) {
   if (wanted == "leader") return node.role == "Leader";
   if (wanted == "worker" && node.role == "Worker") return true;
   if (wanted != "follower") return wanted.empty() || wanted == node.name;
-  if (std::ranges::count(cluster.nodes, "Voter", &ShapeNode::role)) return node.role == "Voter";
+  if (std::ranges::count(cluster.nodes, "Voter", &InventoryNode::role)) return node.role == "Voter";
   return node.role == "Learner" || node.role == "Worker";
 }
 
 // Only the host of an external controller has its actors.
-bool hosts_shard(const ShapeNode& node, const std::string& controller,
-                 const ClusterShape& cluster) {
+bool hosts_shard(const InventoryNode& node, const std::string& controller,
+                 const ClusterInventory& cluster) {
   const std::string path = node.name + "/controllers/" + controller + "/shard-0";
-  if (const auto actor = std::ranges::find(cluster.actors, path, &ShapeActor::path);
+  if (const auto actor = std::ranges::find(cluster.actors, path, &InventoryActor::path);
       actor != cluster.actors.end() && actor->type == "ExternalControllerActor")
     return true;
   return std::ranges::any_of(node.shards, [&](const std::string& shard) {
@@ -40,8 +41,9 @@ bool has_labels(const schema::Labels& labels, const std::string& selector) {
   return parsed.ok() && parsed->matches(labels);
 }
 
-Result<ShapeNodes> allowed_nodes(const TargetSelector& select, const ClusterShape& cluster) {
-  ShapeNodes allowed;
+Result<InventoryNodes> allowed_nodes(const TargetSelector& select,
+                                     const ClusterInventory& cluster) {
+  InventoryNodes allowed;
   std::vector<std::string> off, names;
   for (const auto& node : cluster.nodes) {
     if (node.role == "Witness" || !node.problem.empty()) continue;
@@ -73,8 +75,8 @@ bool selects_actor(const TargetSelector& select, const std::string& node, std::s
   });
 }
 
-void add_candidates(const FaultTemplate& fault, const ShapeNode& node, const ClusterShape& cluster,
-                    std::vector<FaultTarget>& candidates) {
+void add_candidates(const FaultTemplate& fault, const InventoryNode& node,
+                    const ClusterInventory& cluster, std::vector<FaultTarget>& candidates) {
   const TargetSelector& select = fault.select;
   FaultTarget target{fault.spec, "", fault.after};
   target.spec.node = node.name;
@@ -95,7 +97,7 @@ void add_candidates(const FaultTemplate& fault, const ShapeNode& node, const Clu
   }
 }
 
-Status too_few(const TargetSelector& select, const ClusterShape& cluster, size_t found) {
+Status too_few(const TargetSelector& select, const ClusterInventory& cluster, size_t found) {
   if (found > 0)
     return {Code::not_found,
             fmt::format("count is {}, but the selector matches only {}", select.count, found)};
@@ -107,12 +109,12 @@ Status too_few(const TargetSelector& select, const ClusterShape& cluster, size_t
           "the selector matches no running pod in the namespace " + namespace_of(select, cluster)};
 }
 
-Status choose_peers(const TargetSelector& select, const ClusterShape& cluster, Random& random,
+Status choose_peers(const TargetSelector& select, const ClusterInventory& cluster, Random& random,
                     live::FaultSpec& spec) {
   if (cluster.nodes.size() < 2) return {Code::not_found, "a cluster of one node has no links"};
   // Workers have no links to each other.
   const bool of_worker =
-      std::ranges::find(cluster.nodes, spec.node, &ShapeNode::name)->role == "Worker";
+      std::ranges::find(cluster.nodes, spec.node, &InventoryNode::name)->role == "Worker";
   for (const auto& wanted : select.peers) {
     std::vector<std::string> names;
     for (const auto& node : cluster.nodes)
@@ -127,11 +129,11 @@ Status choose_peers(const TargetSelector& select, const ClusterShape& cluster, R
 }
 
 Result<std::vector<FaultTarget>> candidates_of(const FaultTemplate& fault,
-                                               const ClusterShape& cluster, Random& random) {
+                                               const ClusterInventory& cluster, Random& random) {
   if (fault.spec.type == power_off_type && !cluster.local)
     return Status(Code::not_found, "only the nodes of a local cluster can be powered off");
   const auto* type = live::find_fault_type(fault.spec.type);
-  SHOAL_ASSIGN(const ShapeNodes nodes, allowed_nodes(fault.select, cluster));
+  SHOAL_ASSIGN(const InventoryNodes nodes, allowed_nodes(fault.select, cluster));
   std::vector<FaultTarget> all, usable;
   bool has_voter = false;
   for (const auto* node : nodes) {
@@ -155,7 +157,7 @@ Result<std::vector<FaultTarget>> candidates_of(const FaultTemplate& fault,
   return usable;
 }
 
-Status add_targets(const FaultTemplate& fault, const ClusterShape& cluster, Random& random,
+Status add_targets(const FaultTemplate& fault, const ClusterInventory& cluster, Random& random,
                    std::vector<FaultTarget>& chosen) {
   SHOAL_ASSIGN(auto candidates, candidates_of(fault, cluster, random));
   const size_t count = fault.select.count == TargetSelector::all
@@ -177,7 +179,7 @@ Status add_targets(const FaultTemplate& fault, const ClusterShape& cluster, Rand
 
 }  // namespace
 
-std::string namespace_of(const TargetSelector& select, const ClusterShape& cluster) {
+std::string namespace_of(const TargetSelector& select, const ClusterInventory& cluster) {
   if (select.own_pods) return cluster.workload_namespace;
   return select.pod_namespace.empty() ? cluster.current_namespace : select.pod_namespace;
 }
@@ -200,8 +202,8 @@ bool matches_path(std::string_view pattern, std::string_view path) {
   return reached.back();
 }
 
-Result<std::vector<FaultTarget>> choose_targets(const GameStep& step, const ClusterShape& cluster,
-                                                uint64_t choice) {
+Result<std::vector<FaultTarget>> choose_targets(const GameStep& step,
+                                                const ClusterInventory& cluster, uint64_t choice) {
   Random random(choice);
   std::vector<FaultTarget> chosen;
   for (const auto& fault : step.faults)

@@ -9,7 +9,7 @@
 
 namespace shoal::chaos {
 
-struct ShapeNode {
+struct InventoryNode {
   std::string name;
   std::string role;     // Leader, Voter, Learner, Worker or Witness, if it has answered
   std::string problem;  // empty if it is healthy; otherwise such as "is stalled"
@@ -19,22 +19,22 @@ struct ShapeNode {
   std::string stopped_at, stopped_by;  // of the last `shoal chaos stop` that has reached it
 };
 
-struct ShapeActor {
+struct InventoryActor {
   std::string path;
   std::string type;
 };
 
-struct ShapePod {
+struct InventoryPod {
   std::string namespace_, name, uid, node;
   schema::Labels labels;
 };
 
 // The cluster at one moment. Each list is sorted by name, so that a seed repeats its choices.
-struct ClusterShape {
-  std::vector<ShapeNode> nodes;
-  std::vector<ShapeActor> actors;
-  std::vector<ShapePod> pods;  // only running ones
-  bool local = false;          // a cluster of `shoal up`, whose nodes can be powered off
+struct ClusterInventory {
+  std::vector<InventoryNode> nodes;
+  std::vector<InventoryActor> actors;
+  std::vector<InventoryPod> pods;  // only running ones
+  bool local = false;              // a cluster of `shoal up`, whose nodes can be powered off
   std::string current_namespace = "default";
   std::string workload_namespace;
 };
@@ -46,14 +46,14 @@ struct FaultTarget {
   bool may_be_voter = false;  // another seed or leader could select a voter
 };
 
-std::string namespace_of(const TargetSelector& select, const ClusterShape& cluster);
+std::string namespace_of(const TargetSelector& select, const ClusterInventory& cluster);
 
 // In a pattern, * stands for any part of one name, and ** for any part of the path.
 bool matches_path(std::string_view pattern, std::string_view path);
 
 // `choice` is a random number. The faults of a step avoid each other's nodes where they can.
 // not_found: a selector has too few matches; the message says which.
-Result<std::vector<FaultTarget>> choose_targets(const GameStep& step, const ClusterShape& cluster,
-                                                uint64_t choice);
+Result<std::vector<FaultTarget>> choose_targets(const GameStep& step,
+                                                const ClusterInventory& cluster, uint64_t choice);
 
 }  // namespace shoal::chaos

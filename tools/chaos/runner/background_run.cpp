@@ -8,7 +8,7 @@
 #include "schema/base/json/lookup.hpp"
 #include "tools/chaos/runner/preflight.hpp"
 #include "tools/chaos/runner/run_lock.hpp"
-#include "tools/chaos/runner/stepper.hpp"
+#include "tools/chaos/runner/step_runner.hpp"
 #include "tools/chaos/runner/waiting.hpp"
 #include "tools/machines/local/kubeconfig.hpp"
 
@@ -42,8 +42,8 @@ class Runner final : public BackgroundRun {
  private:
   void work();
   Status prepare_and_run();
-  Result<std::unique_ptr<Workload>> start_workload(const ClusterShape& cluster);
-  void describe_run(const ClusterShape& cluster);
+  Result<std::unique_ptr<Workload>> start_workload(const ClusterInventory& cluster);
+  void describe_run(const ClusterInventory& cluster);
   void finish(const Injector& injector, Workload& workload);
   void record(Run& run, const Injector& injector, const Workload& workload) const;
   void judge_meanwhile(const Injector& injector, const Workload& workload,
@@ -75,28 +75,28 @@ Status Runner::prepare_and_run() {
                    *connections_, lock_holder(control_.id()),
                    [this](const auto& line) { control_.say(line); }, control_.halted(),
                    [this] { control_.halt(RunEnd::aborted, "somebody else has taken its lock"); }));
-  SHOAL_ASSIGN(ClusterShape cluster,
+  SHOAL_ASSIGN(ClusterInventory cluster,
                check_before_run(*connections_, request_, plan_, control_.halted()));
   describe_run(cluster);
   Injector injector(*connections_, control_, request_.local_cluster);
-  std::optional<Lookout> lookout;
-  lookout.emplace(*connections_, control_, injector, cluster.nodes, request_.local_cluster);
+  std::optional<HaltMonitor> halt_monitor;
+  halt_monitor.emplace(*connections_, control_, injector, cluster.nodes, request_.local_cluster);
   SHOAL_ASSIGN(const auto workload, start_workload(cluster));
   cluster.workload_namespace = workload->namespace_name();
   {
     const std::jthread judge_thread(
         [&](std::stop_token stop) { judge_meanwhile(injector, *workload, stop); });
-    const auto left_out = Stepper{plan_,    request_.force, std::move(cluster), *connections_,
-                                  control_, injector,       *lookout,           *workload}
+    const auto left_out = StepRunner{plan_,    request_.force, std::move(cluster), *connections_,
+                                     control_, injector,       *halt_monitor,      *workload}
                               .run();
     plan_.left_out.insert(plan_.left_out.end(), left_out.begin(), left_out.end());
   }
-  lookout.reset();
+  halt_monitor.reset();
   finish(injector, *workload);
   return {};
 }
 
-void Runner::describe_run(const ClusterShape& cluster) {
+void Runner::describe_run(const ClusterInventory& cluster) {
   Run& run = description_;
   run.name = plan_.day.name;
   run.cluster = request_.local_cluster.empty() ? request_.context : request_.local_cluster;
@@ -120,7 +120,7 @@ void Runner::describe_run(const ClusterShape& cluster) {
   for (const auto& line : plan_.left_out) control_.say("left out: " + line);
 }
 
-Result<std::unique_ptr<Workload>> Runner::start_workload(const ClusterShape& cluster) {
+Result<std::unique_ptr<Workload>> Runner::start_workload(const ClusterInventory& cluster) {
   WorkloadOptions options;
   options.origin = control_.origin();
   options.seed = plan_.seed;
@@ -157,7 +157,7 @@ void Runner::judge_meanwhile(const Injector& injector, const Workload& workload,
   std::set<std::string> announced;
   MonoTime due = runner_now();
   do {
-    const ClusterNow seen = workload.cluster();
+    const WorkloadProgress seen = workload.cluster();
     control_.change([&](RunState& state) {
       state.leader = seen.leader;
       state.requests = seen.requests;
@@ -177,7 +177,7 @@ void Runner::judge_meanwhile(const Injector& injector, const Workload& workload,
         control_.halt(RunEnd::aborted, "it stops at the first violation");
     }
     due = runner_now() + std::max(judge_gap_min, judge_gap_factor * (runner_now() - began));
-  } while (rest_for(counters_gap, stop));
+  } while (sleep_unless_stopped(counters_gap, stop));
 }
 
 void Runner::finish(const Injector& injector, Workload& workload) {
@@ -196,7 +196,8 @@ void Runner::finish(const Injector& injector, Workload& workload) {
   control_.say("removing the namespace " + name);
   Status removed = workload.remove(0s);
   for (const MonoTime limit = runner_now() + removal_patience;
-       removed.ok() && runner_now() < limit && rest_for(counters_gap, control_.hurried());)
+       removed.ok() && runner_now() < limit &&
+       sleep_unless_stopped(counters_gap, control_.hurried());)
     if (!connections_->send_any({.target = "/api/v1/namespaces/" + name}).ok()) break;
   if (!removed.ok()) control_.say(removed.message());
 }

@@ -71,7 +71,7 @@ void Injector::publish(const Injection& injection) {
 }
 
 Status Injector::inject_one(const FaultTarget& target) {
-  if (!rest_for(target.after, control_.halted())) return {};
+  if (!sleep_unless_stopped(target.after, control_.halted())) return {};
   Injection injection{++numbers_};
   FaultRecord& record = injection.record;
   record = new_fault_record(fmt::format("chaos-{}-{}", control_.id(), injection.number), target,
@@ -101,7 +101,7 @@ Status Injector::create(Injection& injection, const live::FaultSpec& spec) {
     // The name is new, so the fault was created by an attempt whose answer was lost.
     unanswered |= json::text_at(json::parse_or_null(reply.body), "reason") == "AlreadyExists";
     if (!reply.ok() && !refused && runner_now() < limit &&
-        rest_for(fault_poll_gap, control_.halted()))
+        sleep_unless_stopped(fault_poll_gap, control_.halted()))
       continue;
     if (!reply.ok() && !unanswered) return refusal_of(reply);
     control_.say(fmt::format("#{:<3} {}", injection.number, injection.record.description));
@@ -117,7 +117,7 @@ void Injector::follow(Injection& injection) {
     if (halted) limit = std::min(limit, control_.now() + halted_patience);
     last = control_.now() >= limit || control_.hurried().stop_requested();
     if (poll(injection)) return;
-    rest_for(fault_poll_gap, halted ? control_.hurried() : control_.halted());
+    sleep_unless_stopped(fault_poll_gap, halted ? control_.hurried() : control_.halted());
   }
   const Duration left =
       injection.armed.value_or(record.requested) + record.duration - control_.now();
@@ -165,7 +165,8 @@ Status Injector::power_cycle(Injection& injection) {
   control_.say(fmt::format("#{:<3} {}", injection.number, record.description));
   const Duration due = *record.began + record.duration;
   while (local::is_powered_off(local_cluster_, record.node) &&
-         control_.now() < due + power_on_slack && rest_for(fault_poll_gap / 5, control_.halted())) {
+         control_.now() < due + power_on_slack &&
+         sleep_unless_stopped(fault_poll_gap / 5, control_.halted())) {
   }
   if (control_.now() < record.requested + record.duration)
     control_.halt(RunEnd::interrupted, "`shoal chaos stop` powered on " + record.node);

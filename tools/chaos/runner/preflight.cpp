@@ -8,8 +8,8 @@
 #include "tools/chaos/plan/describe.hpp"
 #include "tools/chaos/plan/fit.hpp"
 #include "tools/chaos/runner/fault_api.hpp"
+#include "tools/chaos/runner/inventory.hpp"
 #include "tools/chaos/runner/permissions.hpp"
-#include "tools/chaos/runner/survey.hpp"
 #include "tools/chaos/runner/waiting.hpp"
 #include "tools/machines/local/kubeconfig.hpp"
 
@@ -51,23 +51,23 @@ Status check_no_faults(Connections& connections) {
   return {};
 }
 
-Status check_calm(const std::vector<ShapeNode>& nodes) {
+Status check_calm(const std::vector<InventoryNode>& nodes) {
   const std::string problems = health_problems(nodes);
-  if (!std::ranges::count(nodes, "Leader", &ShapeNode::role)) return not_ready(problems);
+  if (!std::ranges::count(nodes, "Leader", &InventoryNode::role)) return not_ready(problems);
   if (problems.empty()) return {};
   return {Code::conflict, "faults could destroy the quorum of this cluster, because " + problems +
                               "; repair it first, or pass --force"};
 }
 
 // A forced run waits too, because a busy node looks unhealthy for a moment.
-Status survey_when_calm(Connections& connections, const ChaosPlan& plan, bool force,
-                        const std::stop_token& interrupt, ClusterShape& cluster) {
+Status update_inventory_when_healthy(Connections& connections, const ChaosPlan& plan, bool force,
+                                     const std::stop_token& interrupt, ClusterInventory& cluster) {
   const MonoTime limit = runner_now() + calm_patience;
   for (;;) {
-    Status status = survey_for(plan.day.steps, connections, cluster);
+    Status status = update_inventory(plan.day.steps, connections, cluster);
     if (status.ok()) status = check_calm(cluster.nodes);
     if (status.code() != Code::conflict && status.code() != Code::unavailable) return status;
-    if (runner_now() > limit || !rest_for(calm_poll_gap, interrupt))
+    if (runner_now() > limit || !sleep_unless_stopped(calm_poll_gap, interrupt))
       return force && status.code() == Code::conflict ? Status() : status;
   }
 }
@@ -93,13 +93,13 @@ Result<std::unique_ptr<Connections>> connect_for_faults(const RunRequest& reques
   return connections;
 }
 
-Result<ClusterShape> check_before_run(Connections& connections, const RunRequest& request,
-                                      ChaosPlan& plan, std::stop_token interrupt) {
-  ClusterShape cluster;
+Result<ClusterInventory> check_before_run(Connections& connections, const RunRequest& request,
+                                          ChaosPlan& plan, std::stop_token interrupt) {
+  ClusterInventory cluster;
   cluster.local = !request.local_cluster.empty();
   SHOAL_ASSIGN(const auto access, local::access_of(request.kubeconfig, request.context));
   if (!access.namespace_.empty()) cluster.current_namespace = access.namespace_;
-  SHOAL_TRY(survey_when_calm(connections, plan, request.force, interrupt, cluster));
+  SHOAL_TRY(update_inventory_when_healthy(connections, plan, request.force, interrupt, cluster));
   SHOAL_TRY(check_no_faults(connections));  // a run that held the lock may have left one
   const Status fitted = fit_to_cluster(plan, cluster, request.force, [&](const auto& spec) {
     return try_fault_on_node(connections, spec);

@@ -16,7 +16,7 @@ Result<std::unique_ptr<Connections>> connect_for_faults(const RunRequest& reques
 
 // Waits briefly for the cluster to be healthy, and fits the plan to it
 // (tools/chaos/plan/fit.hpp). The error is `unavailable` if the cluster does not answer.
-Result<ClusterShape> check_before_run(Connections& connections, const RunRequest& request,
-                                      ChaosPlan& plan, std::stop_token interrupt = {});
+Result<ClusterInventory> check_before_run(Connections& connections, const RunRequest& request,
+                                          ChaosPlan& plan, std::stop_token interrupt = {});
 
 }  // namespace shoal::chaos

@@ -63,7 +63,8 @@ Status lock_refusal(const Status& status) {
 }  // namespace
 
 Result<std::unique_ptr<RunLock>> RunLock::acquire(Connections& connections,
-                                                  const std::string& holder, const SayLine& say,
+                                                  const std::string& holder,
+                                                  const ProgressCallback& say,
                                                   std::stop_token interrupt,
                                                   std::function<void()> on_lost) {
   std::string first_version, failure = "the run was interrupted";
@@ -92,7 +93,7 @@ Result<std::unique_ptr<RunLock>> RunLock::acquire(Connections& connections,
     if (reply.ok()) return std::make_unique<RunLock>(connections, holder, std::move(on_lost));
     SHOAL_TRY(lock_refusal(reply.error()));
     failure = reply.failure();
-  } while (runner_now() < limit && rest_for(lock_poll_gap, interrupt));
+  } while (runner_now() < limit && sleep_unless_stopped(lock_poll_gap, interrupt));
   return Status(Code::unavailable, "cannot take the lock for chaos runs: " + failure);
 }
 
@@ -120,7 +121,7 @@ RunLock::~RunLock() {
 }
 
 void RunLock::renew_until(const std::stop_token& stop) {
-  while (rest_for(lock_renew_gap, stop)) {
+  while (sleep_unless_stopped(lock_renew_gap, stop)) {
     const std::string patch =
         fmt::format(R"([{{"op":"test","path":"/spec/holderIdentity","value":{}}},)"
                     R"({{"op":"add","path":"/spec/renewTime","value":"{}"}}])",

@@ -11,7 +11,7 @@
 
 namespace shoal::chaos {
 
-using SayLine = std::function<void(const std::string&)>;
+using ProgressCallback = std::function<void(const std::string&)>;
 
 class RunLock {
  public:
@@ -19,7 +19,8 @@ class RunLock {
   // called on the lock's thread if somebody takes or deletes the Lease. Errors: conflict if another
   // run is active, forbidden, unavailable.
   static Result<std::unique_ptr<RunLock>> acquire(Connections& connections,
-                                                  const std::string& holder, const SayLine& say,
+                                                  const std::string& holder,
+                                                  const ProgressCallback& say,
                                                   std::stop_token interrupt,
                                                   std::function<void()> on_lost = {});
   // Also returns false if the cluster does not answer.

@@ -57,7 +57,7 @@ Result<StoppedFaults> stop_faults(Connections& connections) {
   return stopped;
 }
 
-void remove_dead_run(Connections& connections, const SayLine& say) {
+void remove_dead_run(Connections& connections, const ProgressCallback& say) {
   if (!RunLock::exists(connections)) return;
   const auto lock = RunLock::acquire(connections, lock_holder("stop"), say, {});
   if (lock.status().code() == Code::conflict) return say("the run is alive, and cleans up itself");

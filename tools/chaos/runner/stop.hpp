@@ -24,6 +24,6 @@ Result<StoppedFaults> stop_faults(Connections& connections);
 
 // Removes the lock and the workload of a run whose process has died. Does nothing without a quorum,
 // or if the run is alive: then it cleans up itself.
-void remove_dead_run(Connections& connections, const SayLine& say);
+void remove_dead_run(Connections& connections, const ProgressCallback& say);
 
 }  // namespace shoal::chaos

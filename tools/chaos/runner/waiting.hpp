@@ -14,7 +14,7 @@ inline MonoTime runner_now() {
 }
 
 // Sleeps. Returns false as soon as a stop is requested.
-inline bool rest_for(Duration duration, const std::stop_token& stop) {
+inline bool sleep_unless_stopped(Duration duration, const std::stop_token& stop) {
   std::mutex mutex;
   std::unique_lock lock(mutex);
   std::condition_variable_any().wait_for(lock, stop, duration, [] { return false; });

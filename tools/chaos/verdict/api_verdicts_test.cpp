@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "tools/chaos/verdict/properties.hpp"
-#include "tools/chaos/verdict/testing/invented_run.hpp"
+#include "tools/chaos/verdict/testing/synthetic_run.hpp"
 
 namespace shoal::chaos {
 namespace {
@@ -32,13 +32,13 @@ class ApiVerdictsOf : public testing::TestWithParam<size_t> {
   }
   Revision revision_of_change(size_t index) { return run.history.changes[index].object.revision; }
 
-  chaos::Run run = invented_run(1s, 1ms);
+  chaos::Run run = synthetic_run(1s, 1ms);
   ApiVerdicts found;
 };
 
 TEST_P(ApiVerdictsOf, correct_histories_hold_and_are_checked_completely) {
   for (uint64_t seed = 1; seed <= 3; ++seed) {
-    run = invented_run(1s, 1ms, seed);
+    run = synthetic_run(1s, 1ms, seed);
     ASSERT_EQ(outcomes(), "hhh") << seed;
     EXPECT_GT(found.linearizable.checks, 900u);
     EXPECT_EQ(found.linearizable.unchecked + found.watches.unchecked, 0u);

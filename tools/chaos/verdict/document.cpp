@@ -53,7 +53,7 @@ json::Value verdict_json(const Verdict& verdict) {
                        {"findings", std::move(findings)}};
 }
 
-json::Value spread_json(const std::optional<Spread>& spread) {
+json::Value spread_json(const std::optional<DurationStats>& spread) {
   if (!spread) return {};
   return json::Members{{"p50Ms", json_ms(spread->p50)}, {"worstMs", json_ms(spread->worst)}};
 }

@@ -87,10 +87,10 @@ bool had_long_death(const Run& run) {
 }  // namespace
 
 FailoverVerdicts judge_failover(const Run& run, const CallIndex& calls,
-                                const std::vector<Condition>& conditions) {
+                                const std::vector<AnnotatedSample>& samples) {
   Violations violations;
   FailoverChecker checker(violations, real_limits);
-  for (const Condition& condition : conditions) checker.sample(condition.cluster);
+  for (const AnnotatedSample& annotated : samples) checker.sample(annotated.cluster);
 
   Verdict dead{property::dead_nodes_leave, "Dead nodes leave the endpoints"};
   add_results(dead, violations, "dead_node_is_noticed");

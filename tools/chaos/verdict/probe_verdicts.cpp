@@ -80,11 +80,12 @@ bool origin_is_sound(const Run& run, const ProbeResult& attempt) {
 }
 
 // Returns the times of the samples, and whether the Service had to answer at each.
-std::vector<std::pair<Duration, bool>> service_duties(const std::vector<Condition>& conditions) {
-  std::vector<std::pair<Duration, bool>> duties;
+std::vector<std::pair<Duration, bool>> service_expectations(
+    const std::vector<AnnotatedSample>& samples) {
+  std::vector<std::pair<Duration, bool>> expectations;
   Duration since{0};
   const ClusterSample* previous = nullptr;
-  for (const auto& [sample, cluster] : conditions) {
+  for (const auto& [sample, cluster] : samples) {
     const bool served = std::ranges::any_of(cluster.nodes, [](const NodeSample& node) {
       return node.serves && node.health == Health::healthy;
     });
@@ -92,9 +93,9 @@ std::vector<std::pair<Duration, bool>> service_duties(const std::vector<Conditio
                                                        &NodeSample::health, &NodeSample::health);
     if (!steady || !cluster.calm || !served) since = cluster.now;
     previous = &cluster;
-    duties.emplace_back(cluster.now, cluster.now - since >= service_settles_in);
+    expectations.emplace_back(cluster.now, cluster.now - since >= service_settles_in);
   }
-  return duties;
+  return expectations;
 }
 
 void check_latency(const ProbeRecord& probe, Attempts good, Verdict& verdict) {
@@ -112,12 +113,12 @@ void check_latency(const ProbeRecord& probe, Attempts good, Verdict& verdict) {
 
 }  // namespace
 
-Verdict judge_services(const Run& run, const std::vector<Condition>& conditions) {
+Verdict judge_services(const Run& run, const std::vector<AnnotatedSample>& samples) {
   Verdict verdict{property::services_answer, "Services answer"};
-  const auto duties = service_duties(conditions);
+  const auto expectations = service_expectations(samples);
   const auto must_succeed = [&](const ProbeResult& attempt) {
-    const auto next = std::ranges::lower_bound(duties, std::pair(attempt.answered, false));
-    return next != duties.end() && next->second &&
+    const auto next = std::ranges::lower_bound(expectations, std::pair(attempt.answered, false));
+    return next != expectations.end() && next->second &&
            !node_had_fault(run, attempt.node, attempt.asked - origin_recovers_in, attempt.answered);
   };
   uint64_t excused = 0;

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "tools/chaos/verdict/conditions.hpp"
+#include "tools/chaos/verdict/fault_impact.hpp"
 #include "tools/chaos/verdict/history_windows.hpp"
 #include "tools/chaos/verdict/report.hpp"
 
@@ -30,14 +30,14 @@ struct FailoverVerdicts {
   Verdict dead_nodes_leave, living_nodes_stay, controllers_progress;
 };
 FailoverVerdicts judge_failover(const Run& run, const CallIndex& calls,
-                                const std::vector<Condition>& conditions);
+                                const std::vector<AnnotatedSample>& samples);
 
 Verdict judge_lease_bound_pods(const Run& run);
 Verdict judge_actors_return(const Run& run);
 Verdict judge_convergence(const Run& run);
 Verdict judge_fault_ends(const Run& run);
 
-Verdict judge_services(const Run& run, const std::vector<Condition>& conditions);
+Verdict judge_services(const Run& run, const std::vector<AnnotatedSample>& samples);
 Verdict judge_probe(const Run& run, const ProbeRecord& probe, size_t number);
 
 // Fills in the recovery table, the recovery of each fault, and the buckets of calls.

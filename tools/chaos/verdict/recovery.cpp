@@ -14,10 +14,10 @@ constexpr Duration bucket_min = 250ms;
 constexpr Duration errors_linger = 500ms;
 constexpr Duration useful_search_max = 5min;
 
-std::optional<Spread> spread_of(std::vector<Duration> times) {
+std::optional<DurationStats> spread_of(std::vector<Duration> times) {
   if (times.empty()) return std::nullopt;
   std::ranges::sort(times);
-  return Spread{times[(times.size() - 1) / 2], times.back()};
+  return DurationStats{times[(times.size() - 1) / 2], times.back()};
 }
 
 // The failed calls and probes.

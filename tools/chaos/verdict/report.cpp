@@ -14,9 +14,9 @@ namespace {
 constexpr size_t fault_reasons_max = 10;
 
 std::vector<Verdict> verdicts_of(const Run& run, const CallIndex& calls, RunBoth run_both) {
-  const auto conditions = conditions_of(run);
+  const auto samples = annotate_samples(run);
   const ApiVerdicts api = judge_api(run, calls, {}, run_both);
-  const FailoverVerdicts failover = judge_failover(run, calls, conditions);
+  const FailoverVerdicts failover = judge_failover(run, calls, samples);
   std::vector<Verdict> verdicts = {api.writes_kept,
                                    api.linearizable,
                                    api.watches,
@@ -25,7 +25,7 @@ std::vector<Verdict> verdicts_of(const Run& run, const CallIndex& calls, RunBoth
                                    failover.dead_nodes_leave,
                                    failover.living_nodes_stay,
                                    failover.controllers_progress,
-                                   judge_services(run, conditions),
+                                   judge_services(run, samples),
                                    judge_convergence(run),
                                    judge_fault_ends(run)};
   size_t probes = 0;

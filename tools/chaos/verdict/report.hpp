@@ -49,7 +49,7 @@ struct Verdict {
   std::vector<Finding> findings;  // the first few violations
 };
 
-struct Spread {
+struct DurationStats {
   Duration p50{0};
   Duration worst{0};
 };
@@ -59,7 +59,7 @@ struct RecoveryRow {
   std::string target;
   uint64_t count = 0;
   uint64_t without_effect = 0;
-  std::optional<Spread> detect, restart, useful;
+  std::optional<DurationStats> detect, restart, useful;
   uint64_t client_errors = 0;  // failed calls and probes during these faults and their recovery
 };
 
@@ -73,7 +73,7 @@ struct FaultRecovery {
 struct CallBucket {
   uint64_t ok = 0;
   uint64_t failed = 0;
-  std::optional<Spread> latency;
+  std::optional<DurationStats> latency;
 };
 
 struct Report {

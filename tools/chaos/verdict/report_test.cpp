@@ -7,7 +7,7 @@
 #include "schema/base/golden/golden.hpp"
 #include "tools/chaos/run/record_limits.hpp"
 #include "tools/chaos/run/run_file.hpp"
-#include "tools/chaos/verdict/testing/invented_run.hpp"
+#include "tools/chaos/verdict/testing/synthetic_run.hpp"
 
 namespace shoal::chaos {
 namespace {
@@ -53,7 +53,7 @@ class Judging : public testing::Test {
     return run.probes.emplace_back(std::move(probe));
   }
 
-  chaos::Run run = invented_run(60s, 200ms);
+  chaos::Run run = synthetic_run(60s, 200ms);
   Report report;
 };
 
@@ -298,7 +298,7 @@ TEST_F(Judging, each_limit_of_a_probe_is_checked) {
 }
 
 TEST_F(Judging, the_document_of_a_long_and_restless_run_is_bounded) {
-  run = invented_run(1h, 10s);
+  run = synthetic_run(1h, 10s);
   for (size_t i = 0; i < run.samples.size(); i += 2) run.samples[i].current = false;
   EXPECT_LT(report_json(run, judge(run)).size(), 400'000u);
   EXPECT_FALSE(report_json({}, judge({})).empty());

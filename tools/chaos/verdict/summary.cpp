@@ -44,7 +44,7 @@ std::string finding_lines(const Verdict& verdict) {
   return text;
 }
 
-std::string spread_cell(const std::optional<Spread>& spread) {
+std::string spread_cell(const std::optional<DurationStats>& spread) {
   return spread ? short_duration(spread->p50) + " / " + short_duration(spread->worst) : "-";
 }
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "tools/chaos/verdict/conditions.hpp"
 #include "tools/chaos/verdict/document.hpp"
+#include "tools/chaos/verdict/fault_impact.hpp"
 #include "tools/chaos/verdict/wording.hpp"
 
 namespace shoal::chaos {

@@ -113,23 +113,23 @@ std::string owner_manifest(std::string_view kind, std::string_view name, const j
                      kind, name, json::print(pod), more, annotations);
 }
 
-void add_site(const json::Value& node, PodSites& sites) {
+void add_to_placement(const json::Value& node, PodPlacement& placement) {
   const auto& metadata = json::at(node, "metadata");
-  sites.nodes.push_back(json::text_at(metadata, "name"));
-  sites.hostnames.push_back(
-      json::text_at(json::at(metadata, "labels"), "kubernetes.io/hostname", sites.nodes.back()));
+  placement.nodes.push_back(json::text_at(metadata, "name"));
+  placement.hostnames.push_back(json::text_at(json::at(metadata, "labels"),
+                                              "kubernetes.io/hostname", placement.nodes.back()));
   for (const auto& address : json::list_at(json::at(node, "status"), "addresses"))
     if (json::text_at(address, "type") == "InternalIP" &&
         json::text_at(address, "address").starts_with("127."))
-      sites.loopback = true;
-  if (sites.loopback)
-    sites.no_calls = "the nodes have no pod network, as in a local cluster without root";
+      placement.loopback = true;
+  if (placement.loopback)
+    placement.no_calls = "the nodes have no pod network, as in a local cluster without root";
 }
 
 }  // namespace
 
-PodSites choose_sites(const json::Value& nodes) {
-  PodSites real, simulated;
+PodPlacement choose_placement(const json::Value& nodes) {
+  PodPlacement real, simulated;
   for (const auto& node : json::list_at(nodes, "items")) {
     const auto& spec = json::at(node, "spec");
     if (!has_condition(node, "Ready") || json::at(spec, "unschedulable") == json::Value(true))
@@ -140,10 +140,10 @@ PodSites choose_sites(const json::Value& nodes) {
       continue;
     const auto runtime =
         json::text_at(json::at(json::at(node, "status"), "nodeInfo"), "containerRuntimeVersion");
-    PodSites& sites = runtime.starts_with("simulated:") ? simulated : real;
-    if (sites.nodes.size() == pod_nodes_max) continue;
-    add_site(node, sites);
-    sites.processes = sites.processes || runtime.starts_with("process:");
+    PodPlacement& placement = runtime.starts_with("simulated:") ? simulated : real;
+    if (placement.nodes.size() == pod_nodes_max) continue;
+    add_to_placement(node, placement);
+    placement.processes = placement.processes || runtime.starts_with("process:");
   }
   if (!real.nodes.empty()) return real;
   simulated.no_calls = simulated.nodes.empty() ? "no node is ready and free of taints"

@@ -22,7 +22,7 @@ inline constexpr const char* workload_label = "shoal.dev/chaos-workload";
 inline constexpr const char* default_image = "busybox:1";
 inline constexpr size_t pod_nodes_max = 5;
 
-struct PodSites {
+struct PodPlacement {
   std::vector<std::string> nodes;      // at most pod_nodes_max; empty if none is usable
   std::vector<std::string> hostnames;  // their labels kubernetes.io/hostname
   bool processes = false;              // one of them has the process runtime
@@ -30,7 +30,7 @@ struct PodSites {
   std::string no_calls;                // why their pods cannot call Services, or empty
 };
 // Chooses ready nodes without taints from a list of Nodes, and prefers real ones to simulated ones.
-PodSites choose_sites(const json::Value& nodes);
+PodPlacement choose_placement(const json::Value& nodes);
 
 struct PodSettings {
   std::string image;

@@ -114,14 +114,15 @@ TEST(Manifests, prefer_real_nodes_and_call_no_service_without_a_pod_network) {
            address + "}]}},";
   };
   const auto simulated = node("s", "simulated", "192.0.2.1");
-  const auto sites = choose_sites(
+  const auto placement = choose_placement(
       list_of(simulated + node("a", "containerd", "192.0.2.2") +
               node("b", "containerd", "192.0.2.3", "{taints: [{effect: NoSchedule}]}") +
               node("c", "containerd", "192.0.2.4", "{unschedulable: true}")));
-  EXPECT_EQ(sites.nodes, Texts{"a"});
-  EXPECT_EQ(sites.no_calls, "");
-  EXPECT_EQ(choose_sites(list_of(simulated)).no_calls, "the pods of this cluster are simulated");
-  const auto rootless = choose_sites(list_of(node("p", "process", "127.11.0.1")));
+  EXPECT_EQ(placement.nodes, Texts{"a"});
+  EXPECT_EQ(placement.no_calls, "");
+  EXPECT_EQ(choose_placement(list_of(simulated)).no_calls,
+            "the pods of this cluster are simulated");
+  const auto rootless = choose_placement(list_of(node("p", "process", "127.11.0.1")));
   EXPECT_TRUE(rootless.loopback && rootless.processes && !rootless.no_calls.empty());
 }
 

@@ -19,7 +19,7 @@ constexpr int samplers = 6;
 constexpr Duration read_timeout = 800ms, peers_timeout = 2500ms;
 constexpr size_t pinged_nodes_max = 16;
 constexpr Duration ping_timeout = 1s, tick_interval = 1s;
-constexpr Duration patience_max = 10s;
+constexpr Duration scaled_timeout_max = 10s;
 constexpr int pings_per_request = 4;  // a read may need a connection, and the leader
 constexpr size_t selected_members_max = 200;
 
@@ -80,11 +80,11 @@ Sample Observer::latest() const {
   return latest_;
 }
 
-Duration Observer::patience(Duration timeout) const {
+Duration Observer::scaled_timeout(Duration timeout) const {
   const std::lock_guard lock(mutex_);
-  Duration fastest = pings_.empty() ? Duration(0) : patience_max;
+  Duration fastest = pings_.empty() ? Duration(0) : scaled_timeout_max;
   for (const auto& [node, pings] : pings_) fastest = std::min(fastest, pings.took);
-  return std::max(timeout, std::min(pings_per_request * fastest, patience_max));
+  return std::max(timeout, std::min(pings_per_request * fastest, scaled_timeout_max));
 }
 
 // A node that is dead at the first list has got its verdict before the run.
@@ -100,7 +100,7 @@ void Observer::note_verdict(const json::Value& node) {
 void Observer::run_pinger(const std::string& node, const std::stop_token& stop) {
   for (Duration began{0}; recorder_.sleep_until(began + interval_, stop);) {
     began = recorder_.now();
-    const Request ping{.target = "/version", .timeout = patience(ping_timeout), .stop = stop};
+    const Request ping{.target = "/version", .timeout = scaled_timeout(ping_timeout), .stop = stop};
     const bool answered = connections_.send(node, ping).status != 0;
     const std::lock_guard lock(mutex_);
     pings_[node].answered = answered;
@@ -117,12 +117,13 @@ Sample Observer::take_sample(const std::stop_token& stop) {
   const std::string preferred = reader_;
   lock.unlock();
   const Reply first = connections_.send_any(
-      {.target = nodes_path_, .timeout = patience(read_timeout), .stop = stop}, preferred);
+      {.target = nodes_path_, .timeout = scaled_timeout(read_timeout), .stop = stop}, preferred);
   sample.current = first.ok();
   const auto read = [&](std::string target, Duration timeout = read_timeout) {
     if (!sample.current) return json::Value();
     const Reply reply = connections_.send(
-        first.node, {.target = std::move(target), .timeout = patience(timeout), .stop = stop});
+        first.node,
+        {.target = std::move(target), .timeout = scaled_timeout(timeout), .stop = stop});
     sample.current = reply.ok();
     return json::parse_or_null(reply.body);
   };
@@ -171,7 +172,7 @@ void Observer::run_ticker(const std::stop_token& stop) {
     const Request scale{.method = "PATCH",
                         .target = apps_path(namespace_, "deployments/tick"),
                         .body = fmt::format(R"({{"spec": {{"replicas": {}}}}})", replicas),
-                        .timeout = patience(read_timeout),
+                        .timeout = scaled_timeout(read_timeout),
                         .stop = stop};
     while (!connections_.send_any(scale, sample.leader, true).ok() &&
            recorder_.sleep(250ms, stop)) {

@@ -27,7 +27,7 @@ class Observer {
   // The newest complete sample; it has no nodes if there is none yet.
   Sample latest() const;
   // Returns the timeout, or a longer one while even the fastest node answers slowly.
-  Duration patience(Duration timeout) const;
+  Duration scaled_timeout(Duration timeout) const;
   // Stops scaling tick and reporting its waiting work, for a cluster on which that cannot work.
   void give_up_ticks() { ticks_ = false; }
   bool has_ticks() const { return ticks_; }

@@ -59,17 +59,17 @@ void WorkloadPods::remove(const std::string& path, const std::stop_token& stop) 
 
 Status WorkloadPods::create(const std::stop_token& interrupt) {
   SHOAL_TRY(post("/api/v1/namespaces", namespace_manifest(namespace_), namespace_, interrupt));
-  sites_ = choose_sites(get(member_nodes_path(connections_.members()), interrupt));
+  placement_ = choose_placement(get(member_nodes_path(connections_.members()), interrupt));
   // A node without root runs processes only as its own user, who has usually started this program.
-  const int64_t user = sites_.processes && getuid() != 0 ? getuid() : nobody;
-  settings_ = {options_.image.empty() ? default_image : options_.image, user, sites_.hostnames};
+  const int64_t user = placement_.processes && getuid() != 0 ? getuid() : nobody;
+  settings_ = {options_.image.empty() ? default_image : options_.image, user, placement_.hostnames};
   tick_refusal_ =
       post(apps_path(namespace_, "deployments"), tick_manifest(settings_), "tick", interrupt)
           .status()
           .message();
-  if (sites_.loopback)
+  if (placement_.loopback)
     recorder_.with(
-        [&](Run& run) { run.unavailable[property::dead_nodes_leave] = sites_.no_calls; });
+        [&](Run& run) { run.unavailable[property::dead_nodes_leave] = placement_.no_calls; });
   if (const Status web = create_web(interrupt); !web.ok()) {
     give_up("web", web.message(), interrupt);
   } else if (const Status callers = create_callers(interrupt); !callers.ok()) {
@@ -79,24 +79,24 @@ Status WorkloadPods::create(const std::stop_token& interrupt) {
 }
 
 Status WorkloadPods::create_web(const std::stop_token& stop) {
-  if (sites_.nodes.empty()) return {Code::unavailable, sites_.no_calls};
+  if (placement_.nodes.empty()) return {Code::unavailable, placement_.no_calls};
   SHOAL_ASSIGN(const auto service,
                post(core_path(namespace_, "services"), web_service_manifest(), "web", stop));
   web_ip_ = cluster_ip_of(service);
-  const auto manifest = web_manifest(settings_, sites_.no_calls.empty());
+  const auto manifest = web_manifest(settings_, placement_.no_calls.empty());
   SHOAL_TRY(post(apps_path(namespace_, "deployments"), manifest, "web", stop));
   wanted_["web"] = web_replicas(settings_);
   return {};
 }
 
 Status WorkloadPods::create_callers(const std::stop_token& stop) {
-  if (!sites_.no_calls.empty()) return {Code::unavailable, sites_.no_calls};
+  if (!placement_.no_calls.empty()) return {Code::unavailable, placement_.no_calls};
   SHOAL_ASSIGN(const auto witness, post(core_path(namespace_, "services"),
                                         witness_service_manifest(), "witness", stop));
   SHOAL_TRY(post(apps_path(namespace_, "daemonsets"),
                  caller_manifest(settings_, probes_.caller_targets(web_ip_)), "caller", stop));
-  wanted_["caller"] = sites_.nodes.size();
-  probes_.follow_callers(sites_.nodes);
+  wanted_["caller"] = placement_.nodes.size();
+  probes_.follow_callers(placement_.nodes);
   const auto singleton =
       post(apps_path(namespace_, "statefulsets"),
            singleton_manifest(settings_, cluster_ip_of(witness)), "singleton", stop);
@@ -113,7 +113,7 @@ void WorkloadPods::give_up(const std::string& app, const std::string& why,
   const Part* first = std::ranges::find(parts, app, &Part::app);
   options_.say(fmt::format("this run cannot check {}: {}", first->loss, why));
   for (const Part& part : std::span(first, std::end(parts))) {
-    const bool repeats = &part != first && why != sites_.no_calls;
+    const bool repeats = &part != first && why != placement_.no_calls;
     const auto reason = repeats ? fmt::format("it needs the {} pods, which do not work", app) : why;
     recorder_.with([&](Run& run) { run.unavailable.try_emplace(part.property, reason); });
     if (wanted_.erase(part.app))
@@ -143,7 +143,7 @@ void WorkloadPods::await_start(const std::stop_token& stop) {
       }
       const auto why = group.trouble.empty() ? "they are not ready after a minute" : group.trouble;
       const auto advice =
-          sites_.processes
+          placement_.processes
               ? "the process runtime needs busybox on each node"
               : fmt::format("their image is {}, and --image replaces it", settings_.image);
       give_up(part.app, fmt::format("the {} pods do not start: {} ({})", part.app, why, advice),
@@ -175,7 +175,7 @@ void WorkloadPods::require_recovered(Duration since, Conditions& conditions,
     if (count > std::exchange(restart_counts_[pod], count)) restarts_.emplace(pod, recorder_.now());
   for (const auto& pod : pods_in_backoff(pods)) remove(core_path(namespace_, "pods/" + pod), stop);
   require_ready_pods(pods, wanted_, conditions);
-  if (!sites_.loopback)
+  if (!placement_.loopback)
     require_endpoints(get(web_slices_path(namespace_), stop), wanted_.at("web"), conditions);
   probes_.require_service_answers(since, conditions);
   if (wanted_.contains("singleton"))
@@ -188,7 +188,8 @@ std::map<std::string, Duration> WorkloadPods::take_restarts() {
 }
 
 bool WorkloadPods::spread(const std::stop_token& stop) {
-  const auto crowded = crowded_pods(get(core_path(namespace_, "pods"), stop), sites_.nodes.size());
+  const auto crowded =
+      crowded_pods(get(core_path(namespace_, "pods"), stop), placement_.nodes.size());
   for (const auto& pod : crowded) remove(core_path(namespace_, "pods/" + pod), stop);
   return !crowded.empty();
 }

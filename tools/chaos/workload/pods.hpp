@@ -48,11 +48,11 @@ class WorkloadPods {
   Probes& probes_;
   const WorkloadOptions& options_;
   const std::string namespace_;
-  PodSites sites_;
+  PodPlacement placement_;
   PodSettings settings_;
   std::string web_ip_;
   std::string tick_refusal_;
-  std::map<std::string, size_t> wanted_;  // the number of pods for each app that is in use
+  std::map<std::string, size_t> wanted_;           // the number of pods for each app that is in use
   std::map<std::string, int64_t> restart_counts_;  // by the name of the pod
   std::map<std::string, Duration> restarts_;
 };

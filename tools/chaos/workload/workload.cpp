@@ -4,7 +4,7 @@
 #include <fmt/ranges.h>
 
 #include "schema/base/json/lookup.hpp"
-#include "tools/chaos/verdict/conditions.hpp"
+#include "tools/chaos/verdict/fault_impact.hpp"
 #include "tools/chaos/verdict/report.hpp"
 #include "tools/chaos/workload/api_clients.hpp"
 #include "tools/chaos/workload/observer.hpp"
@@ -50,7 +50,7 @@ class RunningWorkload final : public Workload {
   Status set_up(const std::stop_token& interrupt);
 
   const std::string& namespace_name() const override { return namespace_; }
-  ClusterNow cluster() const override;
+  WorkloadProgress cluster() const override;
   std::vector<std::string> converge(Duration limit, std::stop_token interrupt) override;
   void stop() override;
   void fill(Run& run) const override;
@@ -109,9 +109,9 @@ void RunningWorkload::await_ticks(const std::stop_token& interrupt) {
   recorder_.with([&](Run& run) { run.unavailable[property::controllers_progress] = why; });
 }
 
-ClusterNow RunningWorkload::cluster() const {
+WorkloadProgress RunningWorkload::cluster() const {
   const Sample sample = observer_.latest();
-  ClusterNow now{sample.leader, {}, clients_.requests(), clients_.failed_requests()};
+  WorkloadProgress now{sample.leader, {}, clients_.requests(), clients_.failed_requests()};
   for (const auto& node : sample.nodes)
     if (!node.responds || (sample.current && node.health != "Healthy"))
       now.unhealthy.push_back(node.name);
@@ -131,7 +131,7 @@ Conditions RunningWorkload::check(Duration since, uint64_t work_done, const std:
   const auto& routes = connections_.routes();
   for (const auto& route : std::span(routes).first(std::min(routes.size(), checked_routes_max))) {
     const Reply reply = connections_.send(route, {.target = "/api/v1/namespaces/" + namespace_,
-                                                  .timeout = observer_.patience(1s),
+                                                  .timeout = observer_.scaled_timeout(1s),
                                                   .stop = stop});
     conditions.require(reply.ok(), "node " + route,
                        fmt::format("a read on {} fails: {}", route, reply.failure()));

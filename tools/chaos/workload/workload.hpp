@@ -31,7 +31,7 @@ struct WorkloadOptions {
 };
 
 // The newest observations, for the progress line and for choosing targets.
-struct ClusterNow {
+struct WorkloadProgress {
   std::string leader;                  // empty if none is known
   std::vector<std::string> unhealthy;  // members that are not connected, stalled or dead
   uint64_t requests = 0;               // of the API clients, so far
@@ -55,7 +55,7 @@ class Workload {
   // Pod faults may select the pods with the label app=web (behind the Service) or app=singleton
   // (lease-bound) in this namespace. The other pods take measurements and must be spared.
   virtual const std::string& namespace_name() const = 0;
-  virtual ClusterNow cluster() const = 0;
+  virtual WorkloadProgress cluster() const = 0;
 
   // Call this while no fault is active. Waits until nodes, actors and the workload's objects have
   // recovered, for at most `limit`. Problems that the cluster had before the run do not count.

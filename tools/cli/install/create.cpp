@@ -6,7 +6,7 @@
 
 #include "schema/base/json/writer.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/cli/node_entry.hpp"
+#include "tools/cli/machine_options.hpp"
 #include "tools/cli/ssh_options.hpp"
 #include "tools/machines/install/creation.hpp"
 #include "tools/machines/install/user_kubeconfig.hpp"
@@ -18,18 +18,18 @@ namespace {
 constexpr size_t machines_max = 200;  // each needs two processes and five descriptors
 
 Status read_settings(const Arguments& arguments, install::CreateRequest& request) {
-  SHOAL_ASSIGN(const auto wishes, cluster_wishes_of(arguments));
+  SHOAL_ASSIGN(const auto cluster_options, new_cluster_options_of(arguments));
   SHOAL_ASSIGN(request.node_settings, node_settings_of(arguments));
   for (const auto& [name, value] : request.node_settings)
     if (name == "name" || name == "advertise")
       return {Code::bad_request, "--set applies to all machines, so it cannot set " + name};
-  request.cluster_settings = wishes.settings;
+  request.cluster_settings = cluster_options.settings;
   for (const auto& setting : install::shared_settings(request.node_settings))
     request.cluster_settings.push_back(setting);
   for (const std::string name : {"api-address", "acme-email", "acme-directory"})
     if (arguments.has(name)) request.init_words.push_back("--" + name + "=" + arguments.get(name));
   if (arguments.has("acme-ca-file")) request.init_words.push_back("--acme-ca-file=-");
-  request.init_input = wishes.acme_authority;
+  request.init_input = cluster_options.acme_authority;
   return {};
 }
 

@@ -9,7 +9,7 @@
 #include "schema/base/json/writer.hpp"
 #include "tools/cli/api_session.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/cli/node_entry.hpp"
+#include "tools/cli/machine_options.hpp"
 #include "tools/machines/install/own_machine.hpp"
 #include "tools/machines/install/rules/machine_checks.hpp"
 #include "tools/machines/remote/ssh.hpp"
@@ -66,10 +66,11 @@ struct AbsentMap {
 };
 
 // Returns `conflict` if the cluster has one of the ConfigMaps with other values.
-Result<std::vector<AbsentMap>> absent_maps(ApiSession& session, const ClusterWishes& wishes) {
+Result<std::vector<AbsentMap>> absent_maps(ApiSession& session,
+                                           const NewClusterOptions& cluster_options) {
   std::vector<AbsentMap> absent;
-  for (const auto& [name, wanted] :
-       {std::pair("shoal-acme", wishes.acme_config), {"shoal-api", wishes.api_config}}) {
+  for (const auto& [name, wanted] : {std::pair("shoal-acme", cluster_options.acme_config),
+                                     {"shoal-api", cluster_options.api_config}}) {
     if (wanted.empty()) continue;
     const std::string path = std::string("/api/v1/namespaces/kube-system/configmaps/") + name;
     const auto found = session.send("GET", path);
@@ -82,18 +83,18 @@ Result<std::vector<AbsentMap>> absent_maps(ApiSession& session, const ClusterWis
 }
 
 // Succeeds if the node does not answer, because write_objects() checks again.
-Status check_wishes(const ClusterWishes& wishes) {
+Status check_cluster_options(const NewClusterOptions& cluster_options) {
   auto session = ApiSession::open(of_own_node());
   if (!session.ok()) return {};
   session->set_timeout(request_timeout);
-  const Status status = absent_maps(*session, wishes).status();
+  const Status status = absent_maps(*session, cluster_options).status();
   return status.code() == Code::conflict ? status : Status();
 }
 
-Status write_objects(const Arguments& arguments, const ClusterWishes& wishes) {
+Status write_objects(const Arguments& arguments, const NewClusterOptions& cluster_options) {
   SHOAL_ASSIGN(const auto name, own_name());
   SHOAL_ASSIGN(auto session, ApiSession::open(of_own_node()));
-  SHOAL_ASSIGN(const auto absent, absent_maps(session, wishes));
+  SHOAL_ASSIGN(const auto absent, absent_maps(session, cluster_options));
   if (arguments.has("reached-as"))
     SHOAL_TRY(session.send("PATCH", "/api/v1/nodes/" + name,
                            fmt::format(R"({{"metadata":{{"annotations":{{"shoal.dev/ssh":{}}}}}}})",
@@ -103,16 +104,17 @@ Status write_objects(const Arguments& arguments, const ClusterWishes& wishes) {
 }
 
 // Returns whether the node is a worker.
-Result<bool> enter(install::OwnMachine& machine, install::Entry entry, const Arguments& arguments,
-                   const ClusterWishes& wishes) {
-  entry.skip_checks = arguments.has("skip-checks");
+Result<bool> set_up_node(install::OwnMachine& machine, install::NodeSetup setup,
+                         const Arguments& arguments, const NewClusterOptions& cluster_options) {
+  setup.skip_checks = arguments.has("skip-checks");
   bool worker = false;
-  SHOAL_TRY(machine.enter(entry, [&] {
+  SHOAL_TRY(machine.set_up_node(setup, [&] {
     const Status ready = check_ready(install::is_witness(machine.settings()), worker);
     return ready.ok() ? ready : Status(Code::unavailable, ready.message());
   }));
   if (!worker && !install::is_witness(machine.settings()))
-    SHOAL_TRY(install::retry(write_patience, [&] { return write_objects(arguments, wishes); }));
+    SHOAL_TRY(
+        install::retry(write_patience, [&] { return write_objects(arguments, cluster_options); }));
   return worker;
 }
 
@@ -162,15 +164,16 @@ Status run_init(const Arguments& arguments) {
   SHOAL_ASSIGN(const int64_t seconds, arguments.seconds("token-ttl"));
   if (seconds < 1 || seconds > cluster::join_token_life_max / std::chrono::seconds(1))
     return {Code::bad_request, "--token-ttl must be between 1s and 365d"};
-  SHOAL_ASSIGN(const auto wishes, cluster_wishes_of(arguments));
-  if (arguments.has("check-only")) return check_wishes(wishes);
-  install::Entry entry;
-  SHOAL_ASSIGN(entry.settings, settings_of(arguments));
-  entry.settings.insert(entry.settings.end(), wishes.settings.begin(), wishes.settings.end());
-  entry.api_address = parse_ipv4(arguments.get("api-address"));
+  SHOAL_ASSIGN(const auto cluster_options, new_cluster_options_of(arguments));
+  if (arguments.has("check-only")) return check_cluster_options(cluster_options);
+  install::NodeSetup setup;
+  SHOAL_ASSIGN(setup.settings, settings_of(arguments));
+  setup.settings.insert(setup.settings.end(), cluster_options.settings.begin(),
+                        cluster_options.settings.end());
+  setup.api_address = parse_ipv4(arguments.get("api-address"));
   explain_interruption();
   SHOAL_ASSIGN(auto machine, install::OwnMachine::lock(say));
-  SHOAL_TRY(enter(*machine, entry, arguments, wishes));
+  SHOAL_TRY(set_up_node(*machine, setup, arguments, cluster_options));
   return print_invitation(*machine, seconds, arguments.json());
 }
 
@@ -200,16 +203,16 @@ Result<std::string> reachable_member(const std::string& text) {
                             member, std::strerror(error == EINPROGRESS ? ETIMEDOUT : error)));
 }
 
-Status read_join_token(const Arguments& arguments, install::Entry& entry) {
-  entry.token = arguments.get("token");
+Status read_join_token(const Arguments& arguments, install::NodeSetup& setup) {
+  setup.token = arguments.get("token");
   if (arguments.has("token-file")) {
-    SHOAL_ASSIGN(entry.token, read_file_or_input(arguments.get("token-file")));
+    SHOAL_ASSIGN(setup.token, read_file_or_input(arguments.get("token-file")));
   }
-  const auto token = cluster::parse_token(entry.token);
+  const auto token = cluster::parse_token(setup.token);
   if (!token.ok()) return {Code::bad_request, token.status().message()};
-  entry.token = cluster::print_token(*token);
-  entry.cluster = token->cluster;
-  if (token->for_witness) entry.settings.push_back({"witness", "true"});
+  setup.token = cluster::print_token(*token);
+  setup.cluster = token->cluster;
+  if (token->for_witness) setup.settings.push_back({"witness", "true"});
   return {};
 }
 
@@ -219,23 +222,23 @@ Status run_join(const Arguments& arguments) {
                           "any node prints the whole line");
   const int tokens = arguments.has("token") + arguments.has("token-file");
   if (arguments.words().size() != 1 || tokens > 1) return incomplete;
-  install::Entry entry;
-  SHOAL_ASSIGN(entry.settings, settings_of(arguments));
-  if (tokens == 1) SHOAL_TRY(read_join_token(arguments, entry));
+  install::NodeSetup setup;
+  SHOAL_ASSIGN(setup.settings, settings_of(arguments));
+  if (tokens == 1) SHOAL_TRY(read_join_token(arguments, setup));
   explain_interruption();
   SHOAL_ASSIGN(auto machine, install::OwnMachine::lock(say));
-  if (tokens == 0) entry.cluster = machine->cluster();
-  if (entry.cluster.empty()) return incomplete;
-  SHOAL_ASSIGN(entry.join_address, reachable_member(arguments.words().front()));
-  SHOAL_ASSIGN(const bool worker, enter(*machine, entry, arguments, {}));
+  if (tokens == 0) setup.cluster = machine->cluster();
+  if (setup.cluster.empty()) return incomplete;
+  SHOAL_ASSIGN(setup.join_address, reachable_member(arguments.words().front()));
+  SHOAL_ASSIGN(const bool worker, set_up_node(*machine, setup, arguments, {}));
   SHOAL_ASSIGN(const auto name, own_name());
   const bool witness = install::is_witness(machine->settings());
   const json::Value all(json::Members{
-      {"cluster", entry.cluster}, {"node", name}, {"worker", worker}, {"witness", witness}});
+      {"cluster", setup.cluster}, {"node", name}, {"worker", worker}, {"witness", witness}});
   const char* role = worker ? "worker" : witness ? "witness" : "node";
   print(arguments.json()
             ? json::print(all) + "\n"
-            : fmt::format("the {} {} is ready in the cluster {:.8}\n", role, name, entry.cluster));
+            : fmt::format("the {} {} is ready in the cluster {:.8}\n", role, name, setup.cluster));
   return {};
 }
 

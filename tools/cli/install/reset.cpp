@@ -8,8 +8,8 @@
 #include "schema/base/text.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/cli/departure.hpp"
-#include "tools/cli/node_entry.hpp"
+#include "tools/cli/leave_cluster.hpp"
+#include "tools/cli/machine_options.hpp"
 #include "tools/machines/install/own_machine.hpp"
 #include "tools/machines/remote/subprocess.hpp"
 
@@ -28,9 +28,9 @@ Status confirm(const install::OwnMachine& machine) {
   return {Code::conflict, "nothing was changed"};
 }
 
-Departure departure_of(const install::OwnMachine& machine, bool insists) {
-  const auto ask = [&machine, insists]() -> Status {
-    if (!insists && isatty(STDIN_FILENO)) SHOAL_TRY(confirm(machine));
+LeaveRequest leave_request_of(const install::OwnMachine& machine, bool force) {
+  const auto ask = [&machine, force]() -> Status {
+    if (!force && isatty(STDIN_FILENO)) SHOAL_TRY(confirm(machine));
     explain_interruption();
     return {};
   };
@@ -46,7 +46,7 @@ Departure departure_of(const install::OwnMachine& machine, bool insists) {
                                             machine.data_dir() + "/identity"),
           .member_mark = install::member_mark,
           .resumed = install::exists(mark),
-          .insists = insists,
+          .force = force,
           .confirm = ask,
           .run_shoal = run_shoal,
           .say = say};
@@ -62,7 +62,7 @@ Status run_reset(const Arguments& arguments) {
   bool left = false;
   if (had_node) {
     SHOAL_TRY(machine->check_erasable());
-    SHOAL_ASSIGN(left, depart(departure_of(*machine, arguments.has("yes"))));
+    SHOAL_ASSIGN(left, leave_cluster(leave_request_of(*machine, arguments.has("yes"))));
     SHOAL_TRY(machine->erase());
   }
   print(arguments.json()

@@ -58,21 +58,21 @@ Result<Duration> positive_duration(const Arguments& arguments, const std::string
                                                name, arguments.get(name)));
 }
 
-Result<operators::Subject> subject_of(const Arguments& arguments) {
+Result<operators::TestSettings> test_settings_of(const Arguments& arguments) {
   if (!arguments.has("scenario") || arguments.rest().empty() || !arguments.words().empty())
     return Status(Code::bad_request, "give --scenario, and the operator's command after --");
-  operators::Subject subject;
-  SHOAL_ASSIGN(subject.scenario, scenario::load(arguments.get("scenario")));
-  SHOAL_ASSIGN(subject.quiet, positive_duration(arguments, "quiet-period"));
-  subject.command = arguments.rest();
-  subject.shoald = local::executable_folder() + "/shoald";
-  for (const auto& program : {subject.shoald, subject.command.front()})
+  operators::TestSettings settings;
+  SHOAL_ASSIGN(settings.scenario, scenario::load(arguments.get("scenario")));
+  SHOAL_ASSIGN(settings.quiet, positive_duration(arguments, "quiet-period"));
+  settings.command = arguments.rest();
+  settings.shoald = local::executable_folder() + "/shoald";
+  for (const auto& program : {settings.shoald, settings.command.front()})
     if (program.find('/') != std::string::npos && access(program.c_str(), X_OK) != 0)
       return local::errno_status("cannot run " + program);
-  subject.isolated = !arguments.has("host-network") && operators::prepare_isolation();
-  if (!subject.isolated && !arguments.has("host-network"))
+  settings.isolated = !arguments.has("host-network") && operators::prepare_isolation();
+  if (!settings.isolated && !arguments.has("host-network"))
     say("This system allows no network namespaces, so the operator uses the machine's network.");
-  return subject;
+  return settings;
 }
 
 Result<operators::SearchOptions> search_options(const Arguments& arguments, bool isolated) {
@@ -136,13 +136,13 @@ std::string repeat_command(const Arguments& arguments, const operators::Plan& pl
 }
 
 Result<int> test_operator(const Arguments& arguments) {
-  SHOAL_ASSIGN(auto subject, subject_of(arguments));
-  SHOAL_ASSIGN(auto options, search_options(arguments, subject.isolated));
+  SHOAL_ASSIGN(auto settings, test_settings_of(arguments));
+  SHOAL_ASSIGN(auto options, search_options(arguments, settings.isolated));
   SHOAL_ASSIGN(options.folder, new_log_folder(arguments));
   signal(SIGPIPE, SIG_IGN);
   for (const int number : {SIGINT, SIGTERM})
     signal(number, [](int) { operator_test_interrupted = true; });
-  const auto report = operators::search(std::move(subject), options);
+  const auto report = operators::search(std::move(settings), options);
   rmdir(options.folder.c_str());  // unless it has logs
   SHOAL_TRY(report);
   const bool lists = options.only_list && report->errors.empty() && !report->interrupted;

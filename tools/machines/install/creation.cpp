@@ -10,10 +10,10 @@
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/text.hpp"
 #include "tools/machines/install/doctor_report.hpp"
-#include "tools/machines/install/hand_over.hpp"
 #include "tools/machines/install/package_source.hpp"
 #include "tools/machines/install/restoration.hpp"
 #include "tools/machines/install/rules/machine_checks.hpp"
+#include "tools/machines/install/user_credentials.hpp"
 #include "tools/machines/install/user_kubeconfig.hpp"
 
 namespace shoal::install {
@@ -82,7 +82,7 @@ Result<std::vector<ListedMember>> list_members(remote::Machine& first) {
 
 class Creation {
  public:
-  Creation(const CreateRequest& request, const Say& say)
+  Creation(const CreateRequest& request, const ProgressCallback& say)
       : request_(request), say_(say), settings_(request.cluster_settings) {}
 
   // Changes no machine.
@@ -92,30 +92,30 @@ class Creation {
       SHOAL_ASSIGN(package_, remote::read_package(request_.package));
     }
     SHOAL_TRY(connect());
-    SHOAL_TRY(survey());
-    SHOAL_TRY(check_machines(surveys_, request_.add));
+    SHOAL_TRY(gather_facts());
+    SHOAL_TRY(check_machines(facts_, request_.add));
     SHOAL_TRY(check_cluster_options());
-    if (restores()) SHOAL_TRY(check_restoration(*machines_.front(), surveys_, request_));
+    if (restores()) SHOAL_TRY(check_restoration(*machines_.front(), facts_, request_));
     // A minimal system gets the program `ip` with the package.
-    if (std::ranges::none_of(surveys_, [](auto& each) { return each.addresses.empty(); }))
+    if (std::ranges::none_of(facts_, [](auto& each) { return each.addresses.empty(); }))
       SHOAL_TRY(plan_network());
-    if (std::ranges::none_of(surveys_, [](auto& each) { return each.cluster.empty(); })) return {};
-    SHOAL_ASSIGN(package_, find_package(package_, *machines_.front(), surveys_.front()));
-    return check_package_fits(surveys_, package_->architecture,
+    if (std::ranges::none_of(facts_, [](auto& each) { return each.cluster.empty(); })) return {};
+    SHOAL_ASSIGN(package_, find_package(package_, *machines_.front(), facts_.front()));
+    return check_package_fits(facts_, package_->architecture,
                               package_->size_bytes + package_->installed_bytes);
   }
 
   Status build() {
     SHOAL_TRY(restores() ? restore() : in_parallel([&](size_t i) { return install(i); }));
     if (addresses_.empty()) {
-      SHOAL_TRY(survey());
+      SHOAL_TRY(gather_facts());
       SHOAL_TRY(plan_network());
     }
     SHOAL_TRY(examine());
     SHOAL_TRY(start_nodes());
     SHOAL_TRY(wait_for_votes());
     if (restores()) SHOAL_TRY(finish_restoration(*machines_.front()));
-    return hand_over(*machines_.front(), request_, say_, cluster_);
+    return write_user_credentials(*machines_.front(), request_, say_, cluster_);
   }
 
   const CreatedCluster& cluster() const { return cluster_; }
@@ -125,9 +125,9 @@ class Creation {
     return request_.destinations[i] + ": " + text;
   }
   bool restores() const { return !request_.backup.empty(); }
-  bool is_new(size_t i) const { return surveys_[i].cluster.empty(); }
+  bool is_new(size_t i) const { return facts_[i].cluster.empty(); }
   // A node that was restored from a backup is neither new nor configured.
-  bool is_configured(size_t i) const { return !is_new(i) && !surveys_[i].advertise.empty(); }
+  bool is_configured(size_t i) const { return !is_new(i) && !facts_[i].advertise.empty(); }
 
   Status in_parallel(const std::function<Status(size_t)>& work) {
     std::vector<std::string> problems(machines_.size());
@@ -157,16 +157,15 @@ class Creation {
     return refusal_of(problems);
   }
 
-  Status survey() {
+  Status gather_facts() {
     say_("checking the machines");
-    surveys_.resize(machines_.size());
+    facts_.resize(machines_.size());
     return in_parallel([&](size_t i) -> Status {
-      const auto script =
-          survey_script(i == 0 ? parse_ipv4(request_.api_host) : std::nullopt, true);
+      const auto script = facts_script(i == 0 ? parse_ipv4(request_.api_host) : std::nullopt, true);
       SHOAL_ASSIGN(const auto text, machines_[i]->run(script, {.timeout = step_timeout}));
-      surveys_[i] = parse_survey(text);
-      surveys_[i].destination = request_.destinations[i];
-      surveys_[i].ssh_address = parse_ipv4(machines_[i]->address()).value_or(0);
+      facts_[i] = parse_facts(text);
+      facts_[i].destination = request_.destinations[i];
+      facts_[i].ssh_address = parse_ipv4(machines_[i]->address()).value_or(0);
       return {};
     });
   }
@@ -180,8 +179,8 @@ class Creation {
 
   Status plan_network() {
     const auto api_address = parse_ipv4(request_.api_host);
-    if (api_address && !request_.skip_checks) SHOAL_TRY(check_api_address(surveys_, *api_address));
-    SHOAL_ASSIGN(const auto chosen, choose_addresses(surveys_, {request_.network, api_address}));
+    if (api_address && !request_.skip_checks) SHOAL_TRY(check_api_address(facts_, *api_address));
+    SHOAL_ASSIGN(const auto chosen, choose_addresses(facts_, {request_.network, api_address}));
     for (const uint32_t address : chosen) addresses_.push_back(print_ipv4(address));
     return {};
   }
@@ -190,7 +189,7 @@ class Creation {
   Status install(size_t i) {
     // The first node may need the votes of the others to become ready.
     if (is_configured(i)) return machines_[i]->run("systemctl start shoal").status();
-    if (!is_new(i) || surveys_[i].version == package_->version) return {};
+    if (!is_new(i) || facts_[i].version == package_->version) return {};
     say_(about(i, "installing shoal " + package_->version));
     SHOAL_ASSIGN(const auto path, remote::upload_package(*machines_[i], *package_));
     const Status installed = remote::install_package(*machines_[i], path);
@@ -199,12 +198,12 @@ class Creation {
     return followed_by(
         installed, fmt::format("The package was built for Debian {}, and the machine has Debian "
                                "{}. apt must be able to fetch its dependencies",
-                               package_->release, surveys_[i].release));
+                               package_->release, facts_[i].release));
   }
 
   // No old log may remain when the new cluster starts, or a majority could continue the old one.
   Status restore() {
-    SHOAL_ASSIGN(former_roles_, former_roles(*machines_.front(), surveys_));
+    SHOAL_ASSIGN(former_roles_, former_roles(*machines_.front(), facts_));
     say_("stopping the nodes; their old logs and states stay in DATA/before-restore-TIME");
     SHOAL_TRY(in_parallel([&](size_t i) { return set_state_aside(*machines_[i]); }));
     say_(about(0, "restoring " + request_.backup));
@@ -274,8 +273,8 @@ class Creation {
     if (request_.skip_checks) words.push_back("--skip-checks");
     words.insert(words.end(), {"--reached-as=" + request_.destinations[i], "-o", "json"});
     SHOAL_ASSIGN(const auto printed, run_shoal(i, words, input));
-    cluster_.nodes.push_back({surveys_[i].name(), addresses_[i], request_.destinations[i]});
-    say_(about(i, fmt::format("the node {} is ready at {}", surveys_[i].name(), addresses_[i])));
+    cluster_.nodes.push_back({facts_[i].name(), addresses_[i], request_.destinations[i]});
+    say_(about(i, fmt::format("the node {} is ready at {}", facts_[i].name(), addresses_[i])));
     return json::parse(printed);
   }
 
@@ -295,17 +294,18 @@ class Creation {
   Result<std::vector<TokenRole>> choose_tokens() {
     if (restores()) return former_roles_;
     std::vector<TokenRole> roles(machines_.size(), TokenRole::none);
-    if (std::all_of(surveys_.begin() + 1, surveys_.end(),
+    if (std::all_of(facts_.begin() + 1, facts_.end(),
                     [](auto& each) { return !each.cluster.empty(); }))
       return roles;
     SHOAL_ASSIGN(const auto members, list_members(*machines_.front()));
-    // If the first node was down during the survey, its files have not named all members.
-    surveys_.front().members.clear();
-    for (const auto& member : members) surveys_.front().members.push_back(member.name);
-    if (!request_.add) SHOAL_TRY(check_intent(surveys_));
+    // If the first node was down when the facts were gathered, its files have not named all
+    // members.
+    facts_.front().members.clear();
+    for (const auto& member : members) facts_.front().members.push_back(member.name);
+    if (!request_.add) SHOAL_TRY(check_intent(facts_));
     SHOAL_TRY(in_parallel([&](size_t i) -> Status {
       if (i == 0) return {};
-      SHOAL_ASSIGN(roles[i], choose_token(surveys_[i], i >= machines_.size() - request_.workers,
+      SHOAL_ASSIGN(roles[i], choose_token(facts_[i], i >= machines_.size() - request_.workers,
                                           members, resolved_addresses(*machines_[i])));
       return {};
     }));
@@ -361,12 +361,12 @@ class Creation {
   }
 
   const CreateRequest& request_;
-  const Say& say_;
+  const ProgressCallback& say_;
   Settings settings_;  // for `shoal init`
   std::optional<remote::Package> package_;
   // These have an element for each destination.
   std::vector<std::unique_ptr<remote::Machine>> machines_;
-  std::vector<Survey> surveys_;
+  std::vector<MachineFacts> facts_;
   std::vector<std::string> addresses_;
   std::vector<TokenRole> former_roles_;  // only if restores()
   struct Token {
@@ -378,7 +378,7 @@ class Creation {
 
 }  // namespace
 
-Result<CreatedCluster> create_cluster(const CreateRequest& request, const Say& say) {
+Result<CreatedCluster> create_cluster(const CreateRequest& request, const ProgressCallback& say) {
   Creation creation(request, say);
   SHOAL_TRY(followed_by(creation.prepare(), unchanged));
   SHOAL_TRY(followed_by(creation.build(), repeatable));

@@ -41,6 +41,6 @@ struct CreatedCluster {
 
 // Returns when all nodes are ready and have their votes in Raft. An error has a line for each
 // problem.
-Result<CreatedCluster> create_cluster(const CreateRequest& request, const Say& say);
+Result<CreatedCluster> create_cluster(const CreateRequest& request, const ProgressCallback& say);
 
 }  // namespace shoal::install

@@ -10,7 +10,7 @@
 #include "actors/cluster/rules/member.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/text.hpp"
-#include "tools/machines/install/rules/survey.hpp"
+#include "tools/machines/install/rules/machine_facts.hpp"
 
 namespace shoal::install {
 namespace {
@@ -70,11 +70,11 @@ struct CreationTest : ::testing::Test {
                               facts, name, int(name)));
   }
   // Runs the real script on the files of the folder, as if shoald were down.
-  void survey_files_of_a() {
+  void gather_facts_of_a() {
     write("shoal", "#!/bin/false\n");
     std::filesystem::permissions(folder + "/shoal", std::filesystem::perms::owner_all);
     const std::string script = std::regex_replace(
-        survey_script(std::nullopt, false), std::regex("/(etc|var/lib)/shoal"), folder + "$&");
+        facts_script(std::nullopt, false), std::regex("/(etc|var/lib)/shoal"), folder + "$&");
     set_machine('a', "");
     write("a", read_file(folder + "/a") + *remote::output_of({"sh", "-c", script}));
   }
@@ -166,13 +166,13 @@ TEST_F(CreationTest, add_founds_no_cluster) {
 TEST_F(CreationTest, a_node_without_its_data_founds_no_cluster) {
   for (const std::string trace : {"var/lib/shoal-setup/member", "var/lib/shoal-cluster"}) {
     write(trace, "");
-    survey_files_of_a();
+    gather_facts_of_a();
     EXPECT_EQ(create("a"), "");
     EXPECT_TRUE(error_has("mount it") && error_has(trace)) << error;
     std::filesystem::remove(folder + "/" + trace);
   }
   write("var/lib/shoal-setup/complete", "");  // an interrupted `shoal init` leaves this
-  survey_files_of_a();
+  gather_facts_of_a();
   EXPECT_EQ(create("a"), "revoke done") << error;
 }
 
@@ -180,7 +180,7 @@ TEST_F(CreationTest, a_node_that_is_down_gets_new_machines_only_if_all_members_a
   set_cluster("aLeader");
   write("var/lib/shoal/VERSION", "");
   write("var/lib/shoal/identity/cluster", "1");
-  survey_files_of_a();  // it has just founded or restored its cluster
+  gather_facts_of_a();  // it has just founded or restored its cluster
   EXPECT_EQ(create("ab"), "b=node revoke done") << error;
 
   set_cluster("aLeader cVoter");
@@ -188,13 +188,13 @@ TEST_F(CreationTest, a_node_that_is_down_gets_new_machines_only_if_all_members_a
   for (const std::string name : {"a", "c"})
     members[name] = {.name = name, .id = MemberId{1}, .pin = std::string(cluster::pin_bytes, 'p')};
   write("var/lib/shoal/identity/members", cluster::encode(members).view());
-  survey_files_of_a();
+  gather_facts_of_a();
   EXPECT_EQ(create("ab"), "");
   EXPECT_TRUE(error_has("also has the node c") && error_has("No machine was changed")) << error;
   EXPECT_EQ(create("abc"), "b=node c= revoke done") << error;
 }
 
-TEST_F(CreationTest, members_that_the_survey_has_missed_also_need_add) {
+TEST_F(CreationTest, members_that_the_facts_omit_also_need_add) {
   set_cluster("aLeader cWorker");
   EXPECT_EQ(create("ab"), "revoke ");
   EXPECT_TRUE(error_has("also has the node c")) << error;

@@ -21,40 +21,40 @@ constexpr const char* config_folder = "/etc/shoal";
 constexpr const char* token_file = "/etc/shoal/join-token";
 constexpr Duration lock_patience = std::chrono::minutes(10);
 
-Result<Survey> survey_of(const Entry& entry) {
+Result<MachineFacts> gather_own_facts(const NodeSetup& setup) {
   SHOAL_ASSIGN(const auto text,
-               remote::output_of({"sh", "-c", survey_script(entry.api_address, false)}));
-  Survey survey = parse_survey(text);
-  survey.node_name = value_of(entry.settings, "name", survey.node_name);
-  survey.advertise = value_of(entry.settings, "advertise", survey.advertise);
-  return survey;
+               remote::output_of({"sh", "-c", facts_script(setup.api_address, false)}));
+  MachineFacts facts = parse_facts(text);
+  facts.node_name = value_of(setup.settings, "name", facts.node_name);
+  facts.advertise = value_of(setup.settings, "advertise", facts.advertise);
+  return facts;
 }
 
-std::string peer_of(const Entry& entry) {
-  return entry.join_address.substr(0, entry.join_address.find(':'));
+std::string peer_of(const NodeSetup& setup) {
+  return setup.join_address.substr(0, setup.join_address.find(':'));
 }
 
-Result<std::string> address_of(Survey survey, const Entry& entry) {
-  if (!survey.advertise.empty()) return survey.advertise;
-  const auto near = entry.join_address.empty() ? entry.api_address : parse_ipv4(peer_of(entry));
-  const auto chosen = choose_addresses({&survey, 1}, {.api_address = near});
+Result<std::string> address_of(MachineFacts facts, const NodeSetup& setup) {
+  if (!facts.advertise.empty()) return facts.advertise;
+  const auto near = setup.join_address.empty() ? setup.api_address : parse_ipv4(peer_of(setup));
+  const auto chosen = choose_addresses({&facts, 1}, {.api_address = near});
   if (!chosen.ok())
     return Status(Code::conflict, "this machine has no IPv4 address; name one with --advertise");
   return print_ipv4(chosen->front());
 }
 
-Result<DoctorReport> ask_doctor(const Settings& added, const Entry& entry) {
+Result<DoctorReport> ask_doctor(const Settings& added, const NodeSetup& setup) {
   std::vector<std::string> peers;
-  if (!entry.join_address.empty()) peers.push_back(peer_of(entry));
+  if (!setup.join_address.empty()) peers.push_back(peer_of(setup));
   SHOAL_ASSIGN(const auto finished,
                remote::run_program({"sh", "-ec", doctor_script(added, peers)}));
   return read_doctor_report(finished);
 }
 
 // The settings that every node gets from this command, if its file lacks them.
-Status add_name_and_address(const Survey& survey, const Entry& entry, Settings& added) {
-  SHOAL_ASSIGN(const auto address, address_of(survey, entry));
-  added.push_back({"name", survey.name()});
+Status add_name_and_address(const MachineFacts& facts, const NodeSetup& setup, Settings& added) {
+  SHOAL_ASSIGN(const auto address, address_of(facts, setup));
+  added.push_back({"name", facts.name()});
   added.push_back({"advertise", address});
   return {};
 }
@@ -81,7 +81,7 @@ Status check_own_folders(const Settings& settings) {
   return {};
 }
 
-Result<std::unique_ptr<OwnMachine>> OwnMachine::lock(Say say) {
+Result<std::unique_ptr<OwnMachine>> OwnMachine::lock(ProgressCallback say) {
   if (geteuid() != 0) return Status(Code::forbidden, "this command needs root; run it with sudo");
   std::unique_ptr<OwnMachine> machine(new OwnMachine);
   machine->say_ = std::move(say);
@@ -129,17 +129,18 @@ bool OwnMachine::has_traces() const {
          exists(data_dir() + "/VERSION") || exists(data_dir() + "-cluster");
 }
 
-Result<Settings> OwnMachine::settings_of_new_node(const Entry& entry, const Survey& survey) {
-  Settings added = entry.settings;
-  SHOAL_TRY(add_name_and_address(survey, entry, added));
+Result<Settings> OwnMachine::settings_of_new_node(const NodeSetup& setup,
+                                                  const MachineFacts& facts) {
+  Settings added = setup.settings;
+  SHOAL_TRY(add_name_and_address(facts, setup, added));
   if (is_witness(added)) added.push_back({"manage-network", "false"});
-  const bool founds = entry.join_address.empty();
+  const bool founds = setup.join_address.empty();
   Settings all = settings_in(with_settings(read_file(config_file), added));
   if (!exists(setup_folder)) SHOAL_TRY(check_own_folders(all));
-  SHOAL_ASSIGN(auto report, ask_doctor(added, entry));
-  must_recheck_containerd_ = !report.containerd_errors.empty() && !entry.skip_checks;
+  SHOAL_ASSIGN(auto report, ask_doctor(added, setup));
+  must_recheck_containerd_ = !report.containerd_errors.empty() && !setup.skip_checks;
   for (const auto& warning : report.warnings) say_("warning: " + warning);
-  if (!report.errors.empty() && !entry.skip_checks) {
+  if (!report.errors.empty() && !setup.skip_checks) {
     report.errors.push_back("Nothing was changed. To continue anyway, use --skip-checks");
     return refusal_of(report.errors);
   }
@@ -151,39 +152,39 @@ Result<Settings> OwnMachine::settings_of_new_node(const Entry& entry, const Surv
 }
 
 // A data directory that was restored from a backup has no settings yet.
-Result<Settings> OwnMachine::settings_of_member(const Entry& entry, const Survey& survey) {
-  if (!entry.cluster.empty() && entry.cluster != cluster())
+Result<Settings> OwnMachine::settings_of_member(const NodeSetup& setup, const MachineFacts& facts) {
+  if (!setup.cluster.empty() && setup.cluster != cluster())
     return Status(Code::conflict,
                   fmt::format("this machine belongs to another cluster ({:.8}) than the token "
                               "({:.8}). Run `shoal reset` to erase its node first",
-                              cluster(), entry.cluster));
+                              cluster(), setup.cluster));
   Settings added;
   if (value_of(settings(), "advertise").empty()) {
-    added = entry.settings;
-    SHOAL_TRY(add_name_and_address(survey, entry, added));
+    added = setup.settings;
+    SHOAL_TRY(add_name_and_address(facts, setup, added));
   } else {
     Settings present = settings();
-    present.push_back({"name", survey.host_name});  // the default
-    SHOAL_TRY(check_unchanged(present, entry.settings));
+    present.push_back({"name", facts.host_name});  // the default
+    SHOAL_TRY(check_unchanged(present, setup.settings));
   }
   say_(fmt::format("this machine is a node of the cluster {:.8} already", cluster()));
   return added;
 }
 
-Status OwnMachine::start(const Settings& added, const Entry& entry,
+Status OwnMachine::start(const Settings& added, const NodeSetup& setup,
                          const std::function<Status()>& is_ready) {
   SHOAL_TRY(remember_original_state());
-  std::string file = with_settings(without_entry_settings(read_file(config_file)), added);
+  std::string file = with_settings(without_bootstrap_settings(read_file(config_file)), added);
   const Settings all = settings_in(file);
   if (value_of(all, "runtime", "cri") == "cri" && !is_witness(all)) {
     SHOAL_ASSIGN(const bool systemd_cgroups, prepare_containerd(say_));
     if (systemd_cgroups) file = with_settings(file, {{"cgroup-driver", "systemd"}});
   }
   if (!value_of(added, "token-file").empty())
-    SHOAL_TRY(local::write_private_file(token_file, entry.token + "\n"));
+    SHOAL_TRY(local::write_private_file(token_file, setup.token + "\n"));
   SHOAL_TRY(write_config(config_file, file));
   if (must_recheck_containerd_) {
-    SHOAL_ASSIGN(const auto report, ask_doctor(added, entry));
+    SHOAL_ASSIGN(const auto report, ask_doctor(added, setup));
     SHOAL_TRY(refusal_of(report.containerd_errors));
   }
   (void)systemctl({"reset-failed", "shoal"});  // fails if the service has never run
@@ -191,31 +192,31 @@ Status OwnMachine::start(const Settings& added, const Entry& entry,
   return wait_for_node(is_ready);
 }
 
-Status OwnMachine::enter(const Entry& entry, const std::function<Status()>& is_ready) {
-  if (cluster().empty() && entry.join_address.empty()) {
-    SHOAL_ASSIGN(const auto founder, survey_of({}));
+Status OwnMachine::set_up_node(const NodeSetup& setup, const std::function<Status()>& is_ready) {
+  if (cluster().empty() && setup.join_address.empty()) {
+    SHOAL_ASSIGN(const auto founder, gather_own_facts({}));
     SHOAL_TRY(check_founder(founder));
   }
   // An interrupted command may have left a shoald that still tries to enter a cluster.
   if (cluster().empty()) SHOAL_TRY(systemctl({"disable", "--now", "shoal"}));
-  SHOAL_ASSIGN(const auto survey, survey_of(entry));
-  SHOAL_TRY(check_own_machine(survey));
-  if (entry.api_address && !entry.skip_checks)
-    SHOAL_TRY(check_api_address({&survey, 1}, *entry.api_address));
+  SHOAL_ASSIGN(const auto facts, gather_own_facts(setup));
+  SHOAL_TRY(check_own_machine(facts));
+  if (setup.api_address && !setup.skip_checks)
+    SHOAL_TRY(check_api_address({&facts, 1}, *setup.api_address));
   const bool is_new = cluster().empty();
   SHOAL_ASSIGN(auto added,
-               is_new ? settings_of_new_node(entry, survey) : settings_of_member(entry, survey));
+               is_new ? settings_of_new_node(setup, facts) : settings_of_member(setup, facts));
   // A member uses the token only if it has lost its log.
-  if (is_new ? !entry.join_address.empty() : !entry.token.empty())
-    added.insert(added.end(), {{"join", entry.join_address}, {"token-file", token_file}});
+  if (is_new ? !setup.join_address.empty() : !setup.token.empty())
+    added.insert(added.end(), {{"join", setup.join_address}, {"token-file", token_file}});
   if (is_new)
-    say_(fmt::format("starting the node {} at {}", survey.name(), value_of(added, "advertise")));
+    say_(fmt::format("starting the node {} at {}", facts.name(), value_of(added, "advertise")));
   const std::string before = read_file(config_file);
-  const Status started = start(added, entry, is_ready);
+  const Status started = start(added, setup, is_ready);
   if (cluster().empty()) (void)systemctl({"disable", "--now", "shoal"});
   // With `init`, a machine that loses its disk would create a second cluster.
   const std::string after =
-      without_entry_settings(cluster().empty() ? before : read_file(config_file));
+      without_bootstrap_settings(cluster().empty() ? before : read_file(config_file));
   const Status written =
       after == read_file(config_file) ? Status() : write_config(config_file, after);
   unlink(token_file);

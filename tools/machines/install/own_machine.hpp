@@ -6,8 +6,8 @@
 #include <memory>
 
 #include "tools/machines/install/progress.hpp"
+#include "tools/machines/install/rules/machine_facts.hpp"
 #include "tools/machines/install/rules/settings.hpp"
-#include "tools/machines/install/rules/survey.hpp"
 
 namespace shoal::install {
 
@@ -18,7 +18,7 @@ inline constexpr const char* setup_folder = "/var/lib/shoal-setup";
 inline constexpr const char* member_mark = "/var/lib/shoal-setup/member";
 
 // The parameters with which a machine becomes a node.
-struct Entry {
+struct NodeSetup {
   Settings settings;                         // that the user has asked for
   std::string join_address = "";             // IP:PORT of a member; empty: create a cluster
   std::string token = "";                    // secret
@@ -36,7 +36,7 @@ Status check_own_folders(const Settings& settings);
 class OwnMachine {
  public:
   // Waits until no other command changes this machine.
-  static Result<std::unique_ptr<OwnMachine>> lock(Say say);
+  static Result<std::unique_ptr<OwnMachine>> lock(ProgressCallback say);
   ~OwnMachine();
   OwnMachine(const OwnMachine&) = delete;
 
@@ -44,7 +44,7 @@ class OwnMachine {
   // returns `unavailable`. If the machine is already a node of the right cluster, it only starts
   // the service. If the node does not enter the cluster, the service is stopped and its
   // configuration restored.
-  Status enter(const Entry& entry, const std::function<Status()>& is_ready);
+  Status set_up_node(const NodeSetup& setup, const std::function<Status()>& is_ready);
 
   // Fails if erase() would harm another Kubernetes on this machine.
   Status check_erasable() const;
@@ -60,11 +60,12 @@ class OwnMachine {
 
  private:
   OwnMachine() = default;
-  Result<Settings> settings_of_new_node(const Entry& entry, const Survey& survey);
-  Result<Settings> settings_of_member(const Entry& entry, const Survey& survey);
-  Status start(const Settings& added, const Entry& entry, const std::function<Status()>& is_ready);
+  Result<Settings> settings_of_new_node(const NodeSetup& setup, const MachineFacts& facts);
+  Result<Settings> settings_of_member(const NodeSetup& setup, const MachineFacts& facts);
+  Status start(const Settings& added, const NodeSetup& setup,
+               const std::function<Status()>& is_ready);
 
-  Say say_;
+  ProgressCallback say_;
   int lock_fd_ = -1;
   bool must_recheck_containerd_ = false;
 };

@@ -66,7 +66,7 @@ Status remember_original_state() {
   return remote::output_of({"/usr/lib/shoal/clean_machine", "remember"}).status();
 }
 
-Result<bool> prepare_containerd(const Say& say) {
+Result<bool> prepare_containerd(const ProgressCallback& say) {
   ContainerdNeeds needs{is_oom_score_restricted()};
   if (access("/opt/cni/bin/ptp", X_OK) != 0) needs.cni_folder = "/usr/lib/cni";
   const std::string before = read_file(containerd_config);

@@ -15,7 +15,7 @@ Status remember_original_state();
 
 // Corrects the configuration of containerd, and starts it. Returns whether it uses systemd's
 // cgroups.
-Result<bool> prepare_containerd(const Say& say);
+Result<bool> prepare_containerd(const ProgressCallback& say);
 
 // Waits until `is_ready` no longer returns `unavailable`. Fails early, with the last lines of the
 // log, if the service has stopped or cannot succeed.

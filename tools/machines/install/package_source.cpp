@@ -33,22 +33,22 @@ Result<std::string> file_in_memory() {
 }  // namespace
 
 Result<remote::Package> find_package(const std::optional<remote::Package>& given,
-                                     remote::Machine& first, const Survey& survey) {
-  const bool is_node = !survey.cluster.empty() && !survey.version.empty();
-  if (given && is_node && given->version != survey.version)
+                                     remote::Machine& first, const MachineFacts& facts) {
+  const bool is_node = !facts.cluster.empty() && !facts.version.empty();
+  if (given && is_node && given->version != facts.version)
     return Status(Code::conflict,
                   fmt::format("the cluster runs version {}, and the package has {}. Omit --package "
                               "to give new machines the cluster's version, or run `shoal upgrade "
                               "apply` first",
-                              survey.version, given->version));
+                              facts.version, given->version));
   if (given) return *given;
   if (const auto path = nearby_file()) {
     auto package = remote::read_package(*path);
-    if (!package.ok() || !is_node || package->version == survey.version) return package;
+    if (!package.ok() || !is_node || package->version == facts.version) return package;
   }
   SHOAL_ASSIGN(const auto path, file_in_memory());
   if (!is_node && remote::copy_own_package(path).ok()) return remote::read_package(path);
-  if (survey.version.empty())
+  if (facts.version.empty())
     return Status(Code::not_found,
                   "found no package to install; name shoal.deb with --package. In the source "
                   "tree, tools/package builds it");

@@ -2,7 +2,7 @@
 // Finds the package that `shoal create` installs on new machines.
 
 #include "tools/machines/install/progress.hpp"
-#include "tools/machines/install/rules/survey.hpp"
+#include "tools/machines/install/rules/machine_facts.hpp"
 #include "tools/machines/remote/package.hpp"
 
 namespace shoal::install {
@@ -15,6 +15,6 @@ namespace shoal::install {
 //   4. the package that is installed on this machine, or else on the first one.
 // A package that was rebuilt from installed files is kept in memory until this process ends.
 Result<remote::Package> find_package(const std::optional<remote::Package>& given,
-                                     remote::Machine& first, const Survey& survey);
+                                     remote::Machine& first, const MachineFacts& facts);
 
 }  // namespace shoal::install

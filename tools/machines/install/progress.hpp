@@ -10,11 +10,11 @@
 namespace shoal::install {
 
 // Shows one line of progress. It may be called on several threads at once.
-using Say = std::function<void(const std::string& line)>;
+using ProgressCallback = std::function<void(const std::string& line)>;
 
 // Repeats `attempt` while its error is `unavailable`, and returns its last result.
-inline Status retry(Duration patience, const std::function<Status()>& attempt) {
-  const MonoTime deadline = system_clock().mono() + patience;
+inline Status retry(Duration timeout, const std::function<Status()>& attempt) {
+  const MonoTime deadline = system_clock().mono() + timeout;
   for (;;) {
     const Status status = attempt();
     if (status.code() != Code::unavailable || system_clock().mono() > deadline) return status;

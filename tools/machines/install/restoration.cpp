@@ -36,15 +36,16 @@ shoal backup restore {} --data-dir "$PWD{}" {} -o json)sh",
 
 }  // namespace
 
-Status check_restoration(remote::Machine& first, Surveys surveys, const CreateRequest& request) {
+Status check_restoration(remote::Machine& first, FactsList all_facts,
+                         const CreateRequest& request) {
   std::vector<std::string> problems;
-  for (const auto& machine : surveys)
+  for (const auto& machine : all_facts)
     if (machine.cluster.empty() || machine.advertise.empty())
       problems.push_back(machine.destination +
                          ": it is no node. --from-backup is for the machines of an existing "
                          "cluster; for new ones, see `shoal backup restore --help`");
-  for (const auto& member : surveys.front().members)
-    if (!request.skip_checks && std::ranges::count(surveys, member, &Survey::name) == 0)
+  for (const auto& member : all_facts.front().members)
+    if (!request.skip_checks && std::ranges::count(all_facts, member, &MachineFacts::name) == 0)
       problems.push_back(fmt::format(
           "the node {0} is not named, and could continue as a second cluster. Name its machine, or "
           "if it is gone for good, run `shoal node remove {0}` or use --skip-checks",
@@ -57,7 +58,7 @@ Status check_restoration(remote::Machine& first, Surveys surveys, const CreateRe
                                     first.destination(), tried.message())};
 }
 
-Result<std::vector<TokenRole>> former_roles(remote::Machine& first, Surveys surveys) {
+Result<std::vector<TokenRole>> former_roles(remote::Machine& first, FactsList all_facts) {
   SHOAL_ASSIGN(const auto text, run_in_data_dir(first, R"sh(
 [ -e former-members ] || [ ! -e identity/members ] || cp identity/members former-members
 [ ! -e former-members ] || { sync former-members .; base64 -w 0 former-members; })sh"));
@@ -67,7 +68,7 @@ Result<std::vector<TokenRole>> former_roles(remote::Machine& first, Surveys surv
     SHOAL_ASSIGN(members, cluster::decode_members(Bytes::copy(bytes)));
   }
   std::vector<TokenRole> roles;
-  for (const auto& machine : surveys) {
+  for (const auto& machine : all_facts) {
     const auto found = members.find(machine.name());
     if (found == members.end() || found->second.worker)
       roles.push_back(TokenRole::worker);

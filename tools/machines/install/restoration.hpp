@@ -7,12 +7,12 @@
 namespace shoal::install {
 
 // Checks the machines, and does a trial restore of `request.backup`. Stops no node.
-Status check_restoration(remote::Machine& first, Surveys surveys, const CreateRequest& request);
+Status check_restoration(remote::Machine& first, FactsList all_facts, const CreateRequest& request);
 
 // Returns the token that each machine needs to get its role back. Only the first machine is asked,
 // because a worker could claim to have a replica. It keeps the answer until finish_restoration(),
 // so that an interrupted command can be repeated.
-Result<std::vector<TokenRole>> former_roles(remote::Machine& first, Surveys surveys);
+Result<std::vector<TokenRole>> former_roles(remote::Machine& first, FactsList all_facts);
 
 // Stops the node, and moves its log and its state to DATA/before-restore-TIME.
 Status set_state_aside(remote::Machine& machine);

@@ -50,17 +50,17 @@ Status delete_stand_in(ClusterControl& cluster, const std::string& node) {
   return unless_missing(cluster.send("DELETE", stand_in_path(node)).status());
 }
 
-Status begin_absence(ClusterControl& cluster, Duration patience,
-                     const std::function<Status(const ClusterState&)>& check,
-                     const std::function<Status(bool marked)>& mark) {
-  const auto look = [&] {
+Status mark_when_safe(ClusterControl& cluster, Duration timeout,
+                      const std::function<Status(const ClusterState&)>& check,
+                      const std::function<Status(bool marked)>& mark) {
+  const auto check_now = [&] {
     const auto state = cluster.state();
     return state.ok() ? check(*state) : state.status();
   };
-  return cluster.poll(patience, [&]() -> Status {
-    SHOAL_TRY(look());
+  return cluster.poll(timeout, [&]() -> Status {
+    SHOAL_TRY(check_now());
     SHOAL_TRY(mark(true));
-    const Status status = look();
+    const Status status = check_now();
     if (!status.ok()) SHOAL_TRY(mark(false));
     return status;
   });

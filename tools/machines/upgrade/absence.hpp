@@ -17,8 +17,8 @@ Status delete_stand_in(ClusterControl& cluster, const std::string& node);
 // Waits until `check` accepts the cluster, marks the node, and checks again. If the second check
 // fails, it removes the mark and retries. Of two commands that run at once, at least one therefore
 // sees the other's mark.
-Status begin_absence(ClusterControl& cluster, Duration patience,
-                     const std::function<Status(const ClusterState&)>& check,
-                     const std::function<Status(bool marked)>& mark);
+Status mark_when_safe(ClusterControl& cluster, Duration timeout,
+                      const std::function<Status(const ClusterState&)>& check,
+                      const std::function<Status(bool marked)>& mark);
 
 }  // namespace shoal::upgrade

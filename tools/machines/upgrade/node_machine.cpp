@@ -20,7 +20,7 @@ data=${data:-/var/lib/shoal}
 node=$(cut -d' ' -f1 "$data/identity/address" 2>/dev/null || true)
 )sh";
 
-constexpr std::string_view survey_script = R"sh(
+constexpr std::string_view inspect_script = R"sh(
 echo "$node"
 echo "$(sed -n 's/^cluster //p' "$data/VERSION" 2>/dev/null)"
 dpkg --print-architecture
@@ -84,16 +84,16 @@ class SshMachine final : public NodeMachine {
  public:
   explicit SshMachine(std::unique_ptr<remote::Machine> machine) : machine_(std::move(machine)) {}
 
-  Result<Survey> survey() override {
+  Result<MachineStatus> inspect() override {
     SHOAL_ASSIGN(const auto version, remote::installed_version(*machine_));
-    SHOAL_ASSIGN(const auto lines, last_lines_of(survey_script, 6));
-    return Survey{lines[0],
-                  lines[1],
-                  version,
-                  lines[2],
-                  lines[3],
-                  std::strtoull(lines[4].c_str(), nullptr, 10) << 10,
-                  parse_progress(lines[5])};
+    SHOAL_ASSIGN(const auto lines, last_lines_of(inspect_script, 6));
+    return MachineStatus{lines[0],
+                         lines[1],
+                         version,
+                         lines[2],
+                         lines[3],
+                         std::strtoull(lines[4].c_str(), nullptr, 10) << 10,
+                         parse_progress(lines[5])};
   }
 
   Status claim(const std::string& run_id) override {

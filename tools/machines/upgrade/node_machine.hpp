@@ -24,7 +24,7 @@ struct Progress {
   uint32_t level = 0;        // the saved package has run at this feature level; 0: unknown
 };
 
-struct Survey {
+struct MachineStatus {
   std::string node, cluster;  // empty if the machine has no node
   std::string version;        // empty if the package is not completely installed
   std::string architecture, release;
@@ -42,7 +42,7 @@ class NodeMachine {
  public:
   virtual ~NodeMachine() = default;
   // Waits for an installation that is still running.
-  virtual Result<Survey> survey() = 0;
+  virtual Result<MachineStatus> inspect() = 0;
   // Claims the machine for this command. The calls of any earlier command then return `gone`, so an
   // interrupted upgrade leaves no lock, and two upgrades never run at once.
   virtual Status claim(const std::string& run_id) = 0;

@@ -90,7 +90,7 @@ Status check_volumes(ClusterControl& cluster, const DrainRequest& request) {
 // A refusal leaves the node as it was.
 Status close_node(ClusterControl& cluster, const NodeState& node,
                   const std::function<Status(const ClusterState&)>& check) {
-  return begin_absence(cluster, majority_wait_max, check, [&](bool marked) {
+  return mark_when_safe(cluster, majority_wait_max, check, [&](bool marked) {
     return mark_maintenance(cluster, node.name, marked || node.in_maintenance,
                             marked || node.cordoned);
   });

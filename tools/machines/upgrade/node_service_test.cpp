@@ -101,7 +101,7 @@ struct FakeApi final : ClusterControl {
   Status run(std::string_view command, const std::string& node) {
     if (command == "maintenance") return begin_maintenance(*this, {node}).status();
     if (command == "remove") return remove_node(*this, {node}, [] { return Status(); }).status();
-    return begin_absence(
+    return mark_when_safe(
         *this, {}, [&](const ClusterState& now) { return check_majority_for_restart(now, node); },
         [&](bool marked) { return mark_restart(*this, node, marked ? "60" : ""); });
   }

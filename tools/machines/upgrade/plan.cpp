@@ -14,7 +14,7 @@ Result<Target> open_target(const Request& request, const std::string& destinatio
                            const std::string& cluster_id) {
   auto machine = request.connect(destination);
   SHOAL_TRY(about(destination, machine.status()));
-  auto found = (*machine)->survey();
+  auto found = (*machine)->inspect();
   SHOAL_TRY(about(destination, found.status()));
   if (found->node.empty() || found->cluster != cluster_id)
     return Status(Code::conflict, destination + " is not a node of this cluster");
@@ -49,7 +49,7 @@ Result<std::vector<Target>> open_targets(ClusterControl& cluster, const Request&
   return targets;
 }
 
-Status check_machine(const Survey& machine, const remote::Package& package) {
+Status check_machine(const MachineStatus& machine, const remote::Package& package) {
   const auto refuse = [&](const std::string& why) {
     return Status(Code::conflict, machine.node + " " + why);
   };
@@ -72,7 +72,7 @@ Status about(const std::string& subject, const Status& status) {
   return status.ok() ? status : Status(status.code(), subject + ": " + status.message());
 }
 
-bool has_package(const Survey& machine, const remote::Package& package) {
+bool has_package(const MachineStatus& machine, const remote::Package& package) {
   if (machine.version != package.version) return false;
   // Without the record of an upgrade, only the version says which package the machine has.
   return machine.progress.stage == Progress::none ||

@@ -21,7 +21,7 @@ struct Request {
 
 struct Target {
   std::unique_ptr<NodeMachine> machine;
-  Survey found;  // when the command began; its progress is kept up to date
+  MachineStatus found;  // when the command began; its progress is kept up to date
   // The node was healthy after an earlier, unfinished upgrade, but unhealthy when this command
   // began.
   bool relapsed = false;
@@ -34,7 +34,7 @@ struct Target {
 Result<std::vector<Target>> plan_upgrade(ClusterControl& cluster, const Request& request);
 
 // Whether the node runs exactly this package and was seen healthy with it.
-bool has_package(const Survey& machine, const remote::Package& package);
+bool has_package(const MachineStatus& machine, const remote::Package& package);
 
 // Whether the saved package is known to support the cluster's feature level.
 bool can_go_back(const Progress& progress, const ClusterState& state);

@@ -105,7 +105,7 @@ class Rollout {
       if (const Status begun = begin_restart(target); !begun.ok()) return stop_or_go_back(begun);
       cluster_.report(fmt::format("{}: installing {}", target.name(), request_.package.version));
       const Status installed =
-          insist(target, [&] { return target.machine->install_uploaded(target.relapsed); });
+          retry_step(target, [&] { return target.machine->install_uploaded(target.relapsed); });
       const Status status = installed.ok() ? await_health(target) : installed;
       if (status.code() == Code::gone) return status;
       if (!status.ok()) return go_back(target, status, &target, installed.ok());
@@ -144,47 +144,47 @@ class Rollout {
   }
 
   // Updates `seen_`.
-  Status look() {
+  Status refresh_state() {
     SHOAL_ASSIGN(auto state, cluster_.state());
     seen_ = without_own_marks(std::move(state), targets_);
     return {};
   }
   // Fails only if the API is out of reach for longer than an election.
-  Status look_patiently() {
-    return cluster_.poll(election_time_max, [&] { return look(); });
+  Status refresh_state_with_retries() {
+    return cluster_.poll(election_time_max, [&] { return refresh_state(); });
   }
 
-  Duration patience() const {
+  Duration step_timeout() const {
     return request_.timeout + (going_back_ ? extra_time_back : Duration());
   }
 
   // Repeats a step while the machine or the cluster cannot be reached.
-  Status insist(const std::function<Status()>& step) {
+  Status retry_step(const std::function<Status()>& step) {
     std::optional<MonoTime> deadline;
     for (;; cluster_.pause()) {
       plan_.renew();
       const Status status = step();
       if (!is_transient(status) || (deadline && cluster_.now() >= *deadline)) return status;
       if (deadline) continue;
-      deadline = cluster_.now() + patience();
+      deadline = cluster_.now() + step_timeout();
       cluster_.report(fmt::format("{}; trying again for {} s", status.message(),
-                                  patience() / std::chrono::seconds(1)));
+                                  step_timeout() / std::chrono::seconds(1)));
     }
   }
-  Status insist(const Target& target, const std::function<Status()>& step) {
-    return insist([&] { return about(target.name(), step()); });
+  Status retry_step(const Target& target, const std::function<Status()>& step) {
+    return retry_step([&] { return about(target.name(), step()); });
   }
 
   // Another command may have gone on since the plan was made.
   Status claim_machines() {
     for (auto& target : targets_)
-      SHOAL_TRY(insist(target, [&] { return target.machine->claim(request_.run_id); }));
+      SHOAL_TRY(retry_step(target, [&] { return target.machine->claim(request_.run_id); }));
     for (auto& target : targets_)
-      SHOAL_TRY(insist(target, [&]() -> Status {
-        SHOAL_ASSIGN(target.found, target.machine->survey());
+      SHOAL_TRY(retry_step(target, [&]() -> Status {
+        SHOAL_ASSIGN(target.found, target.machine->inspect());
         return {};
       }));
-    SHOAL_TRY(insist([&] { return look(); }));
+    SHOAL_TRY(retry_step([&] { return refresh_state(); }));
     for (auto& target : targets_) {
       if (is_released(target.found.progress, seen_))
         SHOAL_TRY(record(target, Progress{Progress::finished, target.found.progress.digest}));
@@ -201,7 +201,7 @@ class Rollout {
   }
   Status record(Target& target, Progress progress) {
     target.found.progress = std::move(progress);
-    return insist(target, [&] { return target.machine->record(target.found.progress); });
+    return retry_step(target, [&] { return target.machine->record(target.found.progress); });
   }
 
   // The files of an interrupted or failed installation must not replace the saved package.
@@ -217,10 +217,10 @@ class Rollout {
       if (is_done(target)) continue;
       cluster_.report(target.name() + ": saving the installed package, and copying the new one");
       if (needs_saving(target))
-        SHOAL_TRY(insist(target, [&] { return target.machine->save_installed(); }));
-      SHOAL_TRY(insist(target, [&] { return target.machine->upload(request_.package); }));
+        SHOAL_TRY(retry_step(target, [&] { return target.machine->save_installed(); }));
+      SHOAL_TRY(retry_step(target, [&] { return target.machine->upload(request_.package); }));
     }
-    SHOAL_TRY(insist([&] { return look(); }));
+    SHOAL_TRY(retry_step([&] { return refresh_state(); }));
     holds_level_ |= !seen_.level_held;
     for (auto& target : targets_) {
       if (is_done(target) || is_installing(target)) continue;
@@ -233,8 +233,9 @@ class Rollout {
       cluster_.report("the cluster has one voter, so its API pauses while " + seen_.leader +
                       " restarts");
     cluster_.report(fmt::format("holding the feature level at {}", seen_.level));
-    SHOAL_TRY(insist([&] { return cluster_.hold_level(true); }));
-    SHOAL_TRY(insist([&] { return look(); }));  // the level may have risen just before the hold
+    SHOAL_TRY(retry_step([&] { return cluster_.hold_level(true); }));
+    SHOAL_TRY(retry_step(
+        [&] { return refresh_state(); }));  // the level may have risen just before the hold
     for (auto& target : targets_)
       if (needs_saving(target)) target.found.progress.level = seen_.level;
     return {};
@@ -254,35 +255,35 @@ class Rollout {
                          : check_restart(seen_, target.name(), excused);
     };
     const Progress before = target.found.progress;
-    return begin_absence(cluster_, patience(), check, [&](bool marked) -> Status {
-      if (!marked) SHOAL_TRY(insist([&] { return plan_.end(target.name()); }));
+    return mark_when_safe(cluster_, step_timeout(), check, [&](bool marked) -> Status {
+      if (!marked) SHOAL_TRY(retry_step([&] { return plan_.end(target.name()); }));
       SHOAL_TRY(marked ? record(target, Progress::installing) : record(target, before));
-      return marked ? insist([&] { return plan_.begin(target.name()); }) : Status();
+      return marked ? retry_step([&] { return plan_.begin(target.name()); }) : Status();
     });
   }
 
   Status end_restart(Target& target, Progress::Stage stage) {
     cluster_.report(target.name() + ": healthy");
-    SHOAL_TRY(insist([&] { return plan_.end(target.name()); }));
+    SHOAL_TRY(retry_step([&] { return plan_.end(target.name()); }));
     return record(target, stage);
   }
 
   // Returns "" if the cluster regards the node as healthy.
   std::string trouble_of(const Target& target) {
-    if (const Status looked = look(); !looked.ok())
-      return "is not known to work (" + looked.message() + ")";
+    if (const Status refreshed = refresh_state(); !refreshed.ok())
+      return "is not known to work (" + refreshed.message() + ")";
     const NodeState* node = seen_.find(target.name());
     return node ? node->trouble : "is no longer a member";
   }
 
   // The error is `internal` if shoald does not stay up.
   Status await_health(Target& target) {
-    const MonoTime deadline = cluster_.now() + patience();
+    const MonoTime deadline = cluster_.now() + step_timeout();
     MonoTime healthy_since = cluster_.now();
     std::set<std::string> instances;
     for (;; cluster_.pause()) {
       ServiceState service;
-      SHOAL_TRY(insist(target, [&]() -> Status {
+      SHOAL_TRY(retry_step(target, [&]() -> Status {
         SHOAL_ASSIGN(service, target.machine->service());
         return {};
       }));
@@ -297,15 +298,15 @@ class Rollout {
       if (!is_new && cluster_.now() - healthy_since >= healthy_time_min) return {};
       if (!trouble.empty() && cluster_.now() >= deadline)
         return {Code::timeout, fmt::format("{}: the node {} after {} s", target.name(), trouble,
-                                           patience() / std::chrono::seconds(1))};
+                                           step_timeout() / std::chrono::seconds(1))};
     }
   }
 
   // After the release of the feature level, the previous package may refuse to start.
   Status await_upgraded_nodes() {
     if (std::ranges::none_of(targets_, is_installed)) return {};
-    return cluster_.poll(patience(), [&]() -> Status {
-      SHOAL_TRY(look());
+    return cluster_.poll(step_timeout(), [&]() -> Status {
+      SHOAL_TRY(refresh_state());
       for (const auto& target : targets_)
         if (seen_.level_held && is_upgraded(target) && has_trouble(seen_, target))
           return {Code::timeout, target.name() + " " + seen_.find(target.name())->trouble};
@@ -319,7 +320,7 @@ class Rollout {
     std::vector<Target*> suspects;
     for (auto& target : targets_)
       if (is_upgraded(target)) suspects.push_back(&target);
-    SHOAL_TRY(look_patiently());
+    SHOAL_TRY(refresh_state_with_retries());
     for (const MonoTime deadline = cluster_.now() + request_.timeout;; cluster_.pause()) {
       for (Target* target : std::exchange(suspects, {})) {
         if (!has_trouble(seen_, *target)) continue;
@@ -329,7 +330,7 @@ class Rollout {
       }
       if (suspects.empty()) return static_cast<Target*>(nullptr);
       if (cluster_.now() >= deadline) return suspects.front();
-      SHOAL_TRY(look_patiently());
+      SHOAL_TRY(refresh_state_with_retries());
     }
   }
 
@@ -352,7 +353,7 @@ class Rollout {
   Status restore(Target& target, bool broken) {
     cluster_.report(target.name() + ": going back to the previous package");
     for (int attempt = 1;; ++attempt) {
-      Status status = insist(target, [&] { return target.machine->install_saved(broken); });
+      Status status = retry_step(target, [&] { return target.machine->install_saved(broken); });
       if (status.ok()) status = await_health(target);
       if (status.ok()) return end_restart(target, Progress::prepared);
       if (status.code() != Code::internal || attempt == restore_attempts_max) return status;
@@ -378,12 +379,12 @@ class Rollout {
   // if it follows no leader, because no working majority includes it then.
   Status await_second_restart(const Target& marked) {
     if (seen_.has_one_voter()) return {};
-    return cluster_.poll(patience(), [&]() -> Status {
+    return cluster_.poll(step_timeout(), [&]() -> Status {
       plan_.renew();
-      const Status looked = look();
-      if (looked.ok()) return check_majority_for_repair(seen_, marked.name());
-      if (!is_silent(marked)) return looked;
-      cluster_.report(looked.message() + "." + advice_without_api());
+      const Status refreshed = refresh_state();
+      if (refreshed.ok()) return check_majority_for_repair(seen_, marked.name());
+      if (!is_silent(marked)) return refreshed;
+      cluster_.report(refreshed.message() + "." + advice_without_api());
       return {};
     });
   }
@@ -392,8 +393,9 @@ class Rollout {
   Status restore_all(Target* begun, bool broken) {
     for (;; begun = nullptr) {
       // The API of a cluster with one voter always fails with that voter.
-      const Status looked = begun && seen_.has_one_voter() ? look() : look_patiently();
-      Target* target = begun && !looked.ok() ? begun : next_to_restore();
+      const Status refreshed =
+          begun && seen_.has_one_voter() ? refresh_state() : refresh_state_with_retries();
+      Target* target = begun && !refreshed.ok() ? begun : next_to_restore();
       if (!target) return {};
       SHOAL_TRY(check_way_back());
       SHOAL_TRY(target == begun ? await_second_restart(*target) : begin_restart(*target));
@@ -439,7 +441,7 @@ class Rollout {
   }
 
   std::string advice_after_going_back_halfway() {
-    const bool has_api = look().ok();
+    const bool has_api = refresh_state().ok();
     if (!check_way_back().ok()) return std::string(level_advice);
     const std::string left = changed_nodes();
     return fmt::format(
@@ -456,11 +458,11 @@ class Rollout {
       const auto is_ahead = [&](const NodeState& node) { return node.highest_level > state.level; };
       return std::ranges::all_of(state.nodes, is_ahead) ? Status(Code::conflict, "") : Status();
     };
-    return cluster_.poll(patience(), check).ok();
+    return cluster_.poll(step_timeout(), check).ok();
   }
 
   Status finish(Progress::Stage stage, bool release) {
-    if (holds_level_ && release) SHOAL_TRY(insist([&] { return cluster_.hold_level(false); }));
+    if (holds_level_ && release) SHOAL_TRY(retry_step([&] { return cluster_.hold_level(false); }));
     holds_level_ = false;
     for (auto& target : targets_) {
       const Progress& progress = target.found.progress;

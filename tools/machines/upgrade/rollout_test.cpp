@@ -34,8 +34,8 @@ struct World final : ClusterControl {
 
   struct Machine final : NodeMachine {
     Machine(World& its_world, std::string its_name) : world(its_world), name(std::move(its_name)) {}
-    Result<Survey> survey() override {
-      return Survey{name, "id", host.version, "amd64", "12", host.free_bytes, host.progress};
+    Result<MachineStatus> inspect() override {
+      return MachineStatus{name, "id", host.version, "amd64", "12", host.free_bytes, host.progress};
     }
     Status claim(const std::string& run_id) override {
       SHOAL_TRY(world.change(host.owner, run_id));

@@ -9,7 +9,7 @@
 #include "schema/base/json/writer.hpp"
 #include "schema/kinds/apps/apps.hpp"
 #include "storage/objects/pod_move.hpp"
-#include "tools/operations/advice/trial.hpp"
+#include "tools/operations/advice/scheduler_dry_run.hpp"
 
 namespace shoal::advice {
 namespace {
@@ -34,13 +34,13 @@ bool is_movable(const core::Pod& pod) {
          pod.spec.resourceClaims.empty() && std::ranges::none_of(pod.spec.volumes, keeps_data);
 }
 
-struct Replicas {
+struct ReplicaSetPods {
   std::map<NodeName, int> on_node;
   std::vector<objects::Typed<core::Pod>> movable;
 };
 
-std::deque<Replicas> movable_sets(const objects::View& view, const std::string& namespace_) {
-  std::deque<Replicas> sets;
+std::deque<ReplicaSetPods> movable_sets(const objects::View& view, const std::string& namespace_) {
+  std::deque<ReplicaSetPods> sets;
   for (const auto& deployment : view.list<apps::Deployment>(namespace_)) {
     if (!allows_moves(*deployment)) continue;
     for (const auto& set : view.owned_by<apps::ReplicaSet>(deployment->metadata)) {
@@ -56,8 +56,8 @@ std::deque<Replicas> movable_sets(const objects::View& view, const std::string& 
 }
 
 // Moves one pod in the model, from the node with the most replicas, if that improves the balance.
-std::optional<PodMove> next_move(Replicas& replicas, std::map<NodeName, int>& totals,
-                                 Trial& trial) {
+std::optional<PodMove> next_move(ReplicaSetPods& replicas, std::map<NodeName, int>& totals,
+                                 SchedulerDryRun& dry_run) {
   const auto chosen = std::ranges::max_element(replicas.movable, {}, [&](const auto& pod) {
     return std::pair(replicas.on_node[pod->spec.nodeName], totals[pod->spec.nodeName]);
   });
@@ -67,7 +67,7 @@ std::optional<PodMove> next_move(Replicas& replicas, std::map<NodeName, int>& to
   replacement.spec.nodeName.clear();
   replacement.spec.preemptionPolicy = "Never";
   replacement.status = {};
-  const NodeName from = pod.spec.nodeName, to = trial.decide(replacement).node;
+  const NodeName from = pod.spec.nodeName, to = dry_run.decide(replacement).node;
   if (to.empty()) return std::nullopt;
   const int surplus = replicas.on_node[from] - replicas.on_node[to];
   if (surplus < 1 || (surplus == 1 && totals[from] - totals[to] < 2)) return std::nullopt;
@@ -77,7 +77,7 @@ std::optional<PodMove> next_move(Replicas& replicas, std::map<NodeName, int>& to
   }
   replicas.movable.erase(chosen);
   pod.spec.nodeName = to;
-  trial.put(pod);
+  dry_run.put(pod);
   return PodMove{pod.metadata.namespace_, pod.metadata.name, pod.metadata.uid, from, to};
 }
 
@@ -95,12 +95,12 @@ std::vector<PodMove> plan_rebalance(const objects::View& view, const std::string
   std::map<NodeName, int> totals;
   for (const auto& pod : view.list<core::Pod>(""))
     totals[pod->spec.nodeName] += controllers::is_active(*pod);
-  Trial trial(view);
+  SchedulerDryRun dry_run(view);
   std::vector<PodMove> moves;
   // The ReplicaSets take turns, so that a large one does not use all the room.
   for (auto sets = movable_sets(view, namespace_); !sets.empty() && moves.size() < moves_max;
        sets.pop_front()) {
-    auto move = next_move(sets.front(), totals, trial);
+    auto move = next_move(sets.front(), totals, dry_run);
     if (!move) continue;
     moves.push_back(std::move(*move));
     sets.push_back(std::move(sets.front()));

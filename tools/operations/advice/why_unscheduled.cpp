@@ -1,7 +1,7 @@
 // Why a pod has no node.
 
 #include "schema/kinds/core/node.hpp"
-#include "tools/operations/advice/trial.hpp"
+#include "tools/operations/advice/scheduler_dry_run.hpp"
 #include "tools/operations/advice/why_parts.hpp"
 
 namespace shoal::advice {
@@ -75,7 +75,7 @@ Diagnosis why_unscheduled(const objects::View& view, const core::Pod& pod) {
     return {"Starting",
             "it waits until node " + pod.status.nominatedNodeName + " has room and volumes for it"};
   const bool has_nodes = !view.list<core::Node>("").empty();
-  const auto decision = has_nodes ? Trial(view).decide(pod) : scheduler::Decision();
+  const auto decision = has_nodes ? SchedulerDryRun(view).decide(pod) : scheduler::Decision();
   const auto* reported = controllers::condition_of(pod, "PodScheduled");
   Diagnosis diagnosis{"NotScheduled",
                       "the scheduler " + pod.spec.schedulerName + " has not handled it yet",

@@ -58,10 +58,10 @@ TEST_F(Deploy, derives_a_valid_name_from_any_image) {
 
 TEST_F(Deploy, uses_acme_unless_the_cluster_is_known_to_lack_it) {
   answer("/ingresses", "{}");
-  ASSERT_TRUE(survey(api(), app_, {}).ok());
+  ASSERT_TRUE(complete_application(api(), app_, {}).ok());
   EXPECT_FALSE(app_.acme);
   answers_.emplace("/shoal-acme", Status(Code::forbidden, "no"));
-  ASSERT_TRUE(survey(api(), app_, {}).ok());
+  ASSERT_TRUE(complete_application(api(), app_, {}).ok());
   EXPECT_TRUE(app_.acme);
 }
 
@@ -79,38 +79,39 @@ TEST_F(Deploy, advises_the_api_address_for_the_dns_record) {
 TEST_F(Deploy, keeps_the_number_of_replicas) {
   answer("/deployments/app", "{" + own_ + R"(, "spec": {"replicas": 7,
       "template": {"spec": {"containers": [{"image": "app:1"}]}}}})");
-  ASSERT_TRUE(survey(api(), app_, {.replicas = true}).ok());
+  ASSERT_TRUE(complete_application(api(), app_, {.replicas = true}).ok());
   EXPECT_EQ(app_.replicas, 2);
-  ASSERT_TRUE(survey(api(), app_, {}).ok());
+  ASSERT_TRUE(complete_application(api(), app_, {}).ok());
   EXPECT_EQ(app_.replicas, 7);
 }
 
 TEST_F(Deploy, replaces_neither_the_objects_nor_the_site_of_others) {
   answer("/services/app", R"({"kind": "Service"})");
-  EXPECT_EQ(survey(api(), app_, {.name = true}).code(), Code::already_exists);
+  EXPECT_EQ(complete_application(api(), app_, {.name = true}).code(), Code::already_exists);
   answers_.clear();
   answer("/ingresses", R"({"items": [{"spec": {"rules": [{"host": "app.example.com"}]}}]})");
-  EXPECT_EQ(survey(api(), app_, {.name = true}).code(), Code::already_exists);
+  EXPECT_EQ(complete_application(api(), app_, {.name = true}).code(), Code::already_exists);
 }
 
 TEST_F(Deploy, knows_an_application_by_its_host) {
   answer("/ingresses", R"({"items": [{"spec": {"rules": [{"host": "app.example.com"}]},
       "metadata": {"name": "first", "namespace": "shop",
                    "labels": {"app.kubernetes.io/managed-by": "shoal-deploy"}}}]})");
-  ASSERT_TRUE(survey(api(), app_, {}).ok());
+  ASSERT_TRUE(complete_application(api(), app_, {}).ok());
   EXPECT_EQ(app_.name, "first");
   app_.host = "second.example.com";
-  ASSERT_TRUE(survey(api(), app_, {.name = true}).ok());
+  ASSERT_TRUE(complete_application(api(), app_, {.name = true}).ok());
   EXPECT_EQ(app_.name, "first");
-  ASSERT_TRUE(survey(api(), app_, {}).ok());
+  ASSERT_TRUE(complete_application(api(), app_, {}).ok());
   EXPECT_EQ(app_.name, "second-example-com");
 }
 
 TEST_F(Deploy, another_image_does_not_take_a_name_if_only_one_of_them_has_a_host) {
-  const auto code = [&](const char* image, const char* host, Chosen chosen = {}) {
+  const auto code = [&](const char* image, const char* host,
+                        ExplicitOptions explicit_options = {}) {
     app_.image = image;
     app_.host = host;
-    return survey(api(), app_, chosen).code();
+    return complete_application(api(), app_, explicit_options).code();
   };
   answer("/deployments/app", "{" + own_ + R"(, "spec": {"template": {"spec": {"containers":
       [{"name": "app", "image": "r.example/one/app:1"}]}}}})");

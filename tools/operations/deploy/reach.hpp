@@ -3,7 +3,7 @@
 // works before the DNS record exists, and another server behind that name cannot be mistaken for
 // it.
 
-#include "tools/operations/deploy/survey.hpp"
+#include "tools/operations/deploy/preflight.hpp"
 
 namespace shoal::deploy {
 

@@ -1,7 +1,7 @@
 #pragma once
 // Waits for the pods of an application.
 
-#include "tools/operations/deploy/survey.hpp"
+#include "tools/operations/deploy/preflight.hpp"
 
 namespace shoal::deploy {
 

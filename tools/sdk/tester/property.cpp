@@ -19,7 +19,7 @@ testing::Reach reach_of(const Baseline& baseline, uint64_t places = writes_max) 
   const Outcome& calm = baseline.outcome();
   testing::Reach reach{{},
                        testing::spread(calm.notifications, notifications_max),
-                       baseline.bench().seed,
+                       baseline.harness().seed,
                        random_trials};
   for (const uint64_t k : testing::spread(calm.proposals.size(), places))
     reach.writes.push_back(calm.proposals[k - 1]);
@@ -55,13 +55,13 @@ Attempts after_writes(const Baseline& baseline, Ending ending) {
 
 Attempts with_early_deletions(const Baseline& baseline) {
   Attempts attempts;
-  Bench& bench = baseline.bench();
-  if (!bench.description.actor_types.empty()) {
+  Harness& harness = baseline.harness();
+  if (!harness.description.actor_types.empty()) {
     attempts.push_back(baseline.attempt());
     attempts.back().deletes_at_outside_work = true;
   }
-  const auto delete_primaries = [&bench](testing::World&, objects::Propagation way) {
-    bench.delete_early(way);
+  const auto delete_primaries = [&harness](testing::World&, objects::Propagation way) {
+    harness.delete_early(way);
   };
   for (const auto& trial :
        testing::early_deletions(reach_of(baseline, deletion_places_max), delete_primaries))
@@ -72,7 +72,7 @@ Attempts with_early_deletions(const Baseline& baseline) {
 // Returns the longest prefix that deletes no primary object.
 Attempts explorations(const Baseline& baseline) {
   Attempts all = after_writes(baseline, Ending::exploration);
-  const std::string& kind = baseline.bench().description.primary.kind;
+  const std::string& kind = baseline.harness().description.primary.kind;
   const auto deletes_primary = [&](const scenario::Step& step) {
     return step.verb == scenario::Step::Verb::remove && step.objects.front().kind() == kind;
   };
@@ -107,18 +107,18 @@ std::span<const Property> properties() {
   return all;
 }
 
-Baseline::Baseline(Bench& bench, Steps steps, Ending ending)
-    : bench_(bench),
-      attempt_{std::move(steps), {"no faults", bench.seed}, ending},
-      outcome_(play(bench, attempt_)) {}
+Baseline::Baseline(Harness& harness, Steps steps, Ending ending)
+    : harness_(harness),
+      attempt_{std::move(steps), {"no faults", harness.seed}, ending},
+      outcome_(play(harness, attempt_)) {}
 
 std::optional<Finding> Baseline::judge(const Attempt& attempt) {
-  const Outcome outcome = play(bench_, attempt);
+  const Outcome outcome = play(harness_, attempt);
   std::optional<Finding> finding = outcome.finding;
   // The user has not chosen the values of an exploration, but no input excuses a crash.
-  if (finding && attempt.ending == Ending::exploration && bench_.session) return std::nullopt;
+  if (finding && attempt.ending == Ending::exploration && harness_.session) return std::nullopt;
   if (!finding && attempt.ending == Ending::replacement) {
-    Baseline slow(bench_, attempt.steps, Ending::slow_replacement);
+    Baseline slow(harness_, attempt.steps, Ending::slow_replacement);
     return slow.outcome_.finding ? slow.outcome_.finding : slow.compare(outcome);
   }
   if (!finding) finding = compare(outcome);
@@ -132,7 +132,7 @@ std::optional<Finding> Baseline::judge(const Attempt& attempt) {
       std::ranges::none_of(finding->story, is_fault))
     finding->story.insert(finding->story.begin(), {"fault", "notifications are lost or repeated"});
   // Without the time for all variations, a difference may be noise.
-  if (finding && finding->mistake == Mistake::other_result && bench_.time_left() < 0s)
+  if (finding && finding->mistake == Mistake::other_result && harness_.time_left() < 0s)
     return std::nullopt;
   return finding;
 }
@@ -142,7 +142,7 @@ std::optional<Finding> Baseline::compare(const Outcome& outcome) {
   for (const auto& [step, state] : outcome.states) {
     const auto wanted = outcome_.states.find(step);
     if (wanted == outcome_.states.end()) continue;
-    for (const auto& change : differences(wanted->second, state, bench_.scenario)) {
+    for (const auto& change : differences(wanted->second, state, harness_.scenario)) {
       // A status may report refused writes.
       if (outcome.saw_refusals && change.field.starts_with("status.")) continue;
       if (noise().fields.contains({change.object.kind, change.field})) continue;
@@ -171,11 +171,11 @@ const Baseline::Noise& Baseline::noise() {
     Attempt varied = attempt_;
     varied.variation = i;
     varied.trial.seed += i;
-    const Outcome outcome = play(bench_, varied);
+    const Outcome outcome = play(harness_, varied);
     noise_->steps.insert(outcome.unmet.begin(), outcome.unmet.end());
     for (const auto& [step, state] : outcome.states)
       if (const auto wanted = outcome_.states.find(step); wanted != outcome_.states.end())
-        for (const auto& change : differences(wanted->second, state, bench_.scenario))
+        for (const auto& change : differences(wanted->second, state, harness_.scenario))
           noise_->fields.emplace(change.object.kind, change.field);
   }
   return *noise_;

@@ -8,9 +8,9 @@ namespace shoal::tester {
 // Baseline runs the steps of a scenario without faults, and compares other runs with that run.
 class Baseline {
  public:
-  Baseline(Bench& bench, Steps steps, Ending ending = Ending::deletion);
+  Baseline(Harness& harness, Steps steps, Ending ending = Ending::deletion);
 
-  Bench& bench() const { return bench_; }
+  Harness& harness() const { return harness_; }
   const Attempt& attempt() const { return attempt_; }
   const Outcome& outcome() const { return outcome_; }
   // Plays the attempt, and returns what is wrong with it.
@@ -26,7 +26,7 @@ class Baseline {
   const Noise& noise();
   std::optional<Finding> compare(const Outcome& outcome);
 
-  Bench& bench_;
+  Harness& harness_;
   Attempt attempt_;
   Outcome outcome_;
   std::optional<Noise> noise_;

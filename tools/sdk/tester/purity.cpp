@@ -17,35 +17,35 @@ constexpr Duration experiment_reserve = 1500ms;
 using History = std::vector<const Call*>;
 
 // A process has answered `call` like this after the calls of `history`.
-struct Witness {
+struct ObservedCall {
   History history;
   Call call;
 };
 
-History history_before(const Bench& bench, size_t index) {
+History history_before(const Harness& harness, size_t index) {
   History history;
-  for (size_t i = 0; i < index; ++i) history.push_back(&bench.calls[i]);
+  for (size_t i = 0; i < index; ++i) history.push_back(&harness.calls[i]);
   return history;
 }
 
-Result<Call> answer_after(Bench& bench, const History& history, const Call& call) {
-  SHOAL_ASSIGN(const auto session, bench.fresh_session());
+Result<Call> answer_after(Harness& harness, const History& history, const Call& call) {
+  SHOAL_ASSIGN(const auto session, harness.fresh_session());
   for (const Call* earlier : history) SHOAL_TRY(session->replay(*earlier));
   return session->replay(call);
 }
 
 // Finds out why two processes, or one, have answered the same call differently.
-class Inquiry {
+class MismatchAnalysis {
  public:
-  Inquiry(Bench& bench, Witness one, Witness other)
-      : bench_(bench), one_(std::move(one)), other_(std::move(other)) {}
+  MismatchAnalysis(Harness& harness, ObservedCall one, ObservedCall other)
+      : harness_(harness), one_(std::move(one)), other_(std::move(other)) {}
 
   Result<Finding> run() {
-    SHOAL_ASSIGN(alone_, answer_after(bench_, {}, one_.call));
+    SHOAL_ASSIGN(alone_, answer_after(harness_, {}, one_.call));
     const MonoTime asked = system_clock().mono();
     if (auto random = differs_in_another_process()) return *random;
-    Witness& witness = differs(one_.call) ? one_ : other_;
-    for (const History& history : {History{&one_.call}, witness.history}) {
+    ObservedCall& observed = differs(one_.call) ? one_ : other_;
+    for (const History& history : {History{&one_.call}, observed.history}) {
       if (!reproduces(history)) continue;
       const History shortest = shrink(history);
       // The real clock may have moved on meanwhile.
@@ -54,18 +54,18 @@ class Inquiry {
     }
     std::this_thread::sleep_for(asked + 1s - system_clock().mono());
     if (auto random = differs_in_another_process()) return *random;
-    seen_ = disagreement(alone_, witness.call, bench_.scenario);
-    if (!seen_) seen_ = disagreement(one_.call, other_.call, bench_.scenario);
-    return kept_state(witness.history);
+    seen_ = disagreement(alone_, observed.call, harness_.scenario);
+    if (!seen_) seen_ = disagreement(one_.call, other_.call, harness_.scenario);
+    return kept_state(observed.history);
   }
 
  private:
   std::optional<Disagreement> differs(const Call& answer) const {
-    return disagreement(alone_, answer, bench_.scenario);
+    return disagreement(alone_, answer, harness_.scenario);
   }
 
   std::optional<Finding> differs_in_another_process() {
-    const auto again = answer_after(bench_, {}, one_.call);
+    const auto again = answer_after(harness_, {}, one_.call);
     const auto found = again.ok() ? differs(*again) : std::nullopt;
     if (!found) return std::nullopt;
     return Finding{found->of_names ? Mistake::random_name : Mistake::random_value,
@@ -77,8 +77,8 @@ class Inquiry {
   }
 
   bool reproduces(const History& history) {
-    if (history.empty() || bench_.time_left() < experiment_reserve) return false;
-    const auto answer = answer_after(bench_, history, one_.call);
+    if (history.empty() || harness_.time_left() < experiment_reserve) return false;
+    const auto answer = answer_after(harness_, history, one_.call);
     const auto found = answer.ok() ? differs(*answer) : std::nullopt;
     if (found) seen_ = found;
     return found.has_value();
@@ -114,23 +114,23 @@ class Inquiry {
             "The answer to a call depends on the calls before it", std::move(story)};
   }
 
-  Bench& bench_;
-  Witness one_, other_;
+  Harness& harness_;
+  ObservedCall one_, other_;
   Call alone_;                        // the answer of a fresh process
   std::optional<Disagreement> seen_;  // with it, in the last experiment that has shown one
 };
 
-Finding explain(Bench& bench, Witness one, Witness other) {
-  auto finding = Inquiry(bench, std::move(one), std::move(other)).run();
+Finding explain(Harness& harness, ObservedCall one, ObservedCall other) {
+  auto finding = MismatchAnalysis(harness, std::move(one), std::move(other)).run();
   return finding.ok() ? std::move(*finding) : finding_of(finding.status());
 }
 
 // `history` is what the session has answered before.
-std::optional<Finding> replay(Bench& bench, Session& session, History history,
+std::optional<Finding> replay(Harness& harness, Session& session, History history,
                               const std::vector<size_t>& order) {
   for (const size_t index : order) {
-    if (bench.time_left() < experiment_reserve) break;
-    const Call& call = bench.calls[index];
+    if (harness.time_left() < experiment_reserve) break;
+    const Call& call = harness.calls[index];
     auto again = session.replay(call);
     if (!again.ok()) {
       Finding finding = finding_of(again.status());
@@ -140,43 +140,43 @@ std::optional<Finding> replay(Bench& bench, Session& session, History history,
       if (finding.mistake == Mistake::crash) finding.mistake = Mistake::state_between_calls;
       return finding;
     }
-    if (disagreement(call, *again, bench.scenario))
-      return explain(bench, {history_before(bench, index), call}, {history, std::move(*again)});
+    if (disagreement(call, *again, harness.scenario))
+      return explain(harness, {history_before(harness, index), call}, {history, std::move(*again)});
     history.push_back(&call);
   }
   return std::nullopt;
 }
 
-std::optional<Finding> replay_afresh(Bench& bench, const std::vector<size_t>& order) {
-  const auto session = bench.fresh_session();
-  return session.ok() ? replay(bench, **session, {}, order) : finding_of(session.status());
+std::optional<Finding> replay_afresh(Harness& harness, const std::vector<size_t>& order) {
+  const auto session = harness.fresh_session();
+  return session.ok() ? replay(harness, **session, {}, order) : finding_of(session.status());
 }
 
 }  // namespace
 
-std::optional<Finding> replay_backwards(Bench& bench, size_t count) {
+std::optional<Finding> replay_backwards(Harness& harness, size_t count) {
   std::vector<size_t> order;
   const size_t stride = 1 + count / replays_max;
   for (size_t i = 0; i < count; i += stride) order.push_back(count - 1 - i);
-  return replay_afresh(bench, order);
+  return replay_afresh(harness, order);
 }
 
-std::optional<Finding> replay_shuffled(Bench& bench, MonoTime not_before) {
+std::optional<Finding> replay_shuffled(Harness& harness, MonoTime not_before) {
   std::this_thread::sleep_for(not_before - system_clock().mono());
-  Random random(bench.seed);
+  Random random(harness.seed);
   std::vector<size_t> order;
-  for (size_t i = 0; i < bench.calls.size(); ++i)
+  for (size_t i = 0; i < harness.calls.size(); ++i)
     order.insert(order.begin() + std::ptrdiff_t(random.below(i + 1)), i);
   order.resize(std::min(order.size(), replays_max / 2));
   if (!order.empty()) order.push_back(0);
-  if (auto finding = replay_afresh(bench, order)) return finding;
-  return replay(bench, *bench.session, history_before(bench, bench.calls.size()), order);
+  if (auto finding = replay_afresh(harness, order)) return finding;
+  return replay(harness, *harness.session, history_before(harness, harness.calls.size()), order);
 }
 
-Finding explain_contradiction(Bench& bench) {
-  const auto& [first, second] = *bench.contradiction;
-  return explain(bench, {history_before(bench, first), bench.calls[first]},
-                 {history_before(bench, bench.calls.size()), second});
+Finding explain_contradiction(Harness& harness) {
+  const auto& [first, second] = *harness.contradiction;
+  return explain(harness, {history_before(harness, first), harness.calls[first]},
+                 {history_before(harness, harness.calls.size()), second});
 }
 
 }  // namespace shoal::tester

@@ -2,12 +2,16 @@
 
 namespace shoal::tester {
 
-Relay::Relay(Bench& bench, controllers::testing::World& world, ScriptedActors& actors,
+Relay::Relay(Harness& harness, controllers::testing::World& world, ScriptedActors& actors,
              Duration delay, Listener listener)
-    : bench_(bench), world_(world), actors_(actors), delay_(delay), listener_(std::move(listener)) {
+    : harness_(harness),
+      world_(world),
+      actors_(actors),
+      delay_(delay),
+      listener_(std::move(listener)) {
   controllers::ExternalOptions options;
-  options.name = bench.description.name;
-  options.spec = bench.spec;
+  options.name = harness.description.name;
+  options.spec = harness.spec;
   options.send = [this](external::ToProgram message) { sent_.push_back(std::move(message)); };
   options.bounds.write_burst_max = UINT32_MAX;  // it would hide writes without end
   link_ = std::make_shared<controllers::ProgramLink>(std::move(options));
@@ -23,7 +27,7 @@ Relay::~Relay() {
 }
 
 bool Relay::step() {
-  if (!bench_.session) return false;
+  if (!harness_.session) return false;
   const MonoTime now = world_.clock().mono();
   if (!sent_.empty()) {
     auto message = std::move(sent_.front());
@@ -36,7 +40,7 @@ bool Relay::step() {
     open_ = Call{std::move(waiting_.front().second)};
     waiting_.pop_front();
     open_id_ = std::exchange(open_->request.id, 0);
-    pass_on(bench_.session->begin(open_->request));
+    pass_on(harness_.session->begin(open_->request));
   } else {
     return false;
   }
@@ -51,7 +55,7 @@ void Relay::take(external::ToProgram message) {
   } else if (auto* objects = std::get_if<external::Objects>(&message)) {
     if (!open_ || std::exchange(objects->reconcile, 0) != open_id_) return;
     open_->reads.back().second = *objects;
-    pass_on(bench_.session->resume(std::move(*objects)));
+    pass_on(harness_.session->resume(std::move(*objects)));
   } else {
     if (std::holds_alternative<external::StandBy>(message) ||
         std::holds_alternative<external::Lead>(message)) {
@@ -78,20 +82,20 @@ void Relay::pass_on(Result<Session::Answer> answer) {
     if (status.ok()) {
       Call call = *std::exchange(open_, {});
       listener_.decided(call);
-      bench_.record(std::move(call));
+      harness_.record(std::move(call));
     }
   }
   if (status.ok()) return;
-  bench_.session.reset();
+  harness_.session.reset();
   listener_.failed(std::exchange(open_, {})->request, status);
 }
 
 void Relay::abandon() {
-  if (!std::exchange(open_, {}) || !bench_.session) return;
+  if (!std::exchange(open_, {}) || !harness_.session) return;
   // A program may end when a read fails, but only the test has caused this failure.
-  if (bench_.session->abandon().ok()) return;
-  bench_.session.reset();
-  (void)bench_.revive();
+  if (harness_.session->abandon().ok()) return;
+  harness_.session.reset();
+  (void)harness_.revive();
 }
 
 }  // namespace shoal::tester

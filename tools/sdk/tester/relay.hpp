@@ -7,7 +7,7 @@
 
 #include "actors/controllers/runner/external_controller.hpp"
 #include "actors/controllers/testing/world.hpp"
-#include "tools/sdk/tester/bench.hpp"
+#include "tools/sdk/tester/harness.hpp"
 #include "tools/sdk/tester/scripted_actors.hpp"
 
 namespace shoal::tester {
@@ -21,8 +21,8 @@ class Relay {
     std::function<void(const external::Reconcile&, const Status&)> failed;
   };
   // Each reconcile waits for `delay` of simulated time.
-  Relay(Bench& bench, controllers::testing::World& world, ScriptedActors& actors, Duration delay,
-        Listener listener);
+  Relay(Harness& harness, controllers::testing::World& world, ScriptedActors& actors,
+        Duration delay, Listener listener);
   ~Relay();
 
   controllers::ControllerReport report() const { return link_->report(); }
@@ -33,7 +33,7 @@ class Relay {
   void pass_on(Result<Session::Answer> answer);
   void abandon();
 
-  Bench& bench_;
+  Harness& harness_;
   controllers::testing::World& world_;
   ScriptedActors& actors_;
   Duration delay_;

@@ -54,8 +54,8 @@ double seconds_of(Duration duration) {
 
 std::string as_text(const Verdict& verdict, const Options& options) {
   std::string text;
-  if (options.verbose && !verdict.calm_story.empty())
-    text += "The run without faults:\n" + story_text(verdict.calm_story) + "\n";
+  if (options.verbose && !verdict.baseline_story.empty())
+    text += "The run without faults:\n" + story_text(verdict.baseline_story) + "\n";
   if (verdict.finding) return text + finding_text(verdict);
   size_t runs = 0, planned = 0;
   for (const auto& tested : verdict.tested) {

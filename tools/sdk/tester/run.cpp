@@ -33,24 +33,25 @@ std::string failure_text(const controllers::FailingObject& failing, const std::s
 
 }  // namespace
 
-Outcome play(Bench& bench, const Attempt& attempt) {
-  if (const Status revived = bench.revive(); !revived.ok()) return {.finding = finding_of(revived)};
-  return Run(bench, attempt).play();
+Outcome play(Harness& harness, const Attempt& attempt) {
+  if (const Status revived = harness.revive(); !revived.ok())
+    return {.finding = finding_of(revived)};
+  return Run(harness, attempt).play();
 }
 
-Run::Run(Bench& bench, const Attempt& attempt)
-    : bench_(bench),
+Run::Run(Harness& harness, const Attempt& attempt)
+    : harness_(harness),
       attempt_(attempt),
-      cluster_(attempt.trial.seed, pattern_of(bench.description.primary)),
-      chronicle_(cluster_, bench.scenario,
-                 "system:serviceaccount:" + bench.spec.serviceAccount.namespace_ + ":" +
-                     bench.spec.serviceAccount.name,
-                 outcome_.story),
-      actors_(bench.scenario, outcome_.story) {
+      cluster_(attempt.trial.seed, pattern_of(harness.description.primary)),
+      recorder_(cluster_, harness.scenario,
+                "system:serviceaccount:" + harness.spec.serviceAccount.namespace_ + ":" +
+                    harness.spec.serviceAccount.name,
+                outcome_.story),
+      actors_(harness.scenario, outcome_.story) {
   auto& world = cluster_.world();
   world.clock().advance(attempt.variation * variation_shift);
   if (attempt.trial.faults) world.set_faults(attempt.trial.faults(world));
-  bench.delete_early = [this](objects::Propagation way) {
+  harness.delete_early = [this](objects::Propagation way) {
     deleted_early_ = true;
     delete_primaries(way);
   };
@@ -65,9 +66,9 @@ Outcome Run::play() && {
   if (!over() && !attempt_.steps.empty() && !attempt_.steps.back().settle) settle();
   if (attempt_.ending == Ending::deletion && !deleted_early_) check_failing(true);
   if (calls_ == 0 && attempt_.ending == Ending::deletion && !attempt_.trial.faults)
-    fail(Mistake::bad_scenario, "No step creates a " + bench_.description.primary.kind +
+    fail(Mistake::bad_scenario, "No step creates a " + harness_.description.primary.kind +
                                     ", so the program is never called");
-  outcome_.follows_time = chronicle_.timer_has_written();
+  outcome_.follows_time = recorder_.timer_has_written();
   if (!over()) {
     if (attempt_.ending == Ending::deletion) check_deletion();
     if (attempt_.ending == Ending::rest) check_rest();
@@ -76,17 +77,17 @@ Outcome Run::play() && {
       replace_primaries(attempt_.ending == Ending::slow_replacement);
   }
   relay_.reset();
-  outcome_.proposals = chronicle_.proposals();
+  outcome_.proposals = recorder_.proposals();
   outcome_.notifications = cluster_.world().notifications();
   return std::move(outcome_);
 }
 
 Status Run::install() {
   std::vector<scenario::Object> all;
-  for (const auto& manifest : bench_.manifests) all.push_back({manifest});
-  all.insert(all.end(), bench_.scenario.given.begin(), bench_.scenario.given.end());
+  for (const auto& manifest : harness_.manifests) all.push_back({manifest});
+  all.insert(all.end(), harness_.scenario.given.begin(), harness_.scenario.given.end());
   for (size_t i = 0; i < all.size(); ++i) {
-    const bool given = i >= bench_.manifests.size();
+    const bool given = i >= harness_.manifests.size();
     const Status status = given ? apply(all[i], 0) : cluster_.apply(all[i], i);
     if (!status.ok() && !given)
       fail(Mistake::nonsense,
@@ -94,7 +95,7 @@ Status Run::install() {
     if (!status.ok()) return {status.code(), "given: " + all[i].title() + ": " + status.message()};
     const bool defines = all[i].kind() == "CustomResourceDefinition";
     if (defines || (given && all[i].kind() == "Namespace")) {
-      chronicle_.note_activity();
+      recorder_.note_activity();
       settle();
     }
   }
@@ -107,18 +108,18 @@ void Run::start_program() {
   Relay::Listener listener;
   listener.decided = std::bind_front(&Run::decided, this);
   listener.actor_acted = [this] {
-    chronicle_.note_activity();
+    recorder_.note_activity();
     if (attempt_.deletes_at_outside_work && !deleted_early_ && !actors_.outside_work().empty())
-      bench_.delete_early(objects::Propagation::background);
+      harness_.delete_early(objects::Propagation::background);
   };
   listener.failed = [this](const external::Reconcile& request, const Status& error) {
     tell("test", "calls: " + describe(request));
     fail(finding_of(error).mistake, error.message());
   };
-  relay_.emplace(bench_, cluster_.world(), actors_, attempt_.variation % 2 * 1s, listener);
-  chronicle_.note_activity();
+  relay_.emplace(harness_, cluster_.world(), actors_, attempt_.variation % 2 * 1s, listener);
+  recorder_.note_activity();
   settle();
-  writes_before_steps_ = chronicle_.writes().size();
+  writes_before_steps_ = recorder_.writes().size();
   if (const auto report = relay_->report(); !report.problem_reason.empty())
     fail(Mistake::bad_scenario, report.problem_message);
 }
@@ -138,20 +139,20 @@ void Run::decided(const Call& call) {
   }
   if (const auto* desired = std::get_if<external::Desired>(&call.decision.outcome))
     asked_for_finalizer_ |= desired->finalizer;
-  chronicle_.note_actors(id, call.decision.actors);
+  recorder_.note_actors(id, call.decision.actors);
   check_burst();
-  if (bench_.time_left() < 0s)
+  if (harness_.time_left() < 0s)
     fail(Mistake::out_of_time,
          fmt::format("The time is up after {} reconciles of one run", calls_));
 }
 
 void Run::check_burst() {
-  const auto& writes = chronicle_.writes();
+  const auto& writes = recorder_.writes();
   if (writes.size() == burst_.writes) return;
-  if (chronicle_.wrote_at() - burst_.last >= quiet) burst_ = {.first_write = burst_.writes};
-  const bool alone = burst_.foreign_commits == chronicle_.foreign_commits();
+  if (recorder_.wrote_at() - burst_.last >= quiet) burst_ = {.first_write = burst_.writes};
+  const bool alone = burst_.foreign_commits == recorder_.foreign_commits();
   burst_ = {burst_.rounds + 1, alone ? burst_.rounds_alone + 1 : 0, burst_.first_write,
-            writes.size(),     chronicle_.foreign_commits(),        chronicle_.wrote_at()};
+            writes.size(),     recorder_.foreign_commits(),         recorder_.wrote_at()};
   const size_t allowance = rounds_per_object * applied_.size();
   if (burst_.rounds_alone < rounds_alone_max + allowance && burst_.rounds < rounds_max + allowance)
     return;
@@ -174,7 +175,7 @@ void Run::do_step(const scenario::Step& step) {
   tell("user", fmt::format("{} (step {})", scenario::describe(step), step.number));
   if (step.verb == Verb::wait) return wait(step.duration);
   expectation_met_ = false;
-  chronicle_.note_activity();
+  recorder_.note_activity();
   if (const Status written = write(step); !written.ok()) {
     outcome_.unmet.insert(step.number);
     // With faults, the step has worked before.
@@ -190,13 +191,13 @@ void Run::do_step(const scenario::Step& step) {
 }
 
 void Run::keep_state(size_t step) {
-  outcome_.states[step] = chronicle_.state();
+  outcome_.states[step] = recorder_.state();
   outcome_.story_lengths[step] = outcome_.story.size();
 }
 
 // The seed of a reconcile depends on the object's uid, which is therefore the same in all runs.
 Status Run::apply(const scenario::Object& object, size_t step) {
-  const auto place = fmt::format("{} {} {}", bench_.seed, step, object.title());
+  const auto place = fmt::format("{} {} {}", harness_.seed, step, object.title());
   SHOAL_TRY(cluster_.apply(object, std::hash<std::string>()(place)));
   applied_.insert(key_of(*cluster_.name_of(object)));
   return {};
@@ -258,7 +259,7 @@ void Run::expect(const scenario::Step& step) {
 // A later step may remove the cause of an error. A scenario may also expect the effect of one.
 void Run::check_failing(bool final) {
   for (const auto& failing : relay_->report().failing) {
-    const std::string text = failure_text(failing, bench_.description.primary.kind);
+    const std::string text = failure_text(failing, harness_.description.primary.kind);
     if (failing.reason == "InvalidDecision") return fail(Mistake::nonsense, text);
     const bool expected = failing.reason == "ProgramFailed" && expectation_met_;
     if (failing.reason == "Forbidden" || (final && !expected))
@@ -269,11 +270,11 @@ void Run::check_failing(bool final) {
 void Run::settle() {
   auto& world = cluster_.world();
   const MonoTime began = cluster_.now();
-  while (!over() && cluster_.now() - chronicle_.active_at() < quiet &&
-         cluster_.now() - std::max(began, chronicle_.wrote_at()) < foreign_activity_max) {
+  while (!over() && cluster_.now() - recorder_.active_at() < quiet &&
+         cluster_.now() - std::max(began, recorder_.wrote_at()) < foreign_activity_max) {
     world.run_for(1s);
-    if (world.is_behind()) chronicle_.note_activity();
-    if (bench_.time_left() < 0s)
+    if (world.is_behind()) recorder_.note_activity();
+    if (harness_.time_left() < 0s)
       fail(Mistake::out_of_time, "The time is up in the middle of a run");
   }
   world.run_for((slot - cluster_.now().time_since_epoch() % slot) % slot);

@@ -2,8 +2,8 @@
 // Run plays steps of a scenario once, in a new World, and checks what can be seen in a single run.
 
 #include "actors/controllers/testing/trials.hpp"
-#include "tools/sdk/tester/chronicle.hpp"
 #include "tools/sdk/tester/relay.hpp"
+#include "tools/sdk/tester/write_recorder.hpp"
 
 namespace shoal::tester {
 
@@ -42,11 +42,11 @@ struct Outcome {
 };
 inline constexpr size_t last_state = SIZE_MAX;
 
-Outcome play(Bench& bench, const Attempt& attempt);
+Outcome play(Harness& harness, const Attempt& attempt);
 
 class Run {
  public:
-  Run(Bench& bench, const Attempt& attempt);
+  Run(Harness& harness, const Attempt& attempt);
   Outcome play() &&;
 
  private:
@@ -85,11 +85,11 @@ class Run {
   void explore();
   void change_each_field(const Stored& object);
 
-  Bench& bench_;
+  Harness& harness_;
   const Attempt& attempt_;
   Outcome outcome_;
   Cluster cluster_;
-  Chronicle chronicle_;
+  WriteRecorder recorder_;
   ScriptedActors actors_;
   std::optional<Relay> relay_;
 
@@ -102,7 +102,7 @@ class Run {
   // The reconciles that have followed writes of the program, since the cluster was last at rest.
   struct Burst {
     size_t rounds = 0, rounds_alone = 0;  // alone: nobody else has written in between
-    size_t first_write = 0, writes = 0;   // positions in Chronicle::writes()
+    size_t first_write = 0, writes = 0;   // positions in WriteRecorder::writes()
     uint64_t foreign_commits = 0;
     MonoTime last{};
   } burst_;

@@ -37,7 +37,7 @@ void Run::delete_primaries(Propagation way) {
                       : way == Propagation::foreground ? " (foreground)"
                                                        : ""));
   }
-  chronicle_.note_activity();
+  recorder_.note_activity();
 }
 
 void Run::check_deletion() {
@@ -59,7 +59,7 @@ void Run::check_deletion() {
     deleted = true;
   }
   if (deleted) {
-    chronicle_.note_activity();
+    recorder_.note_activity();
     settle();
     wait_for_finalizers();
   }
@@ -70,7 +70,7 @@ void Run::check_deletion() {
 // Returns those of the scenario's and the program's objects that wait for a finalizer.
 std::vector<Stored> Run::terminating() {
   std::set<std::string> keys = applied_;
-  for (const auto& write : chronicle_.writes()) keys.insert(write.key);
+  for (const auto& write : recorder_.writes()) keys.insert(write.key);
   std::vector<Stored> found;
   for (const auto& key : keys)
     if (Stored object = stored_at(cluster_.view(), key); object && is_terminating(object))
@@ -82,7 +82,7 @@ bool Run::is_scenarios_finalizer(const std::string& finalizer) const {
   const auto has_it = [&](const scenario::Object& object) {
     return std::ranges::count(finalizers_of(object.tree), json::Value(finalizer)) > 0;
   };
-  return std::ranges::any_of(bench_.scenario.given, has_it) ||
+  return std::ranges::any_of(harness_.scenario.given, has_it) ||
          std::ranges::any_of(attempt_.steps, [&](const scenario::Step& step) {
            return step.verb != scenario::Step::Verb::expect &&
                   std::ranges::any_of(step.objects, has_it);
@@ -104,13 +104,13 @@ void Run::wait_for_finalizers() {
       (void)cluster_.patch(object.name, change);
     }
     cluster_.world().clock().advance(jump);
-    chronicle_.note_activity();
+    recorder_.note_activity();
     settle();
   }
 }
 
 bool Run::is_kept(const Stored& object) const {
-  return std::ranges::any_of(bench_.scenario.keeps, [&](const scenario::Object& pattern) {
+  return std::ranges::any_of(harness_.scenario.keeps, [&](const scenario::Object& pattern) {
     return pattern.kind() == object.name.kind->kind &&
            scenario::mismatch(pattern, object.tree).empty();
   });
@@ -139,7 +139,7 @@ void Run::check_finalizers() {
 
 void Run::check_leftovers() {
   if (orphaned_) return;
-  const auto& writes = chronicle_.writes();
+  const auto& writes = recorder_.writes();
   for (size_t i = writes_before_steps_; i < writes.size(); ++i) {
     if (!writes[i].creates || applied_.contains(writes[i].key)) continue;
     const Stored object = stored_at(cluster_.view(), writes[i].key);
@@ -147,13 +147,13 @@ void Run::check_leftovers() {
     if (json::list_at(json::at(object.tree, "metadata"), "ownerReferences").empty())
       return fail(Mistake::finalizer_missing,
                   fmt::format("{} has no owner, and still exists after the {} is gone",
-                              writes[i].object.title(), bench_.description.primary.kind));
+                              writes[i].object.title(), harness_.description.primary.kind));
   }
   if (!actors_.outside_work().empty())
     return fail(Mistake::finalizer_missing,
                 fmt::format("The {} is gone, but no actor has removed what {} created outside the "
                             "cluster",
-                            bench_.description.primary.kind, *actors_.outside_work().begin()));
+                            harness_.description.primary.kind, *actors_.outside_work().begin()));
   if (!asked_for_finalizer_ && !actors_.unexplained_types().empty() && !attempt_.trial.faults)
     fail(Mistake::bad_scenario,
          fmt::format(

@@ -45,7 +45,7 @@ void Run::check_rest() {
 }
 
 void Run::check_reconciles_at_rest(Duration gap) {
-  const auto& writes = chronicle_.writes();
+  const auto& writes = recorder_.writes();
   const size_t told = outcome_.story.size();
   std::map<std::string, size_t> counts;
   for (size_t round = 1; round <= reconciles_at_rest && !over(); ++round) {
@@ -70,14 +70,14 @@ void Run::check_reconciles_at_rest(Duration gap) {
 }
 
 void Run::check_timers_at_rest(Duration period) {
-  const auto& writes = chronicle_.writes();
+  const auto& writes = recorder_.writes();
   const size_t first = writes.size();
-  const uint64_t foreign = chronicle_.foreign_commits();
+  const uint64_t foreign = recorder_.foreign_commits();
   const Duration time = std::min<Duration>(timer_periods_max * std::max<Duration>(period, 1s), 1h);
   tell("test", "waits for " + chaos::duration_text(time) + "; nothing changes");
   const MonoTime began = cluster_.now();
   wait(time);
-  if (foreign != chronicle_.foreign_commits() || chronicle_.wrote_at() < began + time / 2) return;
+  if (foreign != recorder_.foreign_commits() || recorder_.wrote_at() < began + time / 2) return;
   std::map<std::string, size_t> counts;
   for (size_t i = first; i < writes.size(); ++i) {
     if (writes[i].creates) return;
@@ -103,7 +103,7 @@ void Run::replace_primaries(bool rest_between) {
     // The API may refuse to create what it has accepted as an update.
     if (!apply({as_written(primary.tree)}, last_state).ok()) return;
   }
-  chronicle_.note_activity();
+  recorder_.note_activity();
   settle();
   keep_state(last_state);
 }
@@ -125,7 +125,7 @@ void Run::explore() {
   twin.tree.find("metadata")->set("name", twin.name() + "-2");
   if (!apply(twin, last_state).ok()) return;
   tell("user", "apply " + twin.title() + ", a copy");
-  chronicle_.note_activity();
+  recorder_.note_activity();
   settle();
 }
 

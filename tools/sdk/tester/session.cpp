@@ -80,7 +80,7 @@ Status Session::explained(const Status& error) {
 
 Result<external::Description> Session::greet() {
   if (description_) return *description_;
-  auto hello = project::read_hello(*process_, launch_.program, launch_.patience);
+  auto hello = project::read_hello(*process_, launch_.program, launch_.answer_timeout);
   if (!hello.ok()) {
     const bool silent = hello.status().code() == Code::timeout;
     const Code code = silent              ? Code::timeout
@@ -92,14 +92,14 @@ Result<external::Description> Session::greet() {
       external::protocol_version, "n1", {}, external::message_bytes_max};
   // The first reconcile notices if the program has ended meanwhile.
   for (const auto& message : {external::ToProgram(welcome), external::ToProgram(external::Lead{1})})
-    (void)process_->send(mail::encode(message).bytes.view(), launch_.patience);
+    (void)process_->send(mail::encode(message).bytes.view(), launch_.answer_timeout);
   description_ = std::move(hello->description);
   return *description_;
 }
 
 Result<Session::Answer> Session::ask(const external::ToProgram& message) {
   const auto left = [&] { return deadline_ - system_clock().mono(); };
-  Status status = process_->send(mail::encode(message).bytes.view(), launch_.patience);
+  Status status = process_->send(mail::encode(message).bytes.view(), launch_.answer_timeout);
   while (status.ok()) {
     auto bytes = left() > 0s ? process_->receive(left()) : Status(Code::timeout, "");
     auto got = bytes.ok() ? mail::decode<external::FromProgram>(*bytes) : bytes.status();
@@ -115,7 +115,7 @@ Result<Session::Answer> Session::ask(const external::ToProgram& message) {
   if (status.code() == Code::timeout)
     return explained(
         {Code::timeout, fmt::format("The program has not finished a reconcile in {:g} s",
-                                    double(launch_.patience / 1ms) / 1000)});
+                                    double(launch_.answer_timeout / 1ms) / 1000)});
   if (status.code() == Code::unavailable)
     return explained({Code::unavailable, "The program " +
                                              process_->ended(1s).value_or("closed its session") +
@@ -126,7 +126,7 @@ Result<Session::Answer> Session::ask(const external::ToProgram& message) {
 Result<Session::Answer> Session::begin(external::Reconcile request) {
   if (!description_) SHOAL_TRY(greet());
   request.id = ++id_;
-  deadline_ = system_clock().mono() + launch_.patience;
+  deadline_ = system_clock().mono() + launch_.answer_timeout;
   return ask(std::move(request));
 }
 

@@ -23,8 +23,8 @@ struct Call {
 
 struct Launch {
   project::Program program;
-  Duration patience{};   // for the start, and for each reconcile
-  bool verbose = false;  // passes the program's output on to stderr
+  Duration answer_timeout{};  // for the start, and for each reconcile
+  bool verbose = false;       // passes the program's output on to stderr
 };
 
 // After an error, the session is of no further use. Code::timeout: the program hangs.

@@ -61,7 +61,7 @@ bool has_seen(const Call& call, const ObjectId& id) {
          });
 }
 
-std::string wish(const Difference& difference, const std::optional<std::string>& value) {
+std::string decision_text(const Difference& difference, const std::optional<std::string>& value) {
   const std::string title = difference.object.title();
   if (difference.field.empty()) return (value ? "asks for " : "does not ask for ") + title;
   if (!value) return fmt::format("answers without {} for {}", difference.field, title);
@@ -121,7 +121,7 @@ std::optional<Disagreement> disagreement(const Call& left, const Call& right,
     for (const auto& other : all)
       if (one.field.empty() && other.field.empty() && one.left && other.right &&
           one.object.kind == other.object.kind)
-        return Disagreement{true, wish(one, one.left), wish(other, other.right)};
+        return Disagreement{true, decision_text(one, one.left), decision_text(other, other.right)};
   // A new password must be unpredictable, and other objects may contain its hash.
   const bool makes_secret = std::ranges::any_of(all, [&](const Difference& one) {
     return one.object.kind == "Secret" && one.left && one.right && !has_seen(left, one.object) &&
@@ -133,8 +133,8 @@ std::optional<Disagreement> disagreement(const Call& left, const Call& right,
     return one.field == "an error" || one.field.starts_with("a read of ");
   });
   const Difference& first = cause == all.end() ? all.front() : *cause;
-  return Disagreement{first.field.starts_with("a read of "), wish(first, first.left),
-                      wish(first, first.right)};
+  return Disagreement{first.field.starts_with("a read of "), decision_text(first, first.left),
+                      decision_text(first, first.right)};
 }
 
 std::string describe(const external::Reconcile& request) {

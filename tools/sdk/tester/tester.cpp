@@ -11,19 +11,19 @@ namespace shoal::tester {
 namespace {
 
 // Shares of the timeout, in percent.
-constexpr int patience_share = 50;  // for one answer of the program
-constexpr int search_share = 60;    // new runs begin until then
+constexpr int answer_timeout_share = 50;  // for one answer of the program
+constexpr int search_share = 60;          // new runs begin until then
 constexpr int shrink_share = 80;
 constexpr int deadline_share = 90;  // runs are cut off
 
 // Decides whether fewer steps still show a finding.
 class Shrinker {
  public:
-  Shrinker(Bench& bench, const Property& property, Finding finding, MonoTime until)
-      : bench_(bench), property_(property), best_(std::move(finding)), until_(until) {}
+  Shrinker(Harness& harness, const Property& property, Finding finding, MonoTime until)
+      : harness_(harness), property_(property), best_(std::move(finding)), until_(until) {}
 
   Finding run() && {
-    Steps steps = bench_.scenario.steps;
+    Steps steps = harness_.scenario.steps;
     for (size_t count = 1; count < steps.size(); ++count) {
       if (!still_fails({steps.begin(), steps.begin() + std::ptrdiff_t(count)})) continue;
       steps.resize(count);
@@ -56,14 +56,14 @@ class Shrinker {
 
   bool still_fails(Steps steps) {
     if (steps.empty() || !has_time()) return false;
-    Baseline baseline(bench_, std::move(steps));
+    Baseline baseline(harness_, std::move(steps));
     if (baseline.outcome().finding) return accept(baseline.outcome().finding);
     for (const auto& attempt : property_.attempts(baseline))
       if (has_time() && accept(baseline.judge(attempt))) return true;
     return false;
   }
 
-  Bench& bench_;
+  Harness& harness_;
   const Property& property_;
   Finding best_;
   MonoTime until_;
@@ -71,13 +71,13 @@ class Shrinker {
 
 class Search {
  public:
-  Search(Bench& bench, const Options& options, MonoTime began, Verdict& verdict)
-      : bench_(bench), options_(options), began_(began), verdict_(verdict) {}
+  Search(Harness& harness, const Options& options, MonoTime began, Verdict& verdict)
+      : harness_(harness), options_(options), began_(began), verdict_(verdict) {}
 
   void run() {
-    Baseline baseline(bench_, bench_.scenario.steps);
+    Baseline baseline(harness_, harness_.scenario.steps);
     const MonoTime first_calls = system_clock().mono();
-    verdict_.calm_story = baseline.outcome().story;
+    verdict_.baseline_story = baseline.outcome().story;
     verdict_.notes = baseline.outcome().notes;
     if (baseline.outcome().follows_time)
       verdict_.notes.push_back(
@@ -96,11 +96,11 @@ class Search {
         if (finding && finding->mistake == Mistake::out_of_time) continue;
         ++verdict_.tested[i].runs;
         if (conclude(*property, std::move(finding))) return;
-        if (property->name == "state" && impure(replay_backwards(bench_, bench_.calls.size())))
+        if (property->name == "state" && impure(replay_backwards(harness_, harness_.calls.size())))
           return;
       }
     }
-    if (is_chosen("state") && bench_.session) impure(replay_shuffled(bench_, first_calls + 1s));
+    if (is_chosen("state") && harness_.session) impure(replay_shuffled(harness_, first_calls + 1s));
     for (const auto& tested : verdict_.tested)
       if (!verdict_.finding && tested.runs == 0 && tested.planned > 0)
         verdict_.finding =
@@ -116,10 +116,10 @@ class Search {
   void plan(const Baseline& baseline) {
     for (const auto& property : properties()) {
       if (!is_chosen(property.name)) continue;
-      const size_t calm_runs = chosen_.empty() ? 1 : 0;
+      const size_t baseline_runs = chosen_.empty() ? 1 : 0;
       chosen_.emplace_back(&property, property.attempts(baseline));
       verdict_.tested.push_back({std::string(property.name), std::string(property.summary),
-                                 calm_runs, calm_runs + chosen_.back().second.size()});
+                                 baseline_runs, baseline_runs + chosen_.back().second.size()});
     }
   }
 
@@ -133,9 +133,9 @@ class Search {
   // Returns whether the search is over. A program that is not a function of its input can cause any
   // other finding, so that is checked first.
   bool conclude(const Property& property, std::optional<Finding> finding) {
-    if (bench_.contradiction) impure(explain_contradiction(bench_));
-    if (finding && !verdict_.finding && bench_.session && !bench_.calls.empty())
-      impure(replay_backwards(bench_, bench_.calls.size()));
+    if (harness_.contradiction) impure(explain_contradiction(harness_));
+    if (finding && !verdict_.finding && harness_.session && !harness_.calls.empty())
+      impure(replay_backwards(harness_, harness_.calls.size()));
     if (verdict_.finding && finding && finding->mistake == Mistake::never_settles)
       verdict_.finding->problem += ", so the object never settles: " + finding->problem;
     if (verdict_.finding || !finding) return verdict_.finding.has_value();
@@ -143,13 +143,13 @@ class Search {
     const Mistake mistake = finding->mistake;
     if (blames_program(mistake) && mistake != Mistake::hang &&
         mistake != Mistake::unmet_expectation)
-      finding = Shrinker(bench_, property, std::move(*finding), at(shrink_share)).run();
+      finding = Shrinker(harness_, property, std::move(*finding), at(shrink_share)).run();
     verdict_.finding = std::move(finding);
     verdict_.failed_property = property.name;
     return true;
   }
 
-  Bench& bench_;
+  Harness& harness_;
   const Options& options_;
   MonoTime began_;
   Verdict& verdict_;
@@ -186,14 +186,15 @@ Result<Verdict> test(const Options& options) {
   SHOAL_ASSIGN(auto scenario,
                scenario::load(options.scenario.empty() ? program.folder + "/scenario.yaml"
                                                        : options.scenario));
-  Bench bench{{std::move(program), options.timeout * patience_share / 100, options.verbose},
-              std::move(scenario),
-              options.seed,
-              began + options.timeout * deadline_share / 100};
+  Harness harness{
+      {std::move(program), options.timeout * answer_timeout_share / 100, options.verbose},
+      std::move(scenario),
+      options.seed,
+      began + options.timeout * deadline_share / 100};
   Verdict verdict;
-  verdict.finding = bench.prepare();
-  verdict.controller = bench.description.name;
-  if (!verdict.finding) Search(bench, options, began, verdict).run();
+  verdict.finding = harness.prepare();
+  verdict.controller = harness.description.name;
+  if (!verdict.finding) Search(harness, options, began, verdict).run();
   if (verdict.finding) verdict.repeat = repeat_command(options, verdict.failed_property);
   verdict.took = system_clock().mono() - began;
   return verdict;

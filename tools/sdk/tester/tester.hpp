@@ -27,8 +27,8 @@ struct Verdict {
   std::vector<Tested> tested;
   std::optional<Finding> finding;
   std::string failed_property;
-  std::string repeat;  // the command that shows the finding again
-  Story calm_story;    // of the run without faults
+  std::string repeat;    // the command that shows the finding again
+  Story baseline_story;  // of the run without faults
   std::vector<std::string> notes;
   Duration took{};
 };

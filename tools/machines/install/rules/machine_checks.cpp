@@ -17,11 +17,11 @@ constexpr uint64_t mib = 1 << 20;
 constexpr uint64_t data_bytes_min = 1024 * mib;
 constexpr uint64_t dependency_bytes = 300 * mib;  // containerd, the CNI plugins, libraries
 
-std::string about(const Survey& machine, const std::string& problem) {
+std::string about(const MachineFacts& machine, const std::string& problem) {
   return machine.destination.empty() ? problem : machine.destination + ": " + problem;
 }
 
-void check_system(const Survey& machine, Problems& problems) {
+void check_system(const MachineFacts& machine, Problems& problems) {
   if (machine.distribution != "debian" || (machine.release != "12" && machine.release != "13"))
     problems.push_back(
         about(machine, fmt::format("it runs {}, but the package needs Debian 12 or 13",
@@ -29,7 +29,7 @@ void check_system(const Survey& machine, Problems& problems) {
                                                                : machine.pretty_name)));
 }
 
-void check_state(const Survey& machine, Problems& problems) {
+void check_state(const MachineFacts& machine, Problems& problems) {
   const auto add = [&](const std::string& text) { problems.push_back(about(machine, text)); };
   if (!machine.has_systemd) add("systemd does not run there; boot the machine with it");
   if (machine.is_half_reset) add("`shoal reset` was interrupted there; run it again");
@@ -49,7 +49,7 @@ void check_state(const Survey& machine, Problems& problems) {
                     machine.free_data_bytes / mib, data_bytes_min / mib));
 }
 
-void check_name(Surveys earlier, const Survey& machine, Problems& problems) {
+void check_name(FactsList earlier, const MachineFacts& machine, Problems& problems) {
   for (const auto& other : earlier)
     if (other.name() == machine.name())
       return problems.push_back(
@@ -58,7 +58,7 @@ void check_name(Surveys earlier, const Survey& machine, Problems& problems) {
                       other.destination, machine.destination, machine.name()));
 }
 
-void check_cluster(const Survey& first, const Survey& machine, Problems& problems) {
+void check_cluster(const MachineFacts& first, const MachineFacts& machine, Problems& problems) {
   const auto add = [&](const std::string& text) { problems.push_back(about(machine, text)); };
   if (machine.cluster.empty()) {
     // With a key, it may be that member: its join may have been interrupted.
@@ -95,7 +95,7 @@ bool contains(const Ipv4Range& range, uint32_t ip) {
 }
 
 // Returns 0 if there is none.
-uint32_t address_in(const Survey& machine, const Ipv4Range& range) {
+uint32_t address_in(const MachineFacts& machine, const Ipv4Range& range) {
   if (const auto own = parse_ipv4(machine.advertise)) return *own;
   uint32_t found = 0;
   for (const auto& each : machine.addresses)
@@ -103,14 +103,14 @@ uint32_t address_in(const Survey& machine, const Ipv4Range& range) {
   return found;
 }
 
-uint32_t routed_address(const Survey& machine) {
+uint32_t routed_address(const MachineFacts& machine) {
   if (const auto own = parse_ipv4(machine.advertise)) return *own;
   for (const uint32_t ip : {machine.ssh_address, machine.default_address})
-    if (std::ranges::count(machine.addresses, ip, &CardAddress::ip) > 0) return ip;
+    if (std::ranges::count(machine.addresses, ip, &InterfaceAddress::ip) > 0) return ip;
   return machine.addresses.empty() ? 0 : machine.addresses.front().ip;
 }
 
-std::vector<uint32_t> each_address(Surveys machines, const auto& choose) {
+std::vector<uint32_t> each_address(FactsList machines, const auto& choose) {
   std::vector<uint32_t> addresses;
   for (const auto& machine : machines) addresses.push_back(choose(machine));
   return addresses;
@@ -123,7 +123,7 @@ bool are_usable(const std::vector<uint32_t>& addresses) {
 }
 
 // The best one comes first.
-std::vector<Ipv4Range> subnets_of(const Survey& first, std::optional<uint32_t> api_address) {
+std::vector<Ipv4Range> subnets_of(const MachineFacts& first, std::optional<uint32_t> api_address) {
   std::vector<Ipv4Range> subnets;
   for (const uint32_t ip : {api_address.value_or(0), routed_address(first)})
     for (const auto& each : first.addresses)
@@ -133,7 +133,7 @@ std::vector<Ipv4Range> subnets_of(const Survey& first, std::optional<uint32_t> a
   return subnets;
 }
 
-Result<std::vector<uint32_t>> checked(Surveys machines, std::vector<uint32_t> addresses,
+Result<std::vector<uint32_t>> checked(FactsList machines, std::vector<uint32_t> addresses,
                                       const std::string& where) {
   Problems problems;
   for (size_t i = 0; i < machines.size(); ++i) {
@@ -156,7 +156,7 @@ Status refusal_of(const Problems& problems) {
   return {Code::conflict, fmt::format("{}", fmt::join(problems, "\n"))};
 }
 
-Status check_machines(Surveys machines, bool add) {
+Status check_machines(FactsList machines, bool add) {
   Problems problems;
   for (size_t i = 0; i < machines.size(); ++i) {
     check_system(machines[i], problems);
@@ -164,7 +164,7 @@ Status check_machines(Surveys machines, bool add) {
     check_name(machines.first(i), machines[i], problems);
     check_cluster(machines.front(), machines[i], problems);
   }
-  const Survey& first = machines.front();
+  const MachineFacts& first = machines.front();
   if (const Status founder = check_founder(first); !founder.ok())
     problems.push_back(founder.message());
   else if (add && first.cluster.empty())
@@ -176,12 +176,12 @@ Status check_machines(Surveys machines, bool add) {
   return refusal_of(problems);
 }
 
-Status check_intent(Surveys machines) {
-  const Survey& first = machines.front();
-  if (std::ranges::none_of(machines, [](const Survey& each) { return each.cluster.empty(); }))
+Status check_intent(FactsList machines) {
+  const MachineFacts& first = machines.front();
+  if (std::ranges::none_of(machines, [](const MachineFacts& each) { return each.cluster.empty(); }))
     return {};
   for (const auto& member : first.members)
-    if (std::ranges::count(machines, member, &Survey::name) == 0)
+    if (std::ranges::count(machines, member, &MachineFacts::name) == 0)
       return {Code::conflict,
               about(first, fmt::format(
                                "it belongs to another cluster ({:.8}), which also has the node {}. "
@@ -191,7 +191,7 @@ Status check_intent(Surveys machines) {
   return {};
 }
 
-Status check_founder(const Survey& machine) {
+Status check_founder(const MachineFacts& machine) {
   if (machine.member_trace.empty() || machine.is_half_reset) return {};
   return {Code::conflict,
           about(machine,
@@ -201,7 +201,7 @@ Status check_founder(const Survey& machine) {
                     machine.member_trace)};
 }
 
-Status check_own_machine(const Survey& machine) {
+Status check_own_machine(const MachineFacts& machine) {
   Problems problems;
   check_state(machine, problems);
   return refusal_of(problems);
@@ -220,7 +220,7 @@ Status check_config_map(const std::string& name, const Settings& present, const 
   return {};
 }
 
-Result<TokenRole> choose_token(const Survey& machine, bool as_worker,
+Result<TokenRole> choose_token(const MachineFacts& machine, bool as_worker,
                                std::span<const ListedMember> members,
                                std::span<const uint32_t> resolved) {
   if (!machine.cluster.empty()) return TokenRole::none;
@@ -241,7 +241,7 @@ Result<TokenRole> choose_token(const Survey& machine, bool as_worker,
   return role;
 }
 
-Status check_package_fits(Surveys machines, const std::string& architecture, uint64_t bytes) {
+Status check_package_fits(FactsList machines, const std::string& architecture, uint64_t bytes) {
   Problems problems;
   for (const auto& machine : machines) {
     if (!machine.cluster.empty()) continue;
@@ -260,23 +260,26 @@ Status check_package_fits(Surveys machines, const std::string& architecture, uin
   return refusal_of(problems);
 }
 
-Result<std::vector<uint32_t>> choose_addresses(Surveys machines, const NetworkWishes& wishes) {
+Result<std::vector<uint32_t>> choose_addresses(FactsList machines,
+                                               const AddressConstraints& constraints) {
   const auto all_in = [&](const Ipv4Range& range) {
-    return each_address(machines, [&](const Survey& each) { return address_in(each, range); });
+    return each_address(machines,
+                        [&](const MachineFacts& each) { return address_in(each, range); });
   };
-  if (wishes.network)
-    return checked(machines, all_in(*wishes.network), " in " + wishes.network->to_string());
-  for (const auto& subnet : subnets_of(machines.front(), wishes.api_address))
+  if (constraints.network)
+    return checked(machines, all_in(*constraints.network),
+                   " in " + constraints.network->to_string());
+  for (const auto& subnet : subnets_of(machines.front(), constraints.api_address))
     if (auto addresses = all_in(subnet); are_usable(addresses)) return addresses;
   return checked(machines, each_address(machines, routed_address), "");
 }
 
-Status check_api_address(Surveys machines, uint32_t address) {
+Status check_api_address(FactsList machines, uint32_t address) {
   const std::string text = print_ipv4(address);
-  const auto is_near = [&](const CardAddress& each) { return each.subnet.has_host(address); };
+  const auto is_near = [&](const InterfaceAddress& each) { return each.subnet.has_host(address); };
   Problems problems;
   for (const auto& machine : machines) {
-    if (std::ranges::count(machine.addresses, address, &CardAddress::ip) > 0)
+    if (std::ranges::count(machine.addresses, address, &InterfaceAddress::ip) > 0)
       problems.push_back(about(
           machine, "the API address " + text + " is its own; choose one that no machine has"));
     else if (std::ranges::none_of(machine.addresses, is_near))
@@ -284,7 +287,7 @@ Status check_api_address(Surveys machines, uint32_t address) {
                                             " is in none of its subnets. Without a shared "
                                             "Ethernet, use a DNS name that leads to all nodes"));
   }
-  const Survey& first = machines.front();
+  const MachineFacts& first = machines.front();
   if (problems.empty() && first.probed_address_answers && first.api_host != text)
     problems.push_back("another machine uses the API address " + text + "; choose a free one");
   return refusal_of(problems);

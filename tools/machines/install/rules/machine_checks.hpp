@@ -5,25 +5,25 @@
 #include <span>
 
 #include "schema/base/result.hpp"
+#include "tools/machines/install/rules/machine_facts.hpp"
 #include "tools/machines/install/rules/settings.hpp"
-#include "tools/machines/install/rules/survey.hpp"
 
 namespace shoal::install {
 
-using Surveys = std::span<const Survey>;  // the first is a member, or creates the cluster
+using FactsList = std::span<const MachineFacts>;  // the first is a member, or creates the cluster
 
 // Returns an error with these lines, or ok if there are none.
 Status refusal_of(const std::vector<std::string>& problems);
 
 // Checks the systems, the names and the clusters. With `add`, the first machine must be a node, and
 // its cluster may have other members than these.
-Status check_machines(Surveys machines, bool add);
+Status check_machines(FactsList machines, bool add);
 // The checks of check_machines() that `shoal init` and `shoal join` make on their own machine.
-Status check_own_machine(const Survey& machine);
+Status check_own_machine(const MachineFacts& machine);
 // For `shoal init`: a node whose data is missing must not create a second cluster.
-Status check_founder(const Survey& machine);
+Status check_founder(const MachineFacts& machine);
 // The check that `add` skips: a mistake in the first name must not add machines to another cluster.
-Status check_intent(Surveys machines);
+Status check_intent(FactsList machines);
 
 // Compares the data of a ConfigMap in kube-system. Unless it is empty, it must have these values.
 Status check_config_map(const std::string& name, const Settings& present, const Settings& wanted);
@@ -38,24 +38,25 @@ enum class TokenRole { none, worker, witness, node };
 // Chooses the join token of a machine. A token for nodes gives access to all keys, so an existing
 // member never gets one, whatever the machine reports about itself. `resolved` are the addresses of
 // the name that ssh has connected to.
-Result<TokenRole> choose_token(const Survey& machine, bool as_worker,
+Result<TokenRole> choose_token(const MachineFacts& machine, bool as_worker,
                                std::span<const ListedMember> members,
                                std::span<const uint32_t> resolved);
 
 // Checks the machines that are not nodes yet. `bytes` is the size of the package plus that of its
 // installed files.
-Status check_package_fits(Surveys machines, const std::string& architecture, uint64_t bytes);
+Status check_package_fits(FactsList machines, const std::string& architecture, uint64_t bytes);
 
-struct NetworkWishes {
+struct AddressConstraints {
   std::optional<Ipv4Range> network = {};  // that the nodes must use
   std::optional<uint32_t> api_address = {};
 };
 // Returns the address of each machine's node. Nodes keep the address that they have. The others get
 // one of `network`, or else of the subnet of the API address, of the first node, of ssh, or of any
 // subnet that all machines share. Machines without a shared subnet use the address of ssh.
-Result<std::vector<uint32_t>> choose_addresses(Surveys machines, const NetworkWishes& wishes);
+Result<std::vector<uint32_t>> choose_addresses(FactsList machines,
+                                               const AddressConstraints& constraints);
 
 // The API address must be free, and in a subnet of every machine.
-Status check_api_address(Surveys machines, uint32_t address);
+Status check_api_address(FactsList machines, uint32_t address);
 
 }  // namespace shoal::install

@@ -17,13 +17,13 @@ constexpr std::string_view good_machine =
     "free-program=9000000\n";
 
 // A line is the name of a machine, and the facts in which it differs from a good one.
-std::vector<Survey> machines_of(const golden::Block& block) {
-  std::vector<Survey> machines;
+std::vector<MachineFacts> machines_of(const golden::Block& block) {
+  std::vector<MachineFacts> machines;
   for (size_t i = 1; i < block.lines.size(); ++i) {
     std::string facts = block.lines[i];
     const std::string name = facts.substr(0, facts.find(' '));
     std::ranges::replace(facts, ' ', '\n');
-    machines.push_back(parse_survey(fmt::format("{}\n{}host={}\n", facts, good_machine, name)));
+    machines.push_back(parse_facts(fmt::format("{}\n{}host={}\n", facts, good_machine, name)));
     machines.back().destination = "root@" + name;
     machines.back().ssh_address = parse_ipv4(value_of(settings_in(facts), "ssh")).value_or(0);
   }
@@ -34,10 +34,11 @@ std::string text_of(const Status& status) {
   return (status.ok() ? "ok" : status.message()) + "\n";
 }
 
-std::string addresses_of(const golden::Block& block, const std::string& wish) {
-  const NetworkWishes wishes{wish.find('/') == wish.npos ? std::nullopt : parse_ipv4_range(wish),
-                             parse_ipv4(wish)};
-  const auto chosen = choose_addresses(machines_of(block), wishes);
+std::string addresses_of(const golden::Block& block, const std::string& constraint) {
+  const AddressConstraints constraints{
+      constraint.find('/') == constraint.npos ? std::nullopt : parse_ipv4_range(constraint),
+      parse_ipv4(constraint)};
+  const auto chosen = choose_addresses(machines_of(block), constraints);
   if (!chosen.ok()) return text_of(chosen.status());
   std::string text;
   for (const uint32_t address : *chosen) text += print_ipv4(address) + "\n";
@@ -67,7 +68,7 @@ TEST(InstallRules, Stories) {
 
 TEST(Settings, EditsKeepCommentsAndOtherLines) {
   const std::string file = "# init = true\ninit = true\n\nzone=a # west\ntls-san = x\ntls-san = y";
-  EXPECT_EQ(without_entry_settings(file),
+  EXPECT_EQ(without_bootstrap_settings(file),
             "# init = true\n\nzone=a # west\ntls-san = x\ntls-san = y\n");
   EXPECT_EQ(with_settings(file, {{"tls-san", "z"}, {"vxlan", "true"}, {"vxlan", "true"}}),
             "# init = true\ninit = true\n\nzone=a # west\ntls-san = z\nvxlan = true\n");

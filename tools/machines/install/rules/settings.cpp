@@ -10,7 +10,7 @@
 namespace shoal::install {
 namespace {
 
-constexpr std::string_view entry_names[] = {"init", "join", "token-file"};
+constexpr std::string_view bootstrap_names[] = {"init", "join", "token-file"};
 constexpr std::string_view shared_names[] = {"cluster-cidr",
                                              "cluster-dns",
                                              "disable-admission-plugins",
@@ -41,8 +41,8 @@ std::string without(std::string_view file, const auto& is_unwanted) {
   return kept;
 }
 
-bool is_entry_name(const std::string& name) {
-  return std::ranges::count(entry_names, name) > 0;
+bool is_bootstrap_name(const std::string& name) {
+  return std::ranges::count(bootstrap_names, name) > 0;
 }
 
 }  // namespace
@@ -53,7 +53,7 @@ Result<Setting> parse_setting(std::string_view text) {
   if (!is_one_line || !setting || setting->name.empty() || setting->name.starts_with('-'))
     return Status(Code::bad_request,
                   fmt::format("--set needs NAME=VALUE, such as max-pods=200, not '{}'", text));
-  if (is_entry_name(setting->name) || setting->name == "config")
+  if (is_bootstrap_name(setting->name) || setting->name == "config")
     return Status(Code::bad_request, "--set cannot change " + setting->name);
   return *setting;
 }
@@ -91,8 +91,8 @@ std::string with_settings(std::string_view file, const Settings& settings) {
   return text;
 }
 
-std::string without_entry_settings(std::string_view file) {
-  return without(file, is_entry_name);
+std::string without_bootstrap_settings(std::string_view file) {
+  return without(file, is_bootstrap_name);
 }
 
 Status check_unchanged(const Settings& present, const Settings& wanted) {

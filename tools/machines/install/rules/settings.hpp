@@ -28,7 +28,7 @@ Settings shared_settings(const Settings& settings);
 // Replaces all lines with the names of `settings`.
 std::string with_settings(std::string_view file, const Settings& settings);
 // Removes what a node needs only for its first start: init, join and token-file.
-std::string without_entry_settings(std::string_view file);
+std::string without_bootstrap_settings(std::string_view file);
 
 // Returns `conflict` if `wanted` would change a node that has the settings `present`.
 Status check_unchanged(const Settings& present, const Settings& wanted);

@@ -32,15 +32,15 @@ std::string bounded_json(const schema::Struct& type, const void* value) {
 }  // namespace
 
 std::shared_ptr<ActorThread> ActorThread::start(MakeActor make, external::StartActor start,
-                                                std::shared_ptr<Outbox> outbox) {
-  auto made = std::make_shared<ActorThread>(std::move(start), std::move(outbox));
+                                                std::shared_ptr<SendQueue> send_queue) {
+  auto made = std::make_shared<ActorThread>(std::move(start), std::move(send_queue));
   std::thread([made, make] { made->run(make); }).detach();
   return made;
 }
 
-ActorThread::ActorThread(external::StartActor start, std::shared_ptr<Outbox> outbox)
+ActorThread::ActorThread(external::StartActor start, std::shared_ptr<SendQueue> send_queue)
     : start_(std::move(start)),
-      outbox_(std::move(outbox)),
+      send_queue_(std::move(send_queue)),
       config_(external::ConfigureActor{start_.id, start_.config, start_.config_number}) {}
 
 void ActorThread::configure(external::ConfigureActor config) {
@@ -114,7 +114,7 @@ bool ActorThread::step(UntypedActor& actor) {
 }
 
 void ActorThread::send(const external::FromProgram& message) {
-  if (!abandoned_) outbox_->send(message);
+  if (!abandoned_) send_queue_->send(message);
 }
 
 UntypedActor::UntypedActor() : thread_(this_actor_thread()) {}

@@ -7,8 +7,8 @@
 #include <map>
 #include <optional>
 
-#include "tools/sdk/cpp/runtime/outbox.hpp"
 #include "tools/sdk/cpp/runtime/run.hpp"
+#include "tools/sdk/cpp/runtime/send_queue.hpp"
 
 namespace shoal::sdk {
 
@@ -19,8 +19,8 @@ class ActorThread {
 
   // Throws std::system_error if no thread can be started.
   static std::shared_ptr<ActorThread> start(MakeActor make, external::StartActor start,
-                                            std::shared_ptr<Outbox> outbox);
-  ActorThread(external::StartActor start, std::shared_ptr<Outbox> outbox);
+                                            std::shared_ptr<SendQueue> send_queue);
+  ActorThread(external::StartActor start, std::shared_ptr<SendQueue> send_queue);
 
   void configure(external::ConfigureActor config);  // replaces one that is still waiting
   void deliver(external::ActorMessage message);
@@ -36,7 +36,7 @@ class ActorThread {
   void send(const external::FromProgram& message);
 
   const external::StartActor start_;
-  const std::shared_ptr<Outbox> outbox_;
+  const std::shared_ptr<SendQueue> send_queue_;
   std::atomic<bool> stopping_ = false, abandoned_ = false;
 
   std::mutex mutex_;

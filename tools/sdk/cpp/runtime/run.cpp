@@ -74,14 +74,14 @@ void handle_signals() {
   std::setvbuf(stdout, nullptr, _IOLBF, 0);
 }
 
-[[noreturn]] void serve_inherited(const Program& program, Workers& workers, int socket) {
+[[noreturn]] void serve_inherited(const Program& program, ReconcilePool& pool, int socket) {
   Channel channel(socket);
-  const SessionEnd end = Session(program, workers, channel, true).run(replica_name());
+  const SessionEnd end = Session(program, pool, channel, true).run(replica_name());
   if (!end.retry) print_line(program.controller.name + ": " + end.why);
   exit_now(end.retry ? 0 : 1);
 }
 
-[[noreturn]] void serve_cluster(const Program& program, Workers& workers,
+[[noreturn]] void serve_cluster(const Program& program, ReconcilePool& pool,
                                 const std::vector<std::string>& configured) {
   const std::string& name = program.controller.name;
   const Credentials credentials = configured_credentials();
@@ -92,7 +92,7 @@ void handle_signals() {
     const std::string url = servers[attempt % servers.size()];
     const auto began = std::chrono::steady_clock::now();
     if (auto channel = Channel::open(url, name, credentials); channel.ok()) {
-      const SessionEnd end = Session(program, workers, **channel, false).run(replica_name());
+      const SessionEnd end = Session(program, pool, **channel, false).run(replica_name());
       print_line(name + ": the session with " + url + " has ended: " + end.why);
       if (!end.retry) exit_now(1);
       reported.clear();
@@ -149,15 +149,15 @@ int run(int argc, char** argv, Program program) {
     return 2;
   }
   handle_signals();
-  const auto workers = std::make_shared<Workers>(program.controller);
-  if (inherited.empty()) serve_cluster(program, *workers, servers);
+  const auto pool = std::make_shared<ReconcilePool>(program.controller);
+  if (inherited.empty()) serve_cluster(program, *pool, servers);
   int socket = -1;
   std::from_chars(inherited.data(), inherited.data() + inherited.size(), socket);
   if (fcntl(socket, F_SETFD, FD_CLOEXEC) != 0) {
     std::fputs("SHOAL_CONTROLLER_FD is not an open file descriptor.\n", stderr);
     return 2;
   }
-  serve_inherited(program, *workers, socket);
+  serve_inherited(program, *pool, socket);
 }
 
 }  // namespace shoal::sdk

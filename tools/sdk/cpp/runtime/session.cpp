@@ -16,29 +16,29 @@ constexpr size_t received_bytes_max = 64 << 20;  // of a message from shoald
 
 }  // namespace
 
-Session::Session(const Program& program, Workers& workers, Channel& channel, bool local)
+Session::Session(const Program& program, ReconcilePool& pool, Channel& channel, bool local)
     : program_(program),
-      workers_(workers),
+      pool_(pool),
       channel_(channel),
       local_(local),
       splitter_(received_bytes_max),
       heard_(std::chrono::steady_clock::now()),
-      term_(std::make_shared<Term>(outbox_)) {}
+      period_(std::make_shared<ActivePeriod>(send_queue_)) {}
 
 Session::~Session() {
-  outbox_->close();
+  send_queue_->close();
   stand_by();
 }
 
 SessionEnd Session::run(const std::string& replica) {
-  outbox_->answer(external::Hello{external::protocol_version, replica, "c++/" SHOAL_SDK_VERSION,
-                                  describe(program_.controller)});
+  send_queue_->answer(external::Hello{external::protocol_version, replica, "c++/" SHOAL_SDK_VERSION,
+                                      describe(program_.controller)});
   while (end_.why.empty()) {
     // A goodbye may still be unread when a write fails.
     const Status flushed = flush();
     const bool blocked = !unsent_.empty();
     pollfd waits[] = {{channel_.socket(), static_cast<short>(POLLIN | (blocked ? POLLOUT : 0)), 0},
-                      {outbox_->signal(), static_cast<short>(blocked ? 0 : POLLIN), 0}};
+                      {send_queue_->signal(), static_cast<short>(blocked ? 0 : POLLIN), 0}};
     if (flushed.ok()) poll(waits, 2, 1000);
     const Status received = receive();
     if (!end_.why.empty()) break;
@@ -51,7 +51,7 @@ SessionEnd Session::run(const std::string& replica) {
 }
 
 Status Session::flush() {
-  if (unsent_.empty()) unsent_ = outbox_->take();
+  if (unsent_.empty()) unsent_ = send_queue_->take();
   while (sent_ < unsent_.size()) {
     SHOAL_ASSIGN(const size_t count, channel_.write(std::string_view(unsent_).substr(sent_)));
     if (count == 0) return {};
@@ -79,7 +79,7 @@ Status Session::receive() {
 }
 
 void Session::stand_by() {
-  term_->end();
+  period_->end();
   for (const auto& [id, actor] : actors_)
     if (const auto running = actor.lock()) running->abandon();
   actors_.clear();
@@ -90,14 +90,14 @@ void Session::tell(const std::string& text) const {
 }
 
 void Session::on(external::Welcome& welcome) {
-  if (welcome.message_bytes_max > 0) outbox_->limit_messages(welcome.message_bytes_max);
+  if (welcome.message_bytes_max > 0) send_queue_->limit_messages(welcome.message_bytes_max);
   end_.servers = std::move(welcome.servers);
   tell("connected to the node " + welcome.node);
 }
 
 void Session::on(external::Lead& lead) {
   stand_by();
-  term_ = std::make_shared<Term>(outbox_);
+  period_ = std::make_shared<ActivePeriod>(send_queue_);
   tell("active in epoch " + std::to_string(lead.epoch));
 }
 
@@ -108,16 +108,16 @@ void Session::on(external::StandBy&) {
 
 void Session::on(external::Reconcile& reconcile) {
   const uint64_t id = reconcile.id;
-  if (std::string error = workers_.add(std::move(reconcile), term_); !error.empty())
-    outbox_->answer(external::Decision{id, std::move(error)});
+  if (std::string error = pool_.add(std::move(reconcile), period_); !error.empty())
+    send_queue_->answer(external::Decision{id, std::move(error)});
 }
 
 void Session::on(external::Objects& objects) {
-  term_->answer(std::move(objects));
+  period_->answer(std::move(objects));
 }
 
 void Session::on(uint64_t& ping) {
-  outbox_->answer(ping);
+  send_queue_->answer(ping);
 }
 
 void Session::on(external::Goodbye& goodbye) {
@@ -133,12 +133,13 @@ void Session::on(external::StartActor& start) {
   const auto& types = program_.controller.actor_types;
   const auto type = std::ranges::find(types, start.type);
   if (type == types.end())
-    return outbox_->answer(
+    return send_queue_->answer(
         external::ActorEnded{start.id, "this program has no actors of the type " + start.type});
   try {
-    actors_[start.id] = ActorThread::start(program_.actors[type - types.begin()], start, outbox_);
+    actors_[start.id] =
+        ActorThread::start(program_.actors[type - types.begin()], start, send_queue_);
   } catch (const std::system_error& error) {
-    outbox_->answer(
+    send_queue_->answer(
         external::ActorEnded{start.id, std::string("cannot start a thread: ") + error.what()});
   }
 }

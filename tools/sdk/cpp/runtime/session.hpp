@@ -5,7 +5,7 @@
 #include "actors/controllers/external/framing.hpp"
 #include "tools/sdk/cpp/runtime/actor_thread.hpp"
 #include "tools/sdk/cpp/runtime/channel.hpp"
-#include "tools/sdk/cpp/runtime/workers.hpp"
+#include "tools/sdk/cpp/runtime/reconcile_pool.hpp"
 
 namespace shoal::sdk {
 
@@ -19,7 +19,7 @@ class Session {
  public:
   // A session is `local` if the program has inherited its socket. It then has no timeout, and does
   // not print its state.
-  Session(const Program& program, Workers& workers, Channel& channel, bool local);
+  Session(const Program& program, ReconcilePool& pool, Channel& channel, bool local);
   Session(const Session&) = delete;
   ~Session();
 
@@ -45,15 +45,15 @@ class Session {
   std::shared_ptr<ActorThread> find_actor(uint64_t id) const;
 
   const Program& program_;
-  Workers& workers_;
+  ReconcilePool& pool_;
   Channel& channel_;
   const bool local_;
-  const std::shared_ptr<Outbox> outbox_ = std::make_shared<Outbox>();
+  const std::shared_ptr<SendQueue> send_queue_ = std::make_shared<SendQueue>();
   external::MessageSplitter splitter_;
   std::string unsent_;
   size_t sent_ = 0;  // bytes of unsent_
   MonoTime heard_;
-  std::shared_ptr<Term> term_;
+  std::shared_ptr<ActivePeriod> period_;
   std::map<uint64_t, std::weak_ptr<ActorThread>> actors_;
   size_t actors_swept_ = 0;  // the size of actors_ after the ended ones were last removed
   SessionEnd end_;

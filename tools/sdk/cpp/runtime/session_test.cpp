@@ -54,10 +54,10 @@ class SessionTest : public testing::Test {
     socket_ = pair[0];
     thread_ = std::thread([this, other = pair[1]] {
       const Program made = program("test", reconcile_map);
-      const auto workers = std::make_shared<Workers>(made.controller);
+      const auto pool = std::make_shared<ReconcilePool>(made.controller);
       Channel channel(other);
-      end_ = Session(made, *workers, channel, true).run("replica");
-      workers->close();
+      end_ = Session(made, *pool, channel, true).run("replica");
+      pool->close();
     });
     EXPECT_EQ(next<external::Hello>().description.actor_types, std::vector<std::string>{"counter"});
     tell(external::Lead{7});

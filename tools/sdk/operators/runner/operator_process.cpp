@@ -30,7 +30,7 @@ std::string OperatorProcess::kubeconfig(const std::string& token) const {
   "cluster": {{"server": "https://127.0.0.1:{}", "certificate-authority-data": "{}"}}}}],
 "users": [{{"name": "operator", "user": {{"token": "{}"}}}}]}}
 )",
-                     proxy_.port(), encode_base64(subject_.ca_pem), token);
+                     proxy_.port(), encode_base64(settings_.ca_pem), token);
 }
 
 Status OperatorProcess::start() {
@@ -38,11 +38,11 @@ Status OperatorProcess::start() {
   ::close(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
   if (!(std::ofstream(path) << kubeconfig(proxy_.admit_process()) << std::flush))
     return local::errno_status("cannot write " + path);
-  auto environment = with_kubeconfig(subject_.scenario.operator_setup.environment, path);
+  auto environment = with_kubeconfig(settings_.scenario.operator_setup.environment, path);
   // If this command runs in a pod, the operator must not find the cluster of that pod.
   environment.insert(environment.end(), {"KUBECONFIG=" + path, "KUBERNETES_SERVICE_HOST="});
   SHOAL_ASSIGN(process_,
-               start_logged(with_kubeconfig(subject_.command, path), std::move(environment), log));
+               start_logged(with_kubeconfig(settings_.command, path), std::move(environment), log));
   return {};
 }
 

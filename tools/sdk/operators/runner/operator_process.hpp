@@ -10,9 +10,9 @@ namespace shoal::operators {
 class OperatorProcess {
  public:
   // The arguments must outlive it.
-  OperatorProcess(const Subject& subject, const std::string& folder, TestCluster& cluster,
+  OperatorProcess(const TestSettings& settings, const std::string& folder, TestCluster& cluster,
                   FaultProxy& proxy)
-      : subject_(subject), folder_(folder), cluster_(cluster), proxy_(proxy) {}
+      : settings_(settings), folder_(folder), cluster_(cluster), proxy_(proxy) {}
 
   // Kills the operator and deletes its leader lock, so that the next process need not wait for the
   // lock to expire.
@@ -26,7 +26,7 @@ class OperatorProcess {
  private:
   std::string kubeconfig(const std::string& token) const;
 
-  const Subject& subject_;
+  const TestSettings& settings_;
   const std::string& folder_;
   TestCluster& cluster_;
   FaultProxy& proxy_;

@@ -70,8 +70,8 @@ void in_parallel(
 
 class Search {
  public:
-  Search(const Subject& subject, const SearchOptions& options)
-      : subject_(subject), options_(options) {}
+  Search(const TestSettings& settings, const SearchOptions& options)
+      : settings_(settings), options_(options) {}
 
   Report run() {
     say(fmt::format("running the scenario {} times without faults", reference_runs));
@@ -110,8 +110,8 @@ class Search {
     const auto demand = cpu_demands_.emplace(cpu_demands_.end(), 1.0);
     lock.unlock();
     auto result = run_trial(
-        subject_, {folder_of(name), reference_ ? &*reference_ : nullptr, std::move(plan), patience,
-                   [this] { return *options_.interrupt || failed_; }, last_step, &*demand});
+        settings_, {folder_of(name), reference_ ? &*reference_ : nullptr, std::move(plan), patience,
+                    [this] { return *options_.interrupt || failed_; }, last_step, &*demand});
     lock.lock();
     cpu_demands_.erase(demand);
     return result;
@@ -144,7 +144,7 @@ class Search {
     reference_.emplace(Reference{
         Baseline(traces),
     });
-    first_patience_ = subject_.quiet;
+    first_patience_ = settings_.quiet;
     for (const auto& result : references) {
       auto& resources = reference_->resources;
       resources.insert(resources.end(), result.resources.begin(), result.resources.end());
@@ -288,7 +288,7 @@ class Search {
     return false;
   }
 
-  const Subject& subject_;
+  const TestSettings& settings_;
   const SearchOptions& options_;
   const MonoTime began_ = system_clock().mono();
   std::atomic<bool> failed_ = false;  // a run without faults
@@ -302,14 +302,14 @@ class Search {
 
 }  // namespace
 
-Result<Report> search(Subject subject, const SearchOptions& options) {
-  SHOAL_TRY(check_usable(subject.scenario, options.plans));
+Result<Report> search(TestSettings settings, const SearchOptions& options) {
+  SHOAL_TRY(check_usable(settings.scenario, options.plans));
   const WallTime now = system_clock().wall();
   SHOAL_ASSIGN(const auto authority, tls::Authority::create("shoal test-operator", now));
-  SHOAL_ASSIGN(subject.certificate, authority.issue_server("proxy", {{"localhost"}, {"127.0.0.1"}},
-                                                           now, options.budget + tls::leaf_life));
-  subject.ca_pem = authority.certificate().to_pem();
-  return Search(subject, options).run();
+  SHOAL_ASSIGN(settings.certificate, authority.issue_server("proxy", {{"localhost"}, {"127.0.0.1"}},
+                                                            now, options.budget + tls::leaf_life));
+  settings.ca_pem = authority.certificate().to_pem();
+  return Search(settings, options).run();
 }
 
 }  // namespace shoal::operators

@@ -23,7 +23,8 @@ struct SearchOptions {
   const std::atomic<bool>* interrupt = nullptr;
 };
 
-// Blocks. Fails only if the scenario or a plan cannot be used. Sets the subject's certificate.
-Result<Report> search(Subject subject, const SearchOptions& options);
+// Blocks. Fails only if the scenario or a plan cannot be used. Issues the certificate of
+// `settings`.
+Result<Report> search(TestSettings settings, const SearchOptions& options);
 
 }  // namespace shoal::operators

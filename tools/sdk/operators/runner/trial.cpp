@@ -30,20 +30,21 @@ constexpr int own_exits_max = 5;
 
 class Trial {
  public:
-  Trial(const Subject& subject, const TrialSetup& setup, TestCluster& cluster, uint64_t revision)
-      : subject_(subject),
+  Trial(const TestSettings& settings, const TrialSetup& setup, TestCluster& cluster,
+        uint64_t revision)
+      : settings_(settings),
         setup_(setup),
         cluster_(cluster),
-        history_(cluster.access(), revision, std::bind_front(scenario::ignores, subject.scenario)),
-        proxy_(cluster.access(), history_, subject.scenario.operator_setup.exec, setup.plan),
-        operator_(subject, setup.folder, cluster, proxy_) {}
+        history_(cluster.access(), revision, std::bind_front(scenario::ignores, settings.scenario)),
+        proxy_(cluster.access(), history_, settings.scenario.operator_setup.exec, setup.plan),
+        operator_(settings, setup.folder, cluster, proxy_) {}
 
   Result<TrialResult> run() {
-    SHOAL_TRY(proxy_.listen(subject_.certificate));
+    SHOAL_TRY(proxy_.listen(settings_.certificate));
     history_.follow({"", "v1", "pods"});
     history_.follow({"", "v1", "persistentvolumeclaims"});
-    const auto& steps = subject_.scenario.steps;
-    const Step setup_step{.objects = subject_.scenario.given};
+    const auto& steps = settings_.scenario.steps;
+    const Step setup_step{.objects = settings_.scenario.given};
     auto next = steps.begin();
     for (const Step* step = &setup_step; step && result_.differences.empty();) {
       const auto end = std::find_if(next, steps.end(), is_write);
@@ -68,10 +69,10 @@ class Trial {
  private:
   bool plans(Fault fault) const { return setup_.plan && setup_.plan->fault == fault; }
 
-  // `followers` are the expectations and waits up to the next write.
-  Status run_stage(const Step& step, std::span<const Step> followers, bool is_last) {
+  // `next_steps` are the expectations and waits up to the next write.
+  Status run_stage(const Step& step, std::span<const Step> next_steps, bool is_last) {
     const bool planned = setup_.plan && setup_.plan->step == step.number;
-    const bool settles = step.settle || is_last || !followers.empty();
+    const bool settles = step.settle || is_last || !next_steps.empty();
     SHOAL_ASSIGN(const uint64_t revision, cluster_.revision());
     result_.trace.stages.push_back(
         {step.number, revision, settles, step.verb == Step::Verb::remove});
@@ -84,11 +85,11 @@ class Trial {
       return await_short_rest();
     if (!settles) return {};
     Expectations expectations;
-    for (const Step& follower : followers) {
-      if (follower.verb == Step::Verb::expect) expectations.push_back(&follower);
-      if (follower.verb != Step::Verb::wait) continue;
+    for (const Step& next_step : next_steps) {
+      if (next_step.verb == Step::Verb::expect) expectations.push_back(&next_step);
+      if (next_step.verb != Step::Verb::wait) continue;
       SHOAL_TRY(await(std::exchange(expectations, {}), false));
-      for (const MonoTime end = now_ + follower.duration; now_ < end;) SHOAL_TRY(tick());
+      for (const MonoTime end = now_ + next_step.duration; now_ < end;) SHOAL_TRY(tick());
     }
     SHOAL_TRY(await(expectations, true));
     if (step.number == 0) result_.first_watches = proxy_.activity().watched_kinds;
@@ -111,7 +112,7 @@ class Trial {
   }
 
   Status await_late_changes(const Expectations& expectations) {
-    const Duration limit = late_quiet_periods * subject_.quiet;
+    const Duration limit = late_quiet_periods * settings_.quiet;
     for (Duration waited{}; waited < limit && result_.differences.empty(); waited += operator_tick_)
       SHOAL_TRY(tick());
     return await(expectations, true);
@@ -182,7 +183,7 @@ class Trial {
            activity_.watched_kinds >= setup_.reference->first_watches;
   }
   bool rests_briefly() const {
-    return (has_started() && silent_ >= short_rest) || unchanged_ >= subject_.quiet;
+    return (has_started() && silent_ >= short_rest) || unchanged_ >= settings_.quiet;
   }
 
   // Gives up after a while, because the operator may be unable to rest during the fault.
@@ -211,7 +212,7 @@ class Trial {
     Duration within = setup_.reference ? Duration() : expect_default;
     for (const Step* step : expectations) within = std::max(within, step->duration);
     MonoTime began = now_ = system_clock().mono();
-    const Duration limit = rest_wait_max + within + setup_.patience + subject_.quiet;
+    const Duration limit = rest_wait_max + within + setup_.patience + settings_.quiet;
     std::optional<uint64_t> checked;
     MonoTime next_check = began;
     std::vector<Difference> found;
@@ -229,7 +230,7 @@ class Trial {
         SHOAL_ASSIGN(found, check(expectations, ends_stage));
         next_check = now_ + check_gap;
       }
-      const bool rests = unchanged_ >= subject_.quiet;
+      const bool rests = unchanged_ >= settings_.quiet;
       if (found.empty() && (rests || setup_.reference || !ends_stage)) break;
       const bool lasts = std::ranges::any_of(found, &Difference::lasts);
       const bool expects =
@@ -281,7 +282,7 @@ class Trial {
     proxy_.describe_operator(result_.trace);
   }
 
-  const Subject& subject_;
+  const TestSettings& settings_;
   const TrialSetup& setup_;
   TestCluster& cluster_;
   History history_;
@@ -296,16 +297,16 @@ class Trial {
   Duration unchanged_{}, silent_{};  // the time without changes, and also without requests
 };
 
-Result<TrialResult> run_in_this_thread(const Subject& subject, const TrialSetup& setup) {
-  if (subject.isolated) SHOAL_TRY(isolate_thread());
+Result<TrialResult> run_in_this_thread(const TestSettings& settings, const TrialSetup& setup) {
+  if (settings.isolated) SHOAL_TRY(isolate_thread());
   std::error_code error;
   std::filesystem::create_directories(setup.folder + "/cluster", error);
   if (error)
     return Status(Code::internal, "cannot create " + setup.folder + ": " + error.message());
-  SHOAL_ASSIGN(const auto cluster, TestCluster::start(subject.shoald, setup.folder,
-                                                      subject.scenario.operator_setup.nodes));
+  SHOAL_ASSIGN(const auto cluster, TestCluster::start(settings.shoald, setup.folder,
+                                                      settings.scenario.operator_setup.nodes));
   SHOAL_ASSIGN(const uint64_t revision, cluster->revision());
-  return Trial(subject, setup, *cluster, revision).run();
+  return Trial(settings, setup, *cluster, revision).run();
 }
 
 }  // namespace
@@ -314,10 +315,10 @@ bool is_write(const Step& step) {
   return step.verb != Step::Verb::expect && step.verb != Step::Verb::wait;
 }
 
-Result<TrialResult> run_trial(const Subject& subject, const TrialSetup& setup) {
+Result<TrialResult> run_trial(const TestSettings& settings, const TrialSetup& setup) {
   std::optional<Result<TrialResult>> result;
   // The network namespace ends with the thread.
-  std::thread([&] { result.emplace(run_in_this_thread(subject, setup)); }).join();
+  std::thread([&] { result.emplace(run_in_this_thread(settings, setup)); }).join();
   return std::move(*result);
 }
 

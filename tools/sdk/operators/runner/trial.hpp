@@ -11,7 +11,7 @@
 namespace shoal::operators {
 
 // The settings that all trials share.
-struct Subject {
+struct TestSettings {
   scenario::Scenario scenario;
   std::vector<std::string> command;  // starts the operator
   std::string shoald;
@@ -55,7 +55,7 @@ struct TrialResult {
 
 // Blocks. Without a reference, it fails if the scenario does; Code::gone means that the operator
 // has exited. The operator and the cluster have ended when it returns.
-Result<TrialResult> run_trial(const Subject& subject, const TrialSetup& setup);
+Result<TrialResult> run_trial(const TestSettings& settings, const TrialSetup& setup);
 
 // Whether the step writes, and thus begins a stage.
 bool is_write(const scenario::Step& step);

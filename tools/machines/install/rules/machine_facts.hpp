@@ -9,12 +9,12 @@
 
 namespace shoal::install {
 
-struct CardAddress {
+struct InterfaceAddress {
   uint32_t ip = 0;
   Ipv4Range subnet;
 };
 
-struct Survey {
+struct MachineFacts {
   std::string destination;  // as the user has named the machine
   std::string host_name;
   std::string distribution, release, pretty_name;  // ID, VERSION_ID and PRETTY_NAME of os-release
@@ -24,9 +24,9 @@ struct Survey {
   uint64_t free_data_bytes = 0, free_program_bytes = 0;
   std::string version;  // of the package, if it is completely installed
 
-  std::vector<CardAddress> addresses;  // empty if the program `ip` is missing
-  uint32_t ssh_address = 0;            // at which the machine was reached; may be 0
-  uint32_t default_address = 0;        // the source address of the default route; may be 0
+  std::vector<InterfaceAddress> addresses;  // empty if the program `ip` is missing
+  uint32_t ssh_address = 0;                 // at which the machine was reached; may be 0
+  uint32_t default_address = 0;             // the source address of the default route; may be 0
   bool probed_address_answers = false;
 
   std::string cluster;               // its ID, if the machine is a node
@@ -42,7 +42,7 @@ struct Survey {
 
 // The script changes nothing. If `probed` is set, it asks by ARP who has that address. With
 // `waits`, it first waits for an installation or a `shoal join` that is still running.
-std::string survey_script(std::optional<uint32_t> probed, bool waits);
-Survey parse_survey(std::string_view output);
+std::string facts_script(std::optional<uint32_t> probed, bool waits);
+MachineFacts parse_facts(std::string_view output);
 
 }  // namespace shoal::install

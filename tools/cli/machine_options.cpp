@@ -1,4 +1,4 @@
-#include "tools/cli/node_entry.hpp"
+#include "tools/cli/machine_options.hpp"
 
 #include <fmt/format.h>
 #include <signal.h>
@@ -24,7 +24,7 @@ bool is_email_address(const std::string& text) {
          std::ranges::all_of(text, [](char c) { return c > ' ' && c < 127 && c != ','; });
 }
 
-Status read_acme(const Arguments& arguments, ClusterWishes& wishes) {
+Status read_acme(const Arguments& arguments, NewClusterOptions& cluster_options) {
   if (!arguments.has("acme-email")) {
     if (!arguments.has("acme-directory") && !arguments.has("acme-ca-file")) return {};
     return {Code::bad_request, "--acme-directory and --acme-ca-file need --acme-email"};
@@ -39,12 +39,12 @@ Status read_acme(const Arguments& arguments, ClusterWishes& wishes) {
   json::Value data(
       json::Members{{"agree-to-terms", "true"}, {"directory", directory}, {"email", email}});
   if (arguments.has("acme-ca-file")) {
-    SHOAL_ASSIGN(wishes.acme_authority, read_file_or_input(arguments.get("acme-ca-file")));
-    if (wishes.acme_authority.find("-----BEGIN CERTIFICATE-----") == std::string::npos)
+    SHOAL_ASSIGN(cluster_options.acme_authority, read_file_or_input(arguments.get("acme-ca-file")));
+    if (cluster_options.acme_authority.find("-----BEGIN CERTIFICATE-----") == std::string::npos)
       return {Code::bad_request, "--acme-ca-file contains no certificate in the format PEM"};
-    data.set("ca.crt", wishes.acme_authority);
+    data.set("ca.crt", cluster_options.acme_authority);
   }
-  wishes.acme_config = fmt::format(
+  cluster_options.acme_config = fmt::format(
       R"({{"apiVersion":"v1","kind":"ConfigMap","metadata":{{"name":"shoal-acme"}},"data":{}}})",
       json::print(data));
   return {};
@@ -83,21 +83,21 @@ std::vector<Option> with_new_cluster_options(std::vector<Option> own) {
   return with_node_options(std::move(own));
 }
 
-Result<ClusterWishes> cluster_wishes_of(const Arguments& arguments) {
-  ClusterWishes wishes;
+Result<NewClusterOptions> new_cluster_options_of(const Arguments& arguments) {
+  NewClusterOptions cluster_options;
   for (const std::string name : {"cluster-cidr", "service-cluster-ip-range"}) {
     if (!arguments.has(name)) continue;
     if (!parse_ipv4_range(arguments.get(name)))
       return Status(Code::bad_request, fmt::format("--{}: '{}' is not a range such as 10.96.0.0/16",
                                                    name, arguments.get(name)));
-    wishes.settings.push_back({name, arguments.get(name)});
+    cluster_options.settings.push_back({name, arguments.get(name)});
   }
-  if (arguments.has("vxlan")) wishes.settings.push_back({"vxlan", "true"});
+  if (arguments.has("vxlan")) cluster_options.settings.push_back({"vxlan", "true"});
   if (arguments.has("api-address")) {
-    SHOAL_ASSIGN(wishes.api_config, api::api_settings_json(arguments.get("api-address")));
+    SHOAL_ASSIGN(cluster_options.api_config, api::api_settings_json(arguments.get("api-address")));
   }
-  SHOAL_TRY(read_acme(arguments, wishes));
-  return wishes;
+  SHOAL_TRY(read_acme(arguments, cluster_options));
+  return cluster_options;
 }
 
 Result<install::Settings> node_settings_of(const Arguments& arguments) {

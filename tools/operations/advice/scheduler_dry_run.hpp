@@ -1,6 +1,6 @@
 #pragma once
-// Trial runs the scheduler's own filters and scores, with the default profile, on a model of the
-// cluster. Nothing is written. Not thread safe; pure.
+// SchedulerDryRun runs the scheduler's own filters and scores, with the default profile, on a model
+// of the cluster. Nothing is written. Not thread safe; pure.
 
 #include "actors/scheduler/scheduler_state.hpp"
 #include "schema/kinds/core/pod.hpp"
@@ -10,9 +10,10 @@ namespace shoal::advice {
 // A dry run needs a view with all objects of these kinds.
 std::vector<const schema::Kind*> scheduling_kinds();
 
-class Trial {
+class SchedulerDryRun {
  public:
-  explicit Trial(const objects::View& view) : state_(scheduler::SchedulerState::of(view)) {}
+  explicit SchedulerDryRun(const objects::View& view)
+      : state_(scheduler::SchedulerState::of(view)) {}
 
   // Returns where an unbound pod would go, or why it fits nowhere. The decision is empty for pods
   // of other schedulers. Afterwards, the model does not contain the pod.

@@ -7,16 +7,17 @@
 #include <map>
 
 #include "actors/controllers/sdk/untyped_context.hpp"
-#include "tools/sdk/cpp/runtime/outbox.hpp"
+#include "tools/sdk/cpp/runtime/send_queue.hpp"
 
 namespace shoal::sdk {
 
 // One period in which the program is the active replica. Reconciles read and answer through it.
-class Term {
+class ActivePeriod {
  public:
-  explicit Term(std::shared_ptr<Outbox> outbox) : outbox_(std::move(outbox)) {}
+  explicit ActivePeriod(std::shared_ptr<SendQueue> send_queue)
+      : send_queue_(std::move(send_queue)) {}
 
-  // Waits for the answer, or for the end of the term.
+  // Waits for the answer, or for the end of the period.
   external::Objects read(const external::Read& read);
   void answer(external::Objects objects);
   void decide(const external::Decision& decision);
@@ -24,13 +25,13 @@ class Term {
   bool ended();
 
  private:
-  const std::shared_ptr<Outbox> outbox_;
+  const std::shared_ptr<SendQueue> send_queue_;
   std::mutex mutex_;
   std::map<uint64_t, std::promise<external::Objects>> reads_;  // by the id of the reconcile
   bool ended_ = false;
 };
 
-class Workers : public std::enable_shared_from_this<Workers> {
+class ReconcilePool : public std::enable_shared_from_this<ReconcilePool> {
  public:
   // shoald opens at most 64 reconciles; the other threads allow for reconciles that hang.
   static constexpr size_t threads_max = 256;
@@ -38,15 +39,15 @@ class Workers : public std::enable_shared_from_this<Workers> {
   // once, so that one object cannot occupy all threads.
   static constexpr Duration stuck_after = std::chrono::seconds(5);
 
-  explicit Workers(Controller controller) : controller_(std::move(controller)) {}
+  explicit ReconcilePool(Controller controller) : controller_(std::move(controller)) {}
   // Returns why the reconcile cannot be run, or an empty string.
-  std::string add(external::Reconcile reconcile, std::shared_ptr<Term> term);
+  std::string add(external::Reconcile reconcile, std::shared_ptr<ActivePeriod> period);
   void close();  // idle threads end
 
  private:
   struct Job {
     external::Reconcile reconcile;
-    std::shared_ptr<Term> term;
+    std::shared_ptr<ActivePeriod> period;
   };
   void work();
   void run(const Job& job) const;

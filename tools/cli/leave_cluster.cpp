@@ -1,4 +1,4 @@
-#include "tools/cli/departure.hpp"
+#include "tools/cli/leave_cluster.hpp"
 
 #include <fmt/format.h>
 
@@ -19,7 +19,7 @@ namespace {
 
 using install::exists;
 
-enum class Standing {
+enum class MembershipState {
   unneeded,      // it was removed, or is the only member, or has never entered a cluster
   unlisted,      // it may be a member, but holds nothing that the cluster could need
   last_replica,  // all other members are workers
@@ -30,51 +30,53 @@ enum class Standing {
 };
 
 // Only shoald knows the workers, because the file `members` omits them.
-Standing standing_of_only_replica(const Departure& departure) {
-  if (departure.resumed) return Standing::unneeded;
-  const auto status = departure.run_shoal({"status", "-o", "json"});
+MembershipState state_of_only_replica(const LeaveRequest& request) {
+  if (request.resumed) return MembershipState::unneeded;
+  const auto status = request.run_shoal({"status", "-o", "json"});
   const json::Value answer = json::parse_or_null(status.ok() ? status->out : "");
   const size_t count = json::list_at(answer, "nodes").size();
-  if (count == 0) return Standing::maybe_alone;
-  return count == 1 ? Standing::unneeded : Standing::last_replica;
+  if (count == 0) return MembershipState::maybe_alone;
+  return count == 1 ? MembershipState::unneeded : MembershipState::last_replica;
 }
 
-Standing standing_of(const Departure& departure, const std::string& node) {
-  const std::string& data = departure.data_dir;
-  if (exists(cluster::removal_note_of(data))) return Standing::unneeded;
+MembershipState membership_state_of(const LeaveRequest& request, const std::string& node) {
+  const std::string& data = request.data_dir;
+  if (exists(cluster::removal_note_of(data))) return MembershipState::unneeded;
   if (!exists(data + "/VERSION")) {
-    const bool has_entered = exists(departure.member_mark) ||
+    const bool has_entered = exists(request.member_mark) ||
                              exists(cluster::cluster_note_of(data)) ||
-                             exists(departure.identity_dir + "/cluster");
-    return has_entered && !departure.resumed ? Standing::without_data : Standing::unneeded;
+                             exists(request.identity_dir + "/cluster");
+    return has_entered && !request.resumed ? MembershipState::without_data
+                                           : MembershipState::unneeded;
   }
-  if (!exists(data + "/identity/node.key") && !departure.resumed) return Standing::unidentified;
+  if (!exists(data + "/identity/node.key") && !request.resumed)
+    return MembershipState::unidentified;
   // A node that has created or recovered a cluster writes this file later.
   const std::string file = data + "/identity/members";
-  if (!exists(file)) return standing_of_only_replica(departure);
+  if (!exists(file)) return state_of_only_replica(request);
   const auto members = cluster::decode_members(Bytes::copy(read_file(file)));
   if (members.ok() && members->size() == 1 && members->begin()->second.has_replica())
-    return standing_of_only_replica(departure);
+    return state_of_only_replica(request);
   const bool worker = members.ok() && members->contains(node) && members->at(node).worker;
-  return worker || departure.resumed ? Standing::unlisted : Standing::in_group;
+  return worker || request.resumed ? MembershipState::unlisted : MembershipState::in_group;
 }
 
 // Returns "" if the membership alone does not forbid a reset.
-std::string objection_to(Standing standing, const std::string& data_dir) {
-  switch (standing) {
-    case Standing::last_replica:
+std::string objection_to(MembershipState membership, const std::string& data_dir) {
+  switch (membership) {
+    case MembershipState::last_replica:
       return "this node has the only replica of a cluster with workers. Remove them first with "
              "`shoal node remove`, or promote one with `shoal node promote`.";
-    case Standing::maybe_alone:
+    case MembershipState::maybe_alone:
       return "this node has the only replica of its cluster, and shoald does not say whether "
              "workers depend on it. Start shoald and repeat the command. If the cluster has no "
              "other machine, --yes is right.";
-    case Standing::unidentified:
+    case MembershipState::unidentified:
       return fmt::format(
           "{0} belongs to a cluster, but {0}/identity/node.key is missing, so the node's role is "
           "unknown. If the disk of --identity-dir is not mounted, mount it.",
           data_dir);
-    case Standing::without_data:
+    case MembershipState::without_data:
       return fmt::format(
           "this machine has entered a cluster, but {}/VERSION is missing, so the node's role is "
           "unknown. If the disk of the data directory is not mounted, mount it.",
@@ -84,15 +86,15 @@ std::string objection_to(Standing standing, const std::string& data_dir) {
   }
 }
 
-void warn_of_volumes(const Departure& departure) {
+void warn_of_volumes(const LeaveRequest& request) {
   std::set<std::string> names;
   std::error_code error;
-  for (const auto& entry : std::filesystem::directory_iterator(departure.volumes_dir, error))
+  for (const auto& entry : std::filesystem::directory_iterator(request.volumes_dir, error))
     if (const std::string name = entry.path().filename(); name.starts_with("pvc-"))
       names.insert(name);
   if (names.empty()) return;
-  departure.say("warning: a reset deletes the data of these volumes: " +
-                upgrade::some_of({names.begin(), names.end()}));
+  request.say("warning: a reset deletes the data of these volumes: " +
+              upgrade::some_of({names.begin(), names.end()}));
 }
 
 std::string reason_of_failure(const Result<remote::Finished>& run) {
@@ -112,15 +114,15 @@ Status refusal_to_erase(const std::string& why) {
   return {Code::conflict, why + "\nNothing was erased. To erase this node anyway, add --yes"};
 }
 
-Result<bool> leave_group(const Departure& departure, const std::string& node) {
-  departure.say("leaving the cluster");
-  const auto run = departure.run_shoal({"node", "remove", node, "--force", "--timeout=20s"});
+Result<bool> leave_group(const LeaveRequest& request, const std::string& node) {
+  request.say("leaving the cluster");
+  const auto run = request.run_shoal({"node", "remove", node, "--force", "--timeout=20s"});
   // The command can fail after the removal, because the node's API ends with its membership.
-  if ((run.ok() && run->exit_code == 0) || exists(cluster::removal_note_of(departure.data_dir)))
+  if ((run.ok() && run->exit_code == 0) || exists(cluster::removal_note_of(request.data_dir)))
     return true;
   const std::string why = reason_of_failure(run);
-  if (departure.insists) {
-    departure.say(warning_of_listing(node) + ". Leaving has failed: " + why);
+  if (request.force) {
+    request.say(warning_of_listing(node) + ". Leaving has failed: " + why);
     return false;
   }
   if (run.ok() && run->exit_code == exit_majority_needed)
@@ -135,19 +137,19 @@ Result<bool> leave_group(const Departure& departure, const std::string& node) {
 
 }  // namespace
 
-Result<bool> depart(const Departure& departure) {
-  const std::string address = read_file(departure.data_dir + "/identity/address");
+Result<bool> leave_cluster(const LeaveRequest& request) {
+  const std::string address = read_file(request.data_dir + "/identity/address");
   const std::string node = address.empty() ? "NAME" : address.substr(0, address.find(' '));
-  const Standing standing = standing_of(departure, node);
-  const std::string objection = objection_to(standing, departure.data_dir);
-  if (!objection.empty() && !departure.insists) return refusal_to_erase(objection);
-  warn_of_volumes(departure);
-  if (standing == Standing::unlisted || standing == Standing::unidentified ||
-      standing == Standing::without_data)
-    departure.say(warning_of_listing(node));
-  SHOAL_TRY(departure.confirm());
-  if (standing != Standing::in_group) return false;
-  return leave_group(departure, node);
+  const MembershipState membership = membership_state_of(request, node);
+  const std::string objection = objection_to(membership, request.data_dir);
+  if (!objection.empty() && !request.force) return refusal_to_erase(objection);
+  warn_of_volumes(request);
+  if (membership == MembershipState::unlisted || membership == MembershipState::unidentified ||
+      membership == MembershipState::without_data)
+    request.say(warning_of_listing(node));
+  SHOAL_TRY(request.confirm());
+  if (membership != MembershipState::in_group) return false;
+  return leave_group(request, node);
 }
 
 }  // namespace shoal::cli

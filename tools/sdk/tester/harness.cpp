@@ -1,4 +1,4 @@
-#include "tools/sdk/tester/bench.hpp"
+#include "tools/sdk/tester/harness.hpp"
 
 #include "schema/base/json/lookup.hpp"
 #include "schema/codec/mail/mail.hpp"
@@ -39,7 +39,7 @@ size_t hash_of_input(const Call& call) {
 
 }  // namespace
 
-std::optional<Finding> Bench::prepare() {
+std::optional<Finding> Harness::prepare() {
   const Status started = revive();
   auto described = started.ok() ? session->greet() : started;
   if (!described.ok()) return finding_of(described.status());
@@ -71,7 +71,7 @@ std::optional<Finding> Bench::prepare() {
   return std::nullopt;
 }
 
-Status Bench::revive() {
+Status Harness::revive() {
   if (session) return {};
   calls.clear();
   call_by_input.clear();
@@ -80,14 +80,14 @@ Status Bench::revive() {
   return {};
 }
 
-Result<std::unique_ptr<Session>> Bench::fresh_session() {
+Result<std::unique_ptr<Session>> Harness::fresh_session() {
   if (spares.empty()) return Session::start(launch);
   auto spare = std::move(spares.front());
   spares.pop_front();
   return spare;
 }
 
-void Bench::record(Call call) {
+void Harness::record(Call call) {
   const size_t input = hash_of_input(call);
   if (const auto known = call_by_input.find(input); known != call_by_input.end()) {
     if (!contradiction && disagreement(calls[known->second], call, scenario))

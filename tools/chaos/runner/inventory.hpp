@@ -10,13 +10,15 @@
 namespace shoal::chaos {
 
 // Needs no quorum. The nodes have no labels.
-Result<std::vector<ShapeNode>> survey_members(Connections& connections, std::stop_token stop = {});
+Result<std::vector<InventoryNode>> fetch_members(Connections& connections,
+                                                 std::stop_token stop = {});
 
 // Updates `cluster` with the current nodes, and with the labels, actors and pods that these steps
 // select.
-Status survey_for(std::span<const GameStep> steps, Connections& connections, ClusterShape& cluster);
+Status update_inventory(std::span<const GameStep> steps, Connections& connections,
+                        ClusterInventory& cluster);
 
 // Returns what is wrong, such as "n2 is stalled", or an empty text.
-std::string health_problems(const std::vector<ShapeNode>& nodes);
+std::string health_problems(const std::vector<InventoryNode>& nodes);
 
 }  // namespace shoal::chaos

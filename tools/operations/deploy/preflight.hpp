@@ -12,7 +12,7 @@ using push::ClusterApi;
 Result<json::Value> get_object(const ClusterApi& api, const std::string& url);
 
 // The values that the user has set explicitly.
-struct Chosen {
+struct ExplicitOptions {
   bool name = false, replicas = false;
 };
 
@@ -21,6 +21,7 @@ struct Chosen {
 // A pushed image is named by its digest, so that a new version starts a rollout. Returns
 // already_exists if the objects would replace those of somebody else, or if another Ingress has the
 // host.
-Status survey(const ClusterApi& api, Application& application, Chosen chosen);
+Status complete_application(const ClusterApi& api, Application& application,
+                            ExplicitOptions explicit_options);
 
 }  // namespace shoal::deploy

@@ -1,4 +1,4 @@
-#include "tools/sdk/cpp/runtime/outbox.hpp"
+#include "tools/sdk/cpp/runtime/send_queue.hpp"
 
 #include <sys/eventfd.h>
 #include <unistd.h>
@@ -18,17 +18,17 @@ constexpr size_t outbox_full_bytes = 1 << 20;
 
 }  // namespace
 
-Outbox::Outbox()
+SendQueue::SendQueue()
     : signal_(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)),
       message_bytes_max_(external::message_bytes_max) {
   SHOAL_CHECK(signal_ >= 0, "the program has no file descriptors left");
 }
 
-Outbox::~Outbox() {
+SendQueue::~SendQueue() {
   ::close(signal_);
 }
 
-bool Outbox::send(const external::FromProgram& message) {
+bool SendQueue::send(const external::FromProgram& message) {
   const Bytes bytes = mail::encode(message).bytes;
   std::unique_lock lock(mutex_);
   if (bytes.size() > message_bytes_max_) return false;
@@ -37,30 +37,30 @@ bool Outbox::send(const external::FromProgram& message) {
   return true;
 }
 
-void Outbox::answer(const external::FromProgram& message) {
+void SendQueue::answer(const external::FromProgram& message) {
   const Bytes bytes = mail::encode(message).bytes;
   const std::lock_guard lock(mutex_);
   append(bytes.view());
 }
 
-void Outbox::append(std::string_view bytes) {
+void SendQueue::append(std::string_view bytes) {
   if (closed_) return;
   if (bytes_.empty()) eventfd_write(signal_, 1);
   bytes_ += bytes;
 }
 
-void Outbox::limit_messages(size_t bytes_max) {
+void SendQueue::limit_messages(size_t bytes_max) {
   const std::lock_guard lock(mutex_);
   message_bytes_max_ = bytes_max;
 }
 
-void Outbox::close() {
+void SendQueue::close() {
   const std::lock_guard lock(mutex_);
   closed_ = true;
   emptied_.notify_all();
 }
 
-std::string Outbox::take() {
+std::string SendQueue::take() {
   const std::lock_guard lock(mutex_);
   eventfd_t count = 0;
   if (!bytes_.empty()) eventfd_read(signal_, &count);

@@ -1,18 +1,18 @@
-#include "tools/chaos/runner/lookout.hpp"
+#include "tools/chaos/runner/halt_monitor.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <map>
 
-#include "tools/chaos/runner/survey.hpp"
+#include "tools/chaos/runner/inventory.hpp"
 #include "tools/chaos/runner/waiting.hpp"
 #include "tools/machines/local/power.hpp"
 
 namespace shoal::chaos {
 namespace {
 
-constexpr Duration lookout_gap = 500ms;
+constexpr Duration halt_check_gap = 500ms;
 constexpr Duration cluster_silence_max = 20s;
 
 std::vector<std::string> killed_in(const std::string& local_cluster) {
@@ -21,8 +21,8 @@ std::vector<std::string> killed_in(const std::string& local_cluster) {
 
 }  // namespace
 
-Lookout::Lookout(Connections& connections, RunControl& control, const Injector& injector,
-                 const std::vector<ShapeNode>& nodes, std::string local_cluster)
+HaltMonitor::HaltMonitor(Connections& connections, RunControl& control, const Injector& injector,
+                         const std::vector<InventoryNode>& nodes, std::string local_cluster)
     : connections_(connections),
       control_(control),
       injector_(injector),
@@ -31,16 +31,16 @@ Lookout::Lookout(Connections& connections, RunControl& control, const Injector& 
       killed_before_(killed_in(local_cluster_)),
       thread_([this](std::stop_token stop) { watch(stop); }) {}
 
-void Lookout::check_stops(const std::vector<ShapeNode>& nodes) const {
+void HaltMonitor::check_stops(const std::vector<InventoryNode>& nodes) const {
   for (const auto& node : nodes) {
-    const auto before = std::ranges::find(before_, node.name, &ShapeNode::name);
+    const auto before = std::ranges::find(before_, node.name, &InventoryNode::name);
     if (before != before_.end() && before->problem.empty() && !node.stopped_at.empty() &&
         node.stopped_at != before->stopped_at)
       control_.halt(RunEnd::interrupted, node.stopped_by + " stopped its faults");
   }
 }
 
-void Lookout::check_kills() const {
+void HaltMonitor::check_kills() const {
   for (const auto& node : killed_in(local_cluster_))
     if (!std::ranges::count(killed_before_, node))
       control_.halt(
@@ -51,18 +51,18 @@ void Lookout::check_kills() const {
 }
 
 // Neither the cluster nor the runner reaches the node, and no fault explains that.
-bool Lookout::is_gone(const ShapeNode& node, const std::stop_token& stop) const {
+bool HaltMonitor::is_gone(const InventoryNode& node, const std::stop_token& stop) const {
   return !node.problem.empty() && !injector_.has_hit(node.name) &&
          std::ranges::count(connections_.routes(), node.name) &&
          connections_.send(node.name, {.target = "/version", .stop = stop}).status == 0;
 }
 
-void Lookout::watch(const std::stop_token& stop) const {
+void HaltMonitor::watch(const std::stop_token& stop) const {
   std::map<std::string, Duration> gone_since;
   Duration answered = control_.now();
-  while (rest_for(lookout_gap, stop) && !control_.halted().stop_requested()) {
+  while (sleep_unless_stopped(halt_check_gap, stop) && !control_.halted().stop_requested()) {
     check_kills();
-    const auto nodes = survey_members(connections_, stop);
+    const auto nodes = fetch_members(connections_, stop);
     if (nodes.ok()) {
       answered = control_.now();
       check_stops(*nodes);

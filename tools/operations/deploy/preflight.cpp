@@ -1,4 +1,4 @@
-#include "tools/operations/deploy/survey.hpp"
+#include "tools/operations/deploy/preflight.hpp"
 
 #include <fmt/format.h>
 
@@ -13,7 +13,8 @@ bool is_deployed(const json::Value& object) {
   return oci::member_of(value_at(object, "metadata.labels"), manager_label) == manager_name;
 }
 
-Status check_existing(const json::Value& existing, Application& application, Chosen chosen) {
+Status check_existing(const json::Value& existing, Application& application,
+                      ExplicitOptions explicit_options) {
   const std::string_view kind = value_at(existing, "kind").text_or_empty();
   if (!is_deployed(existing))
     return {Code::already_exists,
@@ -21,7 +22,7 @@ Status check_existing(const json::Value& existing, Application& application, Cho
                         "name with --app",
                         kind, application.name)};
   const json::Value& replicas = value_at(existing, "spec.replicas");
-  if (!chosen.replicas && replicas.is_integer() && replicas.integer() > 0)
+  if (!explicit_options.replicas && replicas.is_integer() && replicas.integer() > 0)
     application.replicas = int(replicas.integer());
   return {};
 }
@@ -119,9 +120,10 @@ Result<json::Value> get_object(const ClusterApi& api, const std::string& url) {
   return json::parse(*text);
 }
 
-Status survey(const ClusterApi& api, Application& application, Chosen chosen) {
+Status complete_application(const ClusterApi& api, Application& application,
+                            ExplicitOptions explicit_options) {
   SHOAL_ASSIGN(const json::Value ingresses, list_ingresses(api, application));
-  if (!chosen.name) choose_name(ingresses, application);
+  if (!explicit_options.name) choose_name(ingresses, application);
   pin_pushed_image(api, application);
   // Most tenants may not read the setting. Without ACME, the annotation only causes an Event.
   const auto acme = get_object(api, "/api/v1/namespaces/kube-system/configmaps/shoal-acme");
@@ -129,9 +131,9 @@ Status survey(const ClusterApi& api, Application& application, Chosen chosen) {
   application.acme = application.tls && (!acme.ok() || !acme->is_null());
   for (const Object& object : objects_of(application)) {
     SHOAL_ASSIGN(const json::Value existing, get_object(api, object.path));
-    if (!existing.is_null()) SHOAL_TRY(check_existing(existing, application, chosen));
+    if (!existing.is_null()) SHOAL_TRY(check_existing(existing, application, explicit_options));
   }
-  if (!chosen.name) SHOAL_TRY(check_exposure(api, application));
+  if (!explicit_options.name) SHOAL_TRY(check_exposure(api, application));
   return check_host(ingresses, application);
 }
 

@@ -7,12 +7,12 @@
 
 namespace shoal::cli {
 
-struct Departure {
+struct LeaveRequest {
   std::string data_dir, volumes_dir, identity_dir;
   std::string member_mark;  // a file outside the data directory, see install::member_mark
   bool resumed = false;     // an earlier reset has begun to erase the node
-  bool insists = false;     // --yes
-  // Called once, before anything changes. Unless `insists` is set, all warnings come before it.
+  bool force = false;       // --yes
+  // Called once, before anything changes. Unless `force` is set, all warnings come before it.
   std::function<Status()> confirm;
   // Runs `shoal` with these words for the node of this machine.
   std::function<Result<remote::Finished>(std::vector<std::string> words)> run_shoal;
@@ -20,6 +20,6 @@ struct Departure {
 };
 
 // Returns whether the node has left in this call. After an error, the node must not be erased.
-Result<bool> depart(const Departure& departure);
+Result<bool> leave_cluster(const LeaveRequest& request);
 
 }  // namespace shoal::cli

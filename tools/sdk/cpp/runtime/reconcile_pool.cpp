@@ -1,4 +1,4 @@
-#include "tools/sdk/cpp/runtime/workers.hpp"
+#include "tools/sdk/cpp/runtime/reconcile_pool.hpp"
 
 #include <system_error>
 #include <thread>
@@ -24,7 +24,7 @@ std::string path_of_object(const std::string& text) {
 
 }  // namespace
 
-external::Objects Term::read(const external::Read& read) {
+external::Objects ActivePeriod::read(const external::Read& read) {
   // shoald would end the session at these.
   if (read.namespace_.size() > 253 || read.name.size() > 1024 || read.label_selector.size() > 4096)
     return {.error = "the namespace, name or selector of a read is too long"};
@@ -34,35 +34,36 @@ external::Objects Term::read(const external::Read& read) {
     if (ended_) return term_has_ended();
     answer = reads_[read.reconcile].get_future();
   }
-  outbox_->send(read);
+  send_queue_->send(read);
   return answer.get();
 }
 
-void Term::answer(external::Objects objects) {
+void ActivePeriod::answer(external::Objects objects) {
   const std::lock_guard lock(mutex_);
   if (auto waiting = reads_.extract(objects.reconcile))
     waiting.mapped().set_value(std::move(objects));
 }
 
-void Term::decide(const external::Decision& decision) {
-  if (ended() || outbox_->send(decision)) return;
-  outbox_->send(external::Decision{
+void ActivePeriod::decide(const external::Decision& decision) {
+  if (ended() || send_queue_->send(decision)) return;
+  send_queue_->send(external::Decision{
       decision.reconcile, std::string("the decision is larger than shoald accepts in a message")});
 }
 
-void Term::end() {
+void ActivePeriod::end() {
   const std::lock_guard lock(mutex_);
   ended_ = true;
   for (auto& [id, waiting] : reads_) waiting.set_value(term_has_ended());
   reads_.clear();
 }
 
-bool Term::ended() {
+bool ActivePeriod::ended() {
   const std::lock_guard lock(mutex_);
   return ended_;
 }
 
-std::string Workers::add(external::Reconcile reconcile, std::shared_ptr<Term> term) {
+std::string ReconcilePool::add(external::Reconcile reconcile,
+                               std::shared_ptr<ActivePeriod> period) {
   const std::lock_guard lock(mutex_);
   const auto earlier = running_.lower_bound(reconcile.seed);
   if (earlier != running_.end() && earlier->first == reconcile.seed &&
@@ -77,18 +78,18 @@ std::string Workers::add(external::Reconcile reconcile, std::shared_ptr<Term> te
       if (threads_ == running_.size()) return std::string("cannot start a thread: ") + error.what();
     }
   }
-  jobs_.push_back({std::move(reconcile), std::move(term)});
+  jobs_.push_back({std::move(reconcile), std::move(period)});
   woken_.notify_one();
   return "";
 }
 
-void Workers::close() {
+void ReconcilePool::close() {
   const std::lock_guard lock(mutex_);
   closed_ = true;
   woken_.notify_all();
 }
 
-void Workers::work() {
+void ReconcilePool::work() {
   std::unique_lock lock(mutex_);
   for (;;) {
     woken_.wait(lock, [this] { return closed_ || !jobs_.empty(); });
@@ -103,13 +104,15 @@ void Workers::work() {
   }
 }
 
-void Workers::run(const Job& job) const {
-  if (job.term->ended()) return;
-  const external::Decision decision = decide(
-      controller_, job.reconcile, [&](const external::Read& read) { return job.term->read(read); });
-  if (const auto* error = std::get_if<std::string>(&decision.outcome); error && !job.term->ended())
+void ReconcilePool::run(const Job& job) const {
+  if (job.period->ended()) return;
+  const external::Decision decision =
+      decide(controller_, job.reconcile,
+             [&](const external::Read& read) { return job.period->read(read); });
+  if (const auto* error = std::get_if<std::string>(&decision.outcome);
+      error && !job.period->ended())
     print_line("the reconcile of " + path_of_object(job.reconcile.object) + " failed: " + *error);
-  job.term->decide(decision);
+  job.period->decide(decision);
 }
 
 }  // namespace shoal::sdk

@@ -1,4 +1,4 @@
-#include "tools/chaos/verdict/conditions.hpp"
+#include "tools/chaos/verdict/fault_impact.hpp"
 
 #include <algorithm>
 
@@ -57,10 +57,10 @@ bool find_health(const NodeState& state, const Sample& sample, const Run& run,
   return certain && (state.responds || health != Health::healthy);
 }
 
-Condition condition_of(const Sample& sample, const Run& run,
-                       const std::vector<const FaultRecord*>& active) {
-  Condition condition{&sample, {sample.asked, true, {}, sample.waiting}};
-  ClusterSample& cluster = condition.cluster;
+AnnotatedSample annotate_sample(const Sample& sample, const Run& run,
+                                const std::vector<const FaultRecord*>& active) {
+  AnnotatedSample annotated{&sample, {sample.asked, true, {}, sample.waiting}};
+  ClusterSample& cluster = annotated.cluster;
   cluster.calm = std::ranges::all_of(active, [&](const FaultRecord* fault) {
     const Impact impact = impact_of(*fault, run);
     return impact == Impact::dead || impact == Impact::hung_disk;
@@ -77,7 +77,7 @@ Condition condition_of(const Sample& sample, const Run& run,
   }
   const size_t voters = std::ranges::count(run.nodes, true, &RunNode::voter);
   cluster.calm &= 2 * healthy_voters > voters;
-  return condition;
+  return annotated;
 }
 
 std::string unrest_between(const Sample& before, const Sample& after) {
@@ -156,20 +156,20 @@ std::string sign_of_overload(const Run& run, const Convergence& wait) {
   return wait.ended - seen > runner_silence_max ? "the runner itself stood still" : "";
 }
 
-std::vector<Condition> conditions_of(const Run& run) {
-  std::vector<Condition> conditions;
+std::vector<AnnotatedSample> annotate_samples(const Run& run) {
+  std::vector<AnnotatedSample> samples;
   std::vector<const FaultRecord*> active;
   for (const Sample& sample : run.samples) {
     if (!sample.current) continue;
-    const Duration previous = conditions.empty() ? sample.asked : conditions.back().cluster.now;
+    const Duration previous = samples.empty() ? sample.asked : samples.back().cluster.now;
     // A short fault between two samples counts for the second one.
     active.clear();
     for (const FaultRecord& fault : run.faults)
       if (may_be_active(fault, previous, sample.answered)) active.push_back(&fault);
-    conditions.push_back(condition_of(sample, run, active));
-    conditions.back().cluster.calm &= sample.asked - previous <= sample_gap_max;
+    samples.push_back(annotate_sample(sample, run, active));
+    samples.back().cluster.calm &= sample.asked - previous <= sample_gap_max;
   }
-  return conditions;
+  return samples;
 }
 
 }  // namespace shoal::chaos

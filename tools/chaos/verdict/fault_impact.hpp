@@ -39,11 +39,11 @@ bool node_had_fault(const Run& run, const std::string& node, Duration from, Dura
 std::string sign_of_overload(const Run& run, const Convergence& wait);
 
 // A current sample, with the true health of each node beside the health that the cluster reported.
-struct Condition {
+struct AnnotatedSample {
   const Sample* sample = nullptr;
   ClusterSample cluster;  // its nodes are in the order of the sample's
 };
-// Returns a condition for each current sample. They point into the run.
-std::vector<Condition> conditions_of(const Run& run);
+// Annotates each current sample. The results point into the run.
+std::vector<AnnotatedSample> annotate_samples(const Run& run);
 
 }  // namespace shoal::chaos

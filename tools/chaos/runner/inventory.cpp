@@ -1,4 +1,4 @@
-#include "tools/chaos/runner/survey.hpp"
+#include "tools/chaos/runner/inventory.hpp"
 
 #include <fmt/format.h>
 
@@ -12,7 +12,7 @@ namespace shoal::chaos {
 namespace {
 
 constexpr Duration members_timeout = 3s;  // a node waits a second for those that do not answer
-constexpr Duration survey_timeout = 10s;
+constexpr Duration inventory_timeout = 10s;
 
 Result<json::Array> items_of(const Reply& reply) {
   if (!reply.ok()) return reply.error();
@@ -22,7 +22,7 @@ Result<json::Array> items_of(const Reply& reply) {
 }
 
 Result<json::Array> list_items(Connections& connections, const std::string& target) {
-  return items_of(connections.send_any({"GET", target, "", "", survey_timeout}));
+  return items_of(connections.send_any({"GET", target, "", "", inventory_timeout}));
 }
 
 schema::Labels labels_in(const json::Value& object) {
@@ -36,9 +36,9 @@ std::string name_in(const json::Value& object) {
   return json::text_at(json::at(object, "metadata"), "name");
 }
 
-ShapeNode node_of_peer(const json::Value& peer) {
+InventoryNode node_of_peer(const json::Value& peer) {
   const json::Value& status = json::at(peer, "status");
-  ShapeNode node{name_in(peer), json::text_at(status, "role")};
+  InventoryNode node{name_in(peer), json::text_at(status, "role")};
   const std::string health = json::text_at(status, "health");
   if (json::at(status, "connected") != json::Value(true)) node.problem = "does not answer";
   if (health == "Stalled") node.problem = "is stalled";
@@ -51,27 +51,27 @@ ShapeNode node_of_peer(const json::Value& peer) {
   return node;
 }
 
-Status survey_labels(Connections& connections, ClusterShape& cluster) {
+Status fetch_labels(Connections& connections, ClusterInventory& cluster) {
   SHOAL_ASSIGN(const auto items, list_items(connections, "/api/v1/nodes"));
   for (const auto& item : items) {
-    const auto node = std::ranges::find(cluster.nodes, name_in(item), &ShapeNode::name);
+    const auto node = std::ranges::find(cluster.nodes, name_in(item), &InventoryNode::name);
     if (node != cluster.nodes.end()) node->labels = labels_in(item);
   }
   return {};
 }
 
-Status survey_actors(Connections& connections, ClusterShape& cluster) {
+Status fetch_actors(Connections& connections, ClusterInventory& cluster) {
   SHOAL_ASSIGN(const auto items, list_items(connections, "/apis/shoal.dev/v1alpha1/actors"));
   for (const auto& item : items) {
     const json::Value& status = json::at(item, "status");
     cluster.actors.push_back({json::text_at(status, "path"), json::text_at(status, "kind")});
   }
-  std::ranges::sort(cluster.actors, {}, &ShapeActor::path);
+  std::ranges::sort(cluster.actors, {}, &InventoryActor::path);
   return {};
 }
 
-Status survey_pods(Connections& connections, const std::string& namespace_,
-                   const std::string& selector, ClusterShape& cluster) {
+Status fetch_pods(Connections& connections, const std::string& namespace_,
+                  const std::string& selector, ClusterInventory& cluster) {
   SHOAL_ASSIGN(const auto items,
                list_items(connections, fmt::format("/api/v1/namespaces/{}/pods?labelSelector={}",
                                                    http::percent_encode(namespace_, false),
@@ -81,28 +81,28 @@ Status survey_pods(Connections& connections, const std::string& namespace_,
     const std::string uid = json::text_at(metadata, "uid");
     if (json::text_at(json::at(item, "status"), "phase") == "Running" &&
         !metadata.find("deletionTimestamp") &&
-        !std::ranges::count(cluster.pods, uid, &ShapePod::uid))
+        !std::ranges::count(cluster.pods, uid, &InventoryPod::uid))
       cluster.pods.push_back({namespace_, name_in(item), uid,
                               json::text_at(json::at(item, "spec"), "nodeName"), labels_in(item)});
   }
   std::ranges::sort(cluster.pods, {},
-                    [](const ShapePod& pod) { return pod.node + "/" + pod.name; });
+                    [](const InventoryPod& pod) { return pod.node + "/" + pod.name; });
   return {};
 }
 
 }  // namespace
 
-Result<std::vector<ShapeNode>> survey_members(Connections& connections, std::stop_token stop) {
+Result<std::vector<InventoryNode>> fetch_members(Connections& connections, std::stop_token stop) {
   const Request request{"GET", "/apis/shoal.dev/v1alpha1/peers", "", "", members_timeout, stop};
   SHOAL_ASSIGN(const auto items, items_of(connections.send_any(request)));
-  std::vector<ShapeNode> nodes;
+  std::vector<InventoryNode> nodes;
   for (const auto& item : items) nodes.push_back(node_of_peer(item));
-  std::ranges::sort(nodes, {}, &ShapeNode::name);
+  std::ranges::sort(nodes, {}, &InventoryNode::name);
   return nodes;
 }
 
-Status survey_for(std::span<const GameStep> steps, Connections& connections,
-                  ClusterShape& cluster) {
+Status update_inventory(std::span<const GameStep> steps, Connections& connections,
+                        ClusterInventory& cluster) {
   bool labels = false, actors = false;
   std::set<std::pair<std::string, std::string>> pods;
   for (const auto& step : steps)
@@ -115,18 +115,19 @@ Status survey_for(std::span<const GameStep> steps, Connections& connections,
     }
   cluster.actors.clear();
   cluster.pods.clear();
-  if (actors) SHOAL_TRY(survey_actors(connections, cluster));
+  if (actors) SHOAL_TRY(fetch_actors(connections, cluster));
   for (const auto& [namespace_, selector] : pods)
-    SHOAL_TRY(survey_pods(connections, namespace_, selector, cluster));
-  SHOAL_ASSIGN(cluster.nodes, survey_members(connections));
-  return labels ? survey_labels(connections, cluster) : Status();
+    SHOAL_TRY(fetch_pods(connections, namespace_, selector, cluster));
+  SHOAL_ASSIGN(cluster.nodes, fetch_members(connections));
+  return labels ? fetch_labels(connections, cluster) : Status();
 }
 
-std::string health_problems(const std::vector<ShapeNode>& nodes) {
+std::string health_problems(const std::vector<InventoryNode>& nodes) {
   std::vector<std::string> problems;
   for (const auto& node : nodes)
     if (!node.problem.empty()) problems.push_back(node.name + " " + node.problem);
-  if (!std::ranges::count(nodes, "Leader", &ShapeNode::role)) problems.push_back("no node leads");
+  if (!std::ranges::count(nodes, "Leader", &InventoryNode::role))
+    problems.push_back("no node leads");
   return fmt::format("{}", fmt::join(problems, ", "));
 }
 

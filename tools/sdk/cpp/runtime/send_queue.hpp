@@ -1,5 +1,5 @@
 #pragma once
-// Outbox holds the bytes that the threads of a program want to send in one session. Thread safe.
+// SendQueue holds the bytes that the threads of a program want to send in one session. Thread safe.
 
 #include <condition_variable>
 #include <mutex>
@@ -9,14 +9,14 @@
 
 namespace shoal::sdk {
 
-class Outbox {
+class SendQueue {
  public:
-  Outbox();
-  Outbox(const Outbox&) = delete;
-  ~Outbox();
+  SendQueue();
+  SendQueue(const SendQueue&) = delete;
+  ~SendQueue();
 
-  // Waits while the outbox is full. Returns false, and sends nothing, if the message is larger
-  // than shoald accepts. After close(), messages are dropped.
+  // Waits while the queue is full. Returns false, and sends nothing, if the message is larger than
+  // shoald accepts. After close(), messages are dropped.
   bool send(const external::FromProgram& message);
   // Like send(), but never waits. The thread that calls take() uses it for small answers.
   void answer(const external::FromProgram& message);

@@ -6,7 +6,7 @@
 namespace shoal::install {
 
 // Writes the kubeconfig and the recovery key, and notes them in `cluster`, whose ID must be set.
-Status hand_over(remote::Machine& first, const CreateRequest& request, const Say& say,
-                 CreatedCluster& cluster);
+Status write_user_credentials(remote::Machine& first, const CreateRequest& request,
+                              const ProgressCallback& say, CreatedCluster& cluster);
 
 }  // namespace shoal::install

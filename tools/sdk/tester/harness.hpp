@@ -1,6 +1,6 @@
 #pragma once
-// Bench holds what all runs of one test share: the scenario, the program's process, and the record
-// of its calls. Not thread safe.
+// Harness holds what all runs of one test share: the scenario, the program's process, and the
+// record of its calls. Not thread safe.
 
 #include <deque>
 #include <functional>
@@ -13,7 +13,7 @@
 
 namespace shoal::tester {
 
-struct Bench {
+struct Harness {
   Launch launch;
   scenario::Scenario scenario;
   uint64_t seed = 1;

@@ -1,4 +1,4 @@
-#include "tools/machines/install/rules/survey.hpp"
+#include "tools/machines/install/rules/machine_facts.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -62,63 +62,63 @@ uint64_t bytes_of_kib(const std::string& text) {
   return kib << 10;
 }
 
-void add_address(const std::string& text, Survey& survey) {
+void add_address(const std::string& text, MachineFacts& facts) {
   const auto ip = parse_ipv4(text.substr(0, text.find('/')));
-  if (ip) survey.addresses.push_back({*ip, parse_ipv4_range(text).value_or(Ipv4Range{*ip, 32})});
+  if (ip) facts.addresses.push_back({*ip, parse_ipv4_range(text).value_or(Ipv4Range{*ip, 32})});
 }
 
-void add_member(const std::string& name, Survey& survey) {
-  if (std::ranges::count(survey.members, name) == 0) survey.members.push_back(name);
+void add_member(const std::string& name, MachineFacts& facts) {
+  if (std::ranges::count(facts.members, name) == 0) facts.members.push_back(name);
 }
 
 // `text` is the file identity/members, which omits the workers.
-void add_saved_members(const std::string& text, Survey& survey) {
+void add_saved_members(const std::string& text, MachineFacts& facts) {
   const auto bytes = decode_base64(text);
   if (!bytes.ok() || bytes->empty()) return;
   if (const auto members = cluster::decode_members(Bytes::copy(*bytes)); members.ok())
-    for (const auto& [name, member] : *members) add_member(name, survey);
+    for (const auto& [name, member] : *members) add_member(name, facts);
 }
 
 }  // namespace
 
-std::string Survey::name() const {
+std::string MachineFacts::name() const {
   return node_name.empty() ? to_lower(host_name) : node_name;
 }
 
-std::string survey_script(std::optional<uint32_t> probed, bool waits) {
+std::string facts_script(std::optional<uint32_t> probed, bool waits) {
   return "probed=" + (probed ? print_ipv4(*probed) : "") +
          (waits ? " locks='/var/cache/shoal /etc/shoal'" : " locks=") + std::string(script);
 }
 
-Survey parse_survey(std::string_view output) {
+MachineFacts parse_facts(std::string_view output) {
   const Settings lines = settings_in(output);
   const auto text = [&](std::string_view name) { return value_of(lines, name); };
-  Survey survey;
-  survey.host_name = text("host");
-  survey.distribution = text("distribution");
-  survey.release = text("release");
-  survey.pretty_name = text("pretty");
-  survey.architecture = text("architecture");
-  survey.has_systemd = !text("systemd").empty();
-  survey.other_service = text("other");
-  survey.free_data_bytes = bytes_of_kib(text("free-data"));
-  survey.free_program_bytes = bytes_of_kib(text("free-program"));
-  survey.version = text("installed");
-  survey.default_address = parse_ipv4(text("default")).value_or(0);
-  survey.probed_address_answers = !text("answers").empty();
-  survey.cluster = text("cluster");
-  survey.node_name = text("name");
-  survey.advertise = text("advertise");
-  survey.api_host = text("api");
-  survey.has_node_key = !text("key").empty();
-  survey.is_half_reset = !text("resetting").empty();
-  survey.member_trace = text("trace");
+  MachineFacts facts;
+  facts.host_name = text("host");
+  facts.distribution = text("distribution");
+  facts.release = text("release");
+  facts.pretty_name = text("pretty");
+  facts.architecture = text("architecture");
+  facts.has_systemd = !text("systemd").empty();
+  facts.other_service = text("other");
+  facts.free_data_bytes = bytes_of_kib(text("free-data"));
+  facts.free_program_bytes = bytes_of_kib(text("free-program"));
+  facts.version = text("installed");
+  facts.default_address = parse_ipv4(text("default")).value_or(0);
+  facts.probed_address_answers = !text("answers").empty();
+  facts.cluster = text("cluster");
+  facts.node_name = text("name");
+  facts.advertise = text("advertise");
+  facts.api_host = text("api");
+  facts.has_node_key = !text("key").empty();
+  facts.is_half_reset = !text("resetting").empty();
+  facts.member_trace = text("trace");
   for (const auto& [name, value] : lines) {
-    if (name == "address") add_address(value, survey);
-    if (name == "member") add_member(value, survey);
-    if (name == "saved-members") add_saved_members(value, survey);
+    if (name == "address") add_address(value, facts);
+    if (name == "member") add_member(value, facts);
+    if (name == "saved-members") add_saved_members(value, facts);
   }
-  return survey;
+  return facts;
 }
 
 }  // namespace shoal::install

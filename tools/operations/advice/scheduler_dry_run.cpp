@@ -1,4 +1,4 @@
-#include "tools/operations/advice/trial.hpp"
+#include "tools/operations/advice/scheduler_dry_run.hpp"
 
 #include "schema/kinds/kinds.hpp"
 #include "storage/objects/key.hpp"
@@ -21,11 +21,11 @@ std::vector<const schema::Kind*> scheduling_kinds() {
   return used;
 }
 
-void Trial::put(const core::Pod& pod) {
+void SchedulerDryRun::put(const core::Pod& pod) {
   state_.see(key_of(pod), std::make_shared<const schema::Box>(schema::Box::of(core::Pod(pod))), {});
 }
 
-scheduler::Decision Trial::decide(const core::Pod& pod) {
+scheduler::Decision SchedulerDryRun::decide(const core::Pod& pod) {
   state_.queue = {};
   put(pod);
   const auto batch = state_.queue.take({}, 1);

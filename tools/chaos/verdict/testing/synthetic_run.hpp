@@ -10,7 +10,7 @@ namespace shoal::chaos {
 
 // Returns a completed run without faults. Its overlapping calls arrive every `pace`, and some get
 // no answer. It has two watches, four samples a second, and a probe of the Service from n1.
-Run invented_run(Duration length, Duration pace = 50ms, uint64_t seed = 1);
+Run synthetic_run(Duration length, Duration pace = 50ms, uint64_t seed = 1);
 
 // Adds a fault that began at once, had an effect and ended at its deadline.
 FaultRecord& add_fault(Run& run, std::string type, std::string node, Duration from, Duration to);

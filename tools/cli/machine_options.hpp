@@ -10,13 +10,13 @@ std::vector<Option> with_node_options(std::vector<Option> own);  // --set, --ski
 std::vector<Option> with_new_cluster_options(std::vector<Option> own);  // these, and those of init
 
 // The parsed options of a new cluster. A field is empty if its option was not given.
-struct ClusterWishes {
+struct NewClusterOptions {
   install::Settings settings;
   std::string api_config, acme_config;  // ConfigMaps, as JSON
   std::string acme_authority;           // PEM
 };
 // The errors are bad_request.
-Result<ClusterWishes> cluster_wishes_of(const Arguments& arguments);
+Result<NewClusterOptions> new_cluster_options_of(const Arguments& arguments);
 Result<install::Settings> node_settings_of(const Arguments& arguments);
 
 // Reads a small file, or stdin for "-".

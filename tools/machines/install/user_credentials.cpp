@@ -1,4 +1,4 @@
-#include "tools/machines/install/hand_over.hpp"
+#include "tools/machines/install/user_credentials.hpp"
 
 #include <fmt/format.h>
 
@@ -26,7 +26,7 @@ Status try_api(const std::string& kubeconfig) {
 
 // Behind NAT, the workstation reaches a node only at the address that ssh uses.
 Result<std::string> working_kubeconfig(remote::Machine& first, const CreateRequest& request,
-                                       const Say& say) {
+                                       const ProgressCallback& say) {
   SHOAL_ASSIGN(const auto usual, first.run("shoal kubeconfig"));
   const Status tried = retry(request.api_host.empty() ? Duration() : api_address_patience,
                              [&] { return try_api(usual); });
@@ -44,7 +44,8 @@ Result<std::string> working_kubeconfig(remote::Machine& first, const CreateReque
 }
 
 // `shoal join` does this for other nodes, but has no credentials on a worker.
-void note_destination(const std::string& kubeconfig, const CreatedNode& worker, const Say& say) {
+void note_destination(const std::string& kubeconfig, const CreatedNode& worker,
+                      const ProgressCallback& say) {
   const auto answer = local::call_api(
       {.kubeconfig = kubeconfig,
        .context = "",
@@ -77,8 +78,8 @@ Status save_recovery_key(remote::Machine& first, const std::string& kubeconfig,
 
 }  // namespace
 
-Status hand_over(remote::Machine& first, const CreateRequest& request, const Say& say,
-                 CreatedCluster& cluster) {
+Status write_user_credentials(remote::Machine& first, const CreateRequest& request,
+                              const ProgressCallback& say, CreatedCluster& cluster) {
   cluster.context = fmt::format("{}{:.8}", context_prefix, cluster.id);
   SHOAL_ASSIGN(const auto issued, working_kubeconfig(first, request, say));
   SHOAL_ASSIGN(const auto access, local::access_of(issued, ""));

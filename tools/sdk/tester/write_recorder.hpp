@@ -1,6 +1,6 @@
 #pragma once
-// Chronicle watches the log of a World. It appends the program's writes and the faults to a Story,
-// and records the details that the checks need.
+// WriteRecorder watches the log of a World. It appends the program's writes and the faults to a
+// Story, and records the details that the checks need.
 
 #include <set>
 
@@ -20,11 +20,12 @@ struct Write {
   std::vector<std::string> fields = {};  // that it has changed
 };
 
-class Chronicle {
+class WriteRecorder {
  public:
   // `user` is the name under which the program writes.
-  Chronicle(Cluster& cluster, const scenario::Scenario& scenario, std::string user, Story& story);
-  ~Chronicle();
+  WriteRecorder(Cluster& cluster, const scenario::Scenario& scenario, std::string user,
+                Story& story);
+  ~WriteRecorder();
 
   void note_activity() { active_at_ = cluster_.now(); }
   // A change of the config of an actor counts as a write.

@@ -1,4 +1,4 @@
-#include "tools/chaos/verdict/testing/invented_run.hpp"
+#include "tools/chaos/verdict/testing/synthetic_run.hpp"
 
 #include "schema/base/random.hpp"
 
@@ -6,9 +6,9 @@ namespace shoal::chaos {
 namespace {
 
 // A store that carries out each call at one moment between its request and its answer.
-class InventedStore {
+class SyntheticStore {
  public:
-  InventedStore(Run& run, uint64_t seed) : run_(run), random_(seed) {}
+  SyntheticStore(Run& run, uint64_t seed) : run_(run), random_(seed) {}
 
   void call_at(Duration now) {
     Call call{.id = ++calls_, .client = calls_ % 4, .node = "n" + std::to_string(calls_ % 3 + 1)};
@@ -72,14 +72,14 @@ class InventedStore {
 
 }  // namespace
 
-Run invented_run(Duration length, Duration pace, uint64_t seed) {
+Run synthetic_run(Duration length, Duration pace, uint64_t seed) {
   Run run{.name = "all", .cluster = "local", .version = "1.0", .seed = seed};
   run.started = wall_from_unix_ns(1'798'308'000'000'000'000);
   run.planned = run.elapsed = length;
   run.end = RunEnd::completed;
   run.nodes = {{"n1"}, {"n2"}, {"n3"}};
   run.watches = {{"watch 1"}, {"watch 2"}};
-  InventedStore store(run, seed);
+  SyntheticStore store(run, seed);
   const Revision first = store.revision();
   for (WatchRecord& watch : run.watches)
     watch.steps.push_back({WatchStepKind::listed, 0s, "n2", {"", {.revision = first}}});

@@ -1,4 +1,4 @@
-#include "tools/cli/departure.hpp"
+#include "tools/cli/leave_cluster.hpp"
 
 #include <gtest/gtest.h>
 
@@ -13,26 +13,26 @@ namespace shoal::cli {
 namespace {
 
 // The machine of the node a.
-struct DepartureTest : ::testing::Test {
+struct LeaveClusterTest : ::testing::Test {
   void SetUp() override {
     ASSERT_TRUE(mkdtemp(folder.data()));
-    departure = {.data_dir = folder + "/data", .volumes_dir = folder + "/volumes"};
-    departure.identity_dir = folder + "/keys";
-    departure.member_mark = folder + "/member";
-    departure.confirm = [this] {
+    request = {.data_dir = folder + "/data", .volumes_dir = folder + "/volumes"};
+    request.identity_dir = folder + "/keys";
+    request.member_mark = folder + "/member";
+    request.confirm = [this] {
       steps += "ask ";
       return answer;
     };
-    departure.say = [this](const std::string& line) {
+    request.say = [this](const std::string& line) {
       if (line.starts_with("warning")) {
         steps += "warn ";
         warnings += line;
       }
     };
-    departure.run_shoal = [this](const std::vector<std::string>& words) {
+    request.run_shoal = [this](const std::vector<std::string>& words) {
       if (words[0] == "status") return status;
       steps += "leave ";
-      if (removes) cluster::save_removal_note(departure.data_dir, {Code::gone, "removed"});
+      if (removes) cluster::save_removal_note(request.data_dir, {Code::gone, "removed"});
       return leaving;
     };
     write("data/VERSION", "");
@@ -62,13 +62,13 @@ struct DepartureTest : ::testing::Test {
   }
   std::string run() {
     steps = "";
-    const auto left = depart(departure);
+    const auto left = leave_cluster(request);
     error = left.status().message();
     return steps + (!left.ok() ? "refused" : *left ? "left" : "erase");
   }
 
   std::string folder = ::testing::TempDir() + "departure-XXXXXX";
-  Departure departure;
+  LeaveRequest request;
   Status answer;
   Result<remote::Finished> status = remote::Finished{1};
   Result<remote::Finished> leaving = remote::Finished{1, "", "shoal: there is no leader\n"};
@@ -76,22 +76,22 @@ struct DepartureTest : ::testing::Test {
   std::string steps, warnings, error;
 };
 
-TEST_F(DepartureTest, a_replica_or_a_witness_that_cannot_leave_is_erased_only_with_yes) {
+TEST_F(LeaveClusterTest, a_replica_or_a_witness_that_cannot_leave_is_erased_only_with_yes) {
   const Result<remote::Finished> failures[] = {leaving, remote::Finished{3, "", "b is down"},
                                                Status(Code::timeout, "too slow")};
   for (const char* members : {"a b c", "a b", "aw b c"})
     for (const auto& failure : failures) {
       set_members(members);
       leaving = failure;
-      departure.insists = false;
+      request.force = false;
       EXPECT_EQ(run(), "ask leave refused") << members;
       EXPECT_TRUE(error.ends_with("add --yes")) << error;
-      departure.insists = true;
+      request.force = true;
       EXPECT_EQ(run(), "ask leave warn erase") << members;
     }
 }
 
-TEST_F(DepartureTest, a_damaged_list_of_members_does_not_count_as_empty) {
+TEST_F(LeaveClusterTest, a_damaged_list_of_members_does_not_count_as_empty) {
   write("data/identity/members", "damaged");
   EXPECT_EQ(run(), "ask leave refused");
   EXPECT_NE(error.find("there is no leader"), std::string::npos) << error;
@@ -99,7 +99,7 @@ TEST_F(DepartureTest, a_damaged_list_of_members_does_not_count_as_empty) {
             std::string::npos);
 }
 
-TEST_F(DepartureTest, a_node_that_has_left_or_was_removed_is_erased) {
+TEST_F(LeaveClusterTest, a_node_that_has_left_or_was_removed_is_erased) {
   leaving = remote::Finished{};
   EXPECT_EQ(run(), "ask leave left");
   leaving = remote::Finished{1};
@@ -108,20 +108,20 @@ TEST_F(DepartureTest, a_node_that_has_left_or_was_removed_is_erased) {
   EXPECT_EQ(run(), "ask erase");
 }
 
-TEST_F(DepartureTest, a_worker_and_a_resumed_reset_get_their_warning_before_the_question) {
+TEST_F(LeaveClusterTest, a_worker_and_a_resumed_reset_get_their_warning_before_the_question) {
   set_members("ae b");
   EXPECT_EQ(run(), "warn ask erase");
   set_members("a b c");
-  departure.resumed = true;
+  request.resumed = true;
   EXPECT_EQ(run(), "warn ask erase");
 }
 
-TEST_F(DepartureTest, the_only_replica_is_erased_only_if_it_says_that_it_has_no_workers) {
+TEST_F(LeaveClusterTest, the_only_replica_is_erased_only_if_it_says_that_it_has_no_workers) {
   set_members("a");
   for (const bool has_list : {true, false}) {
     SCOPED_TRACE(has_list);
     if (!has_list) std::filesystem::remove(folder + "/data/identity/members");
-    departure.insists = false;
+    request.force = false;
     status = remote::Finished{1};
     EXPECT_EQ(run(), "refused");
     EXPECT_NE(error.find("--yes is right"), std::string::npos) << error;
@@ -129,48 +129,48 @@ TEST_F(DepartureTest, the_only_replica_is_erased_only_if_it_says_that_it_has_no_
     EXPECT_EQ(run(), "ask erase");
     status = remote::Finished{0, R"({"nodes":[{},{}]})"};
     EXPECT_EQ(run(), "refused");
-    departure.insists = true;
+    request.force = true;
     EXPECT_EQ(run(), "ask erase");
   }
 }
 
-TEST_F(DepartureTest, a_node_that_has_never_entered_a_cluster_is_erased) {
+TEST_F(LeaveClusterTest, a_node_that_has_never_entered_a_cluster_is_erased) {
   std::filesystem::remove(folder + "/data/VERSION");
   std::filesystem::remove(folder + "/data/identity/members");
   EXPECT_EQ(run(), "ask erase");
 }
 
-TEST_F(DepartureTest, a_node_whose_data_is_not_mounted_is_erased_only_with_yes) {
+TEST_F(LeaveClusterTest, a_node_whose_data_is_not_mounted_is_erased_only_with_yes) {
   std::filesystem::remove_all(folder + "/data");
   for (const std::string trace : {"member", "data-cluster", "keys/cluster"}) {
     SCOPED_TRACE(trace);
     write(trace, "");
-    departure.resumed = false;
-    departure.insists = false;
+    request.resumed = false;
+    request.force = false;
     EXPECT_EQ(run(), "refused");
     EXPECT_NE(error.find("mount it"), std::string::npos) << error;
-    departure.insists = true;
+    request.force = true;
     EXPECT_EQ(run(), "warn ask erase");
-    departure.insists = false;
-    departure.resumed = true;  // a reset deletes the data before the marks
+    request.force = false;
+    request.resumed = true;  // a reset deletes the data before the marks
     EXPECT_EQ(run(), "ask erase");
     std::filesystem::remove(folder + "/" + trace);
   }
 }
 
-TEST_F(DepartureTest, a_node_whose_identity_is_not_mounted_is_erased_only_with_yes) {
+TEST_F(LeaveClusterTest, a_node_whose_identity_is_not_mounted_is_erased_only_with_yes) {
   std::filesystem::remove_all(folder + "/data/identity");
   std::filesystem::create_symlink(folder + "/disk/identity", folder + "/data/identity");
   EXPECT_EQ(run(), "refused");
   EXPECT_NE(error.find("mount it"), std::string::npos) << error;
-  departure.insists = true;
+  request.force = true;
   EXPECT_EQ(run(), "warn ask erase");
-  departure.insists = false;
-  departure.resumed = true;  // a reset deletes the identity before the data
+  request.force = false;
+  request.resumed = true;  // a reset deletes the identity before the data
   EXPECT_EQ(run(), "ask erase");
 }
 
-TEST_F(DepartureTest, volumes_are_named_before_the_question_and_a_no_changes_nothing) {
+TEST_F(LeaveClusterTest, volumes_are_named_before_the_question_and_a_no_changes_nothing) {
   for (char last = 'a'; last <= 'f'; ++last)
     write(std::string("volumes/pvc-") + last + "/file", "");
   answer = {Code::conflict, "no"};

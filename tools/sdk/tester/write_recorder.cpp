@@ -1,4 +1,4 @@
-#include "tools/sdk/tester/chronicle.hpp"
+#include "tools/sdk/tester/write_recorder.hpp"
 
 #include <fmt/format.h>
 
@@ -30,11 +30,11 @@ std::string change_text(const Difference& change) {
 
 }  // namespace
 
-Chronicle::Chronicle(Cluster& cluster, const scenario::Scenario& scenario, std::string user,
-                     Story& story)
+WriteRecorder::WriteRecorder(Cluster& cluster, const scenario::Scenario& scenario, std::string user,
+                             Story& story)
     : cluster_(cluster), scenario_(scenario), user_(std::move(user)), story_(story) {
   controllers::testing::Observer observer;
-  observer.proposed = std::bind_front(&Chronicle::proposed, this);
+  observer.proposed = std::bind_front(&WriteRecorder::proposed, this);
   observer.committed = [this](const std::string& writer, const std::vector<std::string>& keys,
                               const objects::View& before) {
     for (const auto& key : keys) {
@@ -50,11 +50,11 @@ Chronicle::Chronicle(Cluster& cluster, const scenario::Scenario& scenario, std::
   cluster.world().set_observer(std::move(observer));
 }
 
-Chronicle::~Chronicle() {
+WriteRecorder::~WriteRecorder() {
   cluster_.world().set_observer({});
 }
 
-void Chronicle::proposed(uint64_t n, const log::Transaction& transaction, Fate fate) {
+void WriteRecorder::proposed(uint64_t n, const log::Transaction& transaction, Fate fate) {
   const auto& writes = transaction.writes;
   if (!writes.empty() && is_event(writes.front().key)) return;
   const bool was_at_rest = cluster_.now() - active_at_ >= quiet;
@@ -74,7 +74,7 @@ void Chronicle::proposed(uint64_t n, const log::Transaction& transaction, Fate f
                                                    : "is delayed, and its outcome is lost")});
 }
 
-void Chronicle::committed(const std::string& key, const objects::View& before) {
+void WriteRecorder::committed(const std::string& key, const objects::View& before) {
   wrote_at_ = cluster_.now();
   const Stored old = stored_at(before, key), next = stored_at(cluster_.view(), key);
   if (!old && !next) return;
@@ -98,8 +98,8 @@ void Chronicle::committed(const std::string& key, const objects::View& before) {
   writes_.push_back(std::move(write));
 }
 
-void Chronicle::note_actors(const ObjectId& owner,
-                            const std::vector<external::DesiredActor>& actors) {
+void WriteRecorder::note_actors(const ObjectId& owner,
+                                const std::vector<external::DesiredActor>& actors) {
   for (const auto& actor : actors) {
     Write write{"", {"actor", owner.name + "/" + actor.name}};
     Fields fields = fields_of(json::Members{{"config", json::parse_or_null(actor.config)}});
@@ -114,7 +114,7 @@ void Chronicle::note_actors(const ObjectId& owner,
   }
 }
 
-State Chronicle::state() {
+State WriteRecorder::state() {
   std::set<std::string> keys;
   for (const auto& primary : cluster_.primaries()) keys.insert(key_of(primary.name));
   for (const auto& write : writes_) keys.insert(write.key);

@@ -1,4 +1,4 @@
-#include "tools/chaos/runner/stepper.hpp"
+#include "tools/chaos/runner/step_runner.hpp"
 
 #include <fmt/format.h>
 
@@ -6,7 +6,7 @@
 
 #include "tools/chaos/plan/damage.hpp"
 #include "tools/chaos/plan/describe.hpp"
-#include "tools/chaos/runner/survey.hpp"
+#include "tools/chaos/runner/inventory.hpp"
 #include "tools/chaos/runner/waiting.hpp"
 
 namespace shoal::chaos {
@@ -19,35 +19,35 @@ constexpr Duration remarkable_recovery = 1s;
 }  // namespace
 
 // A selector can match nothing for a moment, for example during an election.
-Result<std::vector<FaultTarget>> Stepper::find_targets(const PlannedStep& planned) {
+Result<std::vector<FaultTarget>> StepRunner::find_targets(const PlannedStep& planned) {
   const MonoTime limit = runner_now() + target_patience;
   for (;;) {
-    const Status surveyed = survey_for({planned.step, 1}, connections, cluster);
-    lookout.check_stops(cluster.nodes);
-    auto targets =
-        surveyed.ok() ? choose_targets(*planned.step, cluster, planned.choice) : surveyed;
+    const Status updated = update_inventory({planned.step, 1}, connections, cluster);
+    halt_monitor.check_stops(cluster.nodes);
+    auto targets = updated.ok() ? choose_targets(*planned.step, cluster, planned.choice) : updated;
     // The damage limits assume that all nodes are healthy.
     const std::string problems = force ? "" : health_problems(cluster.nodes);
-    if (surveyed.ok() && !problems.empty())
+    if (updated.ok() && !problems.empty())
       targets = Status(Code::unavailable, problems);
-    else if (targets.ok() || (surveyed.ok() && plan.day.adapts))
+    else if (targets.ok() || (updated.ok() && plan.day.adapts))
       return targets;
-    if (runner_now() > limit || !rest_for(target_poll_gap, control.halted())) return targets;
+    if (runner_now() > limit || !sleep_unless_stopped(target_poll_gap, control.halted()))
+      return targets;
   }
 }
 
-Status Stepper::inject_step(const PlannedStep& planned) {
+Status StepRunner::inject_step(const PlannedStep& planned) {
   SHOAL_ASSIGN(const auto targets, find_targets(planned));
   SHOAL_TRY(check_damage(targets, cluster, plan.day.limits, force));
   return injector.inject(targets);
 }
 
-void Stepper::await_recovery() {
+void StepRunner::await_recovery() {
   if (control.halted().stop_requested()) return;
   control.enter(RunPhase::recovering);
   const Duration began = control.now();
   const auto remaining = workload.converge(plan.day.limits.recovery, control.halted());
-  lookout.check_kills();
+  halt_monitor.check_kills();
   if (control.halted().stop_requested()) return;
   if (!remaining.empty())
     control.halt(RunEnd::aborted,
@@ -57,7 +57,7 @@ void Stepper::await_recovery() {
     control.say("     recovered after " + tenths_text(took));
 }
 
-std::vector<std::string> Stepper::run() {
+std::vector<std::string> StepRunner::run() {
   std::vector<std::string> left_out;
   std::set<const GameStep*> reported, injected;
   const Duration ends = plan.day.length ? control.now() + *plan.day.length : Duration::max();
@@ -65,7 +65,8 @@ std::vector<std::string> Stepper::run() {
   for (size_t index = 0; const auto planned = planned_step(plan, index); ++index) {
     control.enter(RunPhase::injecting);
     const Duration pause = skipped > 0 ? Duration{0} : planned->pause + planned->step->wait;
-    if (!rest_for(std::min(pause, ends - control.now()), control.halted()) || control.now() >= ends)
+    if (!sleep_unless_stopped(std::min(pause, ends - control.now()), control.halted()) ||
+        control.now() >= ends)
       break;
     if (planned->step->faults.empty()) continue;
     const Status status = inject_step(*planned);

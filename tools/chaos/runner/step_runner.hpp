@@ -1,21 +1,21 @@
 #pragma once
-// Stepper carries out the steps of a plan: it chooses the targets, has them injected, and waits for
-// the recovery. A step that fails halts the run. Not thread safe.
+// StepRunner carries out the steps of a plan: it chooses the targets, has them injected, and waits
+// for the recovery. A step that fails halts the run. Not thread safe.
 
-#include "tools/chaos/runner/lookout.hpp"
+#include "tools/chaos/runner/halt_monitor.hpp"
 #include "tools/chaos/workload/workload.hpp"
 
 namespace shoal::chaos {
 
 // All members must outlive the call of run().
-struct Stepper {
+struct StepRunner {
   const ChaosPlan& plan;
   bool force = false;
-  ClusterShape cluster;
+  ClusterInventory cluster;
   Connections& connections;
   RunControl& control;
   Injector& injector;
-  const Lookout& lookout;
+  const HaltMonitor& halt_monitor;
   Workload& workload;
 
   // Blocks until the plan is finished or the run is halted. Returns the steps of a preset that it
