@@ -1,4 +1,4 @@
-#include "tools/cli/api_link.hpp"
+#include "tools/cli/cluster_access.hpp"
 
 #include "actors/cluster/admin/requests.hpp"
 #include "schema/base/json/parse.hpp"

@@ -12,10 +12,8 @@
 
 #include "actors/cluster/admin/requests.hpp"
 #include "schema/base/files.hpp"
-#include "tools/cli/api_link.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/machines/install/user_kubeconfig.hpp"
-#include "tools/machines/local/addresses.hpp"
 #include "tools/machines/local/launch.hpp"
 #include "tools/machines/local/network.hpp"
 

@@ -9,6 +9,7 @@
 #include "actors/net/link/client_link.hpp"
 #include "tools/cli/arguments.hpp"
 #include "tools/machines/local/api.hpp"
+#include "tools/machines/local/kubeconfig.hpp"
 #include "tools/machines/local/record.hpp"
 
 namespace shoal::cli {
@@ -66,5 +67,10 @@ Result<std::unique_ptr<ClientLink>> link_to_node(const Arguments& arguments);
 Result<std::string> data_dir_of(const Arguments& arguments);
 // Returns the data directory of the node that the command refers to, if no process uses it.
 std::optional<std::string> stopped_node(const Arguments& arguments);
+
+// Returns a ClientLink that sends its requests through the API, as the user of a kubeconfig
+// (actors/cluster/admin/requests.hpp). Blocks until the server has answered. Returns forbidden if
+// the user is not an administrator.
+Result<std::unique_ptr<ClientLink>> open_api_link(const local::Access& access);
 
 }  // namespace shoal::cli

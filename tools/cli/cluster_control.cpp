@@ -6,7 +6,7 @@
 
 #include <future>
 
-#include "tools/cli/api_link.hpp"
+#include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 
 namespace shoal::cli {

@@ -10,8 +10,7 @@
 #include "tools/cli/command.hpp"
 #include "tools/cli/push.hpp"
 #include "tools/cli/why.hpp"
-#include "tools/operations/deploy/reach.hpp"
-#include "tools/operations/deploy/rollout.hpp"
+#include "tools/operations/deploy/steps.hpp"
 
 namespace shoal::cli {
 namespace {

@@ -7,7 +7,6 @@
 #include <cstring>
 
 #include "tools/cli/cluster_access.hpp"
-#include "tools/cli/self_description.hpp"
 
 namespace shoal::cli {
 namespace {

@@ -1,8 +1,9 @@
 #pragma once
-// The options that `shoal create`, `init` and `join` share.
+// The options that `shoal create`, `init` and `join` share, and those of all commands that use ssh.
 
 #include "tools/cli/arguments.hpp"
 #include "tools/machines/install/rules/settings.hpp"
+#include "tools/machines/remote/ssh.hpp"
 
 namespace shoal::cli {
 
@@ -24,5 +25,16 @@ Result<std::string> read_file_or_input(const std::string& path);
 
 // From now on, Ctrl-C prints that the command can be repeated, and ends the process.
 void explain_interruption();
+
+inline std::vector<Option> with_ssh_options(std::vector<Option> own) {
+  own.push_back({"identity,i", "FILE", "the private key for ssh (default: as ssh is configured)"});
+  own.push_back(
+      {"ssh-option", "OPTION", "an option for ssh, such as Port=2222; may be repeated", "", true});
+  return own;
+}
+
+inline remote::SshOptions ssh_options_of(const Arguments& arguments) {
+  return {arguments.get("identity"), arguments.all("ssh-option")};
+}
 
 }  // namespace shoal::cli

@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include "actors/cluster/admin/requests.hpp"
-#include "tools/cli/api_link.hpp"
+#include "tools/cli/cluster_access.hpp"
 #include "tools/cli/cluster_control.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/cli/ssh_options.hpp"
+#include "tools/cli/machine_options.hpp"
 #include "tools/machines/upgrade/node_machine.hpp"
 #include "tools/machines/upgrade/node_service.hpp"
 

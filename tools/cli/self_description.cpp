@@ -1,4 +1,4 @@
-#include "tools/cli/self_description.hpp"
+#include "tools/cli/dispatch.hpp"
 
 #include <algorithm>
 #include <span>

@@ -13,9 +13,9 @@
 #include "schema/model/api/time.hpp"
 #include "tools/cli/api_session.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/cli/ssh_options.hpp"
-#include "tools/machines/local/addresses.hpp"
+#include "tools/cli/machine_options.hpp"
 #include "tools/machines/local/launch.hpp"
+#include "tools/machines/local/network.hpp"
 #include "tools/operations/support/redactor.hpp"
 
 namespace shoal::cli {

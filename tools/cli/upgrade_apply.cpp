@@ -6,7 +6,7 @@
 #include "schema/base/random.hpp"
 #include "tools/cli/cluster_control.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/cli/ssh_options.hpp"
+#include "tools/cli/machine_options.hpp"
 #include "tools/machines/upgrade/rollout.hpp"
 
 namespace shoal::cli {

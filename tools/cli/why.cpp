@@ -11,7 +11,7 @@
 #include "schema/kinds/kinds.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/operations/advice/scheduler_dry_run.hpp"
-#include "tools/operations/advice/why_controller.hpp"
+#include "tools/operations/advice/why.hpp"
 #include "tools/operations/ui/objects.hpp"
 
 namespace shoal::cli {

@@ -6,7 +6,7 @@
 #include <cstring>
 
 #include "tools/cli/command.hpp"
-#include "tools/machines/local/addresses.hpp"
+#include "tools/machines/local/network.hpp"
 #include "tools/machines/local/processes.hpp"
 
 namespace shoal::cli {

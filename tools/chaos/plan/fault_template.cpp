@@ -1,4 +1,4 @@
-#include "tools/chaos/plan/fault_template.hpp"
+#include "tools/chaos/plan/game_day.hpp"
 
 #include <fmt/format.h>
 

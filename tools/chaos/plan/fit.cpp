@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <set>
 
-#include "tools/chaos/plan/damage.hpp"
 #include "tools/chaos/plan/describe.hpp"
 
 namespace shoal::chaos {
@@ -19,6 +18,41 @@ Status check_step(GameStep step, const ChaosPlan& plan, const ClusterInventory& 
   for (const auto& target : targets)
     if (target.spec.type != power_off_type) SHOAL_TRY(try_fault(target.spec));
   return {};
+}
+
+bool is_one_of(const std::string& type, std::initializer_list<std::string_view> types) {
+  return std::ranges::count(types, std::string_view(type)) > 0;
+}
+
+bool disables_node(const live::FaultSpec& spec) {
+  if (is_one_of(spec.type, {"KillProcess", "StopProcess"})) return spec.process == "shoald";
+  return is_one_of(spec.type, {"CrashProcess", "PauseNode", "CutLink", "FlapLink", "HangDisk",
+                               "FillDisk", "FailDisk", power_off_type});
+}
+
+// Whether the node may stay broken after the fault has ended. It can lose its data, or stay off.
+// Repeated crashes while it applies the log can leave its replica held. Without its guard, nothing
+// starts or resumes a shoald that another fault has hit.
+bool may_last(const live::FaultSpec& spec, const std::vector<FaultTarget>& step) {
+  if (spec.type == "CrashProcess") return spec.actor.starts_with(spec.node + "/disk");
+  if (spec.type == "KillProcess" && spec.process == "guard")
+    return std::ranges::any_of(step, [&](const FaultTarget& other) {
+      return other.spec.node == spec.node && disables_node(other.spec);
+    });
+  return is_one_of(spec.type, {"FillDisk", "FailDisk", power_off_type});
+}
+
+// A witness votes only while exactly two nodes do.
+size_t voters_of(const ClusterInventory& cluster) {
+  const auto count = [&](const char* role) {
+    return static_cast<size_t>(std::ranges::count(cluster.nodes, role, &InventoryNode::role));
+  };
+  const size_t nodes = count("Leader") + count("Voter");
+  return std::max<size_t>(nodes + (nodes == 2 && count("Witness") > 0), 1);
+}
+
+Status exceeds(std::string message) {
+  return {Code::forbidden, std::move(message)};
 }
 
 }  // namespace
@@ -49,6 +83,37 @@ Status fit_to_cluster(ChaosPlan& plan, const ClusterInventory& cluster, bool for
             fmt::format("this cluster cannot carry out any step of the preset \"{}\":\n  {}",
                         plan.day.name, fmt::join(plan.left_out, "\n  "))};
   plan.day.steps = std::move(kept);
+  return {};
+}
+
+Status check_damage(const std::vector<FaultTarget>& targets, const ClusterInventory& cluster,
+                    const DamageLimits& limits, bool force) {
+  std::set<std::string> disabled, endangered, pods;
+  for (const auto& target : targets) {
+    const live::FaultSpec& spec = target.spec;
+    if (disables_node(spec)) disabled.insert(spec.node);
+    if (target.may_be_voter && may_last(spec, targets)) endangered.insert(spec.node);
+    if (spec.pod) pods.insert(spec.pod->namespace_ + "/" + spec.pod->name);
+  }
+  const size_t voters = voters_of(cluster), spare = (voters - 1) / 2;
+  if (limits.pods && pods.size() > *limits.pods)
+    return exceeds(fmt::format("the step affects {} of the pods, but limits.pods is {}",
+                               pods.size(), *limits.pods));
+  if (limits.nodes && disabled.size() > *limits.nodes)
+    return exceeds(
+        fmt::format("the step takes {} of the nodes out of service, but limits.nodes is {}",
+                    disabled.size(), *limits.nodes));
+  if (force) return {};
+  if (endangered.size() > spare)
+    return exceeds(fmt::format(
+        "the step could destroy the quorum for good: {} of {} voters may not come back, and the "
+        "cluster can spare {}; take a snapshot and pass --force to run it anyway",
+        std::min(endangered.size(), voters), voters, spare));
+  if (!limits.nodes && disabled.size() > std::max<size_t>(spare, 1))
+    return exceeds(fmt::format(
+        "the step takes {} nodes out of service at once, but the quorum can spare {}; to allow "
+        "that, set limits.nodes or pass --force",
+        disabled.size(), spare));
   return {};
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// Checks a whole plan against a cluster before the first fault is injected. Pure.
+// Checks the steps of a plan against a cluster before their faults are injected. Pure.
 
 #include <functional>
 
@@ -18,5 +18,12 @@ using TryFault = std::function<Status(const live::FaultSpec&)>;
 // that.
 Status fit_to_cluster(ChaosPlan& plan, const ClusterInventory& cluster, bool force,
                       const TryFault& try_fault);
+
+// Checks that the faults of one step stay within the DamageLimits. The runner waits for the cluster
+// to recover after each step, so the damage of different steps does not add up.
+// Returns forbidden if the faults exceed a limit, or could destroy the quorum permanently. `force`
+// lifts only the limits that the game day has not set itself.
+Status check_damage(const std::vector<FaultTarget>& targets, const ClusterInventory& cluster,
+                    const DamageLimits& limits, bool force);
 
 }  // namespace shoal::chaos

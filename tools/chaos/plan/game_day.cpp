@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "schema/codec/yaml/yaml.hpp"
-#include "tools/chaos/plan/fault_template.hpp"
 
 namespace shoal::chaos {
 namespace {

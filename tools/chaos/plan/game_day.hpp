@@ -3,6 +3,7 @@
 // limits. Users write it as YAML (docs/reference/chaos.md), and so do the presets. Pure.
 
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -11,6 +12,7 @@
 #include "schema/base/result.hpp"
 #include "schema/base/time.hpp"
 #include "schema/kinds/chaos/fault_types.hpp"
+#include "tools/chaos/plan/fields.hpp"
 
 namespace shoal::chaos {
 
@@ -80,5 +82,19 @@ Result<GameDay> parse_game_day(std::string_view text);
 
 // Returns a duration as users write it: 2m, 1m30s, 250ms.
 std::string duration_text(Duration duration);
+
+// Reads one fault of a game day, and checks its fields with the rules of the API.
+Result<FaultTemplate> read_fault_template(const YamlFields& fields);
+
+// The presets of `shoal chaos run`. Each is a game day in the folder presets/, except for "all",
+// which combines the others.
+struct Preset {
+  std::string_view name;
+  std::string_view summary;  // one line, without a full stop
+};
+std::span<const Preset> presets();
+
+// bad_request: there is no such preset.
+Result<GameDay> preset_game_day(std::string_view name);
 
 }  // namespace shoal::chaos

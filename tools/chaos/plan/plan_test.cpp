@@ -9,7 +9,7 @@
 #include "schema/base/golden/golden.hpp"
 #include "tools/chaos/plan/describe.hpp"
 #include "tools/chaos/plan/fit.hpp"
-#include "tools/chaos/plan/presets.hpp"
+#include "tools/chaos/plan/game_day.hpp"
 
 namespace shoal::chaos {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/chaos/plan/presets.hpp"
+#include "tools/chaos/plan/game_day.hpp"
 
 #include <fmt/format.h>
 

@@ -5,6 +5,7 @@
 // All times are on the runner's monotonic clock, and count from the start of the run. Lists are in
 // the order in which their records became complete. Pure. Not thread safe.
 
+#include <cstddef>
 #include <map>
 #include <optional>
 #include <string>
@@ -225,5 +226,8 @@ struct Run {
   RunEnd end = RunEnd::running;
   std::string end_reason;  // a sentence, unless it completed
 };
+
+// Later attempts of a probe are not recorded, which leaves the run inconclusive.
+inline constexpr size_t probe_results_max = 500'000;
 
 }  // namespace shoal::chaos

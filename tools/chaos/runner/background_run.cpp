@@ -7,9 +7,9 @@
 
 #include "schema/base/json/lookup.hpp"
 #include "tools/chaos/runner/preflight.hpp"
+#include "tools/chaos/runner/run_control.hpp"
 #include "tools/chaos/runner/run_lock.hpp"
 #include "tools/chaos/runner/step_runner.hpp"
-#include "tools/chaos/runner/waiting.hpp"
 #include "tools/machines/local/kubeconfig.hpp"
 
 namespace shoal::chaos {

@@ -6,7 +6,7 @@
 #include <map>
 
 #include "tools/chaos/runner/inventory.hpp"
-#include "tools/chaos/runner/waiting.hpp"
+#include "tools/chaos/runner/run_control.hpp"
 #include "tools/machines/local/power.hpp"
 
 namespace shoal::chaos {

@@ -8,7 +8,7 @@
 #include "schema/base/json/lookup.hpp"
 #include "tools/chaos/runner/fault_api.hpp"
 #include "tools/chaos/runner/fault_record.hpp"
-#include "tools/chaos/runner/waiting.hpp"
+#include "tools/chaos/runner/run_control.hpp"
 #include "tools/machines/local/power.hpp"
 
 namespace shoal::chaos {

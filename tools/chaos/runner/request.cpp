@@ -4,7 +4,7 @@
 
 #include "schema/base/random.hpp"
 #include "schema/codec/yaml/line.hpp"
-#include "tools/chaos/plan/presets.hpp"
+#include "tools/chaos/plan/game_day.hpp"
 #include "tools/chaos/workload/probe.hpp"
 
 namespace shoal::chaos {

@@ -13,7 +13,7 @@ struct RunRequest {
   std::string kubeconfig;     // its text
   std::string context;        // empty: the current one
   std::string local_cluster;  // its name, if the cluster is one of `shoal up`
-  // Either the name of a preset (tools/chaos/plan/presets.hpp), or a game day as YAML.
+  // Either the name of a preset (tools/chaos/plan/game_day.hpp), or a game day as YAML.
   std::string preset;
   std::string game_day;
   std::string game_day_file;        // for messages

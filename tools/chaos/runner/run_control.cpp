@@ -4,7 +4,6 @@
 
 #include "schema/base/random.hpp"
 #include "tools/chaos/plan/describe.hpp"
-#include "tools/chaos/runner/waiting.hpp"
 
 namespace shoal::chaos {
 namespace {

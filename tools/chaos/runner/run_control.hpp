@@ -2,11 +2,13 @@
 // RunControl is shared by the threads of a run. It has the run's clock and its progress, and lets
 // any thread end the run early. Thread safe.
 
+#include <condition_variable>
 #include <functional>
 #include <mutex>
 #include <stop_token>
 #include <string>
 
+#include "schema/base/time.hpp"
 #include "tools/chaos/run/run.hpp"
 #include "tools/chaos/runner/background_run.hpp"
 
@@ -46,5 +48,18 @@ class RunControl {
   RunEnd end_ = RunEnd::completed;
   std::string end_reason_;
 };
+
+// Returns the time of the real monotonic clock.
+inline MonoTime runner_now() {
+  return system_clock().mono();
+}
+
+// Sleeps. Returns false as soon as a stop is requested.
+inline bool sleep_unless_stopped(Duration duration, const std::stop_token& stop) {
+  std::mutex mutex;
+  std::unique_lock lock(mutex);
+  std::condition_variable_any().wait_for(lock, stop, duration, [] { return false; });
+  return !stop.stop_requested();
+}
 
 }  // namespace shoal::chaos

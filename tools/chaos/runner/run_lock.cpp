@@ -8,7 +8,7 @@
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/model/api/time.hpp"
-#include "tools/chaos/runner/waiting.hpp"
+#include "tools/chaos/runner/run_control.hpp"
 
 namespace shoal::chaos {
 namespace {

@@ -4,10 +4,10 @@
 
 #include <set>
 
-#include "tools/chaos/plan/damage.hpp"
 #include "tools/chaos/plan/describe.hpp"
+#include "tools/chaos/plan/fit.hpp"
 #include "tools/chaos/runner/inventory.hpp"
-#include "tools/chaos/runner/waiting.hpp"
+#include "tools/chaos/runner/run_control.hpp"
 
 namespace shoal::chaos {
 namespace {

@@ -1,4 +1,3 @@
-#include "tools/chaos/verdict/document.hpp"
 
 #include <algorithm>
 

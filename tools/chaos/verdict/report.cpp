@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "tools/chaos/run/record_limits.hpp"
+#include "tools/chaos/run/run.hpp"
 #include "tools/chaos/verdict/properties.hpp"
 #include "tools/chaos/verdict/wording.hpp"
 

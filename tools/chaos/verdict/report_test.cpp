@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "schema/base/golden/golden.hpp"
-#include "tools/chaos/run/record_limits.hpp"
+#include "tools/chaos/run/run.hpp"
 #include "tools/chaos/run/run_file.hpp"
 #include "tools/chaos/verdict/testing/synthetic_run.hpp"
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "tools/chaos/verdict/document.hpp"
 #include "tools/chaos/verdict/fault_impact.hpp"
 #include "tools/chaos/verdict/wording.hpp"
 

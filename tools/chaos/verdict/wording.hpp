@@ -1,9 +1,11 @@
 #pragma once
-// The words and number formats that all presentations of a report share. Pure.
+// The words and number formats that the presentations of a report share, and the parts of its JSON
+// document. Pure.
 
 #include <string>
 #include <string_view>
 
+#include "schema/base/json/value.hpp"
 #include "tools/chaos/verdict/report.hpp"
 
 namespace shoal::chaos {
@@ -21,5 +23,12 @@ std::string fault_label(const FaultRecord& fault);
 std::string witness_text(const WitnessLine& line);
 // Replaces control characters other than line breaks, and invalid UTF-8.
 std::string printable_text(std::string_view text);
+
+// Returns milliseconds with at most three decimals, or null.
+json::Value json_ms(std::optional<Duration> time);
+json::Value json_count(uint64_t count);
+
+// Returns the lanes of the timeline. Their size does not depend on the length of the run.
+json::Value timeline_json(const Run& run, const Report& report);
 
 }  // namespace shoal::chaos

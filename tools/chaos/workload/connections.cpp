@@ -9,9 +9,9 @@
 
 #include "actors/runtime/services/io_loop.hpp"
 #include "schema/base/json/lookup.hpp"
-#include "tools/machines/local/addresses.hpp"
 #include "tools/machines/local/api.hpp"
 #include "tools/machines/local/kubeconfig.hpp"
+#include "tools/machines/local/network.hpp"
 
 namespace shoal::chaos {
 namespace {

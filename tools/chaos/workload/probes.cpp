@@ -7,9 +7,9 @@
 #include "schema/base/ipv4.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/text.hpp"
-#include "tools/chaos/run/record_limits.hpp"
+#include "tools/chaos/run/run.hpp"
 #include "tools/chaos/workload/observer.hpp"
-#include "tools/machines/local/addresses.hpp"
+#include "tools/machines/local/network.hpp"
 
 namespace shoal::chaos {
 namespace {

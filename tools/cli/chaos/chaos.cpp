@@ -4,8 +4,7 @@
 
 #include <algorithm>
 
-#include "tools/chaos/plan/presets.hpp"
-#include "tools/cli/chaos/chaos_check.hpp"
+#include "tools/chaos/plan/game_day.hpp"
 #include "tools/cli/chaos/chaos_commands.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"

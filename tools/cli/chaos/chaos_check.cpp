@@ -1,6 +1,6 @@
 // `shoal chaos check` judges a saved run again.
 
-#include "tools/cli/chaos/chaos_check.hpp"
+#include "tools/cli/chaos/chaos_commands.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -14,7 +14,7 @@
 
 #include "tools/chaos/run/run_file.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/operations/ui/report_page.hpp"
+#include "tools/operations/ui/assets.hpp"
 
 namespace shoal::cli {
 namespace {

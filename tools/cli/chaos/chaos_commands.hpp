@@ -1,6 +1,11 @@
 #pragma once
-// The subcommands `shoal chaos run` and `shoal chaos stop`. Both return the exit code.
+// The subcommands of `shoal chaos`, and the parts that they share. Each run_chaos_* function
+// returns the exit code.
 
+#include <string>
+
+#include "schema/base/result.hpp"
+#include "tools/chaos/runner/background_run.hpp"
 #include "tools/chaos/verdict/report.hpp"
 #include "tools/cli/arguments.hpp"
 
@@ -14,5 +19,25 @@ Result<int> run_chaos_stop(const Arguments& arguments);
 // Writes run.json and report.html into a folder, which it creates if necessary.
 Status save_run_folder(const chaos::Run& run, const chaos::Report& report,
                        const std::string& folder);
+
+// The files of a chaos run. `shoal chaos check` reads them, and `shoal chaos run` writes them too.
+// Each function replaces its file atomically. Errors name the file.
+Status save_run(const chaos::Run& run, const std::string& path);
+Status save_text(std::string_view text, const std::string& path);
+
+Result<chaos::Run> load_run(const std::string& path);
+
+// `shoal chaos check FILE`, with the options out, junit, export-history and output. Returns the
+// exit code.
+Result<int> run_chaos_check(const Arguments& arguments);
+
+// Shows the progress of a chaos run on stderr, and turns signals into an orderly end.
+// Blocks until the run has finished, and returns its last state. On a terminal, a status line stays
+// below the lines of progress. The first SIGINT, SIGTERM or SIGHUP interrupts the run, the second
+// hurries it, and the third ends the process.
+chaos::RunState follow_run(chaos::BackgroundRun& run);
+
+// For example "[####------] 0:48/2:00 injecting | leader n2 | 9 faults | ...". Pure.
+std::string run_status_line(const chaos::RunState& state);
 
 }  // namespace shoal::cli

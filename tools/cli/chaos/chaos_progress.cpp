@@ -1,4 +1,4 @@
-#include "tools/cli/chaos/chaos_progress.hpp"
+#include "tools/cli/chaos/chaos_commands.hpp"
 
 #include <fmt/format.h>
 #include <signal.h>

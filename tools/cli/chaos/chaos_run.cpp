@@ -10,12 +10,10 @@
 #include "schema/base/json/writer.hpp"
 #include "schema/model/api/time.hpp"
 #include "tools/chaos/runner/preflight.hpp"
-#include "tools/cli/chaos/chaos_check.hpp"
 #include "tools/cli/chaos/chaos_commands.hpp"
-#include "tools/cli/chaos/chaos_progress.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/operations/ui/report_page.hpp"
+#include "tools/operations/ui/assets.hpp"
 
 namespace shoal::cli {
 namespace {

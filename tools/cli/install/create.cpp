@@ -7,7 +7,6 @@
 #include "schema/base/json/writer.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/cli/machine_options.hpp"
-#include "tools/cli/ssh_options.hpp"
 #include "tools/machines/install/creation.hpp"
 #include "tools/machines/install/user_kubeconfig.hpp"
 #include "tools/machines/local/record.hpp"

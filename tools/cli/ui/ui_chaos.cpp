@@ -7,7 +7,7 @@
 #include <thread>
 
 #include "schema/base/json/lookup.hpp"
-#include "tools/chaos/plan/presets.hpp"
+#include "tools/chaos/plan/game_day.hpp"
 #include "tools/chaos/workload/probe.hpp"
 #include "tools/cli/chaos/chaos_commands.hpp"
 #include "tools/cli/command.hpp"

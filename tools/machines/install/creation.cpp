@@ -9,11 +9,9 @@
 
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/text.hpp"
+#include "tools/machines/install/creation_steps.hpp"
 #include "tools/machines/install/doctor_report.hpp"
-#include "tools/machines/install/package_source.hpp"
-#include "tools/machines/install/restoration.hpp"
 #include "tools/machines/install/rules/machine_checks.hpp"
-#include "tools/machines/install/user_credentials.hpp"
 #include "tools/machines/install/user_kubeconfig.hpp"
 
 namespace shoal::install {

@@ -1,4 +1,4 @@
-#include "tools/machines/install/package_source.hpp"
+#include "tools/machines/install/creation_steps.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-#include "tools/machines/install/user_credentials.hpp"
+#include "tools/machines/install/creation_steps.hpp"
 
 #include <fmt/format.h>
 

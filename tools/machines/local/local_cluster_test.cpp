@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "schema/base/ipv4.hpp"
-#include "tools/machines/local/addresses.hpp"
 #include "tools/machines/local/kubeconfig.hpp"
 #include "tools/machines/local/launch.hpp"
+#include "tools/machines/local/network.hpp"
 #include "tools/machines/local/processes.hpp"
 #include "tools/machines/local/record.hpp"
 

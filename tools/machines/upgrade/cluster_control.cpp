@@ -76,8 +76,8 @@ class LiveControl final : public ClusterControl {
 
 }  // namespace
 
-// The marks must be current (absence.hpp). They are read first, because a command removes its mark
-// only after the members show the result of its work.
+// The marks must be current (node_service.hpp). They are read first, because a command removes its
+// mark only after the members show the result of its work.
 Result<ClusterState> ClusterControl::state() {
   SHOAL_ASSIGN(const auto nodes, send("GET", "/api/v1/nodes"));
   SHOAL_ASSIGN(const auto stand_ins,

@@ -7,7 +7,6 @@
 
 #include "schema/base/json/parse.hpp"
 #include "schema/base/text.hpp"
-#include "tools/machines/upgrade/absence.hpp"
 #include "tools/machines/upgrade/plan.hpp"
 
 namespace shoal::upgrade {

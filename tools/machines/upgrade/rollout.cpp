@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "actors/cluster/rules/planned_restart.hpp"
-#include "tools/machines/upgrade/absence.hpp"
+#include "tools/machines/upgrade/node_service.hpp"
 
 namespace shoal::upgrade {
 namespace {

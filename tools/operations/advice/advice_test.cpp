@@ -10,7 +10,7 @@
 #include "schema/kinds/core/pod.hpp"
 #include "tools/operations/advice/object_copies.hpp"
 #include "tools/operations/advice/rebalance.hpp"
-#include "tools/operations/advice/why_controller.hpp"
+#include "tools/operations/advice/why.hpp"
 
 namespace shoal::advice {
 namespace {

@@ -1,8 +1,8 @@
+#include "tools/operations/advice/why.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/storage/storage.hpp"
-#include "tools/operations/advice/why_controller.hpp"
 #include "tools/operations/advice/why_parts.hpp"
 
 namespace shoal::advice {

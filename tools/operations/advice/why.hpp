@@ -2,10 +2,12 @@
 // Finds the most likely reason why an object is not ready. The diagnosis of a workload follows its
 // pods, and that of a pod its claims, until it reaches a cause that the user can fix. Pure.
 
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "actors/scheduler/model/explanation.hpp"
+#include "schema/base/json/value.hpp"
 #include "schema/base/result.hpp"
 #include "storage/objects/view.hpp"
 
@@ -38,5 +40,22 @@ Result<Diagnosis> diagnose(const objects::View& view, const schema::Kind& kind,
 // The first line names the cause. At most 20 nodes are listed; the others are counted by reason.
 std::string to_text(const Diagnosis& diagnosis);
 std::string to_json(const Diagnosis& diagnosis);
+
+// The following functions explain the objects that external controllers reconcile, which may be of
+// any kind.
+
+// Whether a Controller of the view reconciles this kind, in any version.
+bool has_controller(const objects::View& view, std::string_view api_version, std::string_view kind);
+
+// `object` is as the API serves it. The view should have the Controllers, and the Events of the
+// object's namespace. If `sees_controllers` is false, the diagnosis relies on the Events.
+Diagnosis diagnose_primary(const objects::View& view, const json::Value& object,
+                           bool sees_controllers);
+
+// Returns what the status of a Controller says about this primary object, if it lists it.
+std::optional<Diagnosis> why_controller_fails(const objects::View& view,
+                                              std::string_view api_version, std::string_view kind,
+                                              const std::string& namespace_,
+                                              const std::string& name);
 
 }  // namespace shoal::advice

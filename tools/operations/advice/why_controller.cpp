@@ -1,4 +1,4 @@
-#include "tools/operations/advice/why_controller.hpp"
+#include "tools/operations/advice/why.hpp"
 
 #include "schema/base/text.hpp"
 #include "schema/kinds/core/core.hpp"

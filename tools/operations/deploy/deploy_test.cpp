@@ -3,8 +3,7 @@
 #include "schema/base/golden/golden.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/codec/yaml/print.hpp"
-#include "tools/operations/deploy/reach.hpp"
-#include "tools/operations/deploy/rollout.hpp"
+#include "tools/operations/deploy/steps.hpp"
 
 namespace shoal::deploy {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/operations/deploy/reach.hpp"
+#include "tools/operations/deploy/steps.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -10,7 +10,7 @@
 #include "actors/net/http/client/client.hpp"
 #include "schema/base/base64.hpp"
 #include "schema/base/text.hpp"
-#include "tools/machines/local/addresses.hpp"
+#include "tools/machines/local/network.hpp"
 
 namespace shoal::deploy {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/operations/deploy/rollout.hpp"
+#include "tools/operations/deploy/steps.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,3 @@
-#include "tools/operations/ui/report_page.hpp"
 
 #include <fmt/format.h>
 

@@ -6,7 +6,6 @@
 
 #include "schema/base/text.hpp"
 #include "tools/operations/ui/assets.hpp"
-#include "tools/operations/ui/report_page.hpp"
 
 namespace shoal::ui {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/sdk/tester/purity.hpp"
+#include "tools/sdk/tester/property.hpp"
 
 #include <fmt/format.h>
 

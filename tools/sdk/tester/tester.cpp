@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "tools/sdk/tester/property.hpp"
-#include "tools/sdk/tester/purity.hpp"
 
 namespace shoal::tester {
 namespace {

@@ -6,8 +6,7 @@
 #include <iostream>
 #include <iterator>
 
-#include "tools/sdk/cpp/generator/emit.hpp"
-#include "tools/sdk/cpp/generator/read_schema.hpp"
+#include "tools/sdk/cpp/generator/schema.hpp"
 
 int main(int argc, char** argv) {
   using namespace shoal::sdk::generator;

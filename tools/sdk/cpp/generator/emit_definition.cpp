@@ -1,7 +1,7 @@
 #include <algorithm>
 
 #include "schema/base/text.hpp"
-#include "tools/sdk/cpp/generator/emit.hpp"
+#include "tools/sdk/cpp/generator/schema.hpp"
 
 namespace shoal::sdk::generator {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "schema/base/json/writer.hpp"
 #include "schema/compiler/model.hpp"
-#include "tools/sdk/cpp/generator/emit.hpp"
+#include "tools/sdk/cpp/generator/schema.hpp"
 
 namespace shoal::sdk::generator {
 namespace {

@@ -8,8 +8,7 @@
 #include "schema/base/golden/golden.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
-#include "tools/sdk/cpp/generator/emit.hpp"
-#include "tools/sdk/cpp/generator/read_schema.hpp"
+#include "tools/sdk/cpp/generator/schema.hpp"
 
 namespace shoal::sdk::generator {
 namespace {

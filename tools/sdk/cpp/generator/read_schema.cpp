@@ -1,4 +1,4 @@
-#include "tools/sdk/cpp/generator/read_schema.hpp"
+#include "tools/sdk/cpp/generator/schema.hpp"
 
 #include <capnp/serialize.h>
 
@@ -10,7 +10,6 @@
 #include "schema/base/text.hpp"
 #include "schema/compiler/index.hpp"
 #include "schema/compiler/names.hpp"
-#include "tools/sdk/cpp/generator/rules.hpp"
 #include "tools/sdk/shoal.capnp.h"
 
 namespace shoal::sdk::generator {

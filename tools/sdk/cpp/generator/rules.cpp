@@ -1,4 +1,4 @@
-#include "tools/sdk/cpp/generator/rules.hpp"
+#include "tools/sdk/cpp/generator/schema.hpp"
 
 #include <re2/re2.h>
 

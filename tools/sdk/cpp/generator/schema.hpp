@@ -1,12 +1,15 @@
 #pragma once
-// The schema of a controller, independent of Cap'n Proto (docs/reference/controller-schema.md).
-// Plain values.
+// The schema of a controller, independent of Cap'n Proto (docs/reference/controller-schema.md), and
+// the functions that read it, check it and generate code from it. Pure.
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "schema/base/json/value.hpp"
+#include "schema/base/result.hpp"
+#include "schema/base/status.hpp"
 #include "schema/model/descriptor/descriptor.hpp"
 
 namespace shoal::sdk::generator {
@@ -52,5 +55,28 @@ struct Struct {
 struct Schema {
   std::vector<Struct> structs;  // each comes after those that it contains
 };
+
+// Reads the schema of a controller from the output of `capnp compile -o-`.
+// Code::invalid: a CustomResourceDefinition cannot express the schema. The message names the field.
+Result<Schema> read_schema(std::string_view request);
+
+// The following checks refuse schemas whose CustomResourceDefinition the API would refuse, or whose
+// annotations would have no effect. `where` is the name of the field or struct in the schema. Pure.
+
+Status refusal(const std::string& where, const std::string& why);
+
+// `schema` must already have the struct of the field.
+Status check_field(const Field& field, const Schema& schema, const std::string& where);
+Status check_struct(const Struct& type, const std::string& where);
+
+// The following functions generate the CustomResourceDefinition and the C++ header of a
+// controller's schema. Pure.
+
+// `type` must be a resource of `schema`.
+json::Value definition_of(const Struct& type, const Schema& schema);
+
+// The header has an aggregate in the global namespace for each struct, with the descriptor that the
+// JSON codec needs. A resource also has kind_row(), like a built-in kind, and resource_definition.
+std::string header_of(const Schema& schema);
 
 }  // namespace shoal::sdk::generator

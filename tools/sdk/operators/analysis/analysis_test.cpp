@@ -8,7 +8,6 @@
 #include "schema/codec/protobuf/wire.hpp"
 #include "schema/codec/yaml/yaml.hpp"
 #include "tools/sdk/operators/analysis/baseline.hpp"
-#include "tools/sdk/operators/analysis/confirmation.hpp"
 #include "tools/sdk/operators/analysis/events.hpp"
 #include "tools/sdk/operators/analysis/plan.hpp"
 

@@ -9,7 +9,7 @@
 #include <thread>
 
 #include "actors/net/tls/authority.hpp"
-#include "tools/sdk/operators/analysis/confirmation.hpp"
+#include "tools/sdk/operators/analysis/baseline.hpp"
 
 namespace shoal::operators {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/chaos/runner/permissions.hpp"
+#include "tools/chaos/runner/preflight.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,0 +1,44 @@
+#pragma once
+// The steps of create_cluster() that have source files of their own. For this folder only.
+
+#include "tools/machines/install/creation.hpp"
+#include "tools/machines/install/progress.hpp"
+#include "tools/machines/install/rules/machine_checks.hpp"
+#include "tools/machines/install/rules/machine_facts.hpp"
+#include "tools/machines/remote/package.hpp"
+
+namespace shoal::install {
+
+// Finds the package that `shoal create` installs on new machines.
+// The first of these is used:
+//   1. `given`, which must have the version of the cluster if there is one;
+//   2. shoal.deb beside this program, one folder above it (build/shoal.deb), or in the current
+//      folder; it is skipped if the cluster has another version;
+//   3. the package that is installed on the first machine, if that is a node;
+//   4. the package that is installed on this machine, or else on the first one.
+// A package that was rebuilt from installed files is kept in memory until this process ends.
+Result<remote::Package> find_package(const std::optional<remote::Package>& given,
+                                     remote::Machine& first, const MachineFacts& facts);
+
+// Writes the kubeconfig and the recovery key, and notes them in `cluster`, whose ID must be set.
+Status write_user_credentials(remote::Machine& first, const CreateRequest& request,
+                              const ProgressCallback& say, CreatedCluster& cluster);
+
+// The following functions restore the machines of a cluster from a backup. Their pods, volumes,
+// images and settings stay.
+
+// Checks the machines, and does a trial restore of `request.backup`. Stops no node.
+Status check_restoration(remote::Machine& first, FactsList all_facts, const CreateRequest& request);
+
+// Returns the token that each machine needs to get its role back. Only the first machine is asked,
+// because a worker could claim to have a replica. It keeps the answer until finish_restoration(),
+// so that an interrupted command can be repeated.
+Result<std::vector<TokenRole>> former_roles(remote::Machine& first, FactsList all_facts);
+
+// Stops the node, and moves its log and its state to DATA/before-restore-TIME.
+Status set_state_aside(remote::Machine& machine);
+// Fills the data directory from the backup. The node stays stopped.
+Status restore_first_node(remote::Machine& first, const CreateRequest& request);
+Status finish_restoration(remote::Machine& first);
+
+}  // namespace shoal::install
