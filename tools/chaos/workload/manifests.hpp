@@ -46,7 +46,7 @@ struct CallerTarget {
   Duration timeout{0};  // is rounded up to seconds
 };
 
-inline constexpr int web_port = 80, witness_port = 8081;
+inline constexpr int web_port = 80;
 
 std::string namespace_manifest(const std::string& name);
 std::string web_service_manifest();
