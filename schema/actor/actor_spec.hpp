@@ -21,10 +21,22 @@ struct ActorSpec {
   // Creates an incarnation. Runs in the actor's own context. If it throws, the start has failed.
   std::function<std::unique_ptr<ActorBase>(Context&)> make;
 
-  ActorSpec& restart(Restart r) { return rules.restart = r, *this; }
-  ActorSpec& shutdown(Shutdown s) { return rules.shutdown = s, *this; }
-  ActorSpec& significant() { return rules.significant = true, *this; }
-  ActorSpec& on(Scheduler s) { return rules.scheduler = s, *this; }
+  ActorSpec& restart(Restart r) {
+    rules.restart = r;
+    return *this;
+  }
+  ActorSpec& shutdown(Shutdown s) {
+    rules.shutdown = s;
+    return *this;
+  }
+  ActorSpec& significant() {
+    rules.significant = true;
+    return *this;
+  }
+  ActorSpec& on(Scheduler s) {
+    rules.scheduler = s;
+    return *this;
+  }
 };
 
 // A worker whose incarnations are created with ActorClass(context, arguments...). The arguments are

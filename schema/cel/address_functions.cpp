@@ -108,19 +108,28 @@ int bits_of(const Ip& ip) {
 std::optional<Cidr> parse_cidr(std::string_view text, std::string& failure) {
   const size_t slash = text.rfind('/');
   const std::string call = "netip.ParsePrefix(" + in_quotes(text) + "): ";
-  if (slash == std::string_view::npos) return failure = call + "no '/'", std::nullopt;
+  if (slash == std::string_view::npos) {
+    failure = call + "no '/'";
+    return std::nullopt;
+  }
   const auto address = parse_ip(text.substr(0, slash));
-  if (!address)
-    return failure =
-               call + "ParseAddr(" + in_quotes(text.substr(0, slash)) + "): unable to parse IP",
-           std::nullopt;
+  if (!address) {
+    failure = call + "ParseAddr(" + in_quotes(text.substr(0, slash)) + "): unable to parse IP";
+    return std::nullopt;
+  }
   const std::string_view digits = text.substr(slash + 1);
   int bits = 0;
   const auto parsed = std::from_chars(digits.data(), digits.data() + digits.size(), bits);
   const bool number = !digits.empty() && std::ranges::all_of(digits, is_digit) &&
                       (digits.size() == 1 || digits[0] != '0') && parsed.ec == std::errc();
-  if (!number) return failure = call + "bad bits after slash: " + in_quotes(digits), std::nullopt;
-  if (bits > bits_of(*address)) return failure = call + "prefix length out of range", std::nullopt;
+  if (!number) {
+    failure = call + "bad bits after slash: " + in_quotes(digits);
+    return std::nullopt;
+  }
+  if (bits > bits_of(*address)) {
+    failure = call + "prefix length out of range";
+    return std::nullopt;
+  }
   return Cidr{*address, bits};
 }
 

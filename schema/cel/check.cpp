@@ -18,8 +18,10 @@ using Types = std::vector<StaticType>;
 
 std::string joined(const Types& types, size_t from) {
   std::string text = "(";
-  for (size_t i = from; i < types.size(); ++i)
-    (text += i > from ? ", " : "") += types[i].to_string();
+  for (size_t i = from; i < types.size(); ++i) {
+    text += i > from ? ", " : "";
+    text += types[i].to_string();
+  }
   return text + ")";
 }
 

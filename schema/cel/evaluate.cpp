@@ -104,20 +104,28 @@ int64_t call_cost(const std::string& name, const Values& args, int64_t limit) {
 
 // Returns the index that a number means, or nothing.
 bool is_index(const Value& key, int64_t& index) {
-  if (key.is(Kind::integer)) return index = key.integer(), true;
-  if (key.is(Kind::uinteger) && key.uinteger() <= static_cast<uint64_t>(INT64_MAX))
-    return index = static_cast<int64_t>(key.uinteger()), true;
+  if (key.is(Kind::integer)) {
+    index = key.integer();
+    return true;
+  }
+  if (key.is(Kind::uinteger) && key.uinteger() <= static_cast<uint64_t>(INT64_MAX)) {
+    index = static_cast<int64_t>(key.uinteger());
+    return true;
+  }
   if (!key.is(Kind::number) || std::trunc(key.number()) != key.number() ||
       std::abs(key.number()) > 1e15)
     return false;
-  return index = static_cast<int64_t>(key.number()), true;
+  index = static_cast<int64_t>(key.number());
+  return true;
 }
 
 }  // namespace
 
 Value Evaluation::run(const Expression& expression, std::span<const Variable> variables,
                       int64_t cost_max) {
-  cost_ = 0, cost_max_ = cost_max, exhausted_ = false;
+  cost_ = 0;
+  cost_max_ = cost_max;
+  exhausted_ = false;
   std::vector<Scope> scopes;
   scopes.reserve(variables.size());
   for (const Variable& variable : variables)
@@ -195,7 +203,10 @@ bool Evaluation::find(const Map& map, const Value& key, Value& found) {
   if (!map.tree) {
     charge(static_cast<int64_t>(map.size() / 10));
     for (const auto& [known, value] : *map.owned)
-      if (equal(known, key)) return found = value, true;
+      if (equal(known, key)) {
+        found = value;
+        return true;
+      }
     return false;
   }
   if (!key.is(Kind::text) || !charge(weight_of(key, cost_max_) / 100)) return false;

@@ -35,12 +35,14 @@ CostRange regex_match(const CostRange& text, const CostRange& regex) {
 FunctionCost replace_cost(const std::vector<CostArgument>& args) {
   const uint64_t size = args[0].size.max, from = args[1].size.min, to = args[2].size.max;
   uint64_t times = 0, kept = 0;
-  if (from == 0)
-    times = CostRange::sum(size, 1), kept = size;
-  else if (to <= from)
+  if (from == 0) {
+    times = CostRange::sum(size, 1);
     kept = size;
-  else
+  } else if (to <= from) {
+    kept = size;
+  } else {
     times = CostRange::scaled(size, 1.0 / static_cast<double>(from));
+  }
   const uint64_t longest = CostRange::sum(CostRange::product(times, to), kept);
   return {args[0].size * (2 * text_cost), CostRange{0, longest}};
 }

@@ -75,8 +75,10 @@ std::string nested(const Value& value) {
   if (value.is(Kind::null)) return "null";
   if (value.is(Kind::list)) {
     std::string text = "[";
-    for (size_t i = 0; i < value.list().size(); ++i)
-      (text += i ? ", " : "") += nested(value.list().at(i));
+    for (size_t i = 0; i < value.list().size(); ++i) {
+      text += i ? ", " : "";
+      text += nested(value.list().at(i));
+    }
     return text + "]";
   }
   if (!value.is(Kind::map)) return go_text(value);

@@ -89,8 +89,14 @@ Value move_time(Timestamp time, int64_t nanos) {
   constexpr int64_t begin_s = -62'135'596'800, end_s = 253'402'300'800;
   time.seconds += nanos / second_ns;
   time.nanos += static_cast<int32_t>(nanos % second_ns);
-  if (time.nanos < 0) --time.seconds, time.nanos += second_ns;
-  if (time.nanos >= second_ns) ++time.seconds, time.nanos -= second_ns;
+  if (time.nanos < 0) {
+    --time.seconds;
+    time.nanos += second_ns;
+  }
+  if (time.nanos >= second_ns) {
+    ++time.seconds;
+    time.nanos -= second_ns;
+  }
   if (time.seconds < begin_s || time.seconds >= end_s) return Value::error("timestamp overflow");
   return time;
 }

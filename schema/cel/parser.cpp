@@ -74,7 +74,8 @@ class Parser {
   void fail(std::string words) { fail(std::move(words), token_.position); }
   void fail(std::string words, uint32_t position) {
     if (failed()) return;
-    error_ = std::move(words), fault_position_ = position;
+    error_ = std::move(words);
+    fault_position_ = position;
     token_ = {};  // no rule goes on after an error
   }
   // Reports the next token in the words of cel-go's parser. `expected` is a list of symbols. The
@@ -127,7 +128,9 @@ class Parser {
 
   Part call(std::string_view function, uint32_t position, std::vector<Part> args) {
     Part part;
-    part.kind = PartKind::call, part.name = function, part.position = position;
+    part.kind = PartKind::call;
+    part.name = function;
+    part.position = position;
     part.args = std::move(args);
     return finish(std::move(part));
   }
@@ -142,7 +145,8 @@ class Parser {
     expect(":");
     Part no = conditional();
     std::vector<Part> args;
-    args.push_back(std::move(condition)), args.push_back(std::move(yes));
+    args.push_back(std::move(condition));
+    args.push_back(std::move(yes));
     args.push_back(std::move(no));
     return call("?:", position, std::move(args));
   }
@@ -177,7 +181,8 @@ class Parser {
         continue;
       }
       std::vector<Part> args;
-      args.push_back(std::move(left)), args.push_back(std::move(right));
+      args.push_back(std::move(left));
+      args.push_back(std::move(right));
       left = call(symbol, position, std::move(args));
       chained = true;
     }
@@ -265,12 +270,15 @@ class Parser {
 
   Part field(Part target, std::string name, bool optional, uint32_t position) {
     Part part;
-    part.kind = PartKind::field, part.position = position, part.optional = optional;
+    part.kind = PartKind::field;
+    part.position = position;
+    part.optional = optional;
     part.name = std::move(name);
     // Names of types contain dots, for example google.protobuf.Duration.
     const std::string full = qualified(target, part.name);
     if (const std::string_view type = full.empty() ? "" : type_named(full); !type.empty()) {
-      part.kind = PartKind::literal, part.literal = TypeName{type};
+      part.kind = PartKind::literal;
+      part.literal = TypeName{type};
       return part;
     }
     part.args.push_back(std::move(target));
@@ -296,7 +304,9 @@ class Parser {
   // An object is a map whose keys are names of fields. `name` is its type.
   Part object(const std::string& type, uint32_t position) {
     Part part;
-    part.kind = PartKind::map, part.position = position, part.name = type;
+    part.kind = PartKind::map;
+    part.position = position;
+    part.name = type;
     advance();
     while (!failed() && !token_.is("}")) {
       part.optional_args.push_back(accept("?"));
@@ -364,7 +374,8 @@ class Parser {
 
   Part expand(const Macro& macro, Part target, std::vector<Part> args, uint32_t position) {
     Part part;
-    part.kind = macro.kind, part.position = position;
+    part.kind = macro.kind;
+    part.position = position;
     for (size_t i = 0; i < macro.variables; ++i)
       if (args[i].kind != PartKind::variable) {
         fail("argument must be a simple name", args[i].position);
@@ -400,7 +411,8 @@ class Parser {
 
   Part named() {
     Part part;
-    part.kind = PartKind::variable, part.position = token_.position;
+    part.kind = PartKind::variable;
+    part.position = token_.position;
     if (std::ranges::find(reserved, token_.text) != std::end(reserved)) {
       fail("reserved identifier: " + std::string(token_.text));
       return part;
@@ -417,8 +429,10 @@ class Parser {
       if (part.name == "has" && !failed()) return presence(std::move(args), position);
       return call(part.name, position, std::move(args));
     }
-    if (const std::string_view type = type_named(part.name); !type.empty())
-      part.kind = PartKind::literal, part.literal = TypeName{type};
+    if (const std::string_view type = type_named(part.name); !type.empty()) {
+      part.kind = PartKind::literal;
+      part.literal = TypeName{type};
+    }
     return part;
   }
 
@@ -433,7 +447,8 @@ class Parser {
 
   Part list(uint32_t position) {
     Part part;
-    part.kind = PartKind::list, part.position = position;
+    part.kind = PartKind::list;
+    part.position = position;
     while (!failed() && !token_.is("]")) {
       part.optional_args.push_back(accept("?"));
       part.args.push_back(conditional());
@@ -445,7 +460,8 @@ class Parser {
 
   Part map(uint32_t position) {
     Part part;
-    part.kind = PartKind::map, part.position = position;
+    part.kind = PartKind::map;
+    part.position = position;
     while (!failed() && !token_.is("}")) {
       part.optional_args.push_back(accept("?"));
       part.args.push_back(conditional());
@@ -482,7 +498,11 @@ std::string error_at(std::string_view text, uint32_t position, std::string_view 
     do ++at;
     while (at < text.size() && (text[at] & 0xc0) == 0x80);
     ++column;
-    if (new_line) ++line, column = 0, line_begin = at;
+    if (new_line) {
+      ++line;
+      column = 0;
+      line_begin = at;
+    }
   }
   const std::string_view shown = text.substr(line_begin, text.find('\n', line_begin) - line_begin);
   return "ERROR: <input>:" + std::to_string(line) + ":" + std::to_string(column + 1) + ": " +

@@ -157,11 +157,23 @@ Value trim_text(Args args) {
   const auto is_space = [](char c) { return c == ' ' || (c >= '\t' && c <= '\r'); };
   for (bool found = true; found && !text.empty();) {
     found = false;
-    if (is_space(text.front())) text.remove_prefix(1), found = true;
-    if (!text.empty() && is_space(text.back())) text.remove_suffix(1), found = true;
+    if (is_space(text.front())) {
+      text.remove_prefix(1);
+      found = true;
+    }
+    if (!text.empty() && is_space(text.back())) {
+      text.remove_suffix(1);
+      found = true;
+    }
     for (std::string_view space : wide) {
-      if (text.starts_with(space)) text.remove_prefix(space.size()), found = true;
-      if (text.ends_with(space)) text.remove_suffix(space.size()), found = true;
+      if (text.starts_with(space)) {
+        text.remove_prefix(space.size());
+        found = true;
+      }
+      if (text.ends_with(space)) {
+        text.remove_suffix(space.size());
+        found = true;
+      }
     }
   }
   return text;

@@ -133,12 +133,17 @@ Token Lexer::number() {
   const bool hex = rest.starts_with("0x") || rest.starts_with("0X");
   size_t end = hex ? after(2, is_hex) : after(0, is_digit);
   bool whole = true;
-  if (!hex && end + 1 < rest.size() && rest[end] == '.' && is_digit(rest[end + 1]))
-    end = after(end + 1, is_digit), whole = false;
+  if (!hex && end + 1 < rest.size() && rest[end] == '.' && is_digit(rest[end + 1])) {
+    end = after(end + 1, is_digit);
+    whole = false;
+  }
   if (!hex && end < rest.size() && (rest[end] == 'e' || rest[end] == 'E')) {
     const size_t sign = end + 1 < rest.size() && (rest[end + 1] == '+' || rest[end + 1] == '-');
     const size_t last = after(end + 1 + sign, is_digit);
-    if (last > end + 1 + sign) end = last, whole = false;
+    if (last > end + 1 + sign) {
+      end = last;
+      whole = false;
+    }
   }
   const char* begin = rest.data() + (hex ? 2 : 0);
   if (!whole) {

@@ -16,7 +16,10 @@ namespace {
 void print_sorted(const json::Value& value, std::string& out) {
   if (value.is_array()) {
     out += '[';
-    for (const json::Value& element : value.elements()) print_sorted(element, out), out += ',';
+    for (const json::Value& element : value.elements()) {
+      print_sorted(element, out);
+      out += ',';
+    }
     out += ']';
   } else if (value.is_object()) {
     std::vector<const json::Member*> members;

@@ -39,13 +39,18 @@ std::string shown_rule(const Value& rule) {
   json::Writer writer;
   writer.begin_object();
   for (const auto& [name, key] : {std::pair("Rule", "rule"), std::pair("Message", "message"),
-                                  std::pair("MessageExpression", "messageExpression")})
-    writer.plain_key(name), writer.text(text_of(rule, key));
+                                  std::pair("MessageExpression", "messageExpression")}) {
+    writer.plain_key(name);
+    writer.text(text_of(rule, key));
+  }
   const Value* reason = rule.find("reason");
   const Value* optional = rule.find("optionalOldSelf");
-  writer.plain_key("Reason"), writer.value(reason ? *reason : Value());
-  writer.plain_key("FieldPath"), writer.text(text_of(rule, "fieldPath"));
-  writer.plain_key("OptionalOldSelf"), writer.value(optional ? *optional : Value());
+  writer.plain_key("Reason");
+  writer.value(reason ? *reason : Value());
+  writer.plain_key("FieldPath");
+  writer.text(text_of(rule, "fieldPath"));
+  writer.plain_key("OptionalOldSelf");
+  writer.value(optional ? *optional : Value());
   writer.end_object();
   return writer.take();
 }

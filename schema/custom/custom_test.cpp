@@ -35,12 +35,14 @@ struct Story {
     for (size_t i = 0; i < block.lines.size(); i += 2) {
       const std::string &command = block.lines[i], &text = block.lines.at(i + 1);
       const Part part = command.starts_with("status") ? Part::status : Part::object;
-      if (command.starts_with("schema"))
-        schema = Schema::compile(*json::parse(text)), old = Value();
-      else if (command.starts_with("old"))
+      if (command.starts_with("schema")) {
+        schema = Schema::compile(*json::parse(text));
+        old = Value();
+      } else if (command.starts_with("old")) {
         old = *json::parse(text);
-      else
+      } else {
         result = process(text, old, *schema, part);
+      }
     }
     return result;
   }

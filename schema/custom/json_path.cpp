@@ -55,7 +55,10 @@ class JsonPath::Parser {
       step.kind = Step::Kind::deep;
     } else {
       accept(".");
-      if (accept("*")) return step.kind = Step::Kind::each, true;
+      if (accept("*")) {
+        step.kind = Step::Kind::each;
+        return true;
+      }
     }
     step.name = name();
     return step.kind == Step::Kind::field || !step.name.empty();
@@ -82,7 +85,10 @@ class JsonPath::Parser {
 
   bool bracketed(Step& step) {
     accept("[");
-    if (accept("*]")) return step.kind = Step::Kind::each, true;
+    if (accept("*]")) {
+      step.kind = Step::Kind::each;
+      return true;
+    }
     if (accept("?(")) return filter(step);
     if (quoted(step.name)) return accept("]");
     step.kind = Step::Kind::element;

@@ -32,7 +32,10 @@ class KindTable {
     explicit Iterator(const schema::KindPtr* at) : at_(at) {}
     const schema::Kind& operator*() const { return **at_; }
     const schema::Kind* operator->() const { return at_->get(); }
-    Iterator& operator++() { return ++at_, *this; }
+    Iterator& operator++() {
+      ++at_;
+      return *this;
+    }
     bool operator==(const Iterator&) const = default;
 
    private:

@@ -62,7 +62,10 @@ class Builder {
     const bool many = object.size() > 16;
     const size_t path = path_.size();
     for (auto [key, element] : object) {
-      if (duplicates_) (path_ += path_.empty() ? "" : ".") += key;
+      if (duplicates_) {
+        path_ += path_.empty() ? "" : ".";
+        path_ += key;
+      }
       Value value = build(element);
       const auto known = [&, name = key](const Member& member) { return member.key == name; };
       const auto twin = many ? members.begin() + places.emplace(key, members.size()).first->second

@@ -181,7 +181,10 @@ void Writer::value(const Value& tree) {
       return end_array();
     case Kind::object:
       begin_object();
-      for (const Member& member : tree.members()) key(member.key), value(member.value);
+      for (const Member& member : tree.members()) {
+        key(member.key);
+        value(member.value);
+      }
       return end_object();
   }
 }

@@ -12,8 +12,14 @@ namespace shoal::metrics {
 namespace {
 
 void append(double value, std::string& out) {
-  if (std::isnan(value)) return void(out += "NaN");
-  if (std::isinf(value)) return void(out += value > 0 ? "+Inf" : "-Inf");
+  if (std::isnan(value)) {
+    out += "NaN";
+    return;
+  }
+  if (std::isinf(value)) {
+    out += value > 0 ? "+Inf" : "-Inf";
+    return;
+  }
   char text[32];
   auto end = std::to_chars(text, text + sizeof text, value).ptr;
   out.append(text, end);

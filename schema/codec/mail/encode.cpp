@@ -100,7 +100,10 @@ class Encoder {
   // no path, and one that has ended may have left its path to another. Their keys get a suffix, so
   // they are found only in this directory.
   const std::string& enter(const RefAccess& access, const void* ref, const std::string& path) {
-    if (!actors_) encoded_.actors = actors_ = std::make_shared<Directory>();
+    if (!actors_) {
+      actors_ = std::make_shared<Directory>();
+      encoded_.actors = actors_;
+    }
     const auto taken = actors_->find(path);
     const bool unique =
         !path.empty() && (taken == actors_->end() || access.same(taken->second, ref));

@@ -70,8 +70,16 @@ class Printer {
     }
     if (content.size() > text_bytes_max) out_ += "...";
   }
-  void text(std::string_view content) { out_ += '"', escaped(content), out_ += '"'; }
-  void note(std::string_view content) { out_ += '<', escaped(content), out_ += '>'; }
+  void text(std::string_view content) {
+    out_ += '"';
+    escaped(content);
+    out_ += '"';
+  }
+  void note(std::string_view content) {
+    out_ += '<';
+    escaped(content);
+    out_ += '>';
+  }
 
   void reference(const std::optional<std::string>& path) {
     if (!path)

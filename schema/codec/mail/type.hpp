@@ -120,12 +120,18 @@ struct Type {
 // Read and write a little-endian number of 1, 2, 4 or 8 bytes.
 inline uint64_t load_number(const void* at, size_t size) {
   uint64_t number = 0;
-  if (size == sizeof number) return std::memcpy(&number, at, sizeof number), number;
+  if (size == sizeof number) {
+    std::memcpy(&number, at, sizeof number);
+    return number;
+  }
   for (size_t i = 0; i < size; ++i) number |= uint64_t{static_cast<const uint8_t*>(at)[i]} << 8 * i;
   return number;
 }
 inline void store_number(void* at, size_t size, uint64_t number) {
-  if (size == sizeof number) return (void)std::memcpy(at, &number, sizeof number);
+  if (size == sizeof number) {
+    std::memcpy(at, &number, sizeof number);
+    return;
+  }
   for (size_t i = 0; i < size; ++i) static_cast<uint8_t*>(at)[i] = uint8_t(number >> 8 * i);
 }
 

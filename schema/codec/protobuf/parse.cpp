@@ -133,7 +133,10 @@ class MessageParser {
     Entry entry{index, {}, Reader(""), false};
     while (pair.next()) {
       if (pair.number == 1 && pair.wire == Wire::bytes) entry.key = pair.bytes;
-      if (pair.number == 2) entry.value = pair, entry.has_value = true;
+      if (pair.number == 2) {
+        entry.value = pair;
+        entry.has_value = true;
+      }
     }
     if (!pair.ok()) return refuse("illegal wire format");
     entries.push_back(entry);

@@ -16,7 +16,10 @@ using schema::Type;
 // Rounds the seconds down, so that the nanoseconds are never negative.
 void print_instant(int64_t units, int64_t per_second, Printer& out) {
   int64_t seconds = units / per_second, rest = units % per_second;
-  if (rest < 0) rest += per_second, --seconds;
+  if (rest < 0) {
+    rest += per_second;
+    --seconds;
+  }
   out.varint_field(1, static_cast<uint64_t>(seconds));
   out.varint_field(2, static_cast<uint64_t>(rest * (1'000'000'000 / per_second)));
 }

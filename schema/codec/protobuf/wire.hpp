@@ -32,9 +32,13 @@ class Printer {
   void tag(uint32_t number, Wire wire) {
     varint(uint64_t{number} << 3 | static_cast<uint8_t>(wire));
   }
-  void varint_field(uint32_t number, uint64_t value) { tag(number, Wire::varint), varint(value); }
+  void varint_field(uint32_t number, uint64_t value) {
+    tag(number, Wire::varint);
+    varint(value);
+  }
   void bytes_field(uint32_t number, std::string_view value) {
-    tag(number, Wire::bytes), varint(value.size());
+    tag(number, Wire::bytes);
+    varint(value.size());
     out_ += value;
   }
   void double_field(uint32_t number, double value) {
@@ -81,7 +85,10 @@ class Reader {
   static bool unpack(std::string_view& packed, uint64_t& value);
 
  private:
-  bool fail() { return broken_ = true, false; }
+  bool fail() {
+    broken_ = true;
+    return false;
+  }
   bool read_varint(uint64_t& value);
   bool read_fixed(size_t size);
   bool skip_group(uint32_t group);

@@ -18,14 +18,19 @@ std::optional<json::Value> whole_number(std::string_view text) {
   const bool negative = text.starts_with('-');
   if (negative || text.starts_with('+')) text.remove_prefix(1);
   int base = 10;
-  if (text.starts_with("0x") || text.starts_with("0X"))
-    base = 16, text.remove_prefix(2);
-  else if (text.starts_with("0b") || text.starts_with("0B"))
-    base = 2, text.remove_prefix(2);
-  else if (text.starts_with("0o"))
-    base = 8, text.remove_prefix(2);
-  else if (text.size() > 1 && text[0] == '0')
-    base = 8, text.remove_prefix(1);
+  if (text.starts_with("0x") || text.starts_with("0X")) {
+    base = 16;
+    text.remove_prefix(2);
+  } else if (text.starts_with("0b") || text.starts_with("0B")) {
+    base = 2;
+    text.remove_prefix(2);
+  } else if (text.starts_with("0o")) {
+    base = 8;
+    text.remove_prefix(2);
+  } else if (text.size() > 1 && text[0] == '0') {
+    base = 8;
+    text.remove_prefix(1);
+  }
   if (text.empty() || text[0] == '_') return std::nullopt;
   std::string digits(text);
   std::erase(digits, '_');

@@ -231,15 +231,21 @@ std::string shown_versions(const std::vector<CustomResourceDefinitionVersion>& v
   writer.begin_array();
   for (const auto& version : versions) {
     writer.begin_object();
-    writer.plain_key("Name"), writer.text(version.name);
-    writer.plain_key("Served"), writer.boolean(version.served);
-    writer.plain_key("Storage"), writer.boolean(version.storage);
-    writer.plain_key("Deprecated"), writer.boolean(version.deprecated);
+    writer.plain_key("Name");
+    writer.text(version.name);
+    writer.plain_key("Served");
+    writer.boolean(version.served);
+    writer.plain_key("Storage");
+    writer.boolean(version.storage);
+    writer.plain_key("Deprecated");
+    writer.boolean(version.deprecated);
     writer.plain_key("DeprecationWarning");
     version.deprecationWarning ? writer.text(*version.deprecationWarning) : writer.null();
     for (const char* key :
-         {"Schema", "Subresources", "AdditionalPrinterColumns", "SelectableFields"})
-      writer.plain_key(key), writer.null();
+         {"Schema", "Subresources", "AdditionalPrinterColumns", "SelectableFields"}) {
+      writer.plain_key(key);
+      writer.null();
+    }
     writer.end_object();
   }
   writer.end_array();

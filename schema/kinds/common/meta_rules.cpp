@@ -47,8 +47,10 @@ void validate_owners(const std::vector<meta::OwnerReference>& owners, const std:
     }
     if (shown_bytes > shown_owners_max_bytes) continue;
     std::string all;
-    for (const meta::OwnerReference& owner : owners)
-      (all += all.empty() ? "[" : ",") += as_json(owner);
+    for (const meta::OwnerReference& owner : owners) {
+      all += all.empty() ? "[" : ",";
+      all += as_json(owner);
+    }
     shown_bytes += all.size();
     errors.push_back(schema::invalid(
         path, all + "]",

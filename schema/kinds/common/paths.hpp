@@ -42,15 +42,19 @@ std::string as_json(const T& value) {
 }
 inline std::string as_json(const std::vector<std::string>& words) {
   std::string text = "[";
-  for (const std::string& word : words)
-    (text += text.size() > 1 ? "," : "") += schema::quoted(word);
+  for (const std::string& word : words) {
+    text += text.size() > 1 ? "," : "";
+    text += schema::quoted(word);
+  }
   return text + "]";
 }
 
 inline std::string as_json(const Labels& labels) {
   std::string text;
-  for (const auto& [key, value] : labels)
-    (text += text.empty() ? "{" : ",") += schema::quoted(key) + ":" + schema::quoted(value);
+  for (const auto& [key, value] : labels) {
+    text += text.empty() ? "{" : ",";
+    text += schema::quoted(key) + ":" + schema::quoted(value);
+  }
   return text.empty() ? "null" : text + "}";
 }
 
@@ -104,8 +108,10 @@ inline void add_unless_name(FieldErrors& errors, const std::string& field,
 inline void add_label_value(FieldErrors& errors, const std::string& path,
                             const std::string& value) {
   std::string all;
-  for (const std::string& error : schema::check_label_value(value))
-    (all += all.empty() ? "" : ";") += error;
+  for (const std::string& error : schema::check_label_value(value)) {
+    all += all.empty() ? "" : ";";
+    all += error;
+  }
   if (!all.empty()) errors.push_back(schema::invalid(path, schema::quoted(value), all));
 }
 

@@ -41,7 +41,10 @@ void validate_claims_of(const std::vector<core::ResourceClaim>& claims,
   constexpr size_t choice_max_bytes = 4096;
   std::string choice = known.empty() ? " which is empty" : "";
   for (const std::string& name : known)
-    if (choice.size() < choice_max_bytes) (choice += choice.empty() ? ": " : ", ") += name;
+    if (choice.size() < choice_max_bytes) {
+      choice += choice.empty() ? ": " : ", ";
+      choice += name;
+    }
   std::set<std::string> seen;
   for (size_t i = 0; i < claims.size(); ++i) {
     const auto& [name, request] = claims[i];

@@ -26,7 +26,8 @@ void validate_pod_addresses(const std::vector<Address>& addresses, const std::st
   for (size_t i = 0; i < addresses.size(); ++i) {
     const std::string& ip = addresses[i].ip;
     add_invalid(errors, item_path("", path, i), ip, schema::check_ip(ip));
-    (all += all.empty() ? "[" : ",") += "{\"IP\":" + schema::quoted(ip) + "}";
+    all += all.empty() ? "[" : ",";
+    all += "{\"IP\":" + schema::quoted(ip) + "}";
     v6 += ip.find(':') != ip.npos;
   }
   if (v6 > 1 || addresses.size() - v6 > 1)

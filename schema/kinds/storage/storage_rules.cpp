@@ -242,9 +242,10 @@ void validate_claim_template(const core::PersistentVolumeClaimTemplate& claim,
 
 std::string shown_amounts(const Amounts& amounts) {
   std::string text;
-  for (const auto& [name, amount] : amounts)
-    (text += text.empty() ? "{" : ",") +=
-        schema::quoted(name) + ":" + schema::quoted(amount.to_string());
+  for (const auto& [name, amount] : amounts) {
+    text += text.empty() ? "{" : ",";
+    text += schema::quoted(name) + ":" + schema::quoted(amount.to_string());
+  }
   return text.empty() ? "null" : text + "}";
 }
 

@@ -125,7 +125,10 @@ std::string print_wide(Wide value) {
 
 std::string print_decimal(Wide magnitude, Notation notation) {
   int exponent = nano_exponent;
-  while (magnitude % 1000 == 0) magnitude /= 1000, exponent += 3;
+  while (magnitude % 1000 == 0) {
+    magnitude /= 1000;
+    exponent += 3;
+  }
   std::string text = print_wide(magnitude);
   if (notation == Notation::decimal)
     for (const Suffix& suffix : suffixes)
@@ -136,7 +139,10 @@ std::string print_decimal(Wide magnitude, Notation notation) {
 
 std::string print_binary(Wide magnitude) {
   int exponent = 0;
-  while (magnitude % 1024 == 0 && exponent < 60) magnitude /= 1024, exponent += 10;
+  while (magnitude % 1024 == 0 && exponent < 60) {
+    magnitude /= 1024;
+    exponent += 10;
+  }
   std::string text = print_wide(magnitude);
   for (const Suffix& suffix : suffixes)
     if (suffix.notation == Notation::binary && suffix.exponent == exponent)

@@ -33,7 +33,10 @@ class Box {
   }
   Box clone() const {
     Box copy;
-    if (value_) copy.type_ = type_, copy.value_ = type_->clone(value_);
+    if (value_) {
+      copy.type_ = type_;
+      copy.value_ = type_->clone(value_);
+    }
     return copy;
   }
 

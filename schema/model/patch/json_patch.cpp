@@ -124,11 +124,17 @@ class Patcher {
 
   bool add(const Path& path, Value value) {
     if (is_too_deep(path, value)) return false;
-    if (path.empty()) return document_ = std::move(value), true;
+    if (path.empty()) {
+      document_ = std::move(value);
+      return true;
+    }
     Value* parent = find(path, 1);
     if (!parent) return false;
     const std::string& token = path.back();
-    if (parent->is_object()) return parent->set(token, std::move(value)), true;
+    if (parent->is_object()) {
+      parent->set(token, std::move(value));
+      return true;
+    }
     if (!parent->is_array()) return false;
     auto& list = parent->elements();
     // An element can also be added after the last one; that is what -1 means here.

@@ -27,13 +27,19 @@ class MemberEditor {
   }
 
   void set(std::string_view key, json::Value value) {
-    if (json::Value* found = find(key)) return void(*found = std::move(value));
+    if (json::Value* found = find(key)) {
+      *found = std::move(value);
+      return;
+    }
     if (indexed_) places_.emplace(key, object_.members().size());
     object_.members().push_back({std::string(key), std::move(value)});
   }
 
   void erase(std::string_view key) {
-    if (!indexed_) return void(object_.erase(key));
+    if (!indexed_) {
+      object_.erase(key);
+      return;
+    }
     if (const auto place = places_.find(key); place != places_.end())
       erased_.insert(places_.extract(place).mapped());
   }

@@ -238,17 +238,24 @@ class Merger {
     std::set<std::string> deleted;
     for (const Value& element : patch.elements()) {
       const Value* order = element.find(directive);
-      if (!element.is_object())
-        return fail(Code::bad_request, "invalid patch: a list of maps holds another value"), old;
+      if (!element.is_object()) {
+        fail(Code::bad_request, "invalid patch: a list of maps holds another value");
+        return old;
+      }
       if (!order) {
         changes.push_back(element);
       } else if (order->text_or_empty() == "delete") {
-        if (!element.find(field.merge_key)) return no_merge_key(element, field.merge_key), old;
+        if (!element.find(field.merge_key)) {
+          no_merge_key(element, field.merge_key);
+          return old;
+        }
         deleted.insert(identity(element, field.merge_key));
       } else if (order->text_or_empty() == "merge") {
-        return fail(Code::bad_request, "merging lists cannot yet be specified in the patch"), old;
+        fail(Code::bad_request, "merging lists cannot yet be specified in the patch");
+        return old;
       } else if (order->text_or_empty() != "replace") {
-        return bad_directive(order->text_or_empty(), element), old;
+        bad_directive(order->text_or_empty(), element);
+        return old;
       }
     }
     if (replaces(patch)) return changes;
@@ -275,7 +282,10 @@ class Merger {
     std::set<size_t> merged;
     for (size_t i = 0; i < old.size(); ++i) places.emplace(identity(old[i], field.merge_key), i);
     for (const Value& change : changes) {
-      if (!change.find(field.merge_key)) return no_merge_key(change, field.merge_key), old;
+      if (!change.find(field.merge_key)) {
+        no_merge_key(change, field.merge_key);
+        return old;
+      }
       const auto [at, added] = places.emplace(identity(change, field.merge_key), old.size());
       if (added) {
         old.push_back(change);
@@ -283,10 +293,11 @@ class Merger {
       }
       if (!merged.insert(at->second).second)
         merged_again_bytes_ += json::weight_of(old[at->second]);
-      if (merged_again_bytes_ > merged_again_max_bytes)
-        return fail(Code::too_large,
-                    "Request entity too large: the patch names the same list items too often"),
-               old;
+      if (merged_again_bytes_ > merged_again_max_bytes) {
+        fail(Code::too_large,
+             "Request entity too large: the patch names the same list items too often");
+        return old;
+      }
       old[at->second] = merge_object(std::move(old[at->second]), change, inside(&field));
       if (!error.ok()) return old;
     }

@@ -24,8 +24,10 @@ std::optional<Step> next_step(std::string_view& path) {
   if (path[0] == '[') {
     const bool quoted = path.size() > 1 && path[1] == '\'';
     const size_t end = path.find(quoted ? "']" : "]");
-    if (end == std::string_view::npos || (quoted && end < 2))
-      return path = {}, Step{.broken = true};
+    if (end == std::string_view::npos || (quoted && end < 2)) {
+      path = {};
+      return Step{.broken = true};
+    }
     const size_t begin = quoted ? 2 : 1;
     const Step step{path.substr(begin, end - begin), true};
     path.remove_prefix(end + (quoted ? 2 : 1));
@@ -73,7 +75,8 @@ std::optional<Target<Pointer>> walk(const Struct* type, Pointer value, std::stri
     }
     if (at.field) {
       if (at.field->type != Type::structure) return std::nullopt;
-      type = at.field->structure, value = at.element;
+      type = at.field->structure;
+      value = at.element;
     }
     const Field* field = step->bracketed ? nullptr : type->find(step->name);
     if (!field) return std::nullopt;

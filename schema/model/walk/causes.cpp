@@ -5,7 +5,10 @@ namespace shoal::schema {
 namespace {
 
 std::string with_detail(std::string words, std::string_view detail) {
-  if (!detail.empty()) (words += ": ") += detail;
+  if (!detail.empty()) {
+    words += ": ";
+    words += detail;
+  }
   return words;
 }
 
@@ -22,11 +25,14 @@ std::string quoted(std::string_view text) {
   for (size_t i = 0; i < json.size(); ++i) {
     const bool control = json.compare(i, 4, "\\u00") == 0;
     if (control && json.compare(i, 6, "\\u0007") == 0) {
-      go += "\\a", i += 5;
+      go += "\\a";
+      i += 5;
     } else if (control && json.compare(i, 6, "\\u000b") == 0) {
-      go += "\\v", i += 5;
+      go += "\\v";
+      i += 5;
     } else if (control) {
-      go += "\\x", i += 3;
+      go += "\\x";
+      i += 3;
     } else if (json[i] == 0x7f) {
       go += "\\x7f";
     } else {
@@ -77,14 +83,21 @@ Cause not_supported(std::string field, std::string_view shown,
 Status invalid_status(std::string_view group, std::string_view kind, std::string_view name,
                       std::vector<Cause> causes) {
   std::string text;
-  for (const Cause& cause : causes)
-    (text += text.empty() ? "" : ", ") += cause.field + ": " + cause.message;
+  for (const Cause& cause : causes) {
+    text += text.empty() ? "" : ", ";
+    text += cause.field + ": " + cause.message;
+  }
   if (causes.size() > 1) text = "[" + text + "]";
   std::string message(kind);
-  if (!group.empty()) (message += ".") += group;
+  if (!group.empty()) {
+    message += ".";
+    message += group;
+  }
   message += " " + schema::quoted(name) + " is invalid: " + text;
   StatusDetails details;
-  details.name = name, details.group = group, details.kind = kind;
+  details.name = name;
+  details.group = group;
+  details.kind = kind;
   details.causes = std::move(causes);
   return {Code::invalid, std::move(message), std::move(details)};
 }

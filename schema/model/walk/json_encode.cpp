@@ -177,8 +177,14 @@ void encode_json(const Struct& type, const void* value, json::Writer& out) {
 void encode_json_object(const ObjectHead& head, const Struct& type, const void* value,
                         json::Writer& out) {
   out.begin_object();
-  if (!head.kind.empty()) out.plain_key("kind"), out.text(head.kind);
-  if (!head.api_version.empty()) out.plain_key("apiVersion"), out.text(head.api_version);
+  if (!head.kind.empty()) {
+    out.plain_key("kind");
+    out.text(head.kind);
+  }
+  if (!head.api_version.empty()) {
+    out.plain_key("apiVersion");
+    out.text(head.api_version);
+  }
   for (const Field& field : type.fields) {
     const void* held = member(field, value);
     const bool metadata = field.name == "metadata" && field.type == Type::structure &&
@@ -191,16 +197,24 @@ void encode_json_object(const ObjectHead& head, const Struct& type, const void* 
 
 void begin_json_list(const ListHead& head, json::Writer& out) {
   out.begin_object();
-  out.plain_key("kind"), out.text(head.kind);
-  out.plain_key("apiVersion"), out.text(head.api_version);
+  out.plain_key("kind");
+  out.text(head.kind);
+  out.plain_key("apiVersion");
+  out.text(head.api_version);
   out.plain_key("metadata");
   out.begin_object();
-  if (!head.resource_version.empty())
-    out.plain_key("resourceVersion"), out.text(head.resource_version);
-  if (!head.continue_token.empty() || head.always_continue)
-    out.plain_key("continue"), out.text(head.continue_token);
-  if (head.remaining_items != 0)
-    out.plain_key("remainingItemCount"), out.integer(head.remaining_items);
+  if (!head.resource_version.empty()) {
+    out.plain_key("resourceVersion");
+    out.text(head.resource_version);
+  }
+  if (!head.continue_token.empty() || head.always_continue) {
+    out.plain_key("continue");
+    out.text(head.continue_token);
+  }
+  if (head.remaining_items != 0) {
+    out.plain_key("remainingItemCount");
+    out.integer(head.remaining_items);
+  }
   out.end_object();
   out.plain_key("items");
   out.begin_array();

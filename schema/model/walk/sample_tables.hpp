@@ -70,13 +70,15 @@ inline bool is_number(Type type) {
 template <class Owner>
 struct Table {
   template <class M>
-  Field& add(std::string_view name, M Owner::*member) {
+  Field& add(std::string_view name, M Owner::* member) {
     using K = FieldTraits<M>;
     alignas(Owner) static const char memory[sizeof(Owner)] = {};
     const auto* owner = reinterpret_cast<const Owner*>(memory);
     Field field{};
     field.name = name;
-    field.type = K::type, field.shape = K::shape, field.emit = K::emit;
+    field.type = K::type;
+    field.shape = K::shape;
+    field.emit = K::emit;
     field.offset = static_cast<uint32_t>(reinterpret_cast<const char*>(&(owner->*member)) - memory);
     field.structure = K::structure();
     field.access = K::access();
@@ -92,7 +94,8 @@ struct Table {
   }
 
   const Struct& finish(std::string_view name, std::string_view openapi_name) {
-    type.name = name, type.openapi_name = openapi_name;
+    type.name = name;
+    type.openapi_name = openapi_name;
     type.fields = fields;
     type.size = sizeof(Owner);
     type.create = Lifetime<Owner>::create;
@@ -114,7 +117,8 @@ inline const Struct& Meta::descriptor() {
     table.add("creationTimestamp", &Meta::creationTimestamp).emit = Emit::always_struct;
     table.add("labels", &Meta::labels).format = "label-value";
     Field& finalizers = table.add("finalizers", &Meta::finalizers);
-    finalizers.patch_merge = true, finalizers.list_type = ListType::set;
+    finalizers.patch_merge = true;
+    finalizers.list_type = ListType::set;
     return table.finish("ObjectMeta", "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta");
   }();
   return type;
@@ -126,9 +130,13 @@ inline const Struct& Port::descriptor() {
   static const Struct& type = [&]() -> const Struct& {
     table.add("name", &Port::name).format = "dns1123-label";
     Field& number = table.add("containerPort", &Port::containerPort);
-    number.has_min = number.has_max = true, number.min = 1, number.max = 65535;
+    number.has_min = true;
+    number.has_max = true;
+    number.min = 1;
+    number.max = 65535;
     Field& protocol = table.add("protocol", &Port::protocol);
-    protocol.default_json = "\"TCP\"", protocol.enumeration = protocols;
+    protocol.default_json = "\"TCP\"";
+    protocol.enumeration = protocols;
     return table.finish("Port", "io.example.v1.Port");
   }();
   return type;
@@ -139,12 +147,15 @@ inline const Struct& Container::descriptor() {
   static constexpr std::string_view keys[] = {"containerPort", "protocol"};
   static const Struct& type = [&]() -> const Struct& {
     Field& name = table.add("name", &Container::name);
-    name.emit = Emit::always_zero, name.required = true;
+    name.emit = Emit::always_zero;
+    name.required = true;
     table.add("image", &Container::image);
     table.add("args", &Container::args);
     Field& ports = table.add("ports", &Container::ports);
-    ports.patch_merge = true, ports.merge_key = "containerPort";
-    ports.list_type = ListType::map, ports.list_keys = keys;
+    ports.patch_merge = true;
+    ports.merge_key = "containerPort";
+    ports.list_type = ListType::map;
+    ports.list_keys = keys;
     ports.format = "unique";
     table.add("limits", &Container::limits);
     table.add("stdin", &Container::stdin_);
@@ -183,21 +194,26 @@ inline const Struct& Spec::descriptor() {
   static const Struct& type = [&]() -> const Struct& {
     table.fields.reserve(32);
     Field& replicas = table.add("replicas", &Spec::replicas);
-    replicas.default_json = "1", replicas.has_min = true;
+    replicas.default_json = "1";
+    replicas.has_min = true;
     table.add("deadline", &Spec::deadline);
     table.add("ratio", &Spec::ratio);
     Field& containers = table.add("containers", &Spec::containers);
     static constexpr std::string_view keys[] = {"name"};
-    containers.emit = Emit::always_null, containers.required = true;
-    containers.patch_merge = true, containers.merge_key = "name";
-    containers.list_type = ListType::map, containers.list_keys = keys;
+    containers.emit = Emit::always_null;
+    containers.required = true;
+    containers.patch_merge = true;
+    containers.merge_key = "name";
+    containers.list_type = ListType::map;
+    containers.list_keys = keys;
     containers.format = "unique";
     table.add("strategy", &Spec::strategy).patch_retain_keys = true;
     add_scalars(table);
     table.add("probe", &Spec::probe).one_of = "check";
     table.add("hook", &Spec::hook).one_of = "check";
     Field& numbers = table.add("numbers", &Spec::numbers);
-    numbers.list_type = ListType::set, numbers.format = "unique";
+    numbers.list_type = ListType::set;
+    numbers.format = "unique";
     table.add("longs", &Spec::longs).proto_embed = 40;
     table.add("doubles", &Spec::doubles);
     table.add("times", &Spec::times);

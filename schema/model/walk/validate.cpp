@@ -251,7 +251,10 @@ class Validator {
       if (seen.insert(key).second) continue;
       std::string place = path + "[" + std::to_string(i) + "]";
       const bool one_key = keyed && field.list_keys.size() == 1;
-      if (one_key) (place += ".") += field.list_keys[0];
+      if (one_key) {
+        place += ".";
+        place += field.list_keys[0];
+      }
       add(duplicate(place, key));
     }
   }
