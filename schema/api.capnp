@@ -66,7 +66,7 @@ struct Kind {
   selectable @12 :List(Text);
   # Fields that ?fieldSelector= may name, besides metadata.name and metadata.namespace.
   nameFormat @13 :Text = "dns1123-subdomain";
-  # What a valid name is; see the annotation format.
+  # The format of valid names; see the annotation format.
   returnsDeleted @14 :Bool;
   # DELETE answers with the object as it was, instead of a Status.
   adoptable @15 :Bool;
@@ -74,7 +74,7 @@ struct Kind {
   indexes @16 :List(Index);
   # Further ways to find objects without reading all of them. Every kind is indexed by its owners.
   behaviour @17 :Bool;
-  # The kind does something that the schema cannot say: see schema/kinds/common/behaviour.hpp.
+  # The kind has rules that the schema cannot express: see schema/kinds/common/behaviour.hpp.
 }
 
 struct Index { name @0 :Text; path @1 :Text; }

@@ -33,8 +33,8 @@
 
 namespace shoal {
 
-// A switch for tests. If this variable is 1 when the process handles its first message, actors get
-// each message and each answer only after it was encoded and decoded.
+// For tests: if this environment variable is 1 when the process handles its first message, each
+// message and each answer is encoded and decoded before its actor gets it.
 inline constexpr const char* encode_messages_variable = "SHOAL_ENCODE_MESSAGES";
 bool encodes_messages();
 
@@ -42,8 +42,9 @@ namespace detail {
 void encode_and_decode(const mail::Type& type, const void* message, void* copy);
 }  // namespace detail
 
-// Creates a reply whose result is passed to `then`, in the actor of `context`. `then` is called
-// exactly once, unless the incarnation ends: with the answer, or with `timeout` after `deadline`.
+// Creates a reply that calls `then` with its result, inside the actor of `context`. `then` is
+// called exactly once, unless the incarnation ends: with the answer, or with `timeout` after
+// `deadline`.
 template <class T>
 Reply<T> reply_here(Context& context, Duration deadline, std::function<void(Result<T>)> then) {
   auto once = std::make_shared<std::function<void(Result<T>)>>(std::move(then));

@@ -1,7 +1,7 @@
 #pragma once
-// ActorSpec: describes a child of a supervisor: OTP's child specification, the mailbox, which other
-// actors may already refer to, and a function that creates an incarnation. A whole supervision tree
-// is one value. See actors/runtime/supervision/supervisor.hpp for supervisors.
+// ActorSpec describes a child of a supervisor. It contains OTP's child specification, the mailbox
+// (which other actors may already refer to) and a function that creates an incarnation. A whole
+// supervision tree is one value. See actors/runtime/supervision/supervisor.hpp for supervisors.
 
 #include <functional>
 #include <memory>
@@ -39,8 +39,8 @@ struct ActorSpec {
   }
 };
 
-// A worker whose incarnations are created with ActorClass(context, arguments...). The arguments are
-// copied each time.
+// Describes a child that is not a supervisor. Its incarnations are created with ActorClass(context,
+// arguments...). The arguments are copied each time.
 template <class ActorClass, class... Args>
 ActorSpec worker(std::string id, Ref<typename ActorClass::Mail> ref, Args... args) {
   ActorSpec spec;

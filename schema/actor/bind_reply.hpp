@@ -1,7 +1,7 @@
 #pragma once
-// Binds Reply<T> to Mail.Reply(T). Only generated code includes this file. An encoded message has a
-// Reply<Encoded> among its handles: the receiver's answer is encoded, passes through it, and is
-// decoded for the sender.
+// Binds Reply<T> to Mail.Reply(T). Only generated code includes this file. In an encoded message,
+// the reply is a handle of the type Reply<Encoded>. It takes the receiver's encoded answer and
+// decodes it for the sender.
 
 #include "schema/actor/reply.hpp"
 #include "schema/codec/mail/bind.hpp"

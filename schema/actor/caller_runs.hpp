@@ -1,7 +1,8 @@
 #pragma once
-// CallerRuns saves the wake-up of a thread. The threads of the links and of the disk often send
-// one message to Raft and then sleep. With a CallerRuns, they run the handler themselves. This
-// applies only to actors of the scheduler `consensus` that derive from RunsOnCaller.
+// CallerRuns lets a sender run the receiver's handler, so that no other thread has to wake up. The
+// threads of the links and of the disk often send one message to Raft and then sleep. With a
+// CallerRuns, they run the handler themselves. This applies only to actors of the scheduler
+// `consensus` that derive from RunsOnCaller.
 
 #include <memory>
 #include <vector>
@@ -17,9 +18,8 @@ class RunsOnCaller {
   ~RunsOnCaller() = default;
 };
 
-// While it exists, the actors that the calling thread wakes are queued, but no thread is woken for
-// them. The thread must not block meanwhile. A thread has at most one; a second
-// one does nothing.
+// While a CallerRuns exists, actors that get a message from this thread are queued, but no thread
+// is woken for them. The thread must not block meanwhile. A nested CallerRuns has no effect.
 class CallerRuns {
  public:
   // One call of run() runs at most this many batches of messages.
@@ -35,14 +35,15 @@ class CallerRuns {
   };
 
   CallerRuns();
-  ~CallerRuns();  // wakes a thread for each actor that run() has left
+  ~CallerRuns();  // wakes a thread for each actor that is still queued
   CallerRuns(const CallerRuns&) = delete;
   CallerRuns& operator=(const CallerRuns&) = delete;
 
-  // Runs these actors, and those that they wake. The caller must not hold a lock.
+  // Runs the queued actors, and those that they wake. The caller must not hold a lock.
   void run();
 
-  // For a scheduler that has just queued `job`. Returns false if it must wake a thread itself.
+  // A scheduler calls this after it has queued `job`. If it returns false, the scheduler must wake
+  // a thread itself.
   static bool defer(const std::shared_ptr<Queue>& queue, const void* job);
   // True inside run().
   static bool is_running();

@@ -14,7 +14,7 @@ Ref<Mail> fake_actor(std::function<void(Mail)> handle) {
       handle(std::move(static_cast<MailLetter<Mail>&>(*letter).mail));
   };
   mailbox->attach(drain, system_clock());
-  drain();  // a mailbox wakes its reader only after that has found it empty
+  drain();  // a mailbox wakes only a reader that has found it empty
   return Ref<Mail>(mailbox);
 }
 

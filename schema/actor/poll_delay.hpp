@@ -1,6 +1,6 @@
 #pragma once
-// Actors that poll do so at the multiples of their period. Their timers then fire together, and
-// the threads of an idle node wake up less often.
+// Actors that poll align their timers to multiples of their period. Their timers then fire
+// together, and the threads of an idle node wake up less often.
 
 #include "schema/base/time.hpp"
 

@@ -24,8 +24,8 @@ RemoteMessage to_remote(const Mail& message) {
   return detail::to_remote(mail::encode(message));
 }
 
-// Accepts any bytes. Errors are only returned, so the caller must answer the reply with them.
-// `reachable` lists the actors that the link lets this sender name; by default, there are none.
+// Accepts any bytes. On an error, the caller must pass the error to the message's reply.
+// `reachable` lists the actors that the message may refer to; by default, there are none.
 template <mail::GeneratedMailbox Mail>
 Result<Mail> from_remote(RemoteMessage message,
                          std::shared_ptr<const mail::Directory> reachable = nullptr) {

@@ -1,10 +1,9 @@
 #pragma once
-// Reply<T>: the callback for the answer to a message, which contains it as a member. All copies
-// share one answer; only the first answer counts. If the last copy is destroyed without an answer,
-// because the actor was stopped or the message was quarantined, the caller gets `unavailable`.
-// Nobody waits forever for a dead actor. The callback runs on the thread that answers, so it must
-// only pass the result on: with asio::post to a thread of the HTTP server, or with
-// Actor::reply_here to an actor.
+// Reply<T>: a member of a message through which the receiver sends its answer. All copies share one
+// answer; only the first answer counts. If the last copy is destroyed without an answer, because
+// the actor was stopped or the message was quarantined, the caller gets `unavailable`. Nobody waits
+// forever for a dead actor. The callback runs on the thread that answers, so it must only pass the
+// result on: with asio::post to a thread of the HTTP server, or with Actor::reply_here to an actor.
 
 #include <atomic>
 #include <functional>
@@ -23,8 +22,8 @@ class Reply {
   using Callback = std::function<void(Result<T>)>;
   Reply() = default;  // the sender expects no answer
   explicit Reply(Callback callback) : state_(std::make_shared<State>(std::move(callback))) {}
-  // A reply that stands in for another one, which its callback holds. Without an answer it only
-  // releases the callback, because other copies of the original may still be answered.
+  // Creates a reply whose callback forwards the answer to another reply. If it is destroyed without
+  // an answer, it reports no error, because other copies of the original may still be answered.
   static Reply forwarding(Callback callback) {
     Reply reply(std::move(callback));
     reply.state_->forwards = true;

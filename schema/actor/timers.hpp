@@ -1,7 +1,7 @@
 #pragma once
-// Timers: the only way to wait for a time. The real implementation is a thread that sleeps until
-// the next deadline. In the simulator, timers fire when the event loop advances the clock. Thread
-// safe.
+// Timers: the only way for an actor to wait until a given time. The real implementation is a thread
+// that sleeps until the next deadline. In the simulator, timers fire when the event loop advances
+// the clock. Thread safe.
 
 #include <cstdint>
 #include <functional>

@@ -1,6 +1,7 @@
 #pragma once
-// Lets a fault strike between two writes of one handler. While a fault is armed, the actor runtime
-// sets a gate for the thread of the handler, and the code that proposes transactions asks it.
+// WriteGate lets an injected fault kill an actor between two writes of one handler. While the fault
+// is armed, the actor runtime sets a gate for the handler's thread. The code that proposes
+// transactions checks this gate.
 
 namespace shoal {
 

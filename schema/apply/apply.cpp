@@ -60,8 +60,8 @@ class Pruner {
     return versions;
   }
 
-  // Puts the fields back that belong to a manager who names them in `version`. `whole` and `pruned`
-  // are in the version of the earlier configuration.
+  // Restores the fields that belong to managers whose API version is `version`. `whole` and
+  // `pruned` are in the version of the earlier configuration.
   Status restore_owned(const Value& whole, Value& pruned, const std::string& version) const {
     const Rule rule = *versions_.rule(version);
     SHOAL_ASSIGN(const Value merged, convert(whole, last_.apiVersion, version));

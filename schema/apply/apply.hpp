@@ -1,7 +1,7 @@
 #pragma once
 // Server-side apply: merges a configuration into an object. The result contains the fields of the
-// configuration, without those that the same client applied before, does not apply any more and
-// that belong to nobody else. Pure.
+// configuration. A field that the client applied earlier and now omits is removed, unless another
+// manager owns it. Pure.
 
 #include <memory>
 #include <string>
@@ -14,7 +14,8 @@
 
 namespace shoal::apply {
 
-// The versions of a kind. Entries name fields in the version in which they were written.
+// The versions of a kind. Each entry of managedFields uses the field names of the version in which
+// it was written.
 class Versions {
  public:
   virtual ~Versions() = default;

@@ -23,11 +23,12 @@ inline constexpr size_t updaters_max = 10;  // entries for updates; older ones a
 // The client that makes a request.
 struct FieldOwner {
   std::string name;
-  std::string api_version;  // in which the fields are named
+  std::string api_version;  // the version whose field names the client uses
   std::string subresource = {};
 };
 
-// Returns what a request changes in terms of another API version; nullptr if it is not served.
+// Returns the changes of a request with the field names of another API version, or nullptr if that
+// version is not served.
 using ChangesIn = std::function<const Changes*(std::string_view api_version)>;
 
 // Returns the entries after an update: the manager gets the fields that were added or modified, and
@@ -40,7 +41,7 @@ Entries after_update(Entries entries, const FieldOwner& manager, api::Time now,
 // Code::bad_request: an entry is invalid. Kubernetes then ignores all of them.
 Result<Entries> checked(Entries entries);
 
-// Whether the entries are a request to remove all: a list of one empty entry.
+// Whether the client asks to clear managedFields, by sending a list with one empty entry.
 bool is_reset(const Entries& entries);
 
 // Compares everything but the times.

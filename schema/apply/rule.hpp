@@ -1,7 +1,7 @@
 #pragma once
-// Rule: how server-side apply treats a value: as a whole, or by its fields or items. The rules of
-// built-in kinds come from their descriptors (struct_rules.hpp). Other descriptions of types, such
-// as the schemas of custom resources, implement RuleSource. Pure.
+// A Rule says whether server-side apply replaces a value as a whole or merges its fields or items.
+// The rules of built-in kinds come from their descriptors (struct_rules.hpp). Other descriptions of
+// types, such as the schemas of custom resources, implement RuleSource. Pure.
 
 #include <cstdint>
 #include <optional>

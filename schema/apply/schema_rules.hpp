@@ -6,7 +6,7 @@
 
 namespace shoal::apply {
 
-// The rule for a whole object. It refers to the schema.
+// Returns the rule for a whole custom resource. The schema must outlive the rule.
 Rule rule_of(const custom::Schema& schema);
 
 }  // namespace shoal::apply

@@ -8,7 +8,7 @@ namespace shoal::apply {
 
 Rule rule_of(const schema::Struct& type);
 
-// How a whole field is treated, and how one of its elements is.
+// Return the form of a whole field, and the form of one of its elements.
 Form form_of(const schema::Field& field);
 Form form_of_element(const schema::Field& field);
 

@@ -57,7 +57,7 @@ class ConfigReader {
   }
 
  private:
-  // Extends the path while it exists.
+  // Appends an element to the path, and removes it again in the destructor.
   class Step {
    public:
     Step(ConfigReader& reader, std::string element) : reader_(reader) {
@@ -216,7 +216,7 @@ class ListMerger {
   void index(const Array& list, std::vector<std::string>& elements, Places& places) const {
     for (size_t i = 0; i < list.size(); ++i) {
       auto element = element_of(rule_, list[i]);
-      // A stored item without a key is matched with none.
+      // A stored item without a key matches no item of the configuration.
       elements.push_back(element ? std::move(*element) : "i:" + std::to_string(i));
       const auto [at, added] = places.emplace(elements.back(), i);
       if (!added) at->second = repeated;

@@ -30,11 +30,11 @@ Status undeclared(const std::vector<std::string>& errors);
 // of the configuration; other items keep their place among them.
 json::Value merge(const json::Value& live, const json::Value& config, const Rule& rule);
 
-// Removes fields and items. An object or list without any left becomes null.
+// Removes fields and items. An object or list that loses all its content becomes null.
 json::Value without(const json::Value& object, const FieldSet& fields, const Rule& rule);
 
-// Adds the declared fields that contain a member of the set: an object's field belongs to whoever
-// set a field in it, but a map's entry or a list's item only to those who set it.
+// Adds the declared fields that contain a member of the set. A manager that sets a field thereby
+// owns the declared fields above it, but not the map entries or list items above it.
 FieldSet with_parents(const FieldSet& fields, const Rule& rule);
 
 }  // namespace shoal::apply

@@ -1,6 +1,6 @@
 #pragma once
-// Frame: a message between nodes. It has an immutable payload, which is a Cap'n Proto message, and
-// a header, which allows a request to be followed through the cluster. Copies share the payload.
+// Frame: a message between nodes. Its payload is an immutable Cap'n Proto message. Its header lets
+// a request be traced through the cluster. Copies share the payload.
 // actors/net/link/frame_codec.hpp encodes it.
 
 #include <cstdint>

@@ -9,8 +9,8 @@ namespace shoal {
 class GroupedExecutor {
  public:
   virtual ~GroupedExecutor() = default;
-  // The jobs of one group run one at a time and in order. So do the jobs with one key, whatever
-  // their groups are: a job joins the group of an unfinished one with its key. Thread safe.
+  // Jobs of the same group run one at a time and in order. The same holds for jobs with the same
+  // key: if an unfinished job has this key, the new job joins that job's group. Thread safe.
   virtual void post(const std::string& group, const std::string& key,
                     std::function<void()> job) = 0;
 };

@@ -25,7 +25,7 @@ enum class LinkClass : uint8_t { control, bulk };
 enum class LinkDown : uint8_t {
   closed,        // the connection was closed; a reconnect is in progress
   peer_refused,  // it was closed, and an immediate reconnect was refused: no process listens there
-  silent,        // nothing was received for longer than the measured latency explains
+  silent,        // nothing arrived within the timeout, which depends on measured latency
   wrong_peer,    // the peer has a different key than expected
   // The peer has another protocol version or belongs to another cluster; `text` says which.
   handshake,
@@ -58,8 +58,8 @@ struct LinkCallbacks {
   std::function<void(const NodeName&, LinkClass)> on_up;
   // Called once for each lost connection. peer_refused may follow after closed.
   std::function<void(const NodeName&, LinkClass, LinkDown, std::string text)> on_down;
-  // For control connections: called when nothing was received for longer than the measured latency
-  // explains (suspected), and when the peer is heard again (not suspected).
+  // Called with `suspected` true when a control connection has been silent for longer than its
+  // measured latency allows, and with false when the peer sends again.
   std::function<void(const NodeName&, bool suspected, Duration silence)> on_suspect;
   // Returns a frame that is sent instead of a heartbeat on the control connection, or nothing. It
   // is called every beat_every while it returns frames, and less often otherwise. May be null.
@@ -70,7 +70,7 @@ struct LinkCallbacks {
   // Returns the name of the node with this key, or "" if there is none. Called while a connection
   // is established.
   std::function<NodeName(const KeyPin&)> is_pinned;
-  // Answer with the bytes for the new node, or with an error. Any thread may answer.
+  // A new node asks to join. Call the function, from any thread, with the answer or an error.
   std::function<void(JoinHello, std::function<void(Result<Bytes>)>)> on_join;
 };
 
@@ -81,11 +81,11 @@ enum class Sent : uint8_t { queued, refused_full, refused_down, refused_size };
 class Links {
  public:
   virtual ~Links() = default;
-  // Keeps connections to this peer from now on. A changed address is for the next connection.
+  // Keeps connections to this peer from now on. A new address applies to the next connection.
   virtual void remember(const PeerAddress& peer) = 0;
-  // Adds an address at which this peer may listen; without a name, any member may listen there.
-  // While there is no connection, it is tried in addition to the known addresses, so that nodes
-  // which have moved are found.
+  // Adds an address at which this peer may listen. If the name is empty, any member may listen
+  // there. While the peer is disconnected, this address is tried in addition to the known ones, so
+  // that a node is found after it has moved.
   virtual void suggest(const PeerAddress& place) { (void)place; }
   virtual void forget(const NodeName& peer) = 0;
   virtual void beats_began() = 0;  // LinkCallbacks::beat has frames to send from now on
@@ -98,8 +98,8 @@ class Links {
   // Answers a frame of kind `request`.
   virtual void respond(const NodeName& peer, const Frame& request, Result<Bytes> answer,
                        LinkClass) = 0;
-  // Asks a node that does not know this one to let it join. `expected` is the key that the node
-  // must have. If it is empty, any key is accepted, so `token` must not contain a secret.
+  // Asks a member of a cluster to let this node join. `expected` is the key that the member must
+  // have. If it is empty, any key is accepted, so `token` must not contain a secret.
   virtual void join(const PeerAddress& peer, const KeyPin& expected, Bytes token, Duration deadline,
                     std::function<void(Result<Bytes>)> done) = 0;
 };

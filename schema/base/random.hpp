@@ -31,7 +31,8 @@ class Random {
  public:
   explicit Random(Seed seed) : state_(seed) {}
   uint64_t next();
-  // Returns the seed of another generator. Never use next() for this: it would lose the key.
+  // Returns the seed of another generator. Never use next() for this: a seed that is made from a
+  // number has no secret key.
   Seed seed();
   // Returns a uniformly distributed number in [0, bound). `bound` must be positive.
   uint64_t below(uint64_t bound);

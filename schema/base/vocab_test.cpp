@@ -40,7 +40,7 @@ TEST(Random, a_seed_from_the_kernel_repeats_its_numbers_and_no_others) {
   EXPECT_NE(Random(seed).uuid(), Random(seed.variant(1)).uuid());
 }
 
-// Whoever sees the output of a generator must not learn the sequence of the seed in its place.
+// The output of a generator must not reveal the sequence of a seed that it creates.
 TEST(Random, passes_a_key_on_and_not_a_number) {
   const Seed seed = Seed::from_kernel();
   EXPECT_NE(Random(Random(seed).seed()).next(), Random(Random(seed).next()).next());

@@ -17,7 +17,7 @@ WorkMark::WorkMark(const WorksOnObject* actor) {
   if (actor) begin(actor->work_component, actor->work_key);
 }
 
-// It delegates, so that the destructor runs if the fault is an exception.
+// This constructor delegates, so that the destructor runs if the injected fault throws.
 WorkMark::WorkMark(std::string_view component, std::string_view key) : WorkMark(nullptr) {
   begin(component, key);
   if (recorder_) recorder_->inject_fault(component, key);

@@ -1,7 +1,7 @@
 #pragma once
-// A WorkMark names the stored object that its thread works on. If the process crashes or stalls
+// A WorkMark records which stored object its thread is working on. If the process crashes or stalls
 // meanwhile, or if an exception leaves the mark's scope, that object gets a strike
-// (docs/reference/quarantine.md). Marks nest, and the innermost one is charged.
+// (docs/reference/quarantine.md). If marks are nested, the innermost one gets the strike.
 //
 // A mark copies both texts, and neither locks nor reads a clock. It does not affect results, so
 // pure code may use it. Without a recorder, as in tests and the simulator, it does nothing.
@@ -11,7 +11,7 @@
 
 namespace shoal {
 
-// Any thread calls it.
+// Stores the marks. Thread safe.
 class WorkRecorder {
  public:
   virtual ~WorkRecorder() = default;
@@ -31,7 +31,7 @@ struct WorksOnObject {
   std::string work_key;
 };
 
-// It must be a local variable.
+// A WorkMark must be a local variable.
 class WorkMark {
  public:
   // `key` is the object's key in the store. The caller must skip objects that are quarantined for
@@ -47,7 +47,7 @@ class WorkMark {
   void begin(std::string_view component, std::string_view key);
 
   WorkRecorder* recorder_ = nullptr;
-  int exceptions_ = 0;  // that were in flight at the beginning
+  int exceptions_ = 0;  // the number of uncaught exceptions when the mark began
 };
 
 }  // namespace shoal

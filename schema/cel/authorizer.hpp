@@ -36,7 +36,7 @@ struct AccessSource {
 
 // A question that is being built.
 struct Access {
-  // The letters are the types in tables of functions.
+  // Each value is the letter that stands for this type in Function::types.
   enum class Stage : char { authorizer = 'A', path = 'P', group = 'G', resource = 'R' };
   Stage stage = Stage::authorizer;
   std::shared_ptr<const AccessSource> source;

@@ -147,9 +147,9 @@ class CostEstimate {
             part_of(target.extent, place ? member_of(*place, field_name(part.name)) : nullptr)};
   }
 
-  // Returns the extent of a field or an element with the schema `place`. Kubernetes takes a part of
-  // a computed value for `self`. Many published rules, such as those that iterate over the result
-  // of split(), fit the budget only because of that.
+  // Returns the extent of a field or an element with the schema `place`. For a part of a computed
+  // value, Kubernetes uses the schema of `self`. Many published rules, such as those that iterate
+  // over the result of split(), fit the budget only because of that.
   Extent part_of(const Extent& whole, const JsonType* place) const {
     return extent_at(whole.has_path ? place : root_);
   }

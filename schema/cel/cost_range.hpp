@@ -1,6 +1,5 @@
 #pragma once
-// CostRange: the least and the most that something can cost, or how large it can be. Internal to
-// this module. Pure.
+// CostRange: the lower and upper bound of a cost or a size. Internal to this module. Pure.
 
 #include <algorithm>
 #include <cmath>
@@ -8,7 +7,8 @@
 
 namespace shoal::cel {
 
-// Costs of Kubernetes for each character that is read, and for each of a regular expression.
+// Kubernetes' costs per character of a text that is read, and per character of a regular
+// expression.
 inline constexpr double text_cost = 0.1, regex_cost = 0.25;
 
 struct CostRange {

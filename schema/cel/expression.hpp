@@ -12,13 +12,13 @@
 
 namespace shoal::cel {
 
-// The most bytes of an expression, how deep parentheses may be nested, and how deep parts may be
-// nested. In 1 + 2 + 3, the sum of 1 and 2 is inside the other.
+// The limits for the bytes of an expression, the nesting of parentheses, and the depth of the
+// syntax tree. For example, 1 + 2 + 3 has no parentheses, but one sum contains the other.
 inline constexpr size_t expression_max = 100'000;
 inline constexpr int nesting_max = 250;
 inline constexpr uint32_t depth_max = 1'000;
 
-// A part of an expression. Macros such as all() are parts of their own.
+// A node of the syntax tree. Macros such as all() have their own kinds of node.
 struct Part {
   enum class Kind : uint8_t {
     literal,

@@ -15,12 +15,12 @@ namespace shoal::cel {
 class Regex;
 using Args = std::span<const Value>;
 
-// Keeps the regular expressions of an evaluation, because compiling one takes
-// longer than matching.
+// Caches the regular expressions of an evaluation, because compiling one takes longer than
+// matching.
 class RegexCache {
  public:
   const Regex& get(std::string_view pattern);
-  // The sum of Regex::cost() of all that it has compiled.
+  // The sum of Regex::cost() of all compiled expressions.
   int64_t cost() const { return cost_; }
 
  private:
@@ -35,7 +35,7 @@ struct Function {
   // function that fits is called.
   std::string_view types;
   Value (*call)(Args args);
-  // The types of the result, for the check of an expression. See check.hpp.
+  // Describes the type of the result for the type checker. See result_type() in static_type.hpp.
   std::string_view result;
   // Instead of `call`, for functions whose second argument is a regular
   // expression.

@@ -39,7 +39,7 @@ class JsonType {
   // Whether this is a Kubernetes object, which always has apiVersion, kind and
   // metadata.
   virtual bool cel_is_resource() const { return false; }
-  // The most characters of a text, or entries of a list or map. 0 for other values.
+  // The maximum number of characters of a text, or of entries of a list or map. 0 for other values.
   virtual uint64_t cel_max_elements() const { return 0; }
 
  protected:

@@ -76,7 +76,7 @@ class Parser {
     if (failed()) return;
     error_ = std::move(words);
     fault_position_ = position;
-    token_ = {};  // no rule goes on after an error
+    token_ = {};  // parsing stops at the first error
   }
   // Reports the next token in the words of cel-go's parser. `expected` is a list of symbols. The
   // token is extraneous if the one after it is among them.

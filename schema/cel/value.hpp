@@ -19,7 +19,7 @@ namespace shoal::cel {
 class Value;
 struct Opaque;
 
-// Text that is owned, or part of something that lives longer.
+// Text that either owns its bytes or borrows them from something that outlives it.
 class Text {
  public:
   Text() = default;

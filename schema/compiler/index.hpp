@@ -1,6 +1,6 @@
 #pragma once
-// Index: the nodes of Cap'n Proto's request by id, with their comments, packages and annotation
-// names.
+// Index finds the nodes of a CodeGeneratorRequest by id, together with their comments, packages and
+// annotation names.
 
 #include <capnp/schema.capnp.h>
 

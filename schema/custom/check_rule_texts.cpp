@@ -103,7 +103,7 @@ class RuleTextCheck {
     outcome_.add(schema::invalid(path.in_brackets(), value, words));
   }
 
-  // Rules are not allowed in anyOf and its relatives, but their texts are checked.
+  // Rules are not allowed in anyOf, oneOf, allOf and not, but their texts are checked.
   void check_nested(const Value& schema, const Node& node, const Path& path) {
     const json::Array& rules = list_of(schema, "x-kubernetes-validations");
     for (size_t i = 0; i < rules.size(); ++i)

@@ -35,7 +35,8 @@ std::string_view type_text(const Node& node) {
   return names[static_cast<size_t>(node.type)];
 }
 
-// The rules whose failures are reported. A rule that uses oldSelf always counts as one of a change.
+// Selects whether failures are reported for all, changed or unchanged values. For a rule that uses
+// oldSelf, the value always counts as changed.
 enum class Reported : uint8_t { all, of_changes, of_unchanged };
 
 class RuleCheck {

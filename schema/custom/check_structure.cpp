@@ -27,7 +27,7 @@ bool is_int_or_string(const json::Array& schemas) {
   return schemas.size() == 2 && names(schemas[0], "integer") && names(schemas[1], "string");
 }
 
-// Checks a schema inside of anyOf and its relatives, which may restrict values, but not describe
+// Checks a schema inside anyOf, oneOf, allOf or not, which may restrict values, but not describe
 // them.
 void check_nested(const Value& schema, bool skip_any_of, const Path& path, Outcome& outcome);
 

@@ -186,7 +186,7 @@ void check_fields(Work& work, const json::Value& value, const json::Value* old, 
     if (!known) continue;
     const Path place =
         known == node.additional.get() ? path.key(member.key) : path.field(member.key);
-    // Both versions of an object have the same type, so that these fields count as changed.
+    // kind and apiVersion are the same before and after an update, but always count as changed.
     const bool typed = path.is_root() && (member.key == "kind" || member.key == "apiVersion");
     outcome.merge(check_changed(work, member.value, typed ? nullptr : before.find(member.key),
                                 *known, place));

@@ -26,7 +26,8 @@ struct Outcome {
   size_t bytes = 0;  // of the texts that were added, including repeated ones
 
   bool ok() const { return causes.empty(); }
-  // Whether further errors would be dropped. Checks stop then, because their messages take time.
+  // Whether further errors would be dropped. Checks then stop, because building messages takes
+  // time.
   bool is_full() const;
   // Adds an error unless it is known already, or the limits are reached.
   void add(Cause cause);

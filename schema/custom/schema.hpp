@@ -44,7 +44,7 @@ struct Node final : cel::JsonType {
   bool has_rules = false;            // here or in a part of this schema
   bool has_defaults = false;         // likewise
   uint64_t max_elements = 0;         // see cel::JsonType::cel_max_elements()
-  uint64_t min_bytes = 0;            // the least that a value takes in JSON
+  uint64_t min_bytes = 0;            // the minimum size of a value in JSON
 
   Node();
   ~Node();

@@ -7,8 +7,8 @@
 
 namespace shoal::custom {
 
-// A structural schema describes the type of each field outside of anyOf and its relatives. Causes
-// are sorted by their text.
+// A structural schema describes the type of each field outside of anyOf, oneOf, allOf and not.
+// Causes are sorted by their text.
 void check_structure(const json::Value& schema, const Path& path, Outcome& outcome);
 
 // Defaults must match their own schema and have no unknown fields.

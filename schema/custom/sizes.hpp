@@ -6,7 +6,7 @@
 
 namespace shoal::custom {
 
-// Sets Node::max_elements and Node::min_bytes. The parts of the node must have theirs.
+// Sets Node::max_elements and Node::min_bytes. They must already be set in the node's children.
 void estimate_sizes(Node& node);
 
 }  // namespace shoal::custom

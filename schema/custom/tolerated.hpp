@@ -6,7 +6,8 @@
 
 namespace shoal::custom {
 
-// Returns the errors that validate() has left out for this reason.
+// Returns the violations of x-kubernetes-validations in the parts of an object that an update does
+// not change. validate() ignores them, and the client gets them as warnings.
 std::vector<Cause> tolerated_errors(const json::Value& object, const json::Value& old,
                                     const Schema& schema);
 

@@ -1,8 +1,8 @@
 #pragma once
-// KindTable: the kinds that are served at one revision. These are the kinds of this program and
-// those that CustomResourceDefinitions define. A view computes its table from the definitions that
-// it contains (objects::View::kinds), so all readers at one revision see the same kinds. Immutable,
-// thread safe.
+// KindTable: the kinds that are served at one revision. These are the built-in kinds and those that
+// CustomResourceDefinitions define. A view computes its table from the definitions that it contains
+// (objects::View::kinds), so all readers at one revision see the same kinds. Immutable, thread
+// safe.
 
 #include <iterator>
 #include <string_view>
@@ -14,11 +14,11 @@ namespace shoal {
 
 class KindTable {
  public:
-  // `defined` are added after the kinds of this program, in this order.
+  // `defined` are added after the built-in kinds, in this order.
   explicit KindTable(std::vector<schema::KindPtr> defined = {});
-  // The kinds of this program alone.
+  // Returns a table with only the built-in kinds.
   static const KindTable& built_in();
-  // Only these kinds, without those of this program.
+  // Returns a table with only these kinds, without the built-in ones.
   static KindTable only(std::vector<schema::KindPtr> kinds);
 
   // Iterates over `const schema::Kind&`, in the order of discovery.

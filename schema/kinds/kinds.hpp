@@ -1,8 +1,8 @@
 #pragma once
-// The kinds that are part of this program. They are listed in kinds.cpp, in the order of discovery.
-// Lookups search the list linearly; frequent callers should keep the pointer, which is always
-// valid. The kinds that the API serves also include those that CustomResourceDefinitions define:
-// see KindTable. Pure; thread safe.
+// The built-in kinds. They are listed in kinds.cpp, in the order of discovery. Lookups search the
+// list linearly; frequent callers should keep the pointer, which is always valid. The kinds that
+// the API serves also include those that CustomResourceDefinitions define: see KindTable. Pure;
+// thread safe.
 
 #include <span>
 #include <string_view>
@@ -16,7 +16,7 @@ std::span<const schema::Kind> kinds();
 // and for further versions of a kind. Code that visits all objects must visit only stored kinds, so
 // that it sees each object once.
 bool is_stored(const schema::Kind& kind);
-// nullptr when none is served. The core group is empty.
+// Return nullptr if there is no such kind. The name of the core group is empty.
 const schema::Kind* find_kind(std::string_view group, std::string_view version,
                               std::string_view plural);
 const schema::Kind* find_kind_by_name(std::string_view group, std::string_view version,

@@ -76,7 +76,7 @@ void warn_of_node_labels(const schema::Box& object, std::vector<std::string>& wa
     warn_of_label(key, "nodeTopology.matchLabels." + key + ": ", warnings);
 }
 
-// Webhooks do not see reviews.
+// Warns about rules that name review resources, for which no webhook is called.
 template <class Configuration>
 void warn_of_excluded(const schema::Box& object, std::vector<std::string>& warnings) {
   constexpr std::pair<std::string_view, std::string_view> excluded[] = {

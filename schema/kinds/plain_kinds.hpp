@@ -1,5 +1,5 @@
 #pragma once
-// Rules about updates, and warnings, of kinds that have no Behaviour. Pure.
+// Validates updates and adds warnings for kinds that have no Behaviour. Pure.
 
 #include <string>
 #include <vector>

@@ -1,3 +1,3 @@
-# The files that the stock Cap'n Proto compiler reads: one library a file. Each of the others is listed in the MESSAGES
-# of the module that its $Mail.folder names.
+# The schemas of messages. This list builds those that the stock Cap'n Proto compiler reads, one library for each file.
+# Every other file is listed in the MESSAGES of the module that its $Mail.folder names.
 shoal_capnp(log_format log.capnp)

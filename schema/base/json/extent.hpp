@@ -9,8 +9,8 @@
 
 namespace shoal::json {
 
-// Three bytes of text can be a value, which takes 40 to 70 bytes in each copy of a tree. Requests
-// and objects therefore have a limit for their values in addition to the one for their bytes.
+// Three bytes of text can become a value that takes 40 to 70 bytes in each copy of a tree. The
+// number of values in a request or object is therefore limited, in addition to its size.
 inline constexpr size_t values_max = 300'000;
 
 struct Extent {

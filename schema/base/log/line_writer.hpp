@@ -1,7 +1,7 @@
 #pragma once
-// LineWriter writes lines to a file descriptor in the jobs of an executor. The descriptor may block
-// for any time, as a file on a disk that hangs or a pipe that nobody reads does, and the threads
-// that log continue. Thread safe.
+// LineWriter writes lines to a file descriptor on an executor. Threads that log therefore continue
+// while the descriptor blocks, for example on a disk that hangs or a pipe that nobody reads. Thread
+// safe.
 
 #include <chrono>
 #include <condition_variable>
@@ -14,7 +14,8 @@
 
 namespace shoal {
 
-// Further lines are dropped, and a line `event=log_lines_dropped` says how many.
+// While this many bytes wait, new lines are dropped. Afterwards, a line `event=log_lines_dropped`
+// says how many.
 inline constexpr size_t unwritten_bytes_max = 1u << 20;
 
 class LineWriter {
@@ -27,8 +28,8 @@ class LineWriter {
 
   // `line` includes its line break.
   void add(std::string_view line);
-  // Waits until all earlier lines are written, at most until the write in progress or this call has
-  // taken `patience`. While the descriptor hangs, it therefore returns at once.
+  // Waits until all earlier lines are written. Gives up when this call or the write in progress has
+  // taken `patience`, so it returns at once if the descriptor already hangs.
   void flush(std::chrono::milliseconds patience);
 
  private:

@@ -60,7 +60,7 @@ void log_error(std::string_view event, LogFields fields = {});
        : static_cast<void>(0))
 
 namespace log_detail {
-extern std::atomic<LogLevel> lowest_level;  // that any output wants
+extern std::atomic<LogLevel> lowest_level;  // the lowest level of all outputs
 void log_debug(std::string_view event, LogFields fields = {});
 }  // namespace log_detail
 

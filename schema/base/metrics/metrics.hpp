@@ -98,7 +98,7 @@ class Family {
   Metric& with(std::initializer_list<std::string_view> values);
 
   const std::vector<std::string>& labels() const { return labels_; }
-  // Visits each series with its values, each followed by a zero byte.
+  // Visits each series. `values` contains its label values, each followed by a zero byte.
   void each(const std::function<void(const std::string& values, const Metric&)>& visit) const;
 
  private:
@@ -131,9 +131,9 @@ class Registry {
   Family<Gauge>& gauges(std::string_view name, std::string_view help, Labels labels);
   Family<Histogram>& histograms(std::string_view name, std::string_view help, Labels labels,
                                 Bounds bounds);
-  // A metric whose value is requested from `read` when the metrics are rendered, on the thread that
-  // renders them. Everything that `read` uses must exist until the last render(). Registering the
-  // same name again replaces it.
+  // Registers a metric whose value comes from `read`. `read` runs on the thread that calls
+  // render(). Everything that `read` uses must exist until the last render(). Registering the same
+  // name again replaces it.
   void gauge_read(std::string_view name, std::string_view help, std::function<double()> read);
   void counter_read(std::string_view name, std::string_view help, std::function<double()> read);
   // The same for a family of gauges: `read` emits each series with its label values.

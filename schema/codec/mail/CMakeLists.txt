@@ -1,4 +1,4 @@
-# Encodes, decodes and prints messages by the tables that the schema compiler generates.
+# Encodes, decodes and prints messages, using the tables that the schema compiler generates.
 shoal_module(mail PURE LINKS base EXTERNAL capnp MESSAGES mail.capnp
              TEST_MESSAGES sample_test.capnp TEST_LINKS actor kinds message)
 add_test(NAME mail_switch_test COMMAND ${SHOAL_TESTS} mail --gtest_filter=Switch.*)

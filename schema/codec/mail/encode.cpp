@@ -97,8 +97,8 @@ class Encoder {
   }
 
   // Adds a Ref to the message's directory, and returns its key. An actor that was never started has
-  // no path, and one that has ended may have left its path to another. Their keys get a suffix, so
-  // they are found only in this directory.
+  // no path, and the path of one that has ended may now belong to another actor. The keys of such
+  // actors get a suffix, so they are valid only in this directory.
   const std::string& enter(const RefAccess& access, const void* ref, const std::string& path) {
     if (!actors_) {
       actors_ = std::make_shared<Directory>();

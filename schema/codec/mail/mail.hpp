@@ -22,8 +22,8 @@ using Directory = std::map<std::string, std::any, std::less<>>;
 
 struct Encoded {
   Bytes bytes;  // a Cap'n Proto message, with its segment table
-  // The values that cannot be copied into bytes. The message contains their positions, from 1. A
-  // Reply<T> is here as a Reply<Encoded>, which takes the encoded answer.
+  // The values that cannot be copied into bytes. The message refers to them by position, counted
+  // from 1. A Reply<T> is stored as a Reply<Encoded>, which takes the encoded answer.
   std::vector<std::any> handles = {};
   // The decoder refuses a Ref whose path is not listed here with the same type of mailbox. The
   // encoder lists the Refs of its message. Null: there are none.
@@ -40,7 +40,7 @@ Status decode(const Type& type, const Encoded& message, void* value);
 inline constexpr size_t rendered_bytes_max = 2048;
 std::string render(const Type& type, const void* value, size_t bytes_max = rendered_bytes_max);
 
-// Returns the name in the schema of the member that a union or a mailbox holds.
+// Returns the active member of a union or mailbox, by its name in the schema.
 std::string_view member_name(const Type& type, const void* value);
 
 template <class T>

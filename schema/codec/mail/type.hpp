@@ -63,9 +63,9 @@ class Visit {
   void (*call_)(const void*, Element*);
 };
 
-// Reaches the elements of the forms list, nullable, choice and converted.
+// Accesses the elements of the forms list, nullable, choice and converted.
 struct Elements {
-  // For a choice, this is the index of its alternative, here and in write().
+  // For a choice, the count is the index of the active alternative, also in write().
   size_t (*count)(const void* value) = nullptr;
   void (*read)(const void* value, Visit<const void> visit) = nullptr;
   // Replaces the content by `count` new elements, which `fill` completes.

@@ -23,7 +23,7 @@ struct TarFile {
 };
 using Loadable = std::vector<TarFile>;
 
-// A tar file consists of a header, the bytes and the padding of each file, and then the end.
+// An archive consists of the header, bytes and padding of each file, followed by tar_end().
 std::string tar_header(const TarFile& file);
 std::string tar_padding(const TarFile& file);
 std::string tar_end();
@@ -40,9 +40,10 @@ struct LayerFile {
 
 // Returns an image with the files and settings of `variant`, whose `layers` are on this machine.
 //
-// containerd gives a blob or an unpacked layer to any image that names its digest. All digests of
-// the result therefore depend on `secret`: the image gets a further, empty layer at the bottom, and
-// each blob begins with bytes that decompression ignores. `secret` is text of up to 255 characters.
+// containerd shares a blob or an unpacked layer with any image that names its digest. All digests
+// of the result therefore depend on `secret`: the image gets an extra empty layer at the bottom,
+// and each blob begins with bytes that decompression ignores. `secret` is text of up to 255
+// characters.
 Loadable private_image(const std::string& name, const std::string& secret, const Variant& variant,
                        const std::vector<LayerFile>& layers);
 

@@ -20,7 +20,7 @@ struct Name {
 
 // A name without a tag and a digest gets the tag latest. The error is bad_request.
 Result<Name> parse_name(std::string_view text);
-// Returns the name under which containerd stores the image, if its default registry is `standard`.
+// Returns the name under which containerd stores the image, given the default registry `standard`.
 Name full_name(Name name, const std::string& standard);
 // Whether the text can be the first part of a name.
 bool is_registry(std::string_view text);

@@ -1,7 +1,7 @@
 #pragma once
 // OpenSSL computes square roots while it decodes a key. On a curve that an attacker has defined, a
 // certificate of 400 bytes takes most of a second (docs/decisions/0052-costly-curves.md). Check all
-// foreign bytes before OpenSSL gets them. Pure; needs only the C library.
+// untrusted bytes before OpenSSL gets them. Pure; needs only the C library.
 
 #include <string.h>
 

@@ -9,8 +9,9 @@
 
 namespace shoal::protobuf {
 
-// Field::proto_embed names a message by the numbers that lead to it: 2, or 0x203 for the message 3
-// within 2. Returns the message directly below `within` that leads to `path`; 0 when none does.
+// Field::proto_embed identifies an embedded message by a path of field numbers: 2, or 0x203 for
+// message 3 inside message 2. Returns the path of the direct child of `within` that is or contains
+// `path`, or 0 if there is none.
 constexpr uint16_t embed_below(uint16_t path, uint16_t within) {
   const uint16_t outer = path >> 8;
   if (path == within) return 0;

@@ -19,9 +19,9 @@ struct Limits {
   size_t nodes_max = 500'000;
 };
 
-// Returns all documents that are not empty. Code::bad_request: "yaml: line 3: …". A key that a map
-// repeats is an error, unless the caller wants to know the `repeated` keys: then the last value
-// counts, and each is reported as `line 3: key "a" already set in map`.
+// Returns all documents that are not empty. Code::bad_request: "yaml: line 3: …". A repeated key in
+// a map is an error if `repeated` is null. Otherwise the last value counts, and each repetition is
+// added to `repeated` as `line 3: key "a" already set in map`.
 Result<std::vector<json::Value>> parse_all(std::string_view text, const Limits& limits = {},
                                            std::vector<std::string>* repeated = nullptr);
 

@@ -9,7 +9,7 @@
 
 namespace shoal {
 
-// Adds a fault for each mistake in a list of conditions, including those in their expressions.
+// Adds an error for each mistake in a list of conditions, including those in their expressions.
 // `path` is the place of the list in the object. A policy can have the variable `params`.
 void validate_match_conditions(const std::vector<admissionregistration::MatchCondition>& conditions,
                                const std::string& path, std::vector<Cause>& errors,

@@ -278,7 +278,7 @@ void check_webhook(const apiextensions::WebhookConversion* webhook, FieldErrors&
     validate_review_versions(webhook->conversionReviewVersions, versions_path, errors);
 }
 
-// Returns the roots that the webhook's certificate is checked with, unless they are usable.
+// Returns the caBundle of the conversion webhook if it is set but contains no PEM block.
 std::optional<std::string> malformed_roots(const CustomResourceDefinitionSpec& spec) {
   if (!spec.conversion || spec.conversion->strategy != "Webhook" || !spec.conversion->webhook ||
       !spec.conversion->webhook->clientConfig)

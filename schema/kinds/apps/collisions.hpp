@@ -1,5 +1,5 @@
 #pragma once
-// The count of hash collisions in the status of a workload only grows. Pure.
+// Checks that status.collisionCount of a workload does not decrease.
 
 #include "schema/kinds/common/behaviour.hpp"
 #include "schema/model/walk/validate.hpp"

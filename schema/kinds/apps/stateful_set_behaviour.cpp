@@ -27,7 +27,7 @@ void default_daemon_strategy(apps::DaemonSetUpdateStrategy& strategy) {
   if (!strategy.rollingUpdate->maxUnavailable) strategy.rollingUpdate->maxUnavailable = 0;
 }
 
-// Pods of old clients are recognized by this number.
+// Old clients use this annotation to tell which template a pod was created from.
 constexpr std::string_view template_generation = "deprecated.daemonset.template.generation";
 
 // Every DaemonSet has the annotation, so it also counts as a field that clients set.

@@ -113,7 +113,7 @@ bool is_malformed(const schema::Boxed<meta::LabelSelector>& selector) {
 void validate_selected(const schema::Boxed<meta::LabelSelector>& selector, const Labels& labels,
                        const std::string& path, FieldErrors& errors) {
   if (selector) {
-    // The faults of an invalid selector are reported with its own path.
+    // The errors of an invalid selector are reported with its own path.
     const auto parsed = schema::label_selector_of(*selector);
     if (!parsed.ok() || parsed->matches(labels)) return;
   }

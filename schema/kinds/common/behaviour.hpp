@@ -4,7 +4,7 @@
 //
 //   const Behaviour batch::Job::behaviour{.prepare_create = prepare_job, .cells = job_cells};
 //
-// All functions are pure; an absent one means that there is nothing special. The rules that all
+// All functions are pure; a null function means that the kind has no such rule. The rules that all
 // kinds share are in actors/api/writes/registry.
 
 #include <span>
@@ -61,13 +61,14 @@ struct Behaviour {
   // Defaults and validation of the kind's types, besides those of rule_table.cpp.
   std::span<const schema::Rules> rules = {};
 
-  // Before defaults and validation of a new object: clears what clients may not set, and adds what
-  // only the server knows. The status has been cleared already, unless keeps_status says otherwise.
+  // Called before a new object gets its defaults and is validated. Clears what clients may not set,
+  // and adds what only the server knows. The status has been cleared already, unless keeps_status
+  // says otherwise.
   void (*prepare_create)(schema::Box& object, const Author& author) = nullptr;
   bool keeps_status = false;
   // Adds an error for each violation of a rule that only new objects must follow.
   void (*validate_create)(const schema::Box& object, std::vector<Cause>& errors) = nullptr;
-  // Before validation of an update, but not of an update of a subresource.
+  // Called before an update is validated, unless it is an update of a subresource.
   void (*prepare_update)(schema::Box& next, const schema::Box& old) = nullptr;
   // Adds an error for each change that is not allowed. Both objects have their defaults.
   void (*validate_update)(const schema::Box& next, const schema::Box& old,

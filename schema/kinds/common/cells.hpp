@@ -15,7 +15,7 @@ namespace shoal {
 // Prints a duration as Kubernetes does: 5s, 3m12s, 47h, 12d, 2y33d; <invalid> for the future.
 std::string human_duration(Duration age);
 
-// The time that has passed, as Kubernetes prints it; <unknown> for a time that is not set.
+// Prints the time from `since` to `now` as Kubernetes does, or <unknown> if `since` is not set.
 struct Ages {
   WallTime now;
   std::string operator()(const api::Time& since) const;

@@ -9,7 +9,7 @@
 
 namespace shoal {
 
-// The name of the container follows.
+// The name of the container follows this prefix.
 inline constexpr std::string_view apparmor_annotation_prefix =
     "container.apparmor.security.beta.kubernetes.io/";
 

@@ -1,14 +1,14 @@
 #pragma once
-// The labels that a node may give itself. Others could attract pods that are not meant for it. The
-// rule is that of the admission plugin NodeRestriction in Kubernetes. Pure.
+// The labels that a node may set on itself. Other labels could attract pods that are not meant for
+// it. The rule is that of the admission plugin NodeRestriction in Kubernetes. Pure.
 
 #include <algorithm>
 #include <string_view>
 
 namespace shoal::core {
 
-// A node with a replica gives itself this label. It may do so because its writes have this group,
-// which those of a worker lack.
+// A node with a replica sets this label on itself. It may do so because it writes as a member of
+// replicas_group, to which workers do not belong.
 inline constexpr std::string_view control_plane_label = "node-role.kubernetes.io/control-plane";
 inline constexpr std::string_view replicas_group = "system:shoal:replicas";
 

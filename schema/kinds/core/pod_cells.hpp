@@ -7,7 +7,7 @@ namespace shoal {
 
 void pod_cells(const schema::Box& row, const Ages& ages, json::Writer& out);
 
-// A condition of the row marks a finished pod, so that kubectl can hide the row. The reason is
+// The condition Completed of a table row, which lets kubectl hide a finished pod. The reason is
 // empty if the pod has not finished, or if the object is not a pod.
 struct RowEnd {
   std::string_view reason;

@@ -10,12 +10,12 @@ namespace shoal {
 // Marks a pod that a node has created from a file. The API only shows it.
 inline constexpr const char* mirror_annotation = "kubernetes.io/config.mirror";
 
-// Only the specifications of pods themselves are here; those in templates have longer paths.
+// Whether `path` is the spec of a Pod. The spec in a template has a longer path.
 inline bool is_of_pod(const std::string& path) {
   return path == "spec";
 }
 
-// Calls `visit` with each container of any sort and its path.
+// Calls `visit` with each init, regular and ephemeral container and its path.
 template <class Visit>
 void each_container(const core::PodSpec& spec, const std::string& path, Visit&& visit) {
   const auto each = [&](const auto& containers, const char* list) {
@@ -32,7 +32,7 @@ void validate_pod_annotations(const Labels& annotations, const core::PodSpec& sp
 // Checks that annotations and fields do not ask for different profiles of seccomp and AppArmor.
 void validate_annotated_profiles(const Labels& annotations, const core::PodSpec& spec,
                                  const std::string& path, FieldErrors& errors);
-// pod_container_rules.cpp: what concerns several containers, or containers and volumes.
+// pod_container_rules.cpp: rules that involve several containers, or containers and volumes.
 void validate_containers(const core::PodSpec& spec, const std::string& path, FieldErrors& errors);
 // pod_network_rules.cpp
 void validate_dns(const core::PodSpec& spec, const std::string& path, FieldErrors& errors);

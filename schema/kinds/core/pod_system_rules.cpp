@@ -94,7 +94,7 @@ void validate_host_processes(const core::PodSpec& spec, const std::string& path,
                         "hostNetwork must be true if pod contains any hostProcess containers"));
 }
 
-// A pod with users of its own cannot use other namespaces of the host.
+// A pod with its own user namespace cannot use any namespace of the host.
 void validate_host_users(const core::PodSpec& spec, const std::string& path, FieldErrors& errors) {
   const auto refuse = [&](bool given, const char* field) {
     if (given)

@@ -9,7 +9,7 @@
 
 namespace shoal {
 
-// `object` is a pod, or has a template for pods. There are none for other objects.
+// Adds warnings about unsupported fields if `object` is a pod or has a pod template.
 void warn_of_runtime(PodRuntime runtime, const schema::Box& object,
                      std::vector<std::string>& warnings);
 

@@ -1,5 +1,6 @@
 #pragma once
-// Each port, address and endpoint of a Service multiplies its rules on every node. Pure.
+// Every node needs network rules for each combination of a Service's ports, addresses and
+// endpoints, so the number of these combinations is limited. Pure.
 
 #include <algorithm>
 
@@ -9,7 +10,8 @@ namespace shoal::core {
 
 inline constexpr size_t service_combinations_max = 50'000;
 
-// Returns the combinations that each endpoint or source range adds. The Service counts as one too.
+// Returns the combinations that each endpoint or source range adds. The Service itself counts as
+// one more endpoint.
 inline size_t combinations_per_endpoint(const Service& service) {
   const auto& spec = service.spec;
   const size_t addresses =

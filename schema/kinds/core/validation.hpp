@@ -18,7 +18,7 @@ void default_volume(core::Volume& volume);
 void default_image_volume(core::ImageVolumeSource& volume);
 void default_pod_status(core::PodStatus& status);
 // Completes the requests and limits of the whole pod. Admission plugins may change those of the
-// containers, so this comes after them and is no part of the other defaults.
+// containers, so this runs after admission and separately from the other defaults.
 void default_pod_resources(core::PodSpec& spec);
 // Returns the requests or the limits that the containers have together.
 Amounts container_total(const core::PodSpec& spec, Amounts core::ResourceRequirements::*which);
@@ -29,8 +29,9 @@ inline Amounts container_requests(const core::PodSpec& spec) {
 // pod_rules.cpp
 void validate_pod(const core::Pod& pod, const std::string& path, FieldErrors& errors);
 void validate_pod_spec(const core::PodSpec& spec, const std::string& path, FieldErrors& errors);
-// Checks that the volumes exist which containers use. `claims` names those that a StatefulSet adds.
-// This is not a part of validate_pod_spec(), because a specification does not know its owner.
+// Checks that each volume that a container uses exists. `claims` names the volumes that a
+// StatefulSet adds. This is not a part of validate_pod_spec(), because a specification does not
+// know its owner.
 void validate_used_volumes(const core::PodSpec& spec, const std::vector<std::string>& claims,
                            const std::string& path, FieldErrors& errors);
 void validate_pod_template(const core::PodTemplateSpec& pods, const std::string& path,
@@ -73,8 +74,8 @@ void validate_key_to_path(const core::KeyToPath& item, const std::string& path,
                           FieldErrors& errors);
 void validate_relative_path(const std::string& text, const std::string& path, FieldErrors& errors);
 void refuse_steps_back(const std::string& text, const std::string& path, FieldErrors& errors);
-// A volume has one source. `sources` names the fields in the order in which the first one counts.
-// Returns whether any is set.
+// Checks that a volume has at most one source. If several of the fields in `sources` are set, the
+// first one counts. Returns whether any is set.
 bool validate_one_source(const schema::Struct& type, const void* volume,
                          std::span<const std::string_view> sources, const std::string& path,
                          FieldErrors& errors);

@@ -1,5 +1,5 @@
 #pragma once
-// Converter: converts custom resources whose definition names a webhook for that
+// Converter: converts custom resources whose definition has a conversion webhook
 // (spec.conversion.strategy: Webhook). Each request has a converter of its own.
 
 #include <memory>

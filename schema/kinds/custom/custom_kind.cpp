@@ -43,7 +43,8 @@ class Builder {
     made_->schema = (*versions)[index].schema;
   }
 
-  // `storage` is null for the served version in which controllers read objects, and for forms.
+  // `storage` is null for the served version in which controllers read objects, and for the kinds
+  // in stored_forms.
   schema::KindPtr build(schema::KindPtr storage, std::vector<schema::KindPtr> forms) {
     CustomKind& kind = *made_;
     kind.stored_forms = std::move(forms);

@@ -1,8 +1,7 @@
 #pragma once
-// CustomKind: one version of a kind that a CustomResourceDefinition defines. It looks like the
-// kinds of this program: its objects are stored, read, listed, watched and written by the same
-// code. Their C++ type is custom::CustomResource, which holds the fields as JSON. Immutable, thread
-// safe.
+// CustomKind: one version of a kind that a CustomResourceDefinition defines. It works like a
+// built-in kind: its objects are stored, read, listed, watched and written by the same code. Their
+// C++ type is custom::CustomResource, which holds the fields as JSON. Immutable, thread safe.
 
 #include <deque>
 #include <memory>
@@ -38,7 +37,7 @@ struct CustomKind : schema::Kind {
   // objects as they are stored in that version. Empty in these kinds themselves.
   std::vector<schema::KindPtr> stored_forms;
   size_t storage_version = 0;  // index of the form in which objects are written
-  // All objects were written with the present definition, in the version that stores them.
+  // True if all objects were written with the current definition, in its storage version.
   bool never_changed = false;
   std::optional<ScalePaths> scale;  // set if there is a subresource scale
   std::vector<JsonPath> cells;      // one for each column; the first is the name
@@ -64,7 +63,7 @@ struct CustomKind : schema::Kind {
 // established, that is, if its names are not accepted yet.
 std::vector<schema::KindPtr> kinds_of(const apiextensions::CustomResourceDefinition& definition);
 
-// Returns null if the kind is part of this program.
+// Returns null if the kind is built in.
 const CustomKind* as_custom(const schema::Kind& kind);
 
 // Each object is stored in the version that had `storage: true` when it was last written. Returns

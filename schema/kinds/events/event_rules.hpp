@@ -6,8 +6,8 @@
 
 namespace shoal {
 
-// These are not rules of the types, because Kubernetes does not report the errors in the order of
-// the fields.
+// These functions are not in the table of rules, because Kubernetes does not report the errors in
+// the order of the fields.
 void validate_event_create(const schema::Box& object, std::vector<Cause>& errors);
 void validate_event_update(const schema::Box& next, const schema::Box& old,
                            std::vector<Cause>& errors);

@@ -178,7 +178,7 @@ void validate_queuing(const flowcontrol::QueuingConfiguration& queuing, const st
   if (queuing.handSize > queuing.queues)
     refuse(".handSize", queuing.handSize,
            "should not be greater than queues (" + std::to_string(queuing.queues) + ")");
-  // A hand is drawn from the bits of one hash.
+  // Shuffle sharding chooses all handSize queues with the bits of one hash.
   constexpr double hash_bits = 60;
   if (queuing.handSize > 0 && queuing.handSize <= queuing.queues &&
       std::ceil(std::log2(queuing.queues) * queuing.handSize) > hash_bits)

@@ -8,7 +8,7 @@
 namespace shoal::images {
 
 inline constexpr std::string_view config_name = "cluster";  // of the ImageConfig
-// The pods of all namespaces may run the images of this one.
+// The pods of all namespaces may run the images that were pushed to this namespace.
 inline constexpr std::string_view shared_namespace = "kube-public";
 
 inline constexpr size_t copies_wanted = 3;

@@ -49,7 +49,7 @@ void validate_device_selector(const resource::DeviceSelector& selector, const st
                  cel::type_of_result(*parsed, variables)});
 }
 
-// An allocation can only be made and given up. A deleted claim gets no new users.
+// An allocation can be set or cleared, but not changed. A deleted claim gets no new users.
 void validate_allocation(const schema::Box& next, const schema::Box& old, FieldErrors& errors) {
   const auto& claim = next.as<resource::ResourceClaim>();
   const auto& allocation = claim.status.allocation;

@@ -151,7 +151,7 @@ struct Column {
   std::string_view doc;
 };
 
-// Objects are found by the text at a path.
+// An index finds objects by the text at a path.
 struct Index {
   std::string_view name, path;
 };
@@ -182,15 +182,15 @@ struct Kind {
   bool adoptable = false;        // indexed by namespace while no controller owns it
   std::span<const Index> indexes = {};
   const Behaviour* behaviour = nullptr;  // rules beyond the schema; may be null
-  // The kind in whose form the objects are stored, for another served version of it; nullptr: this
-  // one. Both kinds show the same objects.
+  // If this kind is another served version of a stored kind, this is the stored kind; both show the
+  // same objects. Otherwise nullptr.
   const Kind* stored = nullptr;
   // Set for kinds that a CustomResourceDefinition defines. Their strings, and everything else that
   // they point to, live as long as the kind; KindPtr holds them.
   std::weak_ptr<const Kind> self = {};
 };
 
-// Refers to a kind and keeps it valid. The kinds of this program are always valid. Those that a
+// Refers to a kind and keeps it valid. Built-in kinds are always valid. Those that a
 // CustomResourceDefinition defines can disappear while the cluster runs, so code that keeps a kind
 // longer than the view it came from must keep a KindPtr, not a pointer.
 class KindPtr {

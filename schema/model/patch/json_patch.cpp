@@ -116,7 +116,7 @@ class Patcher {
       if (at->is_object()) work_ += at->members().size();
       at = step(*at, path[i]);
     }
-    // The caller searches or moves the content of a parent.
+    // Counts the work of the caller, which will search or move the content of this parent.
     if (at && up > 0 && at->is_object()) work_ += at->members().size();
     if (at && up > 0 && at->is_array() && path.back() != "-") work_ += at->elements().size();
     return at;

@@ -235,8 +235,8 @@ class TreeDecoder {
     return error_.ok();
   }
 
-  // The member whose JSON type is that of the node. Kubernetes does not report unknown fields in
-  // it.
+  // Decodes the node into the member that has its JSON type. Kubernetes does not report unknown
+  // fields in it.
   bool untagged(const Struct& type, void* out, Node node, const Place& place) {
     for (const Field& field : type.fields) {
       const Kind expected = field.shape == Shape::list      ? Kind::array

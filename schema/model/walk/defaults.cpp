@@ -13,7 +13,7 @@ namespace {
 void round_up(const Field& field, void* held) {
   for (size_t i = 0; i < count(field, held); ++i) {
     auto& amount = *static_cast<api::Quantity*>(element_at(field, held, i));
-    // The thousandths of larger amounts do not fit into a number.
+    // For larger amounts, milli_value() would not fit into 64 bits.
     if (std::abs(amount.value() / 1000) >= INT64_MAX / 1'000'000) continue;
     const api::Quantity rest = api::Quantity::milli(amount.milli_value()) - amount;
     if (!rest.is_zero()) amount += rest;

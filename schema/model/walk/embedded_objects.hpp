@@ -1,7 +1,7 @@
 #pragma once
-// Objects inside other objects that have a kind and an apiVersion of their own. Clients may leave
-// them out; the server always prints them. In Kubernetes' API, only the volumeClaimTemplates of a
-// StatefulSet are such objects. Private to schema/model/walk.
+// Objects inside other objects that have a kind and an apiVersion of their own. Clients may omit
+// these two fields; the server always prints them. In Kubernetes' API, only the
+// volumeClaimTemplates of a StatefulSet are such objects. Private to schema/model/walk.
 
 #include "schema/model/descriptor/descriptor.hpp"
 #include "schema/model/walk/json_encode.hpp"

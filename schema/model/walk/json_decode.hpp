@@ -31,7 +31,7 @@ struct FieldReport {
 };
 
 // Some defaults apply only to a list that was not sent, not to one that was sent empty. The decoder
-// reserves memory for the latter. Copies do not keep the difference.
+// marks the latter by reserving capacity. A copy of the list loses this mark.
 template <class T>
 bool was_sent(const std::vector<T>& list) {
   return !list.empty() || list.capacity() > 0;

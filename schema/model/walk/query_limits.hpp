@@ -1,5 +1,6 @@
 #pragma once
-// Limits of the selectors in a query. A list or a watch evaluates them for every object.
+// The maximum number of requirements in a selector of a query. A list or a watch evaluates them for
+// every object.
 
 #include <cstddef>
 

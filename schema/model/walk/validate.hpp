@@ -23,7 +23,7 @@ inline constexpr size_t causes_max = 100;
 std::vector<Cause> validate(const Struct& type, const void* value, const void* old = nullptr,
                             std::span<const Rules> rules = {});
 
-// Create the causes for the most frequent errors. Rules use them, too.
+// These functions create the causes for the most frequent errors. Rules use them, too.
 Cause required(std::string field, std::string_view detail = {});
 // `shown` is the value as JSON. If it is empty, the message leaves it out.
 Cause invalid(std::string field, std::string_view shown, std::string_view detail);
