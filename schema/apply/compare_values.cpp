@@ -3,8 +3,8 @@
 #include "schema/apply/comparer.hpp"
 #include "schema/apply/struct_rules.hpp"
 #include "schema/base/json/writer.hpp"
+#include "schema/model/walk/element_access.hpp"
 #include "schema/model/walk/json_encode.hpp"
-#include "schema/model/walk/reach.hpp"
 
 namespace shoal::apply {
 namespace {

@@ -50,7 +50,7 @@ class Comparer {
   };
 
   // The items of both lists that have the same element.
-  struct Twins {
+  struct MatchingItems {
     std::vector<const Node*> before, after;
   };
 
@@ -83,16 +83,17 @@ class Comparer {
   static void lists(const Node& before, const Node& after, Difference& found) {
     if (before.exists() && after.exists() && before.same(after)) return;
     const auto old_items = before.items(), new_items = after.items();
-    std::map<std::string_view, Twins> by_element;
+    std::map<std::string_view, MatchingItems> by_element;
     for (const auto& [element, node] : old_items) by_element[element].before.push_back(&node);
     for (const auto& [element, node] : new_items) by_element[element].after.push_back(&node);
-    for (const auto& [element, twins] : by_element) found.add("", element, compare_items(twins));
+    for (const auto& [element, matching] : by_element)
+      found.add("", element, compare_items(matching));
   }
 
   // Items that occur more than once are treated as a whole.
-  static Difference compare_items(const Twins& twins) {
+  static Difference compare_items(const MatchingItems& matching) {
     const Node absent;
-    const auto& [before, after] = twins;
+    const auto& [before, after] = matching;
     Difference found;
     if (before.size() == 1 || after.size() == 1)
       found =

@@ -138,7 +138,7 @@ bool is_reset(const Entries& entries) {
   return entries.size() == 1 && entries.front() == Entry();
 }
 
-bool same_but_times(const Entries& a, const Entries& b) {
+bool equal_except_times(const Entries& a, const Entries& b) {
   // The order that the entries would have if all times were the same.
   const auto sorted = [](const Entries& entries) {
     std::vector<std::array<std::string_view, 6>> rows;

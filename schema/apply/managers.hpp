@@ -45,7 +45,7 @@ Result<Entries> checked(Entries entries);
 bool is_reset(const Entries& entries);
 
 // Compares everything but the times.
-bool same_but_times(const Entries& a, const Entries& b);
+bool equal_except_times(const Entries& a, const Entries& b);
 
 // Removes the fields that belong to nobody, such as metadata.name and metadata.uid.
 FieldSet without_identity(const FieldSet& fields);

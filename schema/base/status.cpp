@@ -7,7 +7,7 @@
 
 namespace shoal {
 
-CodeFacts code_facts(Code code) {
+CodeMapping code_mapping(Code code) {
   switch (code) {
     case Code::ok: return {200, ""};
     case Code::bad_request: return {400, "BadRequest"};
@@ -59,7 +59,7 @@ const StatusDetails& Status::details() const {
 
 std::string Status::to_string() const {
   if (ok()) return "ok";
-  return std::string(code_facts(code_).reason) + ": " + message();
+  return std::string(code_mapping(code_).reason) + ": " + message();
 }
 
 bool Status::operator==(const Status& other) const {

@@ -1,6 +1,6 @@
 #pragma once
 // Status: an expected error as a value. It contains the same information as Kubernetes'
-// metav1.Status, so the API server can return it directly. code_facts() maps a code to its HTTP
+// metav1.Status, so the API server can return it directly. code_mapping() maps a code to its HTTP
 // status and Kubernetes reason. Copying is cheap, because copies share the message and details.
 
 #include <cstdint>
@@ -32,11 +32,11 @@ enum class Code : uint8_t {
   timeout,                 // 504 Timeout: the result is unknown
 };
 
-struct CodeFacts {
+struct CodeMapping {
   int http;
   std::string_view reason;  // Kubernetes' StatusReason
 };
-CodeFacts code_facts(Code code);
+CodeMapping code_mapping(Code code);
 
 // An error of one field, as in StatusDetails.causes.
 struct Cause {

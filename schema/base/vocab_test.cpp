@@ -63,8 +63,8 @@ TEST(Result, an_error_travels_up_unchanged) {
 }
 
 TEST(Status, codes_print_as_kubernetes_reasons) {
-  EXPECT_EQ(code_facts(Code::already_exists).http, 409);
-  EXPECT_EQ(code_facts(Code::expired).reason, "Expired");
+  EXPECT_EQ(code_mapping(Code::already_exists).http, 409);
+  EXPECT_EQ(code_mapping(Code::expired).reason, "Expired");
 }
 
 TEST(Clock, goes_forward) {

@@ -373,14 +373,14 @@ PartTypes types_of(const Expression& expression, std::span<const Declaration> va
 }
 
 std::string check(const Expression& expression, std::span<const Declaration> variables,
-                  Wanted wanted) {
+                  ExpectedType wanted) {
   TypeCheck types(expression.text(), variables);
   const StaticType result = types.infer(expression.root());
   std::string errors = types.take();
-  if (!errors.empty() || wanted == Wanted::anything) return errors;
-  if (is_one_of(result, wanted == Wanted::boolean ? "b" : "s")) return {};
-  return wanted == Wanted::boolean ? "cel expression must evaluate to a bool"
-                                   : "messageExpression must evaluate to a string";
+  if (!errors.empty() || wanted == ExpectedType::anything) return errors;
+  if (is_one_of(result, wanted == ExpectedType::boolean ? "b" : "s")) return {};
+  return wanted == ExpectedType::boolean ? "cel expression must evaluate to a bool"
+                                         : "messageExpression must evaluate to a string";
 }
 
 }  // namespace shoal::cel

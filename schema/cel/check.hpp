@@ -18,10 +18,10 @@ struct Declaration {
   bool optional = false;           // the variable is an optional value of this type
 };
 
-enum class Wanted : uint8_t { anything, boolean, text };
+enum class ExpectedType : uint8_t { anything, boolean, text };
 
 // Returns all errors in the form of Expression::parse(), or "".
 std::string check(const Expression& expression, std::span<const Declaration> variables,
-                  Wanted wanted = Wanted::anything);
+                  ExpectedType wanted = ExpectedType::anything);
 
 }  // namespace shoal::cel

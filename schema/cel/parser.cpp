@@ -58,13 +58,13 @@ class Parser {
  private:
   // Nesting is limited because each level needs stack, here and during
   // evaluation.
-  class Level {
+  class NestingGuard {
    public:
-    explicit Level(Parser& parser) : parser_(parser) {
+    explicit NestingGuard(Parser& parser) : parser_(parser) {
       if (++parser.depth_ > nesting_max)
         parser.fail("expression recursion limit exceeded: " + std::to_string(nesting_max));
     }
-    ~Level() { --parser_.depth_; }
+    ~NestingGuard() { --parser_.depth_; }
 
    private:
     Parser& parser_;
@@ -136,7 +136,7 @@ class Parser {
   }
 
   Part conditional() {
-    const Level level(*this);
+    const NestingGuard level(*this);
     if (failed()) return {};
     Part condition = binary(0);
     const uint32_t position = token_.position;
@@ -190,7 +190,7 @@ class Parser {
   }
 
   Part unary() {
-    const Level level(*this);
+    const NestingGuard level(*this);
     if (failed()) return {};
     const uint32_t position = token_.position;
     if (accept("!")) return negated("!", position);
@@ -389,7 +389,7 @@ class Parser {
   }
 
   Part primary() {
-    const Level level(*this);
+    const NestingGuard level(*this);
     if (failed()) return {};
     Part part;
     part.position = token_.position;

@@ -87,7 +87,7 @@ std::string zero(const FieldModel& field) {
 }
 
 std::string lifetimes_declared(const StructModel& type) {
-  if (!own_lifetimes(type)) return "";
+  if (!has_out_of_line_members(type)) return "";
   const auto& n = type.name;
   return "\n  " + n + "();\n  ~" + n + "();\n  " + n + "(const " + n + "&);\n  " + n + "(" + n +
          "&&) noexcept;\n  " + n + "& operator=(const " + n + "&);\n  " + n + "& operator=(" + n +

@@ -175,8 +175,8 @@ std::string kind_text(const StructModel& type) {
          text("api_version", api_version) + rules + "  };\n}\n";
 }
 
-std::string lifetimes_text(const StructModel& type) {
-  if (!own_lifetimes(type)) return "";
+std::string special_members_text(const StructModel& type) {
+  if (!has_out_of_line_members(type)) return "";
   const std::string &n = type.name, scope = n + "::";
   return scope + n + "() = default;\n" + scope + "~" + n + "() = default;\n" + scope + n +
          "(const " + n + "&) = default;\n" + scope + n + "(" + n + "&&) noexcept = default;\n" + n +
@@ -195,7 +195,7 @@ std::string emit_tables(const FileModel& file) {
                     "namespace shoal::" +
                     file.namespace_ + " {\n\nnamespace s = ::shoal::schema;\n";
   for (const StructModel& type : file.structs) {
-    out += "\n" + lifetimes_text(type) + struct_tables(type);
+    out += "\n" + special_members_text(type) + struct_tables(type);
     if (type.kind) out += kind_text(type);
   }
   return out + "\n}  // namespace shoal::" + file.namespace_ + "\n";

@@ -14,9 +14,9 @@ std::string one_line(std::string_view comment) {
   return out;
 }
 
-class Orderer {
+class DependencySorter {
  public:
-  explicit Orderer(std::vector<StructModel> declared) : declared_(std::move(declared)) {
+  explicit DependencySorter(std::vector<StructModel> declared) : declared_(std::move(declared)) {
     for (size_t i = 0; i < declared_.size(); ++i) place_[declared_[i].id] = i;
   }
   std::vector<StructModel> run() {
@@ -88,8 +88,8 @@ std::string short_name(capnp::schema::Node::Reader node) {
   return std::string(node.getDisplayName().cStr()).substr(node.getDisplayNamePrefixLength());
 }
 
-std::vector<StructModel> in_order_of_need(std::vector<StructModel> declared) {
-  return Orderer(std::move(declared)).run();
+std::vector<StructModel> in_dependency_order(std::vector<StructModel> declared) {
+  return DependencySorter(std::move(declared)).run();
 }
 
 }  // namespace shoal::schema::compiler

@@ -39,6 +39,6 @@ std::string short_name(capnp::schema::Node::Reader node);
 
 // Sorts structs so that each comes after those that it contains. A struct can contain itself only
 // in a Boxed or a list.
-std::vector<StructModel> in_order_of_need(std::vector<StructModel> declared);
+std::vector<StructModel> in_dependency_order(std::vector<StructModel> declared);
 
 }  // namespace shoal::schema::compiler

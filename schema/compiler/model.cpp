@@ -64,7 +64,7 @@ std::string_view name_of(Emit emit) {
   return "";
 }
 
-bool own_lifetimes(const StructModel& type) {
+bool has_out_of_line_members(const StructModel& type) {
   constexpr size_t small_fields_max = 4;
   return type.fields.size() > small_fields_max;
 }

@@ -88,7 +88,7 @@ struct FileModel {
 // True if the struct's copy and move functions and its destructor are compiled once, next to its
 // tables, instead of in each file that uses the struct. This saves a fifth of the build time. Small
 // structs stay aggregates.
-bool own_lifetimes(const StructModel& type);
+bool has_out_of_line_members(const StructModel& type);
 // Whether the member is a schema::Boxed: an optional struct.
 bool is_boxed(const FieldModel& field);
 

@@ -51,7 +51,7 @@ class Reader {
                    read_struct(nested.getId(), package->second, file.path, file.includes));
       declared.push_back(std::move(model));
     }
-    file.structs = in_order_of_need(std::move(declared));
+    file.structs = in_dependency_order(std::move(declared));
     std::ranges::sort(file.includes);
     file.includes.erase(std::unique(file.includes.begin(), file.includes.end()),
                         file.includes.end());

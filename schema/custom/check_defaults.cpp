@@ -9,9 +9,9 @@ namespace shoal::custom {
 namespace {
 
 // Kubernetes takes the type of a default from the keyword `type` alone.
-Outcome check_default_value(const json::Value& schema, const Node& node) {
+CheckResult check_default_value(const json::Value& schema, const Node& node) {
   const json::Value& value = *node.default_value;
-  Outcome outcome = check_value(value, nullptr, node, Path());
+  CheckResult outcome = check_value(value, nullptr, node, Path());
   const std::string_view type = text_of(schema, "type");
   if (node.type == Node::Type::int_or_string)
     std::erase_if(outcome.causes, [](const Cause& cause) {
@@ -23,9 +23,9 @@ Outcome check_default_value(const json::Value& schema, const Node& node) {
 
 // A default is both a new value and an unchanged one.
 void check_default_rules(const json::Value& schema, const Node& node, const Path& path,
-                         int64_t& budget, Outcome& outcome) {
+                         int64_t& budget, CheckResult& outcome) {
   if (!has_cel_type(node)) return;
-  Outcome found;
+  CheckResult found;
   for (const json::Value& rule : list_of(schema, "x-kubernetes-validations"))
     if (const std::string error = compile_error(rule, node); !error.empty())
       found.add(schema::invalid(path.in_brackets(), schema::quoted(text_of(schema, "type")),
@@ -37,14 +37,14 @@ void check_default_rules(const json::Value& schema, const Node& node, const Path
 }
 
 void check_default(const json::Value& schema, const Node& node, const Path& path, int64_t& budget,
-                   Outcome& outcome) {
+                   CheckResult& outcome) {
   const json::Value& value = *node.default_value;
   json::Value pruned = value;
   prune_value(pruned, node);
   const std::string place = path.in_brackets();
   if (pruned != value)
     outcome.add(schema::invalid(place, shown(value), "must not have unknown fields"));
-  Outcome found;
+  CheckResult found;
   check_embedded(value, node, path, found);
   if (found.ok()) found = check_default_value(schema, node).below(place);
   if (found.ok()) check_default_rules(schema, node, path, budget, found);
@@ -52,7 +52,7 @@ void check_default(const json::Value& schema, const Node& node, const Path& path
 }
 
 void check_each_default(const json::Value& schema, const Node& node, const Path& path,
-                        int64_t& budget, Outcome& outcome) {
+                        int64_t& budget, CheckResult& outcome) {
   if (!node.has_defaults || outcome.is_full()) return;
   if (node.default_value) check_default(schema, node, path.field("default"), budget, outcome);
   if (node.items)
@@ -66,7 +66,7 @@ void check_each_default(const json::Value& schema, const Node& node, const Path&
 }  // namespace
 
 void check_defaults(const json::Value& schema, const Node& node, const Path& path,
-                    Outcome& outcome) {
+                    CheckResult& outcome) {
   int64_t budget = cel::object_cost_max;  // for the rules of all defaults
   check_each_default(schema, node, path, budget, outcome);
 }

@@ -11,7 +11,8 @@ namespace shoal::custom {
 namespace {
 
 // Returns the text of a required field, or nullptr after an error.
-const std::string* required_text(const json::Value& object, const Path& path, Outcome& outcome) {
+const std::string* required_text(const json::Value& object, const Path& path,
+                                 CheckResult& outcome) {
   const std::string field = path.in_brackets();
   const json::Value* value = object.find(path.name());
   if (!value)
@@ -33,13 +34,13 @@ std::string in_lower_case(std::string_view text) {
   return lower;
 }
 
-void check_kind(const std::string& kind, const Path& path, Outcome& outcome) {
+void check_kind(const std::string& kind, const Path& path, CheckResult& outcome) {
   for (const std::string& words : schema::check_dns1035_label(in_lower_case(kind)))
     outcome.add(schema::invalid(path.in_brackets(), schema::quoted(kind),
                                 "may have mixed case, but should otherwise match: " + words));
 }
 
-void check_labels(const json::Value& labels, const Path& path, Outcome& outcome) {
+void check_labels(const json::Value& labels, const Path& path, CheckResult& outcome) {
   if (!labels.is_object()) return;
   for (const json::Member& label : labels.members()) {
     if (outcome.is_full()) return;
@@ -50,7 +51,7 @@ void check_labels(const json::Value& labels, const Path& path, Outcome& outcome)
   }
 }
 
-void check_field_types(const json::Value& metadata, const Path& path, Outcome& outcome) {
+void check_field_types(const json::Value& metadata, const Path& path, CheckResult& outcome) {
   const auto require_text = [&](const json::Value* value, const Path& place) {
     if (value && !value->is_text() && !value->is_null())
       outcome.add(schema::invalid(place.in_brackets(), shown(*value), "must be a string"));
@@ -66,7 +67,7 @@ void check_field_types(const json::Value& metadata, const Path& path, Outcome& o
   }
 }
 
-void check_metadata(const json::Value& metadata, const Path& path, Outcome& outcome) {
+void check_metadata(const json::Value& metadata, const Path& path, CheckResult& outcome) {
   if (!metadata.is_object())
     return outcome.add(schema::invalid(path.in_brackets(), shown(metadata), "must be an object"));
   check_field_types(metadata, path, outcome);
@@ -100,7 +101,7 @@ void check_metadata(const json::Value& metadata, const Path& path, Outcome& outc
       check("finalizers", finalizer.text_or_empty(), schema::check_qualified_name);
 }
 
-void check_object(const json::Value& object, const Path& path, Outcome& outcome) {
+void check_object(const json::Value& object, const Path& path, CheckResult& outcome) {
   if (const std::string* version = required_text(object, path.field("apiVersion"), outcome);
       version && std::ranges::count(*version, '/') > 1)
     outcome.add(schema::invalid(path.field("apiVersion").in_brackets(), schema::quoted(*version),
@@ -114,7 +115,7 @@ void check_object(const json::Value& object, const Path& path, Outcome& outcome)
 }  // namespace
 
 void check_embedded(const json::Value& value, const Node& node, const Path& path,
-                    Outcome& outcome) {
+                    CheckResult& outcome) {
   if (outcome.is_full()) return;
   if (value.is_array() && node.items) {
     for (size_t i = 0; i < value.elements().size(); ++i)

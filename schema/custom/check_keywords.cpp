@@ -21,7 +21,7 @@ class KeywordCheck {
     std::string_view no_default{};  // reason why defaults are forbidden
   };
 
-  explicit KeywordCheck(Outcome& outcome) : outcome_(outcome) {}
+  explicit KeywordCheck(CheckResult& outcome) : outcome_(outcome) {}
 
   void check(const Value& schema, const Scope& scope, const Path& path) {
     if (outcome_.is_full()) return;
@@ -212,12 +212,12 @@ class KeywordCheck {
     }
   }
 
-  Outcome& outcome_;
+  CheckResult& outcome_;
 };
 
 }  // namespace
 
-void check_keywords(const Value& schema, const Path& path, Outcome& outcome) {
+void check_keywords(const Value& schema, const Path& path, CheckResult& outcome) {
   KeywordCheck(outcome).check(schema, {.root = true}, path);
 }
 

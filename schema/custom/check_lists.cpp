@@ -48,7 +48,7 @@ json::Value keys_of(const json::Value& element, const Node& list) {
 
 // Reports the second element of each group of equal ones.
 void check_unique(const json::Array& elements, const Node& list, const Path& path,
-                  Outcome& outcome) {
+                  CheckResult& outcome) {
   std::map<std::string, int> seen;
   for (size_t i = 0; i < elements.size() && !outcome.is_full(); ++i) {
     const bool keyed = list.list_type == Node::ListType::map;
@@ -61,7 +61,8 @@ void check_unique(const json::Array& elements, const Node& list, const Path& pat
   }
 }
 
-void check_list(const json::Array& elements, const Node& node, const Path& path, Outcome& outcome) {
+void check_list(const json::Array& elements, const Node& node, const Path& path,
+                CheckResult& outcome) {
   if (node.list_type == Node::ListType::atomic) return;
   if (node.list_type == Node::ListType::map) {
     const auto wrong = std::ranges::find_if_not(
@@ -105,7 +106,8 @@ const json::Value* OldElements::find(const json::Value& element) const {
   return at != by_key_.end() && at->first == *identity ? at->second : nullptr;
 }
 
-void check_lists(const json::Value& value, const Node& node, const Path& path, Outcome& outcome) {
+void check_lists(const json::Value& value, const Node& node, const Path& path,
+                 CheckResult& outcome) {
   if (outcome.is_full()) return;
   if (value.is_array()) {
     check_list(value.elements(), node, path, outcome);

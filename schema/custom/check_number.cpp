@@ -35,7 +35,7 @@ bool fits_format(double value, const Node& node) {
 
 // `subject` is the part of the schema or "Checked" for the value itself.
 bool check_range(double value, std::string_view subject, const Node& node, const Path& path,
-                 Outcome& outcome) {
+                 CheckResult& outcome) {
   if (fits_format(value, node)) return true;
   std::string words(subject);
   words += " value must be of type ";
@@ -67,7 +67,7 @@ Cause outside(const json::Value& value, const Path& path, const std::string& exp
 }
 
 void check_multiple(const json::Value& value, double factor, const Node& node, const Path& path,
-                    Outcome& outcome) {
+                    CheckResult& outcome) {
   const bool representable = check_range(factor, "MultipleOf", node, path, outcome);
   const bool exact = is_exact(value, factor, representable);
   const std::string text = limit_text(value, factor, representable);
@@ -83,7 +83,8 @@ void check_multiple(const json::Value& value, double factor, const Node& node, c
   if (!ok) outcome.add(outside(value, path, "a multiple of " + text));
 }
 
-void check_minimum(const json::Value& value, const Node& node, const Path& path, Outcome& outcome) {
+void check_minimum(const json::Value& value, const Node& node, const Path& path,
+                   CheckResult& outcome) {
   const double limit = *node.limits->minimum;
   const bool exclusive = node.limits->exclusive_minimum;
   const bool representable = check_range(limit, "Minimum boundary", node, path, outcome);
@@ -94,7 +95,8 @@ void check_minimum(const json::Value& value, const Node& node, const Path& path,
                             limit_text(value, limit, representable)));
 }
 
-void check_maximum(const json::Value& value, const Node& node, const Path& path, Outcome& outcome) {
+void check_maximum(const json::Value& value, const Node& node, const Path& path,
+                   CheckResult& outcome) {
   const double limit = *node.limits->maximum;
   const bool exclusive = node.limits->exclusive_maximum;
   const bool representable = check_range(limit, "Maximum boundary", node, path, outcome);
@@ -115,7 +117,8 @@ bool is_integral(double value) {
   return value == rounded || std::abs(value - rounded) < tolerance * std::abs(rounded);
 }
 
-void check_number(const json::Value& value, const Node& node, const Path& path, Outcome& outcome) {
+void check_number(const json::Value& value, const Node& node, const Path& path,
+                  CheckResult& outcome) {
   // The largest integers become 2^63 when they are converted, which is out of range.
   const double number = value.is_integer() ? std::min(as_double(value), 9e18) : value.number();
   check_range(number, "Checked", node, path, outcome);

@@ -24,7 +24,7 @@ struct ExpressionCheck {
 
 // `failure` precedes errors that have a place in the expression.
 ExpressionCheck check_expression(std::string_view text, const Value& rule, const Node& node,
-                                 cel::Wanted wanted, std::string_view failure) {
+                                 cel::ExpectedType wanted, std::string_view failure) {
   const cel::Declaration variables[] = {{"self", &node},
                                         {"oldSelf", &node, is_true(rule, "optionalOldSelf")}};
   const auto expression = cel::Expression::parse(text);
@@ -58,7 +58,7 @@ std::string shown_rule(const Value& rule) {
 class RuleTextCheck {
  public:
   // With `expressions`, only these are checked; otherwise, only the other texts.
-  RuleTextCheck(bool expressions, Outcome& outcome)
+  RuleTextCheck(bool expressions, CheckResult& outcome)
       : expressions_(expressions), outcome_(outcome), known_(outcome.causes) {}
 
   struct Scope {
@@ -138,7 +138,7 @@ class RuleTextCheck {
                          const Path& path) {
     const std::string_view text = text_of(rule, "rule");
     const auto condition =
-        check_expression(text, rule, node, cel::Wanted::boolean, "compilation failed: ");
+        check_expression(text, rule, node, cel::ExpectedType::boolean, "compilation failed: ");
     const Path place = path.field("rule");
     if (!condition.error.empty()) return refuse(place, shown_rule(rule), condition.error);
     costs_.add_rule(condition.cost, node, scope.times, place.in_brackets(), outcome_);
@@ -157,7 +157,7 @@ class RuleTextCheck {
   void check_message_expression(const Value& rule, const Node& node, const Path& path) {
     const std::string_view text = text_of(rule, "messageExpression");
     if (text.empty()) return;
-    const auto message = check_expression(text, rule, node, cel::Wanted::text,
+    const auto message = check_expression(text, rule, node, cel::ExpectedType::text,
                                           "messageExpression compilation failed: ");
     if (!message.error.empty()) return refuse(path, shown_rule(rule), message.error);
     costs_.add_message(message.cost, path.in_brackets(), outcome_);
@@ -191,25 +191,27 @@ class RuleTextCheck {
   }
 
   bool expressions_;
-  Outcome& outcome_;
+  CheckResult& outcome_;
   const std::vector<Cause> known_;  // before this check
   RuleCosts costs_;
 };
 
 }  // namespace
 
-void check_rule_texts(const Value& schema, const Node& node, const Path& path, Outcome& outcome) {
+void check_rule_texts(const Value& schema, const Node& node, const Path& path,
+                      CheckResult& outcome) {
   RuleTextCheck(false, outcome).check(schema, node, {}, path);
 }
 
 std::string compile_error(const Value& rule, const Node& node) {
   const std::string_view text = text_of(rule, "rule");
   if (is_blank(text)) return {};
-  return check_expression(text, rule, node, cel::Wanted::boolean, "compilation failed: ").error;
+  return check_expression(text, rule, node, cel::ExpectedType::boolean, "compilation failed: ")
+      .error;
 }
 
 void check_rule_expressions(const Value& schema, const Node& node, const Path& path,
-                            Outcome& outcome) {
+                            CheckResult& outcome) {
   RuleTextCheck expressions(true, outcome);
   expressions.check(schema, node, {}, path);
   expressions.finish(path);

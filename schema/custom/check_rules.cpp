@@ -14,10 +14,10 @@ namespace shoal::custom {
 namespace {
 
 // A value and the one that it had before an update.
-struct Revision {
+struct ValueChange {
   const json::Value& value;
   const json::Value* old = nullptr;
-  const Revision* parent = nullptr;
+  const ValueChange* parent = nullptr;
   mutable std::optional<bool> equals_old = {};  // all elements of a list may ask for it
 
   // Whether this value is the same as before. Values that cannot be compared, such as elements of
@@ -41,10 +41,10 @@ enum class Reported : uint8_t { all, of_changes, of_unchanged };
 
 class RuleCheck {
  public:
-  RuleCheck(Reported reported, int64_t& budget, Outcome& outcome)
+  RuleCheck(Reported reported, int64_t& budget, CheckResult& outcome)
       : reported_(reported), budget_(budget), outcome_(outcome) {}
 
-  void check(const Revision& at, const Node& node, const Path& path) {
+  void check(const ValueChange& at, const Node& node, const Path& path) {
     if (!node.has_rules || at.value.is_null() || stopped_ || outcome_.is_full()) return;
     for (const Rule& rule : node.rules)
       if (!stopped_ && !outcome_.is_full()) check_rule(rule, at, node, path);
@@ -80,7 +80,7 @@ class RuleCheck {
     return budget_ >= 0;
   }
 
-  void check_rule(const Rule& rule, const Revision& at, const Node& node, const Path& path) {
+  void check_rule(const Rule& rule, const ValueChange& at, const Node& node, const Path& path) {
     constexpr std::string_view too_expensive =
         "validation failed due to running out of cost budget, no further validation rules will be "
         "run";
@@ -156,7 +156,7 @@ class RuleCheck {
 
   Reported reported_;
   int64_t& budget_;
-  Outcome& outcome_;
+  CheckResult& outcome_;
   cel::Evaluation evaluation_;
   bool stopped_ = false;
 };
@@ -164,12 +164,12 @@ class RuleCheck {
 }  // namespace
 
 void evaluate_rules(const json::Value& value, const json::Value* old, const Node& node,
-                    const Path& path, int64_t& budget, Outcome& outcome) {
+                    const Path& path, int64_t& budget, CheckResult& outcome) {
   RuleCheck(Reported::all, budget, outcome).check({value, old}, node, path);
 }
 
 void check_rules(const json::Value& object, const json::Value* old, const Node& root,
-                 const std::vector<Cause>& earlier, Outcome& outcome) {
+                 const std::vector<Cause>& earlier, CheckResult& outcome) {
   if (!root.has_rules) return;
   // Rules rely on the types, required fields and sizes that the schema demands.
   constexpr std::string_view blocking[] = {"FieldValueNotSupported", "FieldValueRequired",
@@ -189,7 +189,7 @@ void check_rules(const json::Value& object, const json::Value* old, const Node& 
 std::vector<Cause> tolerated_errors(const json::Value& object, const json::Value& old,
                                     const Schema& schema) {
   int64_t budget = cel::object_cost_max;
-  Outcome outcome;
+  CheckResult outcome;
   RuleCheck(Reported::of_unchanged, budget, outcome).check({object, &old}, schema.root(), Path());
   return std::move(outcome.causes);
 }

@@ -12,10 +12,10 @@ using json::Value;
 
 enum class Level : uint8_t { root, item, field };
 
-void require_field(const Path& path, std::string_view words, Outcome& outcome) {
+void require_field(const Path& path, std::string_view words, CheckResult& outcome) {
   outcome.add(schema::required(path.in_brackets(), words));
 }
-void forbid_field(const Path& path, std::string_view words, Outcome& outcome) {
+void forbid_field(const Path& path, std::string_view words, CheckResult& outcome) {
   outcome.add(schema::forbidden(path.in_brackets(), words));
 }
 
@@ -29,10 +29,10 @@ bool is_int_or_string(const json::Array& schemas) {
 
 // Checks a schema inside anyOf, oneOf, allOf or not, which may restrict values, but not describe
 // them.
-void check_nested(const Value& schema, bool skip_any_of, const Path& path, Outcome& outcome);
+void check_nested(const Value& schema, bool skip_any_of, const Path& path, CheckResult& outcome);
 
 void check_restrictions(const Value& schema, bool skip_any_of, bool skip_first_all_of,
-                        const Path& path, Outcome& outcome) {
+                        const Path& path, CheckResult& outcome) {
   for (const char* key : {"anyOf", "allOf", "oneOf"}) {
     const bool any = std::string_view(key) == "anyOf", all = std::string_view(key) == "allOf";
     if (any && skip_any_of) continue;
@@ -49,7 +49,7 @@ void check_restrictions(const Value& schema, bool skip_any_of, bool skip_first_a
                                 "must be a valid regular expression, but isn't: " + error));
 }
 
-void check_nested(const Value& schema, bool skip_any_of, const Path& path, Outcome& outcome) {
+void check_nested(const Value& schema, bool skip_any_of, const Path& path, CheckResult& outcome) {
   check_restrictions(schema, skip_any_of, false, path, outcome);
   if (const Value* items = schema_of(schema, "items"))
     check_nested(*items, false, path.field("items"), outcome);
@@ -84,7 +84,7 @@ void check_nested(const Value& schema, bool skip_any_of, const Path& path, Outco
 
 // The schema of the object's metadata may only restrict its name.
 void check_metadata_schema(const Value& schema, bool is_object_root, Level level, const Path& path,
-                           Outcome& outcome) {
+                           CheckResult& outcome) {
   if (is_object_root && text_of(schema, "type") != "object")
     outcome.add(schema::invalid(path.field("type").in_brackets(),
                                 schema::quoted(text_of(schema, "type")), "must be object"));
@@ -102,7 +102,7 @@ void check_metadata_schema(const Value& schema, bool is_object_root, Level level
                  outcome);
 }
 
-void check_type_keyword(const Value& schema, Level level, const Path& path, Outcome& outcome) {
+void check_type_keyword(const Value& schema, Level level, const Path& path, CheckResult& outcome) {
   const std::string_view type = text_of(schema, "type");
   if (is_true(schema, "x-kubernetes-embedded-resource") && type != "object") {
     constexpr std::string_view words = "must be object if x-kubernetes-embedded-resource is true";
@@ -123,7 +123,7 @@ void check_type_keyword(const Value& schema, Level level, const Path& path, Outc
                                 "must be object at the root"));
 }
 
-void check_object_root(const Value& schema, Level level, const Path& path, Outcome& outcome) {
+void check_object_root(const Value& schema, Level level, const Path& path, CheckResult& outcome) {
   const bool embedded = is_true(schema, "x-kubernetes-embedded-resource");
   const bool object_root = level == Level::root || embedded;
   const Value* properties = schema.find("properties");
@@ -148,7 +148,7 @@ void check_object_root(const Value& schema, Level level, const Path& path, Outco
                   outcome);
 }
 
-void check_invariants(const Value& schema, Level level, const Path& path, Outcome& outcome) {
+void check_invariants(const Value& schema, Level level, const Path& path, CheckResult& outcome) {
   if (text_of(schema, "type") == "array" && !schema.find("items"))
     require_field(path.field("items"), "must be specified", outcome);
   if (const Value* items = schema_of(schema, "items"))
@@ -176,7 +176,7 @@ void check_invariants(const Value& schema, Level level, const Path& path, Outcom
 
 // Each field that a nested schema restricts must also be described outside of it.
 void check_described(const Value& nested, const Value* schema, const Path& schema_path,
-                     const Path& nested_path, Outcome& outcome) {
+                     const Path& nested_path, CheckResult& outcome) {
   if (!schema)
     return require_field(schema_path, "because it is defined in " + nested_path.in_brackets(),
                          outcome);
@@ -200,8 +200,8 @@ void check_described(const Value& nested, const Value* schema, const Path& schem
 
 }  // namespace
 
-void check_structure(const Value& schema, const Path& path, Outcome& outcome) {
-  Outcome found;
+void check_structure(const Value& schema, const Path& path, CheckResult& outcome) {
+  CheckResult found;
   check_invariants(schema, Level::root, path, found);
   check_described(schema, &schema, path, path, found);
   std::ranges::sort(found.causes, {},

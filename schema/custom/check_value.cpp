@@ -76,7 +76,8 @@ Cause mistyped(const json::Value& value, const Node& node, const Path& path) {
   return mistyped(path, format, value.is_integer() ? "int64" : fraction ? "float64" : "");
 }
 
-void check_type(const json::Value& value, const Node& node, const Path& path, Outcome& outcome) {
+void check_type(const json::Value& value, const Node& node, const Path& path,
+                CheckResult& outcome) {
   const bool formatted = node.limits && !node.limits->format.empty();
   bool ok = has_type(value, node.type);
   if (value.is_null()) ok = node.nullable || node.type == Type::any;
@@ -92,7 +93,8 @@ size_t count_characters(std::string_view text) {
 }
 
 // Reports only the first error.
-void check_text(const std::string& text, const Limits& limits, const Path& path, Outcome& outcome) {
+void check_text(const std::string& text, const Limits& limits, const Path& path,
+                CheckResult& outcome) {
   const auto length = static_cast<int64_t>(count_characters(text));
   if (limits.length_max && length > *limits.length_max)
     outcome.add(schema::too_long(path.in_cause(), *limits.length_max));
@@ -108,7 +110,7 @@ void check_text(const std::string& text, const Limits& limits, const Path& path,
 }
 
 void check_allowed(const json::Value& value, const Limits& limits, const Path& path,
-                   Outcome& outcome) {
+                   CheckResult& outcome) {
   if (limits.allowed.empty()) return;
   // null is never equal to an allowed value in Kubernetes.
   if (!value.is_null() && std::ranges::find(limits.allowed, value) != limits.allowed.end()) return;
@@ -121,7 +123,7 @@ void check_allowed(const json::Value& value, const Limits& limits, const Path& p
 // Counts the work of one validation, in steps of about 20 ns. The schema and the object both have
 // a limited size, but the work is their product: each value may be compared with thousands of
 // alternatives, and each byte with a large pattern.
-class Work {
+class StepBudget {
  public:
   bool spend(size_t steps) { return (steps_ += steps) <= steps_max; }
   bool is_exhausted() const { return steps_ > steps_max; }
@@ -145,11 +147,11 @@ size_t steps_for(const json::Value& value, const Node& node) {
          limits.required.size();
 }
 
-Outcome check_changed(Work& work, const json::Value& value, const json::Value* old,
-                      const Node& node, const Path& path);
+CheckResult check_changed(StepBudget& work, const json::Value& value, const json::Value* old,
+                          const Node& node, const Path& path);
 
-void check_elements(Work& work, const json::Value& value, const json::Value* old, const Node& node,
-                    const Path& path, Outcome& outcome) {
+void check_elements(StepBudget& work, const json::Value& value, const json::Value* old,
+                    const Node& node, const Path& path, CheckResult& outcome) {
   const json::Array& elements = value.elements();
   if (node.items) {
     const OldElements before(old, node);
@@ -166,7 +168,7 @@ void check_elements(Work& work, const json::Value& value, const json::Value* old
     outcome.add(schema::too_many(path.in_cause(), size, *most));
 }
 
-void check_field_count(int64_t size, const Limits& limits, const Path& path, Outcome& outcome) {
+void check_field_count(int64_t size, const Limits& limits, const Path& path, CheckResult& outcome) {
   if (limits.fields_min && size < *limits.fields_min)
     outcome.add(patch_type_error(
         path, std::to_string(size),
@@ -175,8 +177,8 @@ void check_field_count(int64_t size, const Limits& limits, const Path& path, Out
     outcome.add(schema::too_many(path.in_cause(), size, *limits.fields_max));
 }
 
-void check_fields(Work& work, const json::Value& value, const json::Value* old, const Node& node,
-                  const Path& path, Outcome& outcome) {
+void check_fields(StepBudget& work, const json::Value& value, const json::Value* old,
+                  const Node& node, const Path& path, CheckResult& outcome) {
   if (node.limits)
     check_field_count(static_cast<int64_t>(value.members().size()), *node.limits, path, outcome);
   const json::MemberIndex before(old);
@@ -200,19 +202,19 @@ void check_fields(Work& work, const json::Value& value, const json::Value* old, 
 
 // The same place in the object, checked against another schema. Errors of unchanged values are
 // ignored by the caller.
-Outcome check_node(Work& work, const json::Value& value, const json::Value* old, const Node& node,
-                   const Path& path);
+CheckResult check_node(StepBudget& work, const json::Value& value, const json::Value* old,
+                       const Node& node, const Path& path);
 
 // Keeps the outcome with the most matches.
-void keep_best(std::optional<Outcome>& best, Outcome outcome) {
+void keep_best(std::optional<CheckResult>& best, CheckResult outcome) {
   if (!best || outcome.matches > best->matches) best = std::move(outcome);
 }
 
-void check_any_of(Work& work, const json::Value& value, const json::Value* old,
-                  const Limits& limits, const Path& path, Outcome& outcome) {
-  std::optional<Outcome> best;
+void check_any_of(StepBudget& work, const json::Value& value, const json::Value* old,
+                  const Limits& limits, const Path& path, CheckResult& outcome) {
+  std::optional<CheckResult> best;
   for (const Node& alternative : limits.any_of) {
-    Outcome result = check_node(work, value, old, alternative, path);
+    CheckResult result = check_node(work, value, old, alternative, path);
     if (result.ok()) return outcome.merge(std::move(result));
     keep_best(best, std::move(result));
   }
@@ -221,13 +223,13 @@ void check_any_of(Work& work, const json::Value& value, const json::Value* old,
   outcome.merge(std::move(*best));
 }
 
-void check_one_of(Work& work, const json::Value& value, const json::Value* old,
-                  const Limits& limits, const Path& path, Outcome& outcome) {
+void check_one_of(StepBudget& work, const json::Value& value, const json::Value* old,
+                  const Limits& limits, const Path& path, CheckResult& outcome) {
   if (limits.one_of.empty()) return;
-  std::optional<Outcome> best, first_match;
+  std::optional<CheckResult> best, first_match;
   size_t matching = 0;
   for (const Node& alternative : limits.one_of) {
-    Outcome result = check_node(work, value, old, alternative, path);
+    CheckResult result = check_node(work, value, old, alternative, path);
     if (!result.ok()) {
       keep_best(best, std::move(result));
     } else if (++matching == 1) {
@@ -242,11 +244,11 @@ void check_one_of(Work& work, const json::Value& value, const json::Value* old,
   if (matching == 0) outcome.merge(std::move(*best));
 }
 
-void check_all_of(Work& work, const json::Value& value, const json::Value* old,
-                  const Limits& limits, const Path& path, Outcome& outcome) {
+void check_all_of(StepBudget& work, const json::Value& value, const json::Value* old,
+                  const Limits& limits, const Path& path, CheckResult& outcome) {
   size_t matching = 0;
   for (const Node& part : limits.all_of) {
-    Outcome result = check_node(work, value, old, part, path);
+    CheckResult result = check_node(work, value, old, part, path);
     matching += result.ok();
     outcome.merge(std::move(result));
   }
@@ -255,8 +257,8 @@ void check_all_of(Work& work, const json::Value& value, const json::Value* old,
   outcome.add(unmatched(path, "validate all the schemas (allOf)" + std::string(none)));
 }
 
-void check_alternatives(Work& work, const json::Value& value, const json::Value* old,
-                        const Limits& limits, const Path& path, Outcome& outcome) {
+void check_alternatives(StepBudget& work, const json::Value& value, const json::Value* old,
+                        const Limits& limits, const Path& path, CheckResult& outcome) {
   check_any_of(work, value, old, limits, path, outcome);
   check_one_of(work, value, old, limits, path, outcome);
   check_all_of(work, value, old, limits, path, outcome);
@@ -285,9 +287,9 @@ size_t constant_matches(const json::Value& value, const Node& node) {
   return 0;
 }
 
-Outcome check_node(Work& work, const json::Value& value, const json::Value* old, const Node& node,
-                   const Path& path) {
-  Outcome outcome;
+CheckResult check_node(StepBudget& work, const json::Value& value, const json::Value* old,
+                       const Node& node, const Path& path) {
+  CheckResult outcome;
   if (!work.spend(steps_for(value, node))) return outcome;
   outcome.matches = constant_matches(value, node);
   check_type(value, node, path, outcome);
@@ -306,9 +308,9 @@ Outcome check_node(Work& work, const json::Value& value, const json::Value* old,
   return outcome;
 }
 
-Outcome check_changed(Work& work, const json::Value& value, const json::Value* old,
-                      const Node& node, const Path& path) {
-  Outcome outcome = check_node(work, value, old, node, path);
+CheckResult check_changed(StepBudget& work, const json::Value& value, const json::Value* old,
+                          const Node& node, const Path& path) {
+  CheckResult outcome = check_node(work, value, old, node, path);
   if (!outcome.ok() && old && *old == value) outcome = {.matches = outcome.matches};
   return outcome;
 }
@@ -319,10 +321,10 @@ Cause wrong_type(const json::Value& value, std::string_view type, const Path& pa
   return mistyped(path, type, name_of(value.kind()));
 }
 
-Outcome check_value(const json::Value& value, const json::Value* old, const Node& node,
-                    const Path& path) {
-  Work work;
-  Outcome outcome = check_changed(work, value, old, node, path);
+CheckResult check_value(const json::Value& value, const json::Value* old, const Node& node,
+                        const Path& path) {
+  StepBudget work;
+  CheckResult outcome = check_changed(work, value, old, node, path);
   if (!work.is_exhausted()) return outcome;
   // Checks were skipped, so the result of an alternative such as `not` may be wrong.
   outcome = {};

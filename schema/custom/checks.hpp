@@ -11,14 +11,15 @@ namespace shoal::custom {
 // Checks a value and everything in it: types, limits, formats, and alternatives such as anyOf.
 // `old` is the value before an update, or nullptr. Errors are ignored if the value is the same as
 // before.
-Outcome check_value(const json::Value& value, const json::Value* old, const Node& node,
-                    const Path& path);
+CheckResult check_value(const json::Value& value, const json::Value* old, const Node& node,
+                        const Path& path);
 
 // The error for a value that does not have the type.
 Cause wrong_type(const json::Value& value, std::string_view type, const Path& path);
 
 // Checks minimum, maximum, multipleOf and the range of the format. `value` must be a number.
-void check_number(const json::Value& value, const Node& node, const Path& path, Outcome& outcome);
+void check_number(const json::Value& value, const Node& node, const Path& path,
+                  CheckResult& outcome);
 
 // Whether the schema type `integer` accepts the number. Values that are almost integers count.
 bool is_integral(double value);
@@ -37,19 +38,21 @@ class OldElements {
 };
 
 // Checks that lists of the types set and map have no duplicates.
-void check_lists(const json::Value& value, const Node& node, const Path& path, Outcome& outcome);
+void check_lists(const json::Value& value, const Node& node, const Path& path,
+                 CheckResult& outcome);
 
 // Checks apiVersion, kind and metadata of embedded Kubernetes objects.
-void check_embedded(const json::Value& value, const Node& node, const Path& path, Outcome& outcome);
+void check_embedded(const json::Value& value, const Node& node, const Path& path,
+                    CheckResult& outcome);
 
 // Evaluates the rules of the schema (x-kubernetes-validations), unless errors in `outcome` make
 // that pointless. `earlier` are the errors of the metadata. The cost is limited.
 void check_rules(const json::Value& object, const json::Value* old, const Node& root,
-                 const std::vector<Cause>& earlier, Outcome& outcome);
+                 const std::vector<Cause>& earlier, CheckResult& outcome);
 
 // Evaluates the rules for a part of an object, also if it equals `old`. Subtracts their cost from
 // `budget`.
 void evaluate_rules(const json::Value& value, const json::Value* old, const Node& node,
-                    const Path& path, int64_t& budget, Outcome& outcome);
+                    const Path& path, int64_t& budget, CheckResult& outcome);
 
 }  // namespace shoal::custom

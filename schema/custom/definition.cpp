@@ -56,7 +56,7 @@ struct SchemaCost {
 
 // The schema of the status is taken out of the root's properties, so that the root may only have
 // keywords that do not concern the status.
-void check_root_with_status(const Value& schema, const Path& path, Outcome& outcome) {
+void check_root_with_status(const Value& schema, const Path& path, CheckResult& outcome) {
   constexpr std::string_view allowed[] = {"description",
                                           "type",
                                           "format",
@@ -107,18 +107,18 @@ std::vector<Cause> validate_schema(const Value& schema, const std::string& path,
                               "the patterns of the schema are too large together; use maxLength in "
                               "place of large repeat counts")};
   const Path root(path);
-  Outcome outcome;
+  CheckResult outcome;
   if (has_status) check_root_with_status(schema, root, outcome);
   if (is_true(schema, "nullable"))
     outcome.add(schema::forbidden(path + ".nullable", "nullable cannot be true at the root"));
   const bool structural = !has_unsupported(schema);
   const auto compiled = Schema::compile(schema);
-  Outcome structure;
+  CheckResult structure;
   if (structural) check_structure(schema, root, structure);
   if (structural && structure.ok()) check_defaults(schema, compiled->root(), root, structure);
   const bool has_types = structural && structure.ok();
   outcome.merge(std::move(structure));
-  Outcome keywords;
+  CheckResult keywords;
   check_keywords(schema, root, keywords);
   check_rule_texts(schema, compiled->root(), root, keywords);
   if (has_types) check_rule_expressions(schema, compiled->root(), root, keywords);

@@ -23,18 +23,18 @@ std::string shown(const json::Value& value) {
   return value.kind() == json::Kind::number ? go_number(value.number()) : json::print(value);
 }
 
-bool Outcome::is_full() const {
+bool CheckResult::is_full() const {
   return !causes.empty() && (causes.size() >= causes_max || bytes >= texts_max_bytes);
 }
 
-void Outcome::add(Cause cause) {
+void CheckResult::add(Cause cause) {
   if (is_full()) return;
   bytes += cause.field.size() + cause.message.size();
   if (std::ranges::find(causes, cause) != causes.end()) return;
   causes.push_back(std::move(cause));
 }
 
-void Outcome::merge(Outcome other) {
+void CheckResult::merge(CheckResult other) {
   matches += other.matches;
   if (causes.empty()) {
     causes.swap(other.causes);
@@ -44,7 +44,7 @@ void Outcome::merge(Outcome other) {
   for (Cause& cause : other.causes) add(std::move(cause));
 }
 
-Outcome Outcome::below(std::string_view path) && {
+CheckResult CheckResult::below(std::string_view path) && {
   for (Cause& cause : causes)
     cause.field =
         cause.field == "<nil>" ? std::string(path) : std::string(path) + "." + cause.field;

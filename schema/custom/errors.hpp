@@ -17,7 +17,7 @@ std::string go_number(double value);
 std::string shown(const json::Value& value);
 
 // The errors of a value and of everything in it.
-struct Outcome {
+struct CheckResult {
   std::vector<Cause> causes;
   // Counts the checks that passed. If a value matches none of several alternatives, the errors of
   // the alternative with most matches are reported.
@@ -31,9 +31,9 @@ struct Outcome {
   bool is_full() const;
   // Adds an error unless it is known already, or the limits are reached.
   void add(Cause cause);
-  void merge(Outcome other);
+  void merge(CheckResult other);
   // Puts `path` before the fields of all causes.
-  Outcome below(std::string_view path) &&;
+  CheckResult below(std::string_view path) &&;
 };
 
 }  // namespace shoal::custom

@@ -36,17 +36,17 @@ Occurrences occurrences_inside(const Node& node, const Occurrences& times) {
 }
 
 void RuleCosts::add_rule(uint64_t cost, const Node& node, const Occurrences& times,
-                         std::string field, Outcome& outcome) {
+                         std::string field, CheckResult& outcome) {
   // Without a limit, as many values as fit into a request.
   const uint64_t count = times.value_or(cel::request_max_bytes / (node.min_bytes + 1));
   add("estimated rule cost", cel::CostRange::product(cost, count), std::move(field), outcome);
 }
 
-void RuleCosts::add_message(uint64_t cost, std::string field, Outcome& outcome) {
+void RuleCosts::add_message(uint64_t cost, std::string field, CheckResult& outcome) {
   add("estimated messageExpression cost", cost, std::move(field), outcome);
 }
 
-void RuleCosts::add(std::string_view what, uint64_t cost, std::string field, Outcome& outcome) {
+void RuleCosts::add(std::string_view what, uint64_t cost, std::string field, CheckResult& outcome) {
   if (cost > rule_cost_max)
     outcome.add(schema::forbidden(field, excess(what, cost, rule_cost_max)));
   total_ = cel::CostRange::sum(total_, cost);
@@ -56,7 +56,7 @@ void RuleCosts::add(std::string_view what, uint64_t cost, std::string field, Out
   if (expensive_.size() > expensive_max) expensive_.pop_back();
 }
 
-void RuleCosts::finish(std::string field, Outcome& outcome) const {
+void RuleCosts::finish(std::string field, CheckResult& outcome) const {
   if (total_ <= definition_cost_max) return;
   for (const Row& rule : expensive_)
     outcome.add(schema::forbidden(rule.field,

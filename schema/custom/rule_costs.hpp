@@ -22,18 +22,18 @@ class RuleCosts {
   // Adds the cost of one evaluation of a rule about values of this schema. Reports it at once if it
   // is too high alone.
   void add_rule(uint64_t cost, const Node& node, const Occurrences& times, std::string field,
-                Outcome& outcome);
+                CheckResult& outcome);
   // A message is only computed once.
-  void add_message(uint64_t cost, std::string field, Outcome& outcome);
+  void add_message(uint64_t cost, std::string field, CheckResult& outcome);
   // Reports the sum of all costs if it is too high. `field` is the place of the schema.
-  void finish(std::string field, Outcome& outcome) const;
+  void finish(std::string field, CheckResult& outcome) const;
 
  private:
   struct Row {
     std::string field;
     uint64_t cost;
   };
-  void add(std::string_view what, uint64_t cost, std::string field, Outcome& outcome);
+  void add(std::string_view what, uint64_t cost, std::string field, CheckResult& outcome);
 
   uint64_t total_ = 0;
   std::vector<Row> expensive_;  // the most expensive ones, sorted

@@ -15,7 +15,7 @@ uint64_t cost_of(const std::string& rule, const std::string& schema) {
   const cel::Declaration variables[] = {{"self", &compiled->root()},
                                         {"oldSelf", &compiled->root()}};
   const auto expression = cel::Expression::parse(rule);
-  EXPECT_EQ(cel::check(*expression, variables, cel::Wanted::boolean), "") << rule;
+  EXPECT_EQ(cel::check(*expression, variables, cel::ExpectedType::boolean), "") << rule;
   return cel::estimated_cost(*expression, variables);
 }
 

@@ -9,23 +9,23 @@ namespace shoal::custom {
 
 // A structural schema describes the type of each field outside of anyOf, oneOf, allOf and not.
 // Causes are sorted by their text.
-void check_structure(const json::Value& schema, const Path& path, Outcome& outcome);
+void check_structure(const json::Value& schema, const Path& path, CheckResult& outcome);
 
 // Defaults must match their own schema and have no unknown fields.
 void check_defaults(const json::Value& schema, const Node& node, const Path& path,
-                    Outcome& outcome);
+                    CheckResult& outcome);
 
 // Checks the keywords of each part of the schema.
-void check_keywords(const json::Value& schema, const Path& path, Outcome& outcome);
+void check_keywords(const json::Value& schema, const Path& path, CheckResult& outcome);
 
 // Checks the texts in x-kubernetes-validations of each part of the schema.
 void check_rule_texts(const json::Value& schema, const Node& node, const Path& path,
-                      Outcome& outcome);
+                      CheckResult& outcome);
 
 // Compiles the expressions in x-kubernetes-validations, and estimates their costs. Skips the parts
 // of the schema for which `outcome` has errors.
 void check_rule_expressions(const json::Value& schema, const Node& node, const Path& path,
-                            Outcome& outcome);
+                            CheckResult& outcome);
 
 // Rules cannot see values without a type, or lists and maps of them.
 inline bool has_cel_type(const Node& node) {

@@ -6,7 +6,7 @@
 
 #include "schema/kinds/core/probe.hpp"
 #include "schema/kinds/kinds.hpp"
-#include "schema/model/walk/reach.hpp"
+#include "schema/model/walk/element_access.hpp"
 
 namespace shoal {
 namespace {
@@ -61,14 +61,14 @@ constexpr Disabled disabled[] = {
 
 // The types that have such fields, or that contain others which do. Most types are not among them,
 // so that a walk through an object skips most of it.
-class Affected {
+class DisabledFieldIndex {
  public:
   struct Row {
     std::vector<const Field*> off;
     std::vector<const Field*> inner;  // structs with such fields
   };
 
-  Affected() {
+  DisabledFieldIndex() {
     for (const schema::Kind& kind : kinds()) visit(*kind.structure);
   }
   // Returns nullptr if nothing has to be cleared in values of the type.
@@ -109,8 +109,8 @@ bool has_only_signal(const Field& field, const void* held) {
   return lifecycle.stopSignal && !lifecycle.postStart && !lifecycle.preStop;
 }
 
-void drop(const Affected& affected, const Struct& type, void* value) {
-  const Affected::Row* row = affected.find(type);
+void drop(const DisabledFieldIndex& affected, const Struct& type, void* value) {
+  const DisabledFieldIndex::Row* row = affected.find(type);
   if (!row) return;
   for (const Field* field : row->off) schema::clear_member(*field, schema::member(*field, value));
   for (const Field* field : row->inner) {
@@ -125,7 +125,7 @@ void drop(const Affected& affected, const Struct& type, void* value) {
 }  // namespace
 
 void drop_disabled_fields(const Struct& type, void* value) {
-  static const Affected affected;
+  static const DisabledFieldIndex affected;
   drop(affected, type, value);
 }
 

@@ -14,7 +14,7 @@ ConfChange change(std::vector<MemberChange> steps, Transition how = Transition::
 }
 std::string after(const Membership& before, const ConfChange& what) {
   const Result<Membership> result = change_membership(before, what);
-  return result ? to_string(*result) : std::string(code_facts(result.status().code()).reason);
+  return result ? to_string(*result) : std::string(code_mapping(result.status().code()).reason);
 }
 
 TEST(ConfigChange, one_voter_changes_directly) {

@@ -29,7 +29,7 @@ Result<Bytes> payload_of(Result<http::Response> response) {
   const json::Value* message = body.ok() ? body->find("message") : nullptr;
   for (auto code = Code::bad_request; reason && message && code <= Code::timeout;
        code = static_cast<Code>(static_cast<int>(code) + 1))
-    if (code_facts(code).reason == reason->text_or_empty())
+    if (code_mapping(code).reason == reason->text_or_empty())
       return Status(code, std::string(message->text_or_empty()));
   return Status(Code::unavailable,
                 local::failure_of({response->status, std::string(response->body.view())}));

@@ -11,7 +11,8 @@ namespace {
 using Expressions = std::vector<const cel::Expression*>;
 
 std::optional<cel::Expression> read_expression(Settings& from, std::string_view name,
-                                               std::string_view variable, cel::Wanted wanted) {
+                                               std::string_view variable,
+                                               cel::ExpectedType wanted) {
   const std::string text = from.text(name);
   if (text.empty()) return std::nullopt;
   auto parsed = cel::Expression::parse(text);
@@ -62,10 +63,11 @@ void read_issuer(Settings& from, JwtAuthenticator& to) {
 }
 
 TokenRule read_claim_rule(Settings& from) {
-  TokenRule rule{.claim = from.text("claim"),
-                 .value = from.text("requiredValue"),
-                 .expression = read_expression(from, "expression", "claims", cel::Wanted::boolean),
-                 .message = from.text("message")};
+  TokenRule rule{
+      .claim = from.text("claim"),
+      .value = from.text("requiredValue"),
+      .expression = read_expression(from, "expression", "claims", cel::ExpectedType::boolean),
+      .message = from.text("message")};
   if (rule.claim.empty() && !rule.expression)
     from.refuse("claim", "claim or expression is required");
   if (!rule.claim.empty() && rule.expression)
@@ -79,14 +81,14 @@ TokenRule read_claim_rule(Settings& from) {
 
 TokenRule read_user_rule(Settings& from) {
   TokenRule rule;
-  rule.expression = read_expression(from, "expression", "user", cel::Wanted::boolean);
+  rule.expression = read_expression(from, "expression", "user", cel::ExpectedType::boolean);
   rule.message = from.text("message");
   if (!rule.expression) from.refuse("expression", "Required value");
   return rule;
 }
 
 // Only the username and the groups have a prefix.
-ClaimSource read_source(Settings& from, bool with_prefix, cel::Wanted wanted) {
+ClaimSource read_source(Settings& from, bool with_prefix, cel::ExpectedType wanted) {
   ClaimSource source;
   source.claim = from.text("claim");
   source.expression = read_expression(from, "expression", "claims", wanted);
@@ -106,7 +108,7 @@ ClaimSource read_source(Settings& from, bool with_prefix, cel::Wanted wanted) {
 
 void read_extra(Settings& from, JwtAuthenticator& to) {
   const std::string key = from.text("key");
-  auto value = read_expression(from, "valueExpression", "claims", cel::Wanted::anything);
+  auto value = read_expression(from, "valueExpression", "claims", cel::ExpectedType::anything);
   const std::string domain = key.substr(0, key.find('/'));
   const auto is_reserved = [&](const std::string& name) {
     return domain == name || domain.ends_with("." + name);
@@ -152,12 +154,13 @@ void check_email(Settings& from, const JwtAuthenticator& provider) {
 
 void read_mappings(Settings& from, JwtAuthenticator& to) {
   from.object("username", [&](Settings& username) {
-    to.username = read_source(username, true, cel::Wanted::text);
+    to.username = read_source(username, true, cel::ExpectedType::text);
   });
   from.object("groups", [&](Settings& groups) {
-    to.groups = read_source(groups, true, cel::Wanted::anything);
+    to.groups = read_source(groups, true, cel::ExpectedType::anything);
   });
-  from.object("uid", [&](Settings& uid) { to.uid = read_source(uid, false, cel::Wanted::text); });
+  from.object("uid",
+              [&](Settings& uid) { to.uid = read_source(uid, false, cel::ExpectedType::text); });
   from.each("extra", [&](Settings& extra) { read_extra(extra, to); });
 }
 

@@ -179,7 +179,7 @@ std::string status_message(const std::string& status_json) {
 
 Answer status_answer(const Status& status, const ResponseFormat& response_format) {
   Answer answer;
-  answer.status = status.ok() ? 200 : code_facts(status.code()).http;
+  answer.status = status.ok() ? 200 : code_mapping(status.code()).http;
   answer.body = status_json(status);
   if (response_format.as == As::object) answer.content_type = content_type(response_format, false);
   if (status.details().retry_after_s > 0)

@@ -48,15 +48,15 @@ void write_columns(const schema::Kind& kind, bool wanted, json::Writer& out) {
 // Writes the condition `Completed` of finished pods next to the cells, where kubectl uses it to
 // hide such rows.
 void write_conditions(const schema::Box& row, json::Writer& out) {
-  auto end = pod_end(row);
-  if (end.reason.empty()) return;
+  auto condition = completed_condition(row);
+  if (condition.reason.empty()) return;
   out.plain_key("conditions");
   out.begin_array();
   out.begin_object();
   text(out, "type", "Completed");
   text(out, "status", "True");
-  text(out, "reason", end.reason);
-  text(out, "message", end.message);
+  text(out, "reason", condition.reason);
+  text(out, "message", condition.message);
   out.end_object();
   out.end_array();
 }
@@ -102,7 +102,7 @@ void write_row(const schema::Kind& kind, const schema::Box& row, std::string_vie
   out.begin_object();
   out.plain_key("cells");
   out.begin_array();
-  write_cells(kind, marked.get() ? marked : row, Ages{now}, out);
+  write_cells(kind, marked.get() ? marked : row, AgeFormatter{now}, out);
   out.end_array();
   write_conditions(row, out);
   write_object(kind, row, include, version, out);

@@ -57,7 +57,7 @@ struct JoinedCluster {
   // Returns the role that the machine gets, or the reason of the refusal.
   std::string join(const Member& machine, const std::string& token, const char* hash = "hash") {
     const auto member = admit(store.snapshot(), {token, "", machine}, machine.pin, hash, validity);
-    if (!member.ok()) return std::string(code_facts(member.status().code()).reason);
+    if (!member.ok()) return std::string(code_mapping(member.status().code()).reason);
     return member->witness ? "witness" : member->worker ? "worker" : "node";
   }
   std::string join_as_each(const NodeName& name, const std::string& token) {

@@ -99,7 +99,7 @@ void AuditRecord::end(const Status& outcome, int http_if_ok, std::string_view re
   if (!request->config.wants(event.stage)) return;
   event.time = audit.now();
   event.notes = trail->notes();
-  event.status = outcome.ok() ? http_if_ok : code_facts(outcome.code()).http;
+  event.status = outcome.ok() ? http_if_ok : code_mapping(outcome.code()).http;
   event.content_type = "application/json";
   if (!outcome.ok())
     event.body = Bytes::copy(api::status_json(outcome));

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "schema/model/walk/element_access.hpp"
 #include "schema/model/walk/json_decode.hpp"
 #include "schema/model/walk/json_encode.hpp"
-#include "schema/model/walk/reach.hpp"
 
 namespace shoal::sdk {
 namespace {

@@ -13,7 +13,7 @@
 #include "schema/codec/mail/mail.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/node.hpp"
-#include "schema/kinds/images/image_facts.hpp"
+#include "schema/kinds/images/image_constants.hpp"
 #include "storage/objects/quarantine_records.hpp"
 #include "storage/store/held_body.hpp"
 

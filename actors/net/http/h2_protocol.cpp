@@ -274,7 +274,7 @@ void H2Protocol::complete_head(H2Stream& stream) {
   if (request.authority.empty()) request.authority = request.headers.find("host");
   const Status parsed = parse_target(std::exchange(stream.path, {}), request);
   if (parsed.ok()) return context_->identify(request);
-  stream.refused = code_facts(parsed.code()).http;
+  stream.refused = code_mapping(parsed.code()).http;
   stream.why = parsed.message();
 }
 

@@ -11,7 +11,7 @@
 
 #include "node/runtime/shim/host/files.hpp"
 #include "schema/codec/oci/digest.hpp"
-#include "schema/kinds/images/image_facts.hpp"
+#include "schema/kinds/images/image_constants.hpp"
 
 namespace shoal::node {
 namespace {

@@ -10,7 +10,7 @@
 #include "schema/kinds/certificates/certificates.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
 #include "schema/kinds/core/service.hpp"
-#include "schema/kinds/images/image_facts.hpp"
+#include "schema/kinds/images/image_constants.hpp"
 #include "schema/kinds/resource/resource.hpp"
 #include "schema/kinds/storage/storage.hpp"
 

@@ -97,9 +97,9 @@ Result<Value> parse(std::string_view text, const ParseLimits& limits,
   auto parsed = parser.parse(text.data(), text.size());
   if (parsed.error() != simdjson::SUCCESS) {
     const std::string rewritten = rewrite_for_simdjson(parsed.error(), text);
-    if (rewritten.empty()) return refusal(parsed.error(), text);
+    if (rewritten.empty()) return parse_error(parsed.error(), text);
     parsed = parser.parse(rewritten);
-    if (parsed.error() != simdjson::SUCCESS) return refusal(parsed.error(), rewritten);
+    if (parsed.error() != simdjson::SUCCESS) return parse_error(parsed.error(), rewritten);
   }
   return Builder(duplicates).build(parsed.value_unsafe());
 }

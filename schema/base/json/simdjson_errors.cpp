@@ -36,7 +36,7 @@ Status too_long(size_t limit_bytes) {
   return {Code::too_large, "JSON text is longer than " + std::to_string(limit_bytes) + " bytes"};
 }
 
-Status refusal(int simdjson_error, std::string_view text) {
+Status parse_error(int simdjson_error, std::string_view text) {
   const auto error = static_cast<simdjson::error_code>(simdjson_error);
   if (error == simdjson::DEPTH_ERROR) return {Code::bad_request, "exceeded max depth"};
   if (std::string words = syntax_error(text); !words.empty()) return {Code::bad_request, words};

@@ -10,7 +10,7 @@
 namespace shoal::json {
 
 Status too_long(size_t limit_bytes);
-Status refusal(int simdjson_error, std::string_view text);
+Status parse_error(int simdjson_error, std::string_view text);
 
 // Go accepts some text that simdjson refuses: invalid UTF-8 and integers with more than 64 bits.
 // This returns the text in a form that both accept, or an empty string if it has another error.

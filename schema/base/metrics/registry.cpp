@@ -77,7 +77,7 @@ std::string_view type_of() {
   return "histogram";
 }
 
-struct Read {
+struct CallbackMetric {
   bool counts = false;
   std::vector<std::string> labels;
   std::function<void(const Registry::Emit&)> read;
@@ -87,7 +87,7 @@ struct Read {
 
 struct Registry::Entry {
   std::string help;
-  std::variant<Read, Family<Counter>, Family<Gauge>, Family<Histogram>> metric;
+  std::variant<CallbackMetric, Family<Counter>, Family<Gauge>, Family<Histogram>> metric;
   template <class... Args>
   explicit Entry(std::string_view help, Args&&... args)
       : help(help), metric(std::forward<Args>(args)...) {}
@@ -142,7 +142,7 @@ Histogram& Registry::histogram(std::string_view name, std::string_view help, Bou
 void Registry::read_by(std::string_view name, std::string_view help, bool counts, Labels labels,
                        std::function<void(const Emit&)> read) {
   std::lock_guard lock(mutex_);
-  Read made{counts, {labels.begin(), labels.end()}, std::move(read)};
+  CallbackMetric made{counts, {labels.begin(), labels.end()}, std::move(read)};
   entries_[std::string(name)] = std::make_unique<Entry>(help, std::move(made));
 }
 
@@ -177,7 +177,7 @@ std::string Registry::render() const {
   };
   std::lock_guard lock(mutex_);
   for (const auto& [name, entry] : entries_) {
-    if (const auto* read = std::get_if<Read>(&entry->metric)) {
+    if (const auto* read = std::get_if<CallbackMetric>(&entry->metric)) {
       head(name, *entry, read->counts ? "counter" : "gauge");
       read->read([&](Labels given, double value) {
         SHOAL_CHECK(given.size() == read->labels.size(), "a value for each label");

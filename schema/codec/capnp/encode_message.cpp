@@ -8,7 +8,7 @@
 
 #include "schema/codec/capnp/message.hpp"
 #include "schema/model/walk/each_type.hpp"
-#include "schema/model/walk/reach.hpp"
+#include "schema/model/walk/element_access.hpp"
 
 namespace shoal::schema {
 namespace {

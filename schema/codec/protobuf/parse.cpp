@@ -7,7 +7,7 @@
 #include "schema/codec/protobuf/wire.hpp"
 #include "schema/model/walk/decode_budget.hpp"
 #include "schema/model/walk/each_type.hpp"
-#include "schema/model/walk/reach.hpp"
+#include "schema/model/walk/element_access.hpp"
 
 namespace shoal::protobuf {
 namespace {

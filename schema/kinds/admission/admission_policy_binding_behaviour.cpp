@@ -5,7 +5,7 @@ namespace shoal {
 namespace {
 
 template <class Binding>
-void write_parameters(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_parameters(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   const auto& reference = object.as<Binding>().spec.paramRef;
   if (!reference) return out.text(cell_unset);
   if (reference->name.empty()) return out.text(text_at(object, ".spec.paramRef.selector"));

@@ -89,14 +89,14 @@ void prepare_removal(schema::Box& object, WallTime now) {
       "CustomResourceDefinition marked for deletion; CustomResource deletion will begin soon";
 }
 
-void write_versions(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_versions(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   std::vector<std::string> versions;
   for (const auto& version : object.as<CustomResourceDefinition>().spec.versions)
     versions.push_back(version.name + (version.storage ? "(storage)" : ""));
   out.text(joined(versions));
 }
 
-void write_established(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_established(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   bool established = false;
   for (const auto& condition : object.as<CustomResourceDefinition>().status.conditions)
     established |= condition.type == "Established" && condition.status == "True";
@@ -122,12 +122,12 @@ void validate_api_service_status(const schema::Box& next, const schema::Box&, Fi
                       conditions[i].status, {"True", "False", "Unknown"});
 }
 
-void write_api_server(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_api_server(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   const auto& service = object.as<apiregistration::APIService>().spec.service;
   out.text(service ? service->namespace_ + "/" + service->name : "Local");
 }
 
-void write_available(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_available(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   for (const auto& condition : object.as<apiregistration::APIService>().status.conditions) {
     if (condition.type != "Available") continue;
     const bool explained = condition.status != "True" && !condition.reason.empty();

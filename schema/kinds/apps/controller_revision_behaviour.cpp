@@ -20,7 +20,7 @@ void validate_new_revision(const schema::Box& object, FieldErrors& errors) {
 }
 
 // KIND.GROUP/NAME in lower case: statefulset.apps/web
-void write_controller(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_controller(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   for (const auto& owner : object.as<apps::ControllerRevision>().metadata.ownerReferences) {
     if (!owner.controller.value_or(false)) continue;
     std::string kind = to_lower(owner.kind);

@@ -62,7 +62,7 @@ std::string metric_text(const autoscaling_v2::MetricSpec& metric,
   return std::string(cell_unknown);
 }
 
-void write_targets(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_targets(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   constexpr size_t shown_max = 2;
   const auto& autoscaler = object.as<autoscaling_v2::HorizontalPodAutoscaler>();
   const auto& metrics = autoscaler.spec.metrics;
@@ -97,7 +97,7 @@ schema::Box as_v2(const schema::Box& object) {
   return stored;
 }
 
-void write_v1_targets(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_v1_targets(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   write_targets(as_v2(object), ages, out);
 }
 

@@ -62,7 +62,7 @@ bool has_job_condition(const batch::Job& job, std::string_view type) {
   return false;
 }
 
-void write_job_status(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_job_status(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   const auto& job = object.as<batch::Job>();
   for (std::string_view finished : {"Complete", "Failed"})
     if (has_job_condition(job, finished)) return out.text(finished);
@@ -73,7 +73,7 @@ void write_job_status(const schema::Box& object, const Ages& ages, json::Writer&
   out.text("Running");
 }
 
-void write_completions(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_completions(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   const auto& job = object.as<batch::Job>();
   const std::string done = std::to_string(job.status.succeeded) + "/";
   const int32_t parallelism = job.spec.parallelism.value_or(0);
@@ -81,7 +81,7 @@ void write_completions(const schema::Box& object, const Ages& ages, json::Writer
   out.text(parallelism > 1 ? done + "1 of " + std::to_string(parallelism) : done + "1");
 }
 
-void write_job_duration(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_job_duration(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   const auto& status = object.as<batch::Job>().status;
   if (status.startTime.is_zero()) return out.text("");
   if (status.completionTime.is_zero()) return out.text(ages(status.startTime));

@@ -128,12 +128,13 @@ constexpr ObjectPart signing_request_parts[] = {
     {"approval", prepare_approval, validate_approval, true},
     {"status", prepare_signer_status, validate_signer_status}};
 
-void write_requested_duration(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_requested_duration(const schema::Box& object, const AgeFormatter& ages,
+                              json::Writer& out) {
   const auto& seconds = object.as<certificates::CertificateSigningRequest>().spec.expirationSeconds;
   out.text(seconds ? human_duration(std::chrono::seconds(*seconds)) : std::string(cell_none));
 }
 
-void write_decisions(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_decisions(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   const auto& status = object.as<certificates::CertificateSigningRequest>().status;
   std::vector<std::string> words;
   const auto has = [&](const char* type) { return count_conditions(status.conditions, type) > 0; };

@@ -126,7 +126,7 @@ void validate_pod_request_answer(const schema::Box& next_box, const schema::Box&
         "PodCertificateRequest");
 }
 
-void write_request_state(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_request_state(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   std::string_view state = "Pending";
   for (const auto& condition : object.as<certificates::PodCertificateRequest>().status.conditions)
     if (condition.type == "Issued" || condition.type == "Denied" || condition.type == "Failed")

@@ -171,11 +171,11 @@ void validate_fault(const live::Fault& fault, const std::string&, FieldErrors& e
 constexpr schema::Rules fault_rules[] = {rules_of<FaultSpec, default_fault_spec, nullptr>(),
                                          rules_of<live::Fault, nullptr, validate_fault>()};
 
-void write_fault_target(const schema::Box& object, const Ages&, json::Writer& out) {
+void write_fault_target(const schema::Box& object, const AgeFormatter&, json::Writer& out) {
   out.text(live::fault_target(object.as<live::Fault>().spec));
 }
 
-void write_time_left(const schema::Box& object, const Ages&, json::Writer& out) {
+void write_time_left(const schema::Box& object, const AgeFormatter&, json::Writer& out) {
   const live::FaultStatus& status = object.as<live::Fault>().status;
   const auto left = std::chrono::ceil<std::chrono::seconds>(Duration(status.remaining.ns()));
   out.text(live::is_over(status) ? std::string(cell_none) : human_duration(left));

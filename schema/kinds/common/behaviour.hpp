@@ -22,7 +22,7 @@ namespace shoal {
 namespace meta {
 struct ObjectMeta;
 }
-struct Ages;
+struct AgeFormatter;
 
 // The user who makes a request.
 struct Author {
@@ -33,7 +33,7 @@ struct Author {
 // Computes the cell of a column that has no path in the schema.
 struct Cell {
   std::string_view column;
-  void (*write)(const schema::Box& object, const Ages& ages, json::Writer& out);
+  void (*write)(const schema::Box& object, const AgeFormatter& ages, json::Writer& out);
 };
 
 // Converts between a served version of the API and the stored one. Both functions keep what the
@@ -110,12 +110,13 @@ struct Behaviour {
   void (*validate)(const schema::Kind& kind, const schema::Box& object, const schema::Box* old,
                    std::vector<Cause>& errors) = nullptr;
   // Writes one JSON value for each column.
-  void (*write_cells)(const schema::Kind& kind, const schema::Box& object, const Ages& ages,
+  void (*write_cells)(const schema::Kind& kind, const schema::Box& object, const AgeFormatter& ages,
                       json::Writer& out) = nullptr;
 
   // Cells for kubectl get that need code: single ones, or all of a row at once.
   std::span<const Cell> cells = {};
-  void (*write_row)(const schema::Box& object, const Ages& ages, json::Writer& out) = nullptr;
+  void (*write_row)(const schema::Box& object, const AgeFormatter& ages,
+                    json::Writer& out) = nullptr;
 };
 
 // Returns an empty Behaviour for a kind that has none.

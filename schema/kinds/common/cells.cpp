@@ -7,7 +7,7 @@
 #include "schema/model/api/int_or_string.hpp"
 #include "schema/model/api/quantity.hpp"
 #include "schema/model/walk/each_at.hpp"
-#include "schema/model/walk/reach.hpp"
+#include "schema/model/walk/element_access.hpp"
 #include "schema/model/walk/select.hpp"
 
 namespace shoal {
@@ -15,14 +15,14 @@ namespace {
 
 using schema::element_as;
 using schema::Field;
-using schema::Found;
+using schema::PathTarget;
 using schema::Shape;
 using schema::Type;
 
 // A cell that is a path shows the value in its own JSON type; a text with paths in braces is text.
 class CellWriter {
  public:
-  CellWriter(const schema::Column& column, const schema::Box& object, const Ages& ages)
+  CellWriter(const schema::Column& column, const schema::Box& object, const AgeFormatter& ages)
       : column_(column), object_(object), ages_(ages) {}
 
   void write(json::Writer& out) {
@@ -34,25 +34,26 @@ class CellWriter {
 
   std::string text_at(std::string_view path) const {
     std::vector<std::string> words;
-    visit(path, [&](const Found& found) { add_words(found, words); });
+    visit(path, [&](const PathTarget& found) { add_words(found, words); });
     return joined(words);
   }
 
  private:
-  void visit(std::string_view path, const std::function<void(const Found&)>& f) const {
+  void visit(std::string_view path, const std::function<void(const PathTarget&)>& f) const {
     schema::each_at(object_.type(), object_.get(), path, f);
   }
 
   int64_t number_of_elements() const {
     size_t number = 0;
-    visit(column_.cell, [&](const Found& found) { number += count(*found.field, found.held); });
+    visit(column_.cell,
+          [&](const PathTarget& found) { number += count(*found.field, found.held); });
     return static_cast<int64_t>(number);
   }
 
   void write_value(json::Writer& out) {
     const Field* number = nullptr;
     const void* value = nullptr;
-    visit(column_.cell, [&](const Found& found) {
+    visit(column_.cell, [&](const PathTarget& found) {
       if (found.field->type > Type::int64 || found.field->shape > Shape::optional) return;
       number = found.field;
       value = count(*number, found.held) ? element_at(*number, found.held, 0) : nullptr;
@@ -86,7 +87,7 @@ class CellWriter {
     return text;
   }
 
-  void add_words(const Found& found, std::vector<std::string>& words) const {
+  void add_words(const PathTarget& found, std::vector<std::string>& words) const {
     const Field& field = *found.field;
     if (found.element) return words.push_back(text_of(field, found.element));
     const bool unset_number = field.type <= Type::int64 && count(field, found.held) == 0;
@@ -152,7 +153,7 @@ class CellWriter {
 
   const schema::Column& column_;
   const schema::Box& object_;
-  const Ages& ages_;
+  const AgeFormatter& ages_;
   bool found_ = false;
 };
 
@@ -162,7 +163,7 @@ const meta::ObjectMeta& metadata_of(const schema::Kind& kind, const schema::Box&
 }
 
 void write_cell(const schema::Kind& kind, const schema::Column& column, const schema::Box& object,
-                const Ages& ages, json::Writer& out) {
+                const AgeFormatter& ages, json::Writer& out) {
   for (const Cell& cell : behaviour_of(kind).cells)
     if (cell.column == column.name) return cell.write(object, ages, out);
   if (!column.cell.empty()) return CellWriter(column, object, ages).write(out);
@@ -173,19 +174,19 @@ void write_cell(const schema::Kind& kind, const schema::Column& column, const sc
 
 }  // namespace
 
-std::string Ages::operator()(const api::Time& since) const {
+std::string AgeFormatter::operator()(const api::Time& since) const {
   if (since.is_zero()) return std::string(cell_unknown);
   return human_duration(now - wall_from_unix_ns(since.unix_s() * 1'000'000'000));
 }
 
-std::string Ages::operator()(const api::MicroTime& since) const {
+std::string AgeFormatter::operator()(const api::MicroTime& since) const {
   if (since.is_zero()) return std::string(cell_unknown);
   return human_duration(now - wall_from_unix_ns(since.unix_us() * 1'000));
 }
 
 std::string text_at(const schema::Box& object, std::string_view path) {
   const schema::Column column{};
-  return CellWriter(column, object, Ages{}).text_at(path);
+  return CellWriter(column, object, AgeFormatter{}).text_at(path);
 }
 
 std::string_view or_else(std::string_view text, std::string_view otherwise) {
@@ -212,7 +213,7 @@ std::string ShortList::text(std::string_view empty) const {
   return std::string(or_else(joined(shown), empty));
 }
 
-void write_cells(const schema::Kind& kind, const schema::Box& object, const Ages& ages,
+void write_cells(const schema::Kind& kind, const schema::Box& object, const AgeFormatter& ages,
                  json::Writer& out) {
   const Behaviour& behaviour = behaviour_of(kind);
   if (behaviour.write_cells) return behaviour.write_cells(kind, object, ages, out);

@@ -16,7 +16,7 @@ namespace shoal {
 std::string human_duration(Duration age);
 
 // Prints the time from `since` to `now` as Kubernetes does, or <unknown> if `since` is not set.
-struct Ages {
+struct AgeFormatter {
   WallTime now;
   std::string operator()(const api::Time& since) const;
   std::string operator()(const api::MicroTime& since) const;
@@ -42,7 +42,7 @@ struct ShortList {
 };
 
 // One JSON value for each column of the kind, in order.
-void write_cells(const schema::Kind& kind, const schema::Box& object, const Ages& ages,
+void write_cells(const schema::Kind& kind, const schema::Box& object, const AgeFormatter& ages,
                  json::Writer& out);
 // Returns the description of a column, or else that of the field that it shows.
 std::string_view column_description(const schema::Kind& kind, const schema::Column& column);

@@ -5,7 +5,7 @@
 
 #include "schema/base/json/extent.hpp"
 #include "schema/model/api/json.hpp"
-#include "schema/model/walk/reach.hpp"
+#include "schema/model/walk/element_access.hpp"
 
 namespace shoal {
 namespace {

@@ -47,7 +47,7 @@ void warn_of_secret(const schema::Box& object, std::vector<std::string>& warning
   }
 }
 
-void write_number_of_keys(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_number_of_keys(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   const auto& map = object.as<core::ConfigMap>();
   out.integer(static_cast<int64_t>(map.data.size() + map.binaryData.size()));
 }

@@ -80,7 +80,8 @@ void validate_sources(const core::EnvVarSource& from, const std::string& path,
   if (from.secretKeyRef)
     validate_reference(from.secretKeyRef->name, from.secretKeyRef->key, path + ".secretKeyRef",
                        errors);
-  if (from.fileKeyRef) refuse_steps_back(from.fileKeyRef->path, path + ".fileKeyRef.path", errors);
+  if (from.fileKeyRef)
+    validate_no_backsteps(from.fileKeyRef->path, path + ".fileKeyRef.path", errors);
 }
 
 }  // namespace

@@ -39,7 +39,7 @@ std::string_view address(const core::Node& node, std::string_view type) {
   return cell_none;
 }
 
-void node_cells(const schema::Box& row, const Ages& ages, json::Writer& out) {
+void node_cells(const schema::Box& row, const AgeFormatter& ages, json::Writer& out) {
   const auto& node = row.as<core::Node>();
   const auto& system = node.status.nodeInfo;
   out.text(node.metadata.name);

@@ -149,7 +149,7 @@ std::string gates_text(const core::Pod& pod) {
 
 }  // namespace
 
-void pod_cells(const schema::Box& row, const Ages& ages, json::Writer& out) {
+void pod_cells(const schema::Box& row, const AgeFormatter& ages, json::Writer& out) {
   const auto& pod = row.as<core::Pod>();
   auto summary = summarize(pod);
   auto restarts = std::to_string(summary.restarts.count);
@@ -169,7 +169,7 @@ void pod_cells(const schema::Box& row, const Ages& ages, json::Writer& out) {
   out.text(gates_text(pod));
 }
 
-RowEnd pod_end(const schema::Box& row) {
+RowCondition completed_condition(const schema::Box& row) {
   if (!row.is<core::Pod>()) return {};
   const auto& phase = row.as<core::Pod>().status.phase;
   if (phase == "Succeeded") return {"Succeeded", "The pod has completed successfully."};

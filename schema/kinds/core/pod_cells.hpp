@@ -5,14 +5,14 @@
 
 namespace shoal {
 
-void pod_cells(const schema::Box& row, const Ages& ages, json::Writer& out);
+void pod_cells(const schema::Box& row, const AgeFormatter& ages, json::Writer& out);
 
 // The condition Completed of a table row, which lets kubectl hide a finished pod. The reason is
 // empty if the pod has not finished, or if the object is not a pod.
-struct RowEnd {
+struct RowCondition {
   std::string_view reason;
   std::string_view message;
 };
-RowEnd pod_end(const schema::Box& row);
+RowCondition completed_condition(const schema::Box& row);
 
 }  // namespace shoal

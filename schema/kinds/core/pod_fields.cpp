@@ -4,7 +4,7 @@
 
 #include "schema/kinds/core/pod.hpp"
 #include "schema/model/descriptor/equal.hpp"
-#include "schema/model/walk/reach.hpp"
+#include "schema/model/walk/element_access.hpp"
 
 namespace shoal {
 namespace {

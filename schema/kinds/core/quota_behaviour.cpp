@@ -51,11 +51,11 @@ std::string used_and_hard(const core::ResourceQuota& quota, bool limits) {
   return joined(words, ", ");
 }
 
-void write_quota_requests(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_quota_requests(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   out.text(used_and_hard(object.as<core::ResourceQuota>(), false));
 }
 
-void write_quota_limits(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_quota_limits(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   out.text(used_and_hard(object.as<core::ResourceQuota>(), true));
 }
 

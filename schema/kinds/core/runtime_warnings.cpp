@@ -35,7 +35,7 @@ void warn_of_runtime(PodRuntime runtime, const schema::Box& object,
                      std::vector<std::string>& warnings) {
   if (runtime == PodRuntime::none) return;
   for (const char* path : {"spec", "spec.template.spec", "spec.jobTemplate.spec.template.spec"}) {
-    schema::each_at(object.type(), object.get(), path, [&](const schema::Found& found) {
+    schema::each_at(object.type(), object.get(), path, [&](const schema::PathTarget& found) {
       if (found.field->structure == &core::PodSpec::descriptor())
         warn_of_spec(runtime, *static_cast<const core::PodSpec*>(found.held), path, warnings);
     });

@@ -43,24 +43,26 @@ bool is_headless(const core::ServiceSpec& spec) {
 }
 
 // A Service keeps its first address and IP family. The second ones can be added and removed.
-struct Kept {
+struct DualStackField {
   const char* list;  // the name of the field
   const char* singular;
   const std::vector<std::string>&next, &old;
 };
 
-void validate_kept(const Kept& kept, const core::ServiceSpec& spec, FieldErrors& errors) {
-  const std::string first = std::string("spec.") + kept.list + "[0]";
-  const std::string shown = kept.next.empty() ? "null" : as_json(kept.next);
-  if (kept.next.empty() && !kept.old.empty())
+void validate_dual_stack_change(const DualStackField& field, const core::ServiceSpec& spec,
+                                FieldErrors& errors) {
+  const std::string first = std::string("spec.") + field.list + "[0]";
+  const std::string shown = field.next.empty() ? "null" : as_json(field.next);
+  if (field.next.empty() && !field.old.empty())
     errors.push_back(schema::invalid(
-        first, shown, std::string("primary ") + kept.singular + " can not be unset"));
-  else if (!kept.old.empty() && kept.next.front() != kept.old.front())
+        first, shown, std::string("primary ") + field.singular + " can not be unset"));
+  else if (!field.old.empty() && field.next.front() != field.old.front())
     errors.push_back(schema::invalid(first, shown, "may not change once set"));
-  if (kept.next.size() == 1 && kept.old.size() == 2 && spec.ipFamilyPolicy != "SingleStack")
-    errors.push_back(schema::invalid(
-        "spec.ipFamilyPolicy", schema::quoted(spec.ipFamilyPolicy.value_or("")),
-        std::string("must be set to 'SingleStack' when releasing the secondary ") + kept.singular));
+  if (field.next.size() == 1 && field.old.size() == 2 && spec.ipFamilyPolicy != "SingleStack")
+    errors.push_back(
+        schema::invalid("spec.ipFamilyPolicy", schema::quoted(spec.ipFamilyPolicy.value_or("")),
+                        std::string("must be set to 'SingleStack' when releasing the secondary ") +
+                            field.singular));
 }
 
 void validate_service_update(const schema::Box& next, const schema::Box& old, FieldErrors& errors) {
@@ -78,9 +80,11 @@ void validate_service_update(const schema::Box& next, const schema::Box& old, Fi
     errors.push_back(schema::forbidden("spec.healthCheckNodePort", "field is immutable"));
   if (spec.type == "ExternalName" || before.type == "ExternalName") return;
   if (is_headless(spec) && is_headless(before)) return;
-  validate_kept({"clusterIPs", "clusterIP", spec.clusterIPs, before.clusterIPs}, spec, errors);
+  validate_dual_stack_change({"clusterIPs", "clusterIP", spec.clusterIPs, before.clusterIPs}, spec,
+                             errors);
   if (!is_headless(spec) && !is_headless(before))
-    validate_kept({"ipFamilies", "ipFamily", spec.ipFamilies, before.ipFamilies}, spec, errors);
+    validate_dual_stack_change({"ipFamilies", "ipFamily", spec.ipFamilies, before.ipFamilies}, spec,
+                               errors);
 }
 
 void validate_service_status(const schema::Box& next, const schema::Box&, FieldErrors& errors) {
@@ -162,7 +166,7 @@ std::string ports_text(const core::Service& service) {
   return std::string(or_else(joined(ports), cell_none));
 }
 
-void service_cells(const schema::Box& row, const Ages& ages, json::Writer& out) {
+void service_cells(const schema::Box& row, const AgeFormatter& ages, json::Writer& out) {
   const auto& service = row.as<core::Service>();
   const auto& spec = service.spec;
   out.text(service.metadata.name);

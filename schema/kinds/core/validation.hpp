@@ -73,7 +73,7 @@ void validate_volume_projection(const core::VolumeProjection& projection, const 
 void validate_key_to_path(const core::KeyToPath& item, const std::string& path,
                           FieldErrors& errors);
 void validate_relative_path(const std::string& text, const std::string& path, FieldErrors& errors);
-void refuse_steps_back(const std::string& text, const std::string& path, FieldErrors& errors);
+void validate_no_backsteps(const std::string& text, const std::string& path, FieldErrors& errors);
 // Checks that a volume has at most one source. If several of the fields in `sources` are set, the
 // first one counts. Returns whether any is set.
 bool validate_one_source(const schema::Struct& type, const void* volume,

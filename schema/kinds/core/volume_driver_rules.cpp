@@ -14,7 +14,7 @@ constexpr int32_t unit_max = 255;  // of partitions and logical units
 
 template <class Source>
 void validate_host_folder(const Source& source, const std::string& path, FieldErrors& errors) {
-  refuse_steps_back(source.path, path + ".path", errors);
+  validate_no_backsteps(source.path, path + ".path", errors);
 }
 
 void validate_git(const core::GitRepoVolumeSource& source, const std::string& path,

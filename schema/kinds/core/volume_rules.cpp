@@ -164,7 +164,7 @@ void validate_projected_paths(const core::ProjectedVolumeSource& volume, const s
 
 }  // namespace
 
-void refuse_steps_back(const std::string& text, const std::string& path, FieldErrors& errors) {
+void validate_no_backsteps(const std::string& text, const std::string& path, FieldErrors& errors) {
   if (("/" + text + "/").find("/../") != std::string::npos)
     errors.push_back(schema::invalid(path, schema::quoted(text), "must not contain '..'"));
 }
@@ -195,7 +195,7 @@ void validate_driver_name(const std::string& name, const std::string& path, Fiel
 void validate_relative_path(const std::string& text, const std::string& path, FieldErrors& errors) {
   if (text.starts_with('/'))
     errors.push_back(schema::invalid(path, schema::quoted(text), "must be a relative path"));
-  refuse_steps_back(text, path, errors);
+  validate_no_backsteps(text, path, errors);
 }
 
 void validate_volume(const core::Volume& volume, const std::string& path, FieldErrors& errors) {

@@ -109,7 +109,7 @@ bool has_embedded(const Node& node) {
          std::ranges::any_of(node.fields, has_embedded, &Field::node);
 }
 
-void write_cells_of(const schema::Kind& kind, const schema::Box& object, const Ages& ages,
+void write_cells_of(const schema::Kind& kind, const schema::Box& object, const AgeFormatter& ages,
                     json::Writer& out) {
   const CustomKind& custom = custom_of(kind);
   const json::Value tree = tree_of(kind, object);

@@ -24,7 +24,7 @@ void add_subset(const core::EndpointSubset& subset, ShortList& list) {
   }
 }
 
-void endpoints_cells(const schema::Box& row, const Ages& ages, json::Writer& out) {
+void endpoints_cells(const schema::Box& row, const AgeFormatter& ages, json::Writer& out) {
   const auto& endpoints = row.as<core::Endpoints>();
   ShortList list;
   for (const auto& subset : endpoints.subsets) add_subset(subset, list);
@@ -38,7 +38,7 @@ std::string port_text(const discovery::EndpointPort& port) {
   return port.name.value_or("*");
 }
 
-void endpoint_slice_cells(const schema::Box& row, const Ages& ages, json::Writer& out) {
+void endpoint_slice_cells(const schema::Box& row, const AgeFormatter& ages, json::Writer& out) {
   const auto& slice = row.as<discovery::EndpointSlice>();
   ShortList ports, addresses;
   for (const auto& port : slice.ports) ports.add(port_text(port));

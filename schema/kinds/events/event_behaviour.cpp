@@ -24,7 +24,7 @@ struct EventRow {
 };
 
 template <class Series>
-void count_series(const schema::Boxed<Series>& series, const Ages& ages, EventRow& shown) {
+void count_series(const schema::Boxed<Series>& series, const AgeFormatter& ages, EventRow& shown) {
   if (series) {
     shown.last = ages(series->lastObservedTime);
     shown.count = series->count;
@@ -47,7 +47,8 @@ std::string object_text(const core::ObjectReference& about) {
 }
 
 // Events from newer clients have only an eventTime.
-std::string first_age(const Ages& ages, const api::Time& first, const api::MicroTime& event) {
+std::string first_age(const AgeFormatter& ages, const api::Time& first,
+                      const api::MicroTime& event) {
   return first.is_zero() ? ages(event) : ages(first);
 }
 
@@ -72,7 +73,7 @@ void forget_other_group(schema::Box& next, const schema::Box&) {
   });
 }
 
-void event_cells(const schema::Box& row, const Ages& ages, json::Writer& out) {
+void event_cells(const schema::Box& row, const AgeFormatter& ages, json::Writer& out) {
   const auto& event = row.as<core::Event>();
   auto first = first_age(ages, event.firstTimestamp, event.eventTime);
   EventRow shown{
@@ -89,7 +90,7 @@ void event_cells(const schema::Box& row, const Ages& ages, json::Writer& out) {
   write_event(shown, out);
 }
 
-void new_event_cells(const schema::Box& row, const Ages& ages, json::Writer& out) {
+void new_event_cells(const schema::Box& row, const AgeFormatter& ages, json::Writer& out) {
   const auto& event = row.as<events::Event>();
   auto first = first_age(ages, event.deprecatedFirstTimestamp, event.eventTime);
   EventRow shown{

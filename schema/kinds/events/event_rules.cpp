@@ -13,7 +13,7 @@ constexpr const char* immutable = "field is immutable";
 
 // The fields that both API groups have, under different names. Kubernetes reports errors with the
 // names of the core group, except for the controller.
-struct Reported {
+struct EventFields {
   const std::string& space;
   const core::ObjectReference& about;
   bool has_time;
@@ -34,13 +34,13 @@ void require_word(const std::string& text, const char* field, FieldErrors& error
 
 // Events about objects without a namespace are in the namespace default. Those with a time can also
 // be in kube-system.
-bool is_in_right_namespace(const Reported& event) {
+bool is_in_right_namespace(const EventFields& event) {
   if (event.about.namespace_.empty())
     return event.space == "default" || (event.has_time && event.space == "kube-system");
   return event.has_time || event.space == event.about.namespace_;
 }
 
-void validate_reported(const Reported& event, FieldErrors& errors) {
+void validate_event_fields(const EventFields& event, FieldErrors& errors) {
   if (!is_in_right_namespace(event))
     errors.push_back(schema::invalid("involvedObject.namespace",
                                      schema::quoted(event.about.namespace_),
@@ -56,17 +56,17 @@ void validate_reported(const Reported& event, FieldErrors& errors) {
 }
 
 void validate(const core::Event& event, FieldErrors& errors) {
-  validate_reported({event.metadata.namespace_, event.involvedObject, !event.eventTime.is_zero(),
-                     "reportingComponent", event.reportingComponent, event.reportingInstance,
-                     event.action, event.reason, event.message},
-                    errors);
+  validate_event_fields({event.metadata.namespace_, event.involvedObject,
+                         !event.eventTime.is_zero(), "reportingComponent", event.reportingComponent,
+                         event.reportingInstance, event.action, event.reason, event.message},
+                        errors);
 }
 
 void validate(const events::Event& event, FieldErrors& errors) {
-  validate_reported({event.metadata.namespace_, event.regarding, !event.eventTime.is_zero(),
-                     "reportingController", event.reportingController, event.reportingInstance,
-                     event.action, event.reason, event.note},
-                    errors);
+  validate_event_fields({event.metadata.namespace_, event.regarding, !event.eventTime.is_zero(),
+                         "reportingController", event.reportingController, event.reportingInstance,
+                         event.action, event.reason, event.note},
+                        errors);
 }
 
 void validate_series(const schema::Boxed<events::EventSeries>& series, FieldErrors& errors) {

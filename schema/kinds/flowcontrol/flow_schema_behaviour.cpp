@@ -4,7 +4,7 @@
 namespace shoal {
 namespace {
 
-void write_missing_level(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_missing_level(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   std::string_view missing = "?";
   for (const auto& condition : object.as<flowcontrol::FlowSchema>().status.conditions)
     if (condition.type == "Dangling") missing = condition.status;

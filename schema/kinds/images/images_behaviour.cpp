@@ -8,7 +8,7 @@
 #include "schema/codec/pkix/x509.hpp"
 #include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/common/rules_of.hpp"
-#include "schema/kinds/images/image_facts.hpp"
+#include "schema/kinds/images/image_constants.hpp"
 #include "schema/model/walk/validate.hpp"
 
 namespace shoal {
@@ -101,7 +101,7 @@ constexpr schema::Rules image_config_rules[] = {
     rules_of<images::ImageRegistry, nullptr, validate_image_registry>(),
     rules_of<images::ImageConfig, nullptr, validate_image_config>()};
 
-void write_image_size(const schema::Box& object, const Ages&, json::Writer& out) {
+void write_image_size(const schema::Box& object, const AgeFormatter&, json::Writer& out) {
   out.text(images::size_text(images::bytes_of(object.as<images::PushedImage>())));
 }
 

@@ -20,7 +20,7 @@ void default_policy_types(networking::NetworkPolicySpec& spec) {
   if (!spec.egress.empty()) spec.policyTypes.emplace_back("Egress");
 }
 
-void write_ingress_hosts(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_ingress_hosts(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   ShortList hosts;
   const auto& rules = object.as<networking::Ingress>().spec.rules;
   for (const auto& rule : rules) {
@@ -33,7 +33,7 @@ void write_ingress_hosts(const schema::Box& object, const Ages& ages, json::Writ
   out.text(hosts.text("*"));
 }
 
-void write_ingress_address(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_ingress_address(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   std::set<std::string> addresses;
   for (const auto& ingress : object.as<networking::Ingress>().status.loadBalancer.ingress) {
     const auto& address = ingress.ip.empty() ? ingress.hostname : ingress.ip;
@@ -42,11 +42,12 @@ void write_ingress_address(const schema::Box& object, const Ages& ages, json::Wr
   out.text(joined({addresses.begin(), addresses.end()}));
 }
 
-void write_ingress_ports(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_ingress_ports(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   out.text(object.as<networking::Ingress>().spec.tls.empty() ? "80" : "80, 443");
 }
 
-void write_class_parameters(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_class_parameters(const schema::Box& object, const AgeFormatter& ages,
+                            json::Writer& out) {
   const auto& parameters = object.as<networking::IngressClass>().spec.parameters;
   if (!parameters) return out.text(cell_none);
   const std::string group = parameters->apiGroup.value_or("");
@@ -54,7 +55,7 @@ void write_class_parameters(const schema::Box& object, const Ages& ages, json::W
 }
 
 // Like Kubernetes, this writes the age too, although no column is defined for it.
-void write_address_row(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_address_row(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   const auto& address = object.as<networking::IPAddress>();
   std::string text(cell_none);
   if (const auto& parent = address.spec.parentRef) {
@@ -68,7 +69,7 @@ void write_address_row(const schema::Box& object, const Ages& ages, json::Writer
   out.text(ages(address.metadata.creationTimestamp));
 }
 
-void write_class_name(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_class_name(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   const auto& metadata = object.as<networking::IngressClass>().metadata;
   const auto* marked = metadata.annotations.get("ingressclass.kubernetes.io/is-default-class");
   out.text(metadata.name + (marked && *marked == "true" ? " (default)" : ""));

@@ -37,13 +37,13 @@ void write_subjects(const schema::Box& object, std::string_view kind, json::Writ
 
 template <class Binding>
 struct BindingCells {
-  static void users(const schema::Box& object, const Ages& ages, json::Writer& out) {
+  static void users(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
     write_subjects<Binding>(object, "User", out);
   }
-  static void groups(const schema::Box& object, const Ages& ages, json::Writer& out) {
+  static void groups(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
     write_subjects<Binding>(object, "Group", out);
   }
-  static void accounts(const schema::Box& object, const Ages& ages, json::Writer& out) {
+  static void accounts(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
     write_subjects<Binding>(object, "ServiceAccount", out);
   }
   static constexpr Cell all[] = {

@@ -43,7 +43,7 @@ void validate_device_selector(const resource::DeviceSelector& selector, const st
       parsed.ok() ? cel::check(*parsed, variables) : parsed.status().message();
   if (!wrong.empty())
     add_invalid(errors, place, text, {"compilation failed: " + wrong});
-  else if (!cel::check(*parsed, variables, cel::Wanted::boolean).empty())
+  else if (!cel::check(*parsed, variables, cel::ExpectedType::boolean).empty())
     add_invalid(errors, place, text,
                 {"must evaluate to bool or the unknown type, not " +
                  cel::type_of_result(*parsed, variables)});
@@ -87,7 +87,7 @@ void prepare_claim_status(schema::Box& next, const schema::Box& old, WallTime) {
 
 constexpr ObjectPart resource_claim_parts[] = {{"status", prepare_claim_status, nullptr}};
 
-void write_claim_state(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_claim_state(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   const auto& claim = object.as<resource::ResourceClaim>();
   std::vector<std::string> words;
   if (!claim.metadata.deletionTimestamp.is_zero()) words.emplace_back("deleted");

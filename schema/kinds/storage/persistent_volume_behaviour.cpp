@@ -227,41 +227,41 @@ std::string access_modes_text(const std::vector<std::string>& modes) {
   return joined(words);
 }
 
-void write_volume_modes(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_volume_modes(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   out.text(access_modes_text(object.as<core::PersistentVolume>().spec.accessModes));
 }
 
-void write_volume_status(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_volume_status(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   const auto& volume = object.as<core::PersistentVolume>();
   out.text(volume.metadata.deletionTimestamp.is_zero() ? volume.status.phase : "Terminating");
 }
 
-void write_volume_class(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_volume_class(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   const auto& volume = object.as<core::PersistentVolume>();
   const auto* annotated = volume.metadata.annotations.get(class_annotation);
   out.text(annotated ? *annotated : volume.spec.storageClassName);
 }
 
-void write_claim_status(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_claim_status(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   const auto& claim = object.as<core::PersistentVolumeClaim>();
   out.text(claim.metadata.deletionTimestamp.is_zero() ? claim.status.phase : "Terminating");
 }
 
 // The size and the modes of a claim are those of its volume, once it has one.
-void write_claim_capacity(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_claim_capacity(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   const auto& claim = object.as<core::PersistentVolumeClaim>();
   const auto* size = claim.status.capacity.get("storage");
   if (claim.spec.volumeName.empty()) return out.text("");
   out.text(size ? size->to_string() : "0");
 }
 
-void write_claim_class(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_claim_class(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   const auto& claim = object.as<core::PersistentVolumeClaim>();
   const auto* annotated = claim.metadata.annotations.get(class_annotation);
   out.text(annotated ? *annotated : claim.spec.storageClassName.value_or(""));
 }
 
-void write_claim_modes(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_claim_modes(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
   const auto& claim = object.as<core::PersistentVolumeClaim>();
   out.text(claim.spec.volumeName.empty() ? "" : access_modes_text(claim.status.accessModes));
 }

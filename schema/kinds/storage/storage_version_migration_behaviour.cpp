@@ -5,7 +5,8 @@
 namespace shoal {
 namespace {
 
-void write_migrated_resource(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_migrated_resource(const schema::Box& object, const AgeFormatter& ages,
+                             json::Writer& out) {
   const auto& of = object.as<storagemigration::StorageVersionMigration>().spec.resource;
   out.text(of.group.empty() ? of.resource : of.resource + "." + of.group);
 }
@@ -60,7 +61,8 @@ void validate_migration_status(const schema::Box& next, const schema::Box& old,
             "Failed condition cannot be set to false once it is true");
 }
 
-void write_migration_status(const schema::Box& object, const Ages& ages, json::Writer& out) {
+void write_migration_status(const schema::Box& object, const AgeFormatter& ages,
+                            json::Writer& out) {
   const auto& status = object.as<storagemigration::StorageVersionMigration>().status;
   for (std::string_view type : {"Succeeded", "Failed", "Running"})
     if (migration_has(status, type)) return out.text(type);

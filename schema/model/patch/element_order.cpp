@@ -12,11 +12,11 @@ std::string identity(const json::Value& element, std::string_view merge_key) {
   return key ? json::print(*key) : std::string();
 }
 
-Places::Places(const json::Array& list, std::string_view merge_key) {
+ListPositions::ListPositions(const json::Array& list, std::string_view merge_key) {
   for (size_t i = 0; i < list.size(); ++i) places_.emplace(identity(list[i], merge_key), i);
 }
 
-size_t Places::of(const std::string& identity) const {
+size_t ListPositions::of(const std::string& identity) const {
   const auto found = places_.find(identity);
   return found == places_.end() ? none : found->second;
 }
@@ -31,15 +31,15 @@ struct Ranked {
 
 }  // namespace
 
-json::Array in_order(json::Array merged, const json::Array& named, const Places& before,
+json::Array in_order(json::Array merged, const json::Array& named, const ListPositions& before,
                      std::string_view merge_key) {
-  const Places asked(named, merge_key);
+  const ListPositions asked(named, merge_key);
   std::vector<Ranked> patched, others;
   for (json::Value& element : merged) {
     const std::string id = identity(element, merge_key);
     const size_t rank = asked.of(id), place = before.of(id);
-    rank == Places::none ? others.push_back({place, place, std::move(element)})
-                         : patched.push_back({rank, place, std::move(element)});
+    rank == ListPositions::none ? others.push_back({place, place, std::move(element)})
+                                : patched.push_back({rank, place, std::move(element)});
   }
   const auto by_rank = [](const Ranked& a, const Ranked& b) { return a.rank < b.rank; };
   std::stable_sort(patched.begin(), patched.end(), by_rank);
@@ -49,9 +49,9 @@ json::Array in_order(json::Array merged, const json::Array& named, const Places&
   auto left = patched.begin();
   auto right = others.begin();
   while (left != patched.end() || right != others.end()) {
-    const bool take_left =
-        right == others.end() ||
-        (left != patched.end() && (left->before == Places::none || left->before < right->before));
+    const bool take_left = right == others.end() ||
+                           (left != patched.end() &&
+                            (left->before == ListPositions::none || left->before < right->before));
     result.push_back(std::move(take_left ? (left++)->value : (right++)->value));
   }
   return result;

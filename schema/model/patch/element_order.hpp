@@ -17,9 +17,9 @@ namespace shoal::patch {
 std::string identity(const json::Value& element, std::string_view merge_key);
 
 // Maps the identity of an element to its position.
-class Places {
+class ListPositions {
  public:
-  Places(const json::Array& list, std::string_view merge_key);
+  ListPositions(const json::Array& list, std::string_view merge_key);
   static constexpr size_t none = static_cast<size_t>(-1);
   size_t of(const std::string& identity) const;
   bool holds(const std::string& identity) const { return of(identity) != none; }
@@ -29,7 +29,7 @@ class Places {
 };
 
 // `named` contains elements in the requested order; `before` is the previous list.
-json::Array in_order(json::Array merged, const json::Array& named, const Places& before,
+json::Array in_order(json::Array merged, const json::Array& named, const ListPositions& before,
                      std::string_view merge_key);
 
 }  // namespace shoal::patch

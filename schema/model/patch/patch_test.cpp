@@ -15,7 +15,7 @@ using json::Value;
 
 std::string shown(const Result<Value>& result) {
   if (result) return json::print(*result);
-  std::string text = "refused " + std::to_string(code_facts(result.status().code()).http) + ": " +
+  std::string text = "refused " + std::to_string(code_mapping(result.status().code()).http) + ": " +
                      result.status().message();
   std::replace(text.begin(), text.end(), '\n', ' ');  // results in the test data have one line
   return text;

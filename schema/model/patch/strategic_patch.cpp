@@ -110,7 +110,7 @@ class Merger {
       fail(Code::bad_request, "invalid patch format of retainKeys");
       return false;
     }
-    const Places kept(keys->elements(), "");
+    const ListPositions kept(keys->elements(), "");
     const auto dropped = [&](const Member& member) {
       return !kept.holds(json::print(Value(member.key)));
     };
@@ -130,7 +130,7 @@ class Merger {
       fail(Code::bad_request, "invalid patch format of primitive list");
       return;
     }
-    const Places gone(change.value.elements(), "");
+    const ListPositions gone(change.value.elements(), "");
     std::erase_if(list->elements(),
                   [&](const Value& element) { return gone.holds(json::print(element)); });
   }
@@ -151,7 +151,7 @@ class Merger {
       if (before && !before->is_array()) before = nullptr;
       if (list && !list->is_array()) list = nullptr;
       if (!before && !list) continue;
-      const Places places(before ? before->elements() : Array(), field->merge_key);
+      const ListPositions places(before ? before->elements() : Array(), field->merge_key);
       Array merged = before ? before->elements() : Array();
       if (list && !in_asked_order(*list, change.value.elements(), *field)) return;
       if (list) merged = merge_list(std::move(merged), *list, *field);
@@ -199,7 +199,7 @@ class Merger {
     } else if (change.value.is_array() && field && field->shape == Shape::list &&
                field->patch_merge) {
       Array base = before->elements();
-      const Places places(base, field->merge_key);
+      const ListPositions places(base, field->merge_key);
       Array merged = merge_list(std::move(base), change.value, *field);
       if (!error.ok()) return;
       const bool replaced = replaces(change.value);

@@ -5,9 +5,9 @@
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/model/api/json.hpp"
+#include "schema/model/walk/element_access.hpp"
 #include "schema/model/walk/json_decode.hpp"
 #include "schema/model/walk/json_encode.hpp"
-#include "schema/model/walk/reach.hpp"
 
 namespace shoal::schema {
 namespace {

@@ -2,22 +2,22 @@
 
 namespace shoal::schema {
 
-std::string Place::path() const {
+std::string DecodePath::path() const {
   if (!parent) return "";
   if (index != no_index) return parent->path() + "[" + std::to_string(index) + "]";
   return parent->child(name);
 }
 
-std::string Place::child(std::string_view name) const {
+std::string DecodePath::child(std::string_view name) const {
   std::string text = path();
   if (!text.empty()) text += '.';
   return text += name;
 }
 
-std::string Place::go_path() const {
+std::string DecodePath::go_path() const {
   std::string names;
   const Struct* innermost = nullptr;
-  for (const Place* place = this; place; place = place->parent) {
+  for (const DecodePath* place = this; place; place = place->parent) {
     if (!place->owner || !place->parent) continue;
     if (!innermost) innermost = place->owner;
     names = "." + std::string(place->name) + names;

@@ -11,16 +11,16 @@
 
 namespace shoal::schema {
 
-struct Place {
+struct DecodePath {
   static constexpr size_t no_index = static_cast<size_t>(-1);
 
-  Place() = default;  // the object itself
+  DecodePath() = default;  // the object itself
   // A field of the struct `owner`, or a map's key if `owner` is null.
-  Place(const Place& parent, std::string_view name, const Struct* owner)
+  DecodePath(const DecodePath& parent, std::string_view name, const Struct* owner)
       : parent(&parent), name(name), owner(owner) {}
   // The items of a list, beginning with index 0.
-  static Place items_of(const Place& list) {
-    Place items;
+  static DecodePath items_of(const DecodePath& list) {
+    DecodePath items;
     items.parent = &list;
     items.index = 0;
     return items;
@@ -33,7 +33,7 @@ struct Place {
   // innermost struct and omits indexes and map keys.
   std::string go_path() const;
 
-  const Place* parent = nullptr;
+  const DecodePath* parent = nullptr;
   std::string_view name;
   const Struct* owner = nullptr;
   size_t index = no_index;

@@ -16,9 +16,9 @@
 #include "schema/model/api/time.hpp"
 #include "schema/model/walk/decode_budget.hpp"
 #include "schema/model/walk/decode_path.hpp"
+#include "schema/model/walk/element_access.hpp"
 #include "schema/model/walk/embedded_objects.hpp"
 #include "schema/model/walk/json_decode.hpp"
-#include "schema/model/walk/reach.hpp"
 
 namespace shoal::schema {
 
@@ -32,7 +32,7 @@ class TreeDecoder {
   TreeDecoder(DecodeOptions options, FieldReport* report) : options_(options), report_(report) {}
 
   Status decode(const Struct& type, void* value, Node node) {
-    Place top;
+    DecodePath top;
     top.owner = &type;
     if (node.kind() == json::Kind::null) return {};
     if (node.kind() != json::Kind::object) return wrong_value(node, go_name(type));
@@ -41,7 +41,7 @@ class TreeDecoder {
   }
 
   Status decode_element(const Field& field, void* element, Node node) {
-    Place top;
+    DecodePath top;
     this->element(field, element, node, top);
     return std::move(error_);
   }
@@ -55,7 +55,8 @@ class TreeDecoder {
 
   bool watching() const { return options_.strictness != Strictness::ignore && report_; }
 
-  void members(const Struct& type, void* value, Node node, const Place& place, bool top_level) {
+  void members(const Struct& type, void* value, Node node, const DecodePath& place,
+               bool top_level) {
     std::bitset<fields_max> seen;
     uint8_t heads = 0;
     size_t next = 0;
@@ -74,7 +75,7 @@ class TreeDecoder {
       const bool again = index < fields_max && seen[index];
       if (index < fields_max) seen[index] = true;
       if (again) duplicate(place, name);
-      Place inner(place, field.name, &type);
+      DecodePath inner(place, field.name, &type);
       return whole(field, member(field, value), content, inner, again);
     });
     others.store(value);
@@ -113,7 +114,7 @@ class TreeDecoder {
     return size;
   }
 
-  bool whole(const Field& field, void* held, Node node, const Place& place, bool again) {
+  bool whole(const Field& field, void* held, Node node, const DecodePath& place, bool again) {
     if (again) clear_member(field, held);
     if (node.kind() == Kind::null) return true;
     switch (field.shape) {
@@ -129,13 +130,13 @@ class TreeDecoder {
     return true;
   }
 
-  bool list(const Field& field, void* held, Node node, const Place& place) {
+  bool list(const Field& field, void* held, Node node, const DecodePath& place) {
     if (node.kind() != Kind::array) return wrong(place, node, go_name(field));
     const size_t size = node.array_size();
     if (!afford(field, std::max<size_t>(size, 1))) return false;
     field.access->reserve(held, std::max<size_t>(size, 1));  // see was_sent()
     if (size == 0) note_empty(field, place);
-    Place inner = Place::items_of(place);
+    DecodePath inner = DecodePath::items_of(place);
     node.for_each_element([&](Node item) {
       void* added = field.access->append(held, {});
       const bool fine = element(field, added, item, inner);
@@ -145,7 +146,7 @@ class TreeDecoder {
     return error_.ok();
   }
 
-  void note_empty(const Field& field, const Place& place) {
+  void note_empty(const Field& field, const DecodePath& place) {
     if (field.emit != Emit::always_null || !report_) return;
     auto& lists = report_->empty_lists;
     std::string path = place.path();
@@ -153,7 +154,7 @@ class TreeDecoder {
       lists.push_back(std::move(path));
   }
 
-  bool map(const Field& field, void* held, Node node, const Place& place) {
+  bool map(const Field& field, void* held, Node node, const DecodePath& place) {
     if (node.kind() != Kind::object) return wrong(place, node, go_name(field));
     const size_t size = node.array_size();
     if (!afford(field, size)) return false;
@@ -178,15 +179,16 @@ class TreeDecoder {
     return true;
   }
 
-  bool entry(const Field& field, void* held, std::string_view key, Node item, const Place& place) {
+  bool entry(const Field& field, void* held, std::string_view key, Node item,
+             const DecodePath& place) {
     const size_t before = field.access->size(held);
     void* added = field.access->append(held, key);
     if (field.access->size(held) == before) duplicate(place, key);
-    Place inner(place, key, nullptr);
+    DecodePath inner(place, key, nullptr);
     return element(field, added, item, inner);
   }
 
-  bool element(const Field& field, void* out, Node node, const Place& place) {
+  bool element(const Field& field, void* out, Node node, const DecodePath& place) {
     const Kind kind = node.kind();
     if (kind == Kind::null) return true;
     switch (field.type) {
@@ -228,7 +230,7 @@ class TreeDecoder {
     return true;
   }
 
-  bool structure(const Struct& type, void* out, Node node, const Place& place) {
+  bool structure(const Struct& type, void* out, Node node, const DecodePath& place) {
     if (type.untagged) return untagged(type, out, node, place);
     if (node.kind() != Kind::object) return wrong(place, node, go_name(type));
     members(type, out, node, place, embedded_head(type) != nullptr);
@@ -237,7 +239,7 @@ class TreeDecoder {
 
   // Decodes the node into the member that has its JSON type. Kubernetes does not report unknown
   // fields in it.
-  bool untagged(const Struct& type, void* out, Node node, const Place& place) {
+  bool untagged(const Struct& type, void* out, Node node, const DecodePath& place) {
     for (const Field& field : type.fields) {
       const Kind expected = field.shape == Shape::list      ? Kind::array
                             : field.type == Type::boolean   ? Kind::boolean
@@ -253,7 +255,7 @@ class TreeDecoder {
   }
 
   template <class T>
-  bool integer(void* out, Node node, const Place& place, std::string_view name) {
+  bool integer(void* out, Node node, const DecodePath& place, std::string_view name) {
     if (node.kind() != Kind::integer) return wrong(place, node, name);
     const int64_t value = node.integer();
     if (value < std::numeric_limits<T>::min() || value > std::numeric_limits<T>::max())
@@ -263,7 +265,7 @@ class TreeDecoder {
   }
 
   // Go also reads bytes from a list of numbers.
-  bool listed_bytes(std::string& bytes, Node node, const Place& place) {
+  bool listed_bytes(std::string& bytes, Node node, const DecodePath& place) {
     bool ok = true;
     bytes.clear();
     node.for_each_element([&](Node element) {
@@ -275,7 +277,7 @@ class TreeDecoder {
     return ok;
   }
 
-  bool data(void* out, Node node, const Place& place) {
+  bool data(void* out, Node node, const DecodePath& place) {
     if (node.kind() == Kind::array) return listed_bytes(element_as<std::string>(out), node, place);
     if (node.kind() != Kind::text) return wrong(place, node, "[]uint8");
     auto bytes = decode_base64(node.text());
@@ -290,7 +292,7 @@ class TreeDecoder {
       return true;
     }
     int32_t value = 0;
-    Place nowhere;
+    DecodePath nowhere;
     if (!integer<int32_t>(&value, node, nowhere, "int32")) return false;
     element_as<api::IntOrString>(out) = api::IntOrString(value);
     return true;
@@ -306,7 +308,7 @@ class TreeDecoder {
 
   template <class T>
   bool formatted(void* out, Node node) {
-    Place nowhere;
+    DecodePath nowhere;
     if (node.kind() != Kind::text) return wrong(nowhere, node, "string");
     auto value = T::parse(node.text());
     if (!value) return fail(value.status().message());
@@ -345,7 +347,7 @@ class TreeDecoder {
   }
 
   // If only the size or the fraction of a number is wrong, Go's message contains the number.
-  bool wrong(const Place& place, Node node, std::string_view expected) {
+  bool wrong(const DecodePath& place, Node node, std::string_view expected) {
     std::string what = describe(node);
     if (what == "number" && expected.starts_with("int")) what += " " + node.compact();
     const std::string where = place.go_path();
@@ -361,9 +363,9 @@ class TreeDecoder {
     return wrong_value(describe(node), expected);
   }
 
-  void unknown(const Place& place, std::string_view name) { note("unknown", place, name); }
-  void duplicate(const Place& place, std::string_view name) { note("duplicate", place, name); }
-  void note(std::string_view what, const Place& place, std::string_view name) {
+  void unknown(const DecodePath& place, std::string_view name) { note("unknown", place, name); }
+  void duplicate(const DecodePath& place, std::string_view name) { note("duplicate", place, name); }
+  void note(std::string_view what, const DecodePath& place, std::string_view name) {
     if (!watching() || report_->errors.size() >= FieldReport::errors_max) return;
     std::string error(what);
     error += " field \"" + place.child(name).substr(0, shown_path_max_bytes) + "\"";

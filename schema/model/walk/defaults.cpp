@@ -4,8 +4,8 @@
 
 #include "schema/base/json/parse.hpp"
 #include "schema/model/api/quantity.hpp"
+#include "schema/model/walk/element_access.hpp"
 #include "schema/model/walk/json_decode.hpp"
-#include "schema/model/walk/reach.hpp"
 
 namespace shoal::schema {
 namespace {

@@ -1,6 +1,6 @@
 #include "schema/model/walk/each_at.hpp"
 
-#include "schema/model/walk/reach.hpp"
+#include "schema/model/walk/element_access.hpp"
 
 namespace shoal::schema {
 namespace {
@@ -13,7 +13,7 @@ std::string_view take_step(std::string_view& path) {
 }
 
 void each_value(const Field& map, const void* held, std::string_view path,
-                const std::function<void(const Found&)>& visit) {
+                const std::function<void(const PathTarget&)>& visit) {
   const std::string_view key = take_step(path);
   for (size_t i = 0; i < count(map, held); ++i) {
     if (key_at(map, held, i) != key) continue;
@@ -26,7 +26,7 @@ void each_value(const Field& map, const void* held, std::string_view path,
 }  // namespace
 
 void each_at(const Struct& type, const void* value, std::string_view path,
-             const std::function<void(const Found&)>& visit) {
+             const std::function<void(const PathTarget&)>& visit) {
   const Field* field = type.find(take_step(path));
   if (!field) return;
   const void* held = member(*field, value);
@@ -39,7 +39,7 @@ void each_at(const Struct& type, const void* value, std::string_view path,
 
 std::string_view plain_text_at(const Struct& type, const void* value, std::string_view path) {
   std::string_view text;
-  each_at(type, value, path, [&text](const Found& found) {
+  each_at(type, value, path, [&text](const PathTarget& found) {
     const Field& field = *found.field;
     if (field.type != Type::text || field.shape == Shape::list || field.shape == Shape::map) return;
     if (count(field, found.held) != 0)

@@ -13,7 +13,7 @@
 namespace shoal::schema {
 
 // The target of a path: a whole member of a struct, or the value of a key if `element` is set.
-struct Found {
+struct PathTarget {
   const Field* field;
   const void* held;     // the member
   const void* element;  // nullptr: the member as a whole
@@ -21,7 +21,7 @@ struct Found {
 
 // Calls `visit` for each value. Does nothing if a step names something that does not exist.
 void each_at(const Struct& type, const void* value, std::string_view path,
-             const std::function<void(const Found&)>& visit);
+             const std::function<void(const PathTarget&)>& visit);
 
 // Returns the text at a path; empty if it is unset or is not text.
 std::string_view plain_text_at(const Struct& type, const void* value, std::string_view path);

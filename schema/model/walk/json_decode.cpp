@@ -78,9 +78,9 @@ Result<JsonDocument> JsonDocument::parse(std::string_view text) {
   auto result = parsed->parser.parse(text.data(), text.size());
   if (result.error() != simdjson::SUCCESS) {
     const std::string rewritten = json::rewrite_for_simdjson(result.error(), text);
-    if (rewritten.empty()) return json::refusal(result.error(), text);
+    if (rewritten.empty()) return json::parse_error(result.error(), text);
     result = parsed->parser.parse(rewritten);
-    if (result.error() != simdjson::SUCCESS) return json::refusal(result.error(), rewritten);
+    if (result.error() != simdjson::SUCCESS) return json::parse_error(result.error(), rewritten);
   }
   parsed->root = result.value_unsafe();
   return JsonDocument(std::move(parsed));

@@ -1,8 +1,8 @@
 #include "schema/model/walk/json_encode.hpp"
 
 #include "schema/model/walk/each_type.hpp"
+#include "schema/model/walk/element_access.hpp"
 #include "schema/model/walk/embedded_objects.hpp"
-#include "schema/model/walk/reach.hpp"
 
 namespace shoal::schema {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "schema/model/walk/reach.hpp"
+#include "schema/model/walk/element_access.hpp"
 
 namespace shoal::schema {
 namespace {

@@ -7,9 +7,9 @@
 #include "schema/model/api/int_or_string.hpp"
 #include "schema/model/descriptor/equal.hpp"
 #include "schema/model/walk/each_type.hpp"
+#include "schema/model/walk/element_access.hpp"
 #include "schema/model/walk/json_encode.hpp"
 #include "schema/model/walk/names.hpp"
-#include "schema/model/walk/reach.hpp"
 #include "schema/model/walk/validate_rest.hpp"
 
 namespace shoal::schema {

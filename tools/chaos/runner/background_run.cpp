@@ -22,7 +22,7 @@ constexpr Duration removal_patience = 30s;
 
 // Errors that the user can correct keep their code.
 Status failure_to_begin(const Status& status) {
-  const bool of_cluster = code_facts(status.code()).http >= 429;
+  const bool of_cluster = code_mapping(status.code()).http >= 429;
   return of_cluster ? Status(Code::unavailable, status.message()) : status;
 }
 

@@ -117,7 +117,7 @@ std::string Reply::failure() const {
 Status Reply::error() const {
   for (const Code code : {Code::bad_request, Code::unauthorized, Code::forbidden, Code::not_found,
                           Code::conflict, Code::invalid, Code::too_many_requests})
-    if (code_facts(code).http == status) return {code, failure()};
+    if (code_mapping(code).http == status) return {code, failure()};
   return {Code::unavailable, failure()};
 }
 

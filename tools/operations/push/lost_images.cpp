@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "schema/kinds/images/image_facts.hpp"
+#include "schema/kinds/images/image_constants.hpp"
 
 namespace shoal::push {
 namespace {

@@ -2,7 +2,7 @@
 // Sends the images of an archive to a cluster, and waits until they would survive the loss of a
 // node. A push that fails or is interrupted can be repeated.
 
-#include "schema/kinds/images/image_facts.hpp"
+#include "schema/kinds/images/image_constants.hpp"
 #include "storage/objects/view.hpp"
 #include "tools/operations/push/cluster_api.hpp"
 #include "tools/operations/push/contents.hpp"

@@ -4,7 +4,7 @@
 
 #include <charconv>
 
-#include "schema/kinds/images/image_facts.hpp"
+#include "schema/kinds/images/image_constants.hpp"
 
 namespace shoal::push {
 namespace {

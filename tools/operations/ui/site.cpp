@@ -28,7 +28,7 @@ http::Response guarded_response(int status, std::string_view type, std::string_v
 
 http::Response json_response(const Result<json::Value>& result) {
   if (result.ok()) return guarded_response(200, "application/json", json::print(*result));
-  return guarded_response(code_facts(result.status().code()).http, "application/json",
+  return guarded_response(code_mapping(result.status().code()).http, "application/json",
                           json::print(json::Members{{"message", result.status().message()}}));
 }
 

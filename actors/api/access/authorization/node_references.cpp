@@ -6,7 +6,7 @@
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/storage/storage.hpp"
 #include "schema/model/walk/each_at.hpp"
-#include "schema/model/walk/reach.hpp"
+#include "schema/model/walk/element_access.hpp"
 
 namespace shoal::api {
 namespace {
@@ -66,7 +66,7 @@ constexpr std::string_view volume_secrets[] = {".spec.azureFile",
 template <class T>
 void each_text(const T& object, std::string_view path,
                const std::function<void(const std::string&)>& visit) {
-  schema::each_at(T::descriptor(), &object, path, [&](const schema::Found& at) {
+  schema::each_at(T::descriptor(), &object, path, [&](const schema::PathTarget& at) {
     if (at.field->type != schema::Type::text) return;
     for (size_t i = 0; i < schema::count(*at.field, at.held); ++i)
       visit(schema::element_as<std::string>(schema::element_at(*at.field, at.held, i)));

@@ -196,11 +196,11 @@ std::string status_json(const Status& status, const std::string& continue_token)
   out.text(status.ok() ? "Success" : "Failure");
   text_member(out, "message", status.message());
   if (!is_unexplained(status))
-    text_member(out, "reason", std::string(code_facts(status.code()).reason));
+    text_member(out, "reason", std::string(code_mapping(status.code()).reason));
   if (status.has_details()) write_details(out, status.details());
   if (!status.ok()) {
     out.plain_key("code");
-    out.integer(code_facts(status.code()).http);
+    out.integer(code_mapping(status.code()).http);
   }
   out.end_object();
   return out.take();

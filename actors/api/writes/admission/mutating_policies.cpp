@@ -168,7 +168,7 @@ class MutationPass {
         body.ok() && request_.context.webhook_calls) {
       body->set("reason", "Invalid");
       request_.context.webhook_calls->refuse(
-          refused, {code_facts(refused.code()).http, json::print(*body), {}});
+          refused, {code_mapping(refused.code()).http, json::print(*body), {}});
     }
     return refused;
   }

@@ -143,7 +143,7 @@ class PolicyResults {
   Status status_of(const std::string& message, const std::string& reason) const {
     Code code = Code::invalid;
     for (const Code each : {Code::unauthorized, Code::forbidden, Code::too_large})
-      if (code_facts(each).reason == reason) code = each;
+      if (code_mapping(each).reason == reason) code = each;
     const Status forbidden = api::refuse(request_, message, {{"", message, ""}});
     return {code, forbidden.message(), forbidden.details()};
   }

@@ -95,8 +95,8 @@ Status name_is_taken(const WriteContext& context, const schema::Kind& kind,
   if (!existing.deletionTimestamp.is_zero())
     status = {status.code(), "object is being deleted: " + status.message(), status.details()};
   if (context.webhook_calls && !warnings.empty())
-    context.webhook_calls->refuse(status,
-                                  {code_facts(status.code()).http, status_json(status), warnings});
+    context.webhook_calls->refuse(
+        status, {code_mapping(status.code()).http, status_json(status), warnings});
   return status;
 }
 

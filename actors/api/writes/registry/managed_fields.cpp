@@ -175,7 +175,7 @@ apply::Entries managed_fields(const WriteContext& context, const RecordedWrite& 
 void keep_times(const schema::Kind& kind, schema::Box& next, const schema::Box& old) {
   auto& entries = objects::metadata_of(kind, next).managedFields;
   const auto& stored = objects::metadata_of(kind, old).managedFields;
-  if (entries == stored || !apply::same_but_times(entries, stored)) return;
+  if (entries == stored || !apply::equal_except_times(entries, stored)) return;
   auto renewed = std::exchange(entries, stored);
   if (!schema::equal(*kind.structure, next.get(), old.get())) entries = std::move(renewed);
 }

@@ -221,9 +221,9 @@ Code code_of(int http, std::string_view reason) {
   Code found = Code::internal;
   for (int i = static_cast<int>(Code::timeout); i > 0; --i) {
     const auto code = static_cast<Code>(i);
-    const auto facts = code_facts(code);
-    if (facts.http == http && facts.reason == reason) return code;
-    if (facts.http == http) found = code;
+    const auto mapping = code_mapping(code);
+    if (mapping.http == http && mapping.reason == reason) return code;
+    if (mapping.http == http) found = code;
   }
   return found;
 }

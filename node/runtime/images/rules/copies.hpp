@@ -4,7 +4,7 @@
 #include <set>
 
 #include "schema/base/ids.hpp"
-#include "schema/kinds/images/image_facts.hpp"
+#include "schema/kinds/images/image_constants.hpp"
 
 namespace shoal::images {
 

@@ -1,7 +1,7 @@
 #pragma once
 // Reads the cluster's ImageConfig. Pure.
 
-#include "schema/kinds/images/image_facts.hpp"
+#include "schema/kinds/images/image_constants.hpp"
 #include "storage/objects/view.hpp"
 
 namespace shoal::images {

@@ -3,7 +3,7 @@
 
 #include "schema/codec/oci/manifest.hpp"
 #include "schema/codec/oci/name.hpp"
-#include "schema/kinds/images/image_facts.hpp"
+#include "schema/kinds/images/image_constants.hpp"
 #include "storage/objects/view.hpp"
 
 namespace shoal::images {

@@ -14,7 +14,7 @@
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/kinds.hpp"
 #include "schema/kinds/resource/resource.hpp"
-#include "schema/model/walk/reach.hpp"
+#include "schema/model/walk/element_access.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
 

@@ -88,7 +88,7 @@ void exec_over_websocket(const http::Request& request, const scenario::ExecRule&
 }  // namespace
 
 void answer_with_error(http::Exchange& client, const Status& error) {
-  client.respond({code_facts(error.code()).http,
+  client.respond({code_mapping(error.code()).http,
                   {{"content-type", "application/json"}},
                   Bytes::copy(api::status_json(error))});
 }

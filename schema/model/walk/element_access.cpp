@@ -1,4 +1,4 @@
-#include "schema/model/walk/reach.hpp"
+#include "schema/model/walk/element_access.hpp"
 
 #include "schema/model/walk/each_type.hpp"
 
