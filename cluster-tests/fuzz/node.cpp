@@ -15,7 +15,7 @@
 #include "schema/codec/oci/digest.hpp"
 #include "schema/codec/oci/loadable.hpp"
 #include "schema/codec/oci/name.hpp"
-#include "schema/codec/protobuf/typed.hpp"
+#include "schema/codec/protobuf/protobuf.hpp"
 #include "schema/model/walk/arbitrary.hpp"
 
 namespace shoal::fuzz {

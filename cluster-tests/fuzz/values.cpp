@@ -6,7 +6,7 @@
 #include "cluster-tests/fuzz/parser.hpp"
 #include "schema/base/base64.hpp"
 #include "schema/base/ipv4.hpp"
-#include "schema/kinds/batch/job_indexes.hpp"
+#include "schema/kinds/batch/job_status.hpp"
 #include "schema/model/api/int_or_string.hpp"
 #include "schema/model/api/quantity.hpp"
 #include "schema/model/api/time.hpp"

@@ -3,8 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "schema/apply/build_set.hpp"
-#include "schema/apply/conflicts.hpp"
+#include "schema/apply/field_set.hpp"
 #include "schema/apply/tree.hpp"
 
 namespace shoal::apply {

@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "schema/apply/managers.hpp"
 #include "schema/apply/rule.hpp"
@@ -50,5 +51,14 @@ FieldSet without_branches(const FieldSet& fields, const FieldSet& branches);
 // the configuration changes fields of other managers. Code::internal: it has fields that the type
 // does not declare, or cannot be converted to the version of an earlier configuration.
 Result<Managed> apply(Managed live, const Request& request, const Versions& versions);
+
+// Fields that a configuration changes although they belong to another manager.
+struct Conflict {
+  meta::ManagedFieldsEntry owner;
+  FieldSet fields;
+};
+
+// Returns Code::conflict with the message and the causes of Kubernetes.
+Status conflict_status(const std::vector<Conflict>& conflicts);
 
 }  // namespace shoal::apply

@@ -6,7 +6,7 @@
 #include <sstream>
 
 #include "schema/apply/last_applied.hpp"
-#include "schema/apply/struct_rules.hpp"
+#include "schema/apply/type_rules.hpp"
 #include "schema/base/golden/golden.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"

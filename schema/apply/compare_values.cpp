@@ -1,7 +1,7 @@
 #include <algorithm>
 
 #include "schema/apply/comparer.hpp"
-#include "schema/apply/struct_rules.hpp"
+#include "schema/apply/type_rules.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/model/walk/element_access.hpp"
 #include "schema/model/walk/json_encode.hpp"

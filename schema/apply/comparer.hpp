@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "schema/apply/build_set.hpp"
 #include "schema/apply/compare.hpp"
+#include "schema/apply/field_set.hpp"
 
 namespace shoal::apply {
 

@@ -1,4 +1,4 @@
-#include "schema/apply/conflicts.hpp"
+#include "schema/apply/apply.hpp"
 
 #include <algorithm>
 

@@ -5,7 +5,6 @@
 #include <optional>
 #include <utility>
 
-#include "schema/apply/build_set.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 

@@ -82,4 +82,12 @@ Result<FieldSet> parse_fields(std::string_view json);
 std::string unite(std::string_view printed, const FieldSet& more);
 std::string subtract(std::string_view printed, const FieldSet& gone);
 
+// The next two functions build a set from many parts. Calling FieldSet::insert() or unite() for
+// each part would take quadratic time.
+
+// Accepts nodes in any order. If several nodes have the same element, the first one is used.
+FieldSet set_of(std::vector<FieldSet::Node> nodes);
+
+FieldSet unite_all(std::vector<FieldSet> sets);
+
 }  // namespace shoal::apply

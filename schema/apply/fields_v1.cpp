@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "schema/apply/build_set.hpp"
 #include "schema/apply/field_set.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"

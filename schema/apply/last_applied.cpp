@@ -1,8 +1,8 @@
 #include "schema/apply/last_applied.hpp"
 
 #include "schema/apply/tree.hpp"
-#include "schema/base/json/go_print.hpp"
 #include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
 
 namespace shoal::apply {
 namespace {

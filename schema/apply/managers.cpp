@@ -5,7 +5,7 @@
 #include <map>
 #include <tuple>
 
-#include "schema/apply/build_set.hpp"
+#include "schema/apply/field_set.hpp"
 
 namespace shoal::apply {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
 // A Rule says whether server-side apply replaces a value as a whole or merges its fields or items.
-// The rules of built-in kinds come from their descriptors (struct_rules.hpp). Other descriptions of
+// The rules of built-in kinds come from their descriptors (type_rules.hpp). Other descriptions of
 // types, such as the schemas of custom resources, implement RuleSource. Pure.
 
 #include <cstdint>

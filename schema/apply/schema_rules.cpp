@@ -1,6 +1,5 @@
-#include "schema/apply/schema_rules.hpp"
+#include "schema/apply/type_rules.hpp"
 
-#include "schema/apply/struct_rules.hpp"
 #include "schema/kinds/common/meta.hpp"
 
 namespace shoal::apply {

@@ -1,4 +1,4 @@
-#include "schema/apply/schema_rules.hpp"
+#include "schema/apply/type_rules.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "schema/apply/struct_rules.hpp"
+#include "schema/apply/type_rules.hpp"
 
 #include "schema/base/json/parse.hpp"
 

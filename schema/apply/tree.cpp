@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "schema/apply/build_set.hpp"
+#include "schema/apply/field_set.hpp"
 #include "schema/base/json/member_index.hpp"
 #include "schema/base/json/writer.hpp"
 

@@ -33,4 +33,9 @@ inline WallTime wall_from_unix_ns(int64_t ns) {
   return WallTime(Duration(ns));
 }
 
+// Returns Unix time, rounded down to whole seconds.
+inline int64_t unix_seconds(WallTime time) {
+  return std::chrono::floor<std::chrono::seconds>(time).time_since_epoch().count();
+}
+
 }  // namespace shoal

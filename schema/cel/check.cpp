@@ -4,11 +4,9 @@
 #include <map>
 #include <utility>
 
-#include "schema/cel/field_names.hpp"
+#include "schema/cel/expression.hpp"
 #include "schema/cel/functions.hpp"
-#include "schema/cel/part_types.hpp"
 #include "schema/cel/regex.hpp"
-#include "schema/cel/result_type.hpp"
 #include "schema/cel/static_type.hpp"
 
 namespace shoal::cel {

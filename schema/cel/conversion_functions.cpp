@@ -5,7 +5,6 @@
 
 #include "schema/base/json/parse.hpp"
 #include "schema/cel/functions.hpp"
-#include "schema/cel/go_text.hpp"
 #include "schema/cel/opaque.hpp"
 #include "schema/cel/time_text.hpp"
 

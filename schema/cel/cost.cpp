@@ -1,12 +1,12 @@
-#include "schema/cel/cost.hpp"
+#include "schema/cel/check.hpp"
 
 #include <algorithm>
 #include <optional>
 #include <vector>
 
-#include "schema/cel/field_names.hpp"
+#include "schema/cel/expression.hpp"
 #include "schema/cel/function_cost.hpp"
-#include "schema/cel/part_types.hpp"
+#include "schema/cel/static_type.hpp"
 
 namespace shoal::cel {
 namespace {

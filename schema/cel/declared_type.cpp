@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "schema/base/text.hpp"
-#include "schema/cel/part_types.hpp"
+#include "schema/cel/static_type.hpp"
 
 namespace shoal::cel {
 namespace {

@@ -3,12 +3,10 @@
 #include <algorithm>
 #include <cmath>
 
-#include "schema/cel/domain_map.hpp"
-#include "schema/cel/field_names.hpp"
+#include "schema/cel/expression.hpp"
 #include "schema/cel/fold.hpp"
-#include "schema/cel/go_text.hpp"
+#include "schema/cel/functions.hpp"
 #include "schema/cel/opaque.hpp"
-#include "schema/cel/operators.hpp"
 #include "schema/cel/regex.hpp"
 
 namespace shoal::cel {

@@ -74,4 +74,8 @@ class Expression {
 // Formats an error with the line that it is in, and a mark below its place.
 std::string error_at(std::string_view text, uint32_t position, std::string_view message);
 
+// Returns the field's name in the JSON document. Expressions escape names that are not identifiers:
+// my-field is my__dash__field, and namespace is __namespace__.
+std::string field_name(std::string_view escaped);
+
 }  // namespace shoal::cel

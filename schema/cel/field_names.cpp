@@ -1,4 +1,4 @@
-#include "schema/cel/field_names.hpp"
+#include "schema/cel/expression.hpp"
 
 namespace shoal::cel {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "schema/cel/go_text.hpp"
+#include "schema/cel/functions.hpp"
 
 namespace shoal::cel {
 namespace {

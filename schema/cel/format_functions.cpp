@@ -5,7 +5,6 @@
 #include "schema/cel/functions.hpp"
 #include "schema/cel/opaque.hpp"
 #include "schema/cel/time_text.hpp"
-#include "schema/cel/url.hpp"
 #include "schema/model/walk/names.hpp"
 
 namespace shoal::cel {

@@ -1,5 +1,5 @@
 #pragma once
-// The functions that expressions can call. Internal to this module. Pure.
+// The functions and operators that expressions can call. Internal to this module. Pure.
 
 #include <array>
 #include <map>
@@ -72,5 +72,16 @@ std::span<const Function> url_functions();
 std::span<const Function> version_functions();
 std::span<const Function> format_functions();
 std::span<const Function> access_functions();  // authorizer
+
+// The arithmetic operators. `symbol` is one of "+-*/%".
+Value calculate(char symbol, const Value& a, const Value& b);
+Value negate(const Value& value);
+
+// Returns the same text as string(value), for example 1e+30, 5400s or 2020-01-01T00:00:00Z. The
+// value is a scalar, an address or a type.
+std::string go_text(const Value& value);
+
+// Applies a format such as "%s has %d". Returns an error in the words of cel-go.
+Value format_text(std::string_view format, const List& args);
 
 }  // namespace shoal::cel

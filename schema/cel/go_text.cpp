@@ -1,4 +1,4 @@
-#include "schema/cel/go_text.hpp"
+#include "schema/cel/functions.hpp"
 
 #include <algorithm>
 #include <charconv>

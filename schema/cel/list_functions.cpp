@@ -4,7 +4,6 @@
 
 #include "schema/cel/functions.hpp"
 #include "schema/cel/opaque.hpp"
-#include "schema/cel/operators.hpp"
 
 namespace shoal::cel {
 namespace {

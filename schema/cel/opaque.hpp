@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <variant>
 #include <vector>
 
@@ -64,5 +65,26 @@ std::string to_text(const Ip& ip);
 std::string to_text(const Cidr& cidr);
 // Negative if a < b, 0 if they are equal, positive if a > b.
 int compare_versions(const Semver& a, const Semver& b);
+
+// The maps device.attributes and device.capacity of device selectors: looking up a missing key
+// returns an empty map instead of an error.
+struct DomainMapType final : JsonType {
+  Kind cel_kind() const override { return Kind::map; }
+  const JsonType* cel_member(std::string_view) const override { return nullptr; }
+  const JsonType* cel_element() const override { return nullptr; }
+};
+inline constexpr DomainMapType domain_map_type{};
+
+inline Value domain_map(Entries entries) {
+  return Map{std::make_shared<const Entries>(std::move(entries)), nullptr, &domain_map_type};
+}
+
+// Parses an absolute URL or path, like ParseRequestURI of Go's net/url. Returns why the text is not
+// a URL, in Go's words, or "". Fills `url` if that is not null.
+std::string parse_url(std::string_view text, Url* url = nullptr);
+
+// The host without port and brackets, and the port without colon.
+std::string_view hostname_of(const Url& url);
+std::string_view port_of(const Url& url);
 
 }  // namespace shoal::cel

@@ -1,4 +1,4 @@
-#include "schema/cel/operators.hpp"
+#include "schema/cel/functions.hpp"
 
 #include <limits>
 #include <map>

@@ -5,7 +5,6 @@
 #include <limits>
 
 #include "schema/cel/expression.hpp"
-#include "schema/cel/field_names.hpp"
 #include "schema/cel/functions.hpp"
 #include "schema/cel/token.hpp"
 

@@ -2,11 +2,13 @@
 // StaticType: the type of an expression, as far as it is known without evaluating it. Internal to
 // this module. Pure.
 
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "schema/cel/check.hpp"
 #include "schema/cel/json_type.hpp"
 #include "schema/cel/value.hpp"
 
@@ -37,5 +39,9 @@ bool overlap(const StaticType& a, const StaticType& b);
 // Returns the type of the result of a function from its description in the
 // table of functions.
 StaticType result_type(std::string_view description, const std::vector<StaticType>& args);
+
+// The types of all parts of an expression.
+using PartTypes = std::map<const Part*, StaticType>;
+PartTypes types_of(const Expression& expression, std::span<const Declaration> variables);
 
 }  // namespace shoal::cel

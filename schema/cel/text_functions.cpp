@@ -7,7 +7,6 @@
 #include "schema/base/json/writer.hpp"
 #include "schema/cel/chars.hpp"
 #include "schema/cel/functions.hpp"
-#include "schema/cel/go_text.hpp"
 #include "schema/cel/regex.hpp"
 
 namespace shoal::cel {

@@ -1,4 +1,4 @@
-#include "schema/cel/url.hpp"
+#include "schema/cel/opaque.hpp"
 
 #include <algorithm>
 

@@ -8,7 +8,7 @@
 #include "schema/base/text.hpp"
 #include "schema/cel/chars.hpp"
 #include "schema/cel/functions.hpp"
-#include "schema/cel/url.hpp"
+#include "schema/cel/opaque.hpp"
 
 namespace shoal::cel {
 namespace {

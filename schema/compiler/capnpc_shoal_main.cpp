@@ -18,11 +18,9 @@
 
 #include "schema/base/files.hpp"
 #include "schema/compiler/emit.hpp"
-#include "schema/compiler/emit_messages.hpp"
 #include "schema/compiler/lock.hpp"
 #include "schema/compiler/names.hpp"
-#include "schema/compiler/read_messages.hpp"
-#include "schema/compiler/read_request.hpp"
+#include "schema/compiler/read.hpp"
 
 namespace {
 

@@ -1,4 +1,4 @@
-#include "schema/compiler/emit_messages.hpp"
+#include "schema/compiler/emit.hpp"
 
 #include "schema/compiler/names.hpp"
 

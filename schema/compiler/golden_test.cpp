@@ -13,7 +13,7 @@
 #include "schema/compiler/emit.hpp"
 #include "schema/compiler/lock.hpp"
 #include "schema/compiler/names.hpp"
-#include "schema/compiler/read_request.hpp"
+#include "schema/compiler/read.hpp"
 
 namespace shoal::schema::compiler {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
-// The model of a file of schema/messages: read_messages.hpp creates it, and emit_messages.hpp
-// generates C++ from it. Plain values. C++ names are relative to the namespace shoal.
+// The model of a file of schema/messages: read.hpp creates it, and emit.hpp generates C++ from it.
+// Plain values. C++ names are relative to the namespace shoal.
 
 #include <cstdint>
 #include <set>

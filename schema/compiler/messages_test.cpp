@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "schema/compiler/read_messages.hpp"
+#include "schema/compiler/read.hpp"
 
 namespace shoal::schema::compiler {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
-// Model: the API's types, independent of Cap'n Proto. read_request.hpp creates it, and emit.hpp
-// generates C++ from it. Plain values.
+// Model: the API's types, independent of Cap'n Proto. read.hpp creates it, and emit.hpp generates
+// C++ from it. Plain values.
 
 #include <cstdint>
 #include <optional>

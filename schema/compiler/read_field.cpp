@@ -1,4 +1,4 @@
-#include "schema/compiler/read_field.hpp"
+#include "schema/compiler/read.hpp"
 
 #include "schema/compiler/names.hpp"
 

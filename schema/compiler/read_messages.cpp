@@ -1,4 +1,4 @@
-#include "schema/compiler/read_messages.hpp"
+#include "schema/compiler/read.hpp"
 
 #include <algorithm>
 

@@ -1,11 +1,9 @@
-#include "schema/compiler/read_request.hpp"
+#include "schema/compiler/read.hpp"
 
 #include <algorithm>
 #include <map>
 
 #include "schema/compiler/names.hpp"
-#include "schema/compiler/read_field.hpp"
-#include "schema/compiler/read_kind.hpp"
 
 namespace shoal::schema::compiler {
 namespace {

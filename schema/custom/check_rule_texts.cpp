@@ -1,6 +1,5 @@
 #include "schema/base/json/writer.hpp"
 #include "schema/cel/check.hpp"
-#include "schema/cel/cost.hpp"
 #include "schema/custom/field_path.hpp"
 #include "schema/custom/json_schema.hpp"
 #include "schema/custom/rule_costs.hpp"

@@ -7,7 +7,7 @@
 #include "schema/cel/evaluate.hpp"
 #include "schema/custom/checks.hpp"
 #include "schema/custom/rules.hpp"
-#include "schema/custom/tolerated.hpp"
+#include "schema/custom/schema.hpp"
 #include "schema/model/walk/validate.hpp"
 
 namespace shoal::custom {

@@ -6,12 +6,19 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
-#include "schema/custom/formats.hpp"
 #include "schema/custom/schema.hpp"
 
 namespace shoal::custom {
+
+// Checks one of the formats of text that Kubernetes enforces in custom resources.
+using TextFormat = bool (*)(std::string_view text);
+
+// Returns the check of a format, or nullptr if Kubernetes ignores this format. Hyphens in the name
+// do not matter: date-time and datetime are the same.
+TextFormat text_format(std::string_view name);
 
 struct Limits {
   std::optional<double> minimum, maximum, multiple_of;

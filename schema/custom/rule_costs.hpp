@@ -39,4 +39,8 @@ class RuleCosts {
   std::vector<Row> expensive_;  // the most expensive ones, sorted
 };
 
+// Estimates Node::max_elements and Node::min_bytes as Kubernetes does. The costs of rules depend on
+// them. They must already be set in the node's children.
+void estimate_sizes(Node& node);
+
 }  // namespace shoal::custom

@@ -3,7 +3,7 @@
 #include <fstream>
 
 #include "schema/base/json/parse.hpp"
-#include "schema/cel/cost.hpp"
+#include "schema/cel/check.hpp"
 #include "schema/custom/definition.hpp"
 #include "schema/custom/schema.hpp"
 

@@ -4,8 +4,8 @@
 
 #include "schema/custom/json_schema.hpp"
 #include "schema/custom/limits.hpp"
+#include "schema/custom/rule_costs.hpp"
 #include "schema/custom/rules.hpp"
-#include "schema/custom/sizes.hpp"
 
 namespace shoal::custom {
 

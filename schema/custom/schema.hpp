@@ -114,4 +114,9 @@ void validate(const json::Value& object, const json::Value* old, const Schema& s
               std::vector<Cause>& causes, Part part = Part::object,
               const ScalePaths* scale = nullptr);
 
+// Returns the violations of x-kubernetes-validations in the parts of an object that an update does
+// not change. validate() ignores them, and the client gets them as warnings.
+std::vector<Cause> tolerated_errors(const json::Value& object, const json::Value& old,
+                                    const Schema& schema);
+
 }  // namespace shoal::custom

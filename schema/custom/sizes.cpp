@@ -1,4 +1,4 @@
-#include "schema/custom/sizes.hpp"
+#include "schema/custom/rule_costs.hpp"
 
 #include <algorithm>
 

@@ -1,8 +1,8 @@
 #include <algorithm>
 
 #include "schema/custom/definition.hpp"
-#include "schema/custom/formats.hpp"
 #include "schema/custom/json_schema.hpp"
+#include "schema/custom/limits.hpp"
 #include "schema/model/walk/validate.hpp"
 
 namespace shoal::custom {

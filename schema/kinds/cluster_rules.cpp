@@ -7,8 +7,8 @@
 #include "schema/kinds/apiregistration/apiregistration.hpp"
 #include "schema/kinds/certificates/certificates.hpp"
 #include "schema/kinds/common/declared_formats.hpp"
-#include "schema/kinds/common/group_rules.hpp"
 #include "schema/kinds/common/paths.hpp"
+#include "schema/kinds/common/rules.hpp"
 
 #include "schema/codec/pkix/signing_request.hpp"
 #include "schema/kinds/common/signer_name.hpp"

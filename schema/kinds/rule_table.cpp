@@ -4,7 +4,6 @@
 
 #include "schema/kinds/apps/validation.hpp"
 #include "schema/kinds/common/behaviour.hpp"
-#include "schema/kinds/common/group_rules.hpp"
 #include "schema/kinds/common/rules_of.hpp"
 #include "schema/kinds/core/validation.hpp"
 #include "schema/kinds/discovery/validation.hpp"

@@ -1,7 +1,6 @@
 #include "storage/objects/versions.hpp"
 
 #include "schema/kinds/common/behaviour.hpp"
-#include "schema/kinds/custom/converter.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"

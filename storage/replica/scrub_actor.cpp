@@ -1,7 +1,7 @@
 #include "storage/replica/scrub_actor.hpp"
 
 #include "schema/base/metrics/metrics.hpp"
-#include "schema/base/unix_seconds.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::replica {
 

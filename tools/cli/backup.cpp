@@ -9,7 +9,7 @@
 #include "schema/base/json/writer.hpp"
 #include "schema/base/random.hpp"
 #include "schema/base/text.hpp"
-#include "schema/base/unix_seconds.hpp"
+#include "schema/base/time.hpp"
 #include "tools/cli/backup_commands.hpp"
 
 namespace shoal::cli {

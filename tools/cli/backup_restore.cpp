@@ -8,7 +8,7 @@
 #include "actors/cluster/recovery/backup_keys.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/json/writer.hpp"
-#include "schema/base/unix_seconds.hpp"
+#include "schema/base/time.hpp"
 #include "tools/cli/backup_commands.hpp"
 #include "tools/operations/push/temporary_file.hpp"
 

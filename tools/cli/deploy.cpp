@@ -6,7 +6,7 @@
 
 #include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"
-#include "schema/codec/yaml/print.hpp"
+#include "schema/codec/yaml/yaml.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/cli/push.hpp"
 #include "tools/cli/why.hpp"

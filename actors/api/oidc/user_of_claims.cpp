@@ -2,7 +2,7 @@
 
 #include "actors/api/oidc/jwt_authenticator.hpp"
 #include "schema/base/json/parse.hpp"
-#include "schema/base/unix_seconds.hpp"
+#include "schema/base/time.hpp"
 #include "schema/cel/evaluate.hpp"
 
 namespace shoal::api {

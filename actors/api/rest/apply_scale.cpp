@@ -8,7 +8,7 @@
 #include "actors/api/rest/write_step.hpp"
 #include "actors/api/writes/registry/scale.hpp"
 #include "actors/api/writes/registry/versions.hpp"
-#include "schema/apply/struct_rules.hpp"
+#include "schema/apply/type_rules.hpp"
 #include "schema/kinds/autoscaling/autoscaling.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
 #include "schema/model/walk/access_path.hpp"

@@ -5,7 +5,7 @@
 #include "actors/api/rest/print.hpp"
 #include "actors/net/http/forwarding_exchange.hpp"
 #include "schema/base/json/parse.hpp"
-#include "schema/codec/yaml/print.hpp"
+#include "schema/codec/yaml/yaml.hpp"
 
 namespace shoal::api {
 namespace {

@@ -7,7 +7,7 @@
 #include "actors/api/server/unstored.hpp"
 #include "schema/base/metrics/metrics.hpp"
 #include "schema/kinds/apiextensions/apiextensions.hpp"
-#include "schema/kinds/apiextensions/custom_schema.hpp"
+#include "schema/kinds/apiextensions/custom_definition.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
 
 namespace shoal::api {

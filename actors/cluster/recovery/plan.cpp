@@ -5,7 +5,7 @@
 #include <set>
 
 #include "actors/cluster/recovery/recovery.hpp"
-#include "schema/base/unix_seconds.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::cluster {
 namespace {

@@ -7,7 +7,7 @@
 #include "actors/cluster/rules/former_member.hpp"
 #include "actors/cluster/rules/planned_restart.hpp"
 #include "schema/base/text.hpp"
-#include "schema/base/unix_seconds.hpp"
+#include "schema/base/time.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"

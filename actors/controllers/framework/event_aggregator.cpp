@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "schema/base/text.hpp"
-#include "schema/base/unix_seconds.hpp"
+#include "schema/base/time.hpp"
 #include "schema/kinds/core/core.hpp"
 
 namespace shoal::controllers {

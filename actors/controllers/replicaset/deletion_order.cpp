@@ -6,7 +6,7 @@
 #include <tuple>
 
 #include "actors/controllers/framework/pod_facts.hpp"
-#include "schema/base/unix_seconds.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::controllers {
 namespace {

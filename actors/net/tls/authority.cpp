@@ -6,7 +6,7 @@
 #include "actors/net/tls/openssl_types.hpp"
 #include "actors/net/tls/subject.hpp"
 #include "actors/net/tls/token.hpp"
-#include "schema/base/unix_seconds.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::tls {
 namespace {

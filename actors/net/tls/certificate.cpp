@@ -11,7 +11,7 @@
 #include "actors/net/tls/token.hpp"
 #include "schema/base/sha256.hpp"
 #include "schema/base/text.hpp"
-#include "schema/base/unix_seconds.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::tls {
 namespace {

@@ -11,7 +11,6 @@
 
 #include "schema/actor/blocking.hpp"
 #include "schema/base/executor.hpp"
-#include "schema/base/grouped_executor.hpp"
 
 namespace shoal {
 

@@ -1,7 +1,6 @@
 #include "actors/scheduler/devices/offers.hpp"
 
 #include "schema/base/sha256.hpp"
-#include "schema/cel/domain_map.hpp"
 #include "schema/cel/evaluate.hpp"
 #include "schema/cel/opaque.hpp"
 #include "schema/kinds/resource/resource.hpp"

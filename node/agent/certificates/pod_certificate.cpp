@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "schema/base/unix_seconds.hpp"
+#include "schema/base/time.hpp"
 #include "schema/kinds/certificates/certificates.hpp"
 #include "schema/kinds/common/signer_name.hpp"
 #include "schema/kinds/core/core.hpp"

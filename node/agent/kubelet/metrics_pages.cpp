@@ -5,8 +5,8 @@
 #include <set>
 
 #include "node/agent/kubelet/node_stats.hpp"
-#include "schema/base/metrics/escape.hpp"
-#include "schema/base/unix_seconds.hpp"
+#include "schema/base/metrics/metrics.hpp"
+#include "schema/base/time.hpp"
 #include "schema/kinds/core/pod.hpp"
 
 namespace shoal::kubelet {

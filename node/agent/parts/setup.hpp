@@ -13,7 +13,6 @@
 #include "node/base/writer/token_source.hpp"
 #include "node/runtime/mailbox/runtime_ref.hpp"
 #include "schema/base/executor.hpp"
-#include "schema/base/grouped_executor.hpp"
 #include "schema/model/api/quantity.hpp"
 #include "storage/objects/local_replica.hpp"
 #include "storage/objects/plan.hpp"

@@ -2,7 +2,7 @@
 
 #include "actors/net/http/grpc/grpc.hpp"
 #include "actors/runtime/tasks/waits.hpp"
-#include "schema/codec/protobuf/typed.hpp"
+#include "schema/codec/protobuf/protobuf.hpp"
 
 namespace shoal::plugins {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "actors/runtime/tasks/task_group.hpp"
 #include "actors/runtime/tasks/waits.hpp"
-#include "schema/codec/protobuf/typed.hpp"
+#include "schema/codec/protobuf/protobuf.hpp"
 
 namespace shoal::plugins {
 

@@ -4,8 +4,7 @@
 #include <sstream>
 
 #include "actors/routing/node_label.hpp"
-#include "schema/kinds/core/node_port_range.hpp"
-#include "schema/kinds/core/service_size.hpp"
+#include "schema/kinds/core/service_limits.hpp"
 
 namespace shoal::network {
 namespace {

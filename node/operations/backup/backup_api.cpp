@@ -10,7 +10,7 @@
 #include "node/operations/backup/job/recovery_key.hpp"
 #include "node/operations/backup/stored_objects.hpp"
 #include "schema/base/metrics/metrics.hpp"
-#include "schema/base/unix_seconds.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::backup {
 namespace {

@@ -8,7 +8,7 @@
 #include "node/operations/backup/stored_objects.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/metrics/metrics.hpp"
-#include "schema/base/unix_seconds.hpp"
+#include "schema/base/time.hpp"
 #include "storage/objects/operation.hpp"
 
 namespace shoal::backup {

@@ -12,7 +12,7 @@
 #include "node/runtime/cri/messages/methods.hpp"
 #include "node/runtime/cri/messages/requests.hpp"
 #include "node/runtime/cri/messages/responses.hpp"
-#include "schema/codec/protobuf/typed.hpp"
+#include "schema/codec/protobuf/protobuf.hpp"
 
 namespace shoal::runtime::cri {
 

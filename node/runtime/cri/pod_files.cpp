@@ -12,7 +12,7 @@
 #include "node/runtime/shim/host/files.hpp"
 #include "node/runtime/shim/hosts_file.hpp"
 #include "schema/base/json/parse.hpp"
-#include "schema/codec/protobuf/typed.hpp"
+#include "schema/codec/protobuf/protobuf.hpp"
 
 namespace shoal::runtime::cri {
 namespace {

@@ -1,8 +1,6 @@
-#include "schema/base/json/go_print.hpp"
+#include "schema/base/json/writer.hpp"
 
 #include <algorithm>
-
-#include "schema/base/json/writer.hpp"
 
 namespace shoal::json {
 namespace {

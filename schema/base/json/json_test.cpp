@@ -1,7 +1,6 @@
 #include <gtest/gtest.h>
 
 #include "schema/base/json/extent.hpp"
-#include "schema/base/json/go_print.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 

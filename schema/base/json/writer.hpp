@@ -107,4 +107,8 @@ std::string print(const Value& value);
 // [1e-6, 1e21).
 std::string print_number(double value);
 
+// Prints JSON exactly as Go's encoding/json prints a map: without white space, with sorted members,
+// and with the characters of HTML escaped. For texts that clients compare byte by byte.
+std::string go_print(Value value);
+
 }  // namespace shoal::json

@@ -157,4 +157,17 @@ class Registry {
 
 inline constexpr std::string_view content_type = "text/plain; version=0.0.4; charset=utf-8";
 
+// Escapes text for Prometheus' text format. Set `quotes` for a label value. In a HELP text,
+// quotation marks are not escaped.
+inline void append_escaped(std::string_view text, bool quotes, std::string& out) {
+  for (char c : text) {
+    if (c == '\n') {
+      out += "\\n";
+      continue;
+    }
+    if (c == '\\' || (c == '"' && quotes)) out += '\\';
+    out += c;
+  }
+}
+
 }  // namespace shoal::metrics

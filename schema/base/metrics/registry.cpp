@@ -5,7 +5,6 @@
 #include <variant>
 
 #include "schema/base/check.hpp"
-#include "schema/base/metrics/escape.hpp"
 #include "schema/base/metrics/metrics.hpp"
 
 namespace shoal::metrics {

@@ -21,4 +21,20 @@ void print_message(const schema::Struct& type, const void* value, std::string& o
 // `value` may then contain some of the fields.
 Status parse_message(std::string_view text, const schema::Struct& type, void* value);
 
+// The same functions for a generated struct whose type is known at compile time.
+template <class T>
+std::string print(const T& value) {
+  std::string out;
+  print_message(T::descriptor(), &value, out);
+  return out;
+}
+
+// Accepts any bytes. Code::bad_request: they are malformed.
+template <class T>
+Result<T> parse(std::string_view bytes) {
+  T value;
+  SHOAL_TRY(parse_message(bytes, T::descriptor(), &value));
+  return value;
+}
+
 }  // namespace shoal::protobuf

@@ -1,11 +1,10 @@
-#include "schema/codec/yaml/print.hpp"
+#include "schema/codec/yaml/yaml.hpp"
 
 #include <algorithm>
 #include <cctype>
 
 #include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"
-#include "schema/codec/yaml/yaml.hpp"
 
 namespace shoal::yaml {
 namespace {

@@ -1,9 +1,8 @@
-#include "schema/codec/yaml/print.hpp"
+#include "schema/codec/yaml/yaml.hpp"
 
 #include <gtest/gtest.h>
 
 #include "schema/base/json/parse.hpp"
-#include "schema/codec/yaml/yaml.hpp"
 
 namespace shoal::yaml {
 namespace {

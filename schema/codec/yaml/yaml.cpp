@@ -11,7 +11,6 @@
 #include "schema/base/json/extent.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
-#include "schema/codec/yaml/line.hpp"
 
 namespace shoal::yaml {
 namespace {

@@ -31,4 +31,14 @@ Result<json::Value> parse(std::string_view text, const Limits& limits = {});
 // Returns the value of a scalar without quotes and tags.
 json::Value plain_scalar(std::string_view text);
 
+// Finds a value in YAML text, so that an error about it can name its line. `path` has the keys and
+// list indexes from the root of the first document, such as {"steps", "0"}. Returns the line of the
+// last key or element of the path that exists, counted from 1. Aliases are not followed. Pass only
+// text that parse() has accepted.
+size_t line_of(std::string_view text, const std::vector<std::string>& path);
+
+// Prints a JSON tree as YAML in the style of Kubernetes: sorted keys, blocks, and quotes only where
+// text would be read as something else.
+std::string print(const json::Value& document);
+
 }  // namespace shoal::yaml

@@ -1,7 +1,6 @@
 #include <gtest/gtest.h>
 
 #include "schema/base/json/writer.hpp"
-#include "schema/codec/yaml/line.hpp"
 #include "schema/codec/yaml/yaml.hpp"
 
 namespace shoal::yaml {

@@ -6,9 +6,9 @@
 
 #include "schema/base/text.hpp"
 #include "schema/kinds/admission/admission.hpp"
-#include "schema/kinds/admission/match_conditions.hpp"
-#include "schema/kinds/common/group_rules.hpp"
+#include "schema/kinds/admission/expressions.hpp"
 #include "schema/kinds/common/paths.hpp"
+#include "schema/kinds/common/rules.hpp"
 #include "schema/kinds/common/webhook_rules.hpp"
 
 namespace shoal {

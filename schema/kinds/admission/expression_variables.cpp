@@ -1,4 +1,4 @@
-#include "schema/kinds/admission/expression_variables.hpp"
+#include "schema/kinds/admission/expressions.hpp"
 
 #include "schema/cel/declared_type.hpp"
 

@@ -1,10 +1,8 @@
-#include "schema/kinds/admission/match_conditions.hpp"
+#include "schema/kinds/admission/expressions.hpp"
 
 #include <set>
 
 #include "schema/cel/check.hpp"
-#include "schema/cel/result_type.hpp"
-#include "schema/kinds/admission/expression_variables.hpp"
 #include "schema/model/walk/names.hpp"
 #include "schema/model/walk/validate.hpp"
 

@@ -6,7 +6,6 @@
 #include "schema/base/text.hpp"
 #include "schema/custom/definition.hpp"
 #include "schema/kinds/apiextensions/custom_definition.hpp"
-#include "schema/kinds/apiextensions/custom_schema.hpp"
 #include "schema/kinds/apiextensions/definition_rules.hpp"
 #include "schema/kinds/apiregistration/apiregistration.hpp"
 #include "schema/kinds/common/cells.hpp"

@@ -1,4 +1,4 @@
-#include "schema/kinds/apiextensions/custom_schema.hpp"
+#include "schema/kinds/apiextensions/custom_definition.hpp"
 
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"

@@ -8,7 +8,7 @@
 #include "schema/base/text.hpp"
 #include "schema/codec/pkix/pem.hpp"
 #include "schema/custom/definition.hpp"
-#include "schema/kinds/apiextensions/custom_schema.hpp"
+#include "schema/kinds/apiextensions/custom_definition.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/common/webhook_rules.hpp"
 #include "schema/model/walk/json_encode.hpp"

@@ -1,5 +1,4 @@
 #include "schema/kinds/apps/apps.hpp"
-#include "schema/kinds/apps/collisions.hpp"
 #include "schema/kinds/apps/validation.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/common/rules_of.hpp"

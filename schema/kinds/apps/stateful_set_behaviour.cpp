@@ -2,7 +2,6 @@
 
 #include "schema/kinds/apps/stateful_set.hpp"
 
-#include "schema/kinds/apps/collisions.hpp"
 #include "schema/kinds/apps/daemon_set.hpp"
 #include "schema/kinds/apps/validation.hpp"
 #include "schema/kinds/common/paths.hpp"

@@ -7,8 +7,10 @@
 #include "schema/kinds/apps/apps.hpp"
 #include "schema/kinds/apps/daemon_set.hpp"
 #include "schema/kinds/apps/stateful_set.hpp"
+#include "schema/kinds/common/behaviour.hpp"
 #include "schema/kinds/common/rules_of.hpp"
 #include "schema/kinds/core/replication.hpp"
+#include "schema/model/walk/validate.hpp"
 
 namespace shoal {
 
@@ -38,5 +40,15 @@ struct PodCounts {
   std::vector<std::pair<const char*, int32_t>> others;
 };
 void validate_counts(const PodCounts& counts, const std::string& path, FieldErrors& errors);
+
+// Checks that status.collisionCount of a workload does not decrease.
+template <class Workload>
+void validate_collisions(const schema::Box& next, const schema::Box& old,
+                         std::vector<Cause>& errors) {
+  const auto& count = next.as<Workload>().status.collisionCount;
+  if (count < old.as<Workload>().status.collisionCount)
+    errors.push_back(schema::invalid("status.collisionCount", std::to_string(count.value_or(0)),
+                                     "cannot be decremented"));
+}
 
 }  // namespace shoal

@@ -1,4 +1,4 @@
-#include "schema/kinds/autoscaling/autoscaler_annotations.hpp"
+#include "schema/kinds/autoscaling/autoscaler_versions.hpp"
 
 #include <cctype>
 

@@ -4,7 +4,6 @@
 
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
-#include "schema/kinds/autoscaling/autoscaler_annotations.hpp"
 #include "schema/kinds/autoscaling/autoscaling_v1.hpp"
 #include "schema/kinds/autoscaling/autoscaling_v2.hpp"
 #include "schema/kinds/common/paths.hpp"

@@ -2,6 +2,7 @@
 // Autoscalers of version v1 are stored as v2. Fields that v1 lacks are kept in annotations, so that
 // a client that reads and writes v1 loses nothing.
 
+#include "schema/base/json/value.hpp"
 #include "schema/kinds/common/behaviour.hpp"
 
 namespace shoal {
@@ -9,5 +10,16 @@ namespace shoal {
 inline constexpr int32_t cpu_usage_default = 80;  // percent, for an autoscaler without metrics
 
 extern const Conversion autoscaler_conversion;
+
+// autoscaling/v1 keeps the metrics and the behavior of an autoscaler in annotations, in older
+// forms. These functions convert between their JSON and that of autoscaling/v2. Pure; they accept
+// any input.
+enum class MetricPart : uint8_t { spec, status };
+json::Value metric_to_v1(const json::Value& metric, MetricPart part);
+json::Value metric_from_v1(const json::Value& metric, MetricPart part);
+
+// In v1, the names of the fields begin with a capital letter.
+json::Value behavior_to_v1(const json::Value& behavior);
+json::Value behavior_from_v1(const json::Value& behavior);
 
 }  // namespace shoal

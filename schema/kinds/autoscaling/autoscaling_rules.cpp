@@ -5,9 +5,9 @@
 #include "schema/base/text.hpp"
 #include "schema/kinds/apps/validation.hpp"
 #include "schema/kinds/autoscaling/autoscaling_v2.hpp"
-#include "schema/kinds/common/group_rules.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/common/resource_names.hpp"
+#include "schema/kinds/common/rules.hpp"
 #include "schema/kinds/policy/disruption.hpp"
 #include "schema/model/walk/json_decode.hpp"
 

@@ -1,4 +1,4 @@
-#include "schema/kinds/batch/job_indexes.hpp"
+#include "schema/kinds/batch/job_status.hpp"
 
 #include <charconv>
 

@@ -4,7 +4,6 @@
 #include <set>
 
 #include "schema/kinds/batch/batch.hpp"
-#include "schema/kinds/batch/job_indexes.hpp"
 #include "schema/kinds/common/paths.hpp"
 
 namespace shoal {

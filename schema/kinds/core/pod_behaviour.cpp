@@ -6,7 +6,6 @@
 #include "schema/kinds/core/pod_cells.hpp"
 #include "schema/kinds/core/pod_changes.hpp"
 #include "schema/kinds/core/pod_checks.hpp"
-#include "schema/kinds/core/pod_parts.hpp"
 #include "schema/kinds/core/pod_qos.hpp"
 #include "schema/kinds/core/pod_warnings.hpp"
 #include "schema/kinds/core/validation.hpp"

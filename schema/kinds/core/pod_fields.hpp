@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "schema/kinds/core/pod_runtime.hpp"
+#include "schema/model/descriptor/box.hpp"
 
 namespace shoal::core {
 struct PodSpec;
@@ -45,5 +46,9 @@ bool needs_selinux(const core::SELinuxOptions& options);
 // set. `path` is that of the specification: "spec", "spec.template.spec".
 void warn_of_pod_fields(PodRuntime runtime, const core::PodSpec& spec, const std::string& path,
                         std::vector<std::string>& warnings);
+
+// Adds warnings about unsupported fields if `object` is a pod or has a pod template.
+void warn_of_runtime(PodRuntime runtime, const schema::Box& object,
+                     std::vector<std::string>& warnings);
 
 }  // namespace shoal

@@ -1,4 +1,4 @@
-#include "schema/kinds/core/pod_parts.hpp"
+#include "schema/kinds/core/pod_changes.hpp"
 
 #include <algorithm>
 #include <map>

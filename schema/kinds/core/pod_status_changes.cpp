@@ -7,7 +7,6 @@
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/core/pod_changes.hpp"
-#include "schema/kinds/core/pod_parts.hpp"
 #include "schema/kinds/core/pod_status.hpp"
 #include "schema/kinds/core/restart_rules.hpp"
 

@@ -6,7 +6,7 @@
 
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/core/core.hpp"
-#include "schema/kinds/core/pod_parts.hpp"
+#include "schema/kinds/core/pod_changes.hpp"
 
 namespace shoal {
 namespace {

@@ -5,9 +5,9 @@
 #include <set>
 #include <utility>
 
-#include "schema/kinds/common/group_rules.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/common/resource_names.hpp"
+#include "schema/kinds/common/rules.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/quota.hpp"
 

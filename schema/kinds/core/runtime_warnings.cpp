@@ -1,9 +1,8 @@
-#include "schema/kinds/core/runtime_warnings.hpp"
+#include "schema/kinds/core/pod_fields.hpp"
 
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/pod.hpp"
-#include "schema/kinds/core/pod_fields.hpp"
 #include "schema/model/walk/each_at.hpp"
 
 namespace shoal {

@@ -3,7 +3,7 @@
 #include "schema/base/text.hpp"
 #include "schema/kinds/common/addresses.hpp"
 #include "schema/kinds/common/paths.hpp"
-#include "schema/kinds/core/service_size.hpp"
+#include "schema/kinds/core/service_limits.hpp"
 #include "schema/kinds/core/validation.hpp"
 
 namespace shoal {

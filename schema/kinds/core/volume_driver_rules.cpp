@@ -2,8 +2,8 @@
 // types with the same fields, which differ only in how they name a Secret.
 
 #include "schema/base/text.hpp"
-#include "schema/kinds/common/group_rules.hpp"
 #include "schema/kinds/common/paths.hpp"
+#include "schema/kinds/common/rules.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
 #include "schema/kinds/core/validation.hpp"
 

@@ -7,9 +7,8 @@
 #include "schema/custom/schema.hpp"
 #include "schema/kinds/apiextensions/apiextensions.hpp"
 #include "schema/kinds/apiextensions/custom.hpp"
-#include "schema/kinds/apiextensions/custom_schema.hpp"
+#include "schema/kinds/apiextensions/custom_definition.hpp"
 #include "schema/kinds/common/behaviour.hpp"
-#include "schema/kinds/custom/converter.hpp"
 #include "schema/kinds/custom/custom_behaviour.hpp"
 #include "schema/kinds/custom/version_order.hpp"
 

@@ -8,7 +8,6 @@
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/events/event_rules.hpp"
-#include "schema/kinds/events/event_versions.hpp"
 #include "schema/kinds/events/events.hpp"
 
 namespace shoal {

@@ -1,7 +1,9 @@
 #pragma once
-// Validation of Events. Those of the API group events.k8s.io follow stricter rules.
+// Validates Events, and converts them between their two API groups. Those of the group
+// events.k8s.io follow stricter rules.
 
 #include "schema/base/status.hpp"
+#include "schema/kinds/common/behaviour.hpp"
 #include "schema/model/descriptor/box.hpp"
 
 namespace shoal {
@@ -14,5 +16,8 @@ void validate_event_update(const schema::Box& next, const schema::Box& old,
 void validate_new_event_create(const schema::Box& object, std::vector<Cause>& errors);
 void validate_new_event_update(const schema::Box& next, const schema::Box& old,
                                std::vector<Cause>& errors);
+
+// Events of the group events.k8s.io are stored as core events: both groups show the same objects.
+extern const Conversion event_conversion;
 
 }  // namespace shoal

@@ -1,4 +1,4 @@
-#include "schema/kinds/events/event_versions.hpp"
+#include "schema/kinds/events/event_rules.hpp"
 
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/events/events.hpp"

@@ -4,8 +4,8 @@
 #include <cmath>
 #include <set>
 
-#include "schema/kinds/common/group_rules.hpp"
 #include "schema/kinds/common/paths.hpp"
+#include "schema/kinds/common/rules.hpp"
 #include "schema/kinds/flowcontrol/flowcontrol.hpp"
 
 namespace shoal {

@@ -7,8 +7,8 @@
 #include <cstdlib>
 
 #include "schema/kinds/common/addresses.hpp"
-#include "schema/kinds/common/group_rules.hpp"
 #include "schema/kinds/common/paths.hpp"
+#include "schema/kinds/common/rules.hpp"
 #include "schema/kinds/networking/networking.hpp"
 
 namespace shoal {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "schema/kinds/common/group_rules.hpp"
 #include "schema/kinds/common/paths.hpp"
+#include "schema/kinds/common/rules.hpp"
 #include "schema/kinds/rbac/rbac.hpp"
 
 namespace shoal {

@@ -3,7 +3,7 @@
 #include "schema/base/text.hpp"
 #include "schema/kinds/common/addresses.hpp"
 #include "schema/kinds/common/declared_formats.hpp"
-#include "schema/kinds/common/group_rules.hpp"
+#include "schema/kinds/common/rules.hpp"
 #include "schema/kinds/core/validation.hpp"
 #include "schema/kinds/resource/device_checks.hpp"
 

@@ -1,5 +1,5 @@
+#include "schema/cel/check.hpp"
 #include "schema/cel/declared_type.hpp"
-#include "schema/cel/result_type.hpp"
 #include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/common/rules_of.hpp"
 #include "schema/kinds/resource/device_checks.hpp"

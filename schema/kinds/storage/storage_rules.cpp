@@ -6,8 +6,8 @@
 
 #include "schema/base/text.hpp"
 #include "schema/kinds/common/declared_formats.hpp"
-#include "schema/kinds/common/group_rules.hpp"
 #include "schema/kinds/common/paths.hpp"
+#include "schema/kinds/common/rules.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
 #include "schema/kinds/core/validation.hpp"
 #include "schema/kinds/storage/storage.hpp"

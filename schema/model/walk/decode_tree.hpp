@@ -17,8 +17,8 @@
 #include "schema/model/walk/decode_budget.hpp"
 #include "schema/model/walk/decode_path.hpp"
 #include "schema/model/walk/element_access.hpp"
-#include "schema/model/walk/embedded_objects.hpp"
 #include "schema/model/walk/json_decode.hpp"
+#include "schema/model/walk/json_encode.hpp"
 
 namespace shoal::schema {
 

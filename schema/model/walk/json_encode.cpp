@@ -2,7 +2,6 @@
 
 #include "schema/model/walk/each_type.hpp"
 #include "schema/model/walk/element_access.hpp"
-#include "schema/model/walk/embedded_objects.hpp"
 
 namespace shoal::schema {
 namespace {

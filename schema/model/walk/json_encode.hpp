@@ -39,4 +39,14 @@ struct ListHead {
 void begin_json_list(const ListHead& head, json::Writer& out);
 void end_json_list(json::Writer& out);
 
+// Objects inside other objects that have a kind and an apiVersion of their own. Clients may omit
+// these two fields; the server always prints them. In Kubernetes' API, only the
+// volumeClaimTemplates of a StatefulSet are such objects.
+
+// Returns nullptr if values of this type have no kind when they are part of an object.
+inline const ObjectHead* embedded_head(const Struct& type) {
+  static const ObjectHead claim{.api_version = "v1", .kind = "PersistentVolumeClaim"};
+  return type.openapi_name == "io.k8s.api.core.v1.PersistentVolumeClaim" ? &claim : nullptr;
+}
+
 }  // namespace shoal::schema

@@ -1,7 +1,6 @@
 #include <algorithm>
 
 #include "schema/model/walk/names.hpp"
-#include "schema/model/walk/query_limits.hpp"
 #include "schema/model/walk/select.hpp"
 #include "schema/model/walk/validate.hpp"
 

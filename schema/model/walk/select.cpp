@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <charconv>
 
-#include "schema/model/walk/query_limits.hpp"
-
 namespace shoal::schema {
 namespace {
 

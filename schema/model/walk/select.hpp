@@ -3,6 +3,7 @@
 // LabelSelector, and matched against labels or fields. Errors have Code::bad_request and the same
 // messages as in Kubernetes. Pure.
 
+#include <cstddef>
 #include <functional>
 #include <optional>
 #include <string>
@@ -96,5 +97,9 @@ class FieldSelector {
  private:
   std::vector<FieldRequirement> requirements_;
 };
+
+// The maximum number of requirements in a selector of a query. A list or a watch evaluates them for
+// every object.
+inline constexpr size_t query_requirements_max = 128;
 
 }  // namespace shoal::schema

@@ -10,7 +10,6 @@
 #include "schema/model/walk/element_access.hpp"
 #include "schema/model/walk/json_encode.hpp"
 #include "schema/model/walk/names.hpp"
-#include "schema/model/walk/validate_rest.hpp"
 
 namespace shoal::schema {
 namespace {

@@ -44,4 +44,9 @@ Status invalid_status(std::string_view group, std::string_view kind, std::string
 // Returns text in quotes, like Go's %q, for the parameter `shown`.
 std::string quoted(std::string_view text);
 
+// Like validate(), but does not look into the field `unchanged` of `type`. The rules of `type`
+// itself still see the whole value.
+std::vector<Cause> validate_rest(const Struct& type, const void* value, const void* old,
+                                 std::span<const Rules> rules, const Field* unchanged);
+
 }  // namespace shoal::schema

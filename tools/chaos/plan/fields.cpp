@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "schema/base/text.hpp"
-#include "schema/codec/yaml/line.hpp"
+#include "schema/codec/yaml/yaml.hpp"
 #include "schema/model/api/time.hpp"
 #include "tools/chaos/plan/game_day.hpp"
 

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "schema/base/random.hpp"
-#include "schema/codec/yaml/line.hpp"
+#include "schema/codec/yaml/yaml.hpp"
 #include "tools/chaos/plan/game_day.hpp"
 #include "tools/chaos/workload/probe.hpp"
 

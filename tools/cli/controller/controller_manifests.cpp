@@ -6,7 +6,7 @@
 #include <set>
 
 #include "schema/base/json/writer.hpp"
-#include "schema/codec/yaml/print.hpp"
+#include "schema/codec/yaml/yaml.hpp"
 #include "tools/cli/controller/controller_commands.hpp"
 #include "tools/sdk/project/describe.hpp"
 

@@ -2,7 +2,7 @@
 
 #include "schema/base/golden/golden.hpp"
 #include "schema/base/json/writer.hpp"
-#include "schema/codec/yaml/print.hpp"
+#include "schema/codec/yaml/yaml.hpp"
 #include "tools/operations/deploy/steps.hpp"
 
 namespace shoal::deploy {

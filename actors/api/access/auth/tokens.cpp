@@ -4,7 +4,7 @@
 
 #include "actors/api/access/request/errors.hpp"
 #include "schema/base/random.hpp"
-#include "schema/base/unix_seconds.hpp"
+#include "schema/base/time.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/core/pod.hpp"

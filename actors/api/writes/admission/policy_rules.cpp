@@ -4,12 +4,11 @@
 #include <set>
 
 #include "schema/base/text.hpp"
+#include "schema/cel/check.hpp"
 #include "schema/cel/declared_type.hpp"
-#include "schema/cel/field_names.hpp"
-#include "schema/cel/result_type.hpp"
+#include "schema/cel/expression.hpp"
 #include "schema/kinds/admission/admission.hpp"
-#include "schema/kinds/admission/expression_variables.hpp"
-#include "schema/kinds/admission/match_conditions.hpp"
+#include "schema/kinds/admission/expressions.hpp"
 #include "schema/model/walk/validate.hpp"
 
 namespace shoal::api {

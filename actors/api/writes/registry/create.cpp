@@ -6,7 +6,7 @@
 #include "actors/api/writes/webhook/webhook_calls.hpp"
 #include "schema/kinds/apiextensions/apiextensions.hpp"
 #include "schema/kinds/certificates/certificates.hpp"
-#include "schema/kinds/core/runtime_warnings.hpp"
+#include "schema/kinds/core/pod_fields.hpp"
 #include "schema/kinds/core/service.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
 #include "schema/kinds/disabled_fields.hpp"

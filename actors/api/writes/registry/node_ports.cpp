@@ -6,7 +6,7 @@
 
 #include "actors/api/writes/registry/write.hpp"
 #include "schema/base/random.hpp"
-#include "schema/kinds/core/node_port_range.hpp"
+#include "schema/kinds/core/service_limits.hpp"
 
 namespace shoal::api {
 namespace {

@@ -3,7 +3,7 @@
 #include "actors/api/writes/registry/scale.hpp"
 #include "actors/api/writes/registry/write_steps.hpp"
 #include "actors/api/writes/webhook/webhook_calls.hpp"
-#include "schema/base/unix_seconds.hpp"
+#include "schema/base/time.hpp"
 #include "schema/kinds/autoscaling/autoscaling.hpp"
 #include "schema/kinds/certificates/certificates.hpp"
 #include "schema/kinds/core/pod.hpp"

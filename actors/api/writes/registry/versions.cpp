@@ -2,9 +2,8 @@
 
 #include <algorithm>
 
-#include "schema/apply/schema_rules.hpp"
-#include "schema/apply/struct_rules.hpp"
 #include "schema/apply/tree.hpp"
+#include "schema/apply/type_rules.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/kinds/common/behaviour.hpp"

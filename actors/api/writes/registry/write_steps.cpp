@@ -22,7 +22,7 @@
 #include "schema/model/walk/element_access.hpp"
 #include "schema/model/walk/names.hpp"
 #include "schema/model/walk/newer_fields.hpp"
-#include "schema/model/walk/validate_rest.hpp"
+#include "schema/model/walk/validate.hpp"
 #include "storage/log/level/feature_level.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"

@@ -9,7 +9,7 @@
 
 #include "actors/api/writes/webhook/review_request.hpp"
 #include "schema/base/json/value.hpp"
-#include "schema/kinds/custom/converter.hpp"
+#include "schema/kinds/custom/custom_kind.hpp"
 
 namespace shoal::webhook {
 

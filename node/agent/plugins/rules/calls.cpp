@@ -6,7 +6,7 @@
 #include "actors/controllers/persistent_volume/volume_claims.hpp"
 #include "node/agent/plugins/rules/dra.hpp"
 #include "schema/base/json/writer.hpp"
-#include "schema/codec/protobuf/typed.hpp"
+#include "schema/codec/protobuf/protobuf.hpp"
 #include "schema/kinds/core/core.hpp"
 
 namespace shoal::plugins {

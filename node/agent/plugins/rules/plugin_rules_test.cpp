@@ -2,7 +2,7 @@
 
 #include "node/agent/plugins/rules/ledger.hpp"
 #include "schema/base/random.hpp"
-#include "schema/codec/protobuf/typed.hpp"
+#include "schema/codec/protobuf/protobuf.hpp"
 
 namespace shoal::plugins {
 namespace {

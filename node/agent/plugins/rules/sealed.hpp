@@ -4,7 +4,7 @@
 #include "actors/controllers/attach_detach/csi_volume.hpp"
 #include "node/agent/plugins/rules/records.hpp"
 #include "schema/base/sha256.hpp"
-#include "schema/codec/protobuf/typed.hpp"
+#include "schema/codec/protobuf/protobuf.hpp"
 
 namespace shoal::plugins {
 

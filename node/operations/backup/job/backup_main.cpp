@@ -23,7 +23,7 @@
 #include "node/operations/backup/job/recovery_key.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/random.hpp"
-#include "schema/base/unix_seconds.hpp"
+#include "schema/base/time.hpp"
 #include "storage/log/directory/version_file.hpp"
 
 namespace shoal::backup {

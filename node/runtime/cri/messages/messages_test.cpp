@@ -1,4 +1,5 @@
-// Cases that containerd does not produce on demand. cluster-tests/process/containers checks the others.
+// Cases that containerd does not produce on demand. cluster-tests/process/containers checks the
+// others.
 
 #include <gtest/gtest.h>
 
@@ -7,7 +8,7 @@
 #include "node/runtime/cri/messages/image_names.hpp"
 #include "node/runtime/cri/messages/requests.hpp"
 #include "node/runtime/cri/messages/unused_images.hpp"
-#include "schema/codec/protobuf/typed.hpp"
+#include "schema/codec/protobuf/protobuf.hpp"
 
 namespace shoal::runtime::cri {
 namespace {

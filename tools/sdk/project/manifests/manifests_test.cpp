@@ -5,7 +5,6 @@
 #include "schema/base/golden/golden.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
-#include "schema/codec/yaml/print.hpp"
 #include "schema/codec/yaml/yaml.hpp"
 #include "tools/sdk/project/manifests/ownership.hpp"
 

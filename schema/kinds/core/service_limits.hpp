@@ -1,8 +1,9 @@
 #pragma once
-// Every node needs network rules for each combination of a Service's ports, addresses and
-// endpoints, so the number of these combinations is limited. Pure.
+// The limits of Services: the range of node ports, and the number of network rules.
+// Every node needs rules for each combination of a Service's ports, addresses and endpoints. Pure.
 
 #include <algorithm>
+#include <cstdint>
 
 #include "schema/kinds/core/service.hpp"
 
@@ -23,3 +24,10 @@ inline size_t combinations_per_endpoint(const Service& service) {
 }
 
 }  // namespace shoal::core
+
+namespace shoal {
+
+// The range of node ports, which is the default range of Kubernetes.
+inline constexpr int32_t node_port_first = 30000, node_port_last = 32767;
+
+}  // namespace shoal

@@ -1,10 +1,12 @@
 #pragma once
-// Validates the conditions that decide whether a webhook or a policy applies. Pure.
+// The CEL expressions of admission policies and webhooks: the validation of match conditions, and
+// the variables that all expressions can use. Pure.
 
 #include <string>
 #include <vector>
 
 #include "schema/base/status.hpp"
+#include "schema/cel/check.hpp"
 #include "schema/kinds/admission/admission.hpp"
 
 namespace shoal {
@@ -14,5 +16,8 @@ namespace shoal {
 void validate_match_conditions(const std::vector<admissionregistration::MatchCondition>& conditions,
                                const std::string& path, std::vector<Cause>& errors,
                                bool has_parameters = false);
+
+// Returns object, oldObject, request and namespaceObject, with the types that Kubernetes declares.
+std::vector<cel::Declaration> admission_variables();
 
 }  // namespace shoal
