@@ -63,8 +63,7 @@ Status AgentActor::start() {
     return true;
   });
   check_soon();
-  (void)context().later(
-      relist_delay(setup(), context().random()), [this] { relist(); }, "relist");
+  (void)context().later(relist_delay(setup(), context().random()), [this] { relist(); }, "relist");
   return {};
 }
 
@@ -107,8 +106,7 @@ void AgentActor::catch_up() {
   adopting_ = true;
   auto answer = reply_here<Done>(runtime_timeout, [this](Result<Done> reached) {
     if (!reached.ok())
-      return (void)context().later(
-          leader_retry_after, [this] { catch_up(); }, "catch up");
+      return (void)context().later(leader_retry_after, [this] { catch_up(); }, "catch up");
     caught_up_ = true;
     adopting_ = false;
     reconcile();
@@ -124,8 +122,7 @@ void AgentActor::adopt(NodeEpoch epoch) {
   using All = std::vector<runtime::SandboxStatus>;
   auto answer = reply_here<All>(runtime_timeout, [this, epoch, asked](Result<All> all) {
     if (all.ok()) return adopted(epoch, std::move(*all), asked);
-    (void)context().later(
-        retry_after, [this, epoch] { adopt(epoch); }, "adopt");
+    (void)context().later(retry_after, [this, epoch] { adopt(epoch); }, "adopt");
   });
   ask(setup().runtime.ref, runtime::ListSandboxes{answer});
 }
@@ -174,8 +171,7 @@ bool AgentActor::stop_orphan(const RuntimeStatusPtr& orphan, size_t namesakes) {
 void AgentActor::kill_orphan(const Uid& uid) {
   const auto done = reply_in<Done>(context(), "killed", [this, uid](const Result<Done>& removed) {
     if (!removed.ok() && removed.status().code() != Code::not_found)
-      return (void)context().later(
-          retry_after, [this, uid] { kill_orphan(uid); }, "kill");
+      return (void)context().later(retry_after, [this, uid] { kill_orphan(uid); }, "kill");
     parts_->table->release_address(uid);
     if (setup().files) remove_folder(uid);
     orphans_.erase(uid);
@@ -219,8 +215,7 @@ void AgentActor::remove_folder(const Uid& uid) {
 }
 
 void AgentActor::relist() {
-  (void)context().later(
-      relist_delay(setup(), context().random()), [this] { relist(); }, "relist");
+  (void)context().later(relist_delay(setup(), context().random()), [this] { relist(); }, "relist");
   seen_.clear();  // makes sure that every pod has an actor
   MonoTime asked = context().now();
   using All = std::vector<runtime::SandboxStatus>;
@@ -278,7 +273,11 @@ void AgentActor::bring_pods(const objects::View& view) {
       (void)entry.ref.send(ReconcilePod{});
     }
   for (const auto& id : std::set(mirrors_))
-    if (!here.contains(id)) mirrors_.erase(id), seen_.erase(id), admission_.forget(id);
+    if (!here.contains(id)) {
+      mirrors_.erase(id);
+      seen_.erase(id);
+      admission_.forget(id);
+    }
   // Pods that were admitted before keep their place. Among the others, older pods come first.
   std::stable_sort(changed.begin(), changed.end(), [](const auto& a, const auto& b) {
     auto rank = [](const core::Pod& pod) {

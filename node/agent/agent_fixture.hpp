@@ -18,7 +18,10 @@
 namespace shoal::agent {
 
 struct CollectedLog : LogSink {
-  bool write(std::string more) override { return text += more, true; }
+  bool write(std::string more) override {
+    text += more;
+    return true;
+  }
   std::string text;
 };
 
@@ -89,7 +92,8 @@ class Replica : public objects::LocalReplica {
     objects::Operation o;
     o.verb = objects::Operation::Verb::update;
     o.kind = &objects::View::kind_of<T>();
-    o.namespace_ = namespace_, o.name = name;
+    o.namespace_ = namespace_;
+    o.name = name;
     o.object = schema::Box::of(std::move(next));
     return write(o, now);
   }
@@ -98,7 +102,8 @@ class Replica : public objects::LocalReplica {
     objects::Operation o;
     o.verb = objects::Operation::Verb::remove;
     o.kind = &objects::View::kind_of<core::Pod>();
-    o.namespace_ = namespace_, o.name = pod;
+    o.namespace_ = namespace_;
+    o.name = pod;
     o.grace_s = grace_s;
     return write(o, now);
   }

@@ -38,7 +38,10 @@ TEST_P(Shuffled, a_pod_marked_unready_for_its_node_stays_so_until_the_node_is_re
   w.pass(2s);
   const auto write_status = [&](auto object, const char* reason) {
     for (auto& condition : object.status.conditions)
-      if (condition.type == "Ready") condition.status = "False", condition.reason = reason;
+      if (condition.type == "Ready") {
+        condition.status = "False";
+        condition.reason = reason;
+      }
     ASSERT_TRUE(w.replica.write(objects::update_status_of(std::move(object)), w.clock.wall()).ok());
   };
   w.node_writes_fail = true;
@@ -257,7 +260,9 @@ TEST_P(Shuffled, a_running_pod_that_the_agent_does_not_know_gets_the_default_gra
   World w(GetParam());
   w.pass(1s);
   runtime::SandboxSpec sandbox;
-  sandbox.uid = "orphan", sandbox.pod_namespace = "default", sandbox.name = "web";
+  sandbox.uid = "orphan";
+  sandbox.pod_namespace = "default";
+  sandbox.name = "web";
   sandbox.annotations = {{"shoal.dev/simulated-stop-ms", "100000"}};
   ask(w.runtimes[0], runtime::RunSandbox{std::make_shared<runtime::SandboxSpec>(sandbox)});
   w.pass(100ms);

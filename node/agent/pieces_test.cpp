@@ -162,7 +162,8 @@ core::Container container_with_ports() {
   core::Container container;
   container.ports.resize(2);
   container.ports[0].containerPort = 80;
-  container.ports[1].name = "admin", container.ports[1].containerPort = 9000;
+  container.ports[1].name = "admin";
+  container.ports[1].containerPort = 9000;
   return container;
 }
 
@@ -182,9 +183,12 @@ TEST(Probes, are_what_was_asked_for) {
   core::Probe probe;
   probe.timeoutSeconds = 3;
   auto& get = probe.httpGet.emplace();
-  get.port = api::IntOrString(80), get.path = "/healthz", get.scheme = "HTTPS";
+  get.port = api::IntOrString(80);
+  get.path = "/healthz";
+  get.scheme = "HTTPS";
   get.httpHeaders.resize(1);
-  get.httpHeaders[0].name = "Host", get.httpHeaders[0].value = "web";
+  get.httpHeaders[0].name = "Host";
+  get.httpHeaders[0].value = "web";
   auto asked = request_of(probe);
   EXPECT_EQ(asked.protocol, NetworkCheck::Protocol::http);
   EXPECT_EQ(asked.host, "10.0.0.9");
@@ -219,7 +223,8 @@ TEST(HostPorts, forward_to_the_pod_that_holds_them) {
   close(listen_on(host));  // a port that is free now
   core::PodSpec spec;
   auto& port = spec.containers.emplace_back().ports.emplace_back();
-  port.containerPort = ntohs(pod.sin_port), port.hostPort = ntohs(host.sin_port);
+  port.containerPort = ntohs(pod.sin_port);
+  port.hostPort = ntohs(host.sin_port);
   auto connects = [&] {
     int fd = socket(AF_INET, SOCK_STREAM, 0);
     bool connected = connect(fd, reinterpret_cast<sockaddr*>(&host), sizeof host) == 0;

@@ -91,7 +91,8 @@ TEST_P(PodActors, recover_without_a_write_of_the_status) {
   for (const char* below : {"", "/startup", "/readiness", "/liveness"}) {
     kill(app_actor + below);
     w.pass(1500ms);
-    kill(app_actor + below), kill(web_actor);
+    kill(app_actor + below);
+    kill(web_actor);
     w.pass(1500ms);
   }
   EXPECT_EQ(w.replica.pod("web")->metadata.resourceVersion, version);

@@ -51,7 +51,8 @@ TEST(Unreadable, a_pod_that_ran_before_the_agent_started_is_kept_and_reported) {
   w.create("web");
   runtime::SandboxSpec sandbox;
   sandbox.uid = w.replica.pod("web")->metadata.uid;
-  sandbox.pod_namespace = "default", sandbox.name = "web";
+  sandbox.pod_namespace = "default";
+  sandbox.name = "web";
   replace_body(w, "/pods/default/web", Bytes::copy("damaged"));
   ask(w.runtimes[0], runtime::RunSandbox{std::make_shared<runtime::SandboxSpec>(sandbox)});
   w.pass(100ms);

@@ -39,7 +39,10 @@ bool freeze_the_same(const Injection& a, const Injection& b) {
 bool set_frozen(const char* cgroup, bool frozen) {
   const char* value = frozen ? "FROZEN" : "THAWED";
   int fd = open_in_cgroup(cgroup, "freezer.state", O_WRONLY);
-  if (fd < 0) value = frozen ? "1" : "0", fd = open_in_cgroup(cgroup, "cgroup.freeze", O_WRONLY);
+  if (fd < 0) {
+    value = frozen ? "1" : "0";
+    fd = open_in_cgroup(cgroup, "cgroup.freeze", O_WRONLY);
+  }
   if (fd < 0) return false;
   const bool written = write(fd, value, strlen(value)) > 0;
   const int error = errno;

@@ -33,7 +33,10 @@ class Guarded : public testing::Test {
     std::filesystem::create_directories(dir_);
   }
   void TearDown() override {
-    if (guard_ > 0) kill(guard_, SIGTERM), end();
+    if (guard_ > 0) {
+      kill(guard_, SIGTERM);
+      end();
+    }
     for (const Start& start : starts()) kill(start.pid, SIGKILL);
     std::filesystem::remove_all(memory_folder());
     std::filesystem::remove_all(dir_);
@@ -270,7 +273,10 @@ class Fenced : public Guarded {
   }
   void TearDown() override {
     if (table_) table_->leases[0].deadline_ns = 0;
-    if (pod_ > 0) kill(pod_, SIGKILL), waitpid(pod_, nullptr, 0);
+    if (pod_ > 0) {
+      kill(pod_, SIGKILL);
+      waitpid(pod_, nullptr, 0);
+    }
     Guarded::TearDown();
     for (const char* folder : {"/lease-bound/podu/app", "/lease-bound/podu", "/lease-bound", ""})
       rmdir((root_ + folder).c_str());
@@ -305,7 +311,8 @@ TEST_F(Fenced, a_pod_cannot_start_processes_between_two_leases) {
 }
 
 TEST_F(Fenced, a_lease_expires_after_the_guard_has_ended) {
-  kill(guard_, SIGTERM), end();
+  kill(guard_, SIGTERM);
+  end();
   expect_kill_at_deadline();
 }
 

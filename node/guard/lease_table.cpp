@@ -59,7 +59,10 @@ int64_t LeaseTable::deadline_of(std::string_view pod) const {
 int64_t LeaseTable::deadline_of_cgroup(std::string_view name) const {
   constexpr std::string_view prefix = "pod", suffix = ".slice";
   const bool slice = name.ends_with(suffix);
-  if (slice) name.remove_suffix(suffix.size()), name.remove_prefix(name.rfind('-') + 1);
+  if (slice) {
+    name.remove_suffix(suffix.size());
+    name.remove_prefix(name.rfind('-') + 1);
+  }
   if (!name.starts_with(prefix)) return 0;
   name.remove_prefix(prefix.size());
   if (!slice) return deadline_of(name);

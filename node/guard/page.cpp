@@ -33,7 +33,10 @@ Page* map_page(const char* file, bool create) {
   close(fd);
   if (memory == MAP_FAILED) return nullptr;
   Page* page = static_cast<Page*>(memory);
-  if (create) page->magic = page_magic, page->version = page_version;
+  if (create) {
+    page->magic = page_magic;
+    page->version = page_version;
+  }
   if (page->magic == page_magic && page->version == page_version) return page;
   munmap(memory, sizeof(Page));
   errno = EINVAL;

@@ -41,7 +41,10 @@ bool WorkTable::add_strike(const Work& work, Failure failure, int64_t now_ns) {
 
 void WorkTable::clear_work() {
   crashed = 0;
-  for (WorkSlot& slot : slots) slot.thread = 0, slot.depth = 0;
+  for (WorkSlot& slot : slots) {
+    slot.thread = 0;
+    slot.depth = 0;
+  }
   for (StrikeEntry& entry : strikes)
     if (!entry.is_valid()) entry.id = StrikeEntry::unused;
 }

@@ -51,14 +51,24 @@ std::optional<int64_t> fraction_and_zone(std::string_view text) {
 std::string rfc3339_nano(WallTime time) {
   int64_t ns = time.time_since_epoch().count();
   int64_t seconds = ns / 1'000'000'000, rest = ns % 1'000'000'000;
-  if (rest < 0) rest += 1'000'000'000, --seconds;
+  if (rest < 0) {
+    rest += 1'000'000'000;
+    --seconds;
+  }
   int64_t days = seconds / 86400, second = seconds % 86400;
-  if (second < 0) second += 86400, --days;
+  if (second < 0) {
+    second += 86400;
+    --days;
+  }
   Civil date = civil_from_days(days);
   char text[] = "0000-00-00T00:00:00.000000000Z";
-  put(text, date.year, 4), put(text + 5, date.month, 2), put(text + 8, date.day, 2);
-  put(text + 11, second / 3600, 2), put(text + 14, second / 60 % 60, 2);
-  put(text + 17, second % 60, 2), put(text + 20, rest, 9);
+  put(text, date.year, 4);
+  put(text + 5, date.month, 2);
+  put(text + 8, date.day, 2);
+  put(text + 11, second / 3600, 2);
+  put(text + 14, second / 60 % 60, 2);
+  put(text + 17, second % 60, 2);
+  put(text + 20, rest, 9);
   return text;
 }
 

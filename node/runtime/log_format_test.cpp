@@ -72,12 +72,15 @@ TEST(Checks, a_spec_cannot_name_a_path_outside_its_folder) {
   for (const char* uid : {"", "..", "a/b", ".hidden"})
     EXPECT_EQ(check_sandbox({.uid = uid}).code(), Code::invalid) << uid;
   ContainerSpec good;
-  good.name = "app", good.command = {"true"}, good.log_path = "/var/log/x";
+  good.name = "app";
+  good.command = {"true"};
+  good.log_path = "/var/log/x";
   EXPECT_EQ(check_container(good), Status());
   ContainerSpec bad = good;
   bad.mounts = {{"/a", "/b/../../etc"}};
   EXPECT_EQ(check_container(bad).code(), Code::invalid);
-  bad = good, bad.env = {{"A=B", "c"}};
+  bad = good;
+  bad.env = {{"A=B", "c"}};
   EXPECT_EQ(check_container(bad).code(), Code::invalid);
 }
 

@@ -20,7 +20,9 @@ core::Pod pod_of(const std::string& yaml) {
   auto tree = yaml::parse(yaml);
   EXPECT_TRUE(tree.ok());
   EXPECT_TRUE(schema::decode_json_tree(*tree, core::Pod::descriptor(), &pod).ok());
-  pod.metadata.name = "web", pod.metadata.namespace_ = "default", pod.metadata.uid = "u1";
+  pod.metadata.name = "web";
+  pod.metadata.namespace_ = "default";
+  pod.metadata.uid = "u1";
   return pod;
 }
 
@@ -43,8 +45,10 @@ Sources sources() {
     if (wanted.audience == "none") return Status(Code::not_found, "no account");
     return "token for " + wanted.audience;
   };
-  s.node_ip = "192.0.2.1", s.pod_ip = "10.0.0.9";
-  s.node_cpu = api::Quantity::of(4), s.node_memory = api::Quantity::bytes(8 << 20);
+  s.node_ip = "192.0.2.1";
+  s.pod_ip = "10.0.0.9";
+  s.node_cpu = api::Quantity::of(4);
+  s.node_memory = api::Quantity::bytes(8 << 20);
   return s;
 }
 
@@ -134,7 +138,8 @@ TEST(Environment, fields_and_resources) {
 
 core::Service service(const std::string& name, const std::string& address) {
   core::Service made;
-  made.metadata.name = name, made.spec.clusterIP = address;
+  made.metadata.name = name;
+  made.spec.clusterIP = address;
   return made;
 }
 
@@ -147,10 +152,13 @@ std::string service_env(const std::string& pod_yaml, bool routes_services = fals
     std::vector<std::shared_ptr<const core::Service>> list;
     auto api = service("kubernetes", "10.96.0.1"), web = service("my-web", "10.96.0.7");
     api.spec.ports.emplace_back().port = 443;
-    api.spec.ports[0].name = "https", api.spec.ports[0].targetPort = 6443;
+    api.spec.ports[0].name = "https";
+    api.spec.ports[0].targetPort = 6443;
     web.spec.ports.resize(2);
-    web.spec.ports[0].port = 80, web.spec.ports[0].name = "http";
-    web.spec.ports[1].port = 53, web.spec.ports[1].protocol = "UDP";
+    web.spec.ports[0].port = 80;
+    web.spec.ports[0].name = "http";
+    web.spec.ports[1].port = 53;
+    web.spec.ports[1].protocol = "UDP";
     if (namespace_ == "default") list.push_back(std::make_shared<core::Service>(api));
     if (namespace_ == "shop")
       for (const auto& each : {web, service("headless", "None"), service("outside", "")})
@@ -376,7 +384,8 @@ TEST(Resolver, follows_the_policy_and_adds_the_config) {
   EXPECT_EQ(of("{dnsPolicy: ClusterFirstWithHostNet, hostNetwork: true}"), cluster);
   EXPECT_EQ(of("{dnsPolicy: ClusterFirst, hostNetwork: true}"), node);
   EXPECT_EQ(of("{dnsPolicy: Default}"), node);
-  cluster.servers = {"169.254.20.10", "a", "b"}, cluster.options = {"ndots:1"};
+  cluster.servers = {"169.254.20.10", "a", "b"};
+  cluster.options = {"ndots:1"};
   EXPECT_EQ(of("{dnsConfig: {nameservers: [a, a, b, c], options: [{name: ndots, value: '1'}]}}"),
             cluster);
 }

@@ -98,13 +98,21 @@ void note_ephemeral(PodMemory& memory, const core::Pod& pod) {
     memory.containers.emplace_back().name = from.name;
     // Validation forbids all other fields.
     core::Container& to = memory.ephemeral.emplace_back();
-    to.name = from.name, to.image = from.image, to.imagePullPolicy = from.imagePullPolicy;
-    to.command = from.command, to.args = from.args, to.workingDir = from.workingDir;
-    to.env = from.env, to.envFrom = from.envFrom, to.volumeMounts = from.volumeMounts;
+    to.name = from.name;
+    to.image = from.image;
+    to.imagePullPolicy = from.imagePullPolicy;
+    to.command = from.command;
+    to.args = from.args;
+    to.workingDir = from.workingDir;
+    to.env = from.env;
+    to.envFrom = from.envFrom;
+    to.volumeMounts = from.volumeMounts;
     to.terminationMessagePath = from.terminationMessagePath;
     to.terminationMessagePolicy = from.terminationMessagePolicy;
     to.securityContext = from.securityContext;
-    to.stdin_ = from.stdin_, to.stdinOnce = from.stdinOnce, to.tty = from.tty;
+    to.stdin_ = from.stdin_;
+    to.stdinOnce = from.stdinOnce;
+    to.tty = from.tty;
     to.restartPolicy = "Never";
   }
 }

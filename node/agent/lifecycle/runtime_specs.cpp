@@ -112,7 +112,8 @@ Result<runtime::ContainerSpec> container_spec(const core::Pod& pod,
   spec.image = container.image;
   spec.image_id = image.id;
   spec.image_user = image.user;
-  spec.open_stdin = container.stdin_, spec.stdin_once = container.stdinOnce;
+  spec.open_stdin = container.stdin_;
+  spec.stdin_once = container.stdinOnce;
   spec.tty = container.tty;
   for (const auto& ephemeral : pod.spec.ephemeralContainers)
     if (ephemeral.name == container.name) spec.target = ephemeral.targetContainerName;

@@ -80,7 +80,8 @@ class Story {
     if (verb == "sandbox") {
       words >> text;
       if (!runtime_status_) runtime_status_.emplace();
-      runtime_status_->uid = "u1", runtime_status_->ip = "10.0.0.9";
+      runtime_status_->uid = "u1";
+      runtime_status_->ip = "10.0.0.9";
       runtime_status_->ready = text != "lost";
     } else if (verb == "no-sandbox") {
       runtime_status_.reset();
@@ -164,7 +165,8 @@ class Story {
     std::string name, error;
     std::getline(words >> name >> std::ws, error);
     ImageMemory& image = find_memory(memory_, name)->image;
-    image.name = spec_of(name).image, image.requested = true;
+    image.name = spec_of(name).image;
+    image.requested = true;
     if (!error.empty()) note_image(image, Status(Code::invalid, error), mono());
   }
 

@@ -137,7 +137,10 @@ Status DriverSync::restore() {
   SHOAL_ASSIGN(const auto uses, open_folders(folders_));
   devices_.start(setup_.clock->mono());
   std::set<Uid> pods = devices_.pods();
-  for (const Use& use : uses) ledger_.restore(use), pods.insert(use.pod);
+  for (const Use& use : uses) {
+    ledger_.restore(use);
+    pods.insert(use.pod);
+  }
   setup_.requests->set_restored(std::move(pods));
   restored_ = true;
   return {};
@@ -344,7 +347,10 @@ Status DriverSync::write_one(const Round& round) {
     if (!planned.ok() || !*planned) continue;
     writing_ = true;
     auto done = [this, hand_in = jobs_.hand_in()](const Result<store::Outcome>& outcome) {
-      hand_in([this, status = outcome.status()] { writing_ = false, write_error_ = status; });
+      hand_in([this, status = outcome.status()] {
+        writing_ = false;
+        write_error_ = status;
+      });
     };
     setup_.writer(std::move(**planned), Reply<store::Outcome>(done));
   }

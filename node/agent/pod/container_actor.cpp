@@ -213,10 +213,12 @@ void ContainerActor::on(const HookAnswered& m) {
   for (const auto* run : {&journal_->post_start, &journal_->pre_stop}) {
     if (!*run || (*run)->serial != m.serial) continue;
     const MonoTime retry_at = context().now() + runtime_retry;
-    if (m.error.code() == Code::unavailable && retry_at < (*run)->deadline)
-      (*run)->awaited = false, (*run)->due = retry_at;
-    else
+    if (m.error.code() == Code::unavailable && retry_at < (*run)->deadline) {
+      (*run)->awaited = false;
+      (*run)->due = retry_at;
+    } else {
       hook_ended(**run, m.error.ok() ? m.outcome : CheckOutcome{.message = m.error.message()});
+    }
   }
   do_due_work();
 }

@@ -105,8 +105,10 @@ PodInput LocalPod::input(const core::Pod* pod) const {
   in.memory = &memory;
   in.now = context.wall();
   in.mono = context.now();
-  if (auto entry = node.table->find(name.id()); entry && entry->uid == name.uid)
-    in.rejection = entry->rejection, in.allocation = entry->allocation;
+  if (auto entry = node.table->find(name.id()); entry && entry->uid == name.uid) {
+    in.rejection = entry->rejection;
+    in.allocation = entry->allocation;
+  }
   in.node_ip = setup().facts.internal_ip;
   in.runtime_name = node.runtime_name;
   in.volumes_error = volumes_error;

@@ -118,7 +118,10 @@ bool PodActor::stop_removed_pod(const objects::View& view) {
   pod_.refresh_memory();
   reporter_.log_exits(removed_.get());
   PodActions actions = decide(pod_.input(removed_.get()));
-  if (actions.delete_object) return removed_.reset(), false;
+  if (actions.delete_object) {
+    removed_.reset();
+    return false;
+  }
   actions.probes.clear();  // there is no status to report their results in
   carry_out(actions, removed_.get(), view);
   sandbox_.keep_host_ports(nullptr);

@@ -35,7 +35,10 @@ bool PodContainers::prepare(const StartContainer& start, const core::Pod& pod,
     return false;
   }
   if (memory->image.name == container->image && memory->image.found) return true;
-  if (!pod_.needs_images) return take_absent_images(pod, *container), true;
+  if (!pod_.needs_images) {
+    take_absent_images(pod, *container);
+    return true;
+  }
   request_image(pod, *container, view);
   return false;
 }
@@ -189,7 +192,8 @@ void PodContainers::resize(const StartContainer& resize, const core::Pod& pod) {
       for (auto& run : pod_.runtime_status->containers)
         if (run.name == resize.name && run.attempt == resize.attempt) run.resources = resources;
     auto over = [this, resize] {
-      find_memory(pod_.memory, resize.name)->resizing = false, pod_.reconcile();
+      find_memory(pod_.memory, resize.name)->resizing = false;
+      pod_.reconcile();
     };
     (void)pod_.context.later(status.ok() ? Duration::zero() : resize_retry, over, "resized");
     pod_.happened();

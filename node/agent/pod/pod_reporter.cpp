@@ -113,7 +113,12 @@ bool PodReporter::waits_for_answer() {
 void PodReporter::reconcile_after_delay() {
   if (delay_) return;
   delay_ = pod_.context.later(
-      report_after_ - pod_.context.now(), [this] { delay_.reset(), pod_.reconcile(); }, "report");
+      report_after_ - pod_.context.now(),
+      [this] {
+        delay_.reset();
+        pod_.reconcile();
+      },
+      "report");
 }
 
 void PodReporter::report(const core::Pod& pod, bool address_is_urgent) {

@@ -39,8 +39,10 @@ bool volume_is_in_use(const core::Pod& pod, const PodTable& table, const objects
 }  // namespace
 
 bool PodSandbox::may_start(const core::Pod& pod) {
-  if (!pod_.runtime_status && volume_is_in_use(pod, *pod_.node.table, pod_.setup().view()))
-    return pod_.requeue_in(runtime_retry), false;
+  if (!pod_.runtime_status && volume_is_in_use(pod, *pod_.node.table, pod_.setup().view())) {
+    pod_.requeue_in(runtime_retry);
+    return false;
+  }
   if (!pod_.setup().check_lease || !core::is_lease_bound(pod)) return true;
   const Status lease = pod_.setup().check_lease(pod_.name.uid);
   if (lease.ok()) return true;
@@ -96,8 +98,12 @@ void PodSandbox::run(const core::Pod& pod) {
 
 void PodSandbox::created(const std::string& address) {
   runtime::SandboxStatus made;
-  made.uid = pod_.name.uid, made.pod_namespace = pod_.name.namespace_, made.name = pod_.name.name;
-  made.ip = address, made.ready = true, made.created = pod_.context.wall();
+  made.uid = pod_.name.uid;
+  made.pod_namespace = pod_.name.namespace_;
+  made.name = pod_.name.name;
+  made.ip = address;
+  made.ready = true;
+  made.created = pod_.context.wall();
   pod_.runtime_status = std::move(made);
   if (pod_.setup().measures) pod_.setup().measures->sandboxes.add();
   pod_.memory.sandbox_starting = false;
@@ -115,7 +121,10 @@ void PodSandbox::failed(const Status& why) {
   if (pod_.setup().measures) pod_.setup().measures->sandbox_errors.add();
   if (why.code() == Code::unavailable) {
     // The pod is not at fault, so there is no backoff.
-    auto retry = [this] { pod_.memory.sandbox_starting = false, pod_.reconcile(); };
+    auto retry = [this] {
+      pod_.memory.sandbox_starting = false;
+      pod_.reconcile();
+    };
     (void)pod_.context.later(runtime_retry, retry, "retry");
   } else {
     pod_.memory.sandbox_starting = false;

@@ -31,7 +31,12 @@ PodVolumes::PodVolumes(LocalPod& pod, const PodDrivers& drivers)
       drivers_(drivers),
       certificates_(pod),
       fetcher_(pod.setup().tokens, [this, back = pod.context.reentry()] {
-        back.post([this] { stale_ = true, pod_.reconcile(); }, "token");
+        back.post(
+            [this] {
+              stale_ = true;
+              pod_.reconcile();
+            },
+            "token");
       }) {}
 
 void PodVolumes::write(const core::Pod& pod, const objects::View& view) {

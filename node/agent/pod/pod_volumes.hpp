@@ -16,7 +16,10 @@ class PodVolumes {
   void mark_stale() { stale_ = true; }
   // Call this when drivers have provided paths that the plans lack. No container starts without
   // them.
-  void forget_plans() { plans_.clear(), stale_ = true; }
+  void forget_plans() {
+    plans_.clear();
+    stale_ = true;
+  }
 
   bool ready() const { return state_ == State::ready; }
   bool writing() const { return state_ == State::writing; }

@@ -56,7 +56,10 @@ void ProbeActor::probe_at(MonoTime time) {
 void ProbeActor::probe() {
   const MonoTime next = context().now() + plan_->period;
   // A startup probe that has passed only waits until the pod's actor knows that.
-  if (kind_ == ProbeKind::startup && streak_.verdict.passed) return report(), probe_at(next);
+  if (kind_ == ProbeKind::startup && streak_.verdict.passed) {
+    report();
+    return probe_at(next);
+  }
   const auto ended = [this, order = orders_, next](const Result<CheckOutcome>& outcome) {
     if (order != orders_) return;
     if (outcome.ok())

@@ -9,8 +9,12 @@ namespace {
 
 http::HttpProbe http_probe(const NetworkCheck& check, Duration timeout) {
   http::HttpProbe ask;
-  ask.host = check.host, ask.port = check.port, ask.tls = check.tls;
-  ask.path = check.path, ask.timeout = timeout, ask.any_status = check.of_hook;
+  ask.host = check.host;
+  ask.port = check.port;
+  ask.tls = check.tls;
+  ask.path = check.path;
+  ask.timeout = timeout;
+  ask.any_status = check.of_hook;
   for (const auto& [name, value] : check.headers) ask.headers.add(to_lower(name), value);
   // Servers and filters of access logs recognize probes by the user agent.
   const http::Headers defaults{

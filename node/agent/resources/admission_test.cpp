@@ -19,7 +19,9 @@ T object_of(const std::string& yaml) {
 
 core::Pod pod(const std::string& name, const std::string& spec) {
   auto made = object_of<core::Pod>("spec: {" + spec + "}");
-  made.metadata.namespace_ = "default", made.metadata.name = name, made.metadata.uid = "u-" + name;
+  made.metadata.namespace_ = "default";
+  made.metadata.name = name;
+  made.metadata.uid = "u-" + name;
   return made;
 }
 
@@ -37,7 +39,8 @@ class Admitted : public testing::Test {
   }
   std::string see(core::Pod pod) {
     pod.spec.tolerations.resize(1);
-    pod.spec.tolerations[0].key = "ill", pod.spec.tolerations[0].operator_ = "Exists";
+    pod.spec.tolerations[0].key = "ill";
+    pod.spec.tolerations[0].operator_ = "Exists";
     return see_as_it_is(pod);
   }
   std::string see_as_it_is(const core::Pod& pod, bool runs = false) {
@@ -66,7 +69,8 @@ TEST_F(Admitted, a_resize_needs_room) {
   auto resize = [&](const std::string& amounts) {
     return admission_.allocate(pod("a", asks(amounts))).pending.value_or(Rejection{"ok"}).reason;
   };
-  see(pod("a", asks("cpu: 1"))), see(pod("b", asks("cpu: 1")));
+  see(pod("a", asks("cpu: 1")));
+  see(pod("b", asks("cpu: 1")));
   EXPECT_EQ(resize("cpu: 3"), "Infeasible");
   EXPECT_EQ(resize("cpu: 2"), "Deferred");
   admission_.forget("default/b");

@@ -218,7 +218,10 @@ coordination::Lease node_lease(const AgentSetup& setup, const coordination::Leas
   lease.metadata.namespace_ = lease_namespace;
   if (!stored && !node_uid.empty()) {
     meta::OwnerReference owner;
-    owner.apiVersion = "v1", owner.kind = "Node", owner.name = setup.node, owner.uid = node_uid;
+    owner.apiVersion = "v1";
+    owner.kind = "Node";
+    owner.name = setup.node;
+    owner.uid = node_uid;
     lease.metadata.ownerReferences = {owner};
   }
   lease.spec.holderIdentity = setup.node;

@@ -74,7 +74,9 @@ void ResourcesActor::on(const MeasureNode&) {
     const bool overdue =
         adopted_at_ && context().now() > std::max(victim_->killed, *adopted_at_) + release_timeout;
     if (!state || state->released || overdue) {
-      victim_.reset(), shortage_.reset(), postponed_.reset();
+      victim_.reset();
+      shortage_.reset();
+      postponed_.reset();
       follows_victim_ = true;
     }
   }
@@ -163,10 +165,12 @@ void ResourcesActor::measure_pods(Signal signal, std::vector<PodUsage> pods) {
   Executor& executor = is_disk(signal) ? *setup().counting_files : *setup().measuring;
   executor.post([=, this, back = context().reentry(), machine = setup().machine]() mutable {
     for (PodUsage& pod : pods) {
-      if (is_disk(signal))
-        machine->measure_files(pod), machine->measure_unreported_files(pod);
-      else
+      if (is_disk(signal)) {
+        machine->measure_files(pod);
+        machine->measure_unreported_files(pod);
+      } else {
         machine->measure_cgroup(pod);
+      }
     }
     back.post([this, signal, pods] { evict_one(signal, pods); }, "evict");
   });

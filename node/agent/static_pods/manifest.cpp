@@ -48,13 +48,17 @@ void bind_to(const NodeName& node, const Uid& uid, core::Pod& pod) {
   pod.spec.nodeName = node;
   // Deleting the mirror pod because of a taint would not stop anything.
   auto& toleration = pod.spec.tolerations.emplace_back();
-  toleration.operator_ = "Exists", toleration.effect = "NoExecute";
+  toleration.operator_ = "Exists";
+  toleration.effect = "NoExecute";
   pod.status = {};
 }
 
 core::Pod mirror_of(core::Pod pod, const meta::ObjectMeta& node) {
   auto& owner = pod.metadata.ownerReferences.emplace_back();
-  owner.apiVersion = "v1", owner.kind = "Node", owner.name = node.name, owner.uid = node.uid;
+  owner.apiVersion = "v1";
+  owner.kind = "Node";
+  owner.name = node.name;
+  owner.uid = node.uid;
   owner.controller = true;
   return pod;
 }

@@ -32,8 +32,14 @@ bool needs_walk(const VolumePlan& plan) {
 // Other pods may replace files by links meanwhile, so each file is changed through its descriptor.
 // A folder is changed after its content: if the walk is interrupted, the next attempt repeats it.
 bool share_with_group(const std::string& path, const Walk& walk, int depth) {
-  if (walk.is_cancelled && walk.is_cancelled()) return errno = ECANCELED, false;
-  if (depth > folder_depth_max) return errno = ELOOP, walk.skips_deep_files;
+  if (walk.is_cancelled && walk.is_cancelled()) {
+    errno = ECANCELED;
+    return false;
+  }
+  if (depth > folder_depth_max) {
+    errno = ELOOP;
+    return walk.skips_deep_files;
+  }
   const int fd = open(path.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC);
   if (fd < 0) return errno == ENOENT;
   const std::string pinned = "/proc/self/fd/" + std::to_string(fd);

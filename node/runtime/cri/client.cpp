@@ -67,7 +67,8 @@ Client::Bytes Client::send_and_keep_open(std::string_view method, std::string re
 Client::Bytes Client::send(std::string_view method, std::string request, Duration timeout,
                            pid_t* keeper) {
   http::GrpcCall call = grpc_call(socket_, method, keeper);
-  call.request = std::move(request), call.timeout = timeout;
+  call.request = std::move(request);
+  call.timeout = timeout;
   const MonoTime began = loop_->now();
   auto answer = co_await http::call_grpc(loop_, std::move(call));
   std::erase_if(old_keepers_, is_reaped);

@@ -31,7 +31,10 @@ class CriDriver final : public Driver {
   }
 
   std::shared_ptr<IoLoop> loop() const override { return loop_; }
-  void reset() override { stop(), start(); }
+  void reset() override {
+    stop();
+    start();
+  }
 
   Capabilities capabilities() const override {
     const auto [name, version] = client_.version();

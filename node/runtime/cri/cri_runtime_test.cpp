@@ -36,7 +36,10 @@ class FakeRuntime : public testing::Test {
     });
   }
   void TearDown() override {
-    loop_->call([&] { tasks_.cancel(), server_.reset(); });
+    loop_->call([&] {
+      tasks_.cancel();
+      server_.reset();
+    });
     loop_->stop();
     std::filesystem::remove_all(folder_);
   }
@@ -86,7 +89,8 @@ TEST_F(FakeRuntime, lists_that_are_too_large_for_the_node_are_read_pod_by_pod) {
     if (!uid) return too_large;
     v1::ContainerList list;
     auto& only = list.containers.emplace_back();
-    only.sandboxId = *uid, only.imageRef = "image of " + *uid;
+    only.sandboxId = *uid;
+    only.imageRef = "image of " + *uid;
     return encode(list);
   });
   on(method::container_status, [](const v1::ContainerStatusRequest& request) {
@@ -107,7 +111,9 @@ TEST_F(FakeRuntime, the_list_of_one_pod_is_bounded) {
     return v1::ContainerList{std::vector<v1::ContainerSummary>(containers_of_pod_max)};
   });
   ContainerSpec spec;
-  spec.name = "app", spec.log_path = "/log", spec.command = {"x"};
+  spec.name = "app";
+  spec.log_path = "/log";
+  spec.command = {"x"};
   std::string id;
   EXPECT_NE(run(pods_.start_container("a", spec, id)).message().find("at most 1,000"), id.npos);
   spec.mounts.resize(image_mounts_of_container_max + 1, {.image = "a"});
@@ -122,7 +128,8 @@ TEST_F(FakeRuntime, a_runtime_that_cannot_protect_private_images_gets_no_login) 
   });
   on(method::image_status, [](auto) {
     v1::ImageStatusResponse response;
-    response.image.id = "id", response.image.tags = {"r.test/public:latest"};
+    response.image.id = "id";
+    response.image.tags = {"r.test/public:latest"};
     return response;
   });
   ImageRequest request{.image = "r.test/private", .logins = {{"ann", "s3cret"}}};
@@ -165,7 +172,8 @@ TEST_F(FakeRuntime, neither_a_false_size_nor_a_failed_removal_stops_garbage_coll
     v1::ImageListResponse list;
     for (const auto& id : present) {
       auto& image = list.images.emplace_back();
-      image.id = id, image.bytes = INT64_MAX / 2;
+      image.id = id;
+      image.bytes = INT64_MAX / 2;
     }
     return list;
   });

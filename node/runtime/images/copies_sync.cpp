@@ -85,7 +85,10 @@ class ImageCopies final : public Sync {
     const Duration retry = attempt.failures < quick_retries_max ? copy_retry : slow_copy_retry;
     if (attempt.failures > 0 && clock_.mono() < attempt.last + retry) return false;
     const auto enough = [&] { return clock_.mono() >= deadline || images_->closed(); };
-    if (enough()) return unfinished_ = true, false;
+    if (enough()) {
+      unfinished_ = true;
+      return false;
+    }
     const Status status = images_->fetch(image, blobs, enough);
     const bool failed = !status.ok() && status.code() != Code::timeout;
     const std::string name = image.metadata.namespace_ + "/" + image.metadata.name;

@@ -71,7 +71,8 @@ class OlderShims : public RealShims {
   }
   static SandboxStatus pod_with(ContainerState state) {
     SandboxStatus pod;
-    pod.uid = "u", pod.ready = true;
+    pod.uid = "u";
+    pod.ready = true;
     pod.containers.push_back({.name = "other", .state = state});
     return pod;
   }

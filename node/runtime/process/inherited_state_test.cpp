@@ -89,7 +89,8 @@ TEST_F(InheritedState, a_container_of_another_user_starts_and_can_write) {
   if (!is_root()) FAIL() << "needs root";
   ASSERT_TRUE(run(sandbox("u1")).ok());
   ContainerSpec spec = shell("id -u; id -g; echo out > /dev/stdout; echo tmp > /tmp/x; cat /tmp/x");
-  spec.run_as_user = 1234, spec.run_as_group = 5678;
+  spec.run_as_user = 1234;
+  spec.run_as_group = 5678;
   spec.working_dir = "/srv/" + name_;
   ASSERT_EQ(start("u1", spec), Status());
   EXPECT_EQ(exit_of().code, 0);

@@ -80,7 +80,8 @@ TEST_F(Isolated, sees_all_file_systems_of_the_host) {
 TEST_F(Isolated, pods_have_addresses_and_reach_each_other) {
   std::ofstream(dir_ + "/volume/index.html") << "served";
   SandboxSpec first = sandbox("u1"), second = sandbox("u2");
-  first.ip = "10.244.7.2", second.ip = "10.244.7.3";
+  first.ip = "10.244.7.2";
+  second.ip = "10.244.7.3";
   auto begin = std::chrono::steady_clock::now();
   ASSERT_EQ(*run(first), "10.244.7.2");
   ContainerSpec client = shell("exec sleep 60", "client");
@@ -90,7 +91,8 @@ TEST_F(Isolated, pods_have_addresses_and_reach_each_other) {
          std::chrono::duration<double, std::milli>(took).count());
   ASSERT_TRUE(run(second).ok());
   ContainerSpec server;
-  server.name = "server", server.log_path = dir_ + "/logs/server.log";
+  server.name = "server";
+  server.log_path = dir_ + "/logs/server.log";
   server.command = {"python3", "-u", "-m", "http.server", "8080", "--bind", "0.0.0.0"};
   server.working_dir = "/srv/www";
   server.mounts = {{dir_ + "/volume", "/srv/www", true}};
@@ -102,7 +104,9 @@ TEST_F(Isolated, pods_have_addresses_and_reach_each_other) {
 TEST_F(Isolated, a_program_has_the_groups_and_rights_it_is_given) {
   ASSERT_TRUE(run(sandbox("u1")).ok());
   ContainerSpec spec = shell("id -G; grep -E 'CapBnd|CapEff|NoNewPrivs' /proc/self/status");
-  spec.groups = {2001, 2002}, spec.capabilities = 1 << 10 | 1 << 0, spec.no_new_privileges = true;
+  spec.groups = {2001, 2002};
+  spec.capabilities = 1 << 10 | 1 << 0;
+  spec.no_new_privileges = true;
   ASSERT_EQ(start("u1", spec), Status());
   EXPECT_EQ(exit_of().code, 0);
   EXPECT_EQ(reported(),
@@ -111,7 +115,8 @@ TEST_F(Isolated, a_program_has_the_groups_and_rights_it_is_given) {
 
 TEST_F(Isolated, a_pod_has_its_own_names_and_settings) {
   SandboxSpec pod = sandbox("u1");
-  pod.hostname = "front", pod.domain = "shop.default.svc.cluster.local";
+  pod.hostname = "front";
+  pod.domain = "shop.default.svc.cluster.local";
   pod.host_aliases = {{"192.0.2.9", "one\ttwo"}};
   pod.resolver = {{"192.0.2.53"}, {"a.test", "b.test"}};
   pod.sysctls = {{"net.ipv4.ip_unprivileged_port_start", "77"}};
@@ -143,7 +148,8 @@ TEST_F(Isolated, namespaces_of_the_host_are_shared_on_request) {
   ASSERT_TRUE(run(sandbox("u2")).ok());
   ASSERT_EQ(start("u1", shell(show, "shares")), Status());
   ASSERT_EQ(start("u2", shell(show, "alone")), Status());
-  exit_of("shares"), exit_of("alone");
+  exit_of("shares");
+  exit_of("alone");
   std::string process = "/proc/" + std::to_string(getpid()) + "\n";
   EXPECT_EQ(reported("shares"),
             own("net") + "\n" + own("ipc") + "\n" + std::to_string(process.size()) + "\n");

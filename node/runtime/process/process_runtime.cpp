@@ -60,7 +60,10 @@ class ProcessDriver final : public Driver {
     loop_->run_in_thread("shoal-shims");
   }
   ~ProcessDriver() override {
-    loop_->call([this] { calls_.cancel(), shims_.close(); });
+    loop_->call([this] {
+      calls_.cancel();
+      shims_.close();
+    });
     loop_->stop();
   }
 

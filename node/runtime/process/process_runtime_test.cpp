@@ -164,7 +164,8 @@ TEST_F(RealShims, no_line_of_a_busy_container_is_lost) {
   for (uint64_t offset = 0;;) {
     auto chunk = call(ReadLogChunk{{"u1", "app", 0}, dir_ + "/logs/app.log", offset});
     ASSERT_TRUE(chunk.ok());
-    read += chunk->bytes, offset = chunk->next_offset;
+    read += chunk->bytes;
+    offset = chunk->next_offset;
     if (chunk->at_end) break;
   }
   EXPECT_TRUE(read == log());
@@ -207,7 +208,8 @@ TEST_F(RealShims, a_shim_whose_start_blocks_delays_no_other_pod) {
   RunSandbox slow{std::make_shared<SandboxSpec>(sandbox("slow"))};
   RunSandbox other{std::make_shared<SandboxSpec>(sandbox("other"))};
   auto slow_made = expect(slow.reply), other_made = expect(other.reply);
-  runtime_->serve(std::move(slow)), runtime_->serve(std::move(other));
+  runtime_->serve(std::move(slow));
+  runtime_->serve(std::move(other));
   EXPECT_EQ(other_made.wait_for(20s), std::future_status::ready);
   std::filesystem::remove(errors);
   const shim::Fd reader(::open((dir_ + "/fifo").c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));

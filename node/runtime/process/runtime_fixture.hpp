@@ -73,7 +73,9 @@ class RealShims : public testing::Test {
   }
   SandboxSpec sandbox(const Uid& uid) const {
     SandboxSpec spec;
-    spec.uid = uid, spec.pod_namespace = "default", spec.name = "pod-" + uid;
+    spec.uid = uid;
+    spec.pod_namespace = "default";
+    spec.name = "pod-" + uid;
     spec.cgroup_parent = "/" + name_;
     return spec;
   }

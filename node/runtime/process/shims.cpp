@@ -38,8 +38,10 @@ Result<std::string> start_shim(const ProcessOptions& options, const std::string&
     return Status(Code::internal, shim::with_errno("cannot make " + folder));
   std::vector<std::string> words{options.shim_path, "--dir",  folder,          "--isolation",
                                  isolation,         "--hide", options.pods_dir};
-  for (const std::string& hidden : options.hidden_paths)
-    words.push_back("--hide"), words.push_back(hidden);
+  for (const std::string& hidden : options.hidden_paths) {
+    words.push_back("--hide");
+    words.push_back(hidden);
+  }
   const std::string errors = folder + "/errors";
   const shim::Fd output(open(errors.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
   // Containers can read the environment of their parent process, so it must be empty.

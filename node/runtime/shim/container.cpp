@@ -24,7 +24,8 @@ constexpr size_t log_end_bytes = 32 << 10;  // holds the lines of a termination 
 bool make_pipe(Fd& near, Fd& far, bool we_read) {
   int ends[2];
   if (pipe2(ends, O_CLOEXEC) != 0) return false;
-  near.reset(ends[we_read ? 0 : 1]), far.reset(ends[we_read ? 1 : 0]);
+  near.reset(ends[we_read ? 0 : 1]);
+  far.reset(ends[we_read ? 1 : 0]);
   if (we_read) fcntl(near.get(), F_SETFL, O_NONBLOCK);
   return true;
 }
@@ -205,7 +206,8 @@ void Container::ended(int init_status) {
   constexpr int rounds_max = 64;
   for (int i = 0; i < rounds_max && (out_ || err_); ++i) read_output();
   std::string rest;
-  out_lines_.finish(wall_now(), rest), err_lines_.finish(wall_now(), rest);
+  out_lines_.finish(wall_now(), rest);
+  err_lines_.finish(wall_now(), rest);
   write_log(rest);
   runtime::Exit& exit = status_.exit;
   int status = init_status;
@@ -224,9 +226,16 @@ void Container::ended(int init_status) {
     exit.message = runtime::end_of_log(read_end(spec_.log_path, log_end_bytes));
   status_.state = runtime::ContainerState::exited;
   status_.pid = 0;
-  init_ = 0, kill_at_ = 0;
-  out_.reset(), err_.reset(), exit_.reset(), log_.reset();
-  if (!cgroup().empty()) kill_cgroup(pod_.layout, cgroup()), remove_cgroup(pod_.layout, cgroup());
+  init_ = 0;
+  kill_at_ = 0;
+  out_.reset();
+  err_.reset();
+  exit_.reset();
+  log_.reset();
+  if (!cgroup().empty()) {
+    kill_cgroup(pod_.layout, cgroup());
+    remove_cgroup(pod_.layout, cgroup());
+  }
   if (start_error_.empty()) write_record("exit", true);
 }
 

@@ -44,7 +44,10 @@ ExecStatus wait_at_most(pid_t command, int64_t timeout_ns) {
   if (waitpid(command, &status, WNOHANG) != command) {
     int got = sigtimedwait(&ended, nullptr, &timeout);
     result.timed_out = got < 0 && errno == EAGAIN;
-    if (result.timed_out) kill(-command, SIGKILL), kill(command, SIGKILL);
+    if (result.timed_out) {
+      kill(-command, SIGKILL);
+      kill(command, SIGKILL);
+    }
     waitpid(command, &status, 0);
   }
   result.code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
@@ -67,7 +70,9 @@ ExecStatus wait_at_most(pid_t command, int64_t timeout_ns) {
   if (child == 0) {
     setsid();
     int null = open("/dev/null", O_RDONLY | O_CLOEXEC);
-    dup2(null, 0), dup2(output, 1), dup2(output, 2);
+    dup2(null, 0);
+    dup2(output, 1);
+    dup2(output, 2);
     become(spec, command, 2);
   }
   close(output);

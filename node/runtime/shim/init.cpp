@@ -56,7 +56,9 @@ int follow(pid_t program) {
 void start_program(const InitSpec& spec, InitPipes& pipes) {
   int null = open("/dev/null", O_RDONLY | O_CLOEXEC);
   setsid();
-  dup2(null, 0), dup2(pipes.out.get(), 1), dup2(pipes.err.get(), 2);
+  dup2(null, 0);
+  dup2(pipes.out.get(), 1);
+  dup2(pipes.err.get(), 2);
   std::vector<std::string> words = spec.container.command;
   words.insert(words.end(), spec.container.args.begin(), spec.container.args.end());
   set_oom_score(spec.container.resources.oom_score_adj);
@@ -154,7 +156,8 @@ void become(const runtime::ContainerSpec& spec, const std::vector<std::string>& 
   std::vector<char*> argv, envp;
   for (const std::string& word : words) argv.push_back(const_cast<char*>(word.c_str()));
   for (const std::string& variable : variables) envp.push_back(const_cast<char*>(variable.c_str()));
-  argv.push_back(nullptr), envp.push_back(nullptr);
+  argv.push_back(nullptr);
+  envp.push_back(nullptr);
 
   if (!spec.working_dir.empty() && chdir(spec.working_dir.c_str()) != 0)
     give_up(error, with_errno("cannot enter workingDir " + spec.working_dir));

@@ -83,7 +83,9 @@ int Netlink::make_veth(const std::string& name, pid_t peer, uint32_t mtu) {
   r.put(IFLA_IFNAME, std::string("eth0"));
   r.put(IFLA_MTU, mtu);
   r.put(IFLA_NET_NS_PID, uint32_t(peer));
-  r.end(other), r.end(options), r.end(info);
+  r.end(other);
+  r.end(options);
+  r.end(info);
   return ask(r.buffer);
 }
 

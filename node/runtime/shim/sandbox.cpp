@@ -94,7 +94,10 @@ struct Pipe {
   Fd in, out;
   Pipe() {
     int ends[2];
-    if (pipe2(ends, O_CLOEXEC) == 0) in.reset(ends[0]), out.reset(ends[1]);
+    if (pipe2(ends, O_CLOEXEC) == 0) {
+      in.reset(ends[0]);
+      out.reset(ends[1]);
+    }
   }
 };
 
@@ -106,7 +109,8 @@ bool receive_byte(const Fd& fd, char& byte) {
 }
 
 [[noreturn]] void live_as_child(const runtime::SandboxSpec& spec, int flags, Pipe& up, Pipe& down) {
-  up.in.reset(), down.out.reset();
+  up.in.reset();
+  down.out.reset();
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   char go = 0;
   const std::string& host = spec.hostname.empty() ? spec.name : spec.hostname;
@@ -140,7 +144,8 @@ bool connect_child(const runtime::SandboxSpec& spec, int flags, pid_t child, Pip
   auto keep = [&](Fd& fd, const char* name, int flag) {
     if (flags & flag) fd.reset(open((base + name).c_str(), O_RDONLY | O_CLOEXEC));
   };
-  keep(sandbox.network, "net", CLONE_NEWNET), keep(sandbox.uts, "uts", CLONE_NEWUTS);
+  keep(sandbox.network, "net", CLONE_NEWNET);
+  keep(sandbox.uts, "uts", CLONE_NEWUTS);
   keep(sandbox.ipc, "ipc", CLONE_NEWIPC);
   bool address = (flags & CLONE_NEWNET) && !spec.ip.empty();
   if (address) {
@@ -174,7 +179,8 @@ bool make_sandbox(const runtime::SandboxSpec& spec, Sandbox& sandbox, std::strin
   pid_t child = fork();
   if (child == 0) live_as_child(spec, flags, up, down);
   if (child < 0) return failed(error, "fork", errno);
-  up.out.reset(), down.in.reset();
+  up.out.reset();
+  down.in.reset();
   bool made = connect_child(spec, flags, child, up, down, sandbox, error);
   down.out.reset();
   waitpid(child, nullptr, 0);

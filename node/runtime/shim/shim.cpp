@@ -45,14 +45,17 @@ void Shim::poll_once() {
   auto watch = [&](int fd, short events) {
     if (fd >= 0) fds.push_back({fd, events, 0});
   };
-  watch(signals_.get(), POLLIN), watch(listener_.get(), POLLIN);
+  watch(signals_.get(), POLLIN);
+  watch(listener_.get(), POLLIN);
   for (const Client& client : clients_)
     watch(client.fd.get(), short(client.out.empty() ? POLLIN : POLLIN | POLLOUT));
   for (const auto& [key, held] : containers_)
     for (int fd : {held.container->out(), held.container->err(), held.container->error()})
       watch(fd, POLLIN);
-  for (const Exec& exec : execs_)
-    watch(exec.run.output.get(), POLLIN), watch(exec.run.status.get(), POLLIN);
+  for (const Exec& exec : execs_) {
+    watch(exec.run.output.get(), POLLIN);
+    watch(exec.run.status.get(), POLLIN);
+  }
   if (poll(fds.data(), fds.size(), poll_timeout_ms()) < 0) return;
   check_containers();
   check_execs();

@@ -82,7 +82,9 @@ int keep_pod(PodContext pod) {
   reset_process_state();
   prctl(PR_SET_CHILD_SUBREAPER, 1);
   int null = open("/dev/null", O_RDWR | O_CLOEXEC);
-  dup2(null, 0), dup2(null, 1), dup2(null, 2);
+  dup2(null, 0);
+  dup2(null, 1);
+  dup2(null, 2);
   close(null);
   if (chdir("/") != 0 || !leave_identity(pod.folder)) return 1;
   pod.layout = host_cgroups();

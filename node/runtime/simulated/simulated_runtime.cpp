@@ -65,8 +65,14 @@ class SimulatedActor final : public Actor<SimulatedActor, RuntimeMail> {
  public:
   SimulatedActor(Context& context, std::shared_ptr<SimulatedRuntime> runtime)
       : Actor(context), runtime_(std::move(runtime)) {}
-  Status start() override { return advance(), Status(); }
-  void on(const auto& m) { runtime_->on(m), advance(); }
+  Status start() override {
+    advance();
+    return Status();
+  }
+  void on(const auto& m) {
+    runtime_->on(m);
+    advance();
+  }
 
  private:
   void advance() {
@@ -75,7 +81,12 @@ class SimulatedActor final : public Actor<SimulatedActor, RuntimeMail> {
     if (!due || (timer_ && timer_->first <= *due)) return;
     if (timer_) context().cancel(*timer_);
     timer_ = context().later(
-        *due - context().now(), [this] { timer_.reset(), advance(); }, "advance");
+        *due - context().now(),
+        [this] {
+          timer_.reset();
+          advance();
+        },
+        "advance");
   }
 
   const std::shared_ptr<SimulatedRuntime> runtime_;
@@ -198,7 +209,10 @@ void SimulatedRuntime::begin(const ContainerKey& key, Pod& pod, Container& conta
   exit.code = int32_t(number(scripted(pod.script, "exit-code", key.name)).value_or(command_code));
   const std::string* oom = scripted(pod.script, "oom", key.name);
   exit.oom_killed = oom != nullptr && *oom == "true";
-  if (exit.oom_killed) exit.code = 137, exit.signal = 9;
+  if (exit.oom_killed) {
+    exit.code = 137;
+    exit.signal = 9;
+  }
   plan_exit(key, container, *after, exit);
 }
 

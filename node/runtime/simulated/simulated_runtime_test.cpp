@@ -45,14 +45,19 @@ class Simulated : public testing::Test {
   }
   void run_pod(Pairs annotations = {}) {
     SandboxSpec spec;
-    spec.uid = "u1", spec.name = "web", spec.ip = "10.244.1.5";
+    spec.uid = "u1";
+    spec.name = "web";
+    spec.ip = "10.244.1.5";
     spec.annotations = std::move(annotations);
     run(spec);
     turn(5ms);
   }
   void start(uint32_t attempt = 0) {
     ContainerSpec spec;
-    spec.name = "app", spec.attempt = attempt, spec.command = {"serve"}, spec.log_path = "/l";
+    spec.name = "app";
+    spec.attempt = attempt;
+    spec.command = {"serve"};
+    spec.log_path = "/l";
     start(spec);
     turn(20ms);
   }
@@ -106,14 +111,17 @@ TEST_F(Simulated, annotations_script_the_exit) {
 
 TEST_F(Simulated, containers_of_jobs_end_as_their_commands_say) {
   SandboxSpec job;
-  job.uid = "u1", job.labels = {{"batch.kubernetes.io/job-name", "work"}};
+  job.uid = "u1";
+  job.labels = {{"batch.kubernetes.io/job-name", "work"}};
   run(job);
   turn(5ms);
   const std::vector<std::string> commands[] = {
       {"serve"}, {"sleep", "2"}, {"/bin/sh", "-c", "exit 3"}};
   for (uint32_t attempt = 0; attempt < std::size(commands); ++attempt) {
     ContainerSpec spec;
-    spec.name = "app", spec.attempt = attempt, spec.command = commands[attempt];
+    spec.name = "app";
+    spec.attempt = attempt;
+    spec.command = commands[attempt];
     spec.log_path = "/l";
     start(spec);
   }
@@ -128,7 +136,8 @@ TEST_F(Simulated, containers_of_jobs_end_as_their_commands_say) {
 
 TEST_F(Simulated, stop_ends_by_sigterm_or_after_grace_by_sigkill) {
   run_pod({{"shoal.dev/simulated-stop-ms", "500"}});
-  start(0), start(1);
+  start(0);
+  start(1);
   runtime.on(StopContainer{{"u1", "app", 0}, 1s});
   runtime.on(StopContainer{{"u1", "app", 1}, 100ms});
   turn(1s);
@@ -152,7 +161,8 @@ TEST_F(Simulated, the_newest_exits_wait_until_they_are_asked_for) {
 
 TEST_F(Simulated, repeated_and_late_calls_are_answered) {
   run_pod();
-  start(), start();
+  start();
+  start();
   EXPECT_EQ(listed()[0].containers.size(), 1u);
   runtime.on(RemoveSandbox{"u1"});
   start();

@@ -96,7 +96,8 @@ Result<std::string> tokens_as_json(const SetUpInput& in) {
     SHOAL_ASSIGN(const auto token, in.token(wanted.audience, seconds));
     out.key(wanted.audience);
     out.begin_object();
-    out.key("token"), out.text(token.text);
+    out.key("token");
+    out.text(token.text);
     out.key("expirationTimestamp");
     out.text(api::Time::from_unix_ns(to_unix_ns(token.expires)).to_string());
     out.end_object();
@@ -115,8 +116,10 @@ Result<Call> stage_call(const SetUpInput& in, const Texts& attachment) {
   const auto& source = *in.need.spec.csi;
   csi::StageRequest request;
   SHOAL_ASSIGN(request.secrets, secret_of(in.view, source.nodeStageSecretRef));
-  request.volumeId = use.handle, request.stagingPath = use.staging_path;
-  request.attachment = attachment, request.context = source.volumeAttributes;
+  request.volumeId = use.handle;
+  request.stagingPath = use.staging_path;
+  request.attachment = attachment;
+  request.context = source.volumeAttributes;
   request.capability = capability_of(in);
   return Call{"NodeStageVolume", protobuf::print(request), Progress::staged, use.staging_path};
 }
@@ -138,10 +141,14 @@ Result<Call> publish_call(const SetUpInput& in, const Texts& attachment) {
     SHOAL_ASSIGN(place[prefix + "serviceAccount.tokens"], tokens_as_json(in));
   }
   csi::PublishRequest request;
-  request.volumeId = use.handle, request.attachment = attachment;
-  request.stagingPath = staging_path(use, in.plugin), request.targetPath = use.target_path;
-  request.capability = capability_of(in), request.readOnly = is_read_only(in.need);
-  request.secrets = std::move(secret), request.context = std::move(context);
+  request.volumeId = use.handle;
+  request.attachment = attachment;
+  request.stagingPath = staging_path(use, in.plugin);
+  request.targetPath = use.target_path;
+  request.capability = capability_of(in);
+  request.readOnly = is_read_only(in.need);
+  request.secrets = std::move(secret);
+  request.context = std::move(context);
   const std::string parent = use.target_path.substr(0, use.target_path.rfind('/'));
   return Call{"NodePublishVolume", protobuf::print(request), Progress::published, parent};
 }
@@ -150,8 +157,10 @@ Result<Call> expand_call(const SetUpInput& in) {
   const Use& use = in.need.use;
   csi::ExpandRequest request;
   SHOAL_ASSIGN(request.secrets, secret_of(in.view, in.need.spec.csi->nodeExpandSecretRef));
-  request.volumeId = use.handle, request.capability = capability_of(in);
-  request.stagingPath = staging_path(use, in.plugin), request.targetPath = use.target_path;
+  request.volumeId = use.handle;
+  request.capability = capability_of(in);
+  request.stagingPath = staging_path(use, in.plugin);
+  request.targetPath = use.target_path;
   request.capacity.requiredBytes = controllers::storage_in(in.need.spec.capacity).value();
   return Call{"NodeExpandVolume", protobuf::print(request)};
 }

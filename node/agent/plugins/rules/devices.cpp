@@ -120,8 +120,11 @@ std::string encode_devices(const DeviceLedger& ledger) {
   }
   for (const DeviceGrant& grant : ledger.grants) {
     records::GrantRecord& out = record.grants.emplace_back();
-    out.pod = grant.pod, out.container = grant.container, out.resource = grant.resource;
-    out.ids = grant.ids, out.allocation = grant.allocation;
+    out.pod = grant.pod;
+    out.container = grant.container;
+    out.resource = grant.resource;
+    out.ids = grant.ids;
+    out.allocation = grant.allocation;
   }
   return seal(record);
 }

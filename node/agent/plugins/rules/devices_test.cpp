@@ -41,7 +41,8 @@ std::string grant_all(DeviceLedger& ledger, const core::Pod& pod) {
 TEST(DeviceLedgers, share_a_device_only_with_init_containers_of_the_same_pod) {
   DeviceLedger ledger = four_gpus();
   core::Pod pod, other;
-  pod.metadata.uid = "pod", other.metadata.uid = "other";
+  pod.metadata.uid = "pod";
+  other.metadata.uid = "other";
   pod.spec.initContainers = {with_gpus("init", 2), with_gpus("sidecar", 1)};
   pod.spec.initContainers[1].restartPolicy = "Always";
   pod.spec.containers = {with_gpus("app", 2), with_gpus("none", 0)};

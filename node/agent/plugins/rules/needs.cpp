@@ -122,7 +122,8 @@ Status add_claim_entry(const View& view, const core::Pod& pod, const core::PodRe
                                    "\" is not allocated and reserved for this pod"};
   for (const auto& result : claim->status.allocation->devices.results) {
     Use use{uid, {DriverType::dra, result.driver}, claim->metadata.uid};
-    use.claim_namespace = pod.metadata.namespace_, use.claim_name = *name;
+    use.claim_namespace = pod.metadata.namespace_;
+    use.claim_name = *name;
     SHOAL_TRY(add_need({.use = std::move(use), .entries = {{entry.name, false}}}, needs));
   }
   return {};

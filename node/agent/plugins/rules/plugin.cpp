@@ -90,8 +90,10 @@ std::vector<objects::Operation> plan_announcement(const objects::View& view, con
   next.metadata.name = node.metadata.name;
   next.metadata.ownerReferences.resize(1);
   auto& owner = next.metadata.ownerReferences[0];
-  owner.apiVersion = "v1", owner.kind = "Node";
-  owner.name = node.metadata.name, owner.uid = node.metadata.uid;
+  owner.apiVersion = "v1";
+  owner.kind = "Node";
+  owner.name = node.metadata.name;
+  owner.uid = node.metadata.uid;
   const auto before = std::exchange(next.spec.drivers, {});
   core::Node labeled = node;
   for (const auto& [driver, plugin] : plugins) {

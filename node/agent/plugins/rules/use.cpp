@@ -17,10 +17,15 @@ std::string Use::id() const {
 
 std::string encode_use(const Use& use) {
   records::UseRecord record;
-  record.pod = use.pod, record.handle = use.handle, record.attached = use.attached;
-  record.driverType = int32_t(use.driver.type), record.driverName = use.driver.name;
-  record.targetPath = use.target_path, record.stagingPath = use.staging_path;
-  record.claimNamespace = use.claim_namespace, record.claimName = use.claim_name;
+  record.pod = use.pod;
+  record.handle = use.handle;
+  record.attached = use.attached;
+  record.driverType = int32_t(use.driver.type);
+  record.driverName = use.driver.name;
+  record.targetPath = use.target_path;
+  record.stagingPath = use.staging_path;
+  record.claimNamespace = use.claim_namespace;
+  record.claimName = use.claim_name;
   return seal(record);
 }
 

@@ -28,8 +28,10 @@ int64_t used_by(const PodUsage& usage, const Shortage& shortage) {
   const auto unit = bytes ? &DiskUsage::bytes : &DiskUsage::inodes;
   int64_t in_layers = usage.other_layer_files.*unit,
           on_node = usage.runtime_files.*unit + usage.deleted_files.*unit;
-  for (const auto& [name, each] : usage.containers)
-    in_layers += each.layer.*unit, on_node += each.logs.*unit;
+  for (const auto& [name, each] : usage.containers) {
+    in_layers += each.layer.*unit;
+    on_node += each.logs.*unit;
+  }
   for (const auto& volume : usage.pod->spec.volumes)
     if (volume.emptyDir && volume.emptyDir->medium.empty())
       on_node += usage_in(usage.volumes, volume.name).*unit;
@@ -75,7 +77,8 @@ bool is_critical(const core::Pod& pod) {
 std::optional<Rejection> refusal_under(const Pressures& pressures, const core::Pod& pod) {
   if (pressures.empty() || is_critical(pod)) return std::nullopt;
   core::Taint taint;
-  taint.key = "node.kubernetes.io/memory-pressure", taint.effect = "NoSchedule";
+  taint.key = "node.kubernetes.io/memory-pressure";
+  taint.effect = "NoSchedule";
   if (pressures == Pressures{condition_of(Signal::memory)} &&
       (pod.status.qosClass != "BestEffort" || tolerates(pod.spec.tolerations, taint)))
     return std::nullopt;

@@ -13,7 +13,10 @@ inline constexpr int32_t system_priority_min = 2'000'000'000;
 
 struct DiskUsage {
   int64_t bytes = 0, inodes = 0;
-  void operator+=(const DiskUsage& other) { bytes += other.bytes, inodes += other.inodes; }
+  void operator+=(const DiskUsage& other) {
+    bytes += other.bytes;
+    inodes += other.inodes;
+  }
 };
 struct VolumeUsage {
   DiskUsage used;

@@ -329,7 +329,9 @@ void Machine::measure_files(PodUsage& usage) const {
     for (const auto& each : containers)
       usage.containers[each.name].logs = usage_below(folder + "/logs/" + each.name);
   };
-  add_logs(spec.initContainers), add_logs(spec.containers), add_logs(spec.ephemeralContainers);
+  add_logs(spec.initContainers);
+  add_logs(spec.containers);
+  add_logs(spec.ephemeralContainers);
 }
 
 void Machine::measure_unreported_files(PodUsage& usage) const {

@@ -32,7 +32,8 @@ class FullDisk : public testing::Test {
   }
   void add_pod(const Uid& uid, size_t used_kib, int32_t priority, int64_t request_kib = 0) {
     core::Pod pod;
-    pod.metadata.uid = uid, pod.spec.priority = priority;
+    pod.metadata.uid = uid;
+    pod.spec.priority = priority;
     pod.spec.containers.emplace_back().resources.requests["ephemeral-storage"] =
         api::Quantity::bytes(request_kib << 10);
     std::filesystem::create_directories("/tmp/" + uid + "/volumes/kubernetes.io~empty-dir/v");
@@ -159,7 +160,8 @@ class RunningPods : public FullDisk {
     const msghdr message{.msg_control = buffer, .msg_controllen = sizeof buffer};
     cmsghdr* rights = CMSG_FIRSTHDR(&message);
     rights->cmsg_len = CMSG_LEN(sizeof fd);
-    rights->cmsg_level = SOL_SOCKET, rights->cmsg_type = SCM_RIGHTS;
+    rights->cmsg_level = SOL_SOCKET;
+    rights->cmsg_type = SCM_RIGHTS;
     std::memcpy(CMSG_DATA(rights), &fd, sizeof fd);
     int ends[2];
     if (socketpair(AF_UNIX, SOCK_DGRAM, 0, ends) != 0 || sendmsg(ends[0], &message, 0) < 0)

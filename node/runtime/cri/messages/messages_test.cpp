@@ -16,8 +16,10 @@ namespace {
 v1::ContainerStatusResponse response(State state, const char* reason,
                                      const std::string& message = "") {
   v1::ContainerStatusResponse out{.info = {{"info", R"({"pid": 42})"}}};
-  out.status.state = int32_t(state), out.status.exitCode = 128;
-  out.status.reason = reason, out.status.message = message;
+  out.status.state = int32_t(state);
+  out.status.exitCode = 128;
+  out.status.reason = reason;
+  out.status.message = message;
   return out;
 }
 

@@ -206,14 +206,18 @@ v1::CreateContainerRequest create_container_request(const ContainerSpec& spec,
   v1::ContainerConfig config;
   config.metadata = {spec.name, spec.attempt};
   config.image = {spec.image_id, spec.image};
-  config.command = spec.command, config.args = spec.args, config.workingDir = spec.working_dir;
+  config.command = spec.command;
+  config.args = spec.args;
+  config.workingDir = spec.working_dir;
   for (const auto& [name, value] : spec.env) config.env.push_back({name, value});
   config.labels = place.sandbox.labels;
   config.labels["io.kubernetes.container.name"] = spec.name;
   config.annotations = container_annotations(spec);
   config.logPath =
       spec.log_path.substr(std::min(place.sandbox.logFolder.size() + 1, spec.log_path.size()));
-  config.openStdin = spec.open_stdin, config.stdinOnce = spec.stdin_once, config.tty = spec.tty;
+  config.openStdin = spec.open_stdin;
+  config.stdinOnce = spec.stdin_once;
+  config.tty = spec.tty;
   config.onLinux = {linux_resources(spec.resources), container_security(spec, place)};
   config.onLinux.resources.cgroupFiles = map_of(place.cgroup_files);
   for (const Mount& mount : spec.mounts)
@@ -244,15 +248,22 @@ v1::ExecSyncRequest exec_sync_request(const std::string& id,
 
 v1::ExecRequest exec_request(const std::string& id, const StreamRequest& stream) {
   v1::ExecRequest request;
-  request.id = id, request.command = stream.command, request.tty = stream.tty;
-  request.input = stream.in, request.out = stream.out, request.err = stream.err && !stream.tty;
+  request.id = id;
+  request.command = stream.command;
+  request.tty = stream.tty;
+  request.input = stream.in;
+  request.out = stream.out;
+  request.err = stream.err && !stream.tty;
   return request;
 }
 
 v1::AttachRequest attach_request(const std::string& id, const StreamRequest& stream) {
   v1::AttachRequest request;
-  request.id = id, request.tty = stream.tty;
-  request.input = stream.in, request.out = stream.out, request.err = stream.err && !stream.tty;
+  request.id = id;
+  request.tty = stream.tty;
+  request.input = stream.in;
+  request.out = stream.out;
+  request.err = stream.err && !stream.tty;
   return request;
 }
 

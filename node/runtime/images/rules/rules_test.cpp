@@ -93,7 +93,8 @@ TEST_F(Copies, go_to_a_further_node_while_a_holder_has_a_problem) {
 }
 
 TEST_F(Copies, of_a_removed_node_are_forgotten) {
-  report("b", true), report("a", true);
+  report("b", true);
+  report("a", true);
   EXPECT_EQ(image_.status.nodes, (Words{"a", "b"}));
   nodes_ = {{"a", "c"}, {"a", "c"}};
   report("c", true);
@@ -102,7 +103,8 @@ TEST_F(Copies, of_a_removed_node_are_forgotten) {
 }
 
 TEST_F(Copies, are_fetched_first_from_nodes_that_have_one) {
-  report("d", true), report("a", true);
+  report("d", true);
+  report("a", true);
   const auto sources = sources_of(image_, "a", nodes_);
   EXPECT_EQ(sources.size(), 3u);
   EXPECT_EQ(sources.front(), "d");

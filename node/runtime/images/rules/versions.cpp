@@ -27,7 +27,10 @@ Version find_in(const objects::View& view, const std::string& namespace_, const 
       continue;
     const oci::Fit fit = oci::repository_fit(asked, *stored);
     if (fit == oci::Fit::none || fit < best_fit) continue;
-    if (fit > best_fit || precedence(*version) > precedence(*best)) best = version, best_fit = fit;
+    if (fit > best_fit || precedence(*version) > precedence(*best)) {
+      best = version;
+      best_fit = fit;
+    }
   }
   return best;
 }

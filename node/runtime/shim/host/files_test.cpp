@@ -14,7 +14,8 @@ TEST(ResolvConf, the_stub_of_systemd_is_replaced_if_there_are_servers_behind_it)
     std::ofstream(path) << given;
     std::ofstream(other) << behind;
     const std::string text = read_resolv_conf(path, other);
-    unlink(path.c_str()), unlink(other.c_str());
+    unlink(path.c_str());
+    unlink(other.c_str());
     return text;
   };
   const std::string stub = "# a comment\nnameserver 127.0.0.53\n", real = "nameserver 192.0.2.1\n";

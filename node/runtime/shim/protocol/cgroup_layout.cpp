@@ -54,22 +54,29 @@ CgroupLayout cgroup_layout(std::string_view mounts) {
       root = point;
       v1.version = CgroupVersion::v1;
     };
-    take(v1.cpu, "cpu"), take(v1.cpuacct, "cpuacct"), take(v1.memory, "memory");
-    take(v1.pids, "pids"), take(v1.freezer, "freezer");
+    take(v1.cpu, "cpu");
+    take(v1.cpuacct, "cpuacct");
+    take(v1.memory, "memory");
+    take(v1.pids, "pids");
+    take(v1.freezer, "freezer");
   }
   return v1.version == CgroupVersion::v1 ? v1 : v2;
 }
 
 std::string pod_cgroup(std::string_view parent, std::string_view uid) {
   std::string path(parent);
-  path += "/pod", path += uid;
+  path += "/pod";
+  path += uid;
   return path;
 }
 
 std::string container_cgroup(std::string_view parent, std::string_view uid, std::string_view name,
                              uint32_t attempt) {
   std::string path = pod_cgroup(parent, uid);
-  path += '/', path += name, path += '.', path += std::to_string(attempt);
+  path += '/';
+  path += name;
+  path += '.';
+  path += std::to_string(attempt);
   return path;
 }
 

@@ -44,7 +44,10 @@ bool is_plausible_address(std::string_view ip) {
 
 std::string record_file(std::string_view name, uint32_t attempt, std::string_view suffix) {
   std::string file(name);
-  file += '.', file += std::to_string(attempt), file += '.', file += suffix;
+  file += '.';
+  file += std::to_string(attempt);
+  file += '.';
+  file += suffix;
   return file;
 }
 

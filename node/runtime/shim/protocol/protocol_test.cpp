@@ -11,8 +11,11 @@ using runtime::SandboxStatus;
 
 TEST(Protocol, a_request_survives_a_round_trip_and_any_truncation_is_refused) {
   runtime::ContainerSpec spec;
-  spec.name = "app", spec.env = {{"B", "1"}, {"A", "2"}, {"B", "3"}}, spec.run_as_user = 0;
-  spec.mounts = {{"/h", "/c", true}}, spec.termination_message_path = "";
+  spec.name = "app";
+  spec.env = {{"B", "1"}, {"A", "2"}, {"B", "3"}};
+  spec.run_as_user = 0;
+  spec.mounts = {{"/h", "/c", true}};
+  spec.termination_message_path = "";
   const std::string bytes = encode(Request{9, Start{spec_version, spec}});
   Request back;
   ASSERT_TRUE(decode(bytes, back));
@@ -89,7 +92,9 @@ TEST(CgroupLayout, pure_version_2_and_none) {
 TEST(CgroupLayout, limits_become_writes) {
   runtime::Resources limits;
   EXPECT_TRUE(limit_writes(cgroup_layout(hybrid), "/p", limits).empty());
-  limits.cpu_shares = 1024, limits.cpu_quota_us = 500, limits.memory_limit_bytes = 64;
+  limits.cpu_shares = 1024;
+  limits.cpu_quota_us = 500;
+  limits.memory_limit_bytes = 64;
   limits.pids_limit = 9;
   std::string cpu = "/sys/fs/cgroup/cpu,cpuacct/p/", v2 = "/c/p/";
   EXPECT_EQ(limit_writes(cgroup_layout(hybrid), "/p", limits),
