@@ -1,5 +1,5 @@
-# A node's agent: its own actors, and the tree of all others. The tests start real shims, with root privileges if they
-# have them.
+# The agent of a node: its top-level actors, and the supervision tree of all its actors. The tests
+# start real shims, with root privileges if they have them.
 shoal_module(agent
              LINKS agent_parts agent_pod agent_resources static_pods simulated_runtime cluster_rules request rest services
              EXTERNAL fmt

@@ -13,8 +13,9 @@
 //   <node>/host-ports               supervises the proxies for host ports, if the runtime has none
 //   <node>/prober                   ProberActor: sends the requests of probes and hooks
 //
-// Those of a simulated node are below <host>/simulated/<node>/. Killing any of them does not affect
-// containers: the next incarnation asks the runtime which containers are running, and continues.
+// The actors of a simulated node are below <host>/simulated/<node>/. Killing any of them does not
+// affect containers: the next incarnation asks the runtime which containers are running, and
+// continues.
 //
 // To start an agent: call make_agent(), open the runtime, fill in AgentSetup, add
 // agent_children(...) to the tree, and send Changed whenever the replica has applied changes of
@@ -27,8 +28,7 @@
 
 namespace shoal::agent {
 
-// The kinds whose changes the agent must be notified of: pods, nodes, and objects that configure
-// pods.
+// Returns the kinds that the agent watches: pods, nodes, and objects that configure pods.
 store::Resources watched_resources();
 
 AgentRef make_agent();

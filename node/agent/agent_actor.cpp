@@ -100,13 +100,15 @@ void AgentActor::reconcile() {
   check_node(snapshot);
 }
 
-// After a restart, the process starts with an older state. Pods that were bound since are missing
-// in it, and would be killed by mistake.
+// After a restart, the process starts with an older state. Pods that were bound since then are
+// missing from it, and would be killed by mistake.
 void AgentActor::catch_up() {
   adopting_ = true;
   auto answer = reply_here<Done>(runtime_timeout, [this](Result<Done> reached) {
-    if (!reached.ok())
-      return (void)context().later(leader_retry_after, [this] { catch_up(); }, "catch up");
+    if (!reached.ok()) {
+      (void)context().later(leader_retry_after, [this] { catch_up(); }, "catch up");
+      return;
+    }
     caught_up_ = true;
     adopting_ = false;
     reconcile();
@@ -157,8 +159,8 @@ void AgentActor::adopted(NodeEpoch epoch, std::vector<runtime::SandboxStatus> al
   for (const auto& uid : std::set<Uid>(orphans_)) kill_orphan(uid);
 }
 
-// Leaves a pod whose object is gone to an actor, which stops it with its hooks and grace period. A
-// successor with the same name starts afterwards. Returns false if another pod has that name.
+// Starts an actor for a pod whose object is gone. It stops the pod with its hooks and grace period.
+// A successor with the same name starts afterwards. Returns false if another pod has that name.
 bool AgentActor::stop_orphan(const RuntimeStatusPtr& orphan, size_t namesakes) {
   if (is_static_uid(orphan->uid)) return false;
   if (parts_->table->find_uid(orphan->uid)) return true;
@@ -170,8 +172,10 @@ bool AgentActor::stop_orphan(const RuntimeStatusPtr& orphan, size_t namesakes) {
 
 void AgentActor::kill_orphan(const Uid& uid) {
   const auto done = reply_in<Done>(context(), "killed", [this, uid](const Result<Done>& removed) {
-    if (!removed.ok() && removed.status().code() != Code::not_found)
-      return (void)context().later(retry_after, [this, uid] { kill_orphan(uid); }, "kill");
+    if (!removed.ok() && removed.status().code() != Code::not_found) {
+      (void)context().later(retry_after, [this, uid] { kill_orphan(uid); }, "kill");
+      return;
+    }
     parts_->table->release_address(uid);
     if (setup().files) remove_folder(uid);
     orphans_.erase(uid);
@@ -304,7 +308,7 @@ void AgentActor::allocate(const core::Pod& pod) {
   (void)entry->ref.send(ReconcilePod{});
 }
 
-// The resources are this process's own figures: the object may not have them yet.
+// Uses the resources that this process has measured, because the Node may not have them yet.
 void AgentActor::see_own_node(const objects::View& view) {
   const auto object =
       view.snapshot().get(objects::key_of(objects::View::kind_of<core::Node>(), "", setup().node));

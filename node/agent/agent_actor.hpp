@@ -36,7 +36,7 @@ class AgentActor final : public Actor<AgentActor, AgentMail> {
     Uid uid;
     Revision revision;
     std::vector<std::string> references;  // keys of the objects that configure the pod
-    bool is_new = false;                  // its actor has just been started, and reads them anyway
+    bool is_new = false;                  // its actor is new, and reads these objects anyway
   };
 
   void await_exits();
@@ -70,9 +70,9 @@ class AgentActor final : public Actor<AgentActor, AgentMail> {
   bool caught_up_ = false;
   bool adopting_ = false;
   std::set<Uid> orphans_;  // pods that are being killed because they should not run here
-  std::map<Uid, RuntimeStatusPtr>
-      found_;  // pods found by the last adoption whose actors have not started yet
-  // The pods of this node in the state with which the agent started, until the first adoption.
+  // Pods found by the last adoption whose actors have not started yet.
+  std::map<Uid, RuntimeStatusPtr> found_;
+  // The pods that were bound to this node when the agent started. Kept until the first adoption.
   std::map<Uid, store::ObjectPtr> before_start_;
   bool reconcile_due_ = false;
   std::optional<MonoTime> relisted_;

@@ -1,7 +1,8 @@
 #pragma once
 // StatusWriter is the part of AgentActor that writes the status of pods, and deletes those that
-// have been stopped. Writes are limited in number and have the node's epoch as a precondition. Each
-// pod has at most one report in the queue, so the queue is bounded by the number of pods.
+// have been stopped. It limits the number of concurrent writes, and each has the node's epoch as a
+// precondition. Each pod has at most one report in the queue, so the queue is bounded by the number
+// of pods.
 
 #include <deque>
 

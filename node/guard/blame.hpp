@@ -1,7 +1,7 @@
 #pragma once
 // Decides which object is charged when shoald has stalled or run out of memory. Only what the
 // object's own thread has consumed counts, never elapsed time: a thread that waits for a disk, a
-// lock or a processor is innocent. Pure.
+// lock or a processor is not at fault. Pure.
 
 #include <optional>
 
@@ -9,7 +9,8 @@
 
 namespace shoal::guard {
 
-// The process must have grown by this much while a thread worked on the object.
+// An object is charged for lack of memory only if the process grew by this much while a thread
+// worked on it.
 inline constexpr int64_t guilty_growth_bytes_min = int64_t{128} << 20;
 
 // The counters of a thread, its process and its machine.
@@ -21,7 +22,7 @@ struct Usage {
   int64_t oom_kills = 0;
 };
 
-// Holds the guard's measurements for one mark.
+// The guard's measurements for one WorkMark, which says that a thread works on an object.
 struct Observed {
   uint64_t serial = 0;  // of the mark; 0: there is none
   bool sampled = false;
@@ -38,7 +39,7 @@ struct Observations {
   // mark is the same as at the previous call.
   bool follow(uint32_t slot, const WorkSlot& now);
   void sample(uint32_t slot, const Usage& usage);
-  // The most CPU time that one of the current marks has taken.
+  // Returns the highest CPU time among the current marks.
   int64_t user_ns_max() const;
 };
 
@@ -48,13 +49,13 @@ struct Culprit {
 };
 
 struct Ending {
-  bool by_guard = false;    // the guard has ended a stall
-  bool by_sigkill = false;  // whoever has sent it
+  bool by_guard = false;    // the guard killed the process because it stalled
+  bool by_sigkill = false;  // from any sender
   int64_t oom_kills = 0;    // of the machine, after the end
-  int64_t bound_ns = 0;     // of the watchdog
+  int64_t bound_ns = 0;     // the timeout of the watchdog
 };
 
-// `observations` must have followed all slots after the end of the process.
+// Call Observations::follow() for all slots after the process has ended, and then this function.
 std::optional<Culprit> find_culprit(const WorkTable& table, const Observations& observations,
                                     const Ending& ending);
 

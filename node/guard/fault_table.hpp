@@ -49,8 +49,8 @@ struct FaultTable {
   Entry* find(uint64_t fault, int64_t deadline_ns);
   // Returns whether an active entry stops or freezes something that `injection` does too.
   bool overlaps(const Injection& injection) const;
-  // Thaws the cgroup and continues the processes, unless another active entry holds them. It may be
-  // repeated. Returns false if the cgroup stays frozen; the entry then stays active.
+  // Thaws the cgroup and continues the processes, unless another active entry also freezes or stops
+  // them. Can be repeated. Returns false if the cgroup stays frozen; the entry then stays active.
   bool undo(Entry& entry, int64_t now_ns);
 
   // For the guard. Observes the active entries, and undoes those with a deadline up to `due_ns`.

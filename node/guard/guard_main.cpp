@@ -6,9 +6,9 @@
 // has asked for in the shared page. Ends together with PROGRAM if that exits with 0 or
 // do_not_restart. Enforces the leases of fence.hpp and the watchdog of page.hpp, even while PROGRAM
 // is stopped or hangs in a loop. To keep failures of the guard itself unlikely, it allocates no
-// memory after its start and has no threads. It
-// charges a failure to the object that has caused it (blame.hpp). It ends injected faults at their
-// deadline, and all of them when it is told to stop (fault_table.hpp).
+// memory after its start and has no threads. It charges a failure to the object that has caused it
+// (blame.hpp). It ends injected faults at their deadline, and all of them when it is told to stop
+// (fault_table.hpp).
 
 #include <errno.h>
 #include <fcntl.h>

@@ -49,7 +49,7 @@ bool LeaseTable::grant(std::string_view pod, int64_t deadline_ns, int64_t now_ns
 }
 
 // The deadline is read before the uid and written after it, so a pod never gets the lease of the
-// next user of its place.
+// next pod in its slot.
 int64_t LeaseTable::deadline_of(std::string_view pod) const {
   for (const Lease& lease : leases)
     if (const int64_t deadline = lease.deadline_ns; text_in(lease.pod) == pod) return deadline;

@@ -22,7 +22,7 @@ struct ProcessState {
   int64_t resident_bytes = 0;
 };
 
-// These take a zombie for a process that does not exist.
+// These functions treat a zombie as a process that does not exist.
 ProcessId identify(pid_t pid);
 std::optional<ProcessState> state_of(const ProcessId& process);
 // Returns a pidfd that the caller must close, or -1.

@@ -11,7 +11,7 @@ namespace shoal::guard {
 // Work beyond these limits is not recorded.
 inline constexpr uint32_t work_slots_max = 64;  // threads that work on an object at the same time
 inline constexpr uint32_t work_depth_max = 4;   // nested marks of a thread
-inline constexpr uint32_t strikes_max = 32;     // that are not in the replicated state yet
+inline constexpr uint32_t strikes_max = 32;     // strikes that are not replicated yet
 
 struct Work {
   char component_text[64];

@@ -15,10 +15,10 @@ namespace shoal::runtime {
 struct OpenLog;  // logs/read_log.cpp
 
 struct LogChunk {
-  std::string bytes;         // whole lines in CRI log format (log_format.hpp)
-  uint64_t next_offset = 0;  // pass this to continue reading
-  bool at_end = false;       // there was no more data when the file was read
-  std::shared_ptr<const OpenLog> file = {};  // can be read on after the log has been deleted
+  std::string bytes;                         // whole lines in CRI log format (log_format.hpp)
+  uint64_t next_offset = 0;                  // pass this to continue reading
+  bool at_end = false;                       // there was no more data when the file was read
+  std::shared_ptr<const OpenLog> file = {};  // stays readable after the log has been deleted
 };
 inline constexpr size_t log_chunk_bytes_max = 256 << 10;
 
@@ -67,10 +67,11 @@ struct Capabilities {
   std::optional<Features> features = {};  // nothing: not known yet
 };
 
-// Whether the name of a pod's or container's file can be made from this text.
+// Whether this text is safe to use in the file name of a pod or container.
 bool is_file_name(const std::string& name);
 
-// Checks that all drivers do first. Code::invalid names the invalid field. Pure.
+// Every driver validates specs with these functions first. Code::invalid names the invalid field.
+// Pure.
 Status check_sandbox(const SandboxSpec& spec);
 Status check_container(const ContainerSpec& spec);
 

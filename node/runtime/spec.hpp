@@ -65,7 +65,7 @@ enum class Protection : uint8_t {
 // A runtime must not start the sandbox or container if it lacks the protection.
 struct Requirement {
   Protection protection;
-  std::string field;  // that asks for it, for example spec.hostUsers
+  std::string field;  // the field that asks for it, for example spec.hostUsers
 };
 
 struct SandboxSpec {

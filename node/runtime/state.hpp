@@ -61,7 +61,7 @@ struct ContainerExited {
 struct Image {
   std::string id;      // identifies the content, whereas a tag can move
   std::string digest;  // "example.test/app@sha256:..."; the id if it came from no registry
-  std::string user;    // that its programs run as: a number or a name
+  std::string user;    // the user that its programs run as: a number or a name
   uint64_t bytes = 0;
   bool pulled = false;  // by the call that returned this value
 };

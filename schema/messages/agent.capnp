@@ -1,5 +1,5 @@
 @0xd42a8cffb3f8e9f1;
-# The actors of which each node's agent has one (node/agent/agent.hpp).
+# The actors that exist once in the agent of each node (node/agent/agent.hpp).
 
 using Mail = import "mail.capnp";
 using Runtime = import "runtime_state.capnp";
@@ -11,7 +11,7 @@ $Mail.includes(["node/agent/parts/handles.hpp"]);
 struct AgentMail $Mail.mailbox {
   union {
     changed @0 :Changed;  # The replica has applied changes. May be lost or repeated.
-    runtimeExits @1 :RuntimeExits;  # From the actor itself, so that they survive its restart.
+    runtimeExits @1 :RuntimeExits;  # Sent by the agent to itself, so exits survive a restart.
     podStatusReport @2 :PodStatusReport;  # Write a pod's status. A pod has one report in flight.
     permitGranted @3 :PermitGranted;  # The agent may begin another write.
     podGone @4 :PodGone;  # Nothing is left of a pod, so its actor can be stopped.

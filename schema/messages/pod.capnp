@@ -19,7 +19,7 @@ struct PodMail $Mail.mailbox {
     postStartEnded @5 :PostStartEnded;  # The postStart hook of a container has ended.
     stopFailed @6 :Void;  # The runtime has not stopped a container, so its known state may be wrong.
     probeChanged @7 :ProbeChanged;  # A probe has reached a threshold.
-    probeRestarted @8 :ProbeRestarted;  # The actor of a probe has lost its order.
+    probeRestarted @8 :ProbeRestarted;  # The actor of a probe has restarted and needs its order.
   }
 }
 
@@ -133,7 +133,7 @@ struct StartProbing {
   attempt @0 :UInt32;  # The restart count of the container.
   plan @1 :ProbePlan $Mail.shared;  # What to check, and how often.
   firstAt @2 :Mail.MonoTime;  # The end of the initial delay.
-  verdict @3 :ProbeVerdict;  # What the pod's actor believes. It holds until a threshold is reached.
+  verdict @3 :ProbeVerdict;  # The last known verdict. It holds until a threshold is reached.
 }
 
 enum ProbeKind $Mail.cpp("agent::ProbeKind") {
@@ -143,8 +143,8 @@ enum ProbeKind $Mail.cpp("agent::ProbeKind") {
 }
 
 struct ProbeVerdict $Mail.cpp("agent::ProbeVerdict") {
-  passed @0 :Bool;  # The last threshold that was reached is that for successes.
-  failed @1 :Bool;  # It is that for failures.
+  passed @0 :Bool;  # The success threshold was reached last.
+  failed @1 :Bool;  # The failure threshold was reached last.
 }
 
 struct ProbePlan $Mail.cpp("agent::ProbePlan") {

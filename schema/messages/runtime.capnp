@@ -18,7 +18,7 @@ struct RuntimeMail $Mail.mailbox {
     listSandboxes @4 :ListSandboxes;  # Report all pods, also those of earlier processes.
     ensureImage @5 :EnsureImage;  # Make an image available for a pod that has a sandbox.
     listImages @6 :ListImages;  # Report all images.
-    removeUnusedImages @7 :RemoveUnusedImages;  # Remove those that have reached the minimum age.
+    removeUnusedImages @7 :RemoveUnusedImages;  # Remove unused images of the minimum age.
     startContainer @8 :StartContainer;  # Start one attempt of a container.
     resizeContainer @9 :ResizeContainer;  # Change the CPU and memory of a running container.
     stopContainer @10 :StopContainer;  # Send its stop signal, and kill it after a grace period.
@@ -161,7 +161,8 @@ struct StartContainer {
   podUid @0 :Text;  # The uid of a pod that has a sandbox.
   spec @1 :Spec.ContainerSpec $Mail.shared;  # The container.
   reply @2 :Mail.Reply(Text);
-  # The runtime's id, if it has one. The error bad_request: the container could not be created.
+  # The runtime's id, if it has one. The error bad_request means that the container could not be
+  # created.
 }
 
 struct ResizeContainer {
@@ -222,7 +223,7 @@ struct ReadLogChunk {
   key @0 :State.ContainerKey;  # The container.
   path @1 :Text;  # The file of its log.
   offset @2 :UInt64;  # 0, or nextOffset of the previous chunk.
-  file @3 :OpenLog;  # That of the previous chunk. It is read if the log has been deleted since.
+  file @3 :OpenLog;  # The file of the previous chunk. It is read if the log has been deleted since.
   reply @4 :Mail.Reply(LogChunk);  # The next lines.
 }
 

@@ -13,7 +13,7 @@ $Mail.namespace("shim");
 
 struct Envelope {
   # The part of a Request and of a Response that every version can read.
-  id @0 :UInt32;  # See there.
+  id @0 :UInt32;  # The id of the Request or Response.
 }
 
 # ---- From shoald to the shim. Every call can be repeated.

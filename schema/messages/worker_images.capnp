@@ -18,8 +18,8 @@ struct ReadBlob {
 
 struct BlobRange {
   owner @0 :Text $Mail.max(63);  # The name of the image's namespace.
-  digest @1 :Text $Mail.max(71);  # Of the blob.
-  size @2 :UInt64;  # Of the whole blob, in bytes.
+  digest @1 :Text $Mail.max(71);  # The digest of the blob.
+  size @2 :UInt64;  # The size of the whole blob, in bytes.
   offset @3 :UInt64;  # The first byte to read.
   check @4 :Bool;  # The source first deletes its copy if that is damaged.
 }

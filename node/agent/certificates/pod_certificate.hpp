@@ -45,8 +45,8 @@ class PodCertificate {
   std::string refusal_;
 };
 
-// The first pod_certificates_max sources of a pod, with the names of their requests. They point
-// into `pod`.
+// Returns the first pod_certificates_max sources of a pod, with the names of their requests. The
+// pointers refer to `pod`.
 std::vector<std::pair<std::string, const core::PodCertificateProjection*>> certificate_sources(
     const core::Pod& pod);
 

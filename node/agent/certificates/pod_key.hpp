@@ -12,8 +12,8 @@ struct PodKey {
   std::string request;  // an empty PKCS#10 request in DER, which proves possession of the key
 };
 
-// `type` is the keyType of a podCertificate volume source. An RSA key can take seconds, so actors
-// must not call this function.
+// `type` is the keyType of a podCertificate volume source. Generating an RSA key can take seconds,
+// so actors must not call this function.
 Result<PodKey> generate_pod_key(std::string_view type);
 
 // Whether the first certificate of the chain is for this key.

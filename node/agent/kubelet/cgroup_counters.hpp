@@ -21,7 +21,8 @@ struct CgroupCounters {
   std::map<std::string, DiskCounters> disks;                     // by "MAJOR:MINOR"
 };
 
-// `read` returns a file of the cgroup, such as memory.stat, or an empty text. Accepts any text.
+// `read` returns the content of a cgroup file, such as memory.stat, or an empty string. Accepts any
+// text.
 CgroupCounters parse_cgroup_counters(bool v2, const std::function<std::string(const char*)>& read);
 
 }  // namespace shoal::kubelet

@@ -91,7 +91,7 @@ api::Answer probes_answer(const agent::AgentSetup& setup) {
 
 CgroupCounters read_cgroup(const shim::CgroupLayout& layout, const std::string& cgroup) {
   const bool v2 = layout.version == shim::CgroupVersion::v2;
-  // With cgroup v1, each controller has its name in one folder, and its files begin with that name.
+  // With cgroup v1, each controller has its own folder, and its files begin with its name.
   const std::string hierarchies = layout.pids.substr(0, layout.pids.rfind('/') + 1);
   CgroupCounters counters = parse_cgroup_counters(v2, [&](const std::string& file) {
     const std::string root = v2 ? layout.pids : hierarchies + file.substr(0, file.find('.'));

@@ -13,7 +13,7 @@ namespace shoal::kubelet {
 namespace {
 
 // Prometheus' text format. Unlike metrics::Registry, it prints the time of each sample, which
-// metrics-server requires, and its series end with their pods.
+// metrics-server requires, and a series disappears with its pod.
 class MetricsPage {
  public:
   using Labels = std::map<std::string_view, std::string_view>;

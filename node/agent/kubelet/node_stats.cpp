@@ -41,7 +41,7 @@ Value interface_summary(const InterfaceStats& stats) {
                  {"txErrors", stats.send_errors}};
 }
 
-// The figures of the main interface also appear beside the list.
+// The counters of the main interface are also reported outside the list.
 void add_network(const NetworkStats& all, const std::string& time, Value& out) {
   if (all.empty()) return;
   const auto rank = [](const auto& each) {

@@ -1,5 +1,5 @@
 #pragma once
-// One measurement of a node and its pods, and the formats in which a kubelet reports it. Figures
+// One measurement of a node and its pods, and the formats in which a kubelet reports it. Values
 // that shoal does not measure are omitted. Pure.
 
 #include "node/agent/kubelet/cgroup_counters.hpp"
@@ -30,7 +30,7 @@ using NetworkStats = std::vector<InterfaceStats>;
 NetworkStats parse_network_counters(const std::string& text);
 
 struct VolumeStats {
-  std::string name, claim;  // the latter is empty if the volume has no claim
+  std::string name, claim;  // `claim` is empty if the volume has none
   WallTime time{};
   agent::VolumeUsage usage;
 };
@@ -48,7 +48,7 @@ struct NodeStats {
   WallTime time{};
   MonoTime read{};
   int64_t cores = 0, memory_capacity_bytes = 0;
-  std::optional<Usage> machine;  // without it, the node uses the sum of its pods
+  std::optional<Usage> machine;  // if not set, the sum of the pods is reported
   agent::Levels levels;
   std::map<Uid, PodStats> pods;
   NetworkStats network;
@@ -59,7 +59,8 @@ struct NodeStats {
 
   // Adds the containers that run according to both the runtime and the status of the pod.
   void add(const core::Pod& pod, const std::vector<runtime::ContainerStats>& measured);
-  // Averages the CPU usage since `earlier`, or since the start of what has started later.
+  // Computes the average CPU usage since `earlier`. For a container that has started after that,
+  // the average begins at its start.
   void set_rates(const NodeStats& earlier);
 };
 
@@ -69,7 +70,7 @@ Usage usage_of(const NodeStats& node);
 std::string print_summary(const NodeStats& node);           // /stats/summary
 std::string print_resource_metrics(const NodeStats& node);  // /metrics/resource
 std::string print_cadvisor_metrics(const NodeStats& node);  // /metrics/cadvisor
-// The series of /metrics that describe the node's pods, and that the registry therefore lacks.
+// Prints the series of /metrics that describe the node's pods. They are not in the registry.
 std::string print_pod_metrics(const std::string& node, const std::vector<const core::Pod*>& pods,
                               const VolumesOfPods& volumes);
 

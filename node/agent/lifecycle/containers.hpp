@@ -1,6 +1,6 @@
 #pragma once
 // Describes one container for decisions: its spec, the runtime's state of its last two attempts,
-// its stored status, and what should happen with it next. Refers to the memory of a PodInput; pure.
+// its stored status, and what should happen with it next. Points into a PodInput. Pure.
 
 #include <optional>
 #include <string>
@@ -18,7 +18,7 @@ inline constexpr Duration back_off_max = 300s;
 inline constexpr Duration calm_after = 600s;
 Duration back_off(uint32_t crashes);  // 0 without crashes
 
-// Why a container is stopped whose image or size has changed.
+// The reason for stopping a container whose image or resources have changed.
 inline constexpr std::string_view definition_changed = "definition changed, will be restarted";
 
 enum class ContainerPhase : uint8_t {
@@ -48,7 +48,7 @@ struct ContainerFacts {
   bool image_failed() const {
     return memory->image.name == spec->image && !memory->image.error.ok();
   }
-  // Its postStart hook is done, and it has passed its startup probe, if it has them.
+  // Whether its postStart hook has finished and its startup probe has passed, if it has them.
   bool started() const;
   bool ready() const;
   const ProbeVerdict& probe(ProbeKind kind) const {
@@ -67,7 +67,7 @@ struct RestartPlan {
 std::vector<ContainerFacts> facts_of(const PodInput& input);
 RestartPlan restart_plan(const PodInput& input, const ContainerFacts& container);
 const core::Probe* probe_of(const core::Container& container, ProbeKind kind);
-// All init containers have completed, or had completed before a main container started.
+// Whether all init containers have completed, or had completed before a main container started.
 bool initialized(const PodInput& input, const std::vector<ContainerFacts>& all);
 
 }  // namespace shoal::agent

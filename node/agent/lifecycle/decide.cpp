@@ -58,8 +58,8 @@ class Decision {
     return metadata.deletionGracePeriodSeconds == 0 && !metadata.finalizers.empty();
   }
 
-  // Finalizers keep the pod's status, and the exit codes are lost with the sandbox. A deletion must
-  // still free a full disk, which can prevent the report.
+  // A pod with finalizers reports its status first, because the exit codes are lost with the
+  // sandbox. If the report fails, for example on a full disk, the deletion continues.
   bool waits_for_report() const {
     return !in_.pod->metadata.finalizers.empty() && !in_.memory->report_failed &&
            status_of(in_) != in_.pod->status;

@@ -14,8 +14,8 @@ inline constexpr Duration pull_error_reported = 2s;
 runtime::ImageRequest image_request(const core::Pod& pod, const core::Container& container,
                                     const Sources& sources, std::vector<std::string>& unusable);
 
-// Notes the next request in `memory`. Returns the container with the image and the pull policy of
-// that request: those of an image volume, or finally its own.
+// Chooses the next image to request, and records it in `tracked`. The images of volumes come before
+// the container's own. Returns the container with the image and pull policy of that request.
 core::Container next_image(const core::Pod& pod, core::Container container, ImageMemory& memory);
 // Replaces the volume name in each mount of an image volume with the ID of the image.
 void set_image_ids(const ImageMemory& memory, std::vector<runtime::Mount>& mounts);

@@ -18,8 +18,8 @@ const runtime::ContainerStatus* last_attempt(const runtime::SandboxStatus* runti
   return last;
 }
 
-// Returns the time since `then` according to the wall clock. It is used only for events before this
-// memory was created, because the wall clock may be changed.
+// Returns the time since `then` according to the wall clock. It is used only for events before
+// tracking began, because the wall clock may be changed.
 Duration time_since(WallTime then, WallTime now) {
   return std::max(now - then, Duration::zero());
 }
@@ -32,8 +32,8 @@ void note_end(ContainerMemory& memory, const runtime::Exit& exit, WallTime now, 
   if (lasted >= calm_after) memory.calm_attempt = memory.attempt;
 }
 
-// Attempts from before this memory was created do not count for the backoff. Only a container that
-// has crashed by itself waits for the first delay.
+// Attempts from before tracking began do not count for the backoff. Only a container that has
+// crashed by itself waits for the first delay.
 void forgive(ContainerMemory& memory, const core::Pod& pod,
              const runtime::SandboxStatus* runtime_status) {
   uint32_t next = 0;  // the first attempt that counts again

@@ -1,6 +1,6 @@
 #pragma once
-// PodActor remembers these values in addition to the state of the runtime and the API: operations
-// in progress, results of probes, and failed starts. Losing it is harmless: remember() creates it
+// PodActor tracks these values in addition to the state of the runtime and the API: operations in
+// progress, results of probes, and failed starts. Losing them is harmless: track_pod() creates them
 // again, and counting starts from the beginning. Plain values; pure.
 
 #include <array>
@@ -53,14 +53,14 @@ struct ContainerMemory {
   std::optional<MonoTime> running_since;
   std::optional<MonoTime> ended;  // the backoff starts here
   std::array<ProbeVerdict, probe_kinds> probes;
-  std::optional<Duration> stop_sent;  // the grace of the last stop
-  bool replacing = false;             // that stop makes room for another image or size
-  bool post_start_running = false;    // the container is not reported as started before its end
+  std::optional<Duration> stop_sent;  // the grace period of the last stop
+  bool replacing = false;             // that stop applies a new image or new resources
+  bool post_start_running = false;    // the container counts as started only after this hook
   std::string post_start_error;       // why its postStart hook failed, which ends the container
   bool resizing = false;              // a resize is in progress, or waits to be retried
   std::string resize_error;
   bool exit_logged = false;
-  // Starts that failed, in a row, of this attempt.
+  // The number of consecutive failed starts of this attempt.
   uint32_t start_failures = 0;
   std::optional<MonoTime> start_failed;
   std::string start_error;
@@ -86,11 +86,11 @@ struct PodMemory {
   std::vector<core::Container> ephemeral;
 };
 
-// Creates the memory for a pod whose containers may already be running. Results of probes are taken
-// from the reported status, so that a restart of the actor does not change the pod's readiness.
+// Begins to track a pod whose containers may already be running. Results of probes are taken from
+// the reported status, so that a restart of the actor does not change the pod's readiness.
 PodMemory remember(const core::Pod& pod, const runtime::SandboxStatus* runtime_status, WallTime now,
                    MonoTime mono);
-// Updates the memory with the state of the runtime. Results of probes are reset for new attempts.
+// Updates `tracked` with the state of the runtime. Results of probes are reset for new attempts.
 void refresh(PodMemory& memory, const runtime::SandboxStatus* runtime_status, WallTime now,
              MonoTime mono);
 
@@ -100,7 +100,7 @@ void note_ephemeral(PodMemory& memory, const core::Pod& pod);
 ContainerMemory* find_memory(PodMemory& memory, const std::string& container);
 const ContainerMemory* find_memory(const PodMemory& memory, const std::string& container);
 
-// Update the runtime's list with events that happened after it was created.
+// These functions apply events that happened after the runtime reported `runtime_status`.
 runtime::ContainerStatus& note_started(runtime::SandboxStatus& runtime_status,
                                        const std::string& container, uint32_t attempt,
                                        const std::string& image, WallTime at);

@@ -27,13 +27,12 @@ struct PodInput {
   // The stored object with its status. Null if it was deleted or if the pod does not belong to this
   // node any more.
   const core::Pod* pod = nullptr;
-  const runtime::SandboxStatus* runtime_status =
-      nullptr;                                    // null if the runtime does not know the pod
-  const PodMemory* memory = nullptr;              // never null
+  const runtime::SandboxStatus* runtime_status = nullptr;  // null: unknown to the runtime
+  const PodMemory* memory = nullptr;                       // never null
   WallTime now{};
   MonoTime mono{};
 
-  std::optional<Rejection> rejection;  // nothing of the pod is started
+  std::optional<Rejection> rejection;  // if set, the pod is not started
   Allocation allocation;
   std::string node_ip;
   std::string runtime_name;  // the first part of container ids
@@ -74,7 +73,7 @@ struct PodActions {
   std::vector<StopContainer> stop;
   std::vector<StartContainer> remove;  // records of earlier attempts
   std::vector<StartContainer> resize;
-  std::vector<RunProbe> probes;  // all that should be running, not only new ones
+  std::vector<RunProbe> probes;  // all probes that should run, not only new ones
   std::optional<Duration> requeue_after;
 };
 

@@ -70,7 +70,8 @@ PodPhase phase_of(const PodInput& input, const std::vector<ContainerFacts>& all)
   if (past_deadline(input) && !anything_runs(all))
     return {"Failed", "DeadlineExceeded",
             "Pod was active on the node longer than the specified deadline"};
-  // A stopped pod that only finalizers keep must end, or it would occupy its room on the node.
+  // A stopped pod that waits only for finalizers needs a terminal phase, or its resources would
+  // stay reserved.
   const auto& metadata = input.pod->metadata;
   if (metadata.deletionGracePeriodSeconds == 0 && !metadata.finalizers.empty() &&
       !input.runtime_status)

@@ -20,9 +20,9 @@ struct PodPhase {
 };
 PodPhase phase_of(const PodInput& input, const std::vector<ContainerFacts>& all);
 
-// spec.activeDeadlineSeconds has passed.
+// Whether spec.activeDeadlineSeconds has passed.
 bool past_deadline(const PodInput& input);
-// Time until the deadline. Nothing if there is no deadline or if it has passed.
+// Returns the time until the deadline, or nothing if there is none or it has passed.
 std::optional<Duration> until_deadline(const PodInput& input);
 
 }  // namespace shoal::agent

@@ -6,7 +6,7 @@ namespace shoal::agent {
 namespace {
 
 constexpr Duration age_max = std::chrono::hours(24);
-// A token is not valid yet for a clock that was set back by more than this.
+// If the clock is set back by more than this, a token that was issued before is not valid yet.
 constexpr Duration clock_leeway = std::chrono::minutes(1);
 
 }  // namespace

@@ -26,8 +26,8 @@ class PodTokens {
   void see_signing_key(const std::string& id) {
     if (std::exchange(signing_key_id_, id) != id) held_.clear();
   }
-  // Returns the token for an audience and a life in seconds. Calls `issue` if there is none, or if
-  // it is due to be replaced.
+  // Returns the token for an audience and a lifetime in seconds. Calls `issue` if there is none, or
+  // if it is due to be replaced.
   Result<std::string> get(const std::string& audience, int64_t seconds, WallTime now,
                           const Issue& issue);
   // Returns the time until the first token has to be replaced, which is long before it expires.

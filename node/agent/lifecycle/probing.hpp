@@ -32,7 +32,7 @@ struct NetworkCheck {
   bool of_hook = false;
 };
 
-// One try of a probe or a hook.
+// One execution of a probe or a hook.
 struct Check {
   std::vector<std::string> command;
   std::optional<NetworkCheck> network;

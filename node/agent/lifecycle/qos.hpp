@@ -18,7 +18,8 @@ runtime::Resources cgroup_limits(const api::Quantity& cpu_request, const api::Qu
                                  const api::Quantity& memory_limit);
 
 api::Quantity amount_in(const api::StringMap<api::Quantity>& amounts, const std::string& resource);
-// The most that the containers of a pod request, or may use, at one time, with the overhead.
+// Return the highest total request or limit of the containers that run at the same time, plus the
+// pod's overhead.
 api::Quantity pod_request(const core::PodSpec& spec, const std::string& resource);
 api::Quantity pod_limit(const core::PodSpec& spec, const std::string& resource);
 

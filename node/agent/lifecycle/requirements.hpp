@@ -7,7 +7,8 @@
 
 namespace shoal::agent {
 
-// Includes those of all containers except the ephemeral ones, so that no part of the pod starts.
+// Includes the requirements of all containers except ephemeral ones, so that a runtime refuses the
+// whole pod before it starts any container.
 std::vector<runtime::Requirement> requirements_of(const core::PodSpec& pod);
 std::vector<runtime::Requirement> requirements_of(const core::PodSpec& pod,
                                                   const core::Container& container);

@@ -8,7 +8,7 @@ namespace shoal::agent {
 
 enum class Resize : uint8_t { none, in_place, restart };
 
-// Returns none until the node has admitted the new resources.
+// Returns Resize::none until the node has admitted the new resources.
 Resize resize_of(const PodInput& input, const ContainerFacts& container);
 void report_resources(const PodInput& input, const ContainerFacts& container,
                       core::ContainerStatus& status);

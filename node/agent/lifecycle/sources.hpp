@@ -15,7 +15,7 @@
 
 namespace shoal::agent {
 
-// The services of one namespace, by name.
+// Returns the Services of one namespace, sorted by name.
 using ServiceList =
     std::function<std::vector<std::shared_ptr<const core::Service>>(const std::string& namespace_)>;
 
@@ -39,7 +39,7 @@ struct Sources {
   std::function<std::shared_ptr<const core::Secret>(const std::string& name)> secret;
   ServiceList services;      // null: none
   bool runs_images = false;  // false for the process and simulated runtimes
-  // The volumes exist already, so one whose source is missing does not hold up the others.
+  // True if the volumes have been written. A missing source then does not block the other volumes.
   bool volumes_exist = false;
   bool routes_services = false;  // pods of this node can reach cluster IPs
   std::string node_ip;

@@ -6,8 +6,9 @@
 
 namespace shoal::agent {
 
-// The reason is, for example, "container app started, ready". A container that fails, or a pod that
-// stops being ready, is an observation of the node, unless the pod was changed or is being deleted.
+// The reason is, for example, "container app started, ready". If a container fails or the pod stops
+// being ready, the cause is an observation of the node, unless the pod was changed or is being
+// deleted.
 journal::Cause status_cause(const core::Pod& pod, const core::PodStatus& next);
 
 }  // namespace shoal::agent

@@ -35,7 +35,10 @@ class Variables {
 
  private:
   const std::string* find(std::string_view name) const;
-  bool spend(size_t bytes) { return (spent_bytes_ += bytes) <= bytes_max; }
+  bool spend(size_t bytes) {
+    spent_bytes_ += bytes;
+    return spent_bytes_ <= bytes_max;
+  }
 
   runtime::Pairs pairs_;
   std::map<std::string, size_t, std::less<>> places_;

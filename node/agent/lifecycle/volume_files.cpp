@@ -231,7 +231,7 @@ void set_group(VolumePlan& plan, uint32_t group) {
 
 // Variables may be secret, so errors show the expression instead of its value.
 Result<std::string> sub_path(const core::VolumeMount& mount, Variables& variables) {
-  // An empty variable would give the container the folders of all others.
+  // An empty variable would mount the parent folder, which contains the data of other containers.
   if (const auto name = variables.first_without_value(mount.subPathExpr))
     return Status(Code::invalid, "missing value for " + *name);
   const auto sub = inner_path(mount.subPath + variables.expand(mount.subPathExpr));
@@ -263,7 +263,7 @@ Result<std::vector<VolumePlan>> plan_volumes(const core::Pod& pod, const Sources
       set_group(plan, static_cast<uint32_t>(*context->fsGroup));
     // The tokens of a running pod must not wait for a walk through its persistent volumes.
     if (sources.volumes_exist && plan.kind == VolumePlan::Kind::persistent) plan.group.reset();
-    // Nor must they expire because a path of the host has disappeared.
+    // The tokens must also not expire because a host path has disappeared.
     if (sources.volumes_exist && plan.kind == VolumePlan::Kind::host_path)
       plan.host_path_type.clear();
     plan.check_all_files =

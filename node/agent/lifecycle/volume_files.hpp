@@ -21,7 +21,7 @@ struct VolumeFile {
   bool operator==(const VolumeFile&) const = default;
 };
 
-// Folders below that of a pod, with the names of the kubelet. Backup tools look for volumes there.
+// Subfolders of a pod's folder, named as by the kubelet. Backup tools look for volumes there.
 inline constexpr const char* empty_dir_volumes = "volumes/kubernetes.io~empty-dir";
 inline constexpr const char* csi_volumes = "volumes/kubernetes.io~csi";  // belongs to the drivers
 inline constexpr const char* pinned_sub_paths = "volume-subpaths";
@@ -38,7 +38,7 @@ struct VolumePlan {
   int64_t size_limit_bytes = 0;   // of an emptyDir; 0: none
   bool read_only = false;
   std::string outdated = {};               // why the files cannot be updated and stay as they are
-  bool check_all_files = false;            // for their group, even if the top folder has it
+  bool check_all_files = false;            // checks the group even if the top folder has it
   const char* parent = empty_dir_volumes;  // below the pod's folder, unless it has a host_path
 };
 

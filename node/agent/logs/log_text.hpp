@@ -36,9 +36,9 @@ class LogText {
 
   LogOptions options_;
   bool counting_ = options_.tail_lines.has_value();
-  bool mid_line_ = false;                               // the last entry was an incomplete line
-  uint64_t lines_ = 0;                                  // that have begun
-  std::deque<Chunk> chunks_;                            // in which the lines of the tail begin
+  bool mid_line_ = false;     // the last entry was an incomplete line
+  uint64_t lines_ = 0;        // counted at their beginning
+  std::deque<Chunk> chunks_;  // the chunks in which lines of the tail begin
   uint64_t first_shown_ = 0, last_shown_ = UINT64_MAX;  // the first line has the number 1
   uint64_t bytes_left_ = options_.limit_bytes.value_or(UINT64_MAX);
 };

@@ -1,6 +1,6 @@
 #pragma once
 // EventRecorder is the handle with which an agent records Events. Thread safe; never blocks. Events
-// are dropped if their actor is overloaded.
+// are dropped if the actor that writes them is overloaded.
 
 #include "schema/actor/ref.hpp"
 #include "storage/objects/report.capnp.hpp"

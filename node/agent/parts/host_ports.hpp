@@ -1,7 +1,7 @@
 #pragma once
-// HostPorts: ports of the node that lead to pods. Each is a TCP proxy of this process, so that it
-// works without root and without the kernel's packet filters; connections end with the process, and
-// the pod sees the node as its client. Thread safe: it outlives the pods' actors.
+// HostPorts forwards ports of the node to pods. Each port has a TCP proxy in this process, which
+// needs neither root nor the kernel's packet filters. Connections end with the process, and the pod
+// sees the node as its client. Thread safe: it outlives the pods' actors.
 
 #include <map>
 #include <memory>
@@ -34,7 +34,7 @@ std::vector<HostPort> host_ports_of(const core::PodSpec& spec);
 
 class HostPorts {
  public:
-  // `address` is used where a pod names none.
+  // `address` is the default for ports without a hostIP.
   explicit HostPorts(std::string address);
   ~HostPorts();
 

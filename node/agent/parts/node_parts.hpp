@@ -16,13 +16,12 @@
 
 namespace shoal::agent {
 
-inline constexpr Duration runtime_timeout = 10s;  // for the runtime's answer to a question
+inline constexpr Duration runtime_timeout = 10s;  // for read-only requests to the runtime
 inline constexpr Duration runtime_retry = 1s;     // after the runtime was unavailable
 inline constexpr size_t pod_letters_max = 64;
 
 // Returns a reply whose result is passed to `then` in the actor of `context`. Unlike reply_here(),
-// it costs no timer, so use it only for a receiver that limits the time itself, as the runtime
-// does.
+// it costs no timer, so use it only if the receiver has its own timeout, as the runtime has.
 template <class T>
 Reply<T> reply_in(const Context& context, std::string_view name,
                   std::function<void(const Result<T>&)> then) {

@@ -15,7 +15,7 @@ struct PodMeasures {
   metrics::Counter& sandboxes;
   metrics::Counter& sandbox_errors;
   void container(bool init, bool started);
-  // `method` is that of CRI, such as RunPodSandbox.
+  // `method` is the name of a CRI method, such as RunPodSandbox.
   void runtime_call(std::string_view method, Duration took, bool ok);
   void volumes_written(Duration took, bool ok);
   metrics::Histogram& pod_start;
@@ -27,7 +27,7 @@ struct PodMeasures {
   metrics::Gauge& status_waiting;
   metrics::Gauge& status_in_flight;
 
-  // The counts of probes end with their pod, so they are not in the registry.
+  // The counters of probes are deleted with their pod, so they are not in the registry.
   struct Probe {
     std::string container, type;
     bool success = false;

@@ -41,7 +41,7 @@ inline constexpr Duration reconcile_gap = 20ms;
 inline constexpr int reconcile_burst = 16;
 inline constexpr size_t pods_per_node_max = 4096;
 
-// The resources and properties of a node, as measured by the caller.
+// The resources and properties of a node; see measure_node().
 struct NodeFacts {
   std::string hostname;  // empty: the node's name
   std::string internal_ip;
@@ -94,8 +94,8 @@ struct AgentSetup {
   std::shared_ptr<GroupedExecutor> files;
   // Applies fsGroup to persistent volumes, which can take minutes. Required with `files`.
   std::shared_ptr<GroupedExecutor> changing_groups;
-  // Null for simulated nodes, which are never under pressure. It requires two more executors:
-  // counting files can take minutes, and must delay neither volumes nor quick measurements.
+  // Null for simulated nodes, which are never under pressure. A real node also needs the next two
+  // executors: counting files can take minutes, and must delay neither volumes nor measurements.
   std::shared_ptr<const Machine> machine;
   std::shared_ptr<Executor> measuring, counting_files;
   std::shared_ptr<Executor> measuring_volumes;  // only for statistics; a volume may hang

@@ -33,7 +33,8 @@ class StaticPods {
   Uid runtime_uid(const Uid& in_api) const;
   Uid api_uid(const Uid& in_runtime) const;
 
-  // Until the folder has been read, nobody knows which static pods in the runtime should stay.
+  // Whether the folder has been read. Until then, it is unknown which static pods should keep
+  // running.
   bool loaded() const;
   void mark_loaded();
 

@@ -163,7 +163,8 @@ Status DevicePlugins::prepare(Jobs& jobs, const core::Pod& pod, Prepared& prepar
   if (!order->is_possible())
     return {Code::timeout, "too few healthy devices of " + order->resource + " are free"};
   Failure& failure = failures_[uid];
-  // One allocation at a time, from a ledger with all earlier ones, never grants a device twice.
+  // Allocations run one at a time, each after the previous one is saved. No device is therefore
+  // granted twice.
   if (!link.allocating && ledger_.grants == saved_.grants && now >= failure.retry_at)
     allocate(jobs, uid, *order, now);
   if (!failure.status.ok()) return failure.status;

@@ -1,5 +1,5 @@
 #pragma once
-// DevicePlugins accepts the registrations of device plugins, follows their devices, and allocates
+// DevicePlugins accepts the registrations of device plugins, watches their devices, and allocates
 // them to containers. An allocation is on the disk before its container starts. Used by the owner
 // of `jobs`, which must call update() after `wake`, and every few seconds.
 
@@ -15,7 +15,8 @@ namespace shoal::plugins {
 
 // After a restart of shoald, devices stay allocatable this long without their plugin.
 inline constexpr Duration plugin_return_wait = std::chrono::seconds(30);
-// The devices of a plugin that is gone are unhealthy. After this time, they leave the capacity.
+// The devices of a plugin that is gone are unhealthy. After this time, they are removed from the
+// node's capacity.
 inline constexpr Duration lost_devices_life = std::chrono::minutes(5);
 
 class DevicePlugins {
@@ -23,13 +24,14 @@ class DevicePlugins {
   DevicePlugins(std::shared_ptr<IoLoop> loop, Folders folders, std::function<void()> wake);
   ~DevicePlugins();
 
-  // Reads the record, and makes running plugins register again. Call it once, before the others.
+  // Reads the checkpoint, and makes running plugins register again. Call it once, before any other
+  // function.
   void start(MonoTime now);
-  // Registers a plugin. Any thread.
+  // Registers a plugin. Thread safe.
   Status add(const std::string& resource, const std::string& socket);
   Status update(MonoTime now);
   const DeviceLedger& ledger() const { return saved_; }
-  std::set<Uid> pods() const;  // those that need release()
+  std::set<Uid> pods() const;  // the pods that need release()
 
   // Adds the devices of the pod to `prepared`. Returns `timeout` while that is in progress.
   Status prepare(Jobs& jobs, const core::Pod& pod, Prepared& prepared, MonoTime now);

@@ -1,6 +1,6 @@
 #pragma once
-// DeviceWatch follows the devices of one device plugin on an I/O loop, until the plugin
-// ends the stream or the object is destroyed. Thread safe.
+// DeviceWatch watches the devices of one device plugin on an I/O loop, until the plugin ends the
+// stream or the object is destroyed. Thread safe.
 
 #include <mutex>
 

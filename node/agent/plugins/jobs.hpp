@@ -26,7 +26,8 @@ class Jobs {
       hand_in_([finish, result = std::move(result)] { finish(result); });
     });
   }
-  // Returns a function that hands in a result from any thread. It may outlive this object.
+  // Returns a thread-safe function that queues a callback for collect(). That function may outlive
+  // this object.
   const std::function<void(Finish)>& hand_in() const { return hand_in_; }
   void collect();
 

@@ -1,7 +1,7 @@
 #pragma once
-// Carries out the calls for one Use, and keeps its record and its folders. The record is on the
-// disk before the first call, and stays until everything is undone. Files in a volume are never
-// deleted.
+// Calls the driver for one Use, and maintains the record file and the folders of that Use. The
+// record is on the disk before the first call, and stays until everything is undone. Files in a
+// volume are never deleted.
 
 #include "node/agent/plugins/jobs.hpp"
 #include "node/agent/plugins/rules/ledger.hpp"

@@ -46,21 +46,22 @@ struct StartRequest {
 
 class PodRequests {
  public:
-  // For pods. Can be repeated, and returns the current answer.
+  // The following functions are for the actors of pods. ask() can be repeated, and returns the
+  // current answer.
   PodAnswer ask(const Uid& pod, PodRequest request);
   void before_start(StartRequest request);
   // Whether a device plugin has registered the resource. True as long as that is not known.
   bool may_have_plugin(const std::string& resource) const;
 
-  // For the Sync.
+  // The following functions are for the Sync.
   void on_request(node::SyncWaker wake);
   std::map<Uid, PodRequest> all() const;
   void answer(const Uid& pod, const PodAnswer& answer);
   void forget(const Uid& pod);
   std::vector<StartRequest> take_starts();
   void set_plugin_resources(std::set<std::string> resources);
-  // Sets the pods that an earlier process has left. Afterwards, pods that never asked are released
-  // at once.
+  // Sets the pods for which an earlier process has set up volumes or devices. Afterwards, other
+  // pods that never asked are released at once.
   void set_restored(std::set<Uid> pods);
 
  private:

@@ -15,7 +15,7 @@ namespace {
 
 constexpr Duration hook_time_max = std::chrono::hours(1);
 constexpr Duration http_hook_time_max = std::chrono::minutes(1);
-constexpr Duration grace_after_hook = 2s;  // whatever the hook left of the grace period
+constexpr Duration grace_after_hook = 2s;  // at least, even if the hook used up the grace period
 
 Result<CheckOutcome> outcome_of(const Result<runtime::ExecResult>& result) {
   const Status error = result.status();
@@ -38,7 +38,8 @@ void PodContainer::run(const Check& check, uint32_t attempt, Duration timeout,
                runtime::RunCommand{key(attempt), check.command, timeout, ran});
   }
   if (!node->prober) return reply.answer(CheckOutcome{.success = true});
-  // The limit is the pod's own, in the prober. A shared one would refuse the probes of others.
+  // The prober limits the requests of each pod. With a shared limit, one pod could block the probes
+  // of others.
   node->prober.send_unbounded(RunNetworkCheck{*check.network, timeout, reply, pod->uid});
 }
 

@@ -1,7 +1,7 @@
 #pragma once
 // ContainerActor carries out the orders of its pod's actor for one container: it starts an attempt,
 // runs its hooks, and stops it. It decides nothing. Its restart does not disturb the container,
-// because a start can be repeated, and the journal prevents a second hook or stop signal.
+// because a start can be repeated, and ContainerActorState prevents a second hook or stop signal.
 
 #include "node/agent/pod/pod_events.hpp"
 #include "node/agent/pod/pod_work.hpp"
@@ -9,7 +9,7 @@
 
 namespace shoal::agent {
 
-// The container that an actor of a container or a probe works for.
+// Identifies the container of a ContainerActor or a ProbeActor.
 struct PodContainer {
   std::shared_ptr<const NodeParts> node;
   std::shared_ptr<const PodName> pod;
@@ -18,20 +18,20 @@ struct PodContainer {
   std::string field;  // see field_of()
 
   runtime::ContainerKey key(uint32_t attempt) const { return {pod->uid, name, attempt}; }
-  // Runs one try of a probe or a hook. An error means that the try has no result; the container is
-  // not to blame.
+  // Runs a probe or a hook once. An error means that there is no result; it does not count as a
+  // failure of the container.
   void run(const Check& check, uint32_t attempt, Duration timeout, Reply<CheckOutcome> reply) const;
 };
 
-// The orders that are in progress. It outlives the incarnations of the actor, which use it one at a
-// time.
+// The start, stop and hooks that are in progress. This state survives restarts of the actor. Only
+// one incarnation uses it at a time.
 struct ContainerJournal {
   struct HookRun {
     uint64_t serial;
     uint32_t attempt;
     std::shared_ptr<const Hook> hook;
     MonoTime deadline;
-    MonoTime due;          // of the next try, of the end of a sleep, or of giving up on an answer
+    MonoTime due;          // when to try again, to end a sleep, or to stop waiting for an answer
     bool awaited = false;  // a try is in progress
   };
   struct Stop {

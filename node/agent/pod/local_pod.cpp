@@ -34,8 +34,10 @@ void LocalPod::ask_runtime() {
 void LocalPod::list_sandboxes() {
   using All = std::vector<runtime::SandboxStatus>;
   auto answer = reply_here<All>(context, runtime_timeout, [this](Result<All> all) {
-    if (!all.ok())
-      return (void)context.later(runtime_retry, [this] { list_sandboxes(); }, "ask_runtime");
+    if (!all.ok()) {
+      (void)context.later(runtime_retry, [this] { list_sandboxes(); }, "ask_runtime");
+      return;
+    }
     asking_ = false;
     runtime_status.reset();
     for (auto& each : *all)

@@ -1,7 +1,7 @@
 #pragma once
 // LocalPod is what the parts of a PodActor share: which pod it is, the runtime's state of it, and
-// the memory that decide() reads. It also schedules the next reconciliation. Used only by that
-// actor.
+// the tracked values that decide() reads. It also schedules the next reconciliation. Used only by
+// that actor.
 
 #include "node/agent/lifecycle/runtime_specs.hpp"
 #include "node/agent/pod/pod_events.hpp"
@@ -34,14 +34,14 @@ class LocalPod {
   void refresh_memory();
 
   void requeue_in(Duration delay);
-  void happened();  // the runtime has completed an operation; reconciles
+  void happened();  // notes the time, and reconciles the pod
   // Lists the runtime's pods, unless that is in progress. Nothing is decided until it has answered.
   void ask_runtime();
   bool asks_runtime() const { return asking_; }
   // Whether the runtime has completed an operation after this time.
   bool has_changed_since(MonoTime time) const { return last_operation_ >= time; }
 
-  // Returns a callback that runs `then` in the actor, on whichever thread it is called.
+  // Returns a callback that any thread may call. It runs `then` in the actor.
   template <class T>
   std::function<void(T)> here(std::function<void(T)> then, std::string_view what) const {
     return [back = context.reentry(), then = std::move(then), what](T value) {
@@ -57,7 +57,7 @@ class LocalPod {
   std::optional<runtime::SandboxStatus> runtime_status;
   bool needs_images = true;  // see runtime::NewSandbox
   PodMemory memory;
-  // Each reconciliation finds these anew; see PodInput.
+  // Each reconciliation computes these again; see PodInput.
   std::vector<std::pair<std::string, std::string>> config_errors;
   std::string volumes_error;
 

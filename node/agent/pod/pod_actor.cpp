@@ -80,8 +80,9 @@ PodPtr PodActor::own_pod(const objects::View& view) const {
   return pod;
 }
 
-// Returns the pod to stop in order, if the object was removed while the node was away. Returns null
-// if a user removed it by force, or if it is lease-bound, because its replacement may run already.
+// Returns the pod to stop gracefully, if the object was removed while the node was away. Returns
+// null if a user removed it by force, or if it is lease-bound, because its replacement may run
+// already.
 std::unique_ptr<const core::Pod> PodActor::removed_in_absence(const objects::View& view) const {
   const auto entry = pod_.node.table->find(pod_.name.id());
   if (!pod_.runtime_status || is_static_uid(pod_.name.uid) || !entry || entry->uid != pod_.name.uid)

@@ -1,8 +1,8 @@
 #pragma once
 // PodActor manages one pod of this node. It collects the Pod object, the state of the runtime and
-// its own memory, calls decide(), has its parts and the actors of its containers carry out the
-// resulting actions, and reports the pod's status if it has changed. After a restart, it asks the
-// runtime for the current state and continues; containers are not affected.
+// its TrackedPod, and calls decide(). Its parts and the actors of its containers carry out the
+// resulting actions. It then reports the pod's status if it has changed. After a restart, it asks
+// the runtime for the current state and continues; containers are not affected.
 
 #include "node/agent/pod/pod_containers.hpp"
 #include "node/agent/pod/pod_limits.hpp"
@@ -50,15 +50,15 @@ class PodActor final : public Actor<PodActor, PodMail>, public WorksOnObject {
   PodContainers containers_{pod_, children_, volumes_, drivers_};
   PodReporter reporter_{pod_};
 
-  bool remembered_ = false;  // the memory was initialized
-  bool exists_ = false;      // the object, at the last reconciliation
+  bool remembered_ = false;  // the TrackedPod was initialized
+  bool exists_ = false;      // the object existed at the last reconciliation
   bool lease_bound_ = false;
   bool deletion_noted_ = false;
   bool gone_ = false;
   std::unique_ptr<const core::Pod> removed_;  // stands in for the object while the pod is stopped
 };
 
-// Enters the pod in the table and starts its actor, unless it has one already. The actor then
+// Adds the pod to the table and starts its actor, unless it has one already. The actor then
 // reconciles the pod.
 void start_pod_actor(const std::shared_ptr<const NodeParts>& parts, PodName name,
                      std::shared_ptr<const runtime::SandboxStatus> runtime_status,

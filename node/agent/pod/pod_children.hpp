@@ -13,12 +13,12 @@
 
 namespace shoal::agent {
 
-// The part of a pod's actor that outlives its incarnations, which use it one at a time.
+// The state of a PodActor that survives its restarts. Only one incarnation uses it at a time.
 struct PodFamily {
   struct Probe {
     Ref<ProbeMail> actor;             // null: the container has no such probe
     std::optional<uint32_t> attempt;  // of the last order; nothing: idle
-    bool uncertain = false;           // one of the two actors has restarted since
+    bool uncertain = false;           // the actor of the pod or probe has restarted since
   };
   // A postStart hook that has been ordered, and is running or has failed.
   struct PostStart {
@@ -47,10 +47,10 @@ class PodChildren {
   void start(const core::Pod& pod);
   Ref<ContainerMail> actor_of(const std::string& container) const;  // null if it has none
   void forget_attempts() const;
-  // The runtime knows nothing about hooks, so the family keeps their state for a new incarnation.
+  // The runtime knows nothing about hooks, so PodActorState keeps their state across restarts.
   void note_hook(const std::string& container, std::optional<PodFamily::PostStart> hook) const;
   void note_hook_end(const PostStartEnded& m) const;
-  void recall_hooks() const;  // into the pod's new memory
+  void recall_hooks() const;  // copies them into the new TrackedPod
   // Makes exactly these probes run. The pod may be null if there are none.
   void run_probes(const std::vector<RunProbe>& wanted, const core::Pod* pod);
   void probe_restarted(const ProbeRestarted& m);

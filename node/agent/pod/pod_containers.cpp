@@ -62,7 +62,10 @@ void PodContainers::start(const StartContainer& start, const core::Pod& pod,
                              volumes_.plans(), *memory.image.found);
   if (!reads.ok()) spec = reads.status();
   const Status status = spec.ok() ? drivers_.add_devices(container, view, *spec) : spec.status();
-  if (!status.ok()) return (void)pod_.config_errors.emplace_back(start.name, status.message());
+  if (!status.ok()) {
+    pod_.config_errors.emplace_back(start.name, status.message());
+    return;
+  }
   set_image_ids(memory.image, spec->mounts);
   if (const auto before = before_resize(pod); before && !pod_.input(&pod).allocation.covers(pod)) {
     const core::Container& admitted = *pod_.find_container(*before, start.name);

@@ -1,6 +1,6 @@
 #pragma once
 // PodContainers is the part of a pod's actor that turns the actions for containers into orders for
-// their actors, and records the results in the pod's memory. It also obtains their images.
+// their actors, and records the results in the TrackedPod. It also obtains their images.
 
 #include "node/agent/pod/pod_children.hpp"
 #include "node/agent/pod/pod_volumes.hpp"
@@ -39,7 +39,7 @@ class PodContainers {
   const PodChildren& children_;
   const PodVolumes& volumes_;
   const PodDrivers& drivers_;
-  // Exits that have overtaken the result of their start, which passes through another actor.
+  // Exits that arrived before the result of their start, which passes through another actor.
   std::vector<runtime::ContainerExited> early_exits_;
 };
 

@@ -26,7 +26,7 @@ class PodLimits {
 
   LocalPod& pod_;
   std::optional<runtime::Resources> applied_;  // as last sent to the runtime
-  bool released_ = false;                      // the storage of the ended pod
+  bool released_ = false;                      // the pod's storage has been released
   bool rank_recorded_ = false;
   bool measuring_ = false;
   MonoTime measured_{};

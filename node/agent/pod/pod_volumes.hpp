@@ -38,13 +38,13 @@ class PodVolumes {
   PodCertificates certificates_;
   PodTokens tokens_;
   node::TokenFetcher fetcher_;
-  bool awaits_token_ = false;  // the last plan lacks a token that a replica was asked for
+  bool awaits_token_ = false;  // a token has been requested from a replica
   std::vector<VolumePlan> plans_;
   enum class State : uint8_t { missing, writing, ready } state_ = State::missing;
   bool stale_ = false;
   Duration backoff_{};
   std::optional<MonoTime> retry_at_;  // set while a volume cannot be updated
-  std::shared_ptr<void> wanted_;      // releasing it cancels a change of their group
+  std::shared_ptr<void> wanted_;      // resetting it cancels a running fsGroup change
 };
 
 }  // namespace shoal::agent

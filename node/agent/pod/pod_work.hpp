@@ -1,6 +1,5 @@
 #pragma once
-// The actors of a pod, its containers and its probes are one component that the pod can be
-// quarantined for.
+// For quarantine, the actors of a pod, of its containers and of its probes count as one component.
 
 #include "node/agent/parts/node_parts.hpp"
 #include "schema/base/work_mark.hpp"

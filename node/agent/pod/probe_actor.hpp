@@ -28,7 +28,7 @@ class ProbeActor final : public Actor<ProbeActor, ProbeMail>, public WorksOnObje
   uint32_t attempt_ = 0;
   uint64_t orders_ = 0;  // results for earlier orders are ignored
   ProbeStreak streak_;
-  ProbeVerdict reported_;  // what the pod's actor believes
+  ProbeVerdict reported_;  // the last verdict that the pod's actor knows
   std::optional<TimerId> timer_;
 };
 

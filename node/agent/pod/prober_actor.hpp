@@ -12,7 +12,7 @@
 
 namespace shoal::agent {
 
-// The requests of one pod that run at the same time. Its hooks have such a limit of their own,
+// The limit for concurrent probe requests of one pod. Its hooks have a separate limit of this size,
 // because they may take long and must not delay its probes.
 inline constexpr size_t pod_network_checks_max = 16;
 

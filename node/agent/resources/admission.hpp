@@ -21,9 +21,9 @@ class Admission {
   void reserve_ports(const std::vector<uint16_t>& ports);
   void see_node(const core::Node& node);
   void see_report(const NodeReport& report);
-  // Takes the current version of a pod. `runs` means that the runtime already has it. A pod that
-  // was admitted or has started before keeps its resources until it has finished. Any other pod
-  // must fit into the remaining resources.
+  // Admits or rejects the current version of a pod. `runs` means that the runtime already has it. A
+  // pod that was admitted or has started before keeps its resources until it has finished. Any
+  // other pod must fit into the remaining resources.
   std::optional<Rejection> see(const core::Pod& pod, bool runs);
   // Reserves the current requests of an admitted pod, if the node has room for their increase.
   Allocation allocate(const core::Pod& pod);

@@ -18,7 +18,7 @@ core::Node new_node(const AgentSetup& setup);
 // the annotation with the host of a simulated node. Others are not changed. Returns false if
 // nothing has changed.
 bool correct_labels(const AgentSetup& setup, core::Node& node);
-// The capacity and the allocatable resources.
+// Sets the capacity and the allocatable resources.
 void set_resources(const AgentSetup& setup, core::NodeStatus& status);
 // Returns the new status. It is equal to `stored` if nothing has to be written.
 core::NodeStatus node_status(const AgentSetup& setup, const runtime::Capabilities& runtime,

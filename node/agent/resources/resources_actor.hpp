@@ -50,7 +50,7 @@ class ResourcesActor final : public Actor<ResourcesActor, ResourcesMail> {
   std::optional<std::string> image_folder_;  // nothing until the runtime has answered
   std::string cgroup_error_;
   std::optional<Shortage> shortage_;       // according to the last measurement
-  std::set<Signal> reclaiming_;            // images are being removed, or pods measured, for these
+  std::set<Signal> reclaiming_;            // resources that are being reclaimed now
   bool images_removed_ = false;            // since the last eviction for the current shortage
   std::optional<MonoTime> reserves_kept_;  // when they were last created, after the last shortage
   std::optional<Victim> victim_;

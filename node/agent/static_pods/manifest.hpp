@@ -16,8 +16,8 @@ Result<core::Pod> parse_static_pod(std::string_view manifest, const NodeName& no
 // Whether `stored` shows this version of the static pod, and is not being deleted.
 bool mirrors(const core::Pod& stored, const core::Pod& pod);
 
-// After a restart, the mirror pod knows about restarts, readiness and completion. Others can write
-// its status too, so it never ends a pod that runs or must restart.
+// After a restart of shoald, restores restart counts, readiness and completion from the mirror pod.
+// Others can write that status too, so it never ends a pod that runs or must restart.
 void resume_status(core::Pod& pod, const core::Pod& stored, bool has_sandbox);
 
 // Returns the next write, if any. The static pod and the stored pod have the same name; either may

@@ -9,8 +9,8 @@ namespace shoal::agent {
 // Mounts a tmpfs for each volume that belongs in memory and has none yet.
 Status mount_memory_volumes(const std::vector<VolumePlan>& plans, const std::string& pod_dir);
 
-// Creates the missing subPaths of a container. Returns `invalid` if a symbolic link leads one out
-// of its volume. With `pin`, each is also mounted below pinned_sub_paths, and the spec then
+// Creates the missing subPaths of a container. Returns `invalid` if a symbolic link leads out of
+// the volume. With `pin`, each subPath is also mounted below pinned_sub_paths, and the spec then
 // names that path, because other containers can replace a subPath with a link at any time.
 Status prepare_sub_paths(runtime::ContainerSpec& spec, const std::string& pod_dir, bool pin);
 

@@ -7,10 +7,10 @@
 
 namespace shoal::agent {
 
-// Creates the folder if the plan allows it. If it does not belong to the plan's group, or with
-// check_all_files, gives it and its content to that group. Never follows symbolic links inside the
-// folder. Files below 128 levels are an error, unless the folder already belongs to the group.
-// Stops with an error as soon as `is_cancelled` returns true.
+// Creates the folder if the plan allows it. Changes the group of the folder and its content to that
+// of the plan, if the folder has another group or check_all_files is set. Never follows symbolic
+// links inside the folder. Files deeper than 128 levels are an error, unless the folder already
+// belongs to the group. Stops with an error as soon as `is_cancelled` returns true.
 Status prepare_persistent_folder(const VolumePlan& plan,
                                  const std::function<bool()>& is_cancelled = {});
 
@@ -18,8 +18,8 @@ Status prepare_persistent_folder(const VolumePlan& plan,
 // empty one for the next container.
 Status check_persistent_folders(const std::vector<VolumePlan>& plans);
 
-// Removes the group from the persistent volumes whose files must be visited, which can take
-// minutes. Returns plans that do this step for folders that exist by then.
+// Changing the group of a persistent volume can take minutes. This function removes such changes
+// from `plans`, and returns them as separate plans, to be applied when the folders exist.
 std::vector<VolumePlan> split_off_group_changes(std::vector<VolumePlan>& plans);
 
 }  // namespace shoal::agent

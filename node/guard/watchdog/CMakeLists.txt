@@ -1,3 +1,3 @@
-# shoald's side of its guard: what it notes for it, and what it does when the guard is gone.
+# The part of shoald that records its activity for the guard, and replaces a guard that has died.
 shoal_module(watchdog LINKS base actor guard_page supervision tasks process_runtime EXTERNAL fmt
              MESSAGES watchdog.capnp)

@@ -48,7 +48,7 @@ std::unique_ptr<RunningPage> open_running_page();
 // Call this after all signals have been blocked.
 void replace_lost_guard(const std::string& data_dir, int argc, char** argv);
 // Returns the actor that supervises this loop, if it was started. The loop does not depend on the
-// actors, because a node without a guard must get one also while they have not started or hang.
+// actors, because a lost guard must be replaced even if the actors have not started yet or hang.
 std::optional<ActorSpec> guard_watch(std::string id);
 
 // Stops this process, and returns when it continues. The kernel continues it at `deadline`, a time

@@ -1,7 +1,7 @@
 #pragma once
 // Records the WorkMarks of this process in a WorkTable. A handler for fatal signals notes which
-// thread has caused them; the guard then charges that thread's object. An exception that leaves a
-// mark becomes a strike at once.
+// thread has caused the signal; the guard then charges that thread's object. An exception that
+// leaves a mark becomes a strike at once.
 
 #include <string>
 

@@ -35,7 +35,7 @@ class Client {
     return call(method, v1::Empty());
   }
   // Like call(), for calls that start processes. The runtime finishes them even if the task is
-  // cancelled or this process ends. If it did not, containerd might keep a container that it can
+  // cancelled or this process ends. Otherwise, containerd might keep a container that it can
   // neither start nor remove (containerd/containerd#11674).
   template <class Request, class Response>
   Task<Result<Response>> start(Method<Request, Response> method, const Request& request) {

@@ -11,7 +11,8 @@ namespace {
 // SIGTERM delay nothing else. A call that waits costs a socket, but no thread.
 constexpr size_t queries_max = 8, changes_max = 16, pulls_max = 32, log_reads_max = 4;
 constexpr size_t stops_max = 512, execs_max = 256, loads_max = 8;
-// A tenant can make its pulls hang and its imports slow, so a namespace gets only a few turns.
+// A tenant can make its pulls hang and its imports slow, so only a few run at once for each
+// namespace.
 constexpr size_t downloads_of_namespace_max = 4;
 
 // Whether the node can answer a request without a pull.

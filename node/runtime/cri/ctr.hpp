@@ -14,7 +14,7 @@ struct CtrCall {
   std::string snapshotter;  // empty: the default one
   Duration timeout{};
   std::function<bool()> cancelled;  // ctr is killed soon after this returns true
-  std::optional<std::vector<std::string>> environment = {};  // missing: that of this process
+  std::optional<std::vector<std::string>> environment = {};  // not set: inherited
 };
 
 Status ctr_import(const CtrCall& call, const oci::Loadable& image);

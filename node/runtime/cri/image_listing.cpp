@@ -58,7 +58,7 @@ Task<Result<std::vector<StoredImage>>> ImageListing::without_oversized() {
   log_warning("image_list_too_large", {{"known_images", kept_.size()}});
   SHOAL_CO_TRY(co_await client_.refresh_version());
   if (client_.is_containerd()) co_return co_await one_by_one();
-  // An oversized image is one that a pull has left without looking at it.
+  // The list can contain an oversized image if a pull ended before it checked that image.
   const std::set<std::string> names = images_.unfinished_pulls();
   for (const std::string& name : names) (void)co_await one(name);
   SHOAL_CO_ASSIGN(const auto response, co_await client_.call(method::list_images));

@@ -1,7 +1,8 @@
 #pragma once
 // ImageListing reads the images of the runtime. CRI lists all of them in one message of limited
-// size, and tenants choose their names and their users. So each call also removes what makes that
-// message large; see docs/internals/images.md. Its tasks run on the client's loop.
+// size, and tenants choose their names and their users. Each call therefore also removes the images
+// and names that make that message too large; see docs/internals/images.md. Its tasks run on the
+// client's loop.
 
 #include "node/runtime/cri/client.hpp"
 #include "node/runtime/cri/messages/unused_images.hpp"

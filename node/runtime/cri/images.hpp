@@ -11,7 +11,7 @@
 
 namespace shoal::runtime::cri {
 
-// Calls a function when its task ends or is cancelled.
+// A scope guard: calls a function when the enclosing task ends or is cancelled.
 struct AtEnd {
   ~AtEnd() { call(); }
   std::function<void()> call;
@@ -23,19 +23,19 @@ class Images {
       : client_(client), pods_(pods), options_(options) {}
 
   // Returns not_found if the node does not have the image, if it is a pushed one, or if the pod
-  // must show its login to the registry. Counts as a use of the image.
+  // must first authenticate with the registry. Counts as a use of the image.
   Task<Result<Image>> find_for(ImageRequest request);
   // Returns the errors of EnsureImage.
   Task<Result<Image>> pull(ImageRequest request);
 
   // Returns the pushed image that replaces the one of this request.
   std::optional<PushedImage> pushed_for(const ImageRequest& request) const;
-  // Returns not_found until the runtime has all of it.
+  // Returns not_found until the runtime has the complete image.
   Task<Result<Image>> find_loaded(PushedImage image);
   // Returns the errors of EnsureImage. Call it for one id at a time.
   Task<Result<Image>> load(PushedImage image);
 
-  // Makes sure that the runtime needs no registry for its sandbox image. Call it one at a time.
+  // Makes sure that the runtime needs no registry for its sandbox image. Calls must not overlap.
   Task<Status> provide_sandbox_image();
 
   // Removes unused images if their file system is fuller than the policy allows.

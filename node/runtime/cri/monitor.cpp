@@ -74,7 +74,10 @@ void Monitor::answered(const std::string& id, const Result<ContainerStatus>& sta
   container.asking = false;
   const bool exited = status.ok() && status->state == ContainerState::exited;
   if (exited) exits_.add({container.key, status->exit, status->id});
-  if (exited || status.status().code() == Code::not_found) return (void)watched_.erase(id);
+  if (exited || status.status().code() == Code::not_found) {
+    watched_.erase(id);
+    return;
+  }
   const bool runs = status.ok() && status->state == ContainerState::running;
   if (runs && !std::exchange(container.process_known, true)) {
     container.log_path = status->log_path;

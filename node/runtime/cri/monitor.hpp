@@ -36,8 +36,8 @@ class Monitor {
     shim::Fd process;
     bool process_known = false;  // the runtime was asked for the pid
     bool asking = false;
-    Wait wait;             // for the end of the process, or for the next question
-    Duration pause = 5ms;  // between two questions; grows up to monitor_period
+    Wait wait;             // for the end of the process, or for the next query
+    Duration pause = 5ms;  // between two queries; grows up to monitor_period
   };
 
   void ask(const std::string& id);

@@ -1,7 +1,7 @@
 #pragma once
 // PodFiles keeps the files and cgroups that the driver has for each pod. The driver's folder of a
 // pod contains the file "config", which CreateContainer needs again, the file "handler", and the
-// file "hosts". The last one is written last; without it, the creation of the sandbox was
+// file "hosts". "hosts" is written last; if it is missing, the creation of the sandbox was
 // interrupted. All functions block. Thread safe for different pods.
 
 #include <mutex>

@@ -63,7 +63,7 @@ class Pods {
     return in_pool(client_.loop(), *options_.pool, {"cri-files", pod},
                    [=, files = files_] { return std::invoke(function, *files, arguments...); });
   }
-  // Takes the place of a list for the whole node that has failed, if that was too large.
+  // Lists each pod separately, if `failure` says that the list for the whole node was too large.
   template <class T>
   Task<Result<std::vector<T>>> pod_by_pod(Status failure,
                                           Task<Result<std::vector<T>>> (Pods::*of_pod)(Uid));

@@ -1,6 +1,6 @@
 #pragma once
-// Pulls runs the pulls of a node, and checks that none of them gains the private content of another
-// tenant; see docs/internals/images.md. Its tasks run on the client's loop.
+// Pulls runs the pulls of a node, and checks that none of them gives access to the private content
+// of another tenant; see docs/internals/images.md. Its tasks run on the client's loop.
 
 #include "node/runtime/cri/image_access.hpp"
 #include "node/runtime/cri/isolated_pull.hpp"

@@ -44,7 +44,7 @@ class BlobStore {
   // Returns not_found unless the blob is complete.
   Result<std::string> read(const StoredBlob& stored, uint64_t offset, size_t bytes_max) const;
   // Deletes the blob if its content no longer has its digest. Returns whether it did. A read error
-  // may pass, so it counts as damage only if another node has the blob.
+  // may be temporary, so it counts as damage only if another node has the blob.
   bool drop_if_damaged(const StoredBlob& stored, bool has_other_copy = false);
 
   // collect() spares these blobs as long as the result exists. The store must outlive it.

@@ -15,7 +15,7 @@
 
 namespace shoal::node {
 
-// The functions are thread safe and do not block.
+// The functions in this struct must be thread safe and must not block.
 struct ImagesSetup {
   NodeName node;
   std::string folder;
@@ -42,7 +42,7 @@ class ClusterImages final : public runtime::ImageSource,
   bool has_registries() const override;
   std::optional<runtime::RegistryFiles> registry_files(const std::string& host) const override;
 
-  // Gets those of the image's `blobs` that this node lacks. Blocks. Returns timeout when `enough`
+  // Downloads the `blobs` of the image that this node lacks. Blocks. Returns timeout when `enough`
   // returns true; a later call continues. Other errors say why no node has delivered a blob, or why
   // it cannot be stored.
   Status fetch(const images::PushedImage& image, const std::vector<StoredBlob>& blobs,

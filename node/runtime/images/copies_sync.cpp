@@ -127,7 +127,7 @@ class ImageCopies final : public Sync {
   objects::Plan delete_unused(const objects::View& view, std::vector<images::Version> all,
                               const images::ImageNodes& nodes) {
     next_check_ = clock_.mono() + unused_check_gap;
-    // The best node decides. It is the same for all versions of a repository.
+    // The first holder decides. It is the same for all versions of a repository.
     std::erase_if(all, [&](const images::Version& each) {
       const auto holders = images::holders_of(*each, nodes);
       return holders.empty() || holders.front() != images_->setup().node;

@@ -1,2 +1,2 @@
-# Places, reads and removes the log files of containers, for the process and CRI drivers.
+# Creates, reads and removes the log files of containers, for the process and CRI drivers.
 shoal_module(runtime_logs LINKS runtime shim_host)

@@ -23,8 +23,8 @@ inline constexpr size_t runtime_letters_max = 64 << 10;
 struct Runtime {
   RuntimeRef ref;
   ActorSpec actor;
-  // As of the opening. Only those of a runtime with images change: name, version, problem,
-  // features.
+  // The capabilities when the runtime was opened. They change only for a runtime with images, and
+  // only in name, version, problem and features.
   Capabilities capabilities;
 };
 

@@ -13,7 +13,7 @@
 
 namespace shoal::runtime {
 
-inline constexpr size_t shim_requests_max = 1024;  // that wait for one shim
+inline constexpr size_t shim_requests_max = 1024;  // unanswered requests for one shim
 
 class ShimLink {
  public:

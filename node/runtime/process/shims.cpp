@@ -51,7 +51,7 @@ Result<std::string> start_shim(const ProcessOptions& options, const std::string&
   const auto starter = output ? node::spawn_program(spawn)
                               : Status(Code::internal, shim::with_errno("cannot make " + errors));
   if (!starter.ok()) {
-    remove_folder(folder);  // the pod is not entered, so remove_sandbox() would leave it
+    remove_folder(folder);  // the pod is not in pods_, so remove_sandbox() would miss it
     return Status(Code::internal,
                   "cannot start " + options.shim_path + ": " + starter.status().message());
   }
@@ -90,7 +90,7 @@ Shims::Pod* Shims::find(const Uid& uid) {
   return at == pods_.end() ? nullptr : &at->second;
 }
 
-// Enters the pod anew, also if its shim does not listen.
+// Replaces the pod's entry, even if its shim does not listen.
 bool Shims::connect(const Uid& uid) {
   pods_.erase(uid);
   Pod& pod = pods_.try_emplace(uid, uid, ++serials_).first->second;

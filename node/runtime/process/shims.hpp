@@ -14,7 +14,7 @@ class Shims {
  public:
   using Answer = ShimLink::Answer;
 
-  // Finds the shims that an earlier process of this node has started, which blocks.
+  // Finds the shims that an earlier process of this node has started. Blocks.
   Shims(std::shared_ptr<IoLoop> loop, const ProcessOptions& options, std::string isolation,
         ExitQueue& exits);
   Shims(const Shims&) = delete;

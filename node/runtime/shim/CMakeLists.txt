@@ -1,5 +1,5 @@
-# The program that runs a pod. One exists for each pod of a node, so it is small: static, and with its own copy of the
-# few sources it shares, compiled for size.
+# The program that runs a pod. One exists for each pod of a node, so it must be small. It is linked
+# statically, and compiles the few sources that it shares again, optimized for size.
 file(GLOB shim_sources CONFIGURE_DEPENDS *.cpp protocol/*.cpp host/*.cpp)
 list(FILTER shim_sources EXCLUDE REGEX "_test\\.cpp$")
 set(tables runtime_state runtime_spec shim/protocol/shim)

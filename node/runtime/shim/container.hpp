@@ -27,7 +27,7 @@ class Container {
  public:
   Container(PodContext& pod, runtime::ContainerSpec spec);
 
-  // Returns false and sets `error` if no process could be created. Otherwise, poll started() for
+  // Returns false and sets `error` if no process could be created. Otherwise, call started() for
   // the result.
   bool start(std::string& error);
   // Returns the result of the start: nothing while it is pending, "" if the container has started,

@@ -152,7 +152,7 @@ void Shim::carry_out(uint64_t client, const std::string& message) {
            "the pod's shim cannot read the request");
 }
 
-// Answers a call whose spec cannot be run as it is meant.
+// Answers a call with an error if its spec is invalid or too new.
 bool Shim::accepts(const Waiter& from, uint32_t version, const Status& checked) {
   if (version > spec_version)
     answer(from, AnswerCode::unsupported, "the pod's shim is too old for the request");

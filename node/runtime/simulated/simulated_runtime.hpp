@@ -19,7 +19,7 @@
 //   shoal.dev/simulated-probe-code      exit code of every exec (default 0)
 // Append ".<container>" to a key to set it for a single container.
 //
-// It outlives the incarnations of its actor, which use it one at a time.
+// It survives restarts of its actor. Only one incarnation uses it at a time.
 
 #include <map>
 

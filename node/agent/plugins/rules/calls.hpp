@@ -18,7 +18,7 @@ struct Call {
 
 struct SetUp {
   std::vector<Call> calls;
-  std::optional<uint32_t> group;  // the node must give the files to this group afterwards
+  std::optional<uint32_t> group;  // the node must then change the files to this group
   bool check_all_files = false;   // even if the top folder has the group
 };
 

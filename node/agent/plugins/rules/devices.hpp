@@ -21,7 +21,7 @@ struct DeviceRegistration {
   std::string resource;
   std::string socket_name;  // in the folder of the node's own socket
 };
-// The error is for the plugin.
+// An error is meant to be sent back to the plugin.
 Result<DeviceRegistration> read_registration(const device_plugin::RegisterRequest& request);
 
 using DeviceHealth = std::map<std::string, bool>;  // by the id of the device
@@ -32,7 +32,7 @@ struct DeviceOrder {
   std::string container, resource;
   size_t count = 0;
   std::vector<std::string> reusable = {};  // of init containers that end before it starts
-  std::vector<std::string> free = {};      // healthy, and of no pod
+  std::vector<std::string> free = {};      // healthy and not allocated
 
   bool is_possible() const { return reusable.size() + free.size() >= count; }
   device_plugin::PreferenceRequest preference_request() const;
@@ -62,7 +62,8 @@ struct DeviceLedger {
                           const std::string& resource) const;
   // Returns nothing if the pod has all its devices. Resources without a plugin need none.
   std::optional<DeviceOrder> next_order(const core::Pod& pod) const;
-  // Returns the write that makes all devices the capacity, and the healthy ones allocatable.
+  // Returns the update of the Node: its capacity counts all devices, and its allocatable resources
+  // count the healthy ones.
   std::optional<objects::Operation> plan_capacity(const core::Node& node) const;
   bool operator==(const DeviceLedger&) const = default;
 };

@@ -21,7 +21,7 @@ class Ledger {
  public:
   struct Entry {
     Use use;
-    JobResult last = {};  // its progress is that of all jobs together
+    JobResult last = {};  // `progress` accumulates over all jobs
     bool ready = false;
     bool busy = false;
     bool leaving = false;  // it is being torn down

@@ -11,7 +11,8 @@ struct Need {
   Use use;
   // The entries of spec.volumes or spec.resourceClaims that refer to it, and which are read-only.
   std::map<std::string, bool> entries;
-  // For volumes. An inline volume has a spec as if it were persistent, but no claim.
+  // The following fields are for volumes. An inline volume is described like a persistent one, but
+  // has no claim.
   core::PersistentVolumeSpec spec;
   storage::CSIDriverSpec driver;
   objects::Typed<core::PersistentVolumeClaim> claim;

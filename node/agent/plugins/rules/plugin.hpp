@@ -12,7 +12,7 @@
 
 namespace shoal::plugins {
 
-// Stored in records.
+// The values are stored on disk, so they must not change.
 enum class DriverType : uint8_t { csi = 0, dra = 1, device = 2 };
 
 struct DriverName {

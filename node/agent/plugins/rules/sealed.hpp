@@ -1,5 +1,5 @@
 #pragma once
-// Adds a checksum to a record, so that a damaged file is never taken for another record. Pure.
+// Adds a checksum to a record, so that a damaged file is never mistaken for a valid one. Pure.
 
 #include "actors/controllers/attach_detach/csi_volume.hpp"
 #include "node/agent/plugins/rules/records.hpp"

@@ -26,7 +26,7 @@ struct Levels {
 
 using Pressures = std::set<std::string>;  // types of Node conditions, such as MemoryPressure
 const char* condition_of(Signal signal);
-const char* resource_of(Signal signal);  // as Events name it
+const char* resource_of(Signal signal);  // the name in Events
 inline bool is_disk(Signal signal) {
   return signal >= Signal::node_bytes;
 }

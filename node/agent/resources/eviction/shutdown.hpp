@@ -18,8 +18,8 @@ inline Duration shutdown_time_max(Duration grace_max) {
   return 2 * shutdown_group_time_max(grace_max);
 }
 
-// Returns the pods that must be stopping at `elapsed` after the shutdown began. Critical pods come
-// last, because the others may need them to stop: they provide volumes, or collect logs.
+// Returns the pods to stop when the shutdown has lasted for `elapsed`. Critical pods come last,
+// because the others may need them to stop: they provide volumes, or collect logs.
 std::map<Uid, Eviction> shutdown_victims(
     const std::vector<std::shared_ptr<const core::Pod>>& remaining, Duration elapsed,
     Duration grace_max);

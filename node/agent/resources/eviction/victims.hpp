@@ -34,8 +34,8 @@ struct PodUsage {
   std::map<std::string, DiskUsage> volumes;  // its emptyDir volumes
   DiskUsage runtime_files;  // /etc/hosts and termination messages, which containers can write to
   // The next two count for the ranking, but not for limits.
-  DiskUsage other_layer_files;   // of containers that are not listed above, or deleted but held
-  DiskUsage deleted_files;       // that a process holds, on the disk with logs and emptyDir volumes
+  DiskUsage other_layer_files;   // of unlisted containers, or deleted but still open
+  DiskUsage deleted_files;       // still open, on the disk with logs and emptyDir volumes
   bool layers_outdated = false;  // the layer of a stopped container may be larger than measured
   bool stats_failed = false;     // the runtime has not reported the pod's containers
 };
@@ -56,7 +56,7 @@ bool is_uncertain(const Shortage& shortage, const std::vector<PodUsage>& pods,
                   const PodUsage& chosen);
 Eviction eviction_for(const Shortage& shortage, const PodUsage& victim);
 
-// Both concern the sizeLimit of emptyDir volumes and limits of ephemeral-storage.
+// These functions check the sizeLimit of emptyDir volumes and limits of ephemeral-storage.
 bool has_storage_limit(const core::Pod& pod);
 std::optional<Eviction> exceeded_storage_limit(const PodUsage& usage);
 

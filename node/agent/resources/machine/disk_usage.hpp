@@ -17,7 +17,7 @@ std::map<std::string, std::string> mounted_layers();
 // A deleted file is in no folder, but it keeps its space while a process has it open or mapped.
 struct DeletedFiles {
   DiskUsage on_device;
-  DiskUsage in_layers;  // on the root file system of a process, unless that is the device
+  DiskUsage in_layers;  // on the root file system of a process, unless that is `device`
 };
 // Looks at no more than 200,000 descriptors and mappings. Each file counts once.
 DeletedFiles deleted_files_of(const std::vector<pid_t>& processes, dev_t device);

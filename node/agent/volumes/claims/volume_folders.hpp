@@ -1,6 +1,7 @@
 #pragma once
-// Creates the folder of each local-path volume once, and deletes it with the volume. One without a
-// PersistentVolume is never deleted: it may be retained, or newer than a restored snapshot.
+// Creates the folder of each local-path volume once, and deletes it with the volume. A folder
+// without a PersistentVolume is never deleted: it may be retained, or newer than a restored
+// snapshot.
 
 #include "node/base/sync/sync.hpp"
 #include "node/base/writer/node_writer.hpp"

@@ -5,7 +5,7 @@
 
 namespace shoal::runtime::cri {
 
-// No such host can exist.
+// The domain .invalid is reserved, so no real registry has this name.
 inline constexpr std::string_view pushed_registry = "pushed.invalid/";
 inline constexpr std::string_view short_pause_name = "shoal-pause:1";
 
@@ -13,8 +13,8 @@ inline std::string pushed_name(const std::string& id) {
   return std::string(pushed_registry) + id;
 }
 
-// Whether a pod that has asked for this name must not get the image that the runtime has found. The
-// runtime also takes a name for the beginning of an id, so a few guesses find any image.
+// Whether the image that the runtime has found must be hidden from a pod that asked for this name.
+// The runtime also accepts the prefix of an id as a name, so a few guesses would find any image.
 bool is_hidden(const StoredImage& found, std::string_view asked);
 
 // Returns the imageID for the status of a container whose image has this tag. The id of a pushed

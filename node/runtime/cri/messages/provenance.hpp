@@ -29,9 +29,10 @@ struct Provenance {
   bool labels_are_reliable = true;
 
   void add(const ImageParts& image, bool is_usable);
-  // Returns filters for `ctr content ls`. The image needs no proof if each of them matches a blob.
-  // Returns nothing if it needs a proof anyway. `name` is the full name that was pulled.
-  // containerd must do the matching: a registry can forge any line of a printed list of labels.
+  // Returns filters for `ctr content ls`. If each of them matches a blob, the image needs no
+  // isolated pull (prove_delivery()). Returns nothing if it needs one in any case. `name` is the
+  // full name that was pulled. containerd must do the matching: a registry can forge any line of a
+  // printed list of labels.
   std::optional<std::set<std::string>> required_blobs(const ImageParts& image,
                                                       const oci::Name& name) const;
 };

@@ -38,14 +38,15 @@ class PullRecords {
   // Whether containerd's labels name all private sources of the blobs that this pull has used.
   bool labels_are_reliable(const oci::Name& name, const Proofs& proofs) const;
 
-  // Notes a pull. Call settle() before, so that it does not affect preloaded images. An anonymous
-  // pull has no proofs. Any other needs the image's full name.
+  // Records the start of a pull. Call settle() first, so that the pull does not affect preloaded
+  // images. An anonymous pull has no proofs. Any other pull needs the image's full name.
   uint64_t begin_pull(const std::string& name, const Proofs& proofs);
   // The pull can still deliver an image until `deadline`.
   void abandon_pull(uint64_t pull, MonoTime deadline);
   void end_pull(uint64_t pull);
   std::set<std::string> unfinished_names() const;  // of running and of abandoned pulls
-  // The pull has downloaded nothing, so its registry is not remembered. Call it before the above.
+  // Forgets the registry of a pull that has downloaded nothing. Call it before abandon_pull() or
+  // end_pull().
   void forget_login(uint64_t pull);
   // Without proofs, the image becomes public. The proofs that were added first are dropped first.
   void grant(const std::string& id, const Proofs& proofs);

@@ -55,8 +55,9 @@ v1::ImageQuery image_query(const std::string& image);
 v1::PullRequest pull_request(const std::string& image, const RegistryLogin& login);
 
 // Returns the CNI network list for a node: a veth pair and a route for each pod, addresses from
-// `pod_cidr` that are recorded in `address_folder`, and host ports. Service meshes chain
-// their plugins into this list, so only the range and the folder are changed in a `present` one.
+// `pod_cidr` that are recorded in `address_folder`, and host ports. Service meshes chain their
+// plugins into this list, so if `present` contains a list, only its range and its folder are
+// changed.
 std::string cni_config(const std::string& pod_cidr, const std::string& address_folder,
                        const std::string& present, uint32_t mtu = 0);
 

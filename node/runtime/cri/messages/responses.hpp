@@ -38,7 +38,7 @@ Container read_container(const v1::ContainerStatusResponse& response);
 ExecResult read_exec(const v1::ExecSyncResponse& response);
 std::vector<ContainerStats> read_stats(const v1::StatsList& list);
 
-// Each list of images repeats the names of their users.
+// Every list of images contains the user name of each image, so its length must be limited.
 inline constexpr size_t image_user_bytes_max = 1024;
 
 struct StoredImage {

@@ -27,8 +27,8 @@ struct ImageDisk {
 std::vector<std::string> images_to_remove(const ImageDisk& disk, const ImagePolicy& policy,
                                           MonoTime now, std::map<std::string, MonoTime>& last_used);
 
-// Any registry can give further names to an image that other tenants use. An image keeps the first
-// names that it has had. It loses all later ones when it has more than this many of those.
+// Any registry can give further names to an image that other tenants use. An image always keeps its
+// first names. If it gets more than this many additional names, all of these are removed.
 inline constexpr size_t image_names_max = 256;
 using KeptNames = std::map<std::string, std::set<std::string>>;  // by id
 

@@ -25,7 +25,7 @@ enum class Duty : uint8_t {
 };
 Duty duty_of(const NodeName& node, const PushedImage& image, const ImageNodes& nodes);
 
-// Returns the status with the facts of one node, and without nodes that were removed.
+// Returns the status with the report of one node, and without nodes that were removed.
 PushedImageStatus with_report(PushedImageStatus status, const NodeName& node, bool has_copy,
                               const std::string& problem, const ImageNodes& nodes);
 

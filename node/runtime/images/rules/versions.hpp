@@ -20,8 +20,8 @@ Version find_pushed(const objects::View& view, const std::string& namespace_,
 bool uses_blob(const objects::View& view, const std::vector<std::string>& nodes,
                const std::string& owner, const oci::Blob& blob);
 
-// Returns the versions among `all` whose tag has moved on, and whose digest no pod or workload
-// names. It reads the workloads only if there are such versions.
+// Returns the versions among `all` whose tag now refers to a newer version, and whose digest no pod
+// or workload names. It reads the workloads only if there are such versions.
 std::vector<Version> unused_versions(const objects::View& view, const std::vector<Version>& all);
 
 }  // namespace shoal::images

@@ -46,8 +46,8 @@ class FrameReader {
   bool broken_ = false;
 };
 
-// Whether a correct shim of the pod `uid` could have reported this. The agent makes paths of the
-// names, and computes with the times.
+// Whether a correct shim of the pod `uid` could have reported this. This matters because the agent
+// builds paths from the names and does arithmetic with the times.
 bool is_plausible(const runtime::SandboxStatus& status, const Uid& uid);
 bool is_plausible(const runtime::ContainerStatus& status);
 bool is_plausible_address(std::string_view ip);
