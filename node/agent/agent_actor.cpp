@@ -95,7 +95,7 @@ void AgentActor::reconcile() {
   const auto& snapshot = view.snapshot();
   NodeEpoch epoch = snapshot.node_epoch(setup().node);
   if (adopted_ != epoch) return adopt(epoch);
-  bring_pods(view);
+  sync_pods(view);
   see_references(snapshot);
   check_node(snapshot);
 }
@@ -161,11 +161,11 @@ void AgentActor::adopted(NodeEpoch epoch, std::vector<runtime::SandboxStatus> al
 
 // Starts an actor for a pod whose object is gone. It stops the pod with its hooks and grace period.
 // A successor with the same name starts afterwards. Returns false if another pod has that name.
-bool AgentActor::stop_orphan(const RuntimeStatusPtr& orphan, size_t namesakes) {
+bool AgentActor::stop_orphan(const RuntimeStatusPtr& orphan, size_t same_name_count) {
   if (is_static_uid(orphan->uid)) return false;
   if (parts_->table->find_uid(orphan->uid)) return true;
   const PodName name{orphan->pod_namespace, orphan->name, orphan->uid};
-  if (namesakes > 0 || parts_->table->find(name.id())) return false;
+  if (same_name_count > 0 || parts_->table->find(name.id())) return false;
   start_pod_actor(parts_, name, orphan, std::nullopt, {before_start_[orphan->uid], std::nullopt});
   return true;
 }
@@ -224,9 +224,9 @@ void AgentActor::relist() {
   MonoTime asked = context().now();
   using All = std::vector<runtime::SandboxStatus>;
   auto answer = reply_here<All>(runtime_timeout, [this, asked](Result<All> all) {
-    if (const auto& measures = setup().measures; measures && setup().hosted_by.empty()) {
-      measures->relist_duration.observe(context().now() - asked);
-      if (relisted_) measures->relist_interval.observe(asked - *relisted_);
+    if (const auto& metrics = setup().metrics; metrics && setup().hosted_by.empty()) {
+      metrics->relist_duration.observe(context().now() - asked);
+      if (relisted_) metrics->relist_interval.observe(asked - *relisted_);
     }
     relisted_ = asked;
     if (!all.ok()) return;
@@ -248,7 +248,7 @@ void AgentActor::relist() {
   ask(setup().runtime.ref, runtime::ListSandboxes{answer});
 }
 
-void AgentActor::bring_pods(const objects::View& view) {
+void AgentActor::sync_pods(const objects::View& view) {
   see_own_node(view);
   if (const auto report = parts_->resources->report()) admission_.see_report(*report);
   std::set<std::string_view> here;  // ids, which point into the snapshot

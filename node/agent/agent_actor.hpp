@@ -45,14 +45,14 @@ class AgentActor final : public Actor<AgentActor, AgentMail> {
   void catch_up();
   void adopt(NodeEpoch epoch);
   void adopted(NodeEpoch epoch, std::vector<runtime::SandboxStatus> all, MonoTime asked);
-  bool stop_orphan(const RuntimeStatusPtr& orphan, size_t namesakes);
+  bool stop_orphan(const RuntimeStatusPtr& orphan, size_t same_name_count);
   void kill_orphan(const Uid& uid);
   void remove_folder(const Uid& uid);
   void finish_adoption(NodeEpoch epoch);
   void remove_stale_folders();
   void allocate(const core::Pod& pod);
   void relist();
-  void bring_pods(const objects::View& view);
+  void sync_pods(const objects::View& view);
   bool is_seen(std::string_view id, const store::Object& object) const;
   void see_pod(const core::Pod& pod, const store::ObjectPtr& stored);
   void see_unreadable(const store::ObjectPtr& stored);

@@ -6,8 +6,8 @@
 
 #include <deque>
 
+#include "node/agent/parts/agent_metrics.hpp"
 #include "node/agent/parts/node_parts.hpp"
-#include "node/agent/parts/pod_measures.hpp"
 
 namespace shoal::agent {
 
@@ -15,7 +15,7 @@ class StatusWriter {
  public:
   // `epoch` is empty while the agent may not write. All arguments must outlive this object.
   StatusWriter(Context& context, const NodeParts& node, const std::optional<NodeEpoch>& epoch)
-      : context_(context), node_(node), epoch_(epoch), gauge_(node.setup->measures) {}
+      : context_(context), node_(node), epoch_(epoch), gauge_(node.setup->metrics) {}
 
   void add(const PodStatusReport& report);
   void add_permit(WritePermits::Permit permit);

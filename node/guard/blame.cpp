@@ -6,7 +6,7 @@ namespace shoal::guard {
 namespace {
 
 // Returns 0 unless this thread has caused most page faults.
-int64_t growth_bytes(const Observed& mark) {
+int64_t growth_bytes(const MarkUsage& mark) {
   const int64_t own = mark.last.thread_faults - mark.first.thread_faults;
   const int64_t all = mark.last.process_faults - mark.first.process_faults;
   if (2 * own <= all) return 0;
@@ -30,7 +30,7 @@ std::optional<Culprit> costliest(const WorkTable& table, const Observations& obs
 }  // namespace
 
 // A process that is being killed reports less and less memory.
-void Observed::sample(const Usage& usage) {
+void MarkUsage::sample(const Usage& usage) {
   if (!sampled) first = last = usage;
   sampled = true;
   const int64_t resident_bytes = std::max(last.resident_bytes, usage.resident_bytes);
@@ -49,7 +49,7 @@ bool Observations::follow(uint32_t slot, const WorkSlot& now) {
 }
 
 void Observations::sample(uint32_t slot, const Usage& usage) {
-  for (Observed& mark : frames[slot])
+  for (MarkUsage& mark : frames[slot])
     if (mark.serial != 0) mark.sample(usage);
 }
 
@@ -60,24 +60,24 @@ int64_t Observations::user_ns_max() const {
 }
 
 std::optional<Culprit> find_culprit(const WorkTable& table, const Observations& observations,
-                                    const Ending& ending) {
+                                    const ProcessEnd& process_end) {
   if (const uint32_t crashed = table.crashed.load(); crashed != 0 && crashed <= work_slots_max) {
     const WorkSlot& slot = table.slots[crashed - 1];
     const uint32_t depth = std::min(slot.depth.load(), work_depth_max);
     if (depth > 0) return Culprit{&slot.frames[depth - 1].work, Failure::crash};
   }
-  if (ending.by_guard) {
-    const auto stalled = costliest(table, observations, Failure::stall, ending.bound_ns / 2,
-                                   [](const Observed& mark) { return mark.user_ns(); });
+  if (process_end.by_guard) {
+    const auto stalled = costliest(table, observations, Failure::stall, process_end.bound_ns / 2,
+                                   [](const MarkUsage& mark) { return mark.user_ns(); });
     // A thread that keeps allocating spends its time in the kernel, or waits for free memory.
     return stalled ? stalled
-                   : costliest(table, observations, Failure::memory, guilty_growth_bytes_min,
+                   : costliest(table, observations, Failure::memory, blamed_growth_bytes_min,
                                growth_bytes);
   }
-  if (!ending.by_sigkill) return std::nullopt;
-  return costliest(table, observations, Failure::memory, guilty_growth_bytes_min,
-                   [&](const Observed& mark) {
-                     return ending.oom_kills > mark.first.oom_kills ? growth_bytes(mark) : 0;
+  if (!process_end.by_sigkill) return std::nullopt;
+  return costliest(table, observations, Failure::memory, blamed_growth_bytes_min,
+                   [&](const MarkUsage& mark) {
+                     return process_end.oom_kills > mark.first.oom_kills ? growth_bytes(mark) : 0;
                    });
 }
 

@@ -11,7 +11,7 @@ namespace shoal::guard {
 
 // An object is charged for lack of memory only if the process grew by this much while a thread
 // worked on it.
-inline constexpr int64_t guilty_growth_bytes_min = int64_t{128} << 20;
+inline constexpr int64_t blamed_growth_bytes_min = int64_t{128} << 20;
 
 // The counters of a thread, its process and its machine.
 struct Usage {
@@ -23,7 +23,7 @@ struct Usage {
 };
 
 // The guard's measurements for one WorkMark, which says that a thread works on an object.
-struct Observed {
+struct MarkUsage {
   uint64_t serial = 0;  // of the mark; 0: there is none
   bool sampled = false;
   Usage first, last;
@@ -33,7 +33,7 @@ struct Observed {
 };
 
 struct Observations {
-  Observed frames[work_slots_max][work_depth_max];
+  MarkUsage frames[work_slots_max][work_depth_max];
 
   // Forgets the marks of a slot that have ended, and notes new ones. Returns true if its outermost
   // mark is the same as at the previous call.
@@ -48,7 +48,7 @@ struct Culprit {
   Failure failure;
 };
 
-struct Ending {
+struct ProcessEnd {
   bool by_guard = false;    // the guard killed the process because it stalled
   bool by_sigkill = false;  // from any sender
   int64_t oom_kills = 0;    // of the machine, after the end
@@ -57,6 +57,6 @@ struct Ending {
 
 // Call Observations::follow() for all slots after the process has ended, and then this function.
 std::optional<Culprit> find_culprit(const WorkTable& table, const Observations& observations,
-                                    const Ending& ending);
+                                    const ProcessEnd& process_end);
 
 }  // namespace shoal::guard

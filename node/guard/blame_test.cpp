@@ -11,9 +11,9 @@ namespace shoal::guard {
 namespace {
 
 constexpr int64_t second_ns = 1'000'000'000, gib = int64_t{1} << 30;
-constexpr Ending by_guard{.by_guard = true, .by_sigkill = true, .bound_ns = 2 * second_ns};
-constexpr Ending by_kernel{.by_sigkill = true, .oom_kills = 1};
-constexpr Ending by_user{.by_sigkill = true};
+constexpr ProcessEnd by_guard{.by_guard = true, .by_sigkill = true, .bound_ns = 2 * second_ns};
+constexpr ProcessEnd by_kernel{.by_sigkill = true, .oom_kills = 1};
+constexpr ProcessEnd by_user{.by_sigkill = true};
 
 class Blame : public testing::Test {
  protected:
@@ -29,9 +29,9 @@ class Blame : public testing::Test {
     observations_->follow(slot, table_->slots[slot]);
     observations_->sample(slot, usage);
   }
-  std::string culprit(const Ending& ending) {
+  std::string culprit(const ProcessEnd& process_end) {
     for (uint32_t at = 0; at < work_slots_max; ++at) observations_->follow(at, table_->slots[at]);
-    const auto found = find_culprit(*table_, *observations_, ending);
+    const auto found = find_culprit(*table_, *observations_, process_end);
     return found ? std::string(found->work->key()) : "nobody";
   }
 

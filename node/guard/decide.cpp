@@ -12,7 +12,7 @@ int64_t restart_delay(Deaths& deaths, int64_t lived_ns) {
   return std::min(backoff_first_ns << doublings, backoff_max_ns);
 }
 
-bool spins(Watch& watch, uint64_t heartbeat, int64_t oldest_since_ns, int64_t now_ns,
+bool spins(HeartbeatWatch& watch, uint64_t heartbeat, int64_t oldest_since_ns, int64_t now_ns,
            int64_t bound_ns) {
   const bool paused = now_ns - std::exchange(watch.checked_ns, now_ns) > guard_pause_ns;
   if (heartbeat == 0 || paused) watch.began_ns = watch.changed_ns = now_ns;
@@ -20,7 +20,7 @@ bool spins(Watch& watch, uint64_t heartbeat, int64_t oldest_since_ns, int64_t no
   if (oldest_since_ns == 0) return false;
   const int64_t handling_ns = now_ns - std::max(oldest_since_ns, watch.began_ns);
   const bool still = now_ns - watch.changed_ns >= bound_ns;
-  return handling_ns >= (still ? bound_ns : lone_spin_bounds * bound_ns);
+  return handling_ns >= (still ? bound_ns : single_message_bound_factor * bound_ns);
 }
 
 }  // namespace shoal::guard

@@ -30,19 +30,19 @@ inline constexpr int64_t guard_pause_ns = 500'000'000;
 
 // The heartbeat shows only that the consensus scheduler runs. A handler on another thread counts as
 // hanging when it has run for this multiple of the watchdog's timeout.
-inline constexpr int64_t lone_spin_bounds = 10;
+inline constexpr int64_t single_message_bound_factor = 10;
 
-struct Watch {
+struct HeartbeatWatch {
   int64_t began_ns = 0;  // when the observation began, or the last pause ended
   uint64_t heartbeat = 0;
   int64_t changed_ns = 0;
   int64_t checked_ns = 0;
 };
 // Returns true if the heartbeat has not changed for bound_ns while one message was being handled
-// for at least as long, or if one message has taken lone_spin_bounds times as long. oldest_since_ns
+// for at least as long, or if one message has taken single_message_bound_factor times as long. oldest_since_ns
 // is the earliest start time of the messages being handled; 0 if there are none. Returns false
 // while the heartbeat is 0. The time counts again from the end of a pause of the guard.
-bool spins(Watch& watch, uint64_t heartbeat, int64_t oldest_since_ns, int64_t now_ns,
+bool spins(HeartbeatWatch& watch, uint64_t heartbeat, int64_t oldest_since_ns, int64_t now_ns,
            int64_t bound_ns);
 
 }  // namespace shoal::guard

@@ -62,7 +62,7 @@ struct Guard {
   bool spun = false;
   bool on_tmpfs = false;
   Deaths deaths;
-  Watch watch;
+  HeartbeatWatch watch;
   Observations observations;
 
   bool start();
@@ -84,7 +84,7 @@ bool Guard::start() {
   page->heartbeat.store(0);
   for (Slot& slot : page->slots) slot.end();
   page->work.clear_work();
-  watch = Watch();
+  watch = HeartbeatWatch();
   spun = false;
   started_ns = boot_now_ns();
   child = fork();
@@ -120,7 +120,7 @@ void Guard::fence(int64_t now) {
 void Guard::follow_faults(int64_t now) {
   if (faults == nullptr) return;
   // The watchdog treats an injected stop like a pause of the machine.
-  if (faults->stops(child_id)) watch = Watch();
+  if (faults->stops(child_id)) watch = HeartbeatWatch();
   faults->enforce(stopping_ns != 0 || shutdown_ns != 0 ? INT64_MAX : now, now);
   faults->prepare_for_stop(own_id, continue_timer);
 }
@@ -140,7 +140,7 @@ void Guard::tick() {
       oldest = since;
   observe_work();
   // Threads of the blocking pool have no slot, because they may wait for any time.
-  const bool work_spins = observations.user_ns_max() >= lone_spin_bounds * watchdog_ns;
+  const bool work_spins = observations.user_ns_max() >= single_message_bound_factor * watchdog_ns;
   if (!spins(watch, page->heartbeat.load(), oldest, now, watchdog_ns) && !work_spins) return;
   spun = true;
   kill(child, SIGKILL);

@@ -346,7 +346,7 @@ TEST(Decide, only_repeated_fast_deaths_cause_a_backoff) {
 }
 
 TEST(Decide, a_busy_loop_needs_a_stopped_heartbeat_and_an_old_message) {
-  Watch watch;
+  HeartbeatWatch watch;
   EXPECT_FALSE(spins(watch, 0, 1, 9000, 100)) << "no heart yet";
   EXPECT_FALSE(spins(watch, 1, 9000, 9000, 100));
   EXPECT_FALSE(spins(watch, 1, 0, 9500, 100)) << "idle";
@@ -357,16 +357,16 @@ TEST(Decide, a_busy_loop_needs_a_stopped_heartbeat_and_an_old_message) {
 }
 
 TEST(Decide, one_spinning_handler_is_noticed_while_the_heartbeat_continues) {
-  Watch watch;
+  HeartbeatWatch watch;
   uint64_t beats = 0;
-  for (int64_t now = 1000; now < 1000 + lone_spin_bounds * 100; now += 50)
+  for (int64_t now = 1000; now < 1000 + single_message_bound_factor * 100; now += 50)
     ASSERT_FALSE(spins(watch, ++beats, 1000, now, 100)) << now;
-  EXPECT_TRUE(spins(watch, ++beats, 1000, 1000 + lone_spin_bounds * 100, 100));
+  EXPECT_TRUE(spins(watch, ++beats, 1000, 1000 + single_message_bound_factor * 100, 100));
 }
 
 TEST(Watchdog, a_pause_of_the_machine_is_no_spin) {
   constexpr int64_t ms = 1'000'000, bound = 2000 * ms;
-  Watch watch;
+  HeartbeatWatch watch;
   EXPECT_FALSE(spins(watch, 1, 1, 50 * ms, bound));
   for (int64_t now = 9000 * ms; now < 11'000 * ms; now += 50 * ms)
     ASSERT_FALSE(spins(watch, 1, 1, now, bound)) << now;

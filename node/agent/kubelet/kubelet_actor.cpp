@@ -8,7 +8,7 @@
 #include "node/agent/agent.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/lifecycle/runtime_specs.hpp"
-#include "node/agent/parts/pod_measures.hpp"
+#include "node/agent/parts/agent_metrics.hpp"
 #include "node/agent/parts/static_pods.hpp"
 #include "node/agent/plugins/pod_requests.hpp"
 #include "node/agent/resources/machine/machine.hpp"
@@ -80,11 +80,11 @@ std::string pod_metrics(const agent::AgentSetup& setup, const VolumesOfPods& vol
 }
 
 api::Answer probes_answer(const agent::AgentSetup& setup) {
-  if (!setup.measures) return metrics_answer({});
+  if (!setup.metrics) return metrics_answer({});
   const auto pods = active_pods(setup);
   std::vector<ProbeCount> probes;
   for (const auto& [pod, uid] : pods)
-    for (const auto& [probe, count] : setup.measures->probes_of(uid))
+    for (const auto& [probe, count] : setup.metrics->probes_of(uid))
       probes.push_back({&*pod, probe.container, probe.type, probe.success, count});
   return metrics_answer(print_probe_metrics(probes));
 }

@@ -69,11 +69,11 @@ spec: {initContainers: [{name: first, restartPolicy: Always}, {name: last, resta
 )");
   runtime::SandboxStatus runtime_status;
   for (const char* name : {"first", "last"}) note_started(runtime_status, name, 0, "", {});
-  PodMemory memory = remember(pod, &runtime_status, {}, {});
-  memory.stopping_since = MonoTime();
+  TrackedPod tracked = track_pod(pod, &runtime_status, {}, {});
+  tracked.stopping_since = MonoTime();
   const auto stops = decide({.pod = &pod,
                              .runtime_status = &runtime_status,
-                             .memory = &memory,
+                             .tracked = &tracked,
                              .mono = MonoTime() + 20s})
                          .stop;
   ASSERT_EQ(stops.size(), 1u);
@@ -81,7 +81,7 @@ spec: {initContainers: [{name: first, restartPolicy: Always}, {name: last, resta
   EXPECT_EQ(stops[0].grace, 10s);
   EXPECT_EQ(decide({.pod = &pod,
                     .runtime_status = &runtime_status,
-                    .memory = &memory,
+                    .tracked = &tracked,
                     .mono = MonoTime() + 30s})
                 .stop.size(),
             2u);
@@ -89,8 +89,8 @@ spec: {initContainers: [{name: first, restartPolicy: Always}, {name: last, resta
 
 TEST(Resize, is_observed_only_after_the_node_has_checked_its_room) {
   const core::Pod pod = pod_of("{metadata: {generation: 2}, spec: {containers: [{name: app}]}}");
-  const PodMemory memory;
-  PodInput input{.pod = &pod, .memory = &memory, .allocation = {.generation = 1}};
+  const TrackedPod tracked;
+  PodInput input{.pod = &pod, .tracked = &tracked, .allocation = {.generation = 1}};
   EXPECT_EQ(status_of(input).observedGeneration, 1);
   input.allocation.generation = 2;
   EXPECT_EQ(status_of(input).observedGeneration, 2);
@@ -298,8 +298,8 @@ spec:
 )");
   auto plans = plan_volumes(pod, sources());
   ASSERT_TRUE(plans.ok());
-  Places places{"/pods", "/cg", "192.0.2.1", "10.0.0.9"};
-  auto spec = container_spec(pod, pod.spec.containers[0], 2, places, sources(), *plans);
+  SpecContext spec_context{"/pods", "/cg", "192.0.2.1", "10.0.0.9"};
+  auto spec = container_spec(pod, pod.spec.containers[0], 2, spec_context, sources(), *plans);
   ASSERT_TRUE(spec.ok()) << spec.status().to_string();
   EXPECT_EQ(spec->command, (std::vector<std::string>{"run", "x"}));
   EXPECT_EQ(spec->log_path, "/pods/u1/logs/app/2.log");
@@ -370,16 +370,18 @@ TEST(Logins, are_sent_only_to_their_registry) {
 }
 
 TEST(Resolver, follows_the_policy_and_adds_the_config) {
-  Places places;
-  places.cluster_dns = "169.254.20.10";
-  places.node_resolver =
+  SpecContext spec_context;
+  spec_context.cluster_dns = "169.254.20.10";
+  spec_context.node_resolver =
       parse_resolv_conf("search old\nsearch lan . # x\nnameserver 192.0.2.53\n?");
   const runtime::Resolver node{{"192.0.2.53"}, {"lan"}, {}};
   runtime::Resolver cluster{
       {"169.254.20.10"},
       {"default.svc.cluster.local", "svc.cluster.local", "cluster.local", "lan"},
       {"ndots:5"}};
-  auto of = [&](const std::string& spec) { return resolver_of(pod_of("spec: " + spec), places); };
+  auto of = [&](const std::string& spec) {
+    return resolver_of(pod_of("spec: " + spec), spec_context);
+  };
   EXPECT_EQ(of("{dnsPolicy: ClusterFirst}"), cluster);
   EXPECT_EQ(of("{dnsPolicy: ClusterFirstWithHostNet, hostNetwork: true}"), cluster);
   EXPECT_EQ(of("{dnsPolicy: ClusterFirst, hostNetwork: true}"), node);

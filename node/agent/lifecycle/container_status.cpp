@@ -55,13 +55,13 @@ core::ContainerStateWaiting back_off_text(const PodInput& input, const Container
 
 core::ContainerStateWaiting waiting(const PodInput& input, const ContainerFacts& c,
                                     bool pod_initialized) {
-  if (c.image_failed()) return image_problem(c.memory->image, input.mono);
+  if (c.image_failed()) return image_problem(c.tracked->image, input.mono);
   for (const auto& [name, why] : input.config_errors)
     if (name == c.spec->name) return {"CreateContainerConfigError", why};
-  if (c.memory->start_failed && !c.memory->starting)
-    return {c.memory->start_reason, c.memory->start_error};
-  if (!input.runtime_status && !input.memory->sandbox_error.empty())
-    return {"ContainerCreating", input.memory->sandbox_error};
+  if (c.tracked->start_failed && !c.tracked->starting)
+    return {c.tracked->start_reason, c.tracked->start_error};
+  if (!input.runtime_status && !input.tracked->sandbox_error.empty())
+    return {"ContainerCreating", input.tracked->sandbox_error};
   bool before_init = !pod_initialized && !input.pod->spec.initContainers.empty();
   return {before_init ? "PodInitializing" : "ContainerCreating", input.volumes_error};
 }
@@ -109,10 +109,10 @@ void set_from_run(const PodInput& input, const ContainerFacts& c, bool pod_initi
     return;
   }
   auto end = terminated(input, run);
-  if (end.message.empty()) end.message = c.memory->post_start_error;
+  if (end.message.empty()) end.message = c.tracked->post_start_error;
   auto o = restart_plan(input, c);
   bool again = o.phase == ContainerPhase::backing_off || o.phase == ContainerPhase::due;
-  bool ending = !input.pod->metadata.deletionTimestamp.is_zero() || input.memory->eviction ||
+  bool ending = !input.pod->metadata.deletionTimestamp.is_zero() || input.tracked->eviction ||
                 past_deadline(input);
   if (!again || ending) {
     status.state.terminated = std::move(end);
@@ -121,19 +121,19 @@ void set_from_run(const PodInput& input, const ContainerFacts& c, bool pod_initi
   bool config =
       c.image_failed() || std::any_of(input.config_errors.begin(), input.config_errors.end(),
                                       [&](const auto& each) { return each.first == c.spec->name; });
-  if (o.phase == ContainerPhase::due && !c.memory->post_start_error.empty()) {
+  if (o.phase == ContainerPhase::due && !c.tracked->post_start_error.empty()) {
     status.lastState.terminated = std::move(end);
     status.state.waiting =
-        core::ContainerStateWaiting{"PostStartHookError", c.memory->post_start_error};
+        core::ContainerStateWaiting{"PostStartHookError", c.tracked->post_start_error};
     return;
   }
-  if (o.phase == ContainerPhase::due && !config && !c.memory->start_failed) {
+  if (o.phase == ContainerPhase::due && !config && !c.tracked->start_failed) {
     status.state.terminated = std::move(end);  // until the container has been restarted
     return;
   }
   status.lastState.terminated = std::move(end);
-  status.state.waiting = config || c.memory->start_failed ? waiting(input, c, pod_initialized)
-                                                          : back_off_text(input, c, o.delay);
+  status.state.waiting = config || c.tracked->start_failed ? waiting(input, c, pod_initialized)
+                                                           : back_off_text(input, c, o.delay);
 }
 
 }  // namespace

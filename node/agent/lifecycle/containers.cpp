@@ -86,7 +86,7 @@ const core::Probe* probe_of(const core::Container& container, ProbeKind kind) {
 }
 
 bool ContainerFacts::started() const {
-  if (!current || current->state != ContainerState::running || memory->post_start_running)
+  if (!current || current->state != ContainerState::running || tracked->post_start_running)
     return false;
   return !spec->startupProbe || probe(ProbeKind::startup).passed;
 }
@@ -99,7 +99,7 @@ bool ContainerFacts::ready() const {
 }
 
 std::vector<ContainerFacts> facts_of(const PodInput& input) {
-  static const ContainerMemory nothing;
+  static const TrackedContainer nothing;
   std::vector<ContainerFacts> all;
   const auto& spec = input.pod->spec;
   all.reserve(spec.initContainers.size() + spec.containers.size());
@@ -108,15 +108,15 @@ std::vector<ContainerFacts> facts_of(const PodInput& input) {
     facts.spec = &container;
     facts.init = init;
     facts.sidecar = init && container.restartPolicy == "Always";
-    facts.memory = find_memory(*input.memory, container.name);
-    if (!facts.memory) facts.memory = &nothing;
+    facts.tracked = find_tracked(*input.tracked, container.name);
+    if (!facts.tracked) facts.tracked = &nothing;
     facts.stored = stored_status(input.pod->status, container.name);
     if (input.runtime_status) show_attempts(facts, *input.runtime_status);
     all.push_back(facts);
   };
   for (const auto& container : spec.initContainers) add(container, true);
   for (const auto& container : spec.containers) add(container, false);
-  for (const auto& container : input.memory->ephemeral) {
+  for (const auto& container : input.tracked->ephemeral) {
     add(container, false);
     all.back().ephemeral = true;
   }
@@ -126,12 +126,12 @@ std::vector<ContainerFacts> facts_of(const PodInput& input) {
 RestartPlan restart_plan(const PodInput& input, const ContainerFacts& c) {
   RestartPlan result;
   result.next_attempt = next_attempt(c);
-  if (c.runs() || c.memory->starting) {
+  if (c.runs() || c.tracked->starting) {
     result.phase = ContainerPhase::running;
     return result;
   }
   const auto code = exit_code(c);
-  if (c.current && c.memory->replacing) {
+  if (c.current && c.tracked->replacing) {
     // The container has not failed, so neither the restart policy nor the backoff applies.
     result.phase = ContainerPhase::due;
     return result;
@@ -140,15 +140,15 @@ RestartPlan restart_plan(const PodInput& input, const ContainerFacts& c) {
     result.phase = *code == 0 ? ContainerPhase::succeeded : ContainerPhase::failed;
     return result;
   }
-  if (c.memory->start_failed) {
-    wait_after(result, back_off(c.memory->start_failures), input.mono - *c.memory->start_failed,
+  if (c.tracked->start_failed) {
+    wait_after(result, back_off(c.tracked->start_failures), input.mono - *c.tracked->start_failed,
                code ? ContainerPhase::due : ContainerPhase::fresh);
     return result;
   }
   if (!code) return result;
   uint32_t crashes = result.next_attempt - 1;
-  crashes -= std::min(crashes, c.memory->calm_attempt);
-  const auto passed = c.memory->ended ? input.mono - *c.memory->ended : back_off_max;
+  crashes -= std::min(crashes, c.tracked->back_off_reset_attempt);
+  const auto passed = c.tracked->ended ? input.mono - *c.tracked->ended : back_off_max;
   wait_after(result, back_off(crashes), passed, ContainerPhase::due);
   return result;
 }

@@ -15,7 +15,7 @@ namespace shoal::agent {
 // again.
 inline constexpr Duration back_off_first = 10s;
 inline constexpr Duration back_off_max = 300s;
-inline constexpr Duration calm_after = 600s;
+inline constexpr Duration back_off_reset_after = 600s;
 Duration back_off(uint32_t crashes);  // 0 without crashes
 
 // The reason for stopping a container whose image or resources have changed.
@@ -32,7 +32,7 @@ enum class ContainerPhase : uint8_t {
 
 struct ContainerFacts {
   const core::Container* spec = nullptr;
-  const ContainerMemory* memory = nullptr;             // never null
+  const TrackedContainer* tracked = nullptr;           // never null
   const runtime::ContainerStatus* current = nullptr;   // the latest attempt
   const runtime::ContainerStatus* previous = nullptr;  // the attempt before, if it is still known
   const core::ContainerStatus* stored = nullptr;
@@ -46,13 +46,13 @@ struct ContainerFacts {
     return current && !current->image.empty() && current->image != spec->image;
   }
   bool image_failed() const {
-    return memory->image.name == spec->image && !memory->image.error.ok();
+    return tracked->image.name == spec->image && !tracked->image.error.ok();
   }
   // Whether its postStart hook has finished and its startup probe has passed, if it has them.
   bool started() const;
   bool ready() const;
   const ProbeVerdict& probe(ProbeKind kind) const {
-    return memory->probes[static_cast<size_t>(kind)];
+    return tracked->probes[static_cast<size_t>(kind)];
   }
 };
 

@@ -26,7 +26,7 @@ class Decision {
     const auto& pod = *in_.pod;
     bool deleting = !pod.metadata.deletionTimestamp.is_zero();
     PodPhase phase = phase_of(in_, all_);
-    if (deleting || in_.memory->eviction || past_deadline(in_) || is_terminal(phase.phase))
+    if (deleting || in_.tracked->eviction || past_deadline(in_) || is_terminal(phase.phase))
       end(deleting, is_terminal(pod.status.phase));
     else
       run();
@@ -38,12 +38,12 @@ class Decision {
     if (!out_.requeue_after || d < *out_.requeue_after) out_.requeue_after = d;
   }
   bool busy() const {
-    if (in_.memory->sandbox_starting || in_.memory->sandbox_removing) return true;
+    if (in_.tracked->sandbox_starting || in_.tracked->sandbox_removing) return true;
     return std::any_of(all_.begin(), all_.end(),
-                       [](const ContainerFacts& c) { return c.memory->starting; });
+                       [](const ContainerFacts& c) { return c.tracked->starting; });
   }
   Duration pod_grace() const {
-    if (in_.memory->eviction) return in_.memory->eviction->grace;
+    if (in_.tracked->eviction) return in_.tracked->eviction->grace;
     const auto& pod = *in_.pod;
     const bool forced = pod.metadata.deletionGracePeriodSeconds == 0 && !core::is_lease_bound(pod);
     if (forced && !is_abandoned(pod)) return forced_grace;
@@ -61,23 +61,23 @@ class Decision {
   // A pod with finalizers reports its status first, because the exit codes are lost with the
   // sandbox. If the report fails, for example on a full disk, the deletion continues.
   bool waits_for_report() const {
-    return !in_.pod->metadata.finalizers.empty() && !in_.memory->report_failed &&
+    return !in_.pod->metadata.finalizers.empty() && !in_.tracked->report_failed &&
            status_of(in_) != in_.pod->status;
   }
 
   void stop(const ContainerFacts& c, Duration grace, std::string why = {}) {
-    const auto& sent = c.memory->stop_sent;
-    if (c.current->attempt == c.memory->attempt && sent && *sent <= grace) return;
+    const auto& sent = c.tracked->stop_sent;
+    if (c.current->attempt == c.tracked->attempt && sent && *sent <= grace) return;
     out_.stop.push_back({c.spec->name, c.current->attempt, grace, std::move(why)});
   }
 
   // A sidecar may depend on those before it, so they stop one by one, the last one first. When the
   // pod's grace period is nearly over, the rest stop together.
   void stop_sidecars() {
-    const Duration left = pod_grace() - (in_.mono - in_.memory->stopping_since.value_or(in_.mono));
+    const Duration left = pod_grace() - (in_.mono - in_.tracked->stopping_since.value_or(in_.mono));
     for (auto c = all_.rbegin(); c != all_.rend(); ++c) {
       if (!c->runs()) continue;
-      if (c->memory->stop_sent.value_or(Duration::max()) > pod_grace())
+      if (c->tracked->stop_sent.value_or(Duration::max()) > pod_grace())
         stop(*c, std::max(left, std::min(pod_grace(), sidecar_grace_min)));
       if (left > sidecar_grace_min) return;
     }
@@ -98,8 +98,8 @@ class Decision {
     if (any && !mains) stop_sidecars();
     if (any || busy()) return;
     // A full disk can prevent the report until the evicted pod has released its files.
-    const auto& eviction = in_.memory->eviction;
-    const bool urgent = eviction && !eviction->for_shutdown() && in_.memory->report_failed;
+    const auto& eviction = in_.tracked->eviction;
+    const bool urgent = eviction && !eviction->for_shutdown() && in_.tracked->report_failed;
     if (in_.runtime_status)
       out_.remove_sandbox = (deleting && !waits_for_report()) || reported || urgent;
     else
@@ -107,7 +107,7 @@ class Decision {
   }
 
   void run() {
-    if (in_.memory->sandbox_removing || in_.memory->sandbox_starting) return;
+    if (in_.tracked->sandbox_removing || in_.tracked->sandbox_starting) return;
     if (auto left = until_deadline(in_)) requeue_in(*left);
     if (!in_.runtime_status) return run_sandbox();
     if (!in_.runtime_status->ready) {
@@ -121,10 +121,10 @@ class Decision {
   }
 
   void run_sandbox() {
-    const auto& memory = *in_.memory;
+    const auto& tracked = *in_.tracked;
     if (!in_.volumes_error.empty()) return requeue_in(start_retry_after);
-    if (memory.sandbox_failed) {
-      Duration left = back_off(memory.sandbox_failures) - (in_.mono - *memory.sandbox_failed);
+    if (tracked.sandbox_failed) {
+      Duration left = back_off(tracked.sandbox_failures) - (in_.mono - *tracked.sandbox_failed);
       if (left > Duration::zero()) return requeue_in(left);
     }
     out_.run_sandbox = true;
@@ -152,7 +152,7 @@ class Decision {
     if (o.phase != ContainerPhase::fresh && o.phase != ContainerPhase::due) return;
     for (const auto& [name, why] : in_.config_errors)
       if (name == c.spec->name) return requeue_in(start_retry_after);
-    if (const auto& image = c.memory->image; image.name == c.spec->image) {
+    if (const auto& image = c.tracked->image; image.name == c.spec->image) {
       if (image.requested) return;
       if (auto left = image_wait(image, in_.mono); left > Duration::zero()) return requeue_in(left);
     }
@@ -163,7 +163,7 @@ class Decision {
   void watch_running() {
     for (const auto& c : all_) {
       if (!c.current || c.current->state != runtime::ContainerState::running) continue;
-      if (c.memory->post_start_running || replace_changed(c)) continue;
+      if (c.tracked->post_start_running || replace_changed(c)) continue;
       if (!end_after_hook(c) && !kill_unhealthy(c)) probe(c);
     }
   }
@@ -171,7 +171,7 @@ class Decision {
   // A new image requires a restart. Apart from the image, only the resources can change.
   bool replace_changed(const ContainerFacts& c) {
     const Resize resize = resize_of(in_, c);
-    if (resize == Resize::in_place && !c.memory->resizing)
+    if (resize == Resize::in_place && !c.tracked->resizing)
       out_.resize.push_back({c.spec->name, c.current->attempt});
     if (!c.changed() && resize != Resize::restart) return false;
     stop(c, pod_grace(), std::string(definition_changed));
@@ -179,7 +179,7 @@ class Decision {
   }
 
   bool end_after_hook(const ContainerFacts& c) {
-    if (c.memory->post_start_error.empty()) return false;
+    if (c.tracked->post_start_error.empty()) return false;
     stop(c, pod_grace(), "failed postStart hook");
     return true;
   }
@@ -207,7 +207,7 @@ class Decision {
   void probe(const ContainerFacts& c, ProbeKind kind) {
     const auto* probe = probe_of(*c.spec, kind);
     if (!probe) return;
-    const MonoTime first_at = c.memory->running_since.value_or(in_.mono) +
+    const MonoTime first_at = c.tracked->running_since.value_or(in_.mono) +
                               controllers::bounded_seconds(probe->initialDelaySeconds);
     out_.probes.push_back({c.spec->name, kind, c.current->attempt, first_at, c.probe(kind)});
   }
@@ -221,14 +221,14 @@ class Decision {
 // `stopping_since` on. If that is not set, they are killed at once.
 PodActions decide_without_object(const PodInput& input) {
   PodActions out;
-  if (input.memory->sandbox_starting || input.memory->sandbox_removing) return out;
-  const auto& since = input.memory->stopping_since;
+  if (input.tracked->sandbox_starting || input.tracked->sandbox_removing) return out;
+  const auto& since = input.tracked->stopping_since;
   const Duration left = since ? *since + forced_grace - input.mono : Duration::zero();
   if (input.runtime_status && left > Duration::zero()) {
     for (const auto& run : input.runtime_status->containers) {
-      const auto* memory = find_memory(*input.memory, run.name);
-      if (!memory || run.state != runtime::ContainerState::running) continue;
-      if (memory->stop_sent.value_or(Duration::max()) > forced_grace)
+      const auto* tracked = find_tracked(*input.tracked, run.name);
+      if (!tracked || run.state != runtime::ContainerState::running) continue;
+      if (tracked->stop_sent.value_or(Duration::max()) > forced_grace)
         out.stop.push_back({run.name, run.attempt, forced_grace});
       out.requeue_after = left;
     }

@@ -64,55 +64,55 @@ runtime::ImageRequest image_request(const core::Pod& pod, const core::Container&
   return request;
 }
 
-core::Container next_image(const core::Pod& pod, core::Container container, ImageMemory& memory) {
-  if (memory.name != container.image) memory = {.name = container.image};
-  memory.requested = true;
-  memory.volume.clear();
+core::Container next_image(const core::Pod& pod, core::Container container, TrackedImage& tracked) {
+  if (tracked.name != container.image) tracked = {.name = container.image};
+  tracked.requested = true;
+  tracked.volume.clear();
   for (const auto& volume : pod.spec.volumes) {
     if (!volume.image ||
         !std::ranges::count(container.volumeMounts, volume.name, &core::VolumeMount::name) ||
-        std::ranges::count(memory.volume_ids, volume.name, &runtime::Pairs::value_type::first))
+        std::ranges::count(tracked.volume_ids, volume.name, &runtime::Pairs::value_type::first))
       continue;
-    memory.volume = volume.name;
+    tracked.volume = volume.name;
     container.image = volume.image->reference;
     container.imagePullPolicy = volume.image->pullPolicy;
     break;
   }
-  memory.reference = container.image;
+  tracked.reference = container.image;
   return container;
 }
 
-void set_image_ids(const ImageMemory& memory, std::vector<runtime::Mount>& mounts) {
+void set_image_ids(const TrackedImage& tracked, std::vector<runtime::Mount>& mounts) {
   for (runtime::Mount& mount : mounts) {
     const auto found =
-        std::ranges::find(memory.volume_ids, mount.image, &runtime::Pairs::value_type::first);
-    if (found != memory.volume_ids.end()) mount.image = found->second;
+        std::ranges::find(tracked.volume_ids, mount.image, &runtime::Pairs::value_type::first);
+    if (found != tracked.volume_ids.end()) mount.image = found->second;
   }
 }
 
-void note_image(ImageMemory& memory, const Result<runtime::Image>& answer, MonoTime now) {
-  memory.requested = false;
-  memory.error = answer.status();
-  memory.answered = now;
-  if (answer.ok() && memory.volume.empty()) memory.found = *answer;
-  if (answer.ok() && !memory.volume.empty())
-    memory.volume_ids.emplace_back(memory.volume, answer->id);
+void note_image(TrackedImage& tracked, const Result<runtime::Image>& answer, MonoTime now) {
+  tracked.requested = false;
+  tracked.error = answer.status();
+  tracked.answered = now;
+  if (answer.ok() && tracked.volume.empty()) tracked.found = *answer;
+  if (answer.ok() && !tracked.volume.empty())
+    tracked.volume_ids.emplace_back(tracked.volume, answer->id);
   // Only failed pulls make the backoff grow; other errors put no load on a registry.
-  memory.failures = memory.error.code() == Code::invalid ? memory.failures + 1 : 1;
+  tracked.failures = tracked.error.code() == Code::invalid ? tracked.failures + 1 : 1;
 }
 
-Duration image_wait(const ImageMemory& memory, MonoTime now) {
-  if (memory.error.ok()) return Duration::zero();
-  const Duration passed = now - memory.answered;
-  const bool brief = passed < pull_error_reported || memory.error.code() == Code::unavailable;
-  return std::max((brief ? pull_error_reported : back_off(memory.failures)) - passed,
+Duration image_wait(const TrackedImage& tracked, MonoTime now) {
+  if (tracked.error.ok()) return Duration::zero();
+  const Duration passed = now - tracked.answered;
+  const bool brief = passed < pull_error_reported || tracked.error.code() == Code::unavailable;
+  return std::max((brief ? pull_error_reported : back_off(tracked.failures)) - passed,
                   Duration::zero());
 }
 
-core::ContainerStateWaiting image_problem(const ImageMemory& memory, MonoTime now) {
-  const std::string &name = memory.volume.empty() ? memory.name : memory.reference,
-                    &why = memory.error.message();
-  const Code code = memory.error.code();
+core::ContainerStateWaiting image_problem(const TrackedImage& tracked, MonoTime now) {
+  const std::string &name = tracked.volume.empty() ? tracked.name : tracked.reference,
+                    &why = tracked.error.message();
+  const Code code = tracked.error.code();
   if (code == Code::not_found)
     return {"ErrImageNeverPull",
             fmt::format("Container image \"{}\" is not present with pull policy of Never", name)};
@@ -121,7 +121,7 @@ core::ContainerStateWaiting image_problem(const ImageMemory& memory, MonoTime no
             fmt::format("Failed to apply default image tag \"{}\": {}", name, why)};
   if (code != Code::invalid)
     return {"ImageInspectError", fmt::format("Failed to inspect image \"{}\": {}", name, why)};
-  if (now - memory.answered < pull_error_reported) return {"ErrImagePull", why};
+  if (now - tracked.answered < pull_error_reported) return {"ErrImagePull", why};
   return {"ImagePullBackOff",
           fmt::format("Back-off pulling image \"{}\": ErrImagePull: {}", name, why)};
 }

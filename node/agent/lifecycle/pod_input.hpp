@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "node/agent/lifecycle/memory.hpp"
+#include "node/agent/lifecycle/tracked_pod.hpp"
 #include "node/runtime/state.hpp"
 #include "schema/base/time.hpp"
 #include "schema/kinds/core/pod.hpp"
@@ -28,7 +28,7 @@ struct PodInput {
   // node any more.
   const core::Pod* pod = nullptr;
   const runtime::SandboxStatus* runtime_status = nullptr;  // null: unknown to the runtime
-  const PodMemory* memory = nullptr;                       // never null
+  const TrackedPod* tracked = nullptr;                     // never null
   WallTime now{};
   MonoTime mono{};
 

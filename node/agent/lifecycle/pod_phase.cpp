@@ -39,12 +39,12 @@ Tally tally(const PodInput& input, const std::vector<ContainerFacts>& all, bool 
 std::optional<Duration> deadline_in(const PodInput& input) {
   const auto& limit = input.pod->spec.activeDeadlineSeconds;
   if (!limit || input.pod->status.startTime.is_zero()) return std::nullopt;
-  return std::chrono::seconds(*limit) - (input.mono - input.memory->active_since);
+  return std::chrono::seconds(*limit) - (input.mono - input.tracked->active_since);
 }
 
 bool anything_runs(const std::vector<ContainerFacts>& all) {
   for (const auto& c : all)
-    if (c.runs() || c.memory->starting) return true;
+    if (c.runs() || c.tracked->starting) return true;
   return false;
 }
 
@@ -65,7 +65,7 @@ PodPhase phase_of(const PodInput& input, const std::vector<ContainerFacts>& all)
   if (is_terminal(stored.phase)) return {stored.phase, stored.reason, stored.message};
   if (input.rejection && !input.runtime_status)
     return {"Failed", input.rejection->reason, "Pod was rejected: " + input.rejection->message};
-  if (const auto& eviction = input.memory->eviction; eviction && !anything_runs(all))
+  if (const auto& eviction = input.tracked->eviction; eviction && !anything_runs(all))
     return {"Failed", eviction->for_shutdown() ? "Terminated" : "Evicted", eviction->message};
   if (past_deadline(input) && !anything_runs(all))
     return {"Failed", "DeadlineExceeded",

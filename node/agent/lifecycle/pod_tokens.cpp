@@ -11,7 +11,7 @@ constexpr Duration clock_leeway = std::chrono::minutes(1);
 
 }  // namespace
 
-Duration PodTokens::Held::until_renewal(WallTime now) const {
+Duration PodTokens::CachedToken::until_renewal(WallTime now) const {
   if (now + clock_leeway < issued) return Duration::zero();
   return std::max(renew - now, Duration::zero());
 }
@@ -19,21 +19,21 @@ Duration PodTokens::Held::until_renewal(WallTime now) const {
 Result<std::string> PodTokens::get(const std::string& audience, int64_t seconds, WallTime now,
                                    const Issue& issue) {
   const std::pair wanted(audience, seconds);
-  const auto known = held_.find(wanted);
-  if (known != held_.end() && known->second.until_renewal(now) > Duration::zero())
+  const auto known = cached_.find(wanted);
+  if (known != cached_.end() && known->second.until_renewal(now) > Duration::zero())
     return known->second.text;
   auto issued = issue();
   if (!issued.ok()) return issued.status();
   const Duration life = std::max(issued->expires - now, Duration::zero());
   const WallTime renew = now + std::min(life / 5 * 4, age_max);
-  return held_.insert_or_assign(wanted, Held{std::move(issued->text), now, renew})
+  return cached_.insert_or_assign(wanted, CachedToken{std::move(issued->text), now, renew})
       .first->second.text;
 }
 
 std::optional<Duration> PodTokens::until_renewal(WallTime now) const {
   std::optional<Duration> first;
-  for (const auto& [wanted, held] : held_) {
-    const Duration left = held.until_renewal(now);
+  for (const auto& [wanted, cached] : cached_) {
+    const Duration left = cached.until_renewal(now);
     if (!first || left < *first) first = left;
   }
   return first;

@@ -24,7 +24,7 @@ class PodTokens {
 
   // Forgets all tokens if another key signs them now (api::Tokens::signing_key_id).
   void see_signing_key(const std::string& id) {
-    if (std::exchange(signing_key_id_, id) != id) held_.clear();
+    if (std::exchange(signing_key_id_, id) != id) cached_.clear();
   }
   // Returns the token for an audience and a lifetime in seconds. Calls `issue` if there is none, or
   // if it is due to be replaced.
@@ -35,12 +35,12 @@ class PodTokens {
   std::optional<Duration> until_renewal(WallTime now) const;
 
  private:
-  struct Held {
+  struct CachedToken {
     std::string text;
     WallTime issued{}, renew{};
     Duration until_renewal(WallTime now) const;
   };
-  std::map<std::pair<std::string, int64_t>, Held> held_;
+  std::map<std::pair<std::string, int64_t>, CachedToken> cached_;
   std::string signing_key_id_;
 };
 

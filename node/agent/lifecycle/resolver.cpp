@@ -22,18 +22,18 @@ void set_option(std::vector<std::string>& options, const std::string& option) {
   options.push_back(option);
 }
 
-runtime::Resolver resolver_of_policy(const core::Pod& pod, const Places& places) {
+runtime::Resolver resolver_of_policy(const core::Pod& pod, const SpecContext& spec_context) {
   const std::string& policy = pod.spec.dnsPolicy;
   if (policy == "None") return {};
   const bool of_cluster =
       policy == "ClusterFirstWithHostNet" || (policy != "Default" && !pod.spec.hostNetwork);
-  if (!of_cluster || places.cluster_dns.empty()) return places.node_resolver;
-  const std::string& domain = places.cluster_domain;
+  if (!of_cluster || spec_context.cluster_dns.empty()) return spec_context.node_resolver;
+  const std::string& domain = spec_context.cluster_domain;
   runtime::Resolver resolver;
-  resolver.servers = {places.cluster_dns};
+  resolver.servers = {spec_context.cluster_dns};
   resolver.searches = {pod.metadata.namespace_ + ".svc." + domain, "svc." + domain, domain};
   resolver.options = {"ndots:5"};
-  append_new(resolver.searches, places.node_resolver.searches, search_domains_max);
+  append_new(resolver.searches, spec_context.node_resolver.searches, search_domains_max);
   return resolver;
 }
 
@@ -57,8 +57,8 @@ runtime::Resolver parse_resolv_conf(const std::string& text) {
   return resolver;
 }
 
-runtime::Resolver resolver_of(const core::Pod& pod, const Places& places) {
-  runtime::Resolver resolver = resolver_of_policy(pod, places);
+runtime::Resolver resolver_of(const core::Pod& pod, const SpecContext& spec_context) {
+  runtime::Resolver resolver = resolver_of_policy(pod, spec_context);
   if (const auto& config = pod.spec.dnsConfig) {
     append_new(resolver.servers, config->nameservers, name_servers_max);
     append_new(resolver.searches, config->searches, search_domains_max);

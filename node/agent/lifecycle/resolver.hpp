@@ -9,7 +9,7 @@ struct Pod;
 
 namespace shoal::agent {
 
-struct Places;
+struct SpecContext;
 
 // The limits of Kubernetes. Further entries are left out.
 inline constexpr size_t name_servers_max = 3;
@@ -17,6 +17,6 @@ inline constexpr size_t search_domains_max = 32;
 
 // Accepts any text, and ignores lines that it does not know.
 runtime::Resolver parse_resolv_conf(const std::string& text);
-runtime::Resolver resolver_of(const core::Pod& pod, const Places& places);
+runtime::Resolver resolver_of(const core::Pod& pod, const SpecContext& spec_context);
 
 }  // namespace shoal::agent

@@ -15,9 +15,9 @@ namespace shoal::agent {
 namespace {
 
 // The pod's sandbox has a domain only where a headless service could name it.
-std::string domain_of(const core::Pod& pod, const Places& places) {
+std::string domain_of(const core::Pod& pod, const SpecContext& spec_context) {
   if (pod.spec.subdomain.empty()) return {};
-  return pod.spec.subdomain + "." + pod.metadata.namespace_ + ".svc." + places.cluster_domain;
+  return pod.spec.subdomain + "." + pod.metadata.namespace_ + ".svc." + spec_context.cluster_domain;
 }
 
 Status set_command(const core::Container& container, runtime::ContainerSpec& spec) {
@@ -58,7 +58,7 @@ std::string log_path(const std::string& pods_dir, const Uid& uid, const std::str
   return pod_folder(pods_dir, uid) + "/logs/" + container + "/" + std::to_string(attempt) + ".log";
 }
 
-runtime::SandboxSpec sandbox_spec(const core::Pod& pod, const Places& places) {
+runtime::SandboxSpec sandbox_spec(const core::Pod& pod, const SpecContext& spec_context) {
   runtime::SandboxSpec spec;
   spec.uid = pod.metadata.uid;
   spec.pod_namespace = pod.metadata.namespace_;
@@ -66,16 +66,17 @@ runtime::SandboxSpec sandbox_spec(const core::Pod& pod, const Places& places) {
   // A host name is limited to 63 characters, but the name of a pod is not.
   std::string name = pod.spec.hostname.empty() ? pod.metadata.name : pod.spec.hostname;
   spec.hostname = pod.spec.hostnameOverride.value_or(name.substr(0, 63)).substr(0, 64);
-  spec.cgroup_parent = cgroup_parent_of(pod, places.cgroup_parent);
+  spec.cgroup_parent = cgroup_parent_of(pod, spec_context.cgroup_parent);
   spec.host_network = pod.spec.hostNetwork;
   spec.host_pid = pod.spec.hostPID;
   spec.host_ipc = pod.spec.hostIPC;
-  spec.ip = pod.spec.hostNetwork || places.pod_ip.empty() ? places.node_ip : places.pod_ip;
-  spec.node_ip = places.node_ip;
-  if (!pod.spec.hostnameOverride) spec.domain = domain_of(pod, places);
+  spec.ip = pod.spec.hostNetwork || spec_context.pod_ip.empty() ? spec_context.node_ip
+                                                                : spec_context.pod_ip;
+  spec.node_ip = spec_context.node_ip;
+  if (!pod.spec.hostnameOverride) spec.domain = domain_of(pod, spec_context);
   if (pod.spec.setHostnameAsFQDN == true && !spec.domain.empty())
     spec.hostname += "." + spec.domain;
-  spec.resolver = resolver_of(pod, places);
+  spec.resolver = resolver_of(pod, spec_context);
   spec.share_processes = pod.spec.shareProcessNamespace == true;
   add_containers(pod, spec);
   set_security(pod, spec);
@@ -92,7 +93,8 @@ runtime::SandboxSpec sandbox_spec(const core::Pod& pod, const Places& places) {
 
 Result<runtime::ContainerSpec> container_spec(const core::Pod& pod,
                                               const core::Container& container, uint32_t attempt,
-                                              const Places& places, const Sources& sources,
+                                              const SpecContext& spec_context,
+                                              const Sources& sources,
                                               const std::vector<VolumePlan>& volumes,
                                               const runtime::Image& image) {
   runtime::ContainerSpec spec;
@@ -101,11 +103,11 @@ Result<runtime::ContainerSpec> container_spec(const core::Pod& pod,
   SHOAL_ASSIGN(spec.env, environment_of(pod, container, sources));
   SHOAL_TRY(set_command(container, spec));
   spec.working_dir = container.workingDir;
-  const std::string folder = pod_folder(places.pods_dir, pod.metadata.uid);
+  const std::string folder = pod_folder(spec_context.pods_dir, pod.metadata.uid);
   SHOAL_ASSIGN(spec.mounts, mounts_of(container, volumes, folder, spec.env));
   spec.resources = resources_of(container);
-  spec.resources.oom_score_adj = oom_score_of(pod, container, places.node_memory_bytes);
-  spec.log_path = log_path(places.pods_dir, pod.metadata.uid, container.name, attempt);
+  spec.resources.oom_score_adj = oom_score_of(pod, container, spec_context.node_memory_bytes);
+  spec.log_path = log_path(spec_context.pods_dir, pod.metadata.uid, container.name, attempt);
   if (!container.terminationMessagePath.empty())
     spec.termination_message_path = (container.terminationMessagePath.starts_with('/') ? "" : "/") +
                                     container.terminationMessagePath;
@@ -120,7 +122,7 @@ Result<runtime::ContainerSpec> container_spec(const core::Pod& pod,
   spec.message_from_log = container.terminationMessagePolicy == "FallbackToLogsOnError";
   if (container.lifecycle && container.lifecycle->stopSignal)
     spec.stop_signal = signal_number(*container.lifecycle->stopSignal);
-  SHOAL_TRY(set_security(pod, container, places.node_user, spec));
+  SHOAL_TRY(set_security(pod, container, spec_context.node_user, spec));
   return spec;
 }
 

@@ -5,7 +5,7 @@
 
 namespace shoal::agent {
 
-struct Places {
+struct SpecContext {
   std::string pods_dir;
   std::string cgroup_parent;  // of all pods
   std::string node_ip;
@@ -22,12 +22,13 @@ std::string log_path(const std::string& pods_dir, const Uid& uid, const std::str
                      uint32_t attempt);
 
 runtime::Resources resources_of(const core::Container& container);
-runtime::SandboxSpec sandbox_spec(const core::Pod& pod, const Places& places);
+runtime::SandboxSpec sandbox_spec(const core::Pod& pod, const SpecContext& spec_context);
 // The error says why the configuration cannot be created yet (CreateContainerConfigError in
 // Kubernetes).
 Result<runtime::ContainerSpec> container_spec(const core::Pod& pod,
                                               const core::Container& container, uint32_t attempt,
-                                              const Places& places, const Sources& sources,
+                                              const SpecContext& spec_context,
+                                              const Sources& sources,
                                               const std::vector<VolumePlan>& volumes,
                                               const runtime::Image& image = {});
 

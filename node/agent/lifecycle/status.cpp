@@ -83,7 +83,7 @@ Verdict judge_ready(const PodInput& input, const Conditions& conditions,
                     const Verdict& containers) {
   if (!containers.holds) return containers;
   // The pod is not being deleted, so nothing else removes it from its Services in time.
-  if (const auto& eviction = input.memory->eviction; eviction && eviction->for_shutdown())
+  if (const auto& eviction = input.tracked->eviction; eviction && eviction->for_shutdown())
     return {false, "NodeShutdown", "the node is shutting down"};
   std::string missing;
   for (const auto& gate : input.pod->spec.readinessGates)
@@ -97,7 +97,7 @@ Verdict judge_ready(const PodInput& input, const Conditions& conditions,
 
 Verdict judge_resizing(const PodInput& input, const std::vector<ContainerFacts>& all) {
   for (const auto& c : all)
-    if (const auto& error = c.memory->resize_error; resize_of(input, c) != Resize::none)
+    if (const auto& error = c.tracked->resize_error; resize_of(input, c) != Resize::none)
       return {true, error.empty() ? "" : "Error", error};
   return {false};
 }
@@ -112,7 +112,7 @@ void set_conditions(const PodInput& input, const std::vector<ContainerFacts>& al
   conditions.set("Ready", judge_ready(input, conditions, containers));
   conditions.set("ContainersReady", containers);
   conditions.set("PodScheduled", {});
-  if (const auto& eviction = input.memory->eviction;
+  if (const auto& eviction = input.tracked->eviction;
       eviction && eviction->cause != Eviction::Cause::own_limit)
     conditions.set("DisruptionTarget", {true, "TerminationByKubelet", eviction->message});
   const auto& pending = input.allocation.pending;

@@ -72,7 +72,7 @@ class Story {
     pod_.metadata.namespace_ = "default";
     pod_.metadata.uid = "u1";
     if (pod_.spec.restartPolicy.empty()) pod_.spec.restartPolicy = "Always";
-    memory_ = remember(pod_, runtime_status(), now(), mono());
+    tracked_ = track_pod(pod_, runtime_status(), now(), mono());
   }
 
   bool command(const std::string& verb, std::istringstream& words) {
@@ -95,8 +95,8 @@ class Story {
     } else if (verb == "hook") {
       words >> name;
       std::getline(words >> std::ws, text);
-      find_memory(memory_, name)->post_start_running = text.empty();
-      find_memory(memory_, name)->post_start_error = text;
+      find_tracked(tracked_, name)->post_start_running = text.empty();
+      find_tracked(tracked_, name)->post_start_error = text;
     } else if (verb == "pull") {
       pull(words);
     } else if (verb == "exit") {
@@ -106,7 +106,7 @@ class Story {
     } else if (verb == "pass") {
       pass(words);
     } else if (verb == "restart") {
-      memory_ = remember(pod_, runtime_status(), now(), mono());
+      tracked_ = track_pod(pod_, runtime_status(), now(), mono());
     } else if (verb == "clock") {
       int64_t s = 0;
       words >> s;
@@ -125,24 +125,24 @@ class Story {
       std::getline(words >> std::ws, volumes_error_);
     } else if (verb == "start-error") {
       words >> name;
-      auto* memory = find_memory(memory_, name);
-      std::getline(words >> std::ws, memory->start_error);
-      ++memory->start_failures;
-      memory->start_failed = mono();
+      auto* tracked = find_tracked(tracked_, name);
+      std::getline(words >> std::ws, tracked->start_error);
+      ++tracked->start_failures;
+      tracked->start_failed = mono();
     } else if (verb == "stopping" || verb == "replacing") {
       words >> name;
-      find_memory(memory_, name)->stop_sent = 30s;
-      find_memory(memory_, name)->replacing = verb == "replacing";
+      find_tracked(tracked_, name)->stop_sent = 30s;
+      find_tracked(tracked_, name)->replacing = verb == "replacing";
     } else if (verb == "shutdown") {
-      memory_.eviction = {"", 20s, Eviction::Cause::shutdown};
-      memory_.report_failed = true;
+      tracked_.eviction = {"", 20s, Eviction::Cause::shutdown};
+      tracked_.report_failed = true;
     } else if (verb == "gone" || verb == "store") {
       gone_ = gone_ || verb == "gone";
       if (verb == "store") pod_.status = status_of(input());
     } else {
       return verb.empty();
     }
-    refresh(memory_, runtime_status(), now(), mono());
+    refresh(tracked_, runtime_status(), now(), mono());
     return true;
   }
 
@@ -164,7 +164,7 @@ class Story {
   void pull(std::istringstream& words) {
     std::string name, error;
     std::getline(words >> name >> std::ws, error);
-    ImageMemory& image = find_memory(memory_, name)->image;
+    TrackedImage& image = find_tracked(tracked_, name)->image;
     image.name = spec_of(name).image;
     image.requested = true;
     if (!error.empty()) note_image(image, Status(Code::invalid, error), mono());
@@ -188,12 +188,12 @@ class Story {
     std::string name, kind, verdict;
     words >> name >> kind >> verdict;
     size_t index = kind == "startup" ? 0 : kind == "readiness" ? 1 : 2;
-    auto* memory = find_memory(memory_, name);
-    ProbeStreak& streak = streaks_[{name, memory->attempt, index}];
-    streak.verdict = memory->probes[index];
+    auto* tracked = find_tracked(tracked_, name);
+    ProbeStreak& streak = streaks_[{name, tracked->attempt, index}];
+    streak.verdict = tracked->probes[index];
     streak.add(plan_probe(spec_of(name), *probe_of(spec_of(name), ProbeKind(index)), ""),
                verdict == "ok");
-    memory->probes[index] = streak.verdict;
+    tracked->probes[index] = streak.verdict;
   }
 
   std::string show() {
@@ -249,7 +249,7 @@ class Story {
     PodInput in;
     in.pod = gone_ ? nullptr : &pod_;
     in.runtime_status = runtime_status_ ? &*runtime_status_ : nullptr;
-    in.memory = &memory_;
+    in.tracked = &tracked_;
     in.now = now();
     in.mono = mono();
     in.node_ip = "192.0.2.1";
@@ -265,7 +265,7 @@ class Story {
   MonoTime mono() const { return MonoTime(1s) + passed_; }
 
   core::Pod pod_;
-  PodMemory memory_;
+  TrackedPod tracked_;
   std::map<std::tuple<std::string, uint32_t, size_t>, ProbeStreak> streaks_;
   std::optional<runtime::SandboxStatus> runtime_status_;
   Duration passed_{};

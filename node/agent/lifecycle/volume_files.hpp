@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "node/agent/lifecycle/memory.hpp"
 #include "node/agent/lifecycle/sources.hpp"
+#include "node/agent/lifecycle/tracked_pod.hpp"
 #include "node/runtime/spec.hpp"
 
 namespace shoal::agent {

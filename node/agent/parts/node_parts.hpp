@@ -18,7 +18,7 @@ namespace shoal::agent {
 
 inline constexpr Duration runtime_timeout = 10s;  // for read-only requests to the runtime
 inline constexpr Duration runtime_retry = 1s;     // after the runtime was unavailable
-inline constexpr size_t pod_letters_max = 64;
+inline constexpr size_t pod_mailbox_max = 64;
 
 // Returns a reply whose result is passed to `then` in the actor of `context`. Unlike reply_here(),
 // it costs no timer, so use it only if the receiver has its own timeout, as the runtime has.

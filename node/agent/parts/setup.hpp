@@ -69,7 +69,7 @@ class NodeShutdown;
 class PolicyGate;
 class StaticPods;
 struct Machine;
-struct PodMeasures;
+struct AgentMetrics;
 
 struct AgentSetup {
   NodeName node;  // name of the Node object
@@ -87,7 +87,7 @@ struct AgentSetup {
   std::shared_ptr<HostPorts> host_ports;  // null: the runtime forwards them, or nobody does
   std::vector<uint16_t> own_ports;        // TCP ports of shoald, which no pod gets as a hostPort
   EventRecorder record_event;
-  std::shared_ptr<PodMeasures> measures;  // null without a metrics registry
+  std::shared_ptr<AgentMetrics> metrics;  // null without a metrics registry
   BlockingPool* pool = nullptr;           // runs the following executors; null for simulated nodes
   // Runs file operations for volumes. The group is the pod's namespace, if that is known, and the
   // key is its uid. Null: no volumes are written, and mounts have no source (simulated runtime).

@@ -67,11 +67,11 @@ DevicePlugins::~DevicePlugins() = default;
 void DevicePlugins::start(MonoTime now) {
   const std::string record = folders_.records() + "/" + devices_record;
   const std::string bytes = shim::read_file(record, devices_record_bytes_max);
-  if (auto ledger = decode_devices(bytes); ledger.ok())
-    saved_ = ledger_ = std::move(*ledger);
+  if (auto checkpoint = decode_devices(bytes); checkpoint.ok())
+    saved_ = checkpoint_ = std::move(*checkpoint);
   else if (!bytes.empty())
     log_error("driver_record_damaged", {{"file", record}});
-  for (const auto& [name, resource] : ledger_.resources) {
+  for (const auto& [name, resource] : checkpoint_.resources) {
     links_[name].healthy_until = now + plugin_return_wait;
     resources_.insert(name);
   }
@@ -123,15 +123,15 @@ Status DevicePlugins::update(MonoTime now) {
     link.listed = false;
   }
   for (auto& [resource, link] : links_) follow(resource, link, now);
-  if (ledger_ == saved_) return {};
-  if (!shim::write_record(folders_.records(), devices_record, encode_devices(ledger_), true))
+  if (checkpoint_ == saved_) return {};
+  if (!shim::write_record(folders_.records(), devices_record, encode_devices(checkpoint_), true))
     return {Code::unavailable, shim::with_errno(folders_.records())};
-  saved_ = ledger_;
+  saved_ = checkpoint_;
   return {};
 }
 
 void DevicePlugins::follow(const std::string& resource, Link& link, MonoTime now) {
-  DeviceLedger::Resource& known = ledger_.resources[resource];
+  DeviceCheckpoint::Resource& known = checkpoint_.resources[resource];
   if (link.watch) {
     auto state = link.watch->state();
     link.has_preference = state.has_preference;
@@ -165,7 +165,7 @@ Status DevicePlugins::prepare(Jobs& jobs, const core::Pod& pod, Prepared& prepar
   Failure& failure = failures_[uid];
   // Allocations run one at a time, each after the previous one is saved. No device is therefore
   // granted twice.
-  if (!link.allocating && ledger_.grants == saved_.grants && now >= failure.retry_at)
+  if (!link.allocating && checkpoint_.grants == saved_.grants && now >= failure.retry_at)
     allocate(jobs, uid, *order, now);
   if (!failure.status.ok()) return failure.status;
   return {Code::timeout, "waiting for the device plugin for " + order->resource};
@@ -178,7 +178,7 @@ void DevicePlugins::allocate(Jobs& jobs, const Uid& pod, const DeviceOrder& orde
     if (found == failures_.end()) return;  // the pod was released
     if (grant.ok()) {
       failures_.erase(found);
-      return ledger_.grants.push_back(std::move(*grant));
+      return checkpoint_.grants.push_back(std::move(*grant));
     }
     const Duration backoff = std::clamp(2 * found->second.backoff, retry_min, retry_max);
     found->second = {grant.status(), now + backoff, backoff};
@@ -205,12 +205,13 @@ void DevicePlugins::before_start(Jobs& jobs, const StartRequest& request) const 
 
 void DevicePlugins::release(const Uid& pod) {
   failures_.erase(pod);
-  if (std::erase_if(ledger_.grants, [&](const auto& each) { return each.pod == pod; }) > 0) wake_();
+  if (std::erase_if(checkpoint_.grants, [&](const auto& each) { return each.pod == pod; }) > 0)
+    wake_();
 }
 
 std::set<Uid> DevicePlugins::pods() const {
   std::set<Uid> all;
-  for (const DeviceGrant& grant : ledger_.grants) all.insert(grant.pod);
+  for (const DeviceGrant& grant : checkpoint_.grants) all.insert(grant.pod);
   for (const auto& [pod, failure] : failures_) all.insert(pod);
   return all;
 }

@@ -30,7 +30,7 @@ class DevicePlugins {
   // Registers a plugin. Thread safe.
   Status add(const std::string& resource, const std::string& socket);
   Status update(MonoTime now);
-  const DeviceLedger& ledger() const { return saved_; }
+  const DeviceCheckpoint& checkpoint() const { return saved_; }
   std::set<Uid> pods() const;  // the pods that need release()
 
   // Adds the devices of the pod to `prepared`. Returns `timeout` while that is in progress.
@@ -58,7 +58,7 @@ class DevicePlugins {
   const std::shared_ptr<IoLoop> loop_;
   const Folders folders_;
   const std::function<void()> wake_;
-  DeviceLedger ledger_, saved_;
+  DeviceCheckpoint checkpoint_, saved_;
   std::map<std::string, Link> links_;  // by resource
   std::map<Uid, Failure> failures_;    // has an entry for each pod whose allocation is unfinished
   std::mutex mutex_;                   // for the following two

@@ -7,8 +7,8 @@
 #include "actors/runtime/services/skewed_clock.hpp"
 #include "node/agent/plugins/device_plugins.hpp"
 #include "node/agent/plugins/operations.hpp"
+#include "node/agent/plugins/plugin_watcher.hpp"
 #include "node/agent/plugins/pod_requests.hpp"
-#include "node/agent/plugins/registry.hpp"
 #include "schema/base/random.hpp"
 #include "storage/objects/operation.hpp"
 #include "storage/objects/quarantine.hpp"
@@ -33,7 +33,7 @@ struct Round {
 };
 
 // In this file, `timeout` means that something is in progress.
-Status unfinished(const Ledger::Entry* entry) {
+Status unfinished(const UseTracker::Entry* entry) {
   if (entry && !entry->last.status.ok()) return entry->last.status;
   return {Code::timeout, "waiting for the driver"};
 }
@@ -58,7 +58,7 @@ class DriverSync final : public node::Sync {
   DriverSync(DriverSetup setup, const node::SyncWaker& wake)
       : setup_(std::move(setup)),
         folders_{setup_.kubelet_dir},
-        registry_(folders_.registry(), [this](const DriverName& name) { driver_changed(name); }),
+        watcher_(folders_.registry(), [this](const DriverName& name) { driver_changed(name); }),
         devices_(loop_, folders_, wake),
         tokens_(setup_.tokens, wake),
         remove_slices_at_(setup_.clock->mono() + driver_return_wait),
@@ -82,7 +82,7 @@ class DriverSync final : public node::Sync {
   Status set_up(Round& round, const core::Pod& pod, const Need& need);
   Status start_set_up(Round& round, const core::Pod& pod, const Need& need, int64_t expand_bytes);
   Status release(Round& round, const Uid& pod);
-  Status tear_down(Round& round, const Ledger::Entry& entry);
+  Status tear_down(Round& round, const UseTracker::Entry& entry);
   void plan_node_writes(Round& round, const core::Node& node);
   Status write_one(const Round& round);
   Result<std::optional<node::NodeWrite>> plan_write(const objects::View& view,
@@ -94,10 +94,10 @@ class DriverSync final : public node::Sync {
   const DriverSetup setup_;
   const Folders folders_;
   const std::shared_ptr<IoLoop> loop_ = std::make_shared<IoLoop>();
-  Registry registry_;
+  PluginWatcher watcher_;
   DevicePlugins devices_;
   node::TokenFetcher tokens_;
-  Ledger ledger_;
+  UseTracker tracker_;
   bool restored_ = false, announcing_ = false, waiting_ = false, writing_ = false;
   Status write_error_;
   std::set<Uid> stopped_;  // deleted pods without a sandbox
@@ -112,12 +112,12 @@ Status DriverSync::run(const objects::View& view, bool) {
   const MonoTime now = setup_.clock->mono();
   const auto node = view.get<core::Node>("", setup_.node);
   if (node)
-    registry_.scan(
+    watcher_.scan(
         jobs_, [this, view, node](auto& plugin) { return accept(view, *node, plugin); }, now);
   const Status devices_saved = update_devices(now);
-  Round round{view, now, registry_.plugins(), setup_.requests->all()};
+  Round round{view, now, watcher_.plugins(), setup_.requests->all()};
   waiting_ = !node;
-  if (!round.requests.empty() || !ledger_.entries().empty() || !devices_.pods().empty())
+  if (!round.requests.empty() || !tracker_.entries().empty() || !devices_.pods().empty())
     serve_pods(round);
   if (node) plan_node_writes(round, *node);
   SHOAL_TRY(write_one(round));
@@ -127,7 +127,7 @@ Status DriverSync::run(const objects::View& view, bool) {
 Status DriverSync::update_devices(MonoTime now) {
   const Status saved = devices_.update(now);
   std::set<std::string> resources;
-  for (const auto& [name, resource] : devices_.ledger().resources) resources.insert(name);
+  for (const auto& [name, resource] : devices_.checkpoint().resources) resources.insert(name);
   setup_.requests->set_plugin_resources(std::move(resources));
   for (const auto& start : setup_.requests->take_starts()) devices_.before_start(jobs_, start);
   return saved;
@@ -138,7 +138,7 @@ Status DriverSync::restore() {
   devices_.start(setup_.clock->mono());
   std::set<Uid> pods = devices_.pods();
   for (const Use& use : uses) {
-    ledger_.restore(use);
+    tracker_.restore(use);
     pods.insert(use.pod);
   }
   setup_.requests->set_restored(std::move(pods));
@@ -147,7 +147,7 @@ Status DriverSync::restore() {
 }
 
 void DriverSync::driver_changed(const DriverName& driver) {
-  ledger_.end_backoff(driver);
+  tracker_.end_backoff(driver);
   if (driver.type == DriverType::dra) remove_slices_at_ = setup_.clock->mono() + driver_return_wait;
 }
 
@@ -165,7 +165,7 @@ void DriverSync::serve_pods(Round& round) {
   for (const auto& pod : round.view.by_index<core::Pod>("node", setup_.node))
     round.pods[pod->metadata.uid] = pod;
   std::set<Uid> deleted;
-  for (const auto& [id, entry] : ledger_.entries())
+  for (const auto& [id, entry] : tracker_.entries())
     if (!round.pods.contains(entry.use.pod)) deleted.insert(entry.use.pod);
   for (const Uid& uid : devices_.pods())
     if (!round.pods.contains(uid)) deleted.insert(uid);
@@ -227,7 +227,7 @@ PodAnswer DriverSync::prepare(Round& round, const core::Pod& pod, const PodReque
     if (!ready) continue;
     for (const auto& [name, read_only] : need.entries) {
       if (need.spec.csi) prepared.volumes[name] = {need.use.target_path, read_only};
-      for (const auto& device : ledger_.find(need.use)->last.devices)
+      for (const auto& device : tracker_.find(need.use)->last.devices)
         prepared.devices.emplace(name, device);
     }
   }
@@ -243,7 +243,7 @@ PodAnswer DriverSync::prepare(Round& round, const core::Pod& pod, const PodReque
 }
 
 Status DriverSync::set_up(Round& round, const core::Pod& pod, const Need& need) {
-  const auto* entry = ledger_.find(need.use);
+  const auto* entry = tracker_.find(need.use);
   const int64_t expand_bytes =
       awaits_expansion(need) ? controllers::storage_in(need.spec.capacity).value() : 0;
   if (entry && entry->ready && entry->last.status.ok() &&
@@ -254,7 +254,7 @@ Status DriverSync::set_up(Round& round, const core::Pod& pod, const Need& need) 
   }
   if (!round.plugins.contains(need.use.driver)) return not_registered(need.use.driver);
   // A write that is in flight may remove the volume from volumesInUse.
-  if (!(writing_ && need.use.attached) && ledger_.may_start(need.use, false, round.now))
+  if (!(writing_ && need.use.attached) && tracker_.may_start(need.use, false, round.now))
     SHOAL_TRY(start_set_up(round, pod, need, expand_bytes));
   return unfinished(entry);
 }
@@ -262,7 +262,7 @@ Status DriverSync::set_up(Round& round, const core::Pod& pod, const Need& need) 
 Status DriverSync::start_set_up(Round& round, const core::Pod& pod, const Need& need,
                                 int64_t expand_bytes) {
   SetUpInput input{round.view, pod, need, round.plugins.at(need.use.driver)};
-  for (const auto* other : ledger_.sharing(need.use)) {
+  for (const auto* other : tracker_.sharing(need.use)) {
     input.staged |= other->ready;
     // The claim may have other devices by now, but the driver would answer with the old ones.
     const auto user = round.pods.find(other->use.pod);
@@ -276,13 +276,13 @@ Status DriverSync::start_set_up(Round& round, const core::Pod& pod, const Need& 
     return DriverToken{std::move(issued.token), issued.expires};
   };
   SHOAL_ASSIGN(auto plan, plan_set_up(input));
-  if (const auto* own = ledger_.find(need.use); own && own->ready) plan.group.reset();
+  if (const auto* own = tracker_.find(need.use); own && own->ready) plan.group.reset();
   const Operation operation{jobs_, folders_, need.use, input.plugin};
-  ledger_.start(need.use, false);
+  tracker_.start(need.use, false);
   jobs_.start(carry_out_set_up(operation, plan),
               [this, use = need.use, expand_bytes](JobResult result) {
                 result.expanded_bytes = expand_bytes;
-                ledger_.finish(use, result, setup_.clock->mono());
+                tracker_.finish(use, result, setup_.clock->mono());
               });
   return {};
 }
@@ -290,7 +290,7 @@ Status DriverSync::start_set_up(Round& round, const core::Pod& pod, const Need& 
 Status DriverSync::release(Round& round, const Uid& pod) {
   devices_.release(pod);
   Status result;
-  for (const auto& [id, entry] : ledger_.entries()) {
+  for (const auto& [id, entry] : tracker_.entries()) {
     if (entry.use.pod != pod) continue;
     const Status status = tear_down(round, entry);
     result = {status.code(), "Cannot release " + entry.use.resource() + ": " + status.message()};
@@ -299,34 +299,35 @@ Status DriverSync::release(Round& round, const Uid& pod) {
   return result;
 }
 
-Status DriverSync::tear_down(Round& round, const Ledger::Entry& entry) {
+Status DriverSync::tear_down(Round& round, const UseTracker::Entry& entry) {
   const Use use = entry.use;
   const bool registered = round.plugins.contains(use.driver);
   if (!registered && entry.last.progress != Progress::nothing) return not_registered(use.driver);
-  if (!ledger_.may_start(use, true, round.now)) return unfinished(&entry);
+  if (!tracker_.may_start(use, true, round.now)) return unfinished(&entry);
   const Operation operation{jobs_, folders_, use,
                             registered ? round.plugins[use.driver] : Plugin()};
-  const bool last = ledger_.sharing(use).size() == 1;
+  const bool last = tracker_.sharing(use).size() == 1;
   const auto calls = registered ? plan_tear_down(use, operation.plugin, entry.last.progress, last)
                                 : std::vector<Call>();
-  ledger_.start(use, true);
+  tracker_.start(use, true);
   jobs_.start(carry_out_tear_down(operation, calls, last), [this, use](const Status& status) {
-    ledger_.finish(use, {status}, setup_.clock->mono());
+    tracker_.finish(use, {status}, setup_.clock->mono());
   });
   return unfinished(&entry);
 }
 
 void DriverSync::plan_node_writes(Round& round, const core::Node& node) {
-  for (const auto& [id, entry] : ledger_.entries())
+  for (const auto& [id, entry] : tracker_.entries())
     if (entry.use.attached) round.volumes_in_use.insert(entry.use.resource());
   if (!std::ranges::equal(node.status.volumesInUse, round.volumes_in_use)) {
     core::Node next = node;
     next.status.volumesInUse.assign(round.volumes_in_use.begin(), round.volumes_in_use.end());
     round.writes.push_back(objects::update_status_of(std::move(next)));
   }
-  if (auto write = devices_.ledger().plan_capacity(node)) round.writes.push_back(std::move(*write));
+  if (auto write = devices_.checkpoint().plan_capacity(node))
+    round.writes.push_back(std::move(*write));
   // After a restart, the CSINode keeps its drivers until they have been asked.
-  announcing_ |= registry_.has_asked_all();
+  announcing_ |= watcher_.has_asked_all();
   if (!announcing_) return;
   const auto more = std::back_inserter(round.writes);
   std::ranges::move(plan_announcement(round.view, node, round.plugins), more);

@@ -4,7 +4,7 @@
 // volume are never deleted.
 
 #include "node/agent/plugins/jobs.hpp"
-#include "node/agent/plugins/rules/ledger.hpp"
+#include "node/agent/plugins/rules/use_tracker.hpp"
 
 namespace shoal::plugins {
 

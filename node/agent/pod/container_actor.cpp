@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "node/agent/lifecycle/runtime_specs.hpp"
-#include "node/agent/parts/pod_measures.hpp"
+#include "node/agent/parts/agent_metrics.hpp"
 #include "node/agent/plugins/pod_requests.hpp"
 #include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/persistent_folder.hpp"
@@ -44,45 +44,45 @@ void PodContainer::run(const Check& check, uint32_t attempt, Duration timeout,
 }
 
 ContainerActor::ContainerActor(Context& context, std::shared_ptr<const PodContainer> container,
-                               std::shared_ptr<ContainerJournal> journal)
+                               std::shared_ptr<ContainerActorState> state)
     : Actor(context),
       WorksOnObject(work_on(*container->pod)),
       container_(std::move(container)),
-      journal_(std::move(journal)),
+      state_(std::move(state)),
       events_(context, setup(), *container_->pod) {}
 
 Status ContainerActor::start() {
-  if (journal_->start) prepare_devices();
+  if (state_->start) prepare_devices();
   do_due_work();
   return {};
 }
 
 // A start that is in progress stays, because the pod's actor waits for its result.
 void ContainerActor::on(const ForgetAttempts&) {
-  *journal_ = {.serials = journal_->serials, .start = std::move(journal_->start)};
+  *state_ = {.serials = state_->serials, .start = std::move(state_->start)};
 }
 
 // An order is repeated if the pod's actor has restarted.
 void ContainerActor::on(const StartAttempt& m) {
   const uint32_t attempt = m.launch->spec.attempt;
-  if (journal_->start && journal_->start->launch->spec.attempt == attempt) return;
-  if (journal_->started != attempt) on(ForgetAttempts{});
-  journal_->start = std::make_unique<StartAttempt>(m);
+  if (state_->start && state_->start->launch->spec.attempt == attempt) return;
+  if (state_->started != attempt) on(ForgetAttempts{});
+  state_->start = std::make_unique<StartAttempt>(m);
   prepare_devices();
 }
 
 void ContainerActor::prepare_devices() {
-  if (!journal_->start->prepare_devices) return launch();
-  const auto prepared = [this, planned = journal_->start->launch](const Result<Done>& ready) {
+  if (!state_->start->prepare_devices) return launch();
+  const auto prepared = [this, planned = state_->start->launch](const Result<Done>& ready) {
     if (!ready.ok()) return launched(planned, StartStep::devices, ready.status());
-    if (journal_->start && journal_->start->launch == planned) launch();
+    if (state_->start && state_->start->launch == planned) launch();
   };
   setup().drivers->before_start({container_->pod->uid, container_->name,
                                  reply_here<Done>(2 * plugins::device_call_timeout, prepared)});
 }
 
 void ContainerActor::launch() {
-  const LaunchPtr planned = journal_->start->launch;
+  const LaunchPtr planned = state_->start->launch;
   const auto report = [this, planned, back = context().reentry()](StartStep step,
                                                                   Result<std::string> id) {
     back.post([=, this] { launched(planned, step, id); }, "launched");
@@ -108,12 +108,12 @@ void ContainerActor::launch() {
 
 void ContainerActor::launched(const LaunchPtr& planned, StartStep step,
                               const Result<std::string>& id) {
-  if (!journal_->start || journal_->start->launch != planned) return;
-  const auto order = std::move(journal_->start);
+  if (!state_->start || state_->start->launch != planned) return;
+  const auto order = std::move(state_->start);
   const runtime::ContainerSpec& spec = planned->spec;
   const std::string& field = container_->field;
-  if (setup().measures && step >= StartStep::create)
-    setup().measures->container(field.starts_with("spec.init"), id.ok());
+  if (setup().metrics && step >= StartStep::create)
+    setup().metrics->container(field.starts_with("spec.init"), id.ok());
   if (!id.ok()) {
     events_.record_problem("Failed", "Error: " + id.status().message(), field);
     if (setup().logs_pods())
@@ -123,7 +123,7 @@ void ContainerActor::launched(const LaunchPtr& planned, StartStep step,
                                              {"error", id.status().message()}});
     return container_->pod_actor.send_unbounded(StartFailed{spec.name, step, id.status()});
   }
-  if (std::exchange(journal_->started, spec.attempt) != spec.attempt) {
+  if (std::exchange(state_->started, spec.attempt) != spec.attempt) {
     events_.record(false, "Created", "Container created", field);
     events_.record(false, "Started", "Container started", field);
     if (setup().logs_pods())
@@ -131,61 +131,61 @@ void ContainerActor::launched(const LaunchPtr& planned, StartStep step,
                                      {"container", spec.name},
                                      {"attempt", spec.attempt},
                                      {"image", spec.image}});
-    journal_->post_start = plan_run(order->post_start, spec.attempt, hook_time_max);
+    state_->post_start = plan_run(order->post_start, spec.attempt, hook_time_max);
   }
   container_->pod_actor.send_unbounded(ContainerStarted{
-      spec.name, spec.attempt, *id, spec.image, spec.resources, journal_->post_start != nullptr});
+      spec.name, spec.attempt, *id, spec.image, spec.resources, state_->post_start != nullptr});
   do_due_work();
 }
 
 // The time that the hook takes counts against the grace period.
 void ContainerActor::on(const StopAttempt& m) {
   const MonoTime end = context().now() + m.grace;
-  const bool stopping = journal_->stop && journal_->stop->attempt == m.attempt;
-  if (stopping && m.first && journal_->stop->end <= end) return;
+  const bool stopping = state_->stop && state_->stop->attempt == m.attempt;
+  if (stopping && m.first && state_->stop->end <= end) return;
   if (setup().logs_pods())
     log_info("container_stopping", {{"pod", container_->pod->text()},
                                     {"container", container_->name},
                                     {"attempt", m.attempt},
                                     {"grace_ms", m.grace}});
-  journal_->stop = std::make_unique<ContainerJournal::Stop>(
-      ContainerJournal::Stop{++journal_->serials, m.attempt, m.grace, end});
-  journal_->pre_stop = stopping ? nullptr : plan_run(m.pre_stop, m.attempt, m.grace);
-  if (!journal_->pre_stop) send_stop(m.grace);
+  state_->stop = std::make_unique<ContainerActorState::Stop>(
+      ContainerActorState::Stop{++state_->serials, m.attempt, m.grace, end});
+  state_->pre_stop = stopping ? nullptr : plan_run(m.pre_stop, m.attempt, m.grace);
+  if (!state_->pre_stop) send_stop(m.grace);
   do_due_work();
 }
 
 void ContainerActor::send_stop(Duration grace) {
-  journal_->stop->retry_at.reset();
-  const Reply<Done> reply([self = self(), serial = journal_->stop->serial](const Result<Done>& r) {
+  state_->stop->retry_at.reset();
+  const Reply<Done> reply([self = self(), serial = state_->stop->serial](const Result<Done>& r) {
     if (!r.ok()) self.send_unbounded(StopRefused{serial, r.status()});
   });
   ask(setup().runtime.ref,
-      runtime::StopContainer{container_->key(journal_->stop->attempt), grace, reply});
+      runtime::StopContainer{container_->key(state_->stop->attempt), grace, reply});
 }
 
 void ContainerActor::on(const StopRefused& m) {
-  if (!journal_->stop || journal_->stop->serial != m.serial) return;
+  if (!state_->stop || state_->stop->serial != m.serial) return;
   (void)container_->pod_actor.send(StopFailed{});
-  if (m.status.code() == Code::not_found) return journal_->stop.reset();
-  journal_->stop->retry_at = context().now() + runtime_retry;
+  if (m.status.code() == Code::not_found) return state_->stop.reset();
+  state_->stop->retry_at = context().now() + runtime_retry;
   do_due_work();
 }
 
-std::unique_ptr<ContainerJournal::HookRun> ContainerActor::plan_run(
+std::unique_ptr<ContainerActorState::HookRun> ContainerActor::plan_run(
     std::shared_ptr<const Hook> hook, uint32_t attempt, Duration timeout) {
   if (!hook) return nullptr;
   if (hook->check && hook->check->network) timeout = std::min(timeout, http_hook_time_max);
   const MonoTime now = context().now(), due = now + std::min(hook->sleep, timeout);
   return std::make_unique<HookRun>(
-      HookRun{++journal_->serials, attempt, std::move(hook), now + timeout, due});
+      HookRun{++state_->serials, attempt, std::move(hook), now + timeout, due});
 }
 
 void ContainerActor::do_due_work() {
   const MonoTime now = context().now();
-  const auto& stop = journal_->stop;
+  const auto& stop = state_->stop;
   MonoTime next = MonoTime::max();
-  for (const auto* run : {&journal_->post_start, &journal_->pre_stop}) {
+  for (const auto* run : {&state_->post_start, &state_->pre_stop}) {
     if (*run && (*run)->due <= now) continue_hook(**run);
     if (*run) next = std::min(next, (*run)->due);
   }
@@ -211,7 +211,7 @@ void ContainerActor::continue_hook(HookRun& run) {
 
 // If the runtime or the prober has restarted, the hook is repeated: it runs at least once.
 void ContainerActor::on(const HookAnswered& m) {
-  for (const auto* run : {&journal_->post_start, &journal_->pre_stop}) {
+  for (const auto* run : {&state_->post_start, &state_->pre_stop}) {
     if (!*run || (*run)->serial != m.serial) continue;
     const MonoTime retry_at = context().now() + runtime_retry;
     if (m.error.code() == Code::unavailable && retry_at < (*run)->deadline) {
@@ -233,11 +233,11 @@ void ContainerActor::hook_ended(const HookRun& run, const CheckOutcome& outcome)
                                "succeeded without TLS",
                                request.host, request.port));
   }
-  if (&run == journal_->pre_stop.get()) {
-    journal_->pre_stop.reset();
+  if (&run == state_->pre_stop.get()) {
+    state_->pre_stop.reset();
     if (!outcome.success)
       events_.record(true, "FailedPreStopHook", "PreStopHook failed", container_->field);
-    return send_stop(std::max(journal_->stop->end - context().now(), grace_after_hook));
+    return send_stop(std::max(state_->stop->end - context().now(), grace_after_hook));
   }
   PostStartEnded ended{container_->name, run.attempt};
   if (!outcome.success) {
@@ -247,7 +247,7 @@ void ContainerActor::hook_ended(const HookRun& run, const CheckOutcome& outcome)
                               pod.uid, outcome.message);
     events_.record(true, "FailedPostStartHook", "PostStartHook failed", container_->field);
   }
-  journal_->post_start.reset();
+  state_->post_start.reset();
   container_->pod_actor.send_unbounded(std::move(ended));
 }
 

@@ -25,7 +25,7 @@ struct PodContainer {
 
 // The start, stop and hooks that are in progress. This state survives restarts of the actor. Only
 // one incarnation uses it at a time.
-struct ContainerJournal {
+struct ContainerActorState {
   struct HookRun {
     uint64_t serial;
     uint32_t attempt;
@@ -52,7 +52,7 @@ struct ContainerJournal {
 class ContainerActor final : public Actor<ContainerActor, ContainerMail>, public WorksOnObject {
  public:
   ContainerActor(Context& context, std::shared_ptr<const PodContainer> container,
-                 std::shared_ptr<ContainerJournal> journal);
+                 std::shared_ptr<ContainerActorState> state);
   Status start() override;
   void on(const StartAttempt& m);
   void on(const StopAttempt& m);
@@ -61,7 +61,7 @@ class ContainerActor final : public Actor<ContainerActor, ContainerMail>, public
   void on(const StopRefused& m);
 
  private:
-  using HookRun = ContainerJournal::HookRun;
+  using HookRun = ContainerActorState::HookRun;
   using LaunchPtr = std::shared_ptr<const Launch>;
 
   void prepare_devices();
@@ -76,7 +76,7 @@ class ContainerActor final : public Actor<ContainerActor, ContainerMail>, public
   const AgentSetup& setup() const { return *container_->node->setup; }
 
   const std::shared_ptr<const PodContainer> container_;
-  const std::shared_ptr<ContainerJournal> journal_;
+  const std::shared_ptr<ContainerActorState> state_;
   PodEvents events_;
   std::optional<TimerId> timer_;
 };

@@ -18,13 +18,13 @@ std::string LocalPod::folder() const {
   return pod_folder(setup().pods_dir, name.uid);
 }
 
-void LocalPod::create_memory(const core::Pod& pod) {
-  memory =
-      remember(pod, runtime_status ? &*runtime_status : nullptr, context.wall(), context.now());
+void LocalPod::begin_tracking(const core::Pod& pod) {
+  tracked =
+      track_pod(pod, runtime_status ? &*runtime_status : nullptr, context.wall(), context.now());
 }
 
-void LocalPod::refresh_memory() {
-  refresh(memory, runtime_status ? &*runtime_status : nullptr, context.wall(), context.now());
+void LocalPod::refresh_tracked() {
+  refresh(tracked, runtime_status ? &*runtime_status : nullptr, context.wall(), context.now());
 }
 
 void LocalPod::ask_runtime() {
@@ -47,7 +47,7 @@ void LocalPod::list_sandboxes() {
   ask(runtime(), runtime::ListSandboxes{answer});
 }
 
-void LocalPod::happened() {
+void LocalPod::operation_completed() {
   last_operation_ = context.now();
   reconcile();
 }
@@ -64,7 +64,7 @@ void LocalPod::requeue_in(Duration delay) {
       "reconcile");
 }
 
-Places LocalPod::places() const {
+SpecContext LocalPod::spec_context() const {
   return {.pods_dir = setup().pods_dir,
           .cgroup_parent = setup().cgroup_parent,
           .node_ip = setup().facts.internal_ip,
@@ -104,7 +104,7 @@ PodInput LocalPod::input(const core::Pod* pod) const {
   PodInput in;
   in.pod = pod;
   in.runtime_status = runtime_status ? &*runtime_status : nullptr;
-  in.memory = &memory;
+  in.tracked = &tracked;
   in.now = context.wall();
   in.mono = context.now();
   if (auto entry = node.table->find(name.id()); entry && entry->uid == name.uid) {
@@ -120,7 +120,7 @@ PodInput LocalPod::input(const core::Pod* pod) const {
 
 const core::Container* LocalPod::find_container(const core::Pod& pod,
                                                 const std::string& container) const {
-  for (const auto* list : {&pod.spec.containers, &pod.spec.initContainers, &memory.ephemeral})
+  for (const auto* list : {&pod.spec.containers, &pod.spec.initContainers, &tracked.ephemeral})
     for (const auto& each : *list)
       if (each.name == container) return &each;
   return nullptr;

@@ -24,17 +24,17 @@ class LocalPod {
   }
   std::string folder() const;
   std::string ip() const { return runtime_status ? runtime_status->ip : ""; }
-  bool may_have_sandbox() const { return runtime_status || memory.sandbox_starting; }
+  bool may_have_sandbox() const { return runtime_status || tracked.sandbox_starting; }
   const core::Container* find_container(const core::Pod& pod, const std::string& container) const;
 
   PodInput input(const core::Pod* pod) const;
-  Places places() const;
+  SpecContext spec_context() const;
   Sources sources(const objects::View& view) const;
-  void create_memory(const core::Pod& pod);
-  void refresh_memory();
+  void begin_tracking(const core::Pod& pod);
+  void refresh_tracked();
 
   void requeue_in(Duration delay);
-  void happened();  // notes the time, and reconciles the pod
+  void operation_completed();  // notes the time, and reconciles the pod
   // Lists the runtime's pods, unless that is in progress. Nothing is decided until it has answered.
   void ask_runtime();
   bool asks_runtime() const { return asking_; }
@@ -43,7 +43,7 @@ class LocalPod {
 
   // Returns a callback that any thread may call. It runs `then` in the actor.
   template <class T>
-  std::function<void(T)> here(std::function<void(T)> then, std::string_view what) const {
+  std::function<void(T)> in_actor(std::function<void(T)> then, std::string_view what) const {
     return [back = context.reentry(), then = std::move(then), what](T value) {
       back.post([then, value = std::move(value)] { then(value); }, what);
     };
@@ -56,7 +56,7 @@ class LocalPod {
   PodEvents events;
   std::optional<runtime::SandboxStatus> runtime_status;
   bool needs_images = true;  // see runtime::NewSandbox
-  PodMemory memory;
+  TrackedPod tracked;
   // Each reconciliation computes these again; see PodInput.
   std::vector<std::pair<std::string, std::string>> config_errors;
   std::string volumes_error;

@@ -3,7 +3,7 @@
 #include "actors/cluster/rules/dead_node.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/lifecycle/removed_pod.hpp"
-#include "node/agent/parts/pod_measures.hpp"
+#include "node/agent/parts/agent_metrics.hpp"
 #include "node/agent/parts/static_pods.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
 #include "schema/kinds/core/lease_bound.hpp"
@@ -18,24 +18,24 @@ void start_pod_actor(const std::shared_ptr<const NodeParts>& parts, PodName name
                      std::optional<Rejection> rejection, LastSeen last_seen) {
   const std::string id = name.id();
   auto entry = parts->table->find(id);
-  PodRef ref = entry ? entry->ref : make_ref<PodActor>(pod_letters_max);
+  PodRef ref = entry ? entry->ref : make_ref<PodActor>(pod_mailbox_max);
   // Add the entry first, because the actor reads it when it starts.
   parts->table->put(id, {name.uid, ref, std::move(rejection),
                          entry ? entry->allocation : Allocation(), std::move(last_seen)});
-  auto family = std::make_shared<PodFamily>(
-      PodFamily{parts, std::make_shared<const PodName>(std::move(name)), ref});
-  auto spec = worker<PodActor>(id, ref, std::move(family), std::move(runtime_status));
+  auto state = std::make_shared<PodActorState>(
+      PodActorState{parts, std::make_shared<const PodName>(std::move(name)), ref});
+  auto spec = worker<PodActor>(id, ref, std::move(state), std::move(runtime_status));
   spec.shutdown(Shutdown::kill());
   parts->pods.send_unbounded(StartChild{std::move(spec), {}});
   (void)ref.send(ReconcilePod{});
 }
 
-PodActor::PodActor(Context& context, std::shared_ptr<PodFamily> family,
+PodActor::PodActor(Context& context, std::shared_ptr<PodActorState> state,
                    std::shared_ptr<const runtime::SandboxStatus> runtime_status)
     : Actor(context),
-      WorksOnObject(work_on(*family->name)),
-      family_(std::move(family)),
-      pod_(context, *family_->node, *family_->name, [this] { reconcile(); }) {
+      WorksOnObject(work_on(*state->name)),
+      state_(std::move(state)),
+      pod_(context, *state_->node, *state_->name, [this] { reconcile(); }) {
   // The state that was known when the pod was found is valid only for the first incarnation.
   if (context.generation() == 1 && runtime_status) pod_.runtime_status = *runtime_status;
 }
@@ -51,8 +51,8 @@ void PodActor::on(const ReconcilePod& m) {
 }
 
 void PodActor::on(const PodRuntimeStatus& m) {
-  bool busy = pod_.memory.sandbox_starting || pod_.memory.sandbox_removing;
-  for (const auto& each : pod_.memory.containers) busy = busy || each.starting;
+  bool busy = pod_.tracked.sandbox_starting || pod_.tracked.sandbox_removing;
+  for (const auto& each : pod_.tracked.containers) busy = busy || each.starting;
   // The runtime's list may be older than its last answer. If so, ignore it.
   if (pod_.asks_runtime() || busy || pod_.has_changed_since(m.asked)) return;
   limits_.forget_applied();  // another program may have changed them
@@ -107,16 +107,17 @@ void PodActor::note_deletion(const core::Pod* pod, const objects::View& view) {
   if (std::exchange(deletion_noted_, pod == nullptr) || pod) return;
   removed_ = removed_in_absence(view);
   if (removed_) return;
-  pod_.memory.stopping_since.reset();
-  if (existed && !lease_bound_ && pod_.runtime_status) pod_.memory.stopping_since = context().now();
+  pod_.tracked.stopping_since.reset();
+  if (existed && !lease_bound_ && pod_.runtime_status)
+    pod_.tracked.stopping_since = context().now();
 }
 
 // Returns false when nothing is left to stop.
 bool PodActor::stop_removed_pod(const objects::View& view) {
   if (!removed_) return false;
-  if (!std::exchange(remembered_, true)) pod_.create_memory(*removed_);
-  note_ephemeral(pod_.memory, *removed_);
-  pod_.refresh_memory();
+  if (!std::exchange(tracking_, true)) pod_.begin_tracking(*removed_);
+  note_ephemeral(pod_.tracked, *removed_);
+  pod_.refresh_tracked();
   reporter_.log_exits(removed_.get());
   PodActions actions = decide(pod_.input(removed_.get()));
   if (actions.delete_object) {
@@ -137,7 +138,7 @@ void PodActor::wait_for_release(const core::Pod* pod) {
   const auto deadline = pod ? pod->metadata.deletionTimestamp : api::Time();
   const auto now = api::Time::from_unix_ns(to_unix_ns(context().wall()));
   if (pod && (deadline.is_zero() || now < deadline)) return;
-  if (pod_.runtime_status && !pod_.memory.sandbox_removing) sandbox_.remove();
+  if (pod_.runtime_status && !pod_.tracked.sandbox_removing) sandbox_.remove();
   if (pod && !pod_.may_have_sandbox()) reporter_.request_deletion();
 }
 
@@ -154,15 +155,15 @@ void PodActor::reconcile() {
   const objects::Quarantine quarantine(view, std::string(work_component));
   if (quarantine.skips(work_key)) return wait_for_release(pod.value.get());
   const WorkMark mark = quarantine.mark(work_key);
-  if (pod && !std::exchange(remembered_, true)) {
-    pod_.create_memory(*pod);
+  if (pod && !std::exchange(tracking_, true)) {
+    pod_.begin_tracking(*pod);
     children_.recall_hooks();
     reporter_.begin(*pod);
   }
   note_deletion(pod.value.get(), view);
   if (!pod && stop_removed_pod(view)) return;
-  if (pod) note_ephemeral(pod_.memory, *pod);
-  pod_.refresh_memory();
+  if (pod) note_ephemeral(pod_.tracked, *pod);
+  pod_.refresh_tracked();
   reporter_.log_exits(pod.value.get());
   pod_.config_errors.clear();
   pod_.volumes_error.clear();
@@ -173,8 +174,8 @@ void PodActor::reconcile() {
   if (pod) reporter_.report(*pod, sandbox_.waits_for_policies());
   if (actions.requeue_after) pod_.requeue_in(*actions.requeue_after);
   if (!pod_.config_errors.empty() || !pod_.volumes_error.empty()) pod_.requeue_in(5s);
-  if (const auto& measures = pod_.setup().measures)
-    measures->pod_sync.observe(context().now() - began);
+  if (const auto& metrics = pod_.setup().metrics)
+    metrics->pod_sync.observe(context().now() - began);
 }
 
 // Does the work whose results decide() needs.
@@ -218,7 +219,7 @@ void PodActor::start_what_may_start(const PodActions& actions, const core::Pod& 
 
 void PodActor::report_gone() {
   const AgentSetup& setup = pod_.setup();
-  if (setup.measures) setup.measures->forget(pod_.name.uid);
+  if (setup.metrics) setup.metrics->forget(pod_.name.uid);
   if (setup.files)
     setup.files->post(pod_.name.namespace_, pod_.name.uid,
                       [folder = pod_.folder()] { remove_pod_folder(folder); });

@@ -14,7 +14,7 @@ namespace shoal::agent {
 
 class PodActor final : public Actor<PodActor, PodMail>, public WorksOnObject {
  public:
-  PodActor(Context& context, std::shared_ptr<PodFamily> family,
+  PodActor(Context& context, std::shared_ptr<PodActorState> state,
            std::shared_ptr<const runtime::SandboxStatus> runtime_status);
   Status start() override;
   void on(const ReconcilePod& m);
@@ -40,18 +40,18 @@ class PodActor final : public Actor<PodActor, PodMail>, public WorksOnObject {
                             const objects::View& view);
   void report_gone();
 
-  const std::shared_ptr<PodFamily> family_;
+  const std::shared_ptr<PodActorState> state_;
   LocalPod pod_;
-  PodChildren children_{pod_, *family_};
-  PodDrivers drivers_{pod_, family_->actor};
+  PodChildren children_{pod_, *state_};
+  PodDrivers drivers_{pod_, state_->actor};
   PodVolumes volumes_{pod_, drivers_};
   PodLimits limits_{pod_};
-  PodSandbox sandbox_{pod_, family_->actor};
+  PodSandbox sandbox_{pod_, state_->actor};
   PodContainers containers_{pod_, children_, volumes_, drivers_};
   PodReporter reporter_{pod_};
 
-  bool remembered_ = false;  // the TrackedPod was initialized
-  bool exists_ = false;      // the object existed at the last reconciliation
+  bool tracking_ = false;  // the TrackedPod was initialized
+  bool exists_ = false;    // the object existed at the last reconciliation
   bool lease_bound_ = false;
   bool deletion_noted_ = false;
   bool gone_ = false;

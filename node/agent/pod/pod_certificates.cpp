@@ -66,7 +66,9 @@ void PodCertificates::generate_key(const std::string& name, const std::string& t
     end_step(key.status());
   };
   pod_.setup().generating_keys->post(
-      [type, done = pod_.here<Result<PodKey>>(generated, "key")] { done(generate_pod_key(type)); });
+      [type, done = pod_.in_actor<Result<PodKey>>(generated, "key")] {
+        done(generate_pod_key(type));
+      });
 }
 
 void PodCertificates::write_request(const objects::View& view,

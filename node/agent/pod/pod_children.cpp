@@ -20,13 +20,13 @@ std::string id_of(const PodContainer& container, ProbeKind kind) {
 
 }  // namespace
 
-PodChildren::PodChildren(LocalPod& pod, PodFamily& family) : pod_(pod), family_(family) {
-  for (auto& child : family_.children)
+PodChildren::PodChildren(LocalPod& pod, PodActorState& state) : pod_(pod), state_(state) {
+  for (auto& child : state_.children)
     for (auto& probe : child.probes) probe.uncertain = true;
 }
 
-PodFamily::Child* PodChildren::find(const std::string& container) const {
-  for (auto& child : family_.children)
+PodActorState::Child* PodChildren::find(const std::string& container) const {
+  for (auto& child : state_.children)
     if (child.container->name == container) return &child;
   return nullptr;
 }
@@ -37,10 +37,10 @@ Ref<ContainerMail> PodChildren::actor_of(const std::string& container) const {
 }
 
 void PodChildren::start(const core::Pod& pod) {
-  if (family_.children.size() >= pod_.memory.containers.size()) return;
-  family_.children.reserve(pod_.memory.containers.size());
+  if (state_.children.size() >= pod_.tracked.containers.size()) return;
+  state_.children.reserve(pod_.tracked.containers.size());
   for (const auto* list :
-       {&pod.spec.initContainers, &pod.spec.containers, &std::as_const(pod_.memory.ephemeral)})
+       {&pod.spec.initContainers, &pod.spec.containers, &std::as_const(pod_.tracked.ephemeral)})
     for (const core::Container& spec : *list)
       if (!find(spec.name)) start_child(pod, spec);
 }
@@ -50,12 +50,12 @@ void PodChildren::start_child(const core::Pod& pod, const core::Container& spec)
     actor.shutdown(Shutdown::kill());
     pod_.node.pods.send_unbounded(StartChild{std::move(actor), {}});
   };
-  auto& child = family_.children.emplace_back();
+  auto& child = state_.children.emplace_back();
   child.container = std::make_shared<const PodContainer>(
-      PodContainer{family_.node, family_.name, family_.actor, spec.name, field_of(pod, spec.name)});
+      PodContainer{state_.node, state_.name, state_.actor, spec.name, field_of(pod, spec.name)});
   child.actor = make_ref<ContainerActor>();
   start(worker<ContainerActor>(id_of(*child.container), child.actor, child.container,
-                               std::make_shared<ContainerJournal>()));
+                               std::make_shared<ContainerActorState>()));
   for (size_t i = 0; i < probe_kinds; ++i) {
     if (!probe_of(spec, ProbeKind(i))) continue;
     child.probes[i].actor = make_ref<ProbeActor>(probe_letters_max);
@@ -65,16 +65,16 @@ void PodChildren::start_child(const core::Pod& pod, const core::Container& spec)
 }
 
 void PodChildren::forget_attempts() const {
-  for (auto& child : family_.children) {
+  for (auto& child : state_.children) {
     child.post_start.reset();
     child.actor.send_unbounded(ForgetAttempts{});
   }
 }
 
 void PodChildren::note_hook(const std::string& container,
-                            std::optional<PodFamily::PostStart> hook) const {
+                            std::optional<PodActorState::PostStart> hook) const {
   if (auto* child = find(container))
-    child->post_start = hook ? std::make_unique<PodFamily::PostStart>(*hook) : nullptr;
+    child->post_start = hook ? std::make_unique<PodActorState::PostStart>(*hook) : nullptr;
 }
 
 void PodChildren::note_hook_end(const PostStartEnded& m) const {
@@ -85,11 +85,11 @@ void PodChildren::note_hook_end(const PostStartEnded& m) const {
 }
 
 void PodChildren::recall_hooks() const {
-  for (const auto& child : family_.children) {
-    auto* memory = find_memory(pod_.memory, child.container->name);
-    if (!memory || !child.post_start || child.post_start->attempt != memory->attempt) continue;
-    memory->post_start_error = child.post_start->error;
-    memory->post_start_running = memory->post_start_error.empty();
+  for (const auto& child : state_.children) {
+    auto* tracked = find_tracked(pod_.tracked, child.container->name);
+    if (!tracked || !child.post_start || child.post_start->attempt != tracked->attempt) continue;
+    tracked->post_start_error = child.post_start->error;
+    tracked->post_start_running = tracked->post_start_error.empty();
   }
 }
 
@@ -105,9 +105,9 @@ ProbeMail PodChildren::order_for(const RunProbe* run, const core::Pod* pod) cons
 }
 
 void PodChildren::run_probes(const std::vector<RunProbe>& wanted, const core::Pod* pod) {
-  for (auto& child : family_.children)
+  for (auto& child : state_.children)
     for (size_t i = 0; i < probe_kinds; ++i) {
-      PodFamily::Probe& probe = child.probes[i];
+      PodActorState::Probe& probe = child.probes[i];
       if (!probe.actor) continue;
       const auto at = std::ranges::find_if(wanted, [&](const RunProbe& run) {
         return run.kind == ProbeKind(i) && run.container == child.container->name;
@@ -127,10 +127,10 @@ void PodChildren::probe_restarted(const ProbeRestarted& m) {
 
 // A later pod with the same name needs the ids, so this waits until the actors have ended.
 bool PodChildren::retire() {
-  family_.retiring = !family_.children.empty();
-  if (!family_.retiring || stops_in_flight_ > 0) return !family_.retiring;
+  state_.retiring = !state_.children.empty();
+  if (!state_.retiring || stops_in_flight_ > 0) return !state_.retiring;
   stop_failed_ = false;
-  for (const auto& child : family_.children) {
+  for (const auto& child : state_.children) {
     for (size_t i = 0; i < probe_kinds; ++i)
       if (child.probes[i].actor) stop_child(id_of(*child.container, ProbeKind(i)));
     stop_child(id_of(*child.container));
@@ -144,8 +144,8 @@ void PodChildren::stop_child(std::string id) {
     stop_failed_ |= !result.ok() && result.status().code() != Code::not_found;
     if (--stops_in_flight_ > 0) return;
     if (stop_failed_) return pod_.requeue_in(runtime_retry);
-    family_.children = std::vector<PodFamily::Child>();
-    family_.retiring = false;
+    state_.children = std::vector<PodActorState::Child>();
+    state_.retiring = false;
     pod_.reconcile();
   };
   pod_.node.pods.send_unbounded(

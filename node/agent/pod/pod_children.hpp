@@ -14,7 +14,7 @@
 namespace shoal::agent {
 
 // The state of a PodActor that survives its restarts. Only one incarnation uses it at a time.
-struct PodFamily {
+struct PodActorState {
   struct Probe {
     Ref<ProbeMail> actor;             // null: the container has no such probe
     std::optional<uint32_t> attempt;  // of the last order; nothing: idle
@@ -41,14 +41,14 @@ struct PodFamily {
 
 class PodChildren {
  public:
-  PodChildren(LocalPod& pod, PodFamily& family);
+  PodChildren(LocalPod& pod, PodActorState& state);
 
   // Starts the actors that are missing.
   void start(const core::Pod& pod);
   Ref<ContainerMail> actor_of(const std::string& container) const;  // null if it has none
   void forget_attempts() const;
   // The runtime knows nothing about hooks, so PodActorState keeps their state across restarts.
-  void note_hook(const std::string& container, std::optional<PodFamily::PostStart> hook) const;
+  void note_hook(const std::string& container, std::optional<PodActorState::PostStart> hook) const;
   void note_hook_end(const PostStartEnded& m) const;
   void recall_hooks() const;  // copies them into the new TrackedPod
   // Makes exactly these probes run. The pod may be null if there are none.
@@ -58,16 +58,16 @@ class PodChildren {
   // Begins or continues to stop all actors. Returns true if none is left; otherwise the pod is
   // reconciled again later.
   bool retire();
-  bool retiring() const { return family_.retiring; }
+  bool retiring() const { return state_.retiring; }
 
  private:
-  PodFamily::Child* find(const std::string& container) const;
+  PodActorState::Child* find(const std::string& container) const;
   void start_child(const core::Pod& pod, const core::Container& spec);
   ProbeMail order_for(const RunProbe* run, const core::Pod* pod) const;
   void stop_child(std::string id);
 
   LocalPod& pod_;
-  PodFamily& family_;
+  PodActorState& state_;
   uint32_t stops_in_flight_ = 0;
   bool stop_failed_ = false;
 };

@@ -26,15 +26,15 @@ const char* reason_for(StartStep failed) {
 bool PodContainers::prepare(const StartContainer& start, const core::Pod& pod,
                             const objects::View& view) {
   const auto* container = pod_.find_container(pod, start.name);
-  const auto* memory = find_memory(pod_.memory, start.name);
-  if (!container || !memory) return false;
+  const auto* tracked = find_tracked(pod_.tracked, start.name);
+  if (!container || !tracked) return false;
   if (pod_.setup().files && volumes_.plans().size() != pod.spec.volumes.size()) {
     // After a restart, the actor must write the volumes again to know their paths. It continues
     // when that is done.
     if (!volumes_.writing()) pod_.config_errors.emplace_back(start.name, pod_.volumes_error);
     return false;
   }
-  if (memory->image.name == container->image && memory->image.found) return true;
+  if (tracked->image.name == container->image && tracked->image.found) return true;
   if (!pod_.needs_images) {
     take_absent_images(pod, *container);
     return true;
@@ -45,47 +45,47 @@ bool PodContainers::prepare(const StartContainer& start, const core::Pod& pod,
 
 // Notes the answers that a runtime without images would give.
 void PodContainers::take_absent_images(const core::Pod& pod, const core::Container& container) {
-  ImageMemory& memory = find_memory(pod_.memory, container.name)->image;
+  TrackedImage& tracked = find_tracked(pod_.tracked, container.name)->image;
   do {
-    next_image(pod, container, memory);
-    note_image(memory, runtime::Image(), pod_.context.now());
-    report_image(memory, runtime::Image(), {}, field_of(pod, container.name));
-  } while (!memory.found);
+    next_image(pod, container, tracked);
+    note_image(tracked, runtime::Image(), pod_.context.now());
+    report_image(tracked, runtime::Image(), {}, field_of(pod, container.name));
+  } while (!tracked.found);
 }
 
 void PodContainers::start(const StartContainer& start, const core::Pod& pod,
                           const objects::View& view) {
   const core::Container& container = *pod_.find_container(pod, start.name);
-  ContainerMemory& memory = *find_memory(pod_.memory, start.name);
+  TrackedContainer& tracked = *find_tracked(pod_.tracked, start.name);
   const objects::ReadCheck reads;
-  auto spec = container_spec(pod, container, start.attempt, pod_.places(), pod_.sources(view),
-                             volumes_.plans(), *memory.image.found);
+  auto spec = container_spec(pod, container, start.attempt, pod_.spec_context(), pod_.sources(view),
+                             volumes_.plans(), *tracked.image.found);
   if (!reads.ok()) spec = reads.status();
   const Status status = spec.ok() ? drivers_.add_devices(container, view, *spec) : spec.status();
   if (!status.ok()) {
     pod_.config_errors.emplace_back(start.name, status.message());
     return;
   }
-  set_image_ids(memory.image, spec->mounts);
+  set_image_ids(tracked.image, spec->mounts);
   if (const auto before = before_resize(pod); before && !pod_.input(&pod).allocation.covers(pod)) {
     const core::Container& admitted = *pod_.find_container(*before, start.name);
     spec->resources = resources_of(admitted);
     spec->resources.oom_score_adj =
         oom_score_of(*before, admitted, pod_.setup().facts.memory.value());
   }
-  memory.starting = true;
+  tracked.starting = true;
   StartAttempt order{std::make_shared<const Launch>(Launch{std::move(*spec), volumes_.plans()}),
                      drivers_.wants_call_before_start(start.name)};
   if (const auto& hooks = container.lifecycle; hooks && hooks->postStart)
     order.post_start = std::make_shared<Hook>(plan_hook(container, *hooks->postStart, pod_.ip()));
-  if (order.post_start) children_.note_hook(start.name, PodFamily::PostStart{start.attempt});
+  if (order.post_start) children_.note_hook(start.name, PodActorState::PostStart{start.attempt});
   children_.actor_of(start.name).send_unbounded(std::move(order));
 }
 
-void PodContainers::end_start(ContainerMemory& memory) {
-  memory.starting = false;
+void PodContainers::end_start(TrackedContainer& tracked) {
+  tracked.starting = false;
   for (auto& exit : std::exchange(early_exits_, {}))
-    if (exit.key.name != memory.name)
+    if (exit.key.name != tracked.name)
       early_exits_.push_back(std::move(exit));
     else if (pod_.runtime_status)
       note_exit(*pod_.runtime_status, exit);
@@ -93,12 +93,12 @@ void PodContainers::end_start(ContainerMemory& memory) {
 
 void PodContainers::started(const ContainerStarted& m) {
   if (!m.post_start_running) children_.note_hook(m.container, std::nullopt);
-  auto* memory = find_memory(pod_.memory, m.container);
-  if (!memory) return;  // the order came from an earlier incarnation
-  const auto image = std::exchange(memory->image, {}).found;
-  memory->start_failures = 0;
-  memory->start_failed.reset();
-  memory->start_error.clear();
+  auto* tracked = find_tracked(pod_.tracked, m.container);
+  if (!tracked) return;  // the order came from an earlier incarnation
+  const auto image = std::exchange(tracked->image, {}).found;
+  tracked->start_failures = 0;
+  tracked->start_failed.reset();
+  tracked->start_error.clear();
   if (pod_.runtime_status) {
     auto& run =
         note_started(*pod_.runtime_status, m.container, m.attempt, m.image, pod_.context.wall());
@@ -106,73 +106,75 @@ void PodContainers::started(const ContainerStarted& m) {
     if (pod_.node.runs_images) run.resources = m.resources;
     if (image) run.image_digest = image->digest;
   }
-  pod_.refresh_memory();
-  memory->post_start_running = m.post_start_running;
-  end_start(*memory);
-  pod_.happened();
+  pod_.refresh_tracked();
+  tracked->post_start_running = m.post_start_running;
+  end_start(*tracked);
+  pod_.operation_completed();
 }
 
 void PodContainers::start_failed(const StartFailed& m) {
   children_.note_hook(m.container, std::nullopt);
-  auto* memory = find_memory(pod_.memory, m.container);
-  if (!memory) return;
-  memory->post_start_running = false;
+  auto* tracked = find_tracked(pod_.tracked, m.container);
+  if (!tracked) return;
+  tracked->post_start_running = false;
   if (m.error.code() == Code::unavailable || m.error.code() == Code::not_found) {
     // The runtime or the sandbox is gone. The container is not at fault, so there is no backoff.
     auto retry = [this, name = m.container] {
-      end_start(*find_memory(pod_.memory, name));
+      end_start(*find_tracked(pod_.tracked, name));
       pod_.ask_runtime();
     };
     return (void)pod_.context.later(runtime_retry, retry, "retry");
   }
-  memory->image = {};
-  ++memory->start_failures;
-  memory->start_failed = pod_.context.now();
-  memory->start_error = m.error.message();
-  memory->start_reason = reason_for(m.step);
-  end_start(*memory);
-  pod_.happened();
+  tracked->image = {};
+  ++tracked->start_failures;
+  tracked->start_failed = pod_.context.now();
+  tracked->start_error = m.error.message();
+  tracked->start_reason = reason_for(m.step);
+  end_start(*tracked);
+  pod_.operation_completed();
 }
 
 void PodContainers::exited(const runtime::ContainerExited& exited) {
   if (!pod_.runtime_status || exited.key.pod_uid != pod_.name.uid) return;
-  if (const auto* memory = find_memory(pod_.memory, exited.key.name); memory && memory->starting) {
+  if (const auto* tracked = find_tracked(pod_.tracked, exited.key.name);
+      tracked && tracked->starting) {
     std::erase_if(early_exits_, [&](const auto& each) { return each.key == exited.key; });
     return early_exits_.push_back(exited);
   }
   note_exit(*pod_.runtime_status, exited);
-  pod_.happened();
+  pod_.operation_completed();
 }
 
-ContainerMemory* PodContainers::memory_of(const std::string& container, uint32_t attempt) const {
-  auto* memory = find_memory(pod_.memory, container);
-  return memory && memory->attempt == attempt ? memory : nullptr;
+TrackedContainer* PodContainers::tracked_attempt(const std::string& container,
+                                                 uint32_t attempt) const {
+  auto* tracked = find_tracked(pod_.tracked, container);
+  return tracked && tracked->attempt == attempt ? tracked : nullptr;
 }
 
 void PodContainers::post_start_ended(const PostStartEnded& m) {
   children_.note_hook_end(m);
-  auto* memory = memory_of(m.container, m.attempt);
-  if (!memory) return;
-  memory->post_start_running = false;
-  memory->post_start_error = m.error;
+  auto* tracked = tracked_attempt(m.container, m.attempt);
+  if (!tracked) return;
+  tracked->post_start_running = false;
+  tracked->post_start_error = m.error;
   pod_.reconcile();
 }
 
 void PodContainers::probe_changed(const ProbeChanged& m) {
-  auto* memory = memory_of(m.container, m.attempt);
-  if (!memory) return;
-  memory->probes[size_t(m.kind)] = m.verdict;
+  auto* tracked = tracked_attempt(m.container, m.attempt);
+  if (!tracked) return;
+  tracked->probes[size_t(m.kind)] = m.verdict;
   pod_.reconcile();
 }
 
 void PodContainers::stop(const StopContainer& stop, const core::Pod* pod) {
-  auto* memory = find_memory(pod_.memory, stop.name);
-  if (!memory) return;
-  StopAttempt order{stop.attempt, stop.grace, !std::exchange(memory->stop_sent, stop.grace)};
+  auto* tracked = find_tracked(pod_.tracked, stop.name);
+  if (!tracked) return;
+  StopAttempt order{stop.attempt, stop.grace, !std::exchange(tracked->stop_sent, stop.grace)};
   if (const auto* container = pod ? pod_.find_container(*pod, stop.name) : nullptr) {
-    if (stop.why.empty() && !pod_.memory.stopping_since)
-      pod_.memory.stopping_since = pod_.context.now();
-    memory->replacing = stop.why == definition_changed;
+    if (stop.why.empty() && !pod_.tracked.stopping_since)
+      pod_.tracked.stopping_since = pod_.context.now();
+    tracked->replacing = stop.why == definition_changed;
     if (order.first)
       pod_.events.record(false, "Killing",
                          stop.why.empty() ? "Stopping container " + stop.name
@@ -186,20 +188,20 @@ void PodContainers::stop(const StopContainer& stop, const core::Pod* pod) {
 }
 
 void PodContainers::resize(const StartContainer& resize, const core::Pod& pod) {
-  find_memory(pod_.memory, resize.name)->resizing = true;
+  find_tracked(pod_.tracked, resize.name)->resizing = true;
   const runtime::Resources resources = resources_of(*pod_.find_container(pod, resize.name));
   auto resized = [this, resize, resources](const Result<Done>& result) {
     const Status status = result.status();
-    find_memory(pod_.memory, resize.name)->resize_error = status.message();
+    find_tracked(pod_.tracked, resize.name)->resize_error = status.message();
     if (status.ok() && pod_.runtime_status)
       for (auto& run : pod_.runtime_status->containers)
         if (run.name == resize.name && run.attempt == resize.attempt) run.resources = resources;
     auto over = [this, resize] {
-      find_memory(pod_.memory, resize.name)->resizing = false;
+      find_tracked(pod_.tracked, resize.name)->resizing = false;
       pod_.reconcile();
     };
     (void)pod_.context.later(status.ok() ? Duration::zero() : resize_retry, over, "resized");
-    pod_.happened();
+    pod_.operation_completed();
   };
   ask(pod_.runtime(), runtime::ResizeContainer{pod_.key(resize.name, resize.attempt), resources,
                                                reply_in<Done>(pod_.context, "resized", resized)});
@@ -216,10 +218,10 @@ void PodContainers::remove(const StartContainer& remove) {
 
 void PodContainers::request_image(const core::Pod& pod, const core::Container& container,
                                   const objects::View& view) {
-  ImageMemory& memory = find_memory(pod_.memory, container.name)->image;
+  TrackedImage& tracked = find_tracked(pod_.tracked, container.name)->image;
   std::vector<std::string> unusable;
   auto request =
-      image_request(pod, next_image(pod, container, memory), pod_.sources(view), unusable);
+      image_request(pod, next_image(pod, container, tracked), pod_.sources(view), unusable);
   if (!unusable.empty() && pod_.node.runs_images)
     pod_.events.record_problem(
         "FailedToRetrieveImagePullSecret",
@@ -227,19 +229,19 @@ void PodContainers::request_image(const core::Pod& pod, const core::Container& c
                     "pull the image may not succeed.",
                     fmt::join(unusable, ", ")));
   const std::string field = field_of(pod, container.name), image = container.image;
-  const auto record = pod_.here<std::string>(
+  const auto record = pod_.in_actor<std::string>(
       [this, field](const std::string& name) {
         pod_.events.record(false, "Pulling", "Pulling image \"" + name + "\"", field);
       },
       "pulling");
-  const Reply<Done> pulling([record, name = memory.reference](const Result<Done>& began) {
+  const Reply<Done> pulling([record, name = tracked.reference](const Result<Done>& began) {
     if (began.ok()) record(name);
   });
   const auto answered =
       reply_in<runtime::Image>(pod_.context, "image",
                                [this, field, image, name = container.name,
                                 began = pod_.context.now()](const Result<runtime::Image>& answer) {
-                                 ImageMemory& current = find_memory(pod_.memory, name)->image;
+                                 TrackedImage& current = find_tracked(pod_.tracked, name)->image;
                                  if (current.name != image || !current.requested)
                                    return;  // the pod has changed since
                                  note_image(current, answer, pod_.context.now());
@@ -250,7 +252,7 @@ void PodContainers::request_image(const core::Pod& pod, const core::Container& c
   ask(pod_.runtime(), runtime::EnsureImage{std::move(request), pulling, answered});
 }
 
-void PodContainers::report_image(const ImageMemory& image, const Result<runtime::Image>& answer,
+void PodContainers::report_image(const TrackedImage& image, const Result<runtime::Image>& answer,
                                  Duration took, const std::string& field) {
   if (!image.error.ok()) {
     const auto problem = image_problem(image, pod_.context.now());

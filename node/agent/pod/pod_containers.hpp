@@ -30,10 +30,10 @@ class PodContainers {
   void request_image(const core::Pod& pod, const core::Container& container,
                      const objects::View& view);
   void take_absent_images(const core::Pod& pod, const core::Container& container);
-  void report_image(const ImageMemory& image, const Result<runtime::Image>& answer, Duration took,
+  void report_image(const TrackedImage& image, const Result<runtime::Image>& answer, Duration took,
                     const std::string& field);
-  void end_start(ContainerMemory& memory);
-  ContainerMemory* memory_of(const std::string& container, uint32_t attempt) const;
+  void end_start(TrackedContainer& tracked);
+  TrackedContainer* tracked_attempt(const std::string& container, uint32_t attempt) const;
 
   LocalPod& pod_;
   const PodChildren& children_;

@@ -2,7 +2,7 @@
 
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/lifecycle/qos.hpp"
-#include "node/agent/parts/pod_measures.hpp"
+#include "node/agent/parts/agent_metrics.hpp"
 #include "node/agent/resources/machine/machine.hpp"
 #include "node/agent/resources/resource_state.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
@@ -18,16 +18,16 @@ void PodLimits::enforce(const PodPtr& pod) {
                              [machine = pod_.setup().machine, pod] { machine->record_rank(*pod); });
   const bool ended = is_terminal(pod->status.phase);
   if (const auto evicted = pod_.node.resources->evicted(pod_.name.uid); evicted && !ended) {
-    if (!pod_.memory.eviction) begin_eviction(evicted->eviction);
-    pod_.memory.eviction = evicted->eviction;
+    if (!pod_.tracked.eviction) begin_eviction(evicted->eviction);
+    pod_.tracked.eviction = evicted->eviction;
   }
-  if (!ended && !pod_.memory.eviction) return check_storage(pod);
-  if (pod_.memory.eviction && pod_.memory.eviction->for_shutdown()) return;
+  if (!ended && !pod_.tracked.eviction) return check_storage(pod);
+  if (pod_.tracked.eviction && pod_.tracked.eviction->for_shutdown()) return;
   if (pod_.may_have_sandbox() || std::exchange(released_, true)) return;
   pod_.setup().files->post(
       pod_.name.namespace_, pod_.name.uid,
       [pod, resources = pod_.node.resources,
-       logs = pod_.memory.eviction || pod->status.reason == "Evicted", folder = pod_.folder()] {
+       logs = pod_.tracked.eviction || pod->status.reason == "Evicted", folder = pod_.folder()] {
         release_storage(folder, logs);
         resources->mark_released(pod->metadata.uid);
       });
@@ -45,23 +45,23 @@ void PodLimits::begin_eviction(const Eviction& eviction) {
 
 // Without a leader, the pod's status cannot be written, and the machine must not wait for that.
 void PodLimits::finish_shutdown(const core::Pod& pod, bool waits_for_drivers) {
-  if (!pod_.memory.eviction || !pod_.memory.eviction->for_shutdown()) return;
+  if (!pod_.tracked.eviction || !pod_.tracked.eviction->for_shutdown()) return;
   const PodInput in = pod_.input(&pod);
   const bool done =
       is_terminal(pod.status.phase)
           ? !pod_.may_have_sandbox() && !waits_for_drivers
-          : pod_.memory.report_failed && is_terminal(phase_of(in, facts_of(in)).phase);
+          : pod_.tracked.report_failed && is_terminal(phase_of(in, facts_of(in)).phase);
   if (done) pod_.node.resources->mark_released(pod_.name.uid);
 }
 
 void PodLimits::limit_sandbox(const core::Pod& pod) {
   const auto wanted =
-      pod_.memory.sandbox_removing ? std::nullopt : sandbox_limits(pod_.input(&pod));
+      pod_.tracked.sandbox_removing ? std::nullopt : sandbox_limits(pod_.input(&pod));
   if (std::exchange(applied_, wanted) == wanted || !wanted) return;
   const auto limited = [this, began = pod_.context.now()](const Result<Done>& result) {
     const Status status = result.status();
-    if (pod_.setup().measures)
-      pod_.setup().measures->cgroup_update.observe(pod_.context.now() - began);
+    if (pod_.setup().metrics)
+      pod_.setup().metrics->cgroup_update.observe(pod_.context.now() - began);
     if (status.ok()) return;
     applied_.reset();
     pod_.events.record_problem("FailedCreatePodContainer",
@@ -81,11 +81,11 @@ void PodLimits::check_storage(const PodPtr& pod) {
     measuring_ = false;
     measured_ = pod_.context.now();
     const auto exceeded = exceeded_storage_limit(usage);
-    if (exceeded && !pod_.memory.eviction) pod_.node.resources->evict(pod_.name.uid, *exceeded);
+    if (exceeded && !pod_.tracked.eviction) pod_.node.resources->evict(pod_.name.uid, *exceeded);
     pod_.reconcile();
   };
   const Reply<std::vector<runtime::ContainerStats>> reply(
-      [pod, done = pod_.here<PodUsage>(judge, "measured"), machine = pod_.setup().machine,
+      [pod, done = pod_.in_actor<PodUsage>(judge, "measured"), machine = pod_.setup().machine,
        executor = pod_.setup().counting_files](const auto& stats) {
         executor->post([pod, done, machine, stats] {
           PodUsage usage{pod.value};

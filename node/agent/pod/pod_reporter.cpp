@@ -6,7 +6,7 @@
 #include "node/agent/lifecycle/container_status.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/lifecycle/status.hpp"
-#include "node/agent/parts/pod_measures.hpp"
+#include "node/agent/parts/agent_metrics.hpp"
 #include "node/agent/parts/static_pods.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/kinds/core/node.hpp"
@@ -65,8 +65,8 @@ void PodReporter::log_exits(const core::Pod* pod) {
   if (!pod_.setup().logs_pods() || !pod_.runtime_status) return;
   for (const runtime::ContainerStatus& run : pod_.runtime_status->containers) {
     if (run.state != runtime::ContainerState::exited) continue;
-    auto* memory = find_memory(pod_.memory, run.name);
-    if (!memory || memory->attempt != run.attempt || std::exchange(memory->exit_logged, true))
+    auto* tracked = find_tracked(pod_.tracked, run.name);
+    if (!tracked || tracked->attempt != run.attempt || std::exchange(tracked->exit_logged, true))
       continue;
     if (pod && says_ended(pod->status, run)) continue;
     log_info("container_exited", {{"pod", pod_.name.text()},
@@ -130,9 +130,9 @@ void PodReporter::report(const core::Pod& pod, bool address_is_urgent) {
     pod_.events.record_problem(in.rejection->reason.c_str(), in.rejection->message);
   record_problems(pod, status);
   if (pod_.setup().logs_pods()) log_status(status);
-  if (starting_since_ && status.phase == "Running" && pod_.setup().measures)
-    pod_.setup().measures->pod_start.observe(pod_.context.now() -
-                                             *std::exchange(starting_since_, {}));
+  if (starting_since_ && status.phase == "Running" && pod_.setup().metrics)
+    pod_.setup().metrics->pod_start.observe(pod_.context.now() -
+                                            *std::exchange(starting_since_, {}));
   if (status == pod.status) return;
   bool starting =
       pod.status.startTime.is_zero() && status.phase == "Pending" && !has_trouble(status);
@@ -166,7 +166,7 @@ void PodReporter::send(std::shared_ptr<const core::PodStatus> status, std::strin
       reply_here<Done>(pod_.context, report_timeout, [this, remove = !status](Result<Done> result) {
         in_flight_ = false;
         report_after_ = pod_.context.now() + status_write_gap;
-        pod_.memory.report_failed = !result.ok() && result.status().code() != Code::conflict;
+        pod_.tracked.report_failed = !result.ok() && result.status().code() != Code::conflict;
         const bool held_back = std::exchange(held_back_, false);
         // The pause prevents a busy loop if the deletion has changed nothing.
         if (result.ok() && remove) return pod_.requeue_in(status_write_gap);

@@ -2,7 +2,7 @@
 
 #include <set>
 
-#include "node/agent/parts/pod_measures.hpp"
+#include "node/agent/parts/agent_metrics.hpp"
 #include "node/agent/parts/policy_gate.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/kinds/core/lease_bound.hpp"
@@ -72,8 +72,8 @@ void PodSandbox::check_policies(const core::Pod& pod, const objects::View& view)
 }
 
 void PodSandbox::run(const core::Pod& pod) {
-  pod_.memory.sandbox_starting = true;
-  Places where = pod_.places();
+  pod_.tracked.sandbox_starting = true;
+  SpecContext where = pod_.spec_context();
   if (!pod_.node.runs_images) where.pod_ip = pod_.node.table->claim_address(pod_.name.uid);
   const auto answer =
       reply_in<runtime::NewSandbox>(pod_.context, "sandbox", [this](const auto& made) {
@@ -105,44 +105,44 @@ void PodSandbox::created(const std::string& address) {
   made.ready = true;
   made.created = pod_.context.wall();
   pod_.runtime_status = std::move(made);
-  if (pod_.setup().measures) pod_.setup().measures->sandboxes.add();
-  pod_.memory.sandbox_starting = false;
-  pod_.memory.sandbox_failures = 0;
-  pod_.memory.sandbox_failed.reset();
-  pod_.memory.sandbox_error.clear();
-  pod_.happened();
+  if (pod_.setup().metrics) pod_.setup().metrics->sandboxes.add();
+  pod_.tracked.sandbox_starting = false;
+  pod_.tracked.sandbox_failures = 0;
+  pod_.tracked.sandbox_failed.reset();
+  pod_.tracked.sandbox_error.clear();
+  pod_.operation_completed();
 }
 
 void PodSandbox::failed(const Status& why) {
-  pod_.memory.sandbox_error = "Failed to create pod sandbox: " + why.message();
-  pod_.events.record_problem("FailedCreatePodSandBox", pod_.memory.sandbox_error);
+  pod_.tracked.sandbox_error = "Failed to create pod sandbox: " + why.message();
+  pod_.events.record_problem("FailedCreatePodSandBox", pod_.tracked.sandbox_error);
   if (pod_.setup().logs_pods())
     log_warning("sandbox_failed", {{"pod", pod_.name.text()}, {"error", why.message()}});
-  if (pod_.setup().measures) pod_.setup().measures->sandbox_errors.add();
+  if (pod_.setup().metrics) pod_.setup().metrics->sandbox_errors.add();
   if (why.code() == Code::unavailable) {
     // The pod is not at fault, so there is no backoff.
     auto retry = [this] {
-      pod_.memory.sandbox_starting = false;
+      pod_.tracked.sandbox_starting = false;
       pod_.reconcile();
     };
     (void)pod_.context.later(runtime_retry, retry, "retry");
   } else {
-    pod_.memory.sandbox_starting = false;
-    ++pod_.memory.sandbox_failures;
-    pod_.memory.sandbox_failed = pod_.context.now();
+    pod_.tracked.sandbox_starting = false;
+    ++pod_.tracked.sandbox_failures;
+    pod_.tracked.sandbox_failed = pod_.context.now();
   }
-  pod_.happened();
+  pod_.operation_completed();
 }
 
 void PodSandbox::remove() {
-  pod_.memory.sandbox_removing = true;
+  pod_.tracked.sandbox_removing = true;
   const auto removed = [this](const Result<Done>& result) {
     const Status status = result.status();
-    pod_.memory.sandbox_removing = false;
+    pod_.tracked.sandbox_removing = false;
     if (!status.ok() && status.code() != Code::not_found) return pod_.requeue_in(runtime_retry);
     if (pod_.setup().logs_pods()) log_info("pod_stopped", {{"pod", pod_.name.text()}});
     pod_.runtime_status.reset();
-    pod_.happened();
+    pod_.operation_completed();
   };
   ask(pod_.runtime(),
       runtime::RemoveSandbox{pod_.name.uid, reply_in<Done>(pod_.context, "removed", removed)});

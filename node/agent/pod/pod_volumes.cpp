@@ -3,7 +3,7 @@
 #include "actors/runtime/services/skewed_clock.hpp"
 #include "node/agent/certificates/trust_bundles.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
-#include "node/agent/parts/pod_measures.hpp"
+#include "node/agent/parts/agent_metrics.hpp"
 #include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/persistent_folder.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
@@ -48,7 +48,7 @@ void PodVolumes::write(const core::Pod& pod, const objects::View& view) {
     return;
   }
   bool ended = !pod.metadata.deletionTimestamp.is_zero() || is_terminal(pod.status.phase);
-  if (ended || pod_.memory.eviction) return wanted_.reset();
+  if (ended || pod_.tracked.eviction) return wanted_.reset();
   if (state_ == State::writing) return;
   if (certificates_.renew(pod, view)) stale_ = true;
   if (!is_due()) return;
@@ -101,10 +101,10 @@ Result<std::vector<VolumePlan>> PodVolumes::plan(const core::Pod& pod, const obj
 }
 
 void PodVolumes::send(std::vector<VolumePlan> plans) {
-  auto done = pod_.here<Status>(
+  auto done = pod_.in_actor<Status>(
       [this, began = pod_.context.now()](const Status& status) {
-        if (pod_.setup().measures)
-          pod_.setup().measures->volumes_written(pod_.context.now() - began, status.ok());
+        if (pod_.setup().metrics)
+          pod_.setup().metrics->volumes_written(pod_.context.now() - began, status.ok());
         written(status);
       },
       "volumes");

@@ -1,6 +1,6 @@
 #include "node/agent/pod/probe_actor.hpp"
 
-#include "node/agent/parts/pod_measures.hpp"
+#include "node/agent/parts/agent_metrics.hpp"
 #include "schema/base/log/logging.hpp"
 
 namespace shoal::agent {
@@ -78,8 +78,8 @@ void ProbeActor::probe() {
 
 void ProbeActor::count(const CheckOutcome& outcome) {
   const PodName& pod = *container_->pod;
-  if (setup().measures)
-    setup().measures->probe(pod.uid, {container_->name, title_of(kind_), outcome.success});
+  if (setup().metrics)
+    setup().metrics->probe(pod.uid, {container_->name, title_of(kind_), outcome.success});
   if (!outcome.success)
     events_.record(true, "Unhealthy", title_of(kind_) + " probe failed: " + outcome.message,
                    container_->field);

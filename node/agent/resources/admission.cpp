@@ -91,9 +91,9 @@ void Admission::reserve_ports(const std::vector<uint16_t>& ports) {
 }
 
 void Admission::see_node(const core::Node& node) {
-  for (const auto& [id, taken] : taken_) count(taken, -1);
+  for (const auto& [id, reservation] : reservations_) count(reservation, -1);
   node_.describe(node);
-  for (const auto& [id, taken] : taken_) count(taken, 1);
+  for (const auto& [id, reservation] : reservations_) count(reservation, 1);
 }
 
 void Admission::see_report(const NodeReport& report) {
@@ -103,15 +103,17 @@ void Admission::see_report(const NodeReport& report) {
 
 std::optional<Rejection> Admission::see(const core::Pod& pod, bool runs) {
   const std::string id = scheduler::pod_key(pod.metadata.namespace_, pod.metadata.name);
-  auto taken = taken_.find(id);
-  if (is_over(pod) || (taken != taken_.end() && taken->second.uid != pod.metadata.uid)) forget(id);
-  if (is_over(pod) || taken_.contains(id)) return {};
+  auto reservation = reservations_.find(id);
+  if (is_over(pod) ||
+      (reservation != reservations_.end() && reservation->second.uid != pod.metadata.uid))
+    forget(id);
+  if (is_over(pod) || reservations_.contains(id)) return {};
   const auto before = before_resize(pod);
   auto cls = scheduler::class_of(before ? *before : pod);
   if (!runs && pod.status.startTime.is_zero())
     if (auto no = check(pod, cls)) return no;
-  taken_[id] = {pod.metadata.uid, std::move(cls.requests), std::move(cls.ports)};
-  count(taken_[id], 1);
+  reservations_[id] = {pod.metadata.uid, std::move(cls.requests), std::move(cls.ports)};
+  count(reservations_[id], 1);
   return {};
 }
 
@@ -137,13 +139,14 @@ Rejected Admission::check(const core::Pod& pod, const scheduler::PodClass& cls) 
 
 Allocation Admission::allocate(const core::Pod& pod) {
   const int64_t generation = pod.metadata.generation;
-  const auto at = taken_.find(scheduler::pod_key(pod.metadata.namespace_, pod.metadata.name));
-  if (at == taken_.end()) return {generation};
-  Taken& taken = at->second;
+  const auto at =
+      reservations_.find(scheduler::pod_key(pod.metadata.namespace_, pod.metadata.name));
+  if (at == reservations_.end()) return {generation};
+  Reservation& reservation = at->second;
   const scheduler::Resources wanted = scheduler::class_of(pod).requests;
   for (auto [name, amount] : {std::pair("memory", &scheduler::Resources::memory_bytes),
                               std::pair("cpu", &scheduler::Resources::cpu_milli)}) {
-    const int64_t own = taken.requests.*amount, capacity = node_.allocatable.*amount;
+    const int64_t own = reservation.requests.*amount, capacity = node_.allocatable.*amount;
     if (wanted.*amount <= own) continue;
     if (wanted.*amount > capacity)
       return {
@@ -154,18 +157,18 @@ Allocation Admission::allocate(const core::Pod& pod) {
     if (auto no = check_amount(name, wanted.*amount, node_.used.*amount - own, capacity))
       return {generation, Rejection{"Deferred", no->message}};
   }
-  count(taken, -1);
-  taken.requests = wanted;
-  count(taken, 1);
+  count(reservation, -1);
+  reservation.requests = wanted;
+  count(reservation, 1);
   return {generation};
 }
 
 void Admission::forget(const std::string& id) {
-  if (const auto taken = taken_.extract(id)) count(taken.mapped(), -1);
+  if (const auto reservation = reservations_.extract(id)) count(reservation.mapped(), -1);
 }
 
-void Admission::count(const Taken& taken, int32_t sign) {
-  node_.count({.requests = taken.requests, .ports = taken.ports}, sign);
+void Admission::count(const Reservation& reservation, int32_t sign) {
+  node_.count({.requests = reservation.requests, .ports = reservation.ports}, sign);
 }
 
 }  // namespace shoal::agent

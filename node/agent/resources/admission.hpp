@@ -33,18 +33,18 @@ class Admission {
   std::optional<Rejection> check(const core::Pod& pod, const scheduler::PodClass& cls) const;
 
   // The resources of an admitted pod.
-  struct Taken {
+  struct Reservation {
     Uid uid;
     scheduler::Resources requests;
     std::vector<scheduler::HostPort> ports;
   };
-  void count(const Taken& taken, int32_t sign);
+  void count(const Reservation& reservation, int32_t sign);
 
   scheduler::NodeState node_;
   std::vector<uint16_t> reserved_ports_;
   Pressures pressures_;
   bool shutting_down_ = false;
-  std::map<std::string, Taken> taken_;  // by id
+  std::map<std::string, Reservation> reservations_;  // by id
 };
 
 }  // namespace shoal::agent

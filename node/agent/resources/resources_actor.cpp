@@ -1,7 +1,7 @@
 #include "node/agent/resources/resources_actor.hpp"
 
 #include "node/agent/lifecycle/pod_phase.hpp"
-#include "node/agent/parts/pod_measures.hpp"
+#include "node/agent/parts/agent_metrics.hpp"
 #include "node/agent/parts/static_pods.hpp"
 #include "node/agent/resources/eviction/shutdown.hpp"
 #include "node/agent/resources/machine/machine.hpp"
@@ -189,7 +189,7 @@ void ResourcesActor::evict_one(Signal signal, std::vector<PodUsage> pods) {
   if (!actor || postpone_eviction(pods, *chosen)) return;
   postponed_.reset();
   parts_->resources->evict(chosen->pod->metadata.uid, eviction_for(*shortage_, *chosen));
-  if (setup().measures) setup().measures->evictions.with({name_of(shortage_->signal)}).add();
+  if (setup().metrics) setup().metrics->evictions.with({name_of(shortage_->signal)}).add();
   images_removed_ = false;
   await_victim();
   (void)actor.send(ReconcilePod{});

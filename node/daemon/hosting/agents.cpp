@@ -11,7 +11,7 @@
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "node/agent/lifecycle/qos.hpp"
 #include "node/agent/lifecycle/resolver.hpp"
-#include "node/agent/parts/pod_measures.hpp"
+#include "node/agent/parts/agent_metrics.hpp"
 #include "node/agent/parts/policy_gate.hpp"
 #include "node/agent/parts/static_pods.hpp"
 #include "node/agent/plugins/pod_requests.hpp"
@@ -105,8 +105,8 @@ Result<std::shared_ptr<runtime::Driver>> open_driver(const Options& options,
        .registries_dir = options.data_dir + "/registries",
        .pause_program = runtime::beside_own_executable("shoal-pause"),
        .cgroup_driver = containers.cgroup_driver,
-       .on_call = [measures = setup.measures](std::string_view method, Duration took, bool ok) {
-         if (measures) measures->runtime_call(method, took, ok);
+       .on_call = [metrics = setup.metrics](std::string_view method, Duration took, bool ok) {
+         if (metrics) metrics->runtime_call(method, took, ok);
        }});
 }
 
@@ -229,7 +229,7 @@ Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSet
   std::unique_ptr<Agents> agents(new Agents());
   auto setup = common_setup(options, common);
   setup->record_event = common.record_event;
-  if (common.metrics) setup->measures = std::make_shared<agent::PodMeasures>(*common.metrics);
+  if (common.metrics) setup->metrics = std::make_shared<agent::AgentMetrics>(*common.metrics);
   agents->own_ = {setup, agent::make_agent()};
   SHOAL_ASSIGN(agents->runtime_actors_, common.open_runtime(*setup));
   if (!setup->runtime.ref) {

@@ -22,7 +22,7 @@ class DriverActor final : public Actor<DriverActor, RuntimeMail> {
 }  // namespace
 
 Runtime runtime_of(std::shared_ptr<Driver> driver) {
-  const RuntimeRef ref = make_ref<DriverActor>(runtime_letters_max);
+  const RuntimeRef ref = make_ref<DriverActor>(runtime_mailbox_max);
   const ActorSpec service =
       loop_service("runtime", "DriverActor", driver->loop(), [driver] { driver->reset(); });
   return {ref, worker<DriverActor>("runtime", ref, driver, service), driver->capabilities()};

@@ -65,13 +65,13 @@ class ImageCopies final : public Sync {
     const NodeName& self = images_->setup().node;
     const auto blobs = blobs_of(round.view, image);
     if (blobs.empty()) return;
-    const images::Duty duty = images::duty_of(self, image, round.nodes);
+    const images::CopyAction action = images::copy_action_of(self, image, round.nodes);
     round.known.insert(blobs.begin(), blobs.end());
-    if (duty != images::Duty::drop) round.needed.insert(blobs.begin(), blobs.end());
+    if (action != images::CopyAction::drop) round.needed.insert(blobs.begin(), blobs.end());
     const auto is_here = [this](const StoredBlob& each) { return images_->store().has(each); };
-    bool has_copy = duty != images::Duty::drop && std::ranges::all_of(blobs, is_here);
+    bool has_copy = action != images::CopyAction::drop && std::ranges::all_of(blobs, is_here);
     std::string problem;
-    if (duty == images::Duty::hold && !has_copy) {
+    if (action == images::CopyAction::hold && !has_copy) {
       Attempt& attempt = round.attempts[image.metadata.uid] = attempts_[image.metadata.uid];
       has_copy = copy(image, blobs, attempt, round.deadline);
       problem = attempt.problem;

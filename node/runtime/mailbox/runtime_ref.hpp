@@ -17,7 +17,7 @@ namespace shoal::runtime {
 
 using RuntimeRef = Ref<RuntimeMail>;
 
-inline constexpr size_t runtime_letters_max = 64 << 10;
+inline constexpr size_t runtime_mailbox_max = 64 << 10;
 
 // A runtime that has been opened. It serves messages once its actor is in a supervision tree.
 struct Runtime {

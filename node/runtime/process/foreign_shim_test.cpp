@@ -117,7 +117,7 @@ TEST_F(RealShims, a_shim_refuses_what_it_cannot_carry_out_safely_and_keeps_its_p
     std::optional<Code> code;
     link.ask(call, MonoTime::max(), [&](const auto& answer) { code = answer.status().code(); });
     pollfd readable{link.fd(), POLLIN};
-    while (link.move([](const auto&) {}) && !code && poll(&readable, 1, 20'000) > 0) {
+    while (link.transfer([](const auto&) {}) && !code && poll(&readable, 1, 20'000) > 0) {
     }
     return code;
   };

@@ -71,7 +71,7 @@ void ShimLink::ask(shim::Call call, MonoTime deadline, Reply reply) {
   out_ += shim::frame_of(message);
 }
 
-bool ShimLink::move(const Exited& exited) {
+bool ShimLink::transfer(const Exited& exited) {
   while (!out_.empty()) {
     ssize_t n = send(fd_.get(), out_.data(), out_.size(), MSG_NOSIGNAL);
     if (n < 0 && errno == EINTR) continue;

@@ -33,7 +33,7 @@ class ShimLink {
   void ask(shim::Call call, MonoTime deadline, Reply reply);
   // Writes as much as possible, and reads a bounded amount. Returns false if the connection has
   // ended; then call fail_all().
-  bool move(const Exited& exited);
+  bool transfer(const Exited& exited);
   void expire(MonoTime now);
   MonoTime next_deadline() const;  // MonoTime::max() if there are no requests
   void fail_all();

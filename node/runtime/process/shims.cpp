@@ -128,7 +128,7 @@ void Shims::await(const Uid& uid, Pod& pod) {
 // Answers resume their tasks in later jobs of the loop, so the pod stays valid here.
 void Shims::serve(const Uid& uid, bool ready) {
   Pod& pod = pods_.at(uid);
-  if (ready && !pod.link.move([&](const auto& status) { exited(uid, status); }))
+  if (ready && !pod.link.transfer([&](const auto& status) { exited(uid, status); }))
     link_lost(uid, pod);
   pod.link.expire(loop_->now());
   await(uid, pod);

@@ -86,15 +86,16 @@ bool Container::start(std::string& error) {
       write_file(pod_.layout.memory + cgroup() + "/" + file, value);
   }
   InitSpec init{spec_, pod_.namespaces};
-  init.view.folder = pod_.folder;
-  init.view.hidden = pod_.hidden;
+  init.root_fs.folder = pod_.folder;
+  init.root_fs.hidden = pod_.hidden;
   if (make_message_file())
-    init.view.message_file = pod_.folder + "/" + record_file(spec_.name, spec_.attempt, "message");
+    init.root_fs.message_file =
+        pod_.folder + "/" + record_file(spec_.name, spec_.attempt, "message");
   if (!pod_.sandbox.host_network || !pod_.sandbox.host_aliases.empty())
-    init.view.etc_files.push_back("hosts");
-  if (!pod_.sandbox.resolver.servers.empty()) init.view.etc_files.push_back("resolv.conf");
-  init.view.user_namespace = pod_.isolation == Isolation::user;
-  init.view.host_pid = pod_.sandbox.host_pid;
+    init.root_fs.etc_files.push_back("hosts");
+  if (!pod_.sandbox.resolver.servers.empty()) init.root_fs.etc_files.push_back("resolv.conf");
+  init.root_fs.user_namespace = pod_.isolation == Isolation::user;
+  init.root_fs.host_pid = pod_.sandbox.host_pid;
   init.isolation = pod_.isolation;
   init.hostname = pod_.sandbox.hostname.empty() ? pod_.sandbox.name : pod_.sandbox.hostname;
   InitPipes far;

@@ -73,7 +73,7 @@ ExecStatus wait_at_most(pid_t command, int64_t timeout_ns) {
     dup2(null, 0);
     dup2(output, 1);
     dup2(output, 2);
-    become(spec, command, 2);
+    exec_program(spec, command, 2);
   }
   close(output);
   ExecStatus result{126, 0};

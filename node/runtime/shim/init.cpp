@@ -62,7 +62,7 @@ void start_program(const InitSpec& spec, InitPipes& pipes) {
   std::vector<std::string> words = spec.container.command;
   words.insert(words.end(), spec.container.args.begin(), spec.container.args.end());
   set_oom_score(spec.container.resources.oom_score_adj);
-  become(spec.container, words, pipes.error.get());
+  exec_program(spec.container, words, pipes.error.get());
 }
 
 void isolate(const InitSpec& spec, int error) {
@@ -72,7 +72,7 @@ void isolate(const InitSpec& spec, int error) {
   // If the kernel refuses this in a user namespace, the container keeps the name of its node.
   if (spec.isolation == Isolation::user)
     std::ignore = sethostname(spec.hostname.data(), std::min<size_t>(spec.hostname.size(), 64));
-  if (spec.isolation != Isolation::plain && !enter_view(spec.view, spec.container, why))
+  if (spec.isolation != Isolation::plain && !enter_root_fs(spec.root_fs, spec.container, why))
     give_up(error, why);
 }
 
@@ -116,7 +116,7 @@ int init_clone_flags(const InitSpec& spec) {
   int flags = SIGCHLD;
   if (spec.isolation == Isolation::plain) return flags;
   flags |= CLONE_NEWNS;
-  if (!spec.view.host_pid) flags |= CLONE_NEWPID;
+  if (!spec.root_fs.host_pid) flags |= CLONE_NEWPID;
   if (spec.isolation == Isolation::user) flags |= CLONE_NEWUSER | CLONE_NEWUTS | CLONE_NEWIPC;
   return flags;
 }
@@ -144,7 +144,8 @@ void run_init(const InitSpec& spec, InitPipes pipes) {
   _exit(0);
 }
 
-void become(const runtime::ContainerSpec& spec, const std::vector<std::string>& words, int error) {
+void exec_program(const runtime::ContainerSpec& spec, const std::vector<std::string>& words,
+                  int error) {
   std::vector<std::string> variables;
   bool has_path = false;
   for (const auto& [key, value] : spec.env) {

@@ -9,8 +9,8 @@
 
 #include "node/runtime/shim/host/files.hpp"
 #include "node/runtime/shim/isolation.hpp"
+#include "node/runtime/shim/root_fs.hpp"
 #include "node/runtime/shim/sandbox.hpp"
-#include "node/runtime/shim/view.hpp"
 #include "node/runtime/spec.hpp"
 
 namespace shoal::shim {
@@ -27,7 +27,7 @@ struct InitPipes {
 struct InitSpec {
   const runtime::ContainerSpec& container;
   const Sandbox& sandbox;
-  ViewSpec view;
+  RootFsSpec root_fs;
   Isolation isolation = Isolation::plain;
   std::string hostname;
 };
@@ -38,8 +38,8 @@ int init_clone_flags(const InitSpec& spec);
 
 // Replaces this process with a program that has the container's environment, user and working
 // directory. Never returns: if the program cannot be run, writes the reason to `error` and exits.
-[[noreturn]] void become(const runtime::ContainerSpec& spec, const std::vector<std::string>& words,
-                         int error);
+[[noreturn]] void exec_program(const runtime::ContainerSpec& spec,
+                               const std::vector<std::string>& words, int error);
 
 // Sends SIGKILL to all children of this process except `spare`, and to their children when this
 // process adopts them.

@@ -34,8 +34,8 @@ int Shim::run() {
 
 int Shim::poll_timeout_ms() const {
   int64_t next = 0;
-  for (const auto& [key, held] : containers_)
-    if (int64_t at = held.container->kill_at(); at != 0 && (next == 0 || at < next)) next = at;
+  for (const auto& [key, entry] : containers_)
+    if (int64_t at = entry.container->kill_at(); at != 0 && (next == 0 || at < next)) next = at;
   if (next == 0) return -1;
   return int(std::clamp<int64_t>((next - boot_now_ns()) / 1'000'000 + 1, 0, 60'000));
 }
@@ -49,8 +49,8 @@ void Shim::poll_once() {
   watch(listener_.get(), POLLIN);
   for (const Client& client : clients_)
     watch(client.fd.get(), short(client.out.empty() ? POLLIN : POLLIN | POLLOUT));
-  for (const auto& [key, held] : containers_)
-    for (int fd : {held.container->out(), held.container->err(), held.container->error()})
+  for (const auto& [key, entry] : containers_)
+    for (int fd : {entry.container->out(), entry.container->err(), entry.container->error()})
       watch(fd, POLLIN);
   for (const Exec& exec : execs_) {
     watch(exec.run.output.get(), POLLIN);
@@ -128,19 +128,19 @@ void Shim::reap() {
 // must be killed here.
 void Shim::sweep_orphans() {
   std::vector<int> ours;
-  for (const auto& [key, held] : containers_)
-    if (held.container->init() > 0) ours.push_back(held.container->init());
+  for (const auto& [key, entry] : containers_)
+    if (entry.container->init() > 0) ours.push_back(entry.container->init());
   for (const Exec& exec : execs_) ours.push_back(exec.run.pid);
   kill_children_except(ours);
 }
 
-void Shim::container_ended(Held& held, int status) {
-  Container& container = *held.container;
+void Shim::container_ended(ContainerEntry& entry, int status) {
+  Container& container = *entry.container;
   if (container.starting()) check_containers();
   container.ended(status);
-  for (const Waiter& waiter : held.waiting)
+  for (const Waiter& waiter : entry.waiting)
     answer(waiter, AnswerCode::internal, "the container ended while it started");
-  held.waiting.clear();
+  entry.waiting.clear();
   if (container.status().started != WallTime()) announce(container);
 }
 
@@ -241,9 +241,9 @@ void Shim::on(const Waiter& from, Start& call) {
   auto container = std::make_unique<Container>(pod_, std::move(spec));
   std::string error;
   if (!container->start(error)) return answer(from, AnswerCode::invalid, error);
-  Held& held = containers_[key];
-  held.container = std::move(container);
-  held.waiting.push_back(from);
+  ContainerEntry& entry = containers_[key];
+  entry.container = std::move(container);
+  entry.waiting.push_back(from);
 }
 
 void Shim::on(const Waiter& from, Stop& call) {
@@ -294,7 +294,8 @@ runtime::SandboxStatus Shim::status() const {
   status.ip = pod_.sandbox.ip;
   status.ready = has_sandbox_ && !ending_;
   status.created = created_;
-  for (const auto& [key, held] : containers_) status.containers.push_back(held.container->status());
+  for (const auto& [key, entry] : containers_)
+    status.containers.push_back(entry.container->status());
   return status;
 }
 

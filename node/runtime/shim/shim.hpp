@@ -40,7 +40,7 @@ class Shim {
     uint64_t client = 0;
     uint32_t id = 0;
   };
-  struct Held {
+  struct ContainerEntry {
     std::unique_ptr<Container> container;
     std::vector<Waiter> waiting;   // answered when the container has started
     std::vector<Waiter> removers;  // answered when it has ended; its records are then deleted
@@ -75,7 +75,7 @@ class Shim {
   void write_resolver() const;
 
   void reap();
-  void container_ended(Held& held, int status);
+  void container_ended(ContainerEntry& entry, int status);
   void check_containers();
   void check_execs();
   void sweep_orphans();
@@ -85,7 +85,7 @@ class Shim {
   Fd listener_, signals_;
   std::list<Client> clients_;
   uint64_t next_client_ = 0;
-  std::map<Key, Held> containers_;
+  std::map<Key, ContainerEntry> containers_;
   std::list<Exec> execs_;
   bool has_sandbox_ = false;
   bool ending_ = false;

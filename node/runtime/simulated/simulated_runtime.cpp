@@ -96,7 +96,7 @@ class SimulatedActor final : public Actor<SimulatedActor, RuntimeMail> {
 }  // namespace
 
 Runtime open_simulated_runtime(const Clock& clock) {
-  const RuntimeRef ref = make_ref<SimulatedActor>(runtime_letters_max);
+  const RuntimeRef ref = make_ref<SimulatedActor>(runtime_mailbox_max);
   return {ref, worker<SimulatedActor>("runtime", ref, std::make_shared<SimulatedRuntime>(clock)),
           simulated_capabilities()};
 }

@@ -11,9 +11,10 @@ namespace {
 
 constexpr std::string_view healthy_device = "Healthy";
 
-std::vector<std::string> free_devices(const DeviceLedger& ledger, const std::string& resource) {
-  DeviceHealth devices = ledger.resources.at(resource).devices;
-  for (const DeviceGrant& grant : ledger.grants)
+std::vector<std::string> free_devices(const DeviceCheckpoint& checkpoint,
+                                      const std::string& resource) {
+  DeviceHealth devices = checkpoint.resources.at(resource).devices;
+  for (const DeviceGrant& grant : checkpoint.grants)
     if (grant.resource == resource)
       for (const std::string& id : grant.ids) devices.erase(id);
   std::vector<std::string> free;
@@ -72,15 +73,15 @@ std::vector<std::string> DeviceOrder::choose(const device_plugin::DeviceChoice& 
   return chosen;
 }
 
-const DeviceGrant* DeviceLedger::find(const Uid& pod, const std::string& container,
-                                      const std::string& resource) const {
+const DeviceGrant* DeviceCheckpoint::find(const Uid& pod, const std::string& container,
+                                          const std::string& resource) const {
   for (const DeviceGrant& each : grants)
     if (each.pod == pod && each.container == container && each.resource == resource) return &each;
   return nullptr;
 }
 
 // The scheduler counts the devices of an init container only once, so later containers reuse them.
-std::optional<DeviceOrder> DeviceLedger::next_order(const core::Pod& pod) const {
+std::optional<DeviceOrder> DeviceCheckpoint::next_order(const core::Pod& pod) const {
   std::map<std::string, std::set<std::string>> reusable;
   for (const auto* list : {&pod.spec.initContainers, &pod.spec.containers})
     for (const core::Container& container : *list)
@@ -99,7 +100,7 @@ std::optional<DeviceOrder> DeviceLedger::next_order(const core::Pod& pod) const 
   return std::nullopt;
 }
 
-std::optional<objects::Operation> DeviceLedger::plan_capacity(const core::Node& node) const {
+std::optional<objects::Operation> DeviceCheckpoint::plan_capacity(const core::Node& node) const {
   if (resources.empty()) return std::nullopt;
   core::Node next = node;
   for (const auto& [name, resource] : resources) {
@@ -111,14 +112,14 @@ std::optional<objects::Operation> DeviceLedger::plan_capacity(const core::Node& 
   return objects::update_status_of(std::move(next));
 }
 
-std::string encode_devices(const DeviceLedger& ledger) {
+std::string encode_devices(const DeviceCheckpoint& checkpoint) {
   records::DeviceRecord record;
-  for (const auto& [name, resource] : ledger.resources) {
+  for (const auto& [name, resource] : checkpoint.resources) {
     record.resources.push_back({.name = name, .preStart = resource.pre_start});
     for (const auto& [id, healthy] : resource.devices)
       record.resources.back().devices.push_back({id, std::string(healthy ? healthy_device : "")});
   }
-  for (const DeviceGrant& grant : ledger.grants) {
+  for (const DeviceGrant& grant : checkpoint.grants) {
     records::GrantRecord& out = record.grants.emplace_back();
     out.pod = grant.pod;
     out.container = grant.container;
@@ -129,14 +130,15 @@ std::string encode_devices(const DeviceLedger& ledger) {
   return seal(record);
 }
 
-Result<DeviceLedger> decode_devices(std::string_view bytes) {
+Result<DeviceCheckpoint> decode_devices(std::string_view bytes) {
   SHOAL_ASSIGN(const auto record, unseal<records::DeviceRecord>(bytes));
-  DeviceLedger ledger;
+  DeviceCheckpoint checkpoint;
   for (const auto& each : record.resources)
-    ledger.resources[each.name] = {read_device_list(each.devices), each.preStart};
+    checkpoint.resources[each.name] = {read_device_list(each.devices), each.preStart};
   for (const auto& each : record.grants)
-    ledger.grants.push_back({each.pod, each.container, each.resource, each.ids, each.allocation});
-  return ledger;
+    checkpoint.grants.push_back(
+        {each.pod, each.container, each.resource, each.ids, each.allocation});
+  return checkpoint;
 }
 
 }  // namespace shoal::plugins

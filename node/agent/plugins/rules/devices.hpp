@@ -48,7 +48,7 @@ struct DeviceGrant {
   bool operator==(const DeviceGrant&) const = default;
 };
 
-struct DeviceLedger {
+struct DeviceCheckpoint {
   struct Resource {
     DeviceHealth devices;
     bool pre_start = false;  // the plugin wants PreStartContainer
@@ -65,11 +65,11 @@ struct DeviceLedger {
   // Returns the update of the Node: its capacity counts all devices, and its allocatable resources
   // count the healthy ones.
   std::optional<objects::Operation> plan_capacity(const core::Node& node) const;
-  bool operator==(const DeviceLedger&) const = default;
+  bool operator==(const DeviceCheckpoint&) const = default;
 };
 
-std::string encode_devices(const DeviceLedger& ledger);
+std::string encode_devices(const DeviceCheckpoint& checkpoint);
 // Accepts any bytes.
-Result<DeviceLedger> decode_devices(std::string_view bytes);
+Result<DeviceCheckpoint> decode_devices(std::string_view bytes);
 
 }  // namespace shoal::plugins

@@ -21,25 +21,26 @@ device_plugin::Allocation answer() {
   return allocation;
 }
 
-DeviceLedger four_gpus() {
+DeviceCheckpoint four_gpus() {
   return {{{gpu, {{{"a", true}, {"b", false}, {"c", true}, {"d", true}}, true}}}};
 }
 
 // Grants devices as far as possible, and returns "container=ids" for each.
-std::string grant_all(DeviceLedger& ledger, const core::Pod& pod) {
+std::string grant_all(DeviceCheckpoint& checkpoint, const core::Pod& pod) {
   std::string granted;
-  while (const auto order = ledger.next_order(pod)) {
+  while (const auto order = checkpoint.next_order(pod)) {
     if (!order->is_possible()) return granted + order->container + " waits";
-    ledger.grants.push_back({pod.metadata.uid, order->container, gpu, order->choose({}), answer()});
+    checkpoint.grants.push_back(
+        {pod.metadata.uid, order->container, gpu, order->choose({}), answer()});
     granted += order->container + "=";
-    for (const std::string& id : ledger.grants.back().ids) granted += id;
+    for (const std::string& id : checkpoint.grants.back().ids) granted += id;
     granted += " ";
   }
   return granted;
 }
 
-TEST(DeviceLedgers, share_a_device_only_with_init_containers_of_the_same_pod) {
-  DeviceLedger ledger = four_gpus();
+TEST(DeviceCheckpoints, share_a_device_only_with_init_containers_of_the_same_pod) {
+  DeviceCheckpoint checkpoint = four_gpus();
   core::Pod pod, other;
   pod.metadata.uid = "pod";
   other.metadata.uid = "other";
@@ -47,14 +48,14 @@ TEST(DeviceLedgers, share_a_device_only_with_init_containers_of_the_same_pod) {
   pod.spec.initContainers[1].restartPolicy = "Always";
   pod.spec.containers = {with_gpus("app", 2), with_gpus("none", 0)};
   other.spec.containers = {with_gpus("app", 1)};
-  EXPECT_EQ(grant_all(ledger, pod), "init=ac sidecar=a app=cd ");
-  EXPECT_EQ(grant_all(ledger, other), "app waits");
-  ledger.resources[gpu].devices["b"] = true;
-  EXPECT_EQ(grant_all(ledger, other), "app=b ");
-  EXPECT_EQ(*decode_devices(encode_devices(ledger)), ledger);
+  EXPECT_EQ(grant_all(checkpoint, pod), "init=ac sidecar=a app=cd ");
+  EXPECT_EQ(grant_all(checkpoint, other), "app waits");
+  checkpoint.resources[gpu].devices["b"] = true;
+  EXPECT_EQ(grant_all(checkpoint, other), "app=b ");
+  EXPECT_EQ(*decode_devices(encode_devices(checkpoint)), checkpoint);
 }
 
-TEST(DeviceLedgers, follow_a_preference_only_for_free_devices) {
+TEST(DeviceCheckpoints, follow_a_preference_only_for_free_devices) {
   const DeviceOrder order{"app", gpu, 3, {"r"}, {"a", "b", "c"}};
   device_plugin::DeviceChoice preferred;
   preferred.containers.emplace_back().ids = {"taken", "c", "c", "r"};
@@ -73,15 +74,15 @@ TEST(DeviceRegistrations, name_an_extended_resource_and_a_socket_in_the_folder) 
 }
 
 TEST(DeviceMessages, may_be_damaged_anywhere) {
-  DeviceLedger ledger = four_gpus();
-  ledger.grants.push_back({"pod", "app", gpu, {"a"}, answer()});
-  const std::string record = encode_devices(ledger);
+  DeviceCheckpoint checkpoint = four_gpus();
+  checkpoint.grants.push_back({"pod", "app", gpu, {"a"}, answer()});
+  const std::string record = encode_devices(checkpoint);
   for (size_t at = 0; at < record.size(); ++at)
     for (const int flipped : {1, 2, 8, 128, 255}) {
       std::string bytes = record;
       bytes[at] = char(bytes[at] ^ flipped);
       const auto decoded = decode_devices(bytes);
-      EXPECT_TRUE(!decoded.ok() || *decoded == ledger) << at;
+      EXPECT_TRUE(!decoded.ok() || *decoded == checkpoint) << at;
     }
 }
 

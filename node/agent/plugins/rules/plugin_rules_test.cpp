@@ -1,6 +1,6 @@
 #include <gtest/gtest.h>
 
-#include "node/agent/plugins/rules/ledger.hpp"
+#include "node/agent/plugins/rules/use_tracker.hpp"
 #include "schema/base/random.hpp"
 #include "schema/codec/protobuf/protobuf.hpp"
 
@@ -11,41 +11,41 @@ Use use(const std::string& pod, const std::string& volume, const std::string& dr
   return {pod, {DriverType::csi, driver}, volume, "/target", "/staging", true};
 }
 
-TEST(Ledger, runs_one_job_for_a_volume_and_few_for_a_driver) {
-  Ledger ledger;
+TEST(UseTracker, runs_one_job_for_a_volume_and_few_for_a_driver) {
+  UseTracker tracker;
   for (size_t i = 0; i < jobs_per_driver_max; ++i) {
-    ASSERT_TRUE(ledger.may_start(use("p", std::to_string(i)), false, {}));
-    ledger.start(use("p", std::to_string(i)), false);
-    EXPECT_FALSE(ledger.may_start(use("q", "0"), true, {}));
+    ASSERT_TRUE(tracker.may_start(use("p", std::to_string(i)), false, {}));
+    tracker.start(use("p", std::to_string(i)), false);
+    EXPECT_FALSE(tracker.may_start(use("q", "0"), true, {}));
   }
-  EXPECT_FALSE(ledger.may_start(use("p", "more"), false, {}));
-  EXPECT_TRUE(ledger.may_start(use("p", "0", "b"), false, {}));
+  EXPECT_FALSE(tracker.may_start(use("p", "more"), false, {}));
+  EXPECT_TRUE(tracker.may_start(use("p", "0", "b"), false, {}));
 }
 
-TEST(Ledger, backs_off_until_the_driver_returns_or_the_pod_leaves) {
-  Ledger ledger;
+TEST(UseTracker, backs_off_until_the_driver_returns_or_the_pod_leaves) {
+  UseTracker tracker;
   const Use failing = use("p", "v");
   for (int i = 0; i < 100; ++i) {
-    ledger.start(failing, false);
-    ledger.finish(failing, {Status(Code::invalid, "no")}, {});
+    tracker.start(failing, false);
+    tracker.finish(failing, {Status(Code::invalid, "no")}, {});
   }
-  EXPECT_FALSE(ledger.may_start(failing, false, MonoTime(retry_max - retry_min)));
-  EXPECT_TRUE(ledger.may_start(failing, false, MonoTime(retry_max)));
-  EXPECT_TRUE(ledger.may_start(failing, true, {}));
-  ledger.end_backoff(failing.driver);
-  EXPECT_TRUE(ledger.may_start(failing, false, {}));
+  EXPECT_FALSE(tracker.may_start(failing, false, MonoTime(retry_max - retry_min)));
+  EXPECT_TRUE(tracker.may_start(failing, false, MonoTime(retry_max)));
+  EXPECT_TRUE(tracker.may_start(failing, true, {}));
+  tracker.end_backoff(failing.driver);
+  EXPECT_TRUE(tracker.may_start(failing, false, {}));
 }
 
-TEST(Ledger, lets_a_pod_that_never_started_unstage_what_another_has_staged) {
-  Ledger ledger;
+TEST(UseTracker, lets_a_pod_that_never_started_unstage_what_another_has_staged) {
+  UseTracker tracker;
   const Use first = use("p", "v"), second = use("q", "v");
-  ledger.restore(first);
-  ledger.start(second, false);
-  ledger.finish(second, {Status(Code::invalid, "no")}, {});
-  ledger.start(first, true);
-  ledger.finish(first, {}, {});
+  tracker.restore(first);
+  tracker.start(second, false);
+  tracker.finish(second, {Status(Code::invalid, "no")}, {});
+  tracker.start(first, true);
+  tracker.finish(first, {}, {});
   const auto calls =
-      plan_tear_down(second, {.stages = true}, ledger.find(second)->last.progress, true);
+      plan_tear_down(second, {.stages = true}, tracker.find(second)->last.progress, true);
   ASSERT_EQ(calls.size(), 2u);
   EXPECT_TRUE(calls[0].may_fail);
   EXPECT_EQ(calls[1].method, "NodeUnstageVolume");

@@ -27,7 +27,7 @@ struct UseRecord {
 }
 
 struct DeviceRecord {
-  # The fields of a DeviceLedger (devices.hpp).
+  # The fields of a DeviceCheckpoint (devices.hpp).
   resources @0 :List(ResourceRecord) $Api.proto(1);
   grants @1 :List(GrantRecord) $Api.proto(2);
 }

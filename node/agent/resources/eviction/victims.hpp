@@ -4,7 +4,7 @@
 #include <memory>
 #include <tuple>
 
-#include "node/agent/lifecycle/memory.hpp"
+#include "node/agent/lifecycle/tracked_pod.hpp"
 #include "node/agent/resources/eviction/pressure.hpp"
 
 namespace shoal::agent {

@@ -38,12 +38,12 @@ std::vector<NodeName> holders_of(const PushedImage& image, const ImageNodes& nod
   return holders;
 }
 
-Duty duty_of(const NodeName& node, const PushedImage& image, const ImageNodes& nodes) {
+CopyAction copy_action_of(const NodeName& node, const PushedImage& image, const ImageNodes& nodes) {
   const auto holders = holders_of(image, nodes);
-  if (std::ranges::count(holders, node)) return Duty::hold;
+  if (std::ranges::count(holders, node)) return CopyAction::hold;
   const auto copies =
       std::ranges::count_if(holders, [&](const auto& each) { return has_copy_of(image, each); });
-  return size_t(copies) >= copies_wanted ? Duty::drop : Duty::keep;
+  return size_t(copies) >= copies_wanted ? CopyAction::drop : CopyAction::keep;
 }
 
 PushedImageStatus with_report(PushedImageStatus status, const NodeName& node, bool has_copy,

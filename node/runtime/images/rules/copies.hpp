@@ -18,12 +18,12 @@ struct ImageNodes {
 // trying, but do not count.
 std::vector<NodeName> holders_of(const PushedImage& image, const ImageNodes& nodes);
 
-enum class Duty : uint8_t {
+enum class CopyAction : uint8_t {
   hold,  // gets a copy and keeps it
   keep,  // keeps what it has, because some holders lack a copy
   drop,
 };
-Duty duty_of(const NodeName& node, const PushedImage& image, const ImageNodes& nodes);
+CopyAction copy_action_of(const NodeName& node, const PushedImage& image, const ImageNodes& nodes);
 
 // Returns the status with the report of one node, and without nodes that were removed.
 PushedImageStatus with_report(PushedImageStatus status, const NodeName& node, bool has_copy,

@@ -74,22 +74,22 @@ TEST_F(Copies, are_on_the_same_three_nodes_for_all_tags) {
 
 TEST_F(Copies, stay_on_another_node_until_all_holders_have_one) {
   for (const NodeName& holder : holders_) {
-    EXPECT_EQ(duty_of(other_, image_, nodes_), Duty::keep);
+    EXPECT_EQ(copy_action_of(other_, image_, nodes_), CopyAction::keep);
     report(holder, true);
   }
-  EXPECT_EQ(duty_of(other_, image_, nodes_), Duty::drop);
-  EXPECT_EQ(duty_of(holders_[0], image_, nodes_), Duty::hold);
+  EXPECT_EQ(copy_action_of(other_, image_, nodes_), CopyAction::drop);
+  EXPECT_EQ(copy_action_of(holders_[0], image_, nodes_), CopyAction::hold);
 }
 
 TEST_F(Copies, replace_that_of_a_dead_node) {
   std::erase(nodes_.replicas, holders_[0]);
-  EXPECT_EQ(duty_of(other_, image_, nodes_), Duty::hold);
+  EXPECT_EQ(copy_action_of(other_, image_, nodes_), CopyAction::hold);
 }
 
 TEST_F(Copies, go_to_a_further_node_while_a_holder_has_a_problem) {
   report(holders_[0], false, "the disk is full");
-  EXPECT_EQ(duty_of(holders_[0], image_, nodes_), Duty::hold);
-  EXPECT_EQ(duty_of(other_, image_, nodes_), Duty::hold);
+  EXPECT_EQ(copy_action_of(holders_[0], image_, nodes_), CopyAction::hold);
+  EXPECT_EQ(copy_action_of(other_, image_, nodes_), CopyAction::hold);
 }
 
 TEST_F(Copies, of_a_removed_node_are_forgotten) {

@@ -1,4 +1,4 @@
-#include "node/agent/lifecycle/memory.hpp"
+#include "node/agent/lifecycle/tracked_pod.hpp"
 
 #include <algorithm>
 
@@ -24,38 +24,38 @@ Duration time_since(WallTime then, WallTime now) {
   return std::max(now - then, Duration::zero());
 }
 
-void note_end(ContainerMemory& memory, const runtime::Exit& exit, WallTime now, MonoTime mono) {
-  if (memory.ended) return;
-  const bool seen_running = memory.running_since.has_value();
-  memory.ended = seen_running ? mono : mono - time_since(exit.finished, now);
-  const auto lasted = seen_running ? mono - *memory.running_since : exit.finished - exit.started;
-  if (lasted >= calm_after) memory.calm_attempt = memory.attempt;
+void note_end(TrackedContainer& tracked, const runtime::Exit& exit, WallTime now, MonoTime mono) {
+  if (tracked.ended) return;
+  const bool seen_running = tracked.running_since.has_value();
+  tracked.ended = seen_running ? mono : mono - time_since(exit.finished, now);
+  const auto lasted = seen_running ? mono - *tracked.running_since : exit.finished - exit.started;
+  if (lasted >= back_off_reset_after) tracked.back_off_reset_attempt = tracked.attempt;
 }
 
 // Attempts from before tracking began do not count for the backoff. Only a container that has
 // crashed by itself waits for the first delay.
-void forgive(ContainerMemory& memory, const core::Pod& pod,
+void forgive(TrackedContainer& tracked, const core::Pod& pod,
              const runtime::SandboxStatus* runtime_status) {
   uint32_t next = 0;  // the first attempt that counts again
   for (const auto* list : {&pod.status.initContainerStatuses, &pod.status.containerStatuses})
     for (const auto& status : *list)
-      if (status.name == memory.name && !status.containerID.empty())
+      if (status.name == tracked.name && !status.containerID.empty())
         next = static_cast<uint32_t>(status.restartCount) + 1;
-  if (const auto* last = last_attempt(runtime_status, memory.name)) {
+  if (const auto* last = last_attempt(runtime_status, tracked.name)) {
     const bool ended = last->state == ContainerState::exited;
     next = last->attempt + (ended && last->exit.lost);
     if (ended && !last->exit.lost && next > 0) --next;
   }
-  memory.calm_attempt = std::max(memory.calm_attempt, next);
+  tracked.back_off_reset_attempt = std::max(tracked.back_off_reset_attempt, next);
 }
 
-void keep_verdicts(ContainerMemory& memory, const core::Pod& pod) {
+void keep_verdicts(TrackedContainer& tracked, const core::Pod& pod) {
   auto keep = [&](const std::vector<core::ContainerStatus>& all) {
     for (const auto& status : all) {
-      if (status.name != memory.name || !status.state.running) continue;
-      if (static_cast<uint32_t>(status.restartCount) != memory.attempt) continue;
-      memory.probes[size_t(ProbeKind::startup)].passed = status.started.value_or(false);
-      memory.probes[size_t(ProbeKind::readiness)].passed = status.ready;
+      if (status.name != tracked.name || !status.state.running) continue;
+      if (static_cast<uint32_t>(status.restartCount) != tracked.attempt) continue;
+      tracked.probes[size_t(ProbeKind::startup)].passed = status.started.value_or(false);
+      tracked.probes[size_t(ProbeKind::readiness)].passed = status.ready;
     }
   };
   keep(pod.status.containerStatuses);
@@ -64,26 +64,26 @@ void keep_verdicts(ContainerMemory& memory, const core::Pod& pod) {
 
 }  // namespace
 
-ContainerMemory* find_memory(PodMemory& memory, const std::string& container) {
-  for (auto& each : memory.containers)
+TrackedContainer* find_tracked(TrackedPod& tracked, const std::string& container) {
+  for (auto& each : tracked.containers)
     if (each.name == container) return &each;
   return nullptr;
 }
 
-const ContainerMemory* find_memory(const PodMemory& memory, const std::string& container) {
-  return find_memory(const_cast<PodMemory&>(memory), container);
+const TrackedContainer* find_tracked(const TrackedPod& tracked, const std::string& container) {
+  return find_tracked(const_cast<TrackedPod&>(tracked), container);
 }
 
-void refresh(PodMemory& memory, const runtime::SandboxStatus* runtime_status, WallTime now,
+void refresh(TrackedPod& tracked, const runtime::SandboxStatus* runtime_status, WallTime now,
              MonoTime mono) {
-  for (auto& each : memory.containers) {
+  for (auto& each : tracked.containers) {
     const auto* last = last_attempt(runtime_status, each.name);
     if (last == nullptr) continue;
     if (last->attempt != each.attempt) {
-      ContainerMemory next;
+      TrackedContainer next;
       next.name = each.name;
       next.attempt = last->attempt;
-      next.calm_attempt = each.replacing ? each.attempt + 1 : each.calm_attempt;
+      next.back_off_reset_attempt = each.replacing ? each.attempt + 1 : each.back_off_reset_attempt;
       each = std::move(next);
     }
     if (last->state == ContainerState::running && !each.running_since)
@@ -92,12 +92,12 @@ void refresh(PodMemory& memory, const runtime::SandboxStatus* runtime_status, Wa
   }
 }
 
-void note_ephemeral(PodMemory& memory, const core::Pod& pod) {
+void note_ephemeral(TrackedPod& tracked, const core::Pod& pod) {
   for (const auto& from : pod.spec.ephemeralContainers) {
-    if (find_memory(memory, from.name)) continue;
-    memory.containers.emplace_back().name = from.name;
+    if (find_tracked(tracked, from.name)) continue;
+    tracked.containers.emplace_back().name = from.name;
     // Validation forbids all other fields.
-    core::Container& to = memory.ephemeral.emplace_back();
+    core::Container& to = tracked.ephemeral.emplace_back();
     to.name = from.name;
     to.image = from.image;
     to.imagePullPolicy = from.imagePullPolicy;
@@ -117,26 +117,26 @@ void note_ephemeral(PodMemory& memory, const core::Pod& pod) {
   }
 }
 
-PodMemory remember(const core::Pod& pod, const runtime::SandboxStatus* runtime_status, WallTime now,
-                   MonoTime mono) {
-  PodMemory memory;
+TrackedPod track_pod(const core::Pod& pod, const runtime::SandboxStatus* runtime_status,
+                     WallTime now, MonoTime mono) {
+  TrackedPod tracked;
   const auto& began = pod.status.startTime;
-  memory.active_since =
+  tracked.active_since =
       began.is_zero() ? mono
                       : mono - time_since(WallTime(std::chrono::seconds(began.unix_s())), now);
-  memory.containers.reserve(pod.spec.initContainers.size() + pod.spec.containers.size());
+  tracked.containers.reserve(pod.spec.initContainers.size() + pod.spec.containers.size());
   for (const auto* list : {&pod.spec.initContainers, &pod.spec.containers})
     for (const auto& container : *list) {
-      ContainerMemory fresh;
+      TrackedContainer fresh;
       fresh.name = container.name;
-      memory.containers.push_back(std::move(fresh));
+      tracked.containers.push_back(std::move(fresh));
     }
-  refresh(memory, runtime_status, now, mono);
-  for (auto& each : memory.containers) {
+  refresh(tracked, runtime_status, now, mono);
+  for (auto& each : tracked.containers) {
     keep_verdicts(each, pod);
     forgive(each, pod, runtime_status);
   }
-  return memory;
+  return tracked;
 }
 
 runtime::ContainerStatus& note_started(runtime::SandboxStatus& runtime_status,

@@ -1,4 +1,4 @@
-#include "node/agent/plugins/rules/ledger.hpp"
+#include "node/agent/plugins/rules/use_tracker.hpp"
 
 #include <algorithm>
 
@@ -11,23 +11,23 @@ bool is_shared(const Use& a, const Use& b) {
 
 }  // namespace
 
-void Ledger::restore(const Use& use) {
+void UseTracker::restore(const Use& use) {
   entries_[use.id()] = {use, {.progress = Progress::published}};
 }
 
-const Ledger::Entry* Ledger::find(const Use& use) const {
+const UseTracker::Entry* UseTracker::find(const Use& use) const {
   const auto found = entries_.find(use.id());
   return found == entries_.end() ? nullptr : &found->second;
 }
 
-std::vector<const Ledger::Entry*> Ledger::sharing(const Use& use) const {
+std::vector<const UseTracker::Entry*> UseTracker::sharing(const Use& use) const {
   std::vector<const Entry*> all;
   for (const auto& [id, entry] : entries_)
     if (is_shared(entry.use, use)) all.push_back(&entry);
   return all;
 }
 
-bool Ledger::may_start(const Use& use, bool leaving, MonoTime now) const {
+bool UseTracker::may_start(const Use& use, bool leaving, MonoTime now) const {
   size_t jobs = 0;
   for (const auto& [id, entry] : entries_) {
     if (!entry.busy || entry.use.driver != use.driver) continue;
@@ -37,7 +37,7 @@ bool Ledger::may_start(const Use& use, bool leaving, MonoTime now) const {
   return !own || own->leaving != leaving || now >= own->finished + own->backoff;
 }
 
-void Ledger::start(const Use& use, bool leaving) {
+void UseTracker::start(const Use& use, bool leaving) {
   Entry& entry = entries_[use.id()];
   entry.use = use;
   entry.busy = true;
@@ -47,7 +47,7 @@ void Ledger::start(const Use& use, bool leaving) {
   entry.last.status = {};
 }
 
-void Ledger::finish(const Use& use, JobResult result, MonoTime now) {
+void UseTracker::finish(const Use& use, JobResult result, MonoTime now) {
   Entry& entry = entries_.at(use.id());
   const bool ok = result.status.ok();
   result.progress = std::max(result.progress, entry.last.progress);
@@ -66,7 +66,7 @@ void Ledger::finish(const Use& use, JobResult result, MonoTime now) {
   entry.backoff = ok ? Duration() : std::clamp(2 * entry.backoff, retry_min, retry_max);
 }
 
-void Ledger::end_backoff(const DriverName& driver) {
+void UseTracker::end_backoff(const DriverName& driver) {
   for (auto& [id, entry] : entries_)
     if (entry.use.driver == driver) entry.backoff = {};
 }

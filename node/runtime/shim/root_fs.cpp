@@ -1,4 +1,4 @@
-#include "node/runtime/shim/view.hpp"
+#include "node/runtime/shim/root_fs.hpp"
 
 #include <dirent.h>
 #include <errno.h>
@@ -47,10 +47,10 @@ std::string resolved(const std::string& path) {
   return path;
 }
 
-class View {
+class RootFsBuilder {
  public:
-  View(const ViewSpec& view, const runtime::ContainerSpec& spec)
-      : view_(view), spec_(spec), fs_(view.folder + "/fs"), root_(fs_ + "/root") {}
+  RootFsBuilder(const RootFsSpec& root_fs, const runtime::ContainerSpec& spec)
+      : root_fs_(root_fs), spec_(spec), fs_(root_fs.folder + "/fs"), root_(fs_ + "/root") {}
 
   bool build(std::string& error) {
     bool built = make_layers() && prepare_points() && mount_root() && mount_others() &&
@@ -86,9 +86,9 @@ class View {
       if (!make_point(own, true)) return false;
     for (const runtime::Mount& m : spec_.mounts)
       if (!make_point(resolved(m.container_path), is_folder(m.host_path))) return false;
-    if (!view_.message_file.empty() && !make_point(message_path(), false)) return false;
+    if (!root_fs_.message_file.empty() && !make_point(message_path(), false)) return false;
     // The new file also hides a link, which /etc/resolv.conf often is.
-    for (const std::string& name : view_.etc_files)
+    for (const std::string& name : root_fs_.etc_files)
       if (!has_volume_at("/etc/" + name) && !make_point("/etc/" + name, false)) return false;
     return spec_.working_dir.empty() || make_point(resolved(spec_.working_dir), true);
   }
@@ -106,7 +106,7 @@ class View {
       if (mkdir(made.c_str(), 0755) != 0 && errno != EEXIST) return step("folder " + part, false);
       // A folder that exists in both layers has the mode and owner of the upper one.
       if (there) chmod(made.c_str(), host.st_mode & 07777);
-      if (there && !view_.user_namespace && chown(made.c_str(), host.st_uid, host.st_gid) != 0)
+      if (there && !root_fs_.user_namespace && chown(made.c_str(), host.st_uid, host.st_gid) != 0)
         return step("owner of " + part, false);
       if (last) return true;
     }
@@ -126,14 +126,14 @@ class View {
   std::string message_path() const { return resolved(spec_.termination_message_path); }
 
   bool mount_root() {
-    if (view_.user_namespace) return assemble_root();
+    if (root_fs_.user_namespace) return assemble_root();
     return step("overlay", overlay("/", ""));
   }
 
   bool overlay(const std::string& lower, const std::string& name) {
     std::string options = "lowerdir=" + lower + ",upperdir=" + fs_ + "/upper" + name +
                           ",workdir=" + fs_ + "/work" + name;
-    if (view_.user_namespace) options += ",userxattr";
+    if (root_fs_.user_namespace) options += ",userxattr";
     return mount("shoal", (root_ + name).c_str(), "overlay", 0, options.c_str()) == 0;
   }
 
@@ -188,7 +188,7 @@ class View {
   // Mounts the host's other file systems read-only, because an overlay contains only the file
   // system of its lower layer.
   bool mount_others() {
-    if (view_.user_namespace) return true;  // already mounted together with their folders
+    if (root_fs_.user_namespace) return true;  // already mounted together with their folders
     std::string mounts = read_file("/proc/self/mounts", SIZE_MAX);
     for (size_t at = 0; at < mounts.size();) {
       size_t end = mounts.find('\n', at), from = mounts.find(' ', at) + 1;
@@ -196,7 +196,7 @@ class View {
       at = end == std::string::npos ? mounts.size() : end + 1;
       if (point == "/" || is_own(point) || below(point, fs_) || !is_folder(root_ + point)) continue;
       const auto hides = [&](const std::string& folder) { return below(point, folder); };
-      if (std::ranges::any_of(view_.hidden, hides)) continue;  // the volumes of all pods
+      if (std::ranges::any_of(root_fs_.hidden, hides)) continue;  // the volumes of all pods
       if (mount(point.c_str(), (root_ + point).c_str(), nullptr, MS_BIND, nullptr) == 0)
         make_read_only(root_ + point, 0);
     }
@@ -208,7 +208,7 @@ class View {
     if (!bind(fs_ + "/tmp", root_ + "/tmp", false)) return false;
     if (!bind(fs_ + "/run", root_ + "/run", false)) return false;
     if (!bind("/sys", root_ + "/sys", true)) return false;
-    if (view_.host_pid) return bind("/proc", root_ + "/proc", false);
+    if (root_fs_.host_pid) return bind("/proc", root_ + "/proc", false);
     return step("proc", mount("proc", (root_ + "/proc").c_str(), "proc",
                               MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) == 0);
   }
@@ -234,15 +234,15 @@ class View {
   }
 
   bool hide() {
-    for (const std::string& path : view_.hidden)
+    for (const std::string& path : root_fs_.hidden)
       if (is_folder(root_ + path) && !bind(fs_ + "/empty", root_ + path, true)) return false;
     return true;
   }
 
   bool mount_etc_files() {
-    for (const std::string& name : view_.etc_files)
+    for (const std::string& name : root_fs_.etc_files)
       if (!has_volume_at("/etc/" + name) &&
-          !bind(view_.folder + "/" + name, root_ + "/etc/" + name, false))
+          !bind(root_fs_.folder + "/" + name, root_ + "/etc/" + name, false))
         return false;
     return true;
   }
@@ -253,9 +253,9 @@ class View {
       if (!make_late_point(point, is_folder(m.host_path))) return false;
       if (!bind(m.host_path, root_ + point, m.read_only)) return false;
     }
-    if (view_.message_file.empty()) return true;
+    if (root_fs_.message_file.empty()) return true;
     std::string point = message_path();
-    return make_late_point(point, false) && bind(view_.message_file, root_ + point, false);
+    return make_late_point(point, false) && bind(root_fs_.message_file, root_ + point, false);
   }
 
   // For mount points in the container's own folders and in volumes that are already mounted.
@@ -277,7 +277,7 @@ class View {
     return step("root", chdir("/") == 0);
   }
 
-  const ViewSpec& view_;
+  const RootFsSpec& root_fs_;
   const runtime::ContainerSpec& spec_;
   const std::string fs_, root_;
   std::string step_;
@@ -285,8 +285,9 @@ class View {
 
 }  // namespace
 
-bool enter_view(const ViewSpec& view, const runtime::ContainerSpec& spec, std::string& error) {
-  return View(view, spec).build(error);
+bool enter_root_fs(const RootFsSpec& root_fs, const runtime::ContainerSpec& spec,
+                   std::string& error) {
+  return RootFsBuilder(root_fs, spec).build(error);
 }
 
 }  // namespace shoal::shim

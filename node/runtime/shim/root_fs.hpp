@@ -14,7 +14,7 @@ namespace shoal::shim {
 // Limit for files that a container writes outside its volumes. They use memory of the container.
 inline constexpr int64_t writable_layer_bytes_max = 256 << 20;
 
-struct ViewSpec {
+struct RootFsSpec {
   std::string folder;  // the shim's folder; the container's root is mounted at <folder>/fs
   // Paths that appear as empty folders in the container (the node's own data).
   std::vector<std::string> hidden;
@@ -27,6 +27,7 @@ struct ViewSpec {
 
 // Builds the file system and makes it the root of this process. On failure sets `error` and returns
 // false.
-bool enter_view(const ViewSpec& view, const runtime::ContainerSpec& spec, std::string& error);
+bool enter_root_fs(const RootFsSpec& root_fs, const runtime::ContainerSpec& spec,
+                   std::string& error);
 
 }  // namespace shoal::shim

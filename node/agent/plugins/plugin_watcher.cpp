@@ -1,11 +1,11 @@
-#include "node/agent/plugins/registry.hpp"
+#include "node/agent/plugins/plugin_watcher.hpp"
 
 #include <sys/stat.h>
 
 #include <algorithm>
 #include <filesystem>
 
-#include "node/agent/plugins/rules/ledger.hpp"
+#include "node/agent/plugins/rules/use_tracker.hpp"
 #include "schema/base/log/logging.hpp"
 
 namespace shoal::plugins {
@@ -16,7 +16,8 @@ constexpr Duration node_info_timeout = std::chrono::minutes(1);  // drivers may 
 constexpr const char* get_info = "/pluginregistration.Registration/GetInfo";
 constexpr const char* notify = "/pluginregistration.Registration/NotifyRegistrationStatus";
 
-Task<Result<Plugin>> examine(const Jobs& jobs, Result<Plugin> described, Registry::Accept accept) {
+Task<Result<Plugin>> examine(const Jobs& jobs, Result<Plugin> described,
+                             PluginWatcher::Accept accept) {
   SHOAL_CO_ASSIGN(Plugin plugin, described);
   if (plugin.driver.type == DriverType::csi) {
     SHOAL_CO_ASSIGN(const auto node,
@@ -32,7 +33,8 @@ Task<Result<Plugin>> examine(const Jobs& jobs, Result<Plugin> described, Registr
   co_return std::move(plugin);
 }
 
-Task<Result<Plugin>> register_at(const Jobs& jobs, std::string socket, Registry::Accept accept) {
+Task<Result<Plugin>> register_at(const Jobs& jobs, std::string socket,
+                                 PluginWatcher::Accept accept) {
   SHOAL_CO_ASSIGN(const auto info, co_await jobs.call_for<registration::PluginDescription>(
                                        socket, get_info, "", registration_timeout));
   const auto plugin = co_await examine(jobs, read_plugin(info, socket), accept);
@@ -45,7 +47,7 @@ Task<Result<Plugin>> register_at(const Jobs& jobs, std::string socket, Registry:
 
 }  // namespace
 
-std::set<Registry::Identity> Registry::find_sockets() const {
+std::set<PluginWatcher::Identity> PluginWatcher::find_sockets() const {
   std::set<Identity> found;
   std::error_code error;
   std::filesystem::recursive_directory_iterator at(folder_, error), end;
@@ -59,7 +61,7 @@ std::set<Registry::Identity> Registry::find_sockets() const {
   return found;
 }
 
-void Registry::scan(Jobs& jobs, const Accept& accept, MonoTime now) {
+void PluginWatcher::scan(Jobs& jobs, const Accept& accept, MonoTime now) {
   const auto found = find_sockets();
   for (const auto& [identity, socket] : sockets_) {
     if (found.contains(identity) || !socket.registered()) continue;
@@ -80,7 +82,7 @@ void Registry::scan(Jobs& jobs, const Accept& accept, MonoTime now) {
   }
 }
 
-void Registry::finish(const Identity& identity, const Result<Plugin>& result) {
+void PluginWatcher::finish(const Identity& identity, const Result<Plugin>& result) {
   --inflight_;
   const auto found = sockets_.find(identity);
   if (found == sockets_.end()) return;
@@ -95,14 +97,14 @@ void Registry::finish(const Identity& identity, const Result<Plugin>& result) {
   }
 }
 
-Plugins Registry::plugins() const {
+Plugins PluginWatcher::plugins() const {
   Plugins all;
   for (const auto& [identity, socket] : sockets_)
     if (socket.registered()) all[(*socket.result)->driver] = **socket.result;
   return all;
 }
 
-bool Registry::has_asked_all() const {
+bool PluginWatcher::has_asked_all() const {
   return std::ranges::all_of(sockets_, [](auto& each) { return each.second.result.has_value(); });
 }
 

@@ -32,7 +32,7 @@ struct Eviction {
 };
 
 // The image for the next attempt of a container.
-struct ImageMemory {
+struct TrackedImage {
   std::string name;
   bool requested = false;  // the runtime has not answered yet
   std::optional<runtime::Image> found;
@@ -45,11 +45,11 @@ struct ImageMemory {
   runtime::Pairs volume_ids = {};  // volume names and the IDs of their images
 };
 
-struct ContainerMemory {
+struct TrackedContainer {
   std::string name;
   uint32_t attempt = 0;  // the attempt that the following fields describe
   bool starting = false;
-  ImageMemory image;
+  TrackedImage image;
   std::optional<MonoTime> running_since;
   std::optional<MonoTime> ended;  // the backoff starts here
   std::array<ProbeVerdict, probe_kinds> probes;
@@ -68,10 +68,10 @@ struct ContainerMemory {
   // The backoff counts only the attempts after this one. It is the last attempt that ran long
   // enough. After a restart of the actor, it is the attempt that was running then, because a
   // restart of the node is not a crash of the container.
-  uint32_t calm_attempt = 0;
+  uint32_t back_off_reset_attempt = 0;
 };
 
-struct PodMemory {
+struct TrackedPod {
   MonoTime active_since{};                 // activeDeadlineSeconds is measured from here
   std::optional<Eviction> eviction;        // if set, the pod stops and becomes Failed
   bool report_failed = false;              // the last status could not be written
@@ -81,24 +81,24 @@ struct PodMemory {
   uint32_t sandbox_failures = 0;
   std::optional<MonoTime> sandbox_failed;
   std::string sandbox_error;
-  std::vector<ContainerMemory> containers;  // init containers first, in the order of the spec
+  std::vector<TrackedContainer> containers;  // init containers first, in the order of the spec
   // The pod's ephemeral containers, converted to ordinary ones. They never change.
   std::vector<core::Container> ephemeral;
 };
 
 // Begins to track a pod whose containers may already be running. Results of probes are taken from
 // the reported status, so that a restart of the actor does not change the pod's readiness.
-PodMemory remember(const core::Pod& pod, const runtime::SandboxStatus* runtime_status, WallTime now,
-                   MonoTime mono);
+TrackedPod track_pod(const core::Pod& pod, const runtime::SandboxStatus* runtime_status,
+                     WallTime now, MonoTime mono);
 // Updates `tracked` with the state of the runtime. Results of probes are reset for new attempts.
-void refresh(PodMemory& memory, const runtime::SandboxStatus* runtime_status, WallTime now,
+void refresh(TrackedPod& tracked, const runtime::SandboxStatus* runtime_status, WallTime now,
              MonoTime mono);
 
 // Adds the ephemeral containers that are new in the pod.
-void note_ephemeral(PodMemory& memory, const core::Pod& pod);
+void note_ephemeral(TrackedPod& tracked, const core::Pod& pod);
 
-ContainerMemory* find_memory(PodMemory& memory, const std::string& container);
-const ContainerMemory* find_memory(const PodMemory& memory, const std::string& container);
+TrackedContainer* find_tracked(TrackedPod& tracked, const std::string& container);
+const TrackedContainer* find_tracked(const TrackedPod& tracked, const std::string& container);
 
 // These functions apply events that happened after the runtime reported `runtime_status`.
 runtime::ContainerStatus& note_started(runtime::SandboxStatus& runtime_status,

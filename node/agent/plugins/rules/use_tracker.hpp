@@ -1,5 +1,5 @@
 #pragma once
-// Ledger knows every Use that a driver may have set up on this node, and decides when the next job
+// UseTracker knows every Use that a driver may have set up on this node, and decides when the next job
 // for it may start. Jobs for the same volume or claim never overlap. Pure.
 
 #include "node/agent/plugins/rules/calls.hpp"
@@ -17,7 +17,7 @@ struct JobResult {
   int64_t expanded_bytes = 0;
 };
 
-class Ledger {
+class UseTracker {
  public:
   struct Entry {
     Use use;

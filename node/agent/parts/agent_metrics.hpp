@@ -10,8 +10,8 @@
 
 namespace shoal::agent {
 
-struct PodMeasures {
-  explicit PodMeasures(metrics::Registry& registry);
+struct AgentMetrics {
+  explicit AgentMetrics(metrics::Registry& registry);
   metrics::Counter& sandboxes;
   metrics::Counter& sandbox_errors;
   void container(bool init, bool started);
@@ -51,14 +51,14 @@ struct PodMeasures {
 // The values that one agent adds to the gauges. They are subtracted when it is destroyed.
 class ReportGauge {
  public:
-  explicit ReportGauge(std::shared_ptr<PodMeasures> measures) : measures_(std::move(measures)) {}
+  explicit ReportGauge(std::shared_ptr<AgentMetrics> metrics) : metrics_(std::move(metrics)) {}
   ~ReportGauge() { show(0, 0); }
   ReportGauge(const ReportGauge&) = delete;
   ReportGauge& operator=(const ReportGauge&) = delete;
   void show(size_t waiting, size_t in_flight);
 
  private:
-  std::shared_ptr<PodMeasures> measures_;  // may be null
+  std::shared_ptr<AgentMetrics> metrics_;  // may be null
   int64_t waiting_ = 0, in_flight_ = 0;
 };
 

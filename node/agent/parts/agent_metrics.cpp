@@ -1,4 +1,4 @@
-#include "node/agent/parts/pod_measures.hpp"
+#include "node/agent/parts/agent_metrics.hpp"
 
 #include <utility>
 
@@ -21,7 +21,7 @@ std::string operation_type(std::string_view method) {
 
 }  // namespace
 
-PodMeasures::PodMeasures(metrics::Registry& r)
+AgentMetrics::AgentMetrics(metrics::Registry& r)
     : sandboxes(r.counter("kubelet_started_pods_total", "Pods whose sandbox was started here")),
       sandbox_errors(r.counter("kubelet_started_pods_errors_total",
                                "Pods whose sandbox could not be started")),
@@ -60,43 +60,43 @@ PodMeasures::PodMeasures(metrics::Registry& r)
                                      "Time to write or update the volumes of a pod",
                                      {"operation_name", "status"}, operation_seconds)) {}
 
-void PodMeasures::container(bool init, bool started) {
+void AgentMetrics::container(bool init, bool started) {
   (started ? containers_ : container_errors_).with({init ? "init_container" : "container"}).add();
 }
 
-void PodMeasures::runtime_call(std::string_view method, Duration took, bool ok) {
+void AgentMetrics::runtime_call(std::string_view method, Duration took, bool ok) {
   const std::string type = operation_type(method);
   runtime_calls_.with({type}).add();
   runtime_errors_.with({type}).add(ok ? 0 : 1);
   runtime_durations_.with({type}).observe(took);
 }
 
-void PodMeasures::volumes_written(Duration took, bool ok) {
+void AgentMetrics::volumes_written(Duration took, bool ok) {
   volume_durations_.with({"volume_mount", ok ? "success" : "fail-unknown"}).observe(took);
 }
 
-void PodMeasures::probe(const Uid& pod, const Probe& probe) {
+void AgentMetrics::probe(const Uid& pod, const Probe& probe) {
   std::lock_guard lock(mutex_);
   ++probes_[pod][probe];
 }
 
-std::map<PodMeasures::Probe, uint64_t> PodMeasures::probes_of(const Uid& pod) const {
+std::map<AgentMetrics::Probe, uint64_t> AgentMetrics::probes_of(const Uid& pod) const {
   std::lock_guard lock(mutex_);
   const auto found = probes_.find(pod);
   return found == probes_.end() ? std::map<Probe, uint64_t>() : found->second;
 }
 
-void PodMeasures::forget(const Uid& pod) {
+void AgentMetrics::forget(const Uid& pod) {
   std::lock_guard lock(mutex_);
   probes_.erase(pod);
 }
 
 void ReportGauge::show(size_t waiting, size_t in_flight) {
-  if (!measures_) return;
+  if (!metrics_) return;
   const auto now_waiting = static_cast<int64_t>(waiting);
   const auto now_in_flight = static_cast<int64_t>(in_flight);
-  measures_->status_waiting.add(now_waiting - std::exchange(waiting_, now_waiting));
-  measures_->status_in_flight.add(now_in_flight - std::exchange(in_flight_, now_in_flight));
+  metrics_->status_waiting.add(now_waiting - std::exchange(waiting_, now_waiting));
+  metrics_->status_in_flight.add(now_in_flight - std::exchange(in_flight_, now_in_flight));
 }
 
 }  // namespace shoal::agent

@@ -1,5 +1,5 @@
 #pragma once
-// Registry finds the registration sockets of drivers in a folder, and registers the drivers. A
+// PluginWatcher finds the registration sockets of drivers in a folder, and registers the drivers. A
 // driver stays registered until its socket is removed or replaced. Used by the owner of `jobs`.
 
 #include "node/agent/plugins/jobs.hpp"
@@ -9,13 +9,13 @@ namespace shoal::plugins {
 
 inline constexpr size_t registrations_inflight_max = 16;
 
-class Registry {
+class PluginWatcher {
  public:
   // Decides whether the node accepts a driver. Runs on the loop of the jobs.
   using Accept = std::function<Status(const Plugin&)>;
 
   // `changed` is called when a driver has registered or is gone.
-  Registry(std::string folder, std::function<void(const DriverName&)> changed)
+  PluginWatcher(std::string folder, std::function<void(const DriverName&)> changed)
       : folder_(std::move(folder)), changed_(std::move(changed)) {}
 
   void scan(Jobs& jobs, const Accept& accept, MonoTime now);
