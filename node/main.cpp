@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "actors/runtime/services/thread_executor.hpp"
-#include "node/agent/resources/eviction/shutdown.hpp"
+#include "node/agent/resources/eviction/victims.hpp"
 #include "node/daemon/fsync.hpp"
 #include "node/daemon/own_address.hpp"
 #include "node/daemon/real_environment.hpp"

@@ -3,12 +3,14 @@
 // mailbox/runtime_ref.hpp describes the interface of runtimes. Pure.
 
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "node/runtime/spec.hpp"
 #include "node/runtime/state.hpp"
 #include "schema/base/result.hpp"
+#include "schema/base/status.hpp"
 
 namespace shoal::runtime {
 
@@ -74,5 +76,14 @@ bool is_file_name(const std::string& name);
 // Pure.
 Status check_sandbox(const SandboxSpec& spec);
 Status check_container(const ContainerSpec& spec);
+
+using Protections = std::set<Protection>;
+
+// Compares what a pod requires with what a runtime offers. Runtimes ignore the fields that they do
+// not know, so a pod would otherwise run with less protection than its author and admission
+// assume.
+// Code::invalid names the first field that cannot be applied. `runtime` is its name in the message.
+Status check_requirements(const std::vector<Requirement>& requirements, const Protections& offered,
+                          const std::string& runtime);
 
 }  // namespace shoal::runtime

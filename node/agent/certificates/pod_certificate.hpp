@@ -1,10 +1,12 @@
 #pragma once
 // PodCertificate obtains and renews the certificate of one podCertificate volume source. Each
 // source has one PodCertificateRequest with a fixed name, which a renewal replaces and which is
-// deleted with the pod. Pure; used by one thread.
+// deleted with the pod. The class is pure, and is used by one thread.
 
-#include "node/agent/certificates/pod_key.hpp"
+#include <string>
+
 #include "node/agent/lifecycle/sources.hpp"
+#include "schema/base/result.hpp"
 #include "storage/objects/plan.hpp"
 #include "storage/objects/view.hpp"
 
@@ -13,6 +15,19 @@ struct PodCertificateRequest;
 }
 
 namespace shoal::agent {
+
+// The private key for the certificate of a pod. It never leaves the node.
+struct PodKey {
+  std::string pem;      // PKCS#8; never log it
+  std::string request;  // an empty PKCS#10 request in DER, which proves possession of the key
+};
+
+// `type` is the keyType of a podCertificate volume source. Generating an RSA key can take seconds,
+// so actors must not call this function. Thread safe.
+Result<PodKey> generate_pod_key(std::string_view type);
+
+// Whether the first certificate of the chain is for this key.
+bool is_issued_to(std::string_view chain_pem, const PodKey& key);
 
 inline constexpr size_t pod_certificates_max = 16;
 inline constexpr Duration signer_check_gap = 1s;

@@ -4,8 +4,6 @@
 
 #include "node/agent/lifecycle/environment.hpp"
 #include "node/agent/lifecycle/images.hpp"
-#include "node/agent/lifecycle/requirements.hpp"
-#include "node/agent/lifecycle/resolver.hpp"
 #include "node/agent/lifecycle/runtime_specs.hpp"
 #include "node/agent/lifecycle/security.hpp"
 #include "node/agent/lifecycle/status.hpp"

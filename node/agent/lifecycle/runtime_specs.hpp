@@ -2,6 +2,7 @@
 // Converts a pod to the SandboxSpec and ContainerSpecs for the runtime. Pure.
 
 #include "node/agent/lifecycle/volume_files.hpp"
+#include "node/runtime/spec.hpp"
 
 namespace shoal::agent {
 
@@ -31,5 +32,14 @@ Result<runtime::ContainerSpec> container_spec(const core::Pod& pod,
                                               const Sources& sources,
                                               const std::vector<VolumePlan>& volumes,
                                               const runtime::Image& image = {});
+
+// The limits of Kubernetes for a resolv.conf. Further entries are left out.
+inline constexpr size_t name_servers_max = 3;
+inline constexpr size_t search_domains_max = 32;
+
+// Accepts any text, and ignores lines that it does not know.
+runtime::Resolver parse_resolv_conf(const std::string& text);
+// Computes the /etc/resolv.conf of a pod from its dnsPolicy and dnsConfig.
+runtime::Resolver resolver_of(const core::Pod& pod, const SpecContext& spec_context);
 
 }  // namespace shoal::agent

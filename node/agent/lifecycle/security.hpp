@@ -19,4 +19,12 @@ int signal_number(std::string_view name);
 // Sets the security fields of the sandbox, and what the pod requires of the runtime.
 void set_security(const core::Pod& pod, runtime::SandboxSpec& spec);
 
+// Finds the security fields of a pod that not every runtime can apply. A runtime that lacks one of
+// them refuses the pod; see docs/reference/pod-security.md.
+// Includes the requirements of all containers except ephemeral ones, so that a runtime refuses the
+// whole pod before it starts any container.
+std::vector<runtime::Requirement> requirements_of(const core::PodSpec& pod);
+std::vector<runtime::Requirement> requirements_of(const core::PodSpec& pod,
+                                                  const core::Container& container);
+
 }  // namespace shoal::agent

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "node/agent/lifecycle/variables.hpp"
+#include "node/agent/lifecycle/environment.hpp"
 #include "schema/base/text.hpp"
 
 namespace shoal::agent {

@@ -13,6 +13,7 @@
 #include "node/agent/parts/address_pool.hpp"
 #include "node/agent/parts/pod.capnp.hpp"
 #include "node/agent/parts/setup.hpp"
+#include "schema/base/work_mark.hpp"
 
 namespace shoal::agent {
 
@@ -140,5 +141,10 @@ struct NodeParts {
   std::string runtime_name;
   bool runs_images = false;  // runtime::Capabilities::images
 };
+
+// For quarantine, the actors of a pod, of its containers and of its probes count as one component.
+inline WorksOnObject work_on(const PodName& pod) {
+  return {"agent", "/pods/" + pod.text()};
+}
 
 }  // namespace shoal::agent

@@ -3,8 +3,8 @@
 // runs its hooks, and stops it. It decides nothing. Its restart does not disturb the container,
 // because a start can be repeated, and ContainerActorState prevents a second hook or stop signal.
 
+#include "node/agent/parts/node_parts.hpp"
 #include "node/agent/pod/pod_events.hpp"
-#include "node/agent/pod/pod_work.hpp"
 #include "schema/actor/actor.hpp"
 
 namespace shoal::agent {

@@ -4,11 +4,11 @@
 // resulting actions. It then reports the pod's status if it has changed. After a restart, it asks
 // the runtime for the current state and continues; containers are not affected.
 
+#include "node/agent/parts/node_parts.hpp"
 #include "node/agent/pod/pod_containers.hpp"
 #include "node/agent/pod/pod_limits.hpp"
 #include "node/agent/pod/pod_reporter.hpp"
 #include "node/agent/pod/pod_sandbox.hpp"
-#include "node/agent/pod/pod_work.hpp"
 
 namespace shoal::agent {
 

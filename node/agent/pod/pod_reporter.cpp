@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 #include <algorithm>
 
-#include "node/agent/lifecycle/container_status.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/lifecycle/status.hpp"
 #include "node/agent/parts/agent_metrics.hpp"

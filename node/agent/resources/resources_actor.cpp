@@ -3,7 +3,7 @@
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/parts/agent_metrics.hpp"
 #include "node/agent/parts/static_pods.hpp"
-#include "node/agent/resources/eviction/shutdown.hpp"
+#include "node/agent/resources/eviction/victims.hpp"
 #include "node/agent/resources/machine/machine.hpp"
 #include "node/agent/resources/node_object.hpp"
 #include "node/agent/resources/node_shutdown.hpp"

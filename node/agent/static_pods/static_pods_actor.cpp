@@ -1,17 +1,46 @@
 #include "node/agent/static_pods/static_pods_actor.hpp"
 
+#include <filesystem>
+
 #include "node/agent/pod/pod_actor.hpp"
 #include "node/agent/static_pods/manifest.hpp"
+#include "node/runtime/shim/host/files.hpp"
 #include "schema/base/json/parse.hpp"
 
 namespace shoal::agent {
 namespace {
+
+namespace fs = std::filesystem;
+
+Result<std::string> read_manifest(const fs::path& path) {
+  std::error_code error;
+  if (!fs::is_regular_file(path, error)) return Status(Code::invalid, "it is not a regular file");
+  std::string text = shim::read_file(path, manifest_bytes_max + 1);
+  if (text.empty()) return Status(Code::invalid, "it is empty or cannot be read");
+  if (text.size() > manifest_bytes_max) return Status(Code::too_large, "it is larger than 1 MiB");
+  return text;
+}
 
 constexpr Duration scan_manifests_every = 1s;
 constexpr Duration repeat_warnings_every = 60s;
 constexpr size_t warning_bytes_max = 1000;
 
 }  // namespace
+
+Result<Manifests> read_manifests(const std::string& folder) {
+  Manifests all;
+  std::error_code error;
+  for (fs::directory_iterator at(folder, error), end; !error && at != end; at.increment(error)) {
+    const std::string name = at->path().filename(), type = at->path().extension();
+    if (name.starts_with('.') || (type != ".yaml" && type != ".yml" && type != ".json")) continue;
+    if (all.size() == manifests_max)
+      return Status(Code::too_large,
+                    "it has more than " + std::to_string(manifests_max) + " manifests");
+    all.emplace(name, read_manifest(at->path()));
+  }
+  if (!error || error == std::errc::no_such_file_or_directory) return all;
+  return Status(Code::unavailable, error.message());
+}
 
 Status StaticPodsActor::start() {
   if (pods().folder().empty())
@@ -29,8 +58,7 @@ void StaticPodsActor::on(const StaticPodsChanged&) {
 
 void StaticPodsActor::scan() {
   const auto scanned = [this](const Result<Manifests>& manifests) {
-    (void)context().later(
-        scan_manifests_every, [this] { scan(); }, "scan");
+    (void)context().later(scan_manifests_every, [this] { scan(); }, "scan");
     if (manifests.ok())
       see_files(*manifests);
     else

@@ -2,12 +2,24 @@
 // StaticPodsActor starts a PodActor for each manifest in a folder, whether or not the cluster has a
 // leader, and maintains the mirror pods of its node. See docs/reference/static-pods.md.
 
+#include <map>
+#include <string>
+
 #include "node/agent/parts/node_parts.hpp"
 #include "node/agent/parts/static_pods.hpp"
-#include "node/agent/static_pods/manifest_files.hpp"
 #include "schema/actor/actor.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::agent {
+
+inline constexpr size_t manifests_max = 256;
+inline constexpr size_t manifest_bytes_max = 1 << 20;
+
+// The content of each file, by name.
+using Manifests = std::map<std::string, Result<std::string>>;
+// Reads the files that end in .yaml, .yml or .json and are not hidden. A missing folder is empty.
+// Blocks on the disk.
+Result<Manifests> read_manifests(const std::string& folder);
 
 class StaticPodsActor final : public Actor<StaticPodsActor, StaticPodsMail> {
  public:

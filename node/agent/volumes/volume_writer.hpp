@@ -4,6 +4,7 @@
 // Readers therefore see either all old or all new files. Blocks on the disk. Thread safe for
 // different pods.
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -11,6 +12,12 @@
 #include "schema/base/status.hpp"
 
 namespace shoal::agent {
+
+// Deletes a folder of any depth, as far as possible, with a bounded number of open files. Symbolic
+// links are not followed. Nothing may be mounted below the folder. Blocks on the disk.
+// `should_pause` may be empty. It is called after each step. If it returns true, this function
+// returns false, and a later call continues the work.
+bool remove_tree(const std::string& path, const std::function<bool()>& should_pause = {});
 
 // Can be repeated; files without changes are not touched. Returns unavailable if a disk operation
 // failed (try again), and invalid if a host path has the wrong type.

@@ -9,7 +9,6 @@
 
 #include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/persistent_folder.hpp"
-#include "node/agent/volumes/remove_tree.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -40,7 +39,7 @@ TEST_F(Volumes, files_have_their_modes_and_are_reached_through_links) {
   ASSERT_TRUE(write({{"a", "one", 0400}, {"d/b", "two", 0640}}).ok());
   EXPECT_EQ(read("a"), "one");
   EXPECT_EQ(read("d/b"), "two");
-  struct stat facts {};
+  struct stat facts{};
   ASSERT_EQ(stat((volumes() + "/v/a").c_str(), &facts), 0);
   EXPECT_EQ(facts.st_mode & 0777, 0400u);
   EXPECT_TRUE(fs::is_symlink(volumes() + "/v/a"));
@@ -64,7 +63,7 @@ TEST_F(Volumes, any_user_can_pass_through_folders_whatever_the_umask) {
   umask(before);
   ASSERT_TRUE(written.ok());
   auto mode = [&](const std::string& path) {
-    struct stat facts {};
+    struct stat facts{};
     return stat((volumes() + "/" + path).c_str(), &facts) == 0 ? facts.st_mode & 0777 : 0;
   };
   EXPECT_EQ(mode("v/d"), 0755u);

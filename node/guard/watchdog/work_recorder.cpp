@@ -1,20 +1,43 @@
 #include "node/guard/watchdog/work_recorder.hpp"
 
 #include <signal.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstdlib>
+#include <cstring>
+#include <fstream>
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <stdexcept>
 #include <utility>
 
 #include "node/guard/page.hpp"
-#include "node/guard/watchdog/work_fault.hpp"
 #include "schema/base/work_mark.hpp"
 
 namespace shoal::node {
 namespace {
+
+// The compiler must not know that the loops and the recursion below never end.
+volatile bool keeps_failing = true;
+
+void write_to_forbidden_page() {
+  *static_cast<volatile char*>(mmap(nullptr, 1, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0)) = 1;
+}
+
+void overflow_stack() {
+  volatile char frame[512] = {};
+  if (keeps_failing) overflow_stack();
+  keeps_failing = frame[0];
+}
+
+void use_up_memory() {
+  constexpr size_t step_bytes = 1 << 20;
+  std::vector<std::string> taken;
+  while (keeps_failing) taken.emplace_back(step_bytes, 'x');
+}
 
 // SIGBUS is missing, because it reports a failed disk under a mapped file.
 constexpr int fatal_signals[] = {SIGSEGV, SIGABRT, SIGILL, SIGFPE};
@@ -128,10 +151,30 @@ void on_fatal_signal(int signal, siginfo_t* info, void*) {
 
 }  // namespace
 
+WorkFaults::WorkFaults(std::string file) : file_(std::move(file)) {
+  std::ifstream lines(file_);
+  for (Fault fault; lines >> fault.action >> fault.component >> fault.key_prefix;)
+    faults_.push_back(fault);
+}
+
+void WorkFaults::inject(std::string_view component, std::string_view key) const {
+  for (const auto& [action, of_component, prefix] : faults_) {
+    if (component != of_component || !key.starts_with(prefix) || access(file_.c_str(), F_OK) != 0)
+      continue;
+    if (action == "crash") write_to_forbidden_page();
+    if (action == "abort") std::abort();
+    if (action == "overflow") overflow_stack();
+    if (action == "allocate") use_up_memory();
+    if (action == "throw") throw std::runtime_error("injected by " + file_);
+    while (action == "spin" && keeps_failing) {
+    }
+  }
+}
+
 void record_work(guard::WorkTable& table, const std::string& fault_file) {
   table_recorder = new TableRecorder(table, fault_file);
   set_work_recorder(table_recorder);
-  struct sigaction action {};
+  struct sigaction action{};
   action.sa_sigaction = on_fatal_signal;
   action.sa_flags = SA_SIGINFO | SA_ONSTACK;
   for (const int signal : fatal_signals)

@@ -4,11 +4,30 @@
 // leaves a mark becomes a strike at once.
 
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "node/guard/work_table.hpp"
 #include "schema/actor/notifier.hpp"
 
 namespace shoal::node {
+
+// Simulates bugs that certain objects trigger, for tests of whole processes. A file on the node
+// has one line for each fault:
+//   crash|abort|overflow|spin|allocate|throw COMPONENT KEY-PREFIX
+// It is read once. Work on matching objects then fails for as long as the file exists. Thread safe.
+class WorkFaults {
+ public:
+  explicit WorkFaults(std::string file);  // empty: no faults
+  void inject(std::string_view component, std::string_view key) const;
+
+ private:
+  struct Fault {
+    std::string action, component, key_prefix;
+  };
+  const std::string file_;
+  std::vector<Fault> faults_;
+};
 
 // Call this once, before the first thread starts. `fault_file` is for WorkFaults.
 void record_work(guard::WorkTable& table, const std::string& fault_file);

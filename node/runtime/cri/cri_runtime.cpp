@@ -2,7 +2,7 @@
 
 #include "node/runtime/cri/images.hpp"
 #include "node/runtime/cri/monitor.hpp"
-#include "node/runtime/logs/read_log.hpp"
+#include "node/runtime/logs/pod_logs.hpp"
 
 namespace shoal::runtime {
 namespace {

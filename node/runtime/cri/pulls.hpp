@@ -2,10 +2,27 @@
 // Pulls runs the pulls of a node, and checks that none of them gives access to the private content
 // of another tenant; see docs/internals/images.md. Its tasks run on the client's loop.
 
+#include "node/runtime/cri/ctr.hpp"
 #include "node/runtime/cri/image_access.hpp"
-#include "node/runtime/cri/isolated_pull.hpp"
+#include "node/runtime/cri/messages/provenance.hpp"
+#include "node/runtime/shim/host/files.hpp"
 
 namespace shoal::runtime::cri {
+
+// A pull in a temporary containerd, which shares no content with the node's containerd. See
+// docs/decisions/0051-isolated-pulls.md. The following two functions block.
+struct IsolatedPull {
+  CtrPull pull;
+  std::string folder;           // on the file system of the images; only these pulls use it
+  bool replaces_cri = false;    // ctr then gets containerd's environment, which may name a proxy
+  uint64_t free_mib_min = 512;  // the pull fails as soon as the disk has less
+};
+
+// Removes what an earlier process has left of such pulls. Only the first call does anything.
+void remove_old_pulls(const std::string& socket, const std::string& folder);
+
+// Succeeds only if the registry delivers the configuration and all layers of this image.
+Status prove_delivery(const CtrCall& call, const IsolatedPull& pull, const ImageParts& image);
 
 class Images;
 

@@ -9,6 +9,7 @@
 
 #include <string>
 
+#include "node/runtime/runtime.hpp"
 #include "schema/base/status.hpp"
 
 namespace shoal::runtime {
@@ -29,5 +30,11 @@ Status link_container_log(const std::string& log_folder, const LoggingPod& pod,
 void remove_container_log(const std::string& log_file);
 // Removes the logs of all containers, also if "logs" is a plain folder.
 void remove_pod_logs(const std::string& pod_dir);
+
+// Reads a container's log across its rotated files (shim/host/log_files.hpp).
+// See ReadLogChunk in schema/messages/runtime.capnp. If there is no log at this path, this
+// continues to read from `held`, or returns not_found if that is null.
+Result<LogChunk> read_log_chunk(const std::string& path, uint64_t offset,
+                                const std::shared_ptr<const OpenLog>& held = nullptr);
 
 }  // namespace shoal::runtime

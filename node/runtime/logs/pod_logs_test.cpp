@@ -7,8 +7,6 @@
 #include <fstream>
 #include <set>
 
-#include "node/runtime/logs/read_log.hpp"
-
 namespace shoal::runtime {
 namespace {
 

@@ -10,10 +10,9 @@
 #include <set>
 
 #include "actors/runtime/tasks/task_limiter.hpp"
-#include "node/runtime/logs/read_log.hpp"
-#include "node/runtime/process/records.hpp"
+#include "node/runtime/logs/pod_logs.hpp"
 #include "node/runtime/process/shims.hpp"
-#include "node/runtime/protections.hpp"
+#include "node/runtime/runtime.hpp"
 #include "node/runtime/shim/host/cgroup.hpp"
 
 namespace shoal::runtime {

@@ -3,12 +3,27 @@
 // for folder() and in_folder(), it is used only on its loop. The caller must not let run_sandbox()
 // and remove_sandbox() overlap for one pod.
 
+#include <string>
+
 #include "actors/runtime/tasks/waits.hpp"
 #include "node/runtime/mailbox/serving.hpp"
 #include "node/runtime/process/process_runtime.hpp"
 #include "node/runtime/process/shim_link.hpp"
+#include "node/runtime/spec.hpp"
+#include "node/runtime/state.hpp"
 
 namespace shoal::runtime {
+
+// The following three functions work on the folder of a shim that no longer runs. They block.
+// Records that are damaged or not plausible count as missing.
+
+// Returns false if the sandbox was never created. Containers without an exit record are reported as
+// lost, with exit code 137 and the end time `lost_at`. `ready` is false.
+bool read_records(const std::string& folder, const Uid& uid, WallTime lost_at,
+                  SandboxStatus& status);
+bool read_sandbox_spec(const std::string& folder, const Uid& uid, SandboxSpec& spec);
+// Removes a folder with its content. Symbolic links are removed, not followed.
+void remove_folder(const std::string& path);
 
 class Shims {
  public:

@@ -11,7 +11,6 @@
 #include <unistd.h>
 
 #include "node/runtime/shim/init.hpp"
-#include "node/runtime/shim/process_state.hpp"
 
 namespace shoal::shim {
 namespace {

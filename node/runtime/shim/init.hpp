@@ -8,12 +8,27 @@
 #include <vector>
 
 #include "node/runtime/shim/host/files.hpp"
-#include "node/runtime/shim/isolation.hpp"
 #include "node/runtime/shim/root_fs.hpp"
 #include "node/runtime/shim/sandbox.hpp"
 #include "node/runtime/spec.hpp"
 
 namespace shoal::shim {
+
+// A new process inherits its umask, limits, signal dispositions and priority from its parent.
+// Containers must not depend on how shoald was started. The shim therefore sets all of these to
+// fixed values once, and all processes it starts inherit them.
+
+// Resets umask, resource limits, nice value, scheduling policy, I/O priority, CPU affinity,
+// personality, session keyring, and ambient and inheritable capabilities. Values that this process
+// is not allowed to raise keep their inherited value.
+void reset_process_state();
+
+// Resets all signals, including real-time signals, so that none is blocked, ignored or handled.
+void default_signals();
+
+// Sets oom_score_adj of this process. Without CAP_SYS_RESOURCE it cannot be lowered, so a higher
+// inherited value remains.
+void set_oom_score(int score);
 
 // The container's ends of the pipes to the shim.
 struct InitPipes {

@@ -16,7 +16,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "node/runtime/shim/process_state.hpp"
+#include "node/runtime/shim/init.hpp"
 #include "node/runtime/shim/shim.hpp"
 
 namespace shoal::shim {

@@ -25,9 +25,18 @@
 
 #include "node/runtime/mailbox/runtime_ref.hpp"
 #include "node/runtime/mailbox/serving.hpp"
-#include "node/runtime/simulated/simulated_command.hpp"
+#include "node/runtime/spec.hpp"
 
 namespace shoal::runtime {
+
+// How a container of a simulated Job ends.
+struct SimulatedEnd {
+  Duration after{};
+  int32_t code = 0;
+};
+
+// Understands "sleep SECONDS" and "sh -c 'exit CODE'". Any other command succeeds at once.
+SimulatedEnd end_of(const ContainerSpec& spec);
 
 struct SimulatedOptions {
   Duration sandbox_latency = 5ms;

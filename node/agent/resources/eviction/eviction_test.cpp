@@ -5,7 +5,7 @@
 #include <sstream>
 
 #include "node/agent/lifecycle/qos.hpp"
-#include "node/agent/resources/eviction/shutdown.hpp"
+#include "node/agent/resources/eviction/victims.hpp"
 #include "node/runtime/cgroup_driver.hpp"
 #include "schema/base/golden/golden.hpp"
 #include "schema/codec/yaml/yaml.hpp"

@@ -1,5 +1,6 @@
 #pragma once
-// Decides which pods a node evicts or refuses, with the order and messages of the kubelet. Pure.
+// Decides which pods a node evicts or refuses, with the order and messages of the kubelet, and in
+// which order it stops its pods when its machine shuts down. Pure.
 
 #include <memory>
 #include <tuple>
@@ -59,5 +60,24 @@ Eviction eviction_for(const Shortage& shortage, const PodUsage& victim);
 // These functions check the sizeLimit of emptyDir volumes and limits of ephemeral-storage.
 bool has_storage_limit(const core::Pod& pod);
 std::optional<Eviction> exceeded_storage_limit(const PodUsage& usage);
+
+// After its grace period, a group of pods gets this long to be killed, reported and cleaned up.
+inline constexpr Duration shutdown_cleanup_max = 10s;
+
+// The longest time that one group of pods takes if each pod may use `grace_max` to stop.
+inline Duration shutdown_group_time_max(Duration grace_max) {
+  return grace_max + shutdown_cleanup_max;
+}
+
+// The longest time that a shutdown takes: first the ordinary pods stop, then the critical ones.
+inline Duration shutdown_time_max(Duration grace_max) {
+  return 2 * shutdown_group_time_max(grace_max);
+}
+
+// Returns the pods to stop when the shutdown has lasted for `elapsed`. Critical pods come last,
+// because the others may need them to stop: they provide volumes, or collect logs.
+std::map<Uid, Eviction> shutdown_victims(
+    const std::vector<std::shared_ptr<const core::Pod>>& remaining, Duration elapsed,
+    Duration grace_max);
 
 }  // namespace shoal::agent

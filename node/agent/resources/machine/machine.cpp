@@ -12,7 +12,6 @@
 #include "node/agent/lifecycle/runtime_specs.hpp"
 #include "node/agent/lifecycle/static_pod.hpp"
 #include "node/agent/resources/machine/disk_usage.hpp"
-#include "node/agent/volumes/remove_tree.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
 #include "node/base/disk_reserve/disk_reserve.hpp"
 #include "node/runtime/cgroups/pod_cgroups.hpp"

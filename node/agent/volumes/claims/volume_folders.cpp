@@ -7,7 +7,7 @@
 #include "actors/controllers/framework/admit.hpp"
 #include "actors/controllers/persistent_volume/local_path.hpp"
 #include "node/agent/volumes/persistent_folder.hpp"
-#include "node/agent/volumes/remove_tree.hpp"
+#include "node/agent/volumes/volume_writer.hpp"
 #include "node/runtime/shim/host/files.hpp"
 #include "storage/objects/quarantine.hpp"
 

@@ -5,7 +5,6 @@
 
 #include "node/runtime/cgroup_driver.hpp"
 #include "node/runtime/cri/messages/cri.hpp"
-#include "node/runtime/protections.hpp"
 #include "node/runtime/runtime.hpp"
 
 namespace shoal::runtime::cri {
