@@ -39,9 +39,10 @@ struct HeartbeatWatch {
   int64_t checked_ns = 0;
 };
 // Returns true if the heartbeat has not changed for bound_ns while one message was being handled
-// for at least as long, or if one message has taken single_message_bound_factor times as long. oldest_since_ns
-// is the earliest start time of the messages being handled; 0 if there are none. Returns false
-// while the heartbeat is 0. The time counts again from the end of a pause of the guard.
+// for at least as long, or if one message has taken single_message_bound_factor times as long.
+// oldest_since_ns is the earliest start time of the messages being handled; 0 if there are none.
+// Returns false while the heartbeat is 0. The time counts again from the end of a pause of the
+// guard.
 bool spins(HeartbeatWatch& watch, uint64_t heartbeat, int64_t oldest_since_ns, int64_t now_ns,
            int64_t bound_ns);
 

@@ -1,6 +1,6 @@
 #pragma once
-// UseTracker knows every Use that a driver may have set up on this node, and decides when the next job
-// for it may start. Jobs for the same volume or claim never overlap. Pure.
+// UseTracker knows every Use that a driver may have set up on this node, and decides when the next
+// job for it may start. Jobs for the same volume or claim never overlap. Pure.
 
 #include "node/agent/plugins/rules/calls.hpp"
 
