@@ -7,10 +7,10 @@
 #include <filesystem>
 
 #include "node/runtime/cgroups/pod_cgroups.hpp"
+#include "node/runtime/hosts_file.hpp"
 #include "node/runtime/log_format.hpp"
 #include "node/runtime/logs/pod_logs.hpp"
 #include "node/runtime/shim/host/files.hpp"
-#include "node/runtime/shim/hosts_file.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/codec/protobuf/protobuf.hpp"
 

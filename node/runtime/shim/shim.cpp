@@ -11,8 +11,8 @@
 
 #include <algorithm>
 
+#include "node/runtime/hosts_file.hpp"
 #include "node/runtime/runtime.hpp"
-#include "node/runtime/shim/hosts_file.hpp"
 
 namespace shoal::shim {
 
