@@ -14,7 +14,7 @@
 
 namespace shoal::runtime {
 
-struct OpenLog;  // logs/read_log.cpp
+struct OpenLog;  // logs/pod_logs.cpp
 
 struct LogChunk {
   std::string bytes;                         // whole lines in CRI log format (log_format.hpp)
