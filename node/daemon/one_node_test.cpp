@@ -179,8 +179,10 @@ TEST(OneNode, syncs_nothing_and_writes_nothing_while_nothing_happens) {
     const auto before = node.get("/metrics");
     std::this_thread::sleep_for(quiet);
     const auto after = node.get("/metrics");
-    syncs_before = value_of(before, syncs), syncs_after = value_of(after, syncs);
-    puts_before = value_of(before, puts), puts_after = value_of(after, puts);
+    syncs_before = value_of(before, syncs);
+    syncs_after = value_of(after, syncs);
+    puts_before = value_of(before, puts);
+    puts_after = value_of(after, puts);
   }
   EXPECT_GT(syncs_before, 0);
   EXPECT_EQ(syncs_before, syncs_after);

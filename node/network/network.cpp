@@ -149,7 +149,10 @@ class PolicySync final : public node::Sync {
       // Before the first answer, an empty list would block all running pods.
       return knows_interfaces_ ? std::optional(std::vector<Sandbox>()) : std::nullopt;
     });
-    if (!asked) sandboxes_.cancel(), runtime_status_ = {};
+    if (!asked) {
+      sandboxes_.cancel();
+      runtime_status_ = {};
+    }
     const bool answered = !sandboxes_.is_open() && runtime_status_.ok();
     ask_again_ = answered && interfaces_.has_unconfirmed() && asked_at_ != last;
     knows_interfaces_ = has_policies_ && (knows_interfaces_ || answered);

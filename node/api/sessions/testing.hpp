@@ -17,7 +17,10 @@ namespace shoal::sessions::testing {
 
 class Program final : public http::Exchange {
  public:
-  void respond(http::Response response) override { status = response.status, close(); }
+  void respond(http::Response response) override {
+    status = response.status;
+    close();
+  }
   void start(int code, http::Headers) override { status = code; }
   bool write(Bytes chunk) override {
     if (is_closed || !reads) return false;

@@ -35,7 +35,10 @@ Result<SharedEthernet> ethernet_for(uint32_t address) {
     if (!at->ifa_addr || at->ifa_addr->sa_family != AF_INET || !(at->ifa_flags & IFF_BROADCAST))
       continue;
     const uint32_t own = ipv4_of(at->ifa_addr), mask = ipv4_of(at->ifa_netmask);
-    if ((own & mask) == (address & mask) && mask > longest_mask) ip = own, longest_mask = mask;
+    if ((own & mask) == (address & mask) && mask > longest_mask) {
+      ip = own;
+      longest_mask = mask;
+    }
   }
   freeifaddrs(all);
   const std::string name = "the API address " + print_ipv4(address);

@@ -111,7 +111,10 @@ PathMtus measure_mtus(const PathMtus& expected, uint32_t own_ip, uint32_t interf
     bool sent = false;
     for (const auto& [ip, search] : echoes.searches) {
       if (search.answered == 0 && round > 1) continue;
-      for (const uint32_t size : search.next_sizes()) echoes.send(ip, size), sent = true;
+      for (const uint32_t size : search.next_sizes()) {
+        echoes.send(ip, size);
+        sent = true;
+      }
     }
     if (!sent) break;
   }

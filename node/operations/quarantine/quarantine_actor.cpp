@@ -166,8 +166,11 @@ void QuarantineActor::maintain(const objects::View& view,
       continue;
     }
     Tracked& tracked = tracked_[name];
-    if (std::exchange(tracked.revision, stored.revision) != stored.revision)
-      tracked.since = context().now(), tracked.examined.reset(), tracked.reported.reset();
+    if (std::exchange(tracked.revision, stored.revision) != stored.revision) {
+      tracked.since = context().now();
+      tracked.examined.reset();
+      tracked.reported.reset();
+    }
     const auto object = view.snapshot().get(stored.record.key);
     if (is_hold(stored.record)) {
       tracked.about = about_hold(view, stored.record);

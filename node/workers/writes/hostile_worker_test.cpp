@@ -117,7 +117,8 @@ TEST_F(HostileWorker, cannot_hide_an_object_in_the_body) {
   EXPECT_EQ(write(unconditional), Code::bad_request);
 
   auto pod = stored<core::Pod>("own");
-  pod.metadata.labels["app"] = "database", pod.spec.serviceAccountName = "admin";
+  pod.metadata.labels["app"] = "database";
+  pod.spec.serviceAccountName = "admin";
   pod.status.message = "broken \xff";
   EXPECT_EQ(write(update_status_of(pod)), Code::ok);
   pod = stored<core::Pod>("own");
@@ -326,7 +327,8 @@ TEST_F(HostileWorker, writes_only_its_own_events) {
 
 TEST_F(HostileWorker, changes_only_its_own_storage) {
   using Volume = core::PersistentVolume;
-  add_volume("here", "w1"), add_volume("there", "n2");
+  add_volume("here", "w1");
+  add_volume("there", "n2");
   const auto created = [](Volume& v) {
     v.metadata.annotations["shoal.dev/folder-created"] = "true";
   };

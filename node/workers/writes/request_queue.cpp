@@ -39,13 +39,15 @@ std::optional<RequestQueue::Turn> RequestQueue::take() {
   share->waiting.pop_front();
   share->waiting_bytes -= turn.request.bytes.size();
   if (!share->waiting.empty()) turns_.push_back(share);
-  ++share->active, ++active_;
+  ++share->active;
+  ++active_;
   return turn;
 }
 
 void RequestQueue::release(Share& share) {
   std::unique_lock lock(mutex_);
-  --share.active, --active_;
+  --share.active;
+  --active_;
   if (turns_.empty()) return;
   lock.unlock();
   wake();

@@ -182,8 +182,10 @@ inline ObjectWrite WorkerWorld::raw(const objects::Operation& operation) {
   ObjectWrite write;
   write.verb = static_cast<WriteVerb>(operation.verb);
   write.resource = operation.kind->plural;
-  write.namespace_ = operation.namespace_, write.name = operation.name;
-  write.uid = operation.uid, write.expected = operation.expected;
+  write.namespace_ = operation.namespace_;
+  write.name = operation.name;
+  write.uid = operation.uid;
+  write.expected = operation.expected;
   if (operation.object)
     write.object = schema::encode_message(operation.object.type(), operation.object.get());
   return write;

@@ -176,7 +176,8 @@ void WorkerWritesActor::judge(const JobPtr& job, const objects::View& view,
     wanted.verb = write.verb == WriteVerb::create   ? "create"
                   : write.verb == WriteVerb::remove ? "delete"
                                                     : "update";
-    wanted.resource = write.resource, wanted.namespace_ = write.namespace_,
+    wanted.resource = write.resource;
+    wanted.namespace_ = write.namespace_;
     wanted.name = write.name;
     begin_audit(*job, wanted);
     return job->end(NodeAnswer{.refusal = operation.status()});
@@ -235,8 +236,10 @@ void WorkerWritesActor::judge(const JobPtr& job, const objects::View& view,
   const auto pod = view.get<core::Pod>(order.namespace_, order.pod);
   const bool exists = pod && pod->metadata.uid == order.uid;
   api::Attributes wanted;
-  wanted.verb = "create", wanted.version = "v1";
-  wanted.resource = "serviceaccounts", wanted.subresource = "token";
+  wanted.verb = "create";
+  wanted.version = "v1";
+  wanted.resource = "serviceaccounts";
+  wanted.subresource = "token";
   wanted.namespace_ = order.namespace_;
   if (exists) wanted.name = pod->spec.serviceAccountName;
   begin_audit(*job, wanted);
@@ -257,7 +260,9 @@ void WorkerWritesActor::judge(const JobPtr& job, const objects::View& view,
                               const StrikeReport& strike) {
   const NodeName& worker = job->turn.worker->name;
   api::Attributes wanted;
-  wanted.verb = "create", wanted.group = "shoal.dev", wanted.resource = "quarantines";
+  wanted.verb = "create";
+  wanted.group = "shoal.dev";
+  wanted.resource = "quarantines";
   wanted.name = strike.component + strike.key;
   begin_audit(*job, wanted);
   auto transaction = quarantine::record_worker_strike(

@@ -182,7 +182,11 @@ TEST(AddressElection, any_history_of_faults_ends_with_one_owner) {
       node.standing.fit = random(3);
       lan.run(random(30));
     }
-    for (auto& node : lan.nodes) node.connected = node.standing.fit = true, node.paused = false;
+    for (auto& node : lan.nodes) {
+      node.standing.fit = true;
+      node.connected = true;
+      node.paused = false;
+    }
     lan.run(60);
     ASSERT_EQ(lan.owners().size(), 1u) << seed;
     lan.expect_peace(std::stoi(lan.owners()));

@@ -125,7 +125,10 @@ class DnsSync final : public node::Sync {
     const auto report = child_->ask(update, answer_timeout);
     const Status status = report.ok() ? measures_.add(*report) : report.status();
     unanswered_ = status.ok() ? 0 : unanswered_ + 1;
-    if (unanswered_ == unanswered_max) unanswered_ = 0, child_->kill();
+    if (unanswered_ == unanswered_max) {
+      unanswered_ = 0;
+      child_->kill();
+    }
     return status;
   }
 

@@ -51,7 +51,10 @@ FilterRule rule_of(const std::vector<std::string>& words, const Filter& filter,
       value += (value.empty() ? "" : " ") + words[i];
     if (option == "--comment" && value == admit_comment) return {FilterRule::Action::admit};
     if (option == "-g") rule.action = FilterRule::Action::leave;
-    if (option == "-j" || option == "-g") return set_target(rule, value, filter), rule;
+    if (option == "-j" || option == "-g") {
+      set_target(rule, value, filter);
+      return rule;
+    }
     rule.general = rule.general && is_general_option(option, value, negated, card);
   }
   return rule;

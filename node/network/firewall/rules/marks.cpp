@@ -10,8 +10,11 @@ namespace shoal::network {
 Items admit_marks(const LocalNode& node, const ClusterRanges& ranges,
                   const std::set<uint16_t>& health_ports) {
   std::set<std::string> pod_ranges{node.pod_range.to_string()}, node_ips{print_ipv4(node.ip)};
-  for (const auto& each : ranges.nodes)
-    if (each.pods) pod_ranges.insert(each.pods->to_string()), node_ips.insert(print_ipv4(each.ip));
+  for (const auto& each : ranges.nodes) {
+    if (!each.pods) continue;
+    pod_ranges.insert(each.pods->to_string());
+    node_ips.insert(print_ipv4(each.ip));
+  }
   const std::string pods = fmt::format("{{ {} }}", fmt::join(pod_ranges, ", "));
   const std::string nodes = fmt::format("{{ {} }}", fmt::join(node_ips, ", "));
   const std::string own_pods = node.pod_range.to_string(), known = "ct state established,related";

@@ -150,7 +150,10 @@ Status ActorFaults::adopt(ActiveFault& fault) {
   Running& running = add(fault);
   if (happens_once(running.plan.effect)) {
     running.struck = load_trigger(trigger_file(fault));
-    if (running.struck) return observe(fault), Status();
+    if (running.struck) {
+      observe(fault);
+      return Status();
+    }
     if (!fault.spec.moment)
       return {Code::unavailable, "shoald was restarted before the fault had struck"};
   } else if (fault.evidence.triggered) {

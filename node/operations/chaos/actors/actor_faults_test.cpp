@@ -162,7 +162,8 @@ TEST_P(ActorFaults, kills_at_a_message_never_quarantine_it) {
   send("Other");
   EXPECT_EQ(after(0s), Lines{"Other 0"});
   EXPECT_EQ(evidence(kills[0]).summary, "no Propose has arrived, only Other");
-  send("Propose", 1), send("Other", 2);
+  send("Propose", 1);
+  send("Other", 2);
   EXPECT_EQ(after(1s), (Lines{"Propose 1", "Other 2"}));
   const ActorView view = *system->find(worker);
   EXPECT_EQ(view.restarts, poison_deaths_max + 1);
@@ -185,7 +186,8 @@ TEST_P(ActorFaults, a_kill_before_a_write_lets_only_the_earlier_writes_out) {
 TEST_P(ActorFaults, a_suspension_and_a_spin_end_without_being_told) {
   for (const char* type : {"SuspendActor", "SpinActor"}) {
     auto held = begin(fault(type));
-    send("Work", 1), send("Work", 2);
+    send("Work", 1);
+    send("Work", 2);
     EXPECT_EQ(after(9s), Lines{});
     EXPECT_EQ(after(1s), (Lines{"Work 1", "Work 2"}));
     EXPECT_TRUE(evidence(held).effective) << type;
@@ -194,7 +196,9 @@ TEST_P(ActorFaults, a_suspension_and_a_spin_end_without_being_told) {
 
 TEST_P(ActorFaults, a_slow_actor_takes_longer_for_each_message) {
   auto slow = begin(fault("SlowActor", "", "n1/group"));
-  send("Work", 1), send("Work", 2), send("Work", 3);
+  send("Work", 1);
+  send("Work", 2);
+  send("Work", 3);
   EXPECT_EQ(after(1500ms), Lines{"Work 1"});
   EXPECT_TRUE(family->end(slow).ok());
   EXPECT_EQ(after(0s), (Lines{"Work 2", "Work 3"}));
@@ -204,7 +208,8 @@ TEST_P(ActorFaults, a_slow_actor_takes_longer_for_each_message) {
 
 TEST_P(ActorFaults, delayed_messages_keep_their_order_and_are_overtaken_by_others) {
   auto delay = begin(fault("DelayMessages", "Work"));
-  send("Work", 1), send("Other");
+  send("Work", 1);
+  send("Other");
   EXPECT_EQ(after(500ms), Lines{"Other 0"});
   send("Work", 2);
   EXPECT_EQ(after(500ms), Lines{"Work 1"});
@@ -218,7 +223,8 @@ TEST_P(ActorFaults, the_end_of_a_loss_repairs_whatever_would_hang) {
       {"PeerMessage", {}}, {"Changed", {"Changed 2"}}, {"PodGone", {"PodGone 1", "PodGone 2"}}};
   for (const auto& [type, at_the_end] : cases) {
     auto drop = begin(fault("DropMessages", type));
-    send(type, 1), send(type, 2);
+    send(type, 1);
+    send(type, 2);
     EXPECT_EQ(after(9s), Lines{});
     EXPECT_EQ(after(1s), at_the_end);
     EXPECT_EQ(evidence(drop).counters["droppedMessages"], 2);
@@ -265,7 +271,9 @@ TEST_P(ActorFaults, a_duplicated_request_is_handled_twice_and_answered_once) {
 
 TEST_P(ActorFaults, the_next_process_continues_a_fault_and_its_counters) {
   auto drop = begin(fault("DropMessages", "Submit"), live::FaultMoment{"Go"});
-  send("Submit", 1), send("Go"), send("Submit", 2);
+  send("Submit", 1);
+  send("Go");
+  send("Submit", 2);
   EXPECT_EQ(after(1s), (Lines{"Submit 1", "Go 0"}));
   evidence(drop);
   start_process();

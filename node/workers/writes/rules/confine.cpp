@@ -145,10 +145,15 @@ Result<bool> repeat_event(const core::Event& stored, Revision revision, objects:
       !(stored.involvedObject == sent.involvedObject))
     return api::forbidden(api::resource_name(*write.kind), write.name, "others have written it");
   if (sent.count <= stored.count) return false;
-  core::Event& next = write.object.as<core::Event>() = stored;
-  next.message = sent.message, next.count = sent.count;
-  next.lastTimestamp = sent.lastTimestamp, next.series = sent.series;
-  write.verb = Verb::update, write.uid = stored.metadata.uid, write.expected = revision;
+  core::Event& next = write.object.as<core::Event>();
+  next = stored;
+  next.message = sent.message;
+  next.count = sent.count;
+  next.lastTimestamp = sent.lastTimestamp;
+  next.series = sent.series;
+  write.verb = Verb::update;
+  write.uid = stored.metadata.uid;
+  write.expected = revision;
   return true;
 }
 

@@ -136,7 +136,8 @@ Reason node_rule(const Write& write) {
   core::NodeSpec allowed = old.spec;
   if (!write.old) allowed.taints = next.spec.taints;
   if (allowed.providerID.empty()) allowed.providerID = next.spec.providerID;
-  allowed.podCIDR = next.spec.podCIDR, allowed.podCIDRs = next.spec.podCIDRs;
+  allowed.podCIDR = next.spec.podCIDR;
+  allowed.podCIDRs = next.spec.podCIDRs;
   if (!(next.spec == allowed)) return "can set only podCIDR and providerID in the spec";
   if (next.spec.podCIDR == old.spec.podCIDR && next.spec.podCIDRs == old.spec.podCIDRs) return "";
   return check_pod_range(write.by, next.spec);

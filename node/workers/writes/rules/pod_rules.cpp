@@ -72,8 +72,10 @@ Reason check_mirror_references(const objects::View& view, const core::Pod& pod) 
     return "its mirror pods cannot have an account, claims or ephemeral containers";
   for (const auto& volume : spec.volumes) {
     core::Volume allowed;
-    allowed.name = volume.name, allowed.hostPath = volume.hostPath;
-    allowed.emptyDir = volume.emptyDir, allowed.downwardAPI = volume.downwardAPI;
+    allowed.name = volume.name;
+    allowed.hostPath = volume.hostPath;
+    allowed.emptyDir = volume.emptyDir;
+    allowed.downwardAPI = volume.downwardAPI;
     if (!(volume == allowed))
       return "its mirror pods can have only hostPath, emptyDir and downwardAPI volumes";
   }
