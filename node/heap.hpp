@@ -3,7 +3,7 @@
 
 namespace shoal::node {
 
-// Allows huge pages from now on if the heap has become large. Returns true if it has.
+// Enables huge pages and returns true if the heap has become large.
 bool allow_huge_pages_if_large();
 
 }  // namespace shoal::node

@@ -1,5 +1,5 @@
 #pragma once
-// Offers the requests of the shoal command to administrators through the API
+// Serves the administrative requests of the shoal command through the API
 // (actors/cluster/admin/requests.hpp).
 
 #include <memory>

@@ -1,6 +1,6 @@
 #pragma once
 // Creates the parts of a node that the user describes in files: issuers of tokens, the audit log
-// and the profiles of the scheduler. The errors name the flag.
+// and the profiles of the scheduler. Each error names the flag of the file.
 
 #include <memory>
 

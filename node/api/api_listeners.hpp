@@ -41,9 +41,9 @@ class ApiListeners final : public TlsServers {
   std::shared_ptr<http::Listener> kubelet_server_;  // may be null
 };
 
-// Sets the port of the kubelet API to 0 if it is in use. It may belong to a pod, which only a
-// running node can remove. The port is not published then, because clients would send their tokens
-// there.
+// Sets the port of the kubelet API to 0 if it is in use. A pod may hold the port, and only a
+// running node can remove that pod. The node then does not publish the port, because clients would
+// send their tokens to its holder.
 void give_up_taken_kubelet_port(Options& options);
 
 }  // namespace shoal::node

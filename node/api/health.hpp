@@ -41,7 +41,7 @@ struct HealthSetup {
   Ref<replica::RaftMail> raft;
   replica::CatchUp catch_up;
   std::function<bool()> has_leader;
-  // The entry before which this replica has stopped applying; 0: none.
+  // The index of the entry that this replica refuses to apply; 0: none.
   std::function<LogIndex()> held_at;
   std::function<disk_pressure::DiskSpace()> disk_space;  // of the disk with the data
   // With less free space, the node is not ready.

@@ -13,7 +13,7 @@ namespace shoal::node {
 
 class WorkerListener {
  public:
-  // Port 0 stands for any free port.
+  // With port 0, the kernel chooses a free port.
   static Result<std::shared_ptr<WorkerListener>> open(const Endpoint& endpoint);
   ~WorkerListener() { stop(); }
 
@@ -30,7 +30,7 @@ class WorkerListener {
   std::shared_ptr<http::Responder> responder_;
   SupervisorRef supervisor_;
   mutable std::mutex mutex_;    // protects the members below, except for the port
-  http::ServerOptions server_;  // has the socket until `listener_` takes it
+  http::ServerOptions server_;  // owns the socket until `listener_` takes it
   std::shared_ptr<http::Listener> listener_;
   std::vector<std::string> client_authorities_;  // fingerprints
   bool stopped_ = false;

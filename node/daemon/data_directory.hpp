@@ -2,8 +2,8 @@
 // Opens the log and the state in a node's data directory, and enters the cluster.
 //
 // If they are damaged, they are set aside in DATA/damaged, and the node rejoins with the same name
-// as a new member. It then gets its log and state from the other members. If there are no others,
-// the node does not do this and reports the problem.
+// as a new member. It then gets its log and state from the other members. If there are no other
+// members, the node keeps its data and reports the problem.
 //
 // The same is done with an undamaged state that must not be used any more: if the replica differs
 // from the majority, has applied an entry that the cluster skipped, or crashes on an entry that
@@ -26,8 +26,8 @@ Result<std::unique_ptr<State>> open_data_directory(const Options& options,
                                                    metrics::Registry& metrics,
                                                    engine::FaultyDisk& faults);
 
-// For damage to data that is also in memory. If other members have the data, the process ends and
-// rejoins. Otherwise the node continues and reports the problem.
+// Handles damage on the disk to data that is also in memory. If other members have the data, the
+// process ends and rejoins. Otherwise the node continues and reports the problem.
 void answer_damage(const Options& options, const Status& damage);
 
 // Returns the free space on the disk with this directory. If it cannot be determined, the result is

@@ -7,7 +7,7 @@
 namespace shoal::node {
 
 // If the machine has another address in the network of the advertised one, changes `options` to it.
-// Returns `unavailable` if it has none there, so that the guard tries again.
+// Returns `unavailable` if it has no address in that network, so that the guard tries again.
 Status follow_own_address(Options& options);
 
 // Whether the machine has lost the address since follow_own_address(). The node must then restart.

@@ -12,7 +12,7 @@ namespace shoal::node {
 
 using CurrentAuthority = std::function<Result<tls::Authority>()>;
 
-// Returns the same tokens, and the authority.
+// Returns a copy of `tokens` that can also sign certificates with the current authority.
 std::shared_ptr<const api::Tokens> with_authority(const api::Tokens& tokens,
                                                   CurrentAuthority current);
 

@@ -1,6 +1,6 @@
 #pragma once
-// This actor checks the certificates of this node every few seconds, so that they are renewed
-// without a restart.
+// CertificatesActor checks the certificates of this node every few seconds, so that they are
+// renewed without a restart.
 
 #include <functional>
 
@@ -22,7 +22,7 @@ class CertificatesActor final : public Actor<CertificatesActor, CertificatesMail
 
   std::function<Status()> renew_;
   // The interval is short at first, because a new node learns the address of the Service kubernetes
-  // only now.
+  // only after its start.
   Duration pause_ = std::chrono::milliseconds(100);
 };
 

@@ -46,12 +46,12 @@ Result<TrustedClients> trusted_clients(const std::string& authority_pem, const O
 Result<tls::KeyPair> node_certificate(const tls::Authority& authority, const Options& options,
                                       WallTime now);
 
-// An administrator, in the group system:masters.
+// The certificate of an administrator, who is in the group system:masters.
 inline constexpr Duration admin_life_max = std::chrono::hours(24 * 365);
 Result<tls::KeyPair> admin_certificate(const tls::Authority& authority, WallTime now,
                                        Duration life = admin_life_max);
 
-// Writes DATA/admin.kubeconfig, 0600.
+// Writes DATA/admin.kubeconfig with mode 0600.
 Status write_admin_kubeconfig(const std::string& trusted_pem, const tls::KeyPair& admin,
                               const Options& options, uint16_t api_port);
 

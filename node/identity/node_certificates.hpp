@@ -26,10 +26,10 @@ class TlsServers {
   virtual void disconnect_clients(Duration grace) = 0;
 };
 
-// Returns the options with the cluster's API address and names among those of the certificate.
+// Returns the options with the cluster's API address and names added to the certificate's names.
 Options with_api_names(Options options, const api::ApiSettings& settings);
 
-// The same for the settings in the view, and with the cluster's range of Services.
+// Does the same with the settings in the view, and also sets the cluster's range of Services.
 Options with_api_names(Options options, const objects::View& view);
 
 class NodeCertificates {

@@ -1,5 +1,5 @@
 #pragma once
-// Renewed: one certificate that this node presents. A certificate that the cluster's authority
+// Renewed is one certificate that this node presents. A certificate that the cluster's authority
 // issues is replaced before it expires and after the wall clock was set back. One from a file is
 // replaced when the file has changed. Not thread safe.
 

@@ -89,7 +89,7 @@ struct Options {
   uint32_t simulated_cpus = 0;             // of each of them; 0: they are as large as this machine
   bool witness = false;                    // only votes in Raft: no state, no API, no pods
   bool worker = false;                     // joins without a replica and without keys
-  uint32_t worker_simulated_nodes_max = 0;  // that this replica grants to each worker
+  uint32_t worker_simulated_nodes_max = 0;  // the limit that this replica sets for each worker
   bool lease_bound_statefulsets = false;    // new pods of StatefulSets are lease-bound
   bool no_guard = false;                    // run without shoal-guard, which restarts this program
   std::string scheduler_config;             // a file; empty: the default profile
@@ -158,7 +158,7 @@ struct Options {
   std::map<std::string, std::string_view> replica_flags;
 };
 
-// The task of main(): it either runs shoald, or prints a text and exits.
+// What main() must do: either run shoald, or print a text and exit.
 struct Invocation {
   enum class Act : uint8_t { run, print } act = Act::run;
   Options options;
@@ -170,7 +170,7 @@ struct Invocation {
 Result<Invocation> parse(const std::vector<std::string>& arguments);
 
 Result<Endpoint> parse_endpoint(std::string_view text);
-// Whether the text consists of DNS labels and dots. An IPv4 address does, too.
+// Whether the text consists of DNS labels and dots. This is also true for an IPv4 address.
 bool is_host_name(std::string_view text);
 
 }  // namespace shoal::node

@@ -10,5 +10,6 @@ struct BootstrapMail $Mail.mailbox {
 }
 
 struct UsageMail $Mail.mailbox {
-  measureUsage @0 :Void;  # Ask all nodes what their pods use, if an autoscaler needs it.
+  measureUsage @0 :Void;
+  # Ask all nodes for the CPU and memory usage of their pods, if an autoscaler needs it.
 }

@@ -18,13 +18,13 @@ struct GetCertificate {
   publicKey @0 :Text $Mail.max(1024);  # In PEM.
   installed @1 :Text $Mail.max(64);  # The version that the worker uses; empty: none.
   reply @2 :Mail.Reply(WorkerCertificate);
-  # Sent when there is another version, or after some seconds without a certificate.
+  # Sent when there is another version. After some seconds, it is sent without a certificate.
 }
 
 struct WorkerCertificate {
   version @0 :Text;  # Changes whenever the worker needs a new certificate or other authorities.
   certificate @1 :Text;  # In PEM. Empty if the installed version is current.
-  clientAuthorities @2 :Text;  # All that may sign the certificates of users, in PEM.
+  clientAuthorities @2 :Text;  # The authorities that may sign user certificates, in PEM.
 }
 
 struct CheckCaller {

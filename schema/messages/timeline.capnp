@@ -1,5 +1,5 @@
 @0xe1d083528959227b;
-# The actor that answers for the write journal of a node, and puts timelines together.
+# The actor that serves the write journal of a node and builds timelines.
 
 using Mail = import "mail.capnp";
 using Call = import "call.capnp";

@@ -6,5 +6,5 @@ $Mail.folder("node/workers/writes");
 $Mail.namespace("node");
 
 struct WorkerWritesMail $Mail.mailbox {
-  requestsWait @0 :Void;  # The queue of the workers' requests may have one that can begin.
+  requestsWait @0 :Void;  # The RequestQueue may contain a request that can begin.
 }

@@ -11,7 +11,7 @@ struct WritesMail $Mail.mailbox {
 }
 
 struct NodeRequest {
-  node @0 :Text $Mail.max(253);  # The Node as which the worker acts.
+  node @0 :Text $Mail.max(253);  # The Node that the worker claims to be.
   action @1 :NodeAction;  # The content of the request.
   reply @2 :Mail.Reply(NodeAnswer);
   # Answered when the request has ended. After an error, it may be sent again.
@@ -53,7 +53,7 @@ struct PodTokenOrder {
   pod @1 :Text $Mail.max(253);  # Its name.
   uid @2 :Text $Mail.max(63);  # Its uid.
   audience @3 :Text;  # Empty: the API server.
-  seconds @4 :Int64;  # The life of the token.
+  seconds @4 :Int64;  # The lifetime of the token.
 }
 
 struct StrikeReport {
@@ -65,8 +65,8 @@ struct StrikeReport {
 
 struct NodeAnswer {
   refusal @0 :Mail.Status;  # Ok if the request was carried out.
-  staleEpoch @1 :Bool;  # The reason of the refusal is the epoch of the write.
+  staleEpoch @1 :Bool;  # The write was refused because of its epoch.
   changed @2 :Bool;  # A write was committed.
   revision @3 :Mail.Revision;  # The worker sees the result at this revision. 0: it need not wait.
-  token @4 :Text $Mail.secret;  # The token that was ordered.
+  token @4 :Text $Mail.secret;  # The token that was requested.
 }

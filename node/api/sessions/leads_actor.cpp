@@ -10,10 +10,10 @@ namespace {
 
 // Changes of shards and of members are not announced, so the actor polls for them.
 constexpr Duration tick_period = 100ms;
-// All Controllers are examined after a change of one, but at most and at least this often.
+// All Controllers are examined after one has changed. These are the bounds of the interval.
 constexpr Duration sweep_period_min = 200ms, sweep_period_max = 2s;
-// A replica that is cut off or whose disk hangs never sees the verdict about itself. It notices
-// that it cannot catch up with the leader. Ticks do not count a pause of this process.
+// A node that is cut off or whose disk hangs never sees the leader's verdict about itself. It only
+// notices that it cannot catch up with the leader. Ticks do not count a pause of this process.
 constexpr uint32_t confirm_after_ticks = 10, behind_after_ticks = 50;
 constexpr Duration confirm_deadline = 2s;
 

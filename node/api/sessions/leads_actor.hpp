@@ -1,8 +1,9 @@
 #pragma once
-// LeadsActor admits the sessions of programs on this node, and keeps a Replicas for each Controller
-// that has sessions here or whose status or shard needs a correction. It ends all sessions if the
-// node cannot keep up with the cluster, so that the programs connect elsewhere. If it is killed,
-// the sessions end too. It has no timer while no Controller exists.
+// LeadsActor (path external/leads) admits the sessions of programs on this node, and keeps a
+// ControllerSessions for each Controller that has sessions here or whose status or shard needs a
+// correction. It ends all sessions if the node cannot keep up with the cluster, so that the
+// programs connect elsewhere. If it is killed, the sessions end too. It has no timer while no
+// Controller exists.
 
 #include <map>
 
@@ -31,7 +32,7 @@ class LeadsActor final : public Actor<LeadsActor, LeadsMail> {
   const std::shared_ptr<const SessionsSetup> setup_;
   std::map<std::string, Replicas> controllers_;
   MonoTime swept_at_{};
-  std::optional<Revision> swept_;  // the last change of a Controller at that time
+  std::optional<Revision> swept_;  // the last change of any Controller at swept_at_
   std::optional<TimerId> timer_;
   MonoTime timer_at_{};
   uint32_t unconfirmed_ticks_ = 0;  // since the leader has confirmed that this replica is current

@@ -1,4 +1,4 @@
-// The sessions of a Controller, and the choice of its active replica.
+// Keeps the sessions of a Controller, and chooses its active program.
 
 #include "node/api/sessions/replicas.hpp"
 
@@ -14,7 +14,8 @@ namespace {
 constexpr Duration check_access_every = 1s;
 // The SessionActor reports a closed connection, because it may find a better reason in the input.
 constexpr Duration report_close_within = 300ms;
-// Each lead costs log entries and a reconcile of all objects, also if the program fails at once.
+// Each activation costs log entries and a reconcile of all objects, even if the program fails at
+// once.
 constexpr Duration between_leads_min = 250ms;
 constexpr Duration supervisor_deadline = 1min;
 
@@ -188,7 +189,7 @@ void Replicas::end_lead(bool blames_program) {
   lead.session->set_link(nullptr);
   const auto before = lead.link->report();
   const auto after = lead.link->close();
-  // A lead that has never got the shard knows nothing about the objects.
+  // A program that never got the shard knows nothing about the objects.
   if (after.epoch != 0)
     last_report_ =
         std::make_shared<const controllers::ControllerReport>(blames_program ? after : before);

@@ -1,7 +1,7 @@
 #pragma once
-// Replicas is the part of the LeadsActor for one Controller. It keeps the Controller's sessions on
-// this node, makes one of them the active replica if the node may host the shard, releases the
-// shard when none is left, and writes the status. Only that actor may use it.
+// ControllerSessions is the part of the LeadsActor for one Controller. It keeps the Controller's
+// sessions on this node, activates one of their programs if the node may host the shard, releases
+// the shard when none is left, and writes the status. Only that actor may use it.
 
 #include <deque>
 #include <optional>
@@ -22,10 +22,10 @@ class Replicas {
 
   void add(std::shared_ptr<Session> session);
   void end_all(const external::Goodbye& why);
-  // Takes all steps that the sessions and this view call for.
+  // Checks the sessions, activates or deactivates a program, and writes the status.
   void update(const objects::View& view);
-  size_t sessions() const { return replicas_.size(); }  // with those that are being closed
-  // Whether it may be destroyed. Call update() first.
+  size_t sessions() const { return replicas_.size(); }  // including those that are closing
+  // Whether this object may be destroyed. Call update() first.
   bool is_idle() const;
 
  private:
@@ -34,7 +34,7 @@ class Replicas {
     std::shared_ptr<Session> session;
     api::Time since;
     SessionState state = {};
-    MonoTime next_check = MonoTime::min();  // of its access
+    MonoTime next_check = MonoTime::min();  // of its permission
     std::optional<MonoTime> closed_at = {}, ended_at = {};
     bool can_lead() const { return state.hello && !state.silent && !state.end; }
   };
@@ -68,10 +68,10 @@ class Replicas {
   const std::string name_, shard_;
   std::vector<Replica> replicas_;  // oldest first
   std::optional<Lead> lead_;
-  bool stopping_ = false;  // the actors of the last lead have not ended yet
-  size_t awaited_ = 0;     // answers of the supervisor to StartChild
+  bool stopping_ = false;  // the actors of the last active program have not ended yet
+  size_t awaited_ = 0;     // StartChild requests that the supervisor has not answered yet
   MonoTime next_lead_ = MonoTime::min();
-  // These are kept until they are in the status.
+  // These are kept until a status that contains them has been committed.
   std::deque<external::ControllerSessionEnd> ended_;
   std::shared_ptr<const controllers::ControllerReport> last_report_;
   bool writing_ = false;

@@ -7,7 +7,8 @@
 namespace shoal::sessions {
 namespace {
 
-// The time between two writes of a node: if the replicas have changed, and otherwise.
+// The minimum time between two status writes of a node: if the programs have changed, and if only
+// their progress has.
 constexpr Duration replicas_period = 100ms, progress_period = 1s;
 constexpr Duration status_outcome_deadline = 45s;  // longer than the proposer keeps trying
 

@@ -1,7 +1,7 @@
 #pragma once
-// Session is the state that three parties share about the connection of a program: the I/O thread,
-// the SessionActor and the LeadsActor. They notify each other without data, so a lost message only
-// causes a delay. Thread safe; nothing blocks.
+// Session is the state of one program's connection. The I/O thread, the SessionActor and the
+// LeadsActor share it. They notify each other without data, so a lost message only causes a delay.
+// Thread safe; nothing blocks.
 
 #include <atomic>
 #include <memory>
@@ -21,7 +21,7 @@ namespace shoal::sessions {
 struct SessionMail;
 
 struct SessionState {
-  std::string replica;                           // empty until the program has named itself
+  std::string replica;                           // empty until the program has sent its name
   std::shared_ptr<const external::Hello> hello;  // null until the program was welcomed
   bool silent = false;                           // it has not answered for some seconds
   std::optional<external::Goodbye> end;
@@ -45,9 +45,9 @@ class Session : public std::enable_shared_from_this<Session> {
   // Returns true only once, although the message that carries the session may be repeated.
   bool claim() { return !claimed_.exchange(true); }
   SessionState state() const;
-  // Only the first reason counts.
+  // Ends the session. Only the first reason is kept.
   void end(external::Goodbye why);
-  // The receiver of the program's messages. Null: the program is a standby.
+  // Sets the receiver of the program's messages. Null: the program is a standby.
   void set_link(std::shared_ptr<controllers::ProgramLink> link);
 
   // These functions are for the SessionActor.

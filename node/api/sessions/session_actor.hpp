@@ -1,8 +1,8 @@
 #pragma once
 // SessionActor serves the connection of one program. It decodes the input and passes it to the
 // controller's actors, writes their messages, and pings the program. It runs on the scheduler of
-// API requests, so a program cannot delay controllers with its bytes. It is not restarted: its end
-// closes the connection, and the program opens a new session.
+// API requests, so a program that sends a lot cannot delay controllers. It is not restarted: its
+// end closes the connection, and the program opens a new session.
 
 #include <deque>
 

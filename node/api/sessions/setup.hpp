@@ -1,5 +1,5 @@
 #pragma once
-// The parts of the node that the sessions of external controllers use. It outlives their actors.
+// The limits and dependencies of the sessions of external controllers. They outlive the actors.
 
 #include <atomic>
 #include <functional>

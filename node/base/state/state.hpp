@@ -18,7 +18,7 @@
 
 namespace shoal::node {
 
-// The environment of a node opens these.
+// The parts of a State that the node's Environment opens.
 struct StateParts {
   cluster::Identity identity;
   cluster::Member self;
@@ -59,14 +59,16 @@ class State final : public objects::LocalReplica {
     return store().window().changes_of(wanted, after, examined_max);
   }
 
-  // Add listeners before the actors run. They run on the executor that applies entries, and
-  // must only pass the news on.
+  // Add listeners before the actors run. They run on the executor that applies entries, and must do
+  // no more than send notifications.
   void on_applied(std::function<void(const store::Applied&)> listener);
-  // A snapshot has replaced the whole state.
+  // Calls the listener when a snapshot has replaced the whole state.
   void on_replaced(std::function<void()> listener);
-  // The object with this key may have changed. The key must have static storage.
+  // Calls the listener when the object with this key may have changed. The key must have static
+  // storage.
   void on_object_changed(std::string_view key, std::function<void()> listener);
-  // Objects of these resources have changed, by an entry or by a snapshot. Runs after the above.
+  // Calls the listener with the resources that an entry or a snapshot has changed. These listeners
+  // run after those above.
   void on_changed(std::function<void(const store::Resources&, Revision)> listener);
 
  private:

@@ -70,7 +70,7 @@ struct SyncSetup {
 
 struct SyncWorker;
 
-// Owns all Syncs of a node.
+// Owns a set of Syncs, and creates their actors.
 class Syncs {
  public:
   Syncs(const SyncSetup& setup, std::vector<SyncSpec> specs);
@@ -79,7 +79,7 @@ class Syncs {
   std::vector<ActorSpec> actors() const;
   // Call this when the local replica has applied changes of these resources. Thread safe.
   void changed(const store::Resources& resources) const;
-  // Waits for their runs. Call this after the actors have stopped.
+  // Waits for the runs in progress. Call this after the actors have stopped.
   void stop();
 
  private:

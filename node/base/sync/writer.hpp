@@ -1,8 +1,8 @@
 #pragma once
 // Writer lets a Sync write objects and Events. It does not wait for outcomes: a later view shows
-// whether a write has succeeded. Writes pass admission, except for webhooks. On a worker, they
-// are requests of the node, and Events about other objects than the Node are only logged. Not
-// thread safe.
+// whether a write has succeeded. Writes pass admission, except for webhooks. On a worker, the
+// writes are sent in the name of the node, and Events about objects other than the Node are only
+// logged. Not thread safe.
 
 #include "actors/controllers/framework/event_aggregator.hpp"
 #include "node/base/writer/node_writer.hpp"
@@ -22,7 +22,7 @@ class Writer {
 
   // All later writes and Events are refused once the shard has another epoch.
   void fence(log::precondition::AtShardEpoch epoch) { fence_ = std::move(epoch); }
-  // Returns the first refusal of admission.
+  // Returns the first admission error.
   Status write(const objects::View& view, const objects::Plan& plan);
   void report(const objects::View& view, const controllers::About& about,
               const objects::Report& report);

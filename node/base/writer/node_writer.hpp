@@ -35,7 +35,7 @@ class NodeWriter {
   explicit NodeWriter(WritesRef actor) : actor_(std::move(actor)) {}       // for a worker
 
   bool on_worker() const { return bool(actor_); }
-  // For writes in another name than the node's. On a worker, it refuses everything.
+  // For writes as a user other than the node. On a worker, it refuses everything.
   const replica::Proposer& proposer() const { return propose_; }
 
   // Returns nothing if the stored object already is as requested. An update is refused if the

@@ -22,7 +22,7 @@ struct TokenSource {
   std::string signing_key_id(const objects::View& view) const;
 };
 
-// Remembers the requests of one user of a TokenSource. Used by one thread at a time.
+// Tracks the token requests of one caller of a TokenSource. Used by one thread at a time.
 class TokenFetcher {
  public:
   // `arrived` runs on any thread when get() has something new, perhaps after the destructor.
@@ -30,7 +30,8 @@ class TokenFetcher {
       : source_(std::move(source)), arrived_(std::move(arrived)) {}
 
   // See api::issue_pod_token(). Code::timeout means that a request is in progress: call this again
-  // after `arrived`. Its result is returned for a few seconds, so a caller can collect several.
+  // after `arrived`. The result is kept for a few seconds, so that a caller can collect several
+  // tokens.
   Result<api::IssuedToken> get(const objects::View& view, const core::Pod& pod,
                                const std::string& audience, int64_t seconds, WallTime wall,
                                MonoTime now, Seed seed);

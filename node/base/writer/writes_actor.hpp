@@ -1,8 +1,8 @@
 #pragma once
-// WritesActor passes the requests of a worker to its upstream, a limited number at a time. Those
-// about the node itself wait for no others. It repeats a request until a replica has decided on it,
-// and answers when the worker's state shows the result. If it is killed, all open requests fail,
-// and their senders try again.
+// WritesActor passes the requests of a worker to its upstream, a limited number at a time. Requests
+// about the node itself have a queue of their own. It repeats a request until a replica has decided
+// on it, and answers when the worker's state shows the result. If it is killed, all open requests
+// fail, and their senders try again.
 
 #include <deque>
 
@@ -14,8 +14,8 @@
 namespace shoal::node {
 
 inline constexpr std::string_view writes_target = "writes";
-inline constexpr Duration request_deadline = 25s;  // less than the senders wait
-// For the requests about the node, and again for all others.
+inline constexpr Duration request_deadline = 25s;  // shorter than the timeout of the senders
+// These limits apply separately to the requests about the node and to all others.
 inline constexpr size_t requests_in_flight_max = 256, requests_queued_max = 16384;
 
 // Whether the request writes the Node, its Lease or its CSINode. Such requests have bounds of their

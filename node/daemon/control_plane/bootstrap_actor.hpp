@@ -41,13 +41,13 @@ class BootstrapActor final : public Actor<BootstrapActor, BootstrapMail> {
   void add_defaults(const objects::View& view, objects::Plan& plan);
 
   std::shared_ptr<const BootstrapSetup> setup_;
-  MonoTime due_{};  // of the next comparison, unless the members change before
+  MonoTime due_{};  // of the next comparison, unless the members change first
   Revision members_seen_;
   // The transactions that are in flight.
   size_t pending_ = 0, committed_ = 0, refused_ = 0;
-  // Set when this node has once found that no default object is missing.
+  // Set once this node has found all default objects.
   bool has_defaults_ = false;
-  std::unique_ptr<controllers::DefaultObjects> defaults_;  // while they are checked
+  std::unique_ptr<controllers::DefaultObjects> defaults_;  // null unless they are being checked
 };
 
 }  // namespace shoal::node

@@ -64,7 +64,7 @@ class ControlPlane {
   ActorSpec bootstrap() const;
   std::vector<ActorSpec> tree() const;
   const controllers::ControllersTree& controller_actors() const { return controllers_; }
-  // For the placement, which decides which shards run on this node.
+  // The PlacementActor uses the result to start and stop shards on this node.
   const std::shared_ptr<cluster::HostedShards>& shards() const { return hosted_; }
   // Call this when the local replica has applied changes of these kinds.
   void changed(const store::Resources& of) const;

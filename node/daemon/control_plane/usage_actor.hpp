@@ -1,8 +1,8 @@
 #pragma once
 // UsageActor measures the pods of namespaces that have HorizontalPodAutoscalers, on the node that
 // hosts their controller. Every five seconds, it asks all nodes for samples and publishes the
-// average of the last fifteen. Without autoscalers, it asks nobody. It also reads the autoscalers'
-// metrics from adapters, every fifteen seconds.
+// average of the last fifteen seconds. Without autoscalers, it is idle. It also reads the
+// autoscalers' metrics from adapters, every fifteen seconds.
 
 #include <atomic>
 #include <functional>

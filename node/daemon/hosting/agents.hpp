@@ -31,11 +31,12 @@ struct AgentsSetup {
   std::function<Result<std::vector<ActorSpec>>(agent::AgentSetup&)> open_runtime;
 };
 
-// Without --runtime, a node keeps the runtime that it has used. Writes no files. The error says why
-// the runtime cannot be used, and what to do.
+// Chooses the container runtime. Without --runtime, a node keeps the one that it used before.
+// Writes no files. The error says why the runtime cannot be used, and what to do.
 Status settle_runtime(Options& options);
 
-// Call this before the replica is opened, which fails while a pod keeps the disk full.
+// Frees disk space. Call this before opening the replica, which fails while a pod keeps the disk
+// full.
 void make_room_to_start(const Options& options);
 
 // Opens the runtime that the options select, and adds it to `setup` with everything else that real
@@ -53,13 +54,13 @@ class Agents {
   std::vector<ActorSpec> tree();
   std::vector<runtime::RuntimeRef> runtimes() const;
   const agent::AgentSetup& own_setup() const { return *own_.setup; }
-  // Stops the pods of the real node for good, and blocks until then. The time is bounded.
+  // Stops the pods of the real node permanently. Blocks for a bounded time until they have stopped.
   void stop_pods(const Clock& clock) const;
   // Call this when the local replica has applied changes of these kinds.
   void changed(const store::Resources& of, Revision revision) const;
   // Returns null unless this process represents the node.
   std::shared_ptr<const agent::AgentSetup> setup_of(const std::string& node) const;
-  // Convert the uids of pods, which differ for a static pod and its mirror pod.
+  // These convert between a pod's uid in the API and in the runtime, which differ for static pods.
   Uid runtime_uid(const Uid& in_api) const;
   std::function<Uid(const Uid&)> api_uids() const;
   // Notifies the simulated nodes whose pods or Node objects have changed. They write no volumes, so

@@ -13,7 +13,7 @@
 namespace shoal::node {
 
 // Answers with samples of the pods in these namespaces. Pods that a runtime cannot measure are
-// omitted. The clock must outlive the runtimes. Unless `machine` is empty, a question about all
+// omitted. The clock must outlive the runtimes. Unless `machine` is empty, a request for all
 // namespaces also gets a sample of this machine, under that node name.
 void answer_usage(const std::vector<runtime::RuntimeRef>& runtimes,
                   std::function<Uid(const Uid&)> api_uid, const std::string& machine,

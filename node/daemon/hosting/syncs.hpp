@@ -11,8 +11,8 @@
 
 namespace shoal::node {
 
-// The Syncs write through the node's own agent. The references must outlive the result, which also
-// runs the `others`.
+// The Syncs write through the node's own agent. The references must outlive the result. The result
+// also contains the Syncs in `others`.
 Result<std::unique_ptr<Syncs>> open_syncs(const Options& options, const SyncSetup& setup,
                                           const State& state, const Agents& agents,
                                           const Clock& clock,

@@ -29,7 +29,7 @@ enum Need : unsigned {
   needs_sockets = 1 << 0,
   needs_host = 1 << 1,          // files, the kernel, the guard, and threads that block
   needs_cryptography = 1 << 2,  // keys and signatures, whose bytes no seed determines
-  needs_pods = 1 << 3,          // not of the environment: the node runs without --api-only
+  needs_pods = 1 << 3,          // depends on the options: the node runs without --api-only
 };
 using Needs = unsigned;
 
@@ -55,7 +55,7 @@ class Environment {
   virtual const Clock& clock() const = 0;
   virtual Seed seed() = 0;
   virtual FaultyParts faulty_parts() { return {}; }  // not null if it provides needs_host
-  // How actors run. The node adds its name, the clock and a seed.
+  // Returns the options of the actor system. The node adds its name, the clock and a seed.
   virtual SystemOptions system_options() = 0;
 
   // Opens the engines of the log and the state with their executors, and enters the cluster.
@@ -75,10 +75,10 @@ class Environment {
   // none, the node's containers are simulated.
   virtual Result<std::vector<ActorSpec>> open_runtime(agent::AgentSetup& setup) = 0;
 
-  // Data on the disk is damaged, but the node still has it in memory. May end the process.
+  // Reports damage on the disk to data that the node still has in memory. May end the process.
   virtual void report_damage(const Status& damage) = 0;
-  // These end the process, perhaps after they have returned. The next one gets its state from the
-  // other members, or starts in its new role.
+  // These end the process, perhaps after they have returned. The next process gets its state from
+  // the other members, or starts in its new role.
   virtual void rebuild(const std::string& why) = 0;
   virtual void change_role(bool worker) = 0;
 };

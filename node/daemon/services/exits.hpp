@@ -7,7 +7,7 @@
 
 namespace shoal::node {
 
-// In the data directory. It contains the reason for exit_to_rebuild().
+// A file in the data directory that contains the reason for exit_to_rebuild().
 inline constexpr const char* rebuild_file = "/rebuild";
 
 // After a failed write, it is unknown what is on the disk, so the next process reads it again.

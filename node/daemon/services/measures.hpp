@@ -18,8 +18,7 @@ void measure_process(metrics::Registry& registry);
 void measure_replica(metrics::Registry& registry, State& state);
 // The disk that contains the data.
 void measure_disk(metrics::Registry& registry, std::function<disk_pressure::DiskSpace()> space);
-// For each branch, which is the first part of a path below the node: the number of actors and of
-// waiting messages.
+// The number of actors and of waiting messages in each top-level branch of the supervision tree.
 void measure_actors(metrics::Registry& registry, std::function<std::vector<ActorView>()> tree);
 
 // Counts the results of applied entries. Used on the thread that applies entries.

@@ -11,7 +11,7 @@ namespace shoal::node {
 class Node {
  public:
   static Result<std::unique_ptr<Node>> start(const Options& options, Environment& environment);
-  // Without stop(), the other members see the same as after a crash.
+  // Without a call of stop(), this looks like a crash to the other members.
   ~Node();
 
   Parts& parts() { return parts_; }

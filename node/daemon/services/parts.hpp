@@ -43,11 +43,11 @@ struct Parts {
   replica::CatchUp catch_up() const { return {raft, state->gate(), clock}; }
   // Returns a function that runs a job after a delay, on the thread of the timers.
   std::function<void(Duration, std::function<void()>)> later() const;
-  // Refuses to create objects while a disk is low on space.
+  // Returns a proposer that refuses to create objects while a disk is low on space.
   replica::Proposer propose();
-  // For the writes of the node itself, which a worker sends to a replica.
+  // Returns the handle for the node's own writes. A worker sends them to a replica.
   NodeWriter writer() { return state->self().worker ? NodeWriter(writes_actor) : propose(); }
-  // Returns the node that is low on disk space, as disk_pressure::refusal takes it; empty: none.
+  // Describes the node that is low on disk space, for disk_pressure::refusal(); empty: none.
   std::string shortage() const;
 
   Options options;  // constant once the role of the node is known, before any part uses them

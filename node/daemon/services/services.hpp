@@ -10,7 +10,7 @@ namespace shoal::node {
 enum Role : unsigned { role_replica = 1 << 0, role_worker = 1 << 1, role_witness = 1 << 2 };
 
 struct Service {
-  Status (*open)(Parts& node);  // an error ends the start of the node
+  Status (*open)(Parts& node);  // an error aborts the start of the node
   unsigned roles;
   Needs needs = needs_nothing;
 };

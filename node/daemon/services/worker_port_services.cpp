@@ -1,4 +1,4 @@
-// The services of the ports of a worker, and of the replicas that vouch for them.
+// The services of the ports of a worker, and of the replicas that issue their certificates.
 
 #include <unistd.h>
 

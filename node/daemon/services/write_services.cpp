@@ -18,7 +18,7 @@ Status add_writes(Parts& node) {
 
 Status add_worker_writes(Parts& node) {
   constexpr size_t actors_max = 4, wakeups_max = 16;
-  // Workers cannot occupy all threads of the controllers.
+  // Workers must not occupy all threads of the controllers.
   const size_t threads = node.environment.system_options().threads.control / 2;
   std::vector<Ref<WorkerWritesMail>> actors(std::clamp<size_t>(threads, 1, actors_max));
   for (auto& actor : actors) actor = make_ref<WorkerWritesActor>(wakeups_max);

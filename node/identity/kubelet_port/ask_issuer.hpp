@@ -8,9 +8,9 @@
 namespace shoal::node {
 
 inline constexpr std::string_view credentials_target = "credentials";
-// A replica holds a GetCertificate for so long if nothing changes.
+// A replica delays its answer to GetCertificate for this long if nothing changes.
 inline constexpr Duration certificate_wait = std::chrono::seconds(30);
-inline constexpr size_t caller_checks_max = 16;  // under way for one worker
+inline constexpr size_t caller_checks_max = 16;  // in progress for one worker
 
 // See Cluster::ask_upstream.
 using AskIssuer = std::function<void(const CredentialsMail& request, Duration deadline)>;

@@ -1,7 +1,7 @@
 #pragma once
 // CallerChecks asks a replica whether a caller may use the kubelet API of this worker.
-// It remembers permissions for a few seconds, and never refusals. Without a replica, it allows
-// nothing else. Thread safe; keep it in a shared_ptr.
+// It caches permissions for a few seconds, but not refusals. While no replica answers, it allows
+// only the cached requests. Thread safe; keep it in a shared_ptr.
 
 #include <map>
 #include <mutex>
@@ -19,7 +19,7 @@ class CallerChecks : public std::enable_shared_from_this<CallerChecks> {
   // The clock must outlive all requests.
   CallerChecks(AskIssuer ask, const Clock& clock) : ask_(std::move(ask)), clock_(clock) {}
 
-  // An error is the answer for the caller.
+  // An error in the reply is sent to the caller.
   void check(const api::Credentials& credentials, const std::string& method,
              const std::string& path, const Reply<Done>& reply);
 

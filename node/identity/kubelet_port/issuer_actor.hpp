@@ -39,7 +39,7 @@ class IssuerActor final : public Actor<IssuerActor, IssuerMail> {
     TimerId timer;
   };
 
-  // Returns it without a certificate if the worker has the current version.
+  // The result has no certificate if the worker has the current version.
   Result<WorkerCertificate> certify(const CertifyWorker& m);
   Status authorize(const CheckForWorker& m, const api::TokenCheck& check_token) const;
   void check_external_token(const CheckForWorker& m, const Status& refusal);

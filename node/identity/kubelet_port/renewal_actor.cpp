@@ -23,7 +23,7 @@ void RenewalActor::on(const AskForCertificate&) {
     const Status status = install(answer);
     pause_ = status.ok() ? Duration::zero()
                          : std::clamp(2 * pause_, renewal_pause_min, renewal_pause_max);
-    // A change of the upstream is no problem.
+    // A brief failure, such as a change of the upstream, is not reported.
     const std::string problem = pause_ == renewal_pause_max ? status.message() : "";
     if (std::exchange(problem_, problem) != problem && !problem.empty())
       log_warning("certificate_not_received", {{"reason", problem}});

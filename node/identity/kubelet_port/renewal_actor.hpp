@@ -1,6 +1,6 @@
 #pragma once
 // RenewalActor runs on a worker. It creates the key of the kubelet port, which exists only in
-// memory, and always has one request for a new certificate open at the upstream.
+// memory, and long-polls the upstream for a new certificate.
 
 #include <optional>
 

@@ -1,8 +1,8 @@
 #pragma once
 // ClientRescue helps the clients of an owner that has lost power. Without it, a client whose SYN
-// was lost waits a second, and one that awaits an answer waits until it times out. The next owner
-// accepts the SYNs that the switch has flooded, and resets the connections that the former owner
-// has reported. One thread uses it. For this folder only.
+// was lost waits a second, and a client that expects a response waits until it times out. The next
+// owner accepts the SYNs that the switch has flooded, and resets the connections that the former
+// owner has reported. One thread uses it. For this folder only.
 
 #include <deque>
 

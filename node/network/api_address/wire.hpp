@@ -36,7 +36,7 @@ class PacketSocket {
   std::optional<Received> receive();  // nothing: no packet is waiting
   // Like the network, this may lose the packet.
   void send(const Mac& to, std::string_view bytes);
-  // Makes the network card pass on frames for this machine too, in place of the previous one.
+  // Makes the network card also receive the frames for `other`. Replaces the previous address.
   void listen_for(const std::optional<Mac>& other);
 
  private:

@@ -1,2 +1,2 @@
-# Unprivileged programs that serve the network for a node, and outlive a restart of shoald.
+# Runs unprivileged network servers for a node. They outlive a restart of shoald.
 shoal_module(node_child LINKS spawn base network_rules guard_page shim_host services logging)

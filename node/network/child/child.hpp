@@ -1,5 +1,5 @@
 #pragma once
-// Child runs a program that answers the network for this node, such as HAProxy or the name server.
+// Child runs a network server for this node, such as HAProxy or the name server.
 // The program has no privileges, and keeps serving while shoald restarts or is upgraded: the next
 // Child with the same name adopts its processes and its sockets.
 //
@@ -55,7 +55,8 @@ struct ChildSpec {
   std::string data_dir;  // of the node; tells the nodes of one machine apart
   ChildUser user;
   std::vector<ChildSocket> sockets;
-  // If false, call open_sockets() before each process. That gets the open ones, without gaps.
+  // If false, call open_sockets() before each start(). The process gets only the open sockets, with
+  // consecutive descriptors.
   bool needs_all_sockets = true;
   // A new process is ready when it has given any answer to this request; see ask().
   std::string ready_request;

@@ -1,7 +1,7 @@
 #pragma once
-// ChildOutput has the thread that reads the output of a child's processes and notices their ends.
-// The output goes through a named pipe, which keeps it while shoald restarts. Thread safe. Not for
-// other modules.
+// ChildOutput owns the thread that reads the output of a child's processes and notices when they
+// exit. The output goes through a named pipe, which keeps it while shoald restarts. Thread safe.
+// Not for other modules.
 
 #include <mutex>
 
@@ -20,7 +20,7 @@ class ChildOutput {
   Fd open_pipe() const;
   // Calls ChildSpec::on_exit when this process ends, unless the descriptor is closed before.
   void watch(const Fd& pidfd);
-  // Returns the end of the text that was meant for the log since the last call.
+  // Returns the last part of the output that was to be logged since the previous call.
   std::string take_recent();
 
  private:

@@ -13,7 +13,8 @@ Status failure_to(const std::string& action);
 
 Result<Fd> open_socket(const ChildSocket& wanted);
 // Returns duplicates of the sockets that a process was started with, in the order of the spec.
-// Those that it lacks are not open. `same` tells whether it has all that it needs, and no others.
+// The entries for missing sockets are not open. `same` tells whether the process has exactly the
+// sockets that it needs.
 std::vector<Fd> take_sockets(int pidfd, const ChildSpec& spec, bool& same);
 
 // Replaces the file at `path`.

@@ -15,8 +15,9 @@ using Forwarding = std::map<std::string, std::vector<std::string>>;
 // Returns the first three name servers in the text of a resolv.conf.
 std::vector<std::string> name_servers_in(const std::string& resolv_conf);
 
-// The first configuration has all servers. Each further one has one server of each domain. They
-// leave out `own_address` and invalid addresses. Queries fail for a domain without servers.
+// Returns configurations for Unbound. The first has all servers, and each further one has one
+// server of each domain. All leave out `own_address` and invalid addresses. Queries fail for a
+// domain without servers.
 std::vector<std::string> unbound_configurations(Forwarding forwarding,
                                                 const std::string& own_address);
 

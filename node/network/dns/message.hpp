@@ -49,7 +49,7 @@ struct Query {
   bool edns = false;
   bool wants_signatures = false;  // the bit DO of DNSSEC
   size_t udp_bytes_max = 512;     // of the response
-  Rcode error = Rcode::ok;        // if it is not ok, it is the answer
+  Rcode error = Rcode::ok;        // if not ok, the response has this code
 };
 
 struct Record {

@@ -1,7 +1,7 @@
 #pragma once
-// PendingWork limits the TCP connections and the forwarded queries of the name server. A purpose
-// is the connections, one stub domain, or the upstream servers. No purpose can take all places, so
-// a dead server blocks no other one. Pure.
+// PendingWork limits the TCP connections and the forwarded queries of the name server. They are
+// counted by purpose: TCP connections, one stub domain, or the upstream servers. No purpose can use
+// up the total limit, so a dead server does not block the others. Pure.
 
 #include <cstdint>
 #include <map>

@@ -8,7 +8,8 @@
 
 namespace shoal::network {
 
-// Starts no program while there is no other firewall, and none for nftables while nothing changes.
+// FilterReader runs no external program if there is no other firewall, and does not run nft while
+// nftables is unchanged.
 class FilterReader {
  public:
   // `card` is the name of the interface that has the node's address.

@@ -11,10 +11,12 @@ namespace shoal::network {
 
 class AccessLog {
  public:
-  // `path` is empty if there is no file. At `file_bytes_max`, the file replaces PATH.1.
+  // `path` is empty if there is no file. When the file reaches `file_bytes_max`, it is rotated to
+  // PATH.1.
   AccessLog(std::string path, metrics::Registry& registry, int64_t file_bytes_max = 32 << 20);
 
-  // Removes the lines of requests, and the messages that HAProxy prints at every change. Blocks.
+  // Handles and removes the lines of requests. Also removes the messages that HAProxy prints at
+  // every change. Blocks.
   void take(std::vector<std::string_view>& lines);
 
  private:

@@ -36,7 +36,7 @@ class Haproxy {
   static Result<std::unique_ptr<Haproxy>> open(const HaproxySetup& setup);
   Haproxy(const HaproxySetup& setup, std::unique_ptr<node::Child> child);
 
-  // These say what the next update() has to look at. The first one stands for the table, the
+  // These tell the next update() what has changed. routes_changed() covers the table, the
   // certificates, the challenges and Secrets with passwords.
   void routes_changed() { may_differ_ = certificates_changed_ = true; }
   void service_changed(const std::string& id, bool only_endpoints);

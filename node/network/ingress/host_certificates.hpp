@@ -21,7 +21,7 @@ class HostCertificates {
     std::string pem;
   };
 
-  std::string authority_;                 // that has issued the entries
+  std::string authority_;                 // the authority that has issued the entries
   std::map<std::string, Entry> entries_;  // by the key of the Secret, or by the hosts
 };
 

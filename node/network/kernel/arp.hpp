@@ -1,7 +1,7 @@
 #pragma once
-// ArpResponder attracts the traffic for addresses that the node's interface does not have. Unlike
-// an address on the interface, this ends with the process and exposes no port of the node. It has a
-// thread for each card that it uses, and needs CAP_NET_RAW.
+// ArpResponder answers ARP requests for addresses that the node's interface does not have. Unlike
+// an address on the interface, its effect ends with the process and exposes no port of the node. It
+// has a thread for each card that it uses, and needs CAP_NET_RAW.
 
 #include <functional>
 #include <memory>
@@ -23,9 +23,9 @@ class ArpResponder {
   // Broadcasts one of the addresses, so that neighbours update their caches, and answers for it
   // again.
   virtual Status announce(uint32_t ip) = 0;
-  // Replaces the machines that get an ARP request every 100 ms. Returns those that once answered,
-  // but have missed the last four requests. The kernel answers, so a busy or restarting program
-  // does not make its machine look gone.
+  // Sets the machines that get an ARP request every 100 ms. Returns those that once answered, but
+  // have missed the last four requests. The kernel answers, so a busy or restarting program does
+  // not make its machine look gone.
   virtual std::set<uint32_t> watch(const std::set<uint32_t>& machines) = 0;
 };
 

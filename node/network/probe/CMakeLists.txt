@@ -1,2 +1,2 @@
-# Tests the network with real packets: the MTU of paths, open ports, and the way of pods' packets.
+# Tests the network with real packets: the MTU of paths, open ports, and the route of pods' packets.
 shoal_module(network_probe LINKS base network_kernel EXTERNAL mnl)

@@ -1,6 +1,6 @@
 #pragma once
 // ProbePod is a pod without a process: a network namespace that is connected to its node like that
-// of a pod. Its packets take the same way through firewalls, routes and the tunnel. The kernel
+// of a pod. Its packets take the same path through firewalls, routes and the tunnel. The kernel
 // answers connections to its probe_port. It disappears with this object or this process. Needs
 // CAP_SYS_ADMIN and CAP_NET_ADMIN. Not thread safe.
 

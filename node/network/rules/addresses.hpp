@@ -26,8 +26,8 @@ struct LocalNode {
   // The TCP ports that shoald listens on. No Service and no hostPort can take them over.
   std::vector<uint16_t> own_ports;
   bool vxlan = false;
-  uint16_t peer_port = 0;                   // the one of them that is only for other nodes
-  std::map<int32_t, Address> ingress = {};  // where its proxy serves each port of listeners
+  uint16_t peer_port = 0;                   // the one of own_ports that is only for other nodes
+  std::map<int32_t, Address> ingress = {};  // where HAProxy serves each listener port
 };
 
 // The indexes of the interfaces through which a node reaches its pods. 0: none.

@@ -39,8 +39,9 @@ bool is_pod_interface(std::string_view name);
 // Returns the networks in which the machine can answer ARP requests.
 std::vector<Ipv4Range> attached_networks(std::span<const Card> cards);
 
-// Returns the address of a node that is configured with `wanted`: that one if a card has it, or
-// another one in the same network, as after a new DHCP lease. Returns 0 if there is none.
+// Returns the address of a node that is configured with `wanted`: `wanted` itself if a card has it,
+// or else another address in the same network, as after a new DHCP lease. Returns 0 if there is
+// none.
 uint32_t address_in_place_of(uint32_t wanted, std::span<const Card> cards);
 
 // Returns the cards on which a node answers ARP requests for the address of a load balancer: those

@@ -33,8 +33,8 @@ using ConnectedPods = std::map<Uid, std::string>;  // their addresses
 
 // A new pod can get an address that is still in the status of its predecessor. PodInterfaces allows
 // the address in a pod's status only at the interface of that pod's sandbox, so the new pod has no
-// traffic until the rules are its own. Pods on a bridge share one interface, and lack this
-// protection.
+// traffic until the rules have been updated for it. Pods on a bridge share one interface, and lack
+// this protection.
 class PodInterfaces {
  public:
   // `routed` must have been read after the view. `list_sandboxes` is called at most once, and only

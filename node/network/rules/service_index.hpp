@@ -54,7 +54,7 @@ class ServiceIndex {
   // Returns null if the Service does not exist. The result is valid until the next update.
   const IndexedService* find(const std::string& id) const;
   const std::map<std::string, IndexedService>& entries() const { return services_; }
-  // Every cluster has this Service. A replica without it has not received the state yet.
+  // Every cluster has the Service kubernetes. A replica without it has not received the state yet.
   bool is_of_empty_replica() const { return !find("default/kubernetes"); }
 
  private:

@@ -28,8 +28,8 @@ struct ServiceProblem {
   std::string reason, message;
 };
 
-// UDP has no end of a connection, so the kernel keeps sending a client's datagrams to an endpoint
-// that is gone. For each frontend, this lists the endpoints (sorted) whose flows may stay.
+// UDP flows are never closed, so the kernel keeps sending a client's datagrams to an endpoint that
+// is gone. For each frontend, this lists the endpoints (sorted) whose flows may stay.
 using UdpTargets = std::map<Address, std::vector<Address>>;
 
 struct HealthCheck {
@@ -71,7 +71,7 @@ class ServiceRules {
   using UdpFrontends = std::map<std::pair<Address, Frontend::Origin>, std::vector<Address>>;
   std::map<std::string, UdpFrontends> udp_;  // by Service
   std::set<std::tuple<Address, Frontend::Origin, std::string>>
-      udp_users_;  // in order of precedence
+      udp_users_;  // in the order of precedence
   std::set<Address> changed_udp_;
   std::map<std::string, HealthCheck> health_checks_;
 };

@@ -21,7 +21,7 @@ struct StoredObjects {
   objects::Typed<core::ConfigMap> status;
 };
 
-// Settings that cannot be read are not missing: the default retention would delete backups.
+// Unreadable settings are an error and not the defaults, whose retention could delete backups.
 inline Result<Settings> read_backup_settings(const objects::View& view) {
   const objects::ReadCheck reads;
   const auto secret = view.get<core::Secret>(objects_namespace, settings_secret);

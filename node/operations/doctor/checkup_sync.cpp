@@ -16,7 +16,7 @@ namespace {
 
 using cluster::probe_annotation;
 
-// So many runs follow each other quickly while the Node does not exist yet.
+// At most this many runs follow each other quickly while the Node does not exist yet.
 constexpr int early_runs_max = 10;
 
 const core::NodeCondition* condition_in(const core::Node& node, std::string_view type) {
@@ -204,7 +204,7 @@ class CheckupSync final : public node::Sync {
   network::Table table_{"shoal-paths"};
   network::PathMtus logged_mtus_;
   std::string probe_error_, reported_;
-  // Without a leader, a write stays open for long.
+  // Without a leader, a write stays pending for a long time.
   const std::shared_ptr<std::atomic<bool>> writing_ = std::make_shared<std::atomic<bool>>(false);
   int runs_without_node_ = 0;
   bool measured_ = false, warned_ = false, run_again_ = false;

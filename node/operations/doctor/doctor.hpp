@@ -1,8 +1,8 @@
 #pragma once
 // The parts of a node that deal with the rest of its machine; see docs/how-to/troubleshooting.md.
 // `firewall` lets the traffic of the cluster through the firewalls of other programs. `checkup`
-// tests the network with real packets, adapts to the MTU of paths, keeps the node's CNI file in the
-// first place, and writes the Node condition MachineProblem.
+// tests the network with real packets, adapts to the MTU of paths, makes sure that the node's CNI
+// file sorts first, and writes the Node condition MachineProblem.
 
 #include <mutex>
 
@@ -40,7 +40,7 @@ struct DoctorSetup {
   std::shared_ptr<const SharedFindings> of_ingress;  // not null
 };
 
-// Call this before pods start, because it puts the node's CNI file in the first place.
+// Call this before pods start, because it makes the node's CNI file sort first.
 std::vector<node::SyncSpec> doctor_syncs(const DoctorSetup& setup);
 
 }  // namespace shoal::doctor

@@ -5,7 +5,7 @@
 
 namespace shoal::doctor {
 
-// A narrow path can keep nodes from electing a leader until they have measured it.
+// A path with a small MTU can keep nodes from electing a leader until they have measured it.
 inline constexpr Duration leader_wait_max = std::chrono::seconds(2);
 
 // `closed` gets the firewalls that drop by default and lack shoal's rule.

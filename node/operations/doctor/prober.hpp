@@ -24,7 +24,7 @@ class Prober {
   void run_round(const std::vector<Peer>& peers, uint32_t interface_mtu);
 
   const network::PathMtus& mtus() const { return mtus_; }
-  // A restart of shoald or a lost packet is no failure: it must last for several rounds.
+  // A failure counts only after several rounds, so a restart of shoald or a lost packet is not one.
   ProbeFailures failures() const;
   // Whether a connection has begun to fail, but does not count as a failure yet.
   bool is_undecided() const;

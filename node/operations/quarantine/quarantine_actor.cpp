@@ -200,7 +200,7 @@ void QuarantineActor::examine(const objects::View& view, const objects::Quaranti
   tracked.about = {std::string(kind->api_version), std::string(kind->kind),
                    std::string(parts.namespace_), std::string(parts.name), stored->uid};
   const objects::Quarantine own(view, own_component);
-  // The hash of a Secret would allow to guess its content.
+  // The hash of a Secret would let others guess its content.
   if (own.skips(key) || store::encoding_of(*stored) == store::Encoding::encrypted) return;
   const WorkMark mark = own.mark(key);
   const auto object = view.get(*kind, parts.namespace_, parts.name);

@@ -1,7 +1,8 @@
 #pragma once
 // QuarantineActor moves this node's strikes from the guard's page to the replicated records. On the
 // leader, it also writes the conditions and Events of quarantined objects, and ends quarantines
-// (docs/reference/quarantine.md). It may be killed at any time; delays then start again.
+// (docs/reference/quarantine.md). It may be killed at any time; the release delays then start
+// again.
 
 #include <map>
 #include <set>
@@ -37,7 +38,7 @@ class QuarantineActor final : public Actor<QuarantineActor, QuarantineMail> {
   void on(const ReviewQuarantines&);
 
  private:
-  // The leader's memory of one record.
+  // What the leader remembers about one record.
   struct Tracked {
     Revision revision;
     MonoTime since{};
@@ -63,7 +64,7 @@ class QuarantineActor final : public Actor<QuarantineActor, QuarantineMail> {
   std::map<std::string, Tracked> tracked_;  // by the key of the record
   std::set<uint64_t> refused_;              // strikes of this worker that stay in its table
   size_t in_flight_ = 0;
-  bool failed_ = false;  // a write of the last review
+  bool failed_ = false;  // whether a write of the last review has failed
   std::optional<TimerId> timer_;
 };
 

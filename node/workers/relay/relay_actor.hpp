@@ -13,7 +13,7 @@
 
 namespace shoal::node {
 
-// The limits of the port. It has no backends yet, so it closes every connection.
+// Returns the options of the port. They have no backends yet, so the port closes every connection.
 http::ForwarderOptions relay_options(const Endpoint& listen, std::shared_ptr<IoLoop> loop);
 
 // Returns the API ports of the live replicas in the order in which this worker tries them: stalled
@@ -26,7 +26,7 @@ struct RelaySetup {
   cluster::Member self;
   http::Forwarder* forwarder = nullptr;  // must outlive the actor
   std::function<cluster::Members()> members;
-  // No connection is passed on before this has been true, so an answer on the port shows that the
+  // No connection is relayed until this has returned true, so an answer on the port shows that the
   // worker has started.
   std::function<bool()> has_started;
 };

@@ -1,7 +1,7 @@
 #pragma once
 // RequestQueue holds the requests of workers until an actor begins them. Workers take turns, and
-// each has bounds of its own. It also remembers what must survive the actors. Thread safe; must be
-// owned by a shared_ptr.
+// each has bounds of its own. It also keeps the state that must survive restarts of the actors.
+// Thread safe; must be owned by a shared_ptr.
 
 #include <deque>
 #include <map>
@@ -25,7 +25,7 @@ struct Rate {
 struct WorkerBounds {
   size_t request_max_bytes = 256u << 10;
   size_t waiting_max = 1024, waiting_max_bytes = 8u << 20;
-  // Requests in progress. A worker gets active_min of them even if all together are at the bound.
+  // Requests in progress. A worker may have active_min of them even if all_active_max is reached.
   size_t active_min = 4, active_max = 256, all_active_max = 1024;
   // Each simulated node adds a sixteenth to these two rates.
   Rate request_bytes{16 << 20, 1 << 20};

@@ -1,5 +1,5 @@
 #pragma once
-// A session outlasts the request that opened it, so its permission is checked again and again.
+// A session outlasts the request that opened it, so its permission is checked periodically.
 // Pure.
 
 #include <optional>
@@ -10,8 +10,8 @@
 
 namespace shoal::sessions {
 
-// The life of a session whose credentials cannot be checked again: a client certificate, a token of
-// another issuer, or impersonation.
+// The maximum lifetime of a session whose credentials cannot be checked again: a client
+// certificate, a token of another issuer, or impersonation.
 inline constexpr Duration unchecked_session_max = std::chrono::hours(1);
 
 struct Access {
@@ -21,7 +21,7 @@ struct Access {
 };
 
 // `token` is the bearer token with which the request was authenticated, if any. `not_after` is the
-// end of its client certificate.
+// expiry time of its client certificate.
 Access access_of(api::Caller caller, std::string_view token, WallTime not_after,
                  const api::Tokens& tokens, WallTime now);
 

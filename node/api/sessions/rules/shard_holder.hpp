@@ -20,7 +20,7 @@ bool may_host(const store::Snapshot& state, std::string_view shard, const NodeNa
 // Frees the shard and fences its writes. It is refused if the epoch has been raised meanwhile.
 log::Record release_shard(const store::Snapshot& state, const std::string& shard);
 
-// The URLs of the API of some other fit nodes.
+// Returns the API URLs of some other fit nodes.
 std::vector<std::string> other_servers(const store::Snapshot& state, const NodeName& node);
 
 }  // namespace shoal::sessions

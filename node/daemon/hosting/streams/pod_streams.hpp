@@ -19,8 +19,8 @@ namespace shoal::node {
 
 inline constexpr size_t log_readers_max = 256;  // on one node, as a SharedLimit of tenants
 
-// Returns an opaque name for the tenant whose limits a stream counts towards: that of the caller,
-// or the one that a replica has named with with_tenant().
+// Returns an opaque name for the tenant whose limits apply to a stream: the caller's tenant, or the
+// one that a replica has named with with_tenant().
 std::string tenant_of_stream(const api::Call& call);
 // Adds a result of tenant_of_stream() to the path and query of a request for another node.
 std::string with_tenant(std::string target, const std::string& tenant);
@@ -31,7 +31,7 @@ struct StreamsSetup {
   const State& state;
   const cluster::Cluster& cluster;
   const Agents& agents;
-  const ClusterKeys* keys;  // both are null on a worker, which passes nothing on
+  const ClusterKeys* keys;  // this and the next are null on a worker, which forwards nothing
   const NodeCertificates* certificates;
   metrics::Registry& metrics;
   const Clock& clock;

@@ -14,7 +14,8 @@ namespace shoal::node {
 http::Headers stream_headers(const http::Headers& headers);
 
 // Returns the exchange for the worker's response. A client would follow a redirect with its own
-// credentials, so it never sees one: `refuse` must answer it instead.
+// credentials, so a redirect is not passed on: the exchange calls `refuse`, which must answer the
+// client.
 std::shared_ptr<http::Exchange> answered_by_worker(std::shared_ptr<http::Exchange> client,
                                                    std::function<void(const Status&)> refuse);
 

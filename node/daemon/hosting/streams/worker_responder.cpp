@@ -24,7 +24,7 @@ void respond_with_error(http::Exchange& exchange, const Status& status) {
   api::respond(exchange, api::status_answer(status, {}));
 }
 
-// Only the client certificates of replicas have both groups. Tokens count for nothing here.
+// Only the client certificates of replicas have both groups. Tokens are ignored here.
 Result<api::Caller> replica_of(const http::Request& request) {
   if (!request.peer) return api::unauthorized();
   api::Caller caller{request.peer->common_name, "", request.peer->organizations};

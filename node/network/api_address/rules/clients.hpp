@@ -1,6 +1,6 @@
 #pragma once
-// ApiClients remembers the connections to the API address. If its owner loses power, their clients
-// would wait for an answer until they time out, so the next owner resets them. Pure.
+// ApiClients remembers the connections to the API address. If the owner of the address loses power,
+// the clients would wait until they time out, so the next owner resets their connections. Pure.
 
 #include "node/network/api_address/rules/packets.hpp"
 

@@ -88,7 +88,7 @@ std::vector<AddressElection::Frame> AddressElection::receive(
 }
 
 // Clients follow the newest announcement, so its sender keeps the address. Of simultaneous ones,
-// the lower MAC address wins. A stranger always wins, because it would not yield.
+// the lower MAC address wins. A machine that is not a node always wins, because it would not yield.
 void AddressElection::hear_rival(const ArpPacket& packet) {
   const bool announced = packet.target_ip == address_;
   const bool stays = announced ? owned_ticks_ < contest_ticks && mac_ < packet.sender_mac

@@ -34,8 +34,8 @@ class AddressElection {
   };
   struct Tick {
     std::vector<Frame> send;
-    // This node has just taken the address, and should rescue the clients of the former owner. It
-    // is set at three ticks, because packets may be lost.
+    // This node has just taken the address, and should rescue the clients of the former owner. This
+    // is set in three of the first ticks, because packets may be lost.
     bool rescue = false;
   };
 
@@ -53,7 +53,7 @@ class AddressElection {
   std::vector<Mac> standbys() const;
   // The other machine that has the address, if it is known.
   const std::optional<Mac>& owner() const { return owner_; }
-  // The same, if that machine is not a node.
+  // Like owner(), but only if that machine is not a node of the cluster.
   const std::optional<Mac>& stranger() const { return stranger_; }
 
  private:
@@ -69,9 +69,11 @@ class AddressElection {
   Standing standing_;
   bool owns_ = false;
   uint64_t owned_ticks_ = 0;
-  uint64_t quiet_ticks_ = 0;    // since the owner has answered; for the owner: since it was probed
+  // since the owner last answered; on the owner: since it was last probed
+  uint64_t quiet_ticks_ = 0;
   uint64_t cut_off_ticks_ = 0;  // since this node has been partly cut off
-  bool announce_ = false;       // at the next tick, because a rival may have misled clients
+  // at the next tick, because a competing announcement may have misled clients
+  bool announce_ = false;
   std::optional<Mac> owner_, stranger_;
   std::map<Mac, uint64_t> standbys_;  // with owned_ticks_ at their last probe
 };

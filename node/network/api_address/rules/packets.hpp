@@ -43,7 +43,7 @@ std::optional<TcpSegment> parse_segment(std::string_view bytes);
 // omit. Returns nothing if it is truncated.
 std::optional<std::string> with_tcp_checksum(std::string_view bytes);
 // Returns an ACK outside of any window. If the client has this connection, it answers with the
-// right sequence numbers, and a server that lacks it answers that with a valid reset.
+// right sequence numbers, and a server that lacks the connection then sends a valid reset.
 std::string encode_stray_ack(Address server, Address client);
 
 // The owner tells the other nodes which clients are connected, in frames of this EtherType. IEEE

@@ -7,8 +7,9 @@
 
 namespace shoal::network {
 
-// Leads the TCP `ports` of the address to this node, and drops the others. While the node `serves`,
-// its own programs and pods stay on it; otherwise they reach the owner like any other client.
+// Returns rules that direct the TCP `ports` of the address to this node, and drop the others. While
+// the node `serves`, its own programs and pods connect to it; otherwise they reach the owner like
+// any other client.
 Items api_address_items(uint32_t address, const LocalNode& node, const std::vector<uint16_t>& ports,
                         bool serves);
 

@@ -1,8 +1,9 @@
 #pragma once
 // Resolver looks up names outside the cluster with Unbound, which chooses among the servers and
-// caches their answers. Unbound waits for one server at a time, and judges it by its timeouts,
-// which tenants can cause. So a slow lookup is repeated at all servers, each through an instance of
-// its own. Each instance has a thread. Everything here runs on the thread of `io`.
+// caches their answers. Unbound waits for one server at a time, and rates servers by their
+// timeouts, which tenants can provoke. So a slow lookup is repeated at all servers, each through a
+// separate instance of Unbound. Each instance has a thread. Everything here runs on the thread of
+// `io`.
 
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/io_context.hpp>

@@ -27,8 +27,8 @@ class Server {
   Server(boost::asio::io_context& io, int datagrams, int listener);
 
   uint32_t ip() const { return datagrams_.local_endpoint().address().to_v4().to_uint(); }
-  // Queries wait in the kernel until the first call, because clients would cache that names do not
-  // exist. The resolver must have been set.
+  // Sets the zone. Until the first call, queries wait in the kernel, because clients would cache
+  // negative answers. The resolver must have been set.
   void serve(std::shared_ptr<const Zone> zone);
   void set_resolver(const std::vector<std::string>& configurations,
                     std::set<std::string> stub_domains);

@@ -70,7 +70,7 @@ class DnsSync final : public node::Sync {
     const bool was_current = std::exchange(is_current_, false);
     if (verify) SHOAL_TRY(network::add_loopback_address(setup_.ip));
     SHOAL_ASSIGN(const bool is_new, keep_running());
-    // Clients would cache that names do not exist.
+    // Clients would cache negative answers.
     if (index_.is_of_empty_replica()) return {};
     // Admission refuses invalid settings. If it was off, the last valid ones stay in place.
     const auto settings = settings_of(view);

@@ -1,6 +1,6 @@
 #pragma once
 // The Sync `dns` supervises shoal-dns, and sends it the records of Services and the settings. The
-// process answers from what it has while shoald restarts. See docs/reference/dns.md.
+// process keeps answering while shoald restarts. See docs/reference/dns.md.
 
 #include "node/base/sync/sync.hpp"
 #include "node/base/sync/writer.hpp"

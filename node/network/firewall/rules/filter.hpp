@@ -19,8 +19,8 @@ inline constexpr std::string_view admit_comment = "shoal: traffic of the cluster
 struct FilterRule {
   enum class Action : uint8_t { other, log, deny, leave, admit };  // admit: shoal's rule
   Action action = Action::other;
-  // It may apply to any new connection: it names no address, no port, and no particular interface
-  // other than the node's.
+  // The rule may apply to any new connection: it names no address, no port, and no particular
+  // interface other than the node's.
   bool general = true;
   std::vector<std::string> targets;  // the chains that it jumps to
   int64_t handle = 0;                // only for nftables
@@ -52,8 +52,9 @@ bool names_card(std::string_view pattern, std::string_view card);
 
 // Returns the hooked chains that drop by default.
 std::vector<std::string> denying_chains(const Filter& filter);
-// Returns the input of the filter's tool that puts shoal's rule at the right place of these chains,
-// and removes it from all others. Without `admit`, it only removes. Empty if nothing must change.
+// Returns a script for the filter's tool that puts shoal's rule at the right place in each of the
+// denying_chains(), and removes it from all other chains. Without `admit`, it only removes. Empty
+// if nothing must change.
 std::string admit_script(const Filter& filter, bool admit);
 
 }  // namespace shoal::network

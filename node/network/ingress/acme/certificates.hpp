@@ -34,7 +34,7 @@ std::map<std::string, Wanted> wanted_certificates(const routing::Hosts& hosts);
 // created the Secret, and must not change it.
 Result<WallTime> renewal_time(const objects::View& view, const Wanted& wanted,
                               const Config& config);
-// Empty if the Secret has this certificate.
+// The plan is empty if the Secret already has this certificate.
 Result<objects::Plan> plan_secret(const objects::View& view, const Wanted& wanted,
                                   const Config& config, const tls::KeyPair& issued);
 

@@ -33,7 +33,7 @@ class Order {
 
   // How long to wait before the next request, or after an error before the next order.
   Duration pause() const { return pause_; }
-  // Whether the server has got so far that a failure counts against its rate limits.
+  // Whether the order has been placed, so that a failure counts against the server's rate limits.
   bool is_placed() const { return step_ > Step::place; }
   // Set when the order is complete.
   const std::optional<tls::KeyPair>& certificate() const { return certificate_; }

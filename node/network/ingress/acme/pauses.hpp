@@ -17,7 +17,7 @@ std::string pause_key(const Wanted& wanted, const Config& config, Revision of_se
 // Returns nothing for a missing or damaged entry. The pause ends within backoff_max from `now`,
 // even if a node with a wrong clock has stored it.
 std::optional<Pause> read_pause(const objects::View& view, const std::string& key, WallTime now);
-// Replaces all entries, of which it keeps 10,000. Empty if nothing changes.
+// Replaces all entries, and keeps at most 10,000. The plan is empty if nothing changes.
 objects::Plan plan_pauses(const objects::View& view, const std::map<std::string, Pause>& pauses);
 
 }  // namespace shoal::acme

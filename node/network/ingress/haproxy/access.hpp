@@ -13,7 +13,8 @@ struct AccessConfig {
   std::vector<std::string> sections;
 };
 
-// `users` are those of Access::basic_auth. If that has none, the rule is closed.
+// `users` are those of Access::basic_auth. If it is set but has no users, the rule refuses all
+// requests.
 AccessConfig render_access(const routing::Access& access, const std::vector<routing::User>& users);
 
 // For UrlChange::with_groups: returns lines that store the new path, encoded and without the query

@@ -228,7 +228,7 @@ Action Actions::forwarding(const routing::Rule& rule, const routing::Match& matc
   if (rule.timeout > 0s)
     out += fmt::format("  timeout server {}ms\n",
                        std::clamp<int64_t>(rule.timeout / 1ms, 1, timeout_ms_max));
-  // A process that was replaced hears of no new endpoints, but the rules of the kernel do.
+  // A replaced process gets no new endpoints, but the kernel's rules for the ClusterIP do.
   if (port->cluster_ip != 0) out += "  use-server fallback if { stopping }\n";
   action.server_options = server_options_of(backend, *port);
   return action;

@@ -1,6 +1,6 @@
 #pragma once
-// Actions turns rules into the Actions of a Config. Equal ones get one name. Pure. Not for other
-// modules.
+// Actions turns rules into the Actions of a Config. Equal actions share one name. Pure. Not for
+// other modules.
 //
 // The actions of plain rules are shared: their lines do not name the rule, but read its values from
 // txn.target, which is BACKEND|OBJECT|SERVICE:PORT|1. The last part is 0 without a ClusterIP.
@@ -31,10 +31,10 @@ class Actions {
   Actions(const objects::View& view, const Services& services, Config& config);
 
   // Returns at least one action, each with a weight above 0. Only a match that `fits_maps` can get
-  // a shared one.
+  // a shared action.
   const std::vector<WeightedAction>& of(const routing::Rule& rule, const routing::Match& match,
                                         bool fits_maps);
-  // These two belong to no rule.
+  // These two return actions that belong to no rule.
   std::string refusal(const Refusal& refusal);
   std::string redirect_to_https(uint16_t port);
   // These two replace the actions of a rule, and add its object to Config::closed.

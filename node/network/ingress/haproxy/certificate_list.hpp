@@ -17,12 +17,12 @@ struct CertificateUse {
 };
 
 struct CertificateEntry {
-  std::string namespace_;  // that has written the certificate, and is to blame for a bad one
+  std::string namespace_;  // of the certificate's author, who is blamed if it is bad
   std::string filters;     // the names that it serves, as in a crt-list
   std::string pem;         // the chain and the key, without empty lines
 };
 
-// By the name of the file, which changes with the filters.
+// The keys are file names. A name changes when the filters change.
 struct CertificateList : std::map<std::string, CertificateEntry> {
   static constexpr const char* default_file = "default.pem";  // for names without an entry
 

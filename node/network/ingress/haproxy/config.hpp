@@ -38,7 +38,7 @@ struct Settings {
 
 // An Action answers or forwards a request. It becomes one `backend` section for each RequestKind.
 struct Action {
-  std::string object;  // the Ingress or route for whose limits it counts
+  std::string object;  // the Ingress or route whose limits apply
   std::string lines;
   std::string service;  // empty: `lines` answer the request
   int32_t port = 0;
@@ -59,7 +59,7 @@ inline constexpr RequestKind request_kinds[] = {
 // An Ingress or a route of which some rules answer 503, although the object itself is valid.
 struct ClosedObject {
   std::string namespace_, name, kind, uid;
-  bool is_refused = false;  // by HAProxy; otherwise, it exceeds a limit
+  bool is_refused = false;  // true: HAProxy refuses it; false: it exceeds a limit
   auto operator<=>(const ClosedObject&) const = default;
 };
 
@@ -90,8 +90,8 @@ struct Config {
   std::map<std::string, std::string> scripts;  // the files that `head` loads, by name
   LineGroups groups;                           // of the lines in `head`
   std::map<std::string, Action> actions;       // by name
-  std::string waiting_action;                  // answers for a match that a process lacks
-  std::string shared_lines;                    // forward a request as the values of its match say
+  std::string waiting_action;                  // answers requests whose match the process lacks
+  std::string shared_lines;  // forward a request according to the values of its match
   std::vector<Site> sites;
   std::map<HostKey, size_t> hosts;            // indexes of `sites`
   std::map<uint32_t, std::string> addresses;  // of Gateways, with ListenerPort::service

@@ -8,7 +8,7 @@
 namespace shoal::haproxy {
 
 struct RouteChange {
-  std::vector<std::string> server_commands;  // come first
+  std::vector<std::string> server_commands;  // must be sent first
   std::vector<std::string> map_requests;     // see Maps::replace()
   // The process lacks a backend, servers or lines. If the commands are sent anyway, the paths of
   // the rules that it cannot serve answer 503.
@@ -22,7 +22,8 @@ class Routes {
   // Returns all files of the new process except for its certificates and challenges. `config` is
   // the one from the constructor, and `binds` come from bind_lines().
   std::map<std::string, std::string> files(const Config& config, const std::string& binds) const;
-  // Afterwards, the object describes a process that has carried out the result.
+  // Returns the commands that apply `config`. Afterwards, this object assumes that the process has
+  // executed them.
   RouteChange change(const Config& config, const Services& services);
 
   Servers& servers() { return servers_; }

@@ -12,7 +12,7 @@ namespace shoal::haproxy {
 
 class Servers {
  public:
-  // A backend with too many endpoints gets some of them. `seed` makes nodes choose different ones.
+  // A backend with too many endpoints gets a subset. `seed` makes nodes choose different subsets.
   Servers(const Config& config, const Services& services, uint32_t seed);
 
   // Returns the `backend` sections. `config` is the one from the constructor.
@@ -38,7 +38,7 @@ class Servers {
     size_t slots_max = 0;
     // The first is the fallback, which gets requests while all others count as down.
     std::vector<Slot> slots;
-    bool is_short = false;  // of slots
+    bool is_short = false;  // it has fewer slots than endpoints
   };
 
   // Returns the fallback and the endpoints, or an empty list.

@@ -1,6 +1,6 @@
 #pragma once
-// Puts the texts of tenants into HAProxy's configuration. No text may get there in another way,
-// unless a validation has limited it to harmless characters. Pure.
+// Puts the texts of tenants into HAProxy's configuration. All such texts must pass through these
+// functions, unless validation has limited them to harmless characters. Pure.
 
 #include <string>
 #include <string_view>

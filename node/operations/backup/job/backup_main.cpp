@@ -156,7 +156,8 @@ Status prune_bucket(const Settings& settings, const Backups& stored) {
   return {};
 }
 
-// Under its good name, the rest would be chosen for a restore and would displace a good backup.
+// Under its final name, an incomplete upload would be chosen for a restore and would displace a
+// good backup.
 Outcome discard_upload(const Bucket& bucket, const Backup& backup) {
   std::string error = bucket.location() + " has accepted the upload, but has not stored all of it";
   if (const Status deleted = delete_backup(bucket, backup); !deleted.ok())

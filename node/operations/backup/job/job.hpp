@@ -1,6 +1,6 @@
 #pragma once
-// A job is one run of the program shoal-backup. It is a process of its own, because a trial needs
-// as much memory as the state, and because it reads the answers of a foreign server
+// A job is one run of the program shoal-backup. It is a process of its own, because a trial restore
+// needs as much memory as the state, and because it parses the responses of an untrusted server
 // (docs/decisions/0044-scheduled-backups.md). Its standard input is a socket to shoald: it reads
 // its Task from there, writes its Outcome, and exits at once if shoald closes the socket or dies.
 
@@ -18,7 +18,7 @@ inline constexpr const char* job_program = "shoal-backup";
 inline std::string backup_folder(const std::string& data_dir) {
   return data_dir + "/backups";
 }
-// Contains keys in the clear, so it is not below backup_folder(), which people copy.
+// This folder contains unencrypted keys, so it is not below backup_folder(), which people copy.
 inline std::string trial_folder(const std::string& data_dir) {
   return data_dir + "/backup-trial";
 }
@@ -52,7 +52,8 @@ class Job {
   ~Job();  // kills the process
   Job(const Job&) = delete;
 
-  // Does not block. Returns nothing while the process runs. Do not call it again afterwards.
+  // Does not block. Returns nothing while the process runs. Do not call it again after it has
+  // returned an outcome.
   std::optional<Outcome> outcome();
 
  private:

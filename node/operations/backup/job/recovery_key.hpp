@@ -1,8 +1,8 @@
 #pragma once
-// The recovery key that a cluster creates for itself. Its private half is stored in an envelope for
-// a key that only nodes can derive, so a user who may read Secrets cannot open backups.
-// That key comes from the newest data key, so a node that has left before a rotation cannot open a
-// recovery key that was created after it.
+// The recovery key that a cluster creates for itself. Its private half is stored encrypted with a
+// key that only nodes can derive, so a user who may read Secrets cannot open backups. That key
+// comes from the newest data key, so a node that has left before a rotation cannot open a recovery
+// key that was created after it.
 
 #include "actors/cluster/backup/rules/settings.hpp"
 #include "actors/net/tls/key.hpp"
@@ -17,7 +17,7 @@ Result<Entries> new_recovery_key(const DataKeys& data_keys);
 
 // The error is `invalid`, and says how to replace the key.
 Result<tls::PublicKey> public_half(const Entries& key);
-// Also returns `gone` if the key is the user's own.
+// Fails like public_half(), and with `gone` if the user has supplied the key.
 Result<tls::PrivateKey> private_half(const Entries& key, const DataKeys& data_keys);
 
 }  // namespace shoal::backup

@@ -17,7 +17,7 @@ namespace shoal::chaos {
 
 struct ActorFaultsSetup {
   std::function<System&()> system;  // called only from the functions of the Family
-  // A private folder on a tmpfs. Its files tell the next process which faults have struck.
+  // A private folder on a tmpfs. Its files tell the next process which faults were triggered.
   std::string memory_folder;
   std::string apply_page;  // the file of replica::ApplyPage; it need not exist
   // Ends the process. The default is SIGKILL, which leaves no core dump with secrets.

@@ -18,7 +18,7 @@ bool happens_once(Effect effect);
 Evidence evidence_of(const InjectionSpec& spec, const InjectionReport& report,
                      const Evidence& earlier);
 
-// The evidence of a fault that happens once and has struck in an earlier process. `actor` is the
+// The evidence of a fault that happens once and was triggered in an earlier process. `actor` is the
 // fault's target in this process, or null.
 Evidence evidence_after_restart(Effect effect, const Trigger& trigger, const ActorView* actor,
                                 const Evidence& earlier);

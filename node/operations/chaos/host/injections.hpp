@@ -1,6 +1,6 @@
 #pragma once
-// The side of shoald in the table that it shares with its guard (node/guard/fault_table.hpp).
-// Thread safe.
+// shoald's access to the table of injections that it shares with its guard
+// (node/guard/fault_table.hpp). Thread safe.
 
 #include "actors/chaos/faults/family.hpp"
 #include "node/guard/fault_table.hpp"
@@ -21,7 +21,7 @@ Status undo_injection(ActiveFault& fault);
 // Returns how long the injection has been in effect.
 int64_t millis_in_effect(const InjectionEntry& entry);
 
-// Convert a process to and from the text in the memo of a fault.
+// These convert a process to and from the text in the memo of a fault.
 std::string to_memo(const guard::ProcessId& process);
 guard::ProcessId process_in_memo(std::string_view text);
 

@@ -235,7 +235,7 @@ Result<live::Fault> FaultInjector::accept(Lane& lane, live::Fault fault,
   return chaos::fault_of(kept == ledger_.end() ? record : kept->second, true_now());
 }
 
-// The reply follows when each family that is concerned has had its turn.
+// The reply is sent when the threads of all affected families have handled the request.
 Status FaultInjector::end(const cluster::FaultRequest& request) {
   const bool removes = request.verb == FaultVerb::remove;
   const auto uids = std::make_shared<std::vector<std::string>>();

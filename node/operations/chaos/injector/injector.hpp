@@ -1,8 +1,9 @@
 #pragma once
-// FaultInjector keeps the faults of one node. It accepts them, saves them, calls their families and
-// ends them by system_clock(). Each family has a thread of its own, so a slow one delays no other.
-// The actors below "chaos" supervise these threads, but the threads do not need them, nor any timer
-// or scheduler of actors. No fault can therefore keep another one from ending. Thread safe.
+// FaultInjector keeps the faults of one node. It accepts them, saves them, calls their families,
+// and ends them at their deadlines, measured with system_clock(). Each family has a thread of its
+// own, so a slow one delays no other. The actors below "chaos" supervise these threads, but the
+// threads do not need them, nor any timer or scheduler of actors. So no fault can keep another one
+// from ending. Thread safe.
 
 #include <memory>
 #include <mutex>
@@ -15,7 +16,7 @@ namespace shoal::node {
 
 struct InjectorSetup {
   NodeName node;
-  // Without this, the node refuses new faults, and ends those of an earlier process.
+  // If false, the node refuses new faults, and ends those of an earlier process.
   bool allowed = false;
   std::string folder, cluster;  // see LedgerFiles
   std::function<chaos::Targets()> targets;
@@ -34,7 +35,7 @@ class FaultInjector {
 
   // False if the node allows no faults and has none to undo. It then needs no families.
   bool needs_families() const;
-  // Returns the actor "chaos". Call it once, before start(). Types of other families are refused.
+  // Returns the actor "chaos". Call it once, before start(). Faults of other families are refused.
   ActorSpec add_families(std::vector<FamilyRow> families);
   // Adopts the faults of the earlier process, and accepts new ones. Call it when the actors run.
   void start();

@@ -24,7 +24,8 @@ struct DiskFaultSetup {
 };
 std::unique_ptr<chaos::Family> make_disk_faults(DiskFaultSetup setup);
 
-// `clock` must outlive the result. `began` gets the name of each fault when the clock is wrong.
+// `clock` must outlive the result. `began` is called with the name of each fault once it has skewed
+// the clock.
 std::unique_ptr<chaos::Family> make_clock_faults(SkewedClock& clock,
                                                  std::function<void(const std::string&)> began);
 

@@ -1,6 +1,6 @@
 #pragma once
 // containerd connects pods with the first file of its CNI folder, in alphabetical order. The node
-// keeps a link to its own file in the first place, unless another file builds on it. Pure.
+// keeps a link to its own file that sorts first, unless another file builds on it. Pure.
 
 #include <map>
 

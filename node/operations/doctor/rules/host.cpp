@@ -93,7 +93,8 @@ Findings check_firewalls(const std::vector<network::Filter>& filters, bool may_c
                        name_of(filter), fmt::join(chains, ", "))});
       continue;
     }
-    // The administrator may have admitted the traffic in another way. The node's probe tells.
+    // The administrator may have admitted the traffic in another way. The node's probe pod shows
+    // whether that is so.
     findings.push_back(
         closed_firewall(filter, may_change ? "its owner has locked it" : "open-firewall is false"));
     findings.back().level = warning;

@@ -31,7 +31,7 @@ struct Listener {
   uint16_t port = 0;
   uint64_t inode = 0;
 };
-// Reads /proc/net/tcp or tcp6, and returns the sockets that accept connections over IPv4 or may.
+// Reads /proc/net/tcp or tcp6, and returns the listening sockets that may accept IPv4 connections.
 std::vector<Listener> listeners_in(std::string_view table);
 
 }  // namespace shoal::doctor

@@ -18,7 +18,7 @@ struct ProbeFailures {
 };
 Findings explain(const ProbeFailures& failures, const network::LocalNode& node);
 
-// The result of testing the way to a machine that is or will be a node.
+// The result of testing the path to a machine that is or will be a node.
 struct PeerTest {
   uint32_t ip = 0;
   bool has_route = true, behind_router = false;

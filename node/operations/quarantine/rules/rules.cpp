@@ -92,7 +92,7 @@ json::Value json_of(const schema::Kind& kind, const schema::Box& object) {
   return json::parse_or_null(text.view());
 }
 
-// Only its conditions tell that a custom resource can have some.
+// A custom resource is assumed to support conditions only if it already has some.
 bool has_conditions(const schema::Kind& kind, const json::Value& object) {
   const auto* status = kind.has_status ? kind.structure->find("status") : nullptr;
   if (!status) return false;

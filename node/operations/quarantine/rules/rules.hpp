@@ -32,7 +32,7 @@ Duration release_delay(uint32_t quarantines);
 
 struct Situation {
   std::string fingerprint;   // see fingerprint_of(); empty: the object does not exist
-  Duration unchanged_for{};  // the record, by this node's monotonic clock
+  Duration unchanged_for{};  // of the record, by this node's monotonic clock
   std::string released_ids;  // the value of release_annotation
   size_t records = 0;
 };

@@ -1,6 +1,6 @@
 #pragma once
-// The strikes of a worker are not trusted. They may stop only the worker's own work on its own
-// pods. Pure.
+// The strikes of a worker are not trusted. They may stop only the work that this worker does for
+// its own pods. Pure.
 
 #include "schema/base/result.hpp"
 #include "storage/objects/quarantine_records.hpp"

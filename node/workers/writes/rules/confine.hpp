@@ -22,7 +22,7 @@ inline constexpr std::string_view mirror_pods_annotation = "shoal.dev/worker-mir
 
 struct Requester {
   const cluster::Member& worker;
-  const NodeName& node;  // as which the worker claims to act
+  const NodeName& node;  // the Node that the worker claims to be
   const objects::View& view;
   // Whether the worker has recently deleted this pod, as pod_id() names it.
   std::function<bool(const std::string&)> has_deleted = {};
@@ -41,7 +41,7 @@ Status check_node(const Requester& by);
 // decide. The result holds only for the view, so the operation then expects the stored revision.
 // Returns false if it would change nothing.
 Result<bool> confine_write(const Requester& by, objects::Operation& operation);
-// Checks the order of a token for a pod in the view.
+// Checks a token request for a pod in the view.
 Status check_token(const Requester& by, const core::Pod& pod, const std::string& audience,
                    int64_t seconds);
 

@@ -35,7 +35,7 @@ Reason check_size(const Write& write, size_t max_kib);
 // Allows one owner of this kind and name, and no labels, annotations or finalizers, except for
 // those that the stored object has.
 Reason plain_metadata(const Write& write, std::string_view owner_kind, std::string_view owner);
-// Names the owner of an address in the range, if it is not the worker.
+// Returns a reason that names the owner of an address in the range, unless that is the worker.
 Reason other_owner(const Requester& by, const Ipv4Range& range, bool with_hosts);
 
 }  // namespace shoal::confine
