@@ -118,7 +118,7 @@ Status run(int argc, char** argv) {
   SHOAL_TRY(plant_bug());
   umask(077);
   const sigset_t signals = block_stop_signals();
-  SHOAL_TRY(settle_runtime(options));
+  SHOAL_TRY(choose_runtime(options));
   if (!options.no_guard && !under_guard()) return exec_under_guard(options.data_dir, argc, argv);
   record_work_for_guard(options.allow_faults ? options.data_dir + "/work-fault" : "");
   replace_lost_guard(options.data_dir, argc, argv);

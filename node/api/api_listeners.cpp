@@ -30,13 +30,13 @@ bool is_taken(const Endpoint& endpoint) {
 
 }  // namespace
 
-Status ApiListeners::install(const tls::KeyPair& certificate, Renewed::Source source,
+Status ApiListeners::install(const tls::KeyPair& certificate, RenewableCertificate::Source source,
                              const std::string& client_ca_pem) {
-  if (source == Renewed::Source::authority)
+  if (source == RenewableCertificate::Source::authority)
     SHOAL_TRY(serve_kubelet_api(certificate, client_ca_pem));
   http::ServerOptions serve;
   if (!options_.tls_cert_file.empty()) {
-    auto& context = source == Renewed::Source::file ? file_tls_ : issued_tls_;
+    auto& context = source == RenewableCertificate::Source::file ? file_tls_ : issued_tls_;
     SHOAL_ASSIGN(context, http::TlsContext::server(certificate, client_ca_pem));
     if (api_server_ || !file_tls_.load()) return {};
     serve.tls = http::TlsContext::by_server_name([this](std::string_view name) {

@@ -23,7 +23,7 @@ class ApiListeners final : public TlsServers {
         supervisor_(std::move(supervisor)) {}
   ~ApiListeners() override { stop(); }
 
-  Status install(const tls::KeyPair& certificate, Renewed::Source source,
+  Status install(const tls::KeyPair& certificate, RenewableCertificate::Source source,
                  const std::string& client_ca_pem) override;
   uint16_t api_port() const override { return api_server_->port(); }
   void disconnect_clients(Duration grace) override { api_server_->disconnect_clients(grace); }

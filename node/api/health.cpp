@@ -20,7 +20,7 @@ class Shared : public std::enable_shared_from_this<Shared<T>> {
   void ask(typename Reply<T>::Callback callback) {
     {
       std::lock_guard lock(mutex_);
-      if (waiting_.size() >= health_askers_max)
+      if (waiting_.size() >= health_waiters_max)
         return callback(Status(Code::too_many_requests, "too many ask"));
       waiting_.push_back(std::move(callback));
       if (waiting_.size() > 1) return;

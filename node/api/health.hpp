@@ -30,7 +30,7 @@ namespace shoal::node {
 
 inline constexpr Duration health_timeout = std::chrono::seconds(1);  // time limit for each check
 // Maximum number of requests that share one check.
-inline constexpr size_t health_askers_max = 1000;
+inline constexpr size_t health_waiters_max = 1000;
 
 // Runs a job after a delay.
 using Later = std::function<void(Duration delay, std::function<void()> job)>;

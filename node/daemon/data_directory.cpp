@@ -236,7 +236,7 @@ Result<std::unique_ptr<State>> load_state(const Options& options, metrics::Regis
     if (status.code() == Code::forbidden) exit_unknown_level(status);
     exit_failed_disk(status);
   };
-  disk.on_damage = [&options](const Status& damage) { answer_damage(options, damage); };
+  disk.on_damage = [&options](const Status& damage) { handle_damage(options, damage); };
   return State::open(std::move(parts));
 }
 
@@ -305,7 +305,7 @@ Result<std::unique_ptr<State>> open_data_directory(const Options& options,
   return state;
 }
 
-void answer_damage(const Options& options, const Status& damage) {
+void handle_damage(const Options& options, const Status& damage) {
   if (cluster::others_are_a_group(options.data_dir, options.name)) exit_failed_disk(damage);
   log_error("disk_damaged", {{"alone", true}, {"reason", damage.message()}});
 }

@@ -28,7 +28,7 @@ Result<std::unique_ptr<State>> open_data_directory(const Options& options,
 
 // Handles damage on the disk to data that is also in memory. If other members have the data, the
 // process ends and rejoins. Otherwise the node continues and reports the problem.
-void answer_damage(const Options& options, const Status& damage);
+void handle_damage(const Options& options, const Status& damage);
 
 // Returns the free space on the disk with this directory. If it cannot be determined, the result is
 // a large disk without free space.

@@ -101,7 +101,7 @@ Result<std::vector<ActorSpec>> RealEnvironment::open_runtime(agent::AgentSetup& 
 }
 
 void RealEnvironment::report_damage(const Status& damage) {
-  answer_damage(options_, damage);
+  handle_damage(options_, damage);
 }
 
 void RealEnvironment::rebuild(const std::string& why) {

@@ -46,7 +46,7 @@ Options with_api_names(Options options, const objects::View& view) {
 
 Status NodeCertificates::open(TlsServers& servers) {
   std::lock_guard lock(mutex_);
-  std::vector<Renewed> certificates;
+  std::vector<RenewableCertificate> certificates;
   certificates.emplace_back(
       "the client certificate of this node",
       [this](WallTime now) -> Result<tls::KeyPair> {
@@ -57,9 +57,9 @@ Status NodeCertificates::open(TlsServers& servers) {
         client_certificate_ = std::make_shared<const tls::KeyPair>(pair);
         return Status();
       });
-  certificates.push_back(api_certificate(servers, Renewed::Source::authority));
+  certificates.push_back(api_certificate(servers, RenewableCertificate::Source::authority));
   if (!options_.tls_cert_file.empty())
-    certificates.push_back(api_certificate(servers, Renewed::Source::file));
+    certificates.push_back(api_certificate(servers, RenewableCertificate::Source::file));
   certificates.emplace_back(
       "the administrator's kubeconfig",
       [this](WallTime now) -> Result<tls::KeyPair> {
@@ -82,9 +82,10 @@ void NodeCertificates::close() {
   servers_ = nullptr;
 }
 
-Renewed NodeCertificates::api_certificate(TlsServers& servers, Renewed::Source source) {
+RenewableCertificate NodeCertificates::api_certificate(TlsServers& servers,
+                                                       RenewableCertificate::Source source) {
   const auto make = [this, source](WallTime now) -> Result<tls::KeyPair> {
-    if (source == Renewed::Source::file)
+    if (source == RenewableCertificate::Source::file)
       return read_certificate(options_.tls_cert_file, options_.tls_private_key_file);
     SHOAL_ASSIGN(const auto signer, keys_.authority());
     const Options named = named_options();

@@ -11,7 +11,7 @@
 #include "actors/api/access/auth/client_trust.hpp"
 #include "actors/api/writes/api_settings/api_settings.hpp"
 #include "node/identity/cluster_keys.hpp"
-#include "node/identity/renewed.hpp"
+#include "node/identity/renewable_certificate.hpp"
 
 namespace shoal::node {
 
@@ -20,7 +20,7 @@ class TlsServers {
  public:
   virtual ~TlsServers() = default;
   // Open connections keep the certificate that they began with.
-  virtual Status install(const tls::KeyPair& certificate, Renewed::Source source,
+  virtual Status install(const tls::KeyPair& certificate, RenewableCertificate::Source source,
                          const std::string& client_ca_pem) = 0;
   virtual uint16_t api_port() const = 0;  // known once all certificates are installed
   virtual void disconnect_clients(Duration grace) = 0;
@@ -56,7 +56,7 @@ class NodeCertificates {
   }
 
  private:
-  Renewed api_certificate(TlsServers& servers, Renewed::Source source);
+  RenewableCertificate api_certificate(TlsServers& servers, RenewableCertificate::Source source);
   Options named_options() const;
   Status renew_locked(bool all);
 
@@ -68,7 +68,7 @@ class NodeCertificates {
   std::atomic<std::shared_ptr<const tls::KeyPair>> client_certificate_;
   std::mutex mutex_;  // protects all members below
   TlsServers* servers_ = nullptr;
-  std::vector<Renewed> certificates_;
+  std::vector<RenewableCertificate> certificates_;
   tls::ServerNames certified_;  // in the issued certificate of the API server
   std::string oldest_authority_ = keys_.first_authority_pem();  // as of the last install_keys()
 };

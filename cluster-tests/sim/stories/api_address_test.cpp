@@ -66,18 +66,18 @@ class ClusterWithAddress : public SimCluster {
     if (!self.up()) return;
     const auto hosts = cluster::shard_hosts(self.cluster().members());
     const MemberId leads = self.leadership().leader();
-    const network::Standing standing{
+    const network::CandidateState candidate{
         .serves = true,
         .fit = bool(leads),
         .rank = size_t(std::ranges::find(hosts, self.name()) - hosts.begin()),
         .leads = leads == self.id(),
         .partly_cut_off = self.cluster().partly_cut_off()};
-    send(i, elections_[i].tick(standing).send);
+    send(i, elections_[i].tick(candidate).send);
   }
 
   void send(size_t from, const std::vector<AddressElection::Frame>& frames) {
     for (const auto& frame : frames) {
-      const bool broadcast = frame.to == network::every_mac;
+      const bool broadcast = frame.to == network::ethernet_broadcast;
       if (broadcast && frame.packet.sender_ip == simulated_api_address) client_uses_ = from;
       for (size_t to = 0; to < elections_.size(); ++to) {
         if (to == from || (!broadcast && frame.to != mac_of(to))) continue;

@@ -31,13 +31,13 @@ void LeadsActor::on(const Changed&) {
   update();
 }
 
-Replicas& LeadsActor::replicas_of(const std::string& controller) {
+ControllerSessions& LeadsActor::sessions_of(const std::string& controller) {
   return controllers_.try_emplace(controller, context(), setup_, controller).first->second;
 }
 
 size_t LeadsActor::sessions() const {
   size_t count = 0;
-  for (const auto& [name, replicas] : controllers_) count += replicas.sessions();
+  for (const auto& [name, controller] : controllers_) count += controller.sessions();
   return count;
 }
 
@@ -73,7 +73,7 @@ void LeadsActor::on(const OpenSession& m) {
   if (!session->claim()) return;
   if (const Status room = check_room(session->controller()); !room.ok())
     return api::respond(session->exchange(), api::status_answer(room, {}));
-  replicas_of(session->controller()).add(session);
+  sessions_of(session->controller()).add(session);
   const std::string id = session->controller() + "/" + std::to_string(++setup_->totals->opened);
   auto spec = worker<SessionActor>(id, session->actor(), setup_, session);
   spec.restart(Restart::temporary).on(Scheduler::requests);
@@ -109,12 +109,12 @@ void LeadsActor::update() {
 // Controllers that have no sessions, or whose nodes have died.
 void LeadsActor::sweep(const objects::View& view) {
   swept_at_ = context().now();
-  const bool leads = setup_->leads();
+  const bool leads = setup_->is_raft_leader();
   for (const auto& controller : view.list<external::Controller>("")) {
     const std::string& name = controller->metadata.name;
     if (leads || lists_node(controller->status, setup_->node()) ||
         view.snapshot().shard_host(controllers::external_shard(name)) == setup_->node())
-      replicas_of(name);
+      sessions_of(name);
   }
 }
 
@@ -125,13 +125,13 @@ void LeadsActor::tick_after(Duration delay) {
   timer_at_ = at;
   const auto tick = [this] {
     timer_.reset();
-    check_replica();
+    check_catch_up();
     update();
   };
   timer_ = context().later(delay, tick, "tick");
 }
 
-void LeadsActor::check_replica() {
+void LeadsActor::check_catch_up() {
   if (sessions() == 0 && unconfirmed_ticks_ < behind_after_ticks) {
     unconfirmed_ticks_ = 0;
     return;

@@ -7,7 +7,7 @@
 
 #include <map>
 
-#include "node/api/sessions/replicas.hpp"
+#include "node/api/sessions/controller_sessions.hpp"
 #include "schema/actor/actor.hpp"
 
 namespace shoal::sessions {
@@ -23,14 +23,14 @@ class LeadsActor final : public Actor<LeadsActor, LeadsMail> {
   void update();
   void sweep(const objects::View& view);
   void tick_after(Duration delay);
-  void check_replica();
+  void check_catch_up();
   std::optional<external::Goodbye> why_unfit(const objects::View& view) const;
   Status check_room(const std::string& controller) const;
-  Replicas& replicas_of(const std::string& controller);
+  ControllerSessions& sessions_of(const std::string& controller);
   size_t sessions() const;
 
   const std::shared_ptr<const SessionsSetup> setup_;
-  std::map<std::string, Replicas> controllers_;
+  std::map<std::string, ControllerSessions> controllers_;
   MonoTime swept_at_{};
   std::optional<Revision> swept_;  // the last change of any Controller at swept_at_
   std::optional<TimerId> timer_;

@@ -38,7 +38,7 @@ struct SessionsSetup {
   std::shared_ptr<const controllers::ControllersSetup> controllers;  // its `tokens` must be set
   SupervisorRef controllers_supervisor;
   replica::CatchUp catch_up;
-  std::function<bool()> leads;  // whether this node is the leader of Raft
+  std::function<bool()> is_raft_leader;
   decision::Audit audit;
   std::function<std::string()> shortage;  // see decision::Scope
   SessionBounds bounds;

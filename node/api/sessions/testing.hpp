@@ -96,7 +96,7 @@ class SessionsTest : public ::testing::Test {
     with_tokens->tokens = tokens_;
     setup_->controllers = with_tokens;
     setup_->controllers_supervisor = world_.tree().supervisor;
-    setup_->leads = [] { return true; };
+    setup_->is_raft_leader = [] { return true; };
     world_.tree().supervisor.send_unbounded(StartChild{sessions_tree(setup_), {}});
     pass(100ms);
   }

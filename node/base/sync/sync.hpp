@@ -68,7 +68,7 @@ struct SyncSetup {
   metrics::Registry* metrics = nullptr;  // must outlive the Syncs
 };
 
-struct SyncWorker;
+struct SyncRunner;
 
 // Owns a set of Syncs, and creates their actors.
 class Syncs {
@@ -83,7 +83,7 @@ class Syncs {
   void stop();
 
  private:
-  std::vector<std::unique_ptr<SyncWorker>> workers_;
+  std::vector<std::unique_ptr<SyncRunner>> runners_;
 };
 
 }  // namespace shoal::node

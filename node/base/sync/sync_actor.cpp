@@ -12,7 +12,7 @@ namespace shoal::node {
 
 class SyncActor final : public Actor<SyncActor, SyncMail> {
  public:
-  SyncActor(Context& context, SyncWorker* worker) : Actor(context), worker_(*worker) {}
+  SyncActor(Context& context, SyncRunner* runner) : Actor(context), runner_(*runner) {}
   Status start() override;
   void on(const SourcesChanged&) { run_if_due(); }
 
@@ -23,7 +23,7 @@ class SyncActor final : public Actor<SyncActor, SyncMail> {
   void run_if_due();
   void finish(const Status& status, Duration took, bool again);
 
-  SyncWorker& worker_;
+  SyncRunner& runner_;
   bool waiting_ = true;  // for the leader
   bool busy_ = false;    // waiting for the end of a run, or for a retry
   bool verify_ = false;
@@ -32,7 +32,7 @@ class SyncActor final : public Actor<SyncActor, SyncMail> {
 };
 
 // The part that survives a restart of the actor.
-struct SyncWorker {
+struct SyncRunner {
   SyncSetup setup;
   SyncSpec spec;
   store::Resources sources;
@@ -55,13 +55,13 @@ void SyncWaker::operator()() const {
 }
 
 Status SyncActor::start() {
-  if (!worker_.executor)
-    worker_.executor = make_serial_executor(context().blocking_pool(), "sync-" + worker_.spec.name);
-  worker_.executor->post([&worker = worker_] {
-    worker.sync.reset();
-    worker.sync = worker.spec.make();
+  if (!runner_.executor)
+    runner_.executor = make_serial_executor(context().blocking_pool(), "sync-" + runner_.spec.name);
+  runner_.executor->post([&runner = runner_] {
+    runner.sync.reset();
+    runner.sync = runner.spec.make();
   });
-  if (const auto limit = worker_.spec.leader_wait_max)
+  if (const auto limit = runner_.spec.leader_wait_max)
     context().later(*limit, [this] { stop_waiting(); });
   wait_for_leader();
   verify_regularly();
@@ -69,7 +69,7 @@ Status SyncActor::start() {
 }
 
 void SyncActor::wait_for_leader() {
-  worker_.setup.catch_up(reply_here<Done>(verify_every, [this](const Result<Done>& result) {
+  runner_.setup.catch_up(reply_here<Done>(verify_every, [this](const Result<Done>& result) {
     if (result.ok()) return stop_waiting();
     if (waiting_) context().later(2 * backoff_min, [this] { wait_for_leader(); });
   }));
@@ -87,34 +87,34 @@ void SyncActor::verify_regularly() {
 }
 
 void SyncActor::run_if_due() {
-  if (waiting_ || busy_ || !(worker_.spec.wake.take() || verify_)) return;
+  if (waiting_ || busy_ || !(runner_.spec.wake.take() || verify_)) return;
   busy_ = true;
-  worker_.executor->post([this, &worker = worker_, verify = std::exchange(verify_, false),
+  runner_.executor->post([this, &runner = runner_, verify = std::exchange(verify_, false),
                           back = context().reentry(), began = context().now()] {
-    if (!worker.sync) return;  // make() has failed, which ends the actor
+    if (!runner.sync) return;  // make() has failed, which ends the actor
     const objects::ReadCheck reads;
-    Status status = worker.sync->run(worker.setup.replica->view(), verify);
+    Status status = runner.sync->run(runner.setup.replica->view(), verify);
     if (!reads.ok()) status = reads.status();
-    const bool again = worker.sync->in_progress();
+    const bool again = runner.sync->in_progress();
     back.post([=, this] { finish(status, context().now() - began, again); }, "finished");
   });
 }
 
 void SyncActor::finish(const Status& status, Duration took, bool again) {
-  worker_.durations->observe(took);
+  runner_.durations->observe(took);
   if (std::exchange(last_error_, status.message()) != status.message()) {
     if (status.ok())
-      log_info("sync_recovered", {{"part", worker_.spec.name}});
+      log_info("sync_recovered", {{"part", runner_.spec.name}});
     else
-      log_error("sync_failed", {{"part", worker_.spec.name}, {"error", last_error_}});
+      log_error("sync_failed", {{"part", runner_.spec.name}, {"error", last_error_}});
   }
   backoff_ = status.ok() ? Duration() : std::clamp(2 * backoff_, backoff_min, verify_every);
   if (!status.ok()) {
-    worker_.failures->add();
+    runner_.failures->add();
     verify_ = true;
   }
-  if (again) worker_.spec.wake();
-  const Duration pause_min = std::max(backoff_, again ? worker_.spec.poll_gap : Duration());
+  if (again) runner_.spec.wake();
+  const Duration pause_min = std::max(backoff_, again ? runner_.spec.poll_gap : Duration());
   // The pause limits a slow Sync to about half of a core while its sources change all the time.
   context().later(std::max(pause_min, std::min(took - backoff_min, pause_max)), [this] {
     busy_ = false;
@@ -131,35 +131,35 @@ Syncs::Syncs(const SyncSetup& setup, std::vector<SyncSpec> specs) {
       "shoal_node_sync_failures_total",
       "Failed updates of a part of this node, such as routes or drivers", {"part"});
   for (auto& spec : specs) {
-    auto& worker = *workers_.emplace_back(std::make_unique<SyncWorker>());
-    worker.sources = store::Resources::of(objects::quarantines_prefix);
-    for (const auto prefix : spec.sources) worker.sources.add(store::Resources::of(prefix));
-    worker.durations = &durations.with({spec.name});
-    worker.failures = &failures.with({spec.name});
-    worker.setup = setup;
-    worker.spec = std::move(spec);
+    auto& runner = *runners_.emplace_back(std::make_unique<SyncRunner>());
+    runner.sources = store::Resources::of(objects::quarantines_prefix);
+    for (const auto prefix : spec.sources) runner.sources.add(store::Resources::of(prefix));
+    runner.durations = &durations.with({spec.name});
+    runner.failures = &failures.with({spec.name});
+    runner.setup = setup;
+    runner.spec = std::move(spec);
   }
 }
 
 Syncs::~Syncs() = default;
 
 void Syncs::stop() {
-  for (const auto& worker : workers_) {
-    worker->executor.reset();
-    worker->sync.reset();
+  for (const auto& runner : runners_) {
+    runner->executor.reset();
+    runner->sync.reset();
   }
 }
 
 std::vector<ActorSpec> Syncs::actors() const {
   std::vector<ActorSpec> specs;
-  for (const auto& each : workers_)
+  for (const auto& each : runners_)
     specs.push_back(worker<SyncActor>(each->spec.name, each->spec.wake.actor(), each.get()));
   return specs;
 }
 
 void Syncs::changed(const store::Resources& resources) const {
-  for (const auto& worker : workers_)
-    if (worker->sources.meet(resources)) worker->spec.wake();
+  for (const auto& runner : runners_)
+    if (runner->sources.meet(resources)) runner->spec.wake();
 }
 
 }  // namespace shoal::node

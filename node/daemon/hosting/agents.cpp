@@ -167,7 +167,7 @@ ActorSpec fence_pods(agent::AgentSetup& setup) {
 
 }  // namespace
 
-Status settle_runtime(Options& options) {
+Status choose_runtime(Options& options) {
   using enum RuntimeChoice;
   if (options.runtime == simulated) return {};
   const auto exists = [](const std::string& path) { return access(path.c_str(), F_OK) == 0; };

@@ -33,7 +33,7 @@ struct AgentsSetup {
 
 // Chooses the container runtime. Without --runtime, a node keeps the one that it used before.
 // Writes no files. The error says why the runtime cannot be used, and what to do.
-Status settle_runtime(Options& options);
+Status choose_runtime(Options& options);
 
 // Frees disk space. Call this before opening the replica, which fails while a pod keeps the disk
 // full.

@@ -5,10 +5,10 @@
 #include "node/agent/plugins/driver_sync.hpp"
 #include "node/agent/volumes/claims/volume_folders.hpp"
 #include "node/network/child/child.hpp"
-#include "node/network/dns/sync/dns_measures.hpp"
+#include "node/network/dns/sync/dns_metrics.hpp"
 #include "node/network/dns/sync/dns_sync.hpp"
 #include "node/network/ingress/acme/issuer.hpp"
-#include "node/network/ingress/ingress_measures.hpp"
+#include "node/network/ingress/ingress_metrics.hpp"
 #include "node/network/ingress/ingress_sync.hpp"
 #include "node/network/kernel/kernel.hpp"
 #include "node/network/network.hpp"
@@ -128,7 +128,7 @@ Result<std::unique_ptr<Syncs>> open_syncs(const Options& options, const SyncSetu
                                    &state.store().window(), setup.metrics}));
   } else {
     remove_child(options.data_dir, "dns");
-    const dns::Measures unused(*setup.metrics);  // every node lists the same metrics
+    const dns::DnsMetrics unused(*setup.metrics);  // every node lists the same metrics
   }
   if (!state.self().worker) specs.push_back(acme::issuer_sync(writer));
   if (options.serves_ingress()) {
@@ -149,7 +149,7 @@ Result<std::unique_ptr<Syncs>> open_syncs(const Options& options, const SyncSetu
                                            on_result}));
   } else {
     remove_child(options.data_dir, "ingress");
-    const network::IngressMeasures unused(*setup.metrics);
+    const network::IngressMetrics unused(*setup.metrics);
   }
   const auto is_here = [&agents](const std::string& node) { return agents.find(node) != nullptr; };
   specs.push_back(

@@ -3,7 +3,7 @@
 #include "actors/api/access/auth/external_tokens.hpp"
 #include "actors/net/http/client/forwarder.hpp"
 #include "node/api/worker_listener.hpp"
-#include "node/base/state/hand_over.hpp"
+#include "node/base/state/leadership_transfer.hpp"
 #include "node/daemon/services/services.hpp"
 #include "node/network/api_address/api_address.hpp"
 #include "node/operations/chaos/injector/injector.hpp"
@@ -13,7 +13,7 @@ namespace shoal::node {
 namespace {
 
 constexpr Duration stop_grace = std::chrono::seconds(5);
-constexpr Duration hand_over_timeout = std::chrono::seconds(1);
+constexpr Duration leadership_transfer_timeout = std::chrono::seconds(1);
 
 // The cluster decides which nodes are workers, so that is known only when the state is open.
 Role role_of(const Parts& node) {
@@ -45,7 +45,8 @@ void Node::stop() {
   if (parts_.api_address) parts_.api_address->hand_over();
   parts_.stopping = true;
   if (parts_.faults) parts_.faults->stop();
-  hand_over(parts_.raft, parts_.state->leadership(), parts_.state->member(), hand_over_timeout);
+  transfer_leadership(parts_.raft, parts_.state->leadership(), parts_.state->member(),
+                      leadership_transfer_timeout);
   if (parts_.listeners) parts_.listeners->stop();
   if (parts_.kubelet_port) parts_.kubelet_port->stop();
   if (parts_.api_relay) parts_.api_relay->stop();

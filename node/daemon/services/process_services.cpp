@@ -6,7 +6,7 @@
 #include "actors/cluster/identity/identity.hpp"
 #include "actors/cluster/rules/worker_roles.hpp"
 #include "actors/runtime/services/thread_executor.hpp"
-#include "node/daemon/services/measures.hpp"
+#include "node/daemon/services/node_metrics.hpp"
 #include "node/daemon/services/services.hpp"
 #include "node/guard/watchdog/watchdog.hpp"
 #include "schema/base/log/logging.hpp"
@@ -60,7 +60,7 @@ Status open_metrics(Parts& node) {
   measure_disk(node.metrics, std::bind_front(&Environment::disk_space, &node.environment));
   measure_actors(node.metrics, [system = node.system.get()] { return system->tree(); });
   node.state->on_applied(
-      std::bind_front(&ApplyMeasures::count, std::make_shared<ApplyMeasures>(node.metrics)));
+      std::bind_front(&ApplyMetrics::count, std::make_shared<ApplyMetrics>(node.metrics)));
   return {};
 }
 

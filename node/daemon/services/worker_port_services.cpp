@@ -96,7 +96,7 @@ Status open_kubelet_port(Parts& node) {
 }
 
 Status add_credentials_issuer(Parts& node) {
-  const auto actor = make_ref<IssuerActor>(issuer_letters_max);
+  const auto actor = make_ref<IssuerActor>(issuer_messages_max);
   node.add(worker<IssuerActor>(
       "worker-credentials", actor,
       IssuerSetup{&node.options, node.state.get(), node.keys.get(), node.api->external_tokens,

@@ -115,7 +115,7 @@ Status add_controller_sessions(Parts& node) {
   setup->controllers = node.control_plane->controller_actors().setup;
   setup->controllers_supervisor = node.control_plane->controller_actors().supervisor;
   setup->catch_up = node.catch_up();
-  setup->leads = std::bind_front(&State::leads, node.state.get());
+  setup->is_raft_leader = std::bind_front(&State::leads, node.state.get());
   setup->shortage = node.api->shortage;
   if (const auto log = node.api->audit)
     setup->audit = {&log->policy(), [log](api::AuditEvent event) { log->add(std::move(event)); },

@@ -88,9 +88,9 @@ http::Response OneNode::post(const std::string& target, const std::string& json,
 }
 
 bool OneNode::until(const std::string& target,
-                    const std::function<bool(const http::Response&)>& pleases, Duration timeout) {
+                    const std::function<bool(const http::Response&)>& accepts, Duration timeout) {
   const auto ends = std::chrono::steady_clock::now() + timeout;
-  while (!pleases(get(target))) {
+  while (!accepts(get(target))) {
     if (std::chrono::steady_clock::now() >= ends) return false;
     std::this_thread::sleep_for(ask_again);
   }

@@ -14,7 +14,7 @@
 
 namespace shoal::node {
 
-inline constexpr size_t issuer_letters_max = 32 * cluster::members_max;
+inline constexpr size_t issuer_messages_max = 32 * cluster::members_max;
 
 // The objects that it points to must outlive the actor.
 struct IssuerSetup {

@@ -28,14 +28,14 @@ class ApiAddressSync final : public node::Sync {
     may_have_table_ = true;
     SHOAL_TRY(apply_table(table_, verify));
     setup_.shared->keeps_local_clients = serves;
-    const Status status = stand(cluster::members_of(view.snapshot()), verify);
+    const Status status = join_election(cluster::members_of(view.snapshot()), verify);
     if (!status.ok()) keeper_.reset();
     return status;
   }
 
  private:
   // Only nodes with a replica are candidates, so at most nine nodes send probes.
-  Status stand(const cluster::Members& members, bool verify) {
+  Status join_election(const cluster::Members& members, bool verify) {
     const auto self = members.find(setup_.node.name);
     if (self == members.end() || !self->second.has_replica()) {
       keeper_.reset();
@@ -52,8 +52,8 @@ class ApiAddressSync final : public node::Sync {
       SHOAL_ASSIGN(keeper_, AddressKeeper::start(setup_, *address_, ethernet_));
     }
     const auto candidates = cluster::shard_hosts(members);
-    keeper_->set_place(std::ranges::find(candidates, self->first) - candidates.begin(),
-                       cluster::count_replicas(members) == 1);
+    keeper_->set_rank(std::ranges::find(candidates, self->first) - candidates.begin(),
+                      cluster::count_replicas(members) == 1);
     return {};
   }
 

@@ -17,7 +17,7 @@ struct ApiAddress {
   void hand_over();
 
   const node::SyncWaker wake;
-  std::function<bool()> partly_cut_off;  // see Standing; set before the Sync starts
+  std::function<bool()> partly_cut_off;  // see CandidateState; set before the Sync starts
   std::atomic<bool> serves{false};
   std::atomic<bool> ingress_fails{false};  // the address also carries the ports of the Ingress
   std::atomic<bool> owns{false};

@@ -53,10 +53,10 @@ class EthernetKeeper final : public AddressKeeper {
     return {};
   }
 
-  void set_place(size_t rank, bool alone) override {
+  void set_rank(size_t rank, bool alone) override {
     loop_.post([=, this] {
-      standing_.rank = rank;
-      standing_.alone = alone;
+      candidate_.rank = rank;
+      candidate_.alone = alone;
     });
   }
 
@@ -101,15 +101,15 @@ class EthernetKeeper final : public AddressKeeper {
   void tick_regularly() {
     if (ending_) return;
     receive_arp(waiting_in(arp_));
-    standing_.serves = setup_.shared->serves;
-    standing_.fit = keeps_up() && standing_.serves && setup_.leadership->leader();
-    standing_.leads = setup_.leadership->leader() == setup_.member;
-    standing_.partly_cut_off = setup_.shared->partly_cut_off();
-    standing_.ingress_fails = setup_.shared->ingress_fails;
-    const auto tick = election_.tick(standing_);
+    candidate_.serves = setup_.shared->serves;
+    candidate_.fit = keeps_up() && candidate_.serves && setup_.leadership->leader();
+    candidate_.leads = setup_.leadership->leader() == setup_.member;
+    candidate_.partly_cut_off = setup_.shared->partly_cut_off();
+    candidate_.ingress_fails = setup_.shared->ingress_fails;
+    const auto tick = election_.tick(candidate_);
     send(tick.send);
     if (tick.rescue) rescue_.rescue();
-    rescue_.tick(election_.owner(), standing_.serves);
+    rescue_.tick(election_.owner(), candidate_.serves);
     timer_.expires_after(address_tick);
     timer_.async_wait([this](auto) { tick_regularly(); });
   }
@@ -136,12 +136,12 @@ class EthernetKeeper final : public AddressKeeper {
       if (owns) log_info("api_address_taken", {{"address", print_ipv4(address_)}});
       if (!owns) log_info("api_address_yielded", {{"address", print_ipv4(address_)}});
     }
-    if (election_.stranger() && !std::exchange(stranger_logged_, true))
+    if (election_.foreign_owner() && !std::exchange(foreign_owner_logged_, true))
       log_error("api_address_in_use",
                 {{"address", print_ipv4(address_)},
-                 {"mac", print_mac(*election_.stranger())},
+                 {"mac", print_mac(*election_.foreign_owner())},
                  {"remedy", "choose an unused address in the ConfigMap kube-system/shoal-api"}});
-    if (owns) stranger_logged_ = false;
+    if (owns) foreign_owner_logged_ = false;
   }
 
   const ApiAddressSetup setup_;
@@ -149,9 +149,9 @@ class EthernetKeeper final : public AddressKeeper {
   const std::shared_ptr<std::atomic<bool>> caught_up_ = std::make_shared<std::atomic<bool>>(false);
   // The members below are used on the loop.
   AddressElection election_;
-  Standing standing_;
+  CandidateState candidate_;
   uint64_t unsure_ticks_ = 0;  // since this node last knew that it had caught up
-  bool stranger_logged_ = false, ending_ = false;
+  bool foreign_owner_logged_ = false, ending_ = false;
   PacketSocket arp_;
   ClientRescue rescue_;
   IoLoop loop_;

@@ -3,7 +3,7 @@
 // the address, it rescues the clients of the former owner. For this folder only.
 
 #include "node/network/api_address/api_address.hpp"
-#include "node/network/api_address/wire.hpp"
+#include "node/network/api_address/packet_socket.hpp"
 
 namespace shoal::network {
 
@@ -13,7 +13,7 @@ class AddressKeeper {
                                                       uint32_t address,
                                                       const SharedEthernet& ethernet);
   virtual ~AddressKeeper() = default;
-  virtual void set_place(size_t rank, bool alone) = 0;  // see Standing
+  virtual void set_rank(size_t rank, bool alone) = 0;  // see CandidateState
 };
 
 }  // namespace shoal::network

@@ -6,8 +6,8 @@
 
 #include <deque>
 
+#include "node/network/api_address/packet_socket.hpp"
 #include "node/network/api_address/rules/clients.hpp"
-#include "node/network/api_address/wire.hpp"
 
 namespace shoal::network {
 

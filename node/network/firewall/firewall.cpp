@@ -152,7 +152,7 @@ Result<bool> fill_firewalld(const FirewalldEntries& entries) {
   return changed;
 }
 
-Status close_firewalls() {
+Status remove_firewall_rules() {
   SHOAL_ASSIGN(const auto filters, FilterReader().read(""));
   for (const auto& filter : filters) {
     SHOAL_TRY(change_filter(filter, false));

@@ -28,6 +28,6 @@ Status change_filter(const Filter& filter, bool admit);
 Result<bool> fill_firewalld(const FirewalldEntries& entries);
 
 // Removes everything that shoal has added to the firewalls of other programs.
-Status close_firewalls();
+Status remove_firewall_rules();
 
 }  // namespace shoal::network

@@ -37,7 +37,7 @@ int64_t number_in(std::string_view text) {
 }  // namespace
 
 AccessLog::AccessLog(std::string path, metrics::Registry& registry, int64_t file_bytes_max)
-    : path_(std::move(path)), file_bytes_max_(file_bytes_max), measures_(registry) {}
+    : path_(std::move(path)), file_bytes_max_(file_bytes_max), metrics_(registry) {}
 
 void AccessLog::take(std::vector<std::string_view>& lines) {
   std::string text;
@@ -65,8 +65,8 @@ void AccessLog::count(std::string_view line) {
   const int64_t code = number_in(status);
   const bool is_standard =
       code >= 100 && code < 600 && (code % 100 <= (code / 100 == 4 ? 31 : 8) || code == 451);
-  measures_.requests.with({namespace_, name, is_standard ? status : "other"}).add();
-  measures_.durations.with({namespace_, name})
+  metrics_.requests.with({namespace_, name, is_standard ? status : "other"}).add();
+  metrics_.durations.with({namespace_, name})
       .observe(std::chrono::milliseconds(
           std::max<int64_t>(number_in(value_after(line, "\"duration_ms\":")), 0)));
 }

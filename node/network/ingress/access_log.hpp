@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "node/network/ingress/ingress_measures.hpp"
+#include "node/network/ingress/ingress_metrics.hpp"
 
 namespace shoal::network {
 
@@ -25,7 +25,7 @@ class AccessLog {
 
   const std::string path_;
   const int64_t file_bytes_max_;
-  const IngressMeasures measures_;
+  const IngressMetrics metrics_;
 };
 
 }  // namespace shoal::network

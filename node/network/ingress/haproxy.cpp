@@ -88,7 +88,7 @@ Haproxy::Haproxy(const HaproxySetup& setup, std::unique_ptr<node::Child> child)
       reload_interval_(setup.reload_interval),
       seed_(uint32_t(entropy())),
       child_(std::move(child)),
-      measures_(*setup.metrics) {}
+      metrics_(*setup.metrics) {}
 
 void Haproxy::service_changed(const std::string& id, bool only_endpoints) {
   if (!used_services_.contains(id)) return;
@@ -238,7 +238,7 @@ void Haproxy::note_installed(const haproxy::Config& config) {
         !before.contains(object.namespace_))
       log_error("ingress_routes_closed",
                 {{"namespace", object.namespace_}, {"reason", "it has too many rules"}});
-  measures_.closed_namespaces.set(int64_t(refused_.size() + over_limit_.size()));
+  metrics_.closed_namespaces.set(int64_t(refused_.size() + over_limit_.size()));
 }
 
 // Returns the port of each socket that the next process gets.
@@ -284,7 +284,7 @@ Status Haproxy::start(const haproxy::Config& config, const Wanted& wanted) {
   installed_ = std::move(next);
   certificates_changed_ = false;
   unanswered_ = 0;
-  measures_.reloads.add();
+  metrics_.reloads.add();
   return {};
 }
 
@@ -327,7 +327,7 @@ void Haproxy::check_health() {
   constexpr std::string_view key = "\nCurrConns: ";
   const auto answer = child_->ask("show info\n", health_timeout);
   if (const size_t at = answer.ok() ? answer->find(key) : key.npos; at != key.npos) {
-    measures_.connections.set(std::strtoll(answer->c_str() + at + key.size(), nullptr, 10));
+    metrics_.connections.set(std::strtoll(answer->c_str() + at + key.size(), nullptr, 10));
     unanswered_ = 0;
   } else if (++unanswered_ >= unanswered_max) {
     log_warning("child_killed", {{"child", "ingress"}, {"reason", "it does not answer"}});

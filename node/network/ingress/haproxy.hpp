@@ -6,7 +6,7 @@
 #include "node/network/child/child.hpp"
 #include "node/network/ingress/haproxy/certificate_list.hpp"
 #include "node/network/ingress/haproxy/routes.hpp"
-#include "node/network/ingress/ingress_measures.hpp"
+#include "node/network/ingress/ingress_metrics.hpp"
 
 namespace shoal::network {
 
@@ -87,7 +87,7 @@ class Haproxy {
   const Duration reload_interval_;
   const uint32_t seed_;
   const std::unique_ptr<node::Child> child_;
-  const IngressMeasures measures_;
+  const IngressMetrics metrics_;
   std::optional<Installed> installed_;
   std::set<std::string> used_services_, changed_services_;
   Namespaces refused_, over_limit_;

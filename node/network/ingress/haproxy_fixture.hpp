@@ -219,7 +219,7 @@ class RealHaproxy : public ::testing::Test {
     return {std::move(client), std::move(server)};
   }
 
-  uint64_t reloads() { return IngressMeasures(registry_).reloads.value(); }
+  uint64_t reloads() { return IngressMetrics(registry_).reloads.value(); }
 
   controllers::testing::StoryRunner stage_{std::span<const controllers::ControllerRow>()};
   uint32_t client_ = INADDR_LOOPBACK;  // the source address of requests

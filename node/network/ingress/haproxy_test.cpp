@@ -285,7 +285,7 @@ TEST_F(RealHaproxy, has_an_access_log_of_bounded_size) {
   }
   EXPECT_EQ(read_file(path), line + "\n");
   EXPECT_EQ(read_file(path + ".1").size(), 3 * (line.size() + 1));
-  EXPECT_EQ(IngressMeasures(registry_).requests.with({"a", "b", "200"}).value(), 7u);
+  EXPECT_EQ(IngressMetrics(registry_).requests.with({"a", "b", "200"}).value(), 7u);
 }
 
 }  // namespace

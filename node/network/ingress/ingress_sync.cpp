@@ -72,7 +72,7 @@ class IngressSync final : public node::Sync {
     // First, because the update may remove these endpoints from the index.
     const auto suspects = read_dead_nodes(view);
     for (const auto& id : index_.update(view, *setup_.window)) read_service(id);
-    if (index_.is_of_empty_replica()) return {};  // every request would get status 404
+    if (index_.lacks_cluster_state()) return {};  // every request would get status 404
     read_routes(view);
     if (verify) proxy_->check_health();
     const Status updated = proxy_->update(view, wanted_);

@@ -89,7 +89,7 @@ TEST_F(RealHaproxy, closes_only_the_namespace_that_it_refuses) {
   ASSERT_NO_FATAL_FAILURE(update());
   EXPECT_EQ(outcome_of(ask("other.test", "/a")), "503");
   EXPECT_EQ(outcome_of(ask("a.ingress.test", "/a")), "default/one GET /a");
-  EXPECT_EQ(IngressMeasures(registry_).closed_namespaces.value(), 1);
+  EXPECT_EQ(IngressMetrics(registry_).closed_namespaces.value(), 1);
   ASSERT_EQ(proxy_->closed_objects().size(), 1u);
   const auto& closed = *proxy_->closed_objects().begin();
   EXPECT_TRUE(closed.is_refused);

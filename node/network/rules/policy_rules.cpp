@@ -81,7 +81,7 @@ size_t port_count(const core::Pod& pod) {
 }
 
 // Returns how much of a policy's limit the earlier policies of its namespace have taken.
-size_t overdraft(size_t used_by_namespace, size_t policy_max) {
+size_t excess_usage(size_t used_by_namespace, size_t policy_max) {
   return used_by_namespace - std::min(used_by_namespace, (policies_of_namespace - 1) * policy_max);
 }
 
@@ -213,8 +213,8 @@ class PolicyItems {
     std::vector<std::string> rules;
     // When the namespace has little left, the policy begins with a part of its own limits used.
     Used& earlier = used_[policy.metadata.namespace_];
-    const Used start{overdraft(earlier.bytes, policy_bytes_max),
-                     overdraft(earlier.comparisons, policy_comparisons_max)};
+    const Used start{excess_usage(earlier.bytes, policy_bytes_max),
+                     excess_usage(earlier.comparisons, policy_comparisons_max)};
     size_t number = 0, bytes = start.bytes;
     comparisons_ = start.comparisons;
     auto add = [&](const Peers& peers, const Ports& ports) {

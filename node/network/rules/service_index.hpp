@@ -55,7 +55,7 @@ class ServiceIndex {
   const IndexedService* find(const std::string& id) const;
   const std::map<std::string, IndexedService>& entries() const { return services_; }
   // Every cluster has the Service kubernetes. A replica without it has not received the state yet.
-  bool is_of_empty_replica() const { return !find("default/kubernetes"); }
+  bool lacks_cluster_state() const { return !find("default/kubernetes"); }
 
  private:
   std::set<std::string> changed_keys(const objects::View& view, const store::WatchWindow& window);

@@ -79,8 +79,8 @@ struct Round {
   }
 };
 
-struct BackupMeasures {
-  explicit BackupMeasures(metrics::Registry& metrics)
+struct BackupMetrics {
+  explicit BackupMetrics(metrics::Registry& metrics)
       : failures(metrics.counters("shoal_backup_failures_total",
                                   "Failed attempts to save or to upload a backup", {"step"})),
         stored_bytes(metrics.gauge("shoal_backup_stored_bytes",
@@ -94,12 +94,12 @@ struct BackupMeasures {
 
 class BackupSync final : public node::Sync {
  public:
-  BackupSync(BackupSetup setup, const BackupMeasures& measures)
+  BackupSync(BackupSetup setup, const BackupMetrics& backup_metrics)
       : setup_(std::move(setup)),
         writer_(std::string(writer_name), setup_.writer),
-        stored_bytes_(measures.stored_bytes),
-        saving_(measures.save_failures),
-        uploading_(measures.upload_failures),
+        stored_bytes_(backup_metrics.stored_bytes),
+        saving_(backup_metrics.save_failures),
+        uploading_(backup_metrics.upload_failures),
         first_at_(setup_.writer.clock->mono() + start_delay) {
     remove_leftovers(setup_.data_dir);
   }
@@ -270,9 +270,9 @@ class BackupSync final : public node::Sync {
 }  // namespace
 
 node::SyncSpec backup_sync(BackupSetup setup) {
-  const BackupMeasures measures(*setup.metrics);
+  const BackupMetrics backup_metrics(*setup.metrics);
   return {.name = "backups",
-          .make = [=] { return std::make_unique<BackupSync>(setup, measures); },
+          .make = [=] { return std::make_unique<BackupSync>(setup, backup_metrics); },
           .poll_gap = poll_every};
 }
 

@@ -4,8 +4,8 @@
 #include "node/network/kernel/kernel.hpp"
 #include "node/network/kernel/machine.hpp"
 #include "node/operations/doctor/firewall_sync.hpp"
-#include "node/operations/doctor/machine/surroundings.hpp"
-#include "node/operations/doctor/prober.hpp"
+#include "node/operations/doctor/machine/other_networks.hpp"
+#include "node/operations/doctor/network_tester.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/random.hpp"
 #include "schema/kinds/core/core.hpp"
@@ -47,7 +47,7 @@ struct Neighbours {
         if (const auto range = parse_ipv4_range(text)) all.ranges.push_back({*range, false});
     return all;
   }
-  std::vector<Prober::Peer> peers;
+  std::vector<NetworkTester::Peer> peers;
   std::vector<ClusterRange> ranges;
 };
 
@@ -87,8 +87,8 @@ class CheckupSync final : public node::Sync {
       append(findings, check_pod_addresses(view, setup_.node));
     }
     // A closed firewall is only a problem if its owner has not admitted the traffic either.
-    const Findings failures = explain(prober_.failures(), setup_.node);
-    if (!failures.empty() || !prober_.has_probe()) append(findings, closed_->get());
+    const Findings failures = explain(tester_.failures(), setup_.node);
+    if (!failures.empty() || !tester_.has_probe()) append(findings, closed_->get());
     append(findings, failures);
     // The tests take time, and a write needs the current Node.
     return publish(setup_.replica->view(), cards, condition_of(findings));
@@ -104,20 +104,20 @@ class CheckupSync final : public node::Sync {
       log_warning("cluster_cidr_kept", {{"flag", "--cluster-cidr"}, {"range", range.to_string()}});
   }
 
-  Status test_network(std::vector<Prober::Peer> peers, uint32_t interface_mtu) {
+  Status test_network(std::vector<NetworkTester::Peer> peers, uint32_t interface_mtu) {
     const network::LocalNode& node = setup_.node;
     std::erase_if(peers, [&](const auto& peer) { return peer.ip == node.ip; });
     SHOAL_TRY(apply_path_rules());
     if (!measured_) network::tune_kernel();  // some settings exist only once there are rules
     // On a bridge, the address of the probe is the broadcast address.
     SHOAL_ASSIGN(const auto routes, network::pod_routes(node.pod_range));
-    const Status probe = prober_.keep_probe(routes.bridge == 0);
+    const Status probe = tester_.keep_probe(routes.bridge == 0);
     if (std::exchange(probe_error_, probe.message()) != probe.message() && !probe.ok())
       log_warning("probe_not_created", {{"reason", probe.message()}});
-    prober_.run_round(peers, interface_mtu);
+    tester_.run_round(peers, interface_mtu);
     measured_ = true;
-    setup_.paths->set(prober_.mtus());
-    for (const auto& [ip, mtu] : prober_.mtus())
+    setup_.paths->set(tester_.mtus());
+    for (const auto& [ip, mtu] : tester_.mtus())
       if (std::exchange(logged_mtus_[ip], mtu) != mtu)
         log_info("path_mtu_changed",
                  {{"node", print_ipv4(ip)}, {"mtu", std::to_string(mtu ? mtu : interface_mtu)}});
@@ -127,7 +127,7 @@ class CheckupSync final : public node::Sync {
   // The rules of the previous process stay in place until this one has measured the paths.
   Status apply_path_rules() {
     if (!measured_ && has_rules(table_, network::Table::probe_chain)) return {};
-    table_.put("paths", path_rules(setup_.node, prober_.mtus()));
+    table_.put("paths", path_rules(setup_.node, tester_.mtus()));
     return apply_table(table_, true);
   }
 
@@ -144,7 +144,7 @@ class CheckupSync final : public node::Sync {
     const auto* before = condition_in(*stored, problem_condition);
     const bool held = before && before->status == "True";
     if (before && held == text.holds && before->message == text.message) return {};
-    if (!text.holds && prober_.is_undecided()) return {};
+    if (!text.holds && tester_.is_undecided()) return {};
     const auto now = api::Time::from_unix_ns(to_unix_ns(setup_.writer.clock->wall()));
     auto& all = node.status.conditions;
     // Some clients take the last condition for Ready.
@@ -172,7 +172,7 @@ class CheckupSync final : public node::Sync {
     const auto before = annotations;
     annotations[network::networks_annotation] = networks;
     annotations[probe_annotation] = print_ipv4(network::probe_ip_in(setup_.node.pod_range));
-    if (!prober_.has_probe()) annotations.erase(probe_annotation);
+    if (!tester_.has_probe()) annotations.erase(probe_annotation);
     return !(annotations == before);
   }
 
@@ -200,7 +200,7 @@ class CheckupSync final : public node::Sync {
   const DoctorSetup setup_;
   const std::shared_ptr<SharedFindings> closed_;
   node::Writer writer_{"network", setup_.writer};
-  Prober prober_{setup_.node, *setup_.writer.clock};
+  NetworkTester tester_{setup_.node, *setup_.writer.clock};
   network::Table table_{"shoal-paths"};
   network::PathMtus logged_mtus_;
   std::string probe_error_, reported_;

@@ -6,7 +6,7 @@
 #include "node/network/kernel/kernel.hpp"
 #include "node/network/kernel/machine.hpp"
 #include "node/network/kernel/scripts.hpp"
-#include "node/operations/doctor/machine/surroundings.hpp"
+#include "node/operations/doctor/machine/other_networks.hpp"
 #include "node/operations/doctor/rules/host.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/text.hpp"

@@ -156,8 +156,7 @@ void QuarantineActor::report_strike(const objects::Charge& charge) {
 void QuarantineActor::maintain(const objects::View& view,
                                const objects::QuarantineRecords& records) {
   std::erase_if(tracked_, [&](const auto& each) { return !records.all.contains(each.first); });
-  quarantine::Situation situation{.released_ids = released_ids(view),
-                                  .records = records.all.size()};
+  quarantine::ReviewInput input{.released_ids = released_ids(view), .records = records.all.size()};
   size_t examined = 0;
   for (const auto& [name, stored] : records.all) {
     if (in_flight_ >= writes_at_once_max) return;
@@ -178,9 +177,9 @@ void QuarantineActor::maintain(const objects::View& view,
       if (++examined > examined_at_once_max) continue;
       examine(view, records, stored.record.key, tracked);
     }
-    situation.fingerprint = tracked.fingerprint;
-    situation.unchanged_for = context().now() - tracked.since;
-    const auto review = quarantine::review(stored.record, situation);
+    input.fingerprint = tracked.fingerprint;
+    input.unchanged_for = context().now() - tracked.since;
+    const auto review = quarantine::review(stored.record, input);
     // Users learn of a quarantine only when a change of the object can end it.
     if (review.action == quarantine::Review::Action::keep) report(stored.record, tracked);
     carry_out(stored, review, tracked.about);

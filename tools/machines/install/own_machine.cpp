@@ -246,7 +246,7 @@ Status OwnMachine::erase() {
   say_("stopping the node and its pods");
   SHOAL_TRY(clean("processes"));
   say_("removing its network");
-  SHOAL_TRY(network::close_firewalls());
+  SHOAL_TRY(network::remove_firewall_rules());
   SHOAL_TRY(clean("network"));
   say_("deleting its files");
   return clean("files");

@@ -14,36 +14,36 @@ constexpr uint64_t cut_off_owner_max = 10;
 
 constexpr size_t standbys_max = 16;
 
-Prober fitness_of(const Standing& standing) {
-  if (!standing.fit) return Prober::unfit;
-  return standing.ingress_fails ? Prober::without_ingress : Prober::fit;
+ProbeSender fitness_of(const CandidateState& candidate) {
+  if (!candidate.fit) return ProbeSender::unfit;
+  return candidate.ingress_fails ? ProbeSender::without_ingress : ProbeSender::fit;
 }
 
 }  // namespace
 
-AddressElection::Tick AddressElection::tick(const Standing& standing) {
-  standing_ = standing;
+AddressElection::Tick AddressElection::tick(const CandidateState& candidate) {
+  candidate_ = candidate;
   ++quiet_ticks_;
-  cut_off_ticks_ = standing.partly_cut_off ? cut_off_ticks_ + 1 : 0;
+  cut_off_ticks_ = candidate.partly_cut_off ? cut_off_ticks_ + 1 : 0;
   if (owns_ && cut_off_ticks_ > cut_off_owner_max) give_up();
   if (owns_) {
     ++owned_ticks_;
     return tick_as_owner();
   }
-  if (!standing.serves) {
+  if (!candidate.serves) {
     quiet_ticks_ = 0;
     return {};
   }
-  const Prober fitness = fitness_of(standing);
+  const ProbeSender fitness = fitness_of(candidate);
   const uint64_t wait =
-      wait_per_rank * standing.rank + (fitness == Prober::fit ? 0 : wait_if_unfit);
+      wait_per_rank * candidate.rank + (fitness == ProbeSender::fit ? 0 : wait_if_unfit);
   if (quiet_ticks_ <= silence_max + wait || cut_off_ticks_ > 0) {
-    const Mac to = owner_ && quiet_ticks_ <= unicast_silence_max ? *owner_ : every_mac;
+    const Mac to = owner_ && quiet_ticks_ <= unicast_silence_max ? *owner_ : ethernet_broadcast;
     return {{probe(to, fitness)}};
   }
   owns_ = true;
   owned_ticks_ = quiet_ticks_ = 0;
-  owner_ = stranger_ = std::nullopt;
+  owner_ = foreign_owner_ = std::nullopt;
   return tick_as_owner();
 }
 
@@ -54,33 +54,34 @@ AddressElection::Tick AddressElection::tick_as_owner() {
   std::erase_if(standbys_,
                 [&](const auto& each) { return owned_ticks_ - each.second > standby_silence_max; });
   Tick tick{.rescue = owned_ticks_ == 0 || owned_ticks_ == 2 || owned_ticks_ == 4};
-  const bool regular = owned_ticks_ % announce_every == 0 && (quiet_ticks_ <= 1 || standing_.alone);
-  const bool reclaims = standing_.leads && standing_.serves && !standing_.alone &&
+  const bool regular =
+      owned_ticks_ % announce_every == 0 && (quiet_ticks_ <= 1 || candidate_.alone);
+  const bool reclaims = candidate_.leads && candidate_.serves && !candidate_.alone &&
                         quiet_ticks_ > 0 && quiet_ticks_ % leader_announce_every == 0;
-  if (std::exchange(announce_, false) || tick.rescue || reclaims || (regular && standing_.serves))
-    tick.send.push_back({every_mac, {true, mac_, address_, {}, address_}});
+  if (std::exchange(announce_, false) || tick.rescue || reclaims || (regular && candidate_.serves))
+    tick.send.push_back({ethernet_broadcast, {true, mac_, address_, {}, address_}});
   if (!is_confirmed() && owned_ticks_ % owner_probe_every == 0)
-    tick.send.push_back(probe(every_mac, Prober::owner));
+    tick.send.push_back(probe(ethernet_broadcast, ProbeSender::owner));
   return tick;
 }
 
 std::vector<AddressElection::Frame> AddressElection::receive(
     const std::vector<ArpPacket>& packets) {
   for (const auto& packet : packets)
-    if (packet.sender_ip == address_ && packet.sender_mac != mac_) hear_rival(packet);
+    if (packet.sender_ip == address_ && packet.sender_mac != mac_) handle_claim(packet);
   if (!owns_) return {};
   std::vector<Frame> replies;
   for (const auto& packet : packets) {
     if (!packet.request || packet.target_ip != address_ || packet.sender_ip == address_ ||
         packet.sender_mac == mac_)
       continue;
-    if (packet.prober == Prober::owner) announce_ = true;
-    if (packet.prober != Prober::none && packet.prober != Prober::owner) {
+    if (packet.probe_sender == ProbeSender::owner) announce_ = true;
+    if (packet.probe_sender != ProbeSender::none && packet.probe_sender != ProbeSender::owner) {
       quiet_ticks_ = 0;
       if (standbys_.size() < standbys_max || standbys_.contains(packet.sender_mac))
         standbys_[packet.sender_mac] = owned_ticks_;
     }
-    if (answers(packet.prober))
+    if (answers(packet.probe_sender))
       replies.push_back(
           {packet.sender_mac, {false, mac_, address_, packet.sender_mac, packet.sender_ip}});
   }
@@ -89,17 +90,17 @@ std::vector<AddressElection::Frame> AddressElection::receive(
 
 // Clients follow the newest announcement, so its sender keeps the address. Of simultaneous ones,
 // the lower MAC address wins. A machine that is not a node always wins, because it would not yield.
-void AddressElection::hear_rival(const ArpPacket& packet) {
+void AddressElection::handle_claim(const ArpPacket& packet) {
   const bool announced = packet.target_ip == address_;
   const bool stays = announced ? owned_ticks_ < contest_ticks && mac_ < packet.sender_mac
-                               : is_confirmed() && !standing_.alone;
+                               : is_confirmed() && !candidate_.alone;
   if (owns_ && stays && packet.from_node) {
     announce_ = true;
     return;
   }
   give_up();
   owner_ = packet.sender_mac;
-  stranger_ = packet.from_node ? std::nullopt : owner_;
+  foreign_owner_ = packet.from_node ? std::nullopt : owner_;
 }
 
 void AddressElection::give_up() {
@@ -109,17 +110,18 @@ void AddressElection::give_up() {
 }
 
 // The owner passes the address on by ignoring the probes of nodes that would serve better.
-bool AddressElection::answers(Prober prober) const {
-  if (prober == Prober::none) return true;
-  return standing_.serves && (prober == Prober::owner || prober <= fitness_of(standing_));
+bool AddressElection::answers(ProbeSender probe_sender) const {
+  if (probe_sender == ProbeSender::none) return true;
+  return candidate_.serves &&
+         (probe_sender == ProbeSender::owner || probe_sender <= fitness_of(candidate_));
 }
 
 bool AddressElection::is_confirmed() const {
-  return quiet_ticks_ <= silence_max || standing_.alone;
+  return quiet_ticks_ <= silence_max || candidate_.alone;
 }
 
-AddressElection::Frame AddressElection::probe(const Mac& to, Prober prober) const {
-  return {to, {true, mac_, node_ip_, {}, address_, prober}};
+AddressElection::Frame AddressElection::probe(const Mac& to, ProbeSender probe_sender) const {
+  return {to, {true, mac_, node_ip_, {}, address_, probe_sender}};
 }
 
 std::vector<Mac> AddressElection::standbys() const {

@@ -15,7 +15,7 @@ namespace shoal::network {
 inline constexpr Duration address_tick = std::chrono::milliseconds(50);
 
 // How well this node could serve the clients of the address.
-struct Standing {
+struct CandidateState {
   bool serves = false;  // its API port is open, and it is not about to stop
   bool fit = false;     // it also has a leader, and keeps up with the log
   size_t rank = 0;      // among the candidates; nodes with a higher one wait longer
@@ -43,7 +43,7 @@ class AddressElection {
   AddressElection(uint32_t address, uint32_t node_ip, Mac mac)
       : address_(address), node_ip_(node_ip), mac_(mac) {}
 
-  Tick tick(const Standing& standing);
+  Tick tick(const CandidateState& candidate);
   // Pass all packets that have arrived at once: a node that has lost the address meanwhile must not
   // answer the older requests. Returns the answers.
   std::vector<Frame> receive(const std::vector<ArpPacket>& packets);
@@ -54,19 +54,19 @@ class AddressElection {
   // The other machine that has the address, if it is known.
   const std::optional<Mac>& owner() const { return owner_; }
   // Like owner(), but only if that machine is not a node of the cluster.
-  const std::optional<Mac>& stranger() const { return stranger_; }
+  const std::optional<Mac>& foreign_owner() const { return foreign_owner_; }
 
  private:
   Tick tick_as_owner();
-  void hear_rival(const ArpPacket& packet);
+  void handle_claim(const ArpPacket& packet);
   void give_up();
-  bool answers(Prober prober) const;
+  bool answers(ProbeSender probe_sender) const;
   bool is_confirmed() const;
-  Frame probe(const Mac& to, Prober prober) const;
+  Frame probe(const Mac& to, ProbeSender probe_sender) const;
 
   const uint32_t address_, node_ip_;
   const Mac mac_;
-  Standing standing_;
+  CandidateState candidate_;
   bool owns_ = false;
   uint64_t owned_ticks_ = 0;
   // since the owner last answered; on the owner: since it was last probed
@@ -74,7 +74,7 @@ class AddressElection {
   uint64_t cut_off_ticks_ = 0;  // since this node has been partly cut off
   // at the next tick, because a competing announcement may have misled clients
   bool announce_ = false;
-  std::optional<Mac> owner_, stranger_;
+  std::optional<Mac> owner_, foreign_owner_;
   std::map<Mac, uint64_t> standbys_;  // with owned_ticks_ at their last probe
 };
 

@@ -15,7 +15,7 @@ struct Ethernet {
   struct Node {
     Mac mac;
     AddressElection election;
-    Standing standing;
+    CandidateState candidate;
     bool connected = true;
     bool paused = false;  // its packets wait
     std::vector<ArpPacket> inbox = {};
@@ -32,9 +32,10 @@ struct Ethernet {
   void send(const Node& from, const std::vector<AddressElection::Frame>& frames) {
     for (const auto& [to, packet] : frames) {
       if (!from.connected) continue;
-      if (to == every_mac && packet.sender_ip == elected_address) announcers.push_back(from.mac[5]);
+      if (to == ethernet_broadcast && packet.sender_ip == elected_address)
+        announcers.push_back(from.mac[5]);
       for (auto& node : nodes)
-        if (node.connected && &node != &from && (to == every_mac || to == node.mac))
+        if (node.connected && &node != &from && (to == ethernet_broadcast || to == node.mac))
           node.inbox.push_back(*parse_arp(encode_arp(packet)));
     }
   }
@@ -47,7 +48,7 @@ struct Ethernet {
     for (int tick = 0; tick < ticks; ++tick) {
       deliver();
       for (auto& node : nodes)
-        if (!node.paused) send(node, node.election.tick(node.standing).send);
+        if (!node.paused) send(node, node.election.tick(node.candidate).send);
     }
     deliver();
   }
@@ -77,11 +78,11 @@ TEST(AddressElection, the_first_rank_takes_a_free_address) {
 
 TEST(AddressElection, the_address_moves_without_a_leader_and_does_not_move_back) {
   Ethernet lan(3);
-  for (auto& node : lan.nodes) node.standing.fit = false;
+  for (auto& node : lan.nodes) node.candidate.fit = false;
   lan.nodes[0].connected = false;
   lan.run(half_a_second + 1);
   EXPECT_EQ(lan.owners(), "1");
-  for (auto& node : lan.nodes) node.standing.fit = true;
+  for (auto& node : lan.nodes) node.candidate.fit = true;
   lan.run(50);
   lan.nodes[0].connected = true;
   lan.expect_peace(1);
@@ -114,7 +115,7 @@ TEST(AddressElection, a_paused_owner_yields_before_it_answers) {
 
 TEST(AddressElection, one_of_simultaneous_claims_wins_and_has_the_last_word) {
   Ethernet lan(4);
-  for (auto& node : lan.nodes) node.standing.rank = 0;
+  for (auto& node : lan.nodes) node.candidate.rank = 0;
   lan.nodes[0].connected = false;
   lan.run(half_a_second);
   EXPECT_EQ(lan.owners(), "1");
@@ -124,21 +125,21 @@ TEST(AddressElection, one_of_simultaneous_claims_wins_and_has_the_last_word) {
 
 TEST(AddressElection, an_unfit_owner_yields_only_to_a_fit_node) {
   Ethernet lan(3);
-  for (auto& node : lan.nodes) node.standing.fit = false;
+  for (auto& node : lan.nodes) node.candidate.fit = false;
   lan.expect_peace(0);
-  lan.nodes[2].standing.fit = true;
+  lan.nodes[2].candidate.fit = true;
   lan.run(half_a_second + 1);
   lan.expect_peace(2);
 }
 
 TEST(AddressElection, a_node_without_ingress_ranks_between_fit_and_unfit_nodes) {
   Ethernet lan(3);
-  for (auto& node : lan.nodes) node.standing.ingress_fails = true;
+  for (auto& node : lan.nodes) node.candidate.ingress_fails = true;
   lan.expect_peace(0);
-  lan.nodes[0].standing.fit = false;
+  lan.nodes[0].candidate.fit = false;
   lan.run(half_a_second + 1);
   lan.expect_peace(1);
-  lan.nodes[2].standing.ingress_fails = false;
+  lan.nodes[2].candidate.ingress_fails = false;
   lan.run(half_a_second + 1);
   lan.expect_peace(2);
 }
@@ -146,24 +147,25 @@ TEST(AddressElection, a_node_without_ingress_ranks_between_fit_and_unfit_nodes) 
 TEST(AddressElection, an_owner_that_stops_yields_to_any_node_that_serves) {
   Ethernet lan(3);
   EXPECT_EQ(lan.nodes[0].election.standbys().size(), 2u);
-  lan.nodes[0].standing = lan.nodes[1].standing = {};
-  lan.nodes[2].standing.fit = false;
+  lan.nodes[0].candidate = lan.nodes[1].candidate = {};
+  lan.nodes[2].candidate.fit = false;
   lan.run(2 * half_a_second);
   EXPECT_EQ(lan.owners(), "2");
-  lan.nodes[0].standing.serves = true;
+  lan.nodes[0].candidate.serves = true;
   lan.expect_peace(2);
 }
 
-TEST(AddressElection, nodes_leave_the_address_to_a_stranger) {
-  const Mac stranger{6, 0, 0, 0, 0, 1};
+TEST(AddressElection, nodes_leave_the_address_to_a_foreign_machine) {
+  const Mac foreign_owner{6, 0, 0, 0, 0, 1};
   Ethernet lan(3);
   for (int tick = 0; tick < 100; ++tick) {
     for (auto& node : lan.nodes)
-      node.inbox.push_back({false, stranger, elected_address, node.mac, 1, Prober::none, false});
+      node.inbox.push_back(
+          {false, foreign_owner, elected_address, node.mac, 1, ProbeSender::none, false});
     lan.run(1);
     EXPECT_EQ(lan.owners(), "");
   }
-  EXPECT_EQ(lan.nodes[1].election.stranger(), stranger);
+  EXPECT_EQ(lan.nodes[1].election.foreign_owner(), foreign_owner);
   lan.run(half_a_second);
   lan.expect_peace(0);
 }
@@ -179,11 +181,11 @@ TEST(AddressElection, any_history_of_faults_ends_with_one_owner) {
       auto& node = lan.nodes[random(lan.nodes.size())];
       node.connected = random(3);
       node.paused = !random(3);
-      node.standing.fit = random(3);
+      node.candidate.fit = random(3);
       lan.run(random(30));
     }
     for (auto& node : lan.nodes) {
-      node.standing.fit = true;
+      node.candidate.fit = true;
       node.connected = true;
       node.paused = false;
     }

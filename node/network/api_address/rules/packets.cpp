@@ -58,10 +58,10 @@ std::string encode_arp(const ArpPacket& packet) {
   put_number(out, packet.request ? 1 : 2, 1);
   put_mac(out, packet.sender_mac);
   put_number(out, packet.sender_ip, 4);
-  if (packet.prober == Prober::none)
+  if (packet.probe_sender == ProbeSender::none)
     put_mac(out, packet.target_mac);
   else
-    put_number(out.append(probe_mark), static_cast<uint8_t>(packet.prober), 1);
+    put_number(out.append(probe_mark), static_cast<uint8_t>(packet.probe_sender), 1);
   put_number(out, packet.target_ip, 4);
   return packet.from_node ? out.append(node_mark) : out;
 }
@@ -77,8 +77,8 @@ std::optional<ArpPacket> parse_arp(std::string_view bytes) {
   const uint32_t state = number_at(bytes, 23, 1);
   if (!packet.request)
     packet.target_mac = mac_at(bytes, 18);
-  else if (bytes.substr(18).starts_with(probe_mark) && state <= uint32_t(Prober::owner))
-    packet.prober = static_cast<Prober>(state);
+  else if (bytes.substr(18).starts_with(probe_mark) && state <= uint32_t(ProbeSender::owner))
+    packet.probe_sender = static_cast<ProbeSender>(state);
   return packet;
 }
 

@@ -11,13 +11,13 @@
 namespace shoal::network {
 
 using Mac = std::array<uint8_t, 6>;
-inline constexpr Mac every_mac{0xff, 0xff, 0xff, 0xff, 0xff, 0xff};
+inline constexpr Mac ethernet_broadcast{0xff, 0xff, 0xff, 0xff, 0xff, 0xff};
 std::string print_mac(const Mac& mac);
 
 // A probe is an ARP request for the API address that says in which state the asking node is. The
 // state is in the target's hardware address, which requests do not use otherwise.
 // Standbys are ordered by how well they would serve.
-enum class Prober : uint8_t { none, unfit, without_ingress, fit, owner };
+enum class ProbeSender : uint8_t { none, unfit, without_ingress, fit, owner };
 
 struct ArpPacket {
   bool request = true;
@@ -25,7 +25,7 @@ struct ArpPacket {
   uint32_t sender_ip = 0;
   Mac target_mac{};  // only of a reply
   uint32_t target_ip = 0;
-  Prober prober = Prober::none;
+  ProbeSender probe_sender = ProbeSender::none;
   bool from_node = true;  // the padding has the mark of shoal; only diagnostics rely on it
   bool operator==(const ArpPacket&) const = default;
 };

@@ -8,7 +8,7 @@
 #include "node/network/dns/forwarding.hpp"
 #include "node/network/dns/records/records.hpp"
 #include "node/network/dns/server/control_format.hpp"
-#include "node/network/dns/sync/dns_measures.hpp"
+#include "node/network/dns/sync/dns_metrics.hpp"
 #include "node/network/kernel/kernel.hpp"
 #include "node/runtime/process/process_runtime.hpp"
 #include "schema/base/files.hpp"
@@ -71,7 +71,7 @@ class DnsSync final : public node::Sync {
     if (verify) SHOAL_TRY(network::add_loopback_address(setup_.ip));
     SHOAL_ASSIGN(const bool is_new, keep_running());
     // Clients would cache negative answers.
-    if (index_.is_of_empty_replica()) return {};
+    if (index_.lacks_cluster_state()) return {};
     // Admission refuses invalid settings. If it was off, the last valid ones stay in place.
     const auto settings = settings_of(view);
     const Domains before = domains();
@@ -116,14 +116,14 @@ class DnsSync final : public node::Sync {
     };
     while (!has_ended()) {
       if (const auto report = child_->ask(empty_update(), report_every); report.ok())
-        (void)measures_.add(*report);
+        (void)metrics_.add(*report);
       wake_();  // to read the settings; as a source, each write of a ConfigMap would cost a run
     }
   }
 
   Status send(const std::string& update) {
     const auto report = child_->ask(update, answer_timeout);
-    const Status status = report.ok() ? measures_.add(*report) : report.status();
+    const Status status = report.ok() ? metrics_.add(*report) : report.status();
     unanswered_ = status.ok() ? 0 : unanswered_ + 1;
     if (unanswered_ == unanswered_max) {
       unanswered_ = 0;
@@ -189,7 +189,7 @@ class DnsSync final : public node::Sync {
   const node::SyncWaker wake_;
   const std::string program_ = runtime::beside_own_executable("shoal-dns");
   const std::string version_ = node::program_version(program_);
-  const Measures measures_{*setup_.metrics};
+  const DnsMetrics metrics_{*setup_.metrics};
   node::Writer writer_{"network", setup_.writer};
   network::ServiceIndex index_{"dns"};
   Settings settings_;

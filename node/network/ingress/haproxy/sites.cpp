@@ -126,14 +126,14 @@ class SiteRenderer {
 
  private:
   // The state while one site is rendered.
-  struct Draft {
+  struct SiteState {
     Site matches;
     LineGroup keys;
     std::vector<std::pair<std::string, std::string>> lines;  // an action and its tests
     size_t tests = 0;
   };
   // All sites share these results, because they take time in proportion to the size of the match.
-  struct Described {
+  struct RenderedMatch {
     std::shared_ptr<const SiteMatch> match;
     const std::vector<WeightedAction>* actions = nullptr;
     std::optional<Conditions> conditions = {};
@@ -141,7 +141,7 @@ class SiteRenderer {
   enum class Redirect : uint8_t { impossible, by_rule, by_default };
 
   void add_site(const std::vector<routing::Table::Found>& candidates, Redirect redirect) {
-    Draft site;
+    SiteState site;
     for (const auto& [rule, match] : candidates) {
       config_.namespaces.insert(rule->namespace_);
       const bool redirects = redirect != Redirect::impossible &&
@@ -157,7 +157,7 @@ class SiteRenderer {
     config_.sites.push_back(std::move(site.matches));
   }
 
-  void add_group(const Draft& site) {
+  void add_group(const SiteState& site) {
     const size_t number = config_.groups.size();
     config_.groups[site.keys] = number;
     const auto group = acl(fmt::format("var(txn.group) -m int {}", number));
@@ -168,13 +168,13 @@ class SiteRenderer {
   }
 
   // Refuses at least the requests that the match accepts, so that no other rule gets them.
-  static void close(Draft& site, const Match& match, const std::string& refusal) {
+  static void close(SiteState& site, const Match& match, const std::string& refusal) {
     SiteMatch closed = path_of(match);
     closed.actions = {refusal};
     site.matches.push_back(std::make_shared<const SiteMatch>(std::move(closed)));
   }
 
-  Described describe(const routing::Rule& rule, const Match& match, bool redirects) {
+  RenderedMatch render_match(const routing::Rule& rule, const Match& match, bool redirects) {
     const auto& actions = redirects ? to_https_ : actions_.of(rule, match, fits_maps(match));
     SiteMatch out = path_of(match);
     out.namespace_ = rule.namespace_;
@@ -189,30 +189,30 @@ class SiteRenderer {
     return {std::make_shared<const SiteMatch>(std::move(out)), &actions};
   }
 
-  void add_match(Draft& site, const routing::Rule& rule, const Match& match, bool redirects) {
-    Described& described = matches_[{&match, redirects}];
-    if (!described.match) described = describe(rule, match, redirects);
-    if (!described.match->has_lines) return site.matches.push_back(described.match);
+  void add_match(SiteState& site, const routing::Rule& rule, const Match& match, bool redirects) {
+    RenderedMatch& rendered = matches_[{&match, redirects}];
+    if (!rendered.match) rendered = render_match(rule, match, redirects);
+    if (!rendered.match->has_lines) return site.matches.push_back(rendered.match);
     if (!can_render(match)) return close(site, match, actions_.refusal(invalid_match));
-    const size_t tests = described.actions->size() * tests_of(match);
+    const size_t tests = rendered.actions->size() * tests_of(match);
     size_t& of_object = tests_by_object_[{rule.kind, rule.object}];
     if (site.tests + tests > site_tests_max || of_object + tests > object_tests_max)
       return close(site, match, actions_.over_limit(rule));
     site.tests += tests;
     of_object += tests;
-    if (!described.conditions) described.conditions = conditions_of(match);
-    add_lines(site, described);
+    if (!rendered.conditions) rendered.conditions = conditions_of(match);
+    add_lines(site, rendered);
   }
 
-  void add_lines(Draft& site, const Described& described) {
-    const Conditions& conditions = *described.conditions;
-    site.keys.push_back(described.match->key);
-    site.matches.push_back(described.match);
+  void add_lines(SiteState& site, const RenderedMatch& rendered) {
+    const Conditions& conditions = *rendered.conditions;
+    site.keys.push_back(rendered.match->key);
+    site.matches.push_back(rendered.match);
     const auto start =
         fmt::format(" {{ var(txn.rank) -m int ge {} }}{}", site.keys.size(), conditions.certain);
     uint64_t left = 0;
-    for (const auto& each : *described.actions) left += each.weight;
-    for (const auto& each : *described.actions) {
+    for (const auto& each : *rendered.actions) left += each.weight;
+    for (const auto& each : *rendered.actions) {
       const auto chance = fmt::format(" {{ rand(1000000) lt {} }}", each.weight * 1'000'000 / left);
       left -= each.weight;
       site.lines.emplace_back(each.name, start + (left > 0 ? chance : "") + conditions.matched);
@@ -270,7 +270,7 @@ class SiteRenderer {
   std::map<std::pair<Redirect, std::vector<routing::Table::Layer>>, size_t> site_ids_;
   std::map<std::string, size_t> acl_ids_;
   std::map<std::pair<std::string_view, std::string_view>, size_t> tests_by_object_;
-  std::map<std::pair<const Match*, bool>, Described> matches_;  // true: it redirects to HTTPS
+  std::map<std::pair<const Match*, bool>, RenderedMatch> matches_;  // true: it redirects to HTTPS
   std::vector<std::string> lines_by_group_;
   std::string acl_lines_;
 };

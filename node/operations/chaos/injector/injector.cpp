@@ -115,7 +115,7 @@ ActorSpec FaultInjector::add_families(std::vector<FamilyRow> families) {
 void FaultInjector::start() {
   const std::lock_guard lock(mutex_);
   running_ = true;
-  for (const auto& lane : lanes_) lane->loop->post([this, own = lane.get()] { tend(*own); });
+  for (const auto& lane : lanes_) lane->loop->post([this, own = lane.get()] { advance_all(*own); });
 }
 
 void FaultInjector::stop() {
@@ -123,7 +123,7 @@ void FaultInjector::stop() {
   if (!std::exchange(running_, false)) return;
   for (auto& [name, record] : ledger_) record.must_end(chaos::end_shutdown, setup_.node);
   lock.unlock();
-  for (const auto& lane : lanes_) lane->loop->call([&] { tend(*lane); });
+  for (const auto& lane : lanes_) lane->loop->call([&] { advance_all(*lane); });
   lock.lock();
   if (std::ranges::any_of(ledger_, [](const auto& entry) { return !entry.second.ended; })) return;
   ledger_.clear();
@@ -229,7 +229,7 @@ Result<live::Fault> FaultInjector::accept(Lane& lane, live::Fault fault,
   ledger_.emplace(record.active.name, record);
   lock.unlock();
   log_created(record, request.sender);
-  tend(lane);
+  advance_all(lane);
   lock.lock();
   const auto kept = ledger_.find(record.active.name);
   return chaos::fault_of(kept == ledger_.end() ? record : kept->second, true_now());
@@ -264,7 +264,7 @@ Status FaultInjector::end(const cluster::FaultRequest& request) {
   answer.reset(this, [uids, removes, reply = request.reply](FaultInjector* self) {
     reply.answer(self->report_ended(*uids, removes));
   });
-  for (Lane* lane : lanes) lane->loop->post([this, lane, answer] { tend(*lane); });
+  for (Lane* lane : lanes) lane->loop->post([this, lane, answer] { advance_all(*lane); });
   return {};
 }
 
@@ -288,7 +288,7 @@ Result<FaultInjector::Faults> FaultInjector::report_ended(const std::vector<std:
   return faults;
 }
 
-void FaultInjector::tend(Lane& lane) {
+void FaultInjector::advance_all(Lane& lane) {
   const auto unfinished = [&](const std::function<void(const LedgerEntry&)>& visit) {
     const std::lock_guard lock(mutex_);
     if (lane_of(lane.row.family) != &lane) return;  // it is closed
@@ -311,7 +311,7 @@ void FaultInjector::tend(Lane& lane) {
   });
   lane.timer = due == MonoTime::max()
                    ? Wait()
-                   : Wait(*lane.loop, -1, {}, due, [this, &lane](bool) { tend(lane); });
+                   : Wait(*lane.loop, -1, {}, due, [this, &lane](bool) { advance_all(lane); });
 }
 
 // Other threads only set the reason to end a fault, and remove ended ones. The record therefore

@@ -59,7 +59,7 @@ class FaultInjector {
   Result<Faults> report_ended(const std::vector<std::string>& uids, bool remove);
 
   // These run on the lane's thread.
-  void tend(Lane& lane);
+  void advance_all(Lane& lane);
   void advance(Lane& lane, const std::string& name);
   void start_step(chaos::LedgerEntry& record, chaos::Step step);
   void finish_step(chaos::LedgerEntry& record, chaos::Step step, const Status& result);

@@ -9,7 +9,7 @@
 #include "node/network/kernel/machine.hpp"
 #include "node/network/kernel/scripts.hpp"
 #include "node/network/probe/paths.hpp"
-#include "node/operations/doctor/machine/surroundings.hpp"
+#include "node/operations/doctor/machine/other_networks.hpp"
 #include "node/operations/doctor/rules/host.hpp"
 #include "node/operations/doctor/rules/reachability.hpp"
 #include "schema/base/files.hpp"

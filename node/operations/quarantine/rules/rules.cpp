@@ -48,10 +48,10 @@ std::optional<Duration> duration_of(const QuarantineRecord& record) {
 
 // The strikes stay with a change of the spec. Otherwise an owner who changes the object after each
 // crash would never be stopped.
-Review review_free(const QuarantineRecord& record, const Situation& situation) {
+Review review_free(const QuarantineRecord& record, const ReviewInput& input) {
   const Duration kept_for = record.quarantines > 0 ? history_kept_for : first_strike_kept_for;
-  const bool crowded = situation.records > records_max && record.strikes.empty();
-  const bool expired = crowded || situation.unchanged_for >= kept_for;
+  const bool crowded = input.records > records_max && record.strikes.empty();
+  const bool expired = crowded || input.unchanged_for >= kept_for;
   return {expired ? Review::Action::forget : Review::Action::keep};
 }
 
@@ -109,11 +109,11 @@ QuarantineRecord with_strike(QuarantineRecord record, objects::Strike strike) {
   return record;
 }
 
-Recording record_strike(const objects::View& view, const objects::Charge& charge) {
+RecordedStrike record_strike(const objects::View& view, const objects::Charge& charge) {
   const auto records = view.derived<objects::QuarantineRecords>();
   const auto stored = records->find(charge.component, charge.key);
   const auto struck = with_strike(stored.record, charge.strike);
-  Recording out{stored.replace_with(struck), {struck}};
+  RecordedStrike out{stored.replace_with(struck), {struck}};
   // A name that has a record is slowed down by its own delays. The cluster needs kube-system.
   const auto parts = store::split_key(charge.key);
   if (stored.revision != Revision() || parts.namespace_.empty() ||
@@ -139,21 +139,21 @@ Duration release_delay(uint32_t quarantines) {
   return std::min(delay, release_delay_max);
 }
 
-Review review(const QuarantineRecord& record, const Situation& situation) {
-  if (!is_quarantined(record)) return review_free(record, situation);
-  if (situation.released_ids.find(id_of(record)) != std::string::npos)
+Review review(const QuarantineRecord& record, const ReviewInput& input) {
+  if (!is_quarantined(record)) return review_free(record, input);
+  if (input.released_ids.find(id_of(record)) != std::string::npos)
     return release(record, "administrator");
-  if (const auto duration = duration_of(record); duration && situation.unchanged_for >= *duration)
+  if (const auto duration = duration_of(record); duration && input.unchanged_for >= *duration)
     return release_on_probation(record);
   if (is_hold(record)) return {};
-  const bool exists = !situation.fingerprint.empty();
+  const bool exists = !input.fingerprint.empty();
   if (exists && record.fingerprint.empty()) {
     Review noted{Review::Action::note_fingerprint, record};
-    noted.next.fingerprint = situation.fingerprint;
+    noted.next.fingerprint = input.fingerprint;
     return noted;
   }
-  if (exists && record.fingerprint == situation.fingerprint) return {};
-  if (situation.unchanged_for < release_delay(record.quarantines)) return {};
+  if (exists && record.fingerprint == input.fingerprint) return {};
+  if (input.unchanged_for < release_delay(record.quarantines)) return {};
   return release(record, exists ? "changed" : "deleted");
 }
 

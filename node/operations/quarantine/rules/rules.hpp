@@ -20,17 +20,17 @@ QuarantineRecord with_strike(QuarantineRecord record, objects::Strike strike);
 
 // Returns the transaction that records a strike which no record covers yet, and the records that it
 // writes: that of the object and, for its first strike, the hold of its namespace.
-struct Recording {
+struct RecordedStrike {
   log::Transaction transaction;
   std::vector<QuarantineRecord> records;
 };
-Recording record_strike(const objects::View& view, const objects::Charge& charge);
+RecordedStrike record_strike(const objects::View& view, const objects::Charge& charge);
 
 // Returns how long the n-th quarantine of an object lasts at least, unless an administrator ends
 // it.
 Duration release_delay(uint32_t quarantines);
 
-struct Situation {
+struct ReviewInput {
   std::string fingerprint;   // see fingerprint_of(); empty: the object does not exist
   Duration unchanged_for{};  // of the record, by this node's monotonic clock
   std::string released_ids;  // the value of release_annotation
@@ -42,7 +42,7 @@ struct Review {
   QuarantineRecord next = {};
   std::string_view reason = {};  // of a release: changed, deleted, retry, expired or administrator
 };
-Review review(const QuarantineRecord& record, const Situation& situation);
+Review review(const QuarantineRecord& record, const ReviewInput& input);
 
 // These two need a record that is quarantined. Each quarantine of an object has another id.
 std::string id_of(const QuarantineRecord& record);

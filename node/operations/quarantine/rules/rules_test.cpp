@@ -59,11 +59,11 @@ TEST(QuarantineRules, each_release_by_the_owner_takes_longer) {
 
 TEST(QuarantineRules, an_administrator_ends_exactly_one_quarantine) {
   auto record = struck_twice({"agent", "/pods/a/b", {}, 5, "old"});
-  const Situation situation{"old", {}, "other," + id_of(record)};
+  const ReviewInput input{"old", {}, "other," + id_of(record)};
   EXPECT_NE(message_of(record).find("=" + id_of(record)), std::string::npos);
-  const Review released = review(record, situation);
+  const Review released = review(record, input);
   EXPECT_EQ(released.reason, "administrator");
-  EXPECT_NE(review(struck_twice(released.next), situation).action, Action::release);
+  EXPECT_NE(review(struck_twice(released.next), input).action, Action::release);
 }
 
 TEST(QuarantineRules, an_object_that_may_be_innocent_is_tried_again_ever_later) {

@@ -1,4 +1,4 @@
-#include "node/identity/renewed.hpp"
+#include "node/identity/renewable_certificate.hpp"
 
 #include <gtest/gtest.h>
 
@@ -13,12 +13,12 @@ struct Place {
   tls::Authority authority = *tls::Authority::create("ca", begin);
   int installed = 0;
   Status refusal;
-  Renewed certificate{"server",
-                      [this](WallTime now) { return authority.issue_server("n1", {}, now); },
-                      [this](const tls::KeyPair&) {
-                        if (refusal.ok()) ++installed;
-                        return refusal;
-                      }};
+  RenewableCertificate certificate{
+      "server", [this](WallTime now) { return authority.issue_server("n1", {}, now); },
+      [this](const tls::KeyPair&) {
+        if (refusal.ok()) ++installed;
+        return refusal;
+      }};
   // How many certificates a check at this time installs.
   int at(Duration since_begin) {
     const int before = installed;
@@ -27,7 +27,7 @@ struct Place {
   }
 };
 
-TEST(Renewed, is_replaced_before_it_expires) {
+TEST(RenewableCertificate, is_replaced_before_it_expires) {
   Place place;
   EXPECT_EQ(place.at(0s), 1);
   EXPECT_EQ(place.at(1min), 0);
@@ -36,7 +36,7 @@ TEST(Renewed, is_replaced_before_it_expires) {
   EXPECT_EQ(place.at(17h), 0);
 }
 
-TEST(Renewed, is_replaced_after_the_clock_was_corrected) {
+TEST(RenewableCertificate, is_replaced_after_the_clock_was_corrected) {
   Place place;
   place.at(24h * 365);
   EXPECT_EQ(place.at(0s), 1) << "it was made by a clock that was a year ahead";
@@ -44,7 +44,7 @@ TEST(Renewed, is_replaced_after_the_clock_was_corrected) {
   EXPECT_EQ(place.at(24h * 365), 1) << "it has expired";
 }
 
-TEST(Renewed, is_created_again_if_it_could_not_be_installed) {
+TEST(RenewableCertificate, is_created_again_if_it_could_not_be_installed) {
   Place place;
   place.refusal = Status(Code::internal, "no");
   EXPECT_EQ(place.certificate.renew(begin).message(), "server: no");
@@ -52,16 +52,16 @@ TEST(Renewed, is_created_again_if_it_could_not_be_installed) {
   EXPECT_EQ(place.at(1min), 1);
 }
 
-TEST(Renewed, is_replaced_when_its_file_has_changed) {
+TEST(RenewableCertificate, is_replaced_when_its_file_has_changed) {
   const auto authority = *tls::Authority::create("ca", begin);
   tls::KeyPair file = *authority.issue_server("n1", {}, begin);
   int installed = 0;
-  Renewed certificate{"server", [&](WallTime) { return file; },
-                      [&](const tls::KeyPair&) {
-                        ++installed;
-                        return Status();
-                      },
-                      Renewed::Source::file};
+  RenewableCertificate certificate{"server", [&](WallTime) { return file; },
+                                   [&](const tls::KeyPair&) {
+                                     ++installed;
+                                     return Status();
+                                   },
+                                   RenewableCertificate::Source::file};
   EXPECT_TRUE(certificate.renew(begin).ok());
   EXPECT_TRUE(certificate.renew(begin + 23h).ok());
   EXPECT_EQ(installed, 1);

@@ -1,5 +1,5 @@
 #pragma once
-// Prober tests the network of a node in rounds. Each round tests a few other nodes, so its cost
+// NetworkTester tests the network of a node in rounds. Each round tests a few other nodes, so its cost
 // does not grow with the cluster. A round blocks for up to about four seconds. Not thread safe.
 
 #include "node/network/probe/probe_pod.hpp"
@@ -7,7 +7,7 @@
 
 namespace shoal::doctor {
 
-class Prober {
+class NetworkTester {
  public:
   struct Peer {
     std::string name;
@@ -15,7 +15,8 @@ class Prober {
     uint32_t probe_ip = 0;  // 0: it has no probe, or is not ready
   };
 
-  Prober(network::LocalNode node, const Clock& clock) : node_(std::move(node)), clock_(clock) {}
+  NetworkTester(network::LocalNode node, const Clock& clock)
+      : node_(std::move(node)), clock_(clock) {}
 
   // Creates or removes the probe. Without one, rounds only measure MTUs.
   Status keep_probe(bool wanted);

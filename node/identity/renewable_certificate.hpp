@@ -1,5 +1,5 @@
 #pragma once
-// Renewed is one certificate that this node presents. A certificate that the cluster's authority
+// RenewableCertificate is one certificate that this node presents. A certificate that the cluster's authority
 // issues is replaced before it expires and after the wall clock was set back. One from a file is
 // replaced when the file has changed. Not thread safe.
 
@@ -13,7 +13,7 @@
 
 namespace shoal::node {
 
-class Renewed {
+class RenewableCertificate {
  public:
   using Make = std::function<Result<tls::KeyPair>(WallTime now)>;
   using Install = std::function<Status(const tls::KeyPair&)>;
@@ -22,7 +22,8 @@ class Renewed {
 
   // `name` is for errors. `install` puts a new certificate into use; if it fails, the next call of
   // renew() tries again with another one.
-  Renewed(std::string name, Make make, Install install, Source source = Source::authority)
+  RenewableCertificate(std::string name, Make make, Install install,
+                       Source source = Source::authority)
       : name_(std::move(name)),
         make_(std::move(make)),
         install_(std::move(install)),

@@ -1,5 +1,5 @@
 #pragma once
-// Metrics about the process, the replica and the tree of actors. All except ApplyMeasures are
+// Metrics about the process, the replica and the tree of actors. All except ApplyMetrics are
 // determined when the metrics are read.
 
 #include <functional>
@@ -22,9 +22,9 @@ void measure_disk(metrics::Registry& registry, std::function<disk_pressure::Disk
 void measure_actors(metrics::Registry& registry, std::function<std::vector<ActorView>()> tree);
 
 // Counts the results of applied entries. Used on the thread that applies entries.
-class ApplyMeasures {
+class ApplyMetrics {
  public:
-  explicit ApplyMeasures(metrics::Registry& registry);
+  explicit ApplyMetrics(metrics::Registry& registry);
   void count(const store::Applied& applied);
 
  private:

@@ -8,8 +8,8 @@ namespace shoal::network {
 inline constexpr double ingress_seconds[] = {0.005, 0.01, 0.025, 0.05, 0.1, 0.25,
                                              0.5,   1,    2.5,   5,    10,  60};
 
-struct IngressMeasures {
-  explicit IngressMeasures(metrics::Registry& registry)
+struct IngressMetrics {
+  explicit IngressMetrics(metrics::Registry& registry)
       : requests(registry.counters("shoal_ingress_requests_total",
                                    "Requests that the Ingress of this node has finished",
                                    {"namespace", "route", "code"})),

@@ -1,4 +1,4 @@
-#include "node/network/dns/sync/dns_measures.hpp"
+#include "node/network/dns/sync/dns_metrics.hpp"
 
 #include "node/network/dns/server/control_format.hpp"
 
@@ -19,7 +19,7 @@ const std::map<unsigned, std::string_view> route_labels{
 
 }  // namespace
 
-Measures::Measures(metrics::Registry& registry)
+DnsMetrics::DnsMetrics(metrics::Registry& registry)
     : requests_(registry.counters("shoal_dns_requests_total",
                                   "Answered DNS queries; the zone is cluster, stub or upstream",
                                   {"proto", "rcode", "type", "zone"})),
@@ -30,7 +30,7 @@ Measures::Measures(metrics::Registry& registry)
           "Time to look up a name outside the cluster, also in the cache", metrics::disk_seconds)) {
 }
 
-Status Measures::add(std::string_view bytes) const {
+Status DnsMetrics::add(std::string_view bytes) const {
   try {
     read_control_message<control::Report>(bytes, [this](control::Report::Reader report) {
       for (const auto each : report.getRequests())

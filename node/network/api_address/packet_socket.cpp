@@ -1,4 +1,4 @@
-#include "node/network/api_address/wire.hpp"
+#include "node/network/api_address/packet_socket.hpp"
 
 #include <ifaddrs.h>
 #include <linux/filter.h>

@@ -1,4 +1,4 @@
-#include "node/operations/doctor/prober.hpp"
+#include "node/operations/doctor/network_tester.hpp"
 
 #include <algorithm>
 
@@ -15,17 +15,17 @@ constexpr Duration handshake_wait = 1s;
 
 }  // namespace
 
-void Prober::Streak::note(bool ok, MonoTime now) {
+void NetworkTester::Streak::note(bool ok, MonoTime now) {
   if (rounds == 0) first = now;
   last = now;
   rounds = ok ? 0 : std::min(rounds + 1, failed_rounds_min);
 }
 
-bool Prober::Streak::is_failure() const {
+bool NetworkTester::Streak::is_failure() const {
   return rounds >= failed_rounds_min && last - first >= failed_for_min;
 }
 
-Status Prober::keep_probe(bool wanted) {
+Status NetworkTester::keep_probe(bool wanted) {
   if (pod_ && (!wanted || !pod_->is_connected())) pod_.reset();
   if (pod_ || !wanted) return {};
   SHOAL_ASSIGN(pod_, network::ProbePod::create(network::probe_ip_in(node_.pod_range)));
@@ -33,7 +33,7 @@ Status Prober::keep_probe(bool wanted) {
 }
 
 // Failing nodes get up to half of the places. The others take turns.
-std::vector<Prober::PeerState*> Prober::choose(const std::vector<Peer>& peers) {
+std::vector<NetworkTester::PeerState*> NetworkTester::choose(const std::vector<Peer>& peers) {
   auto before = std::exchange(peers_, {});
   std::vector<PeerState*> order;
   for (const auto& peer : peers) {
@@ -54,7 +54,7 @@ std::vector<Prober::PeerState*> Prober::choose(const std::vector<Peer>& peers) {
   return order;
 }
 
-void Prober::connect(const std::vector<PeerState*>& chosen) {
+void NetworkTester::connect(const std::vector<PeerState*>& chosen) {
   std::vector<Streak*> streaks;
   std::vector<network::Address> targets;
   for (auto* state : chosen) {
@@ -73,7 +73,7 @@ void Prober::connect(const std::vector<PeerState*>& chosen) {
     streaks[i]->note((*from_pod)[i] == 0 && from_node[i] == 0, clock_.mono());
 }
 
-void Prober::run_round(const std::vector<Peer>& peers, uint32_t interface_mtu) {
+void NetworkTester::run_round(const std::vector<Peer>& peers, uint32_t interface_mtu) {
   const auto chosen = choose(peers);
   network::PathMtus expected;
   for (const auto* state : chosen)
@@ -87,7 +87,7 @@ void Prober::run_round(const std::vector<Peer>& peers, uint32_t interface_mtu) {
     name_server_ = forwarding_ = {};
 }
 
-ProbeFailures Prober::failures() const {
+ProbeFailures NetworkTester::failures() const {
   ProbeFailures failures{name_server_.is_failure(), forwarding_.is_failure()};
   for (const auto& [ip, state] : peers_) {
     if (!state.streak.is_failure()) continue;
@@ -97,7 +97,7 @@ ProbeFailures Prober::failures() const {
   return failures;
 }
 
-bool Prober::is_undecided() const {
+bool NetworkTester::is_undecided() const {
   const auto is_open = [](const Streak& each) { return each.rounds > 0 && !each.is_failure(); };
   return is_open(name_server_) || is_open(forwarding_) ||
          std::ranges::any_of(peers_, [&](const auto& each) { return is_open(each.second.streak); });

@@ -6,9 +6,9 @@
 
 namespace shoal::dns {
 
-class Measures {
+class DnsMetrics {
  public:
-  explicit Measures(metrics::Registry& registry);
+  explicit DnsMetrics(metrics::Registry& registry);
   // Accepts any bytes, because the process handles the queries of tenants.
   Status add(std::string_view report) const;
 

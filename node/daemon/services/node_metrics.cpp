@@ -1,4 +1,4 @@
-#include "node/daemon/services/measures.hpp"
+#include "node/daemon/services/node_metrics.hpp"
 
 #include <dirent.h>
 #include <sys/resource.h>

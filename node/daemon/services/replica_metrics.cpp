@@ -4,7 +4,7 @@
 #include <map>
 
 #include "actors/cluster/rules/member.hpp"
-#include "node/daemon/services/measures.hpp"
+#include "node/daemon/services/node_metrics.hpp"
 
 namespace shoal::node {
 namespace {
@@ -141,7 +141,7 @@ void measure_actors(metrics::Registry& registry, std::function<std::vector<Actor
       [](const Branch& branch) { return std::chrono::duration<double>(branch.oldest).count(); });
 }
 
-ApplyMeasures::ApplyMeasures(metrics::Registry& r)
+ApplyMetrics::ApplyMetrics(metrics::Registry& r)
     : committed_(r.counter("etcd_mvcc_txn_total", "Transactions that took effect")),
       repeated_(r.counter("shoal_transactions_repeated_total",
                           "Duplicate transactions, which were answered with their first outcome")),
@@ -151,7 +151,7 @@ ApplyMeasures::ApplyMeasures(metrics::Registry& r)
       puts_(r.counter("etcd_mvcc_put_total", "Objects written")),
       deletes_(r.counter("etcd_mvcc_delete_total", "Objects deleted")) {}
 
-void ApplyMeasures::count(const store::Applied& applied) {
+void ApplyMetrics::count(const store::Applied& applied) {
   uint64_t committed = 0, repeated = 0, puts = 0;
   for (const auto& one : applied.outcomes) {
     if (one.repeated)

@@ -13,32 +13,33 @@
 
 namespace shoal::sessions {
 
-class Replicas {
+class ControllerSessions {
  public:
-  Replicas(Context& context, std::shared_ptr<const SessionsSetup> setup, std::string name);
-  ~Replicas();  // closes all connections
-  Replicas(const Replicas&) = delete;
-  Replicas& operator=(const Replicas&) = delete;
+  ControllerSessions(Context& context, std::shared_ptr<const SessionsSetup> setup,
+                     std::string name);
+  ~ControllerSessions();  // closes all connections
+  ControllerSessions(const ControllerSessions&) = delete;
+  ControllerSessions& operator=(const ControllerSessions&) = delete;
 
   void add(std::shared_ptr<Session> session);
   void end_all(const external::Goodbye& why);
   // Checks the sessions, activates or deactivates a program, and writes the status.
   void update(const objects::View& view);
-  size_t sessions() const { return replicas_.size(); }  // including those that are closing
+  size_t sessions() const { return programs_.size(); }  // including those that are closing
   // Whether this object may be destroyed. Call update() first.
   bool is_idle() const;
 
  private:
   using Controller = objects::Typed<external::Controller>;
-  struct Replica {
+  struct Program {
     std::shared_ptr<Session> session;
     api::Time since;
     SessionState state = {};
     MonoTime next_check = MonoTime::min();  // of its permission
     std::optional<MonoTime> closed_at = {}, ended_at = {};
-    bool can_lead() const { return state.hello && !state.silent && !state.end; }
+    bool is_candidate() const { return state.hello && !state.silent && !state.end; }
   };
-  struct Lead {
+  struct Active {
     std::shared_ptr<Session> session;
     std::shared_ptr<controllers::ProgramLink> link;
     Uid uid;  // of the Controller
@@ -47,16 +48,16 @@ class Replicas {
     std::string mismatch;
   };
 
-  // replicas.cpp
-  void update_replica(Replica& replica, const objects::View& view, bool check_now);
-  void check_lead(const objects::View& view, const Controller& controller);
-  void start_lead(const objects::View& view, const Controller& controller);
-  void end_lead(bool blames_program);
+  // controller_sessions.cpp
+  void update_program(Program& program, const objects::View& view, bool check_now);
+  void check_active(const objects::View& view, const Controller& controller);
+  void activate(const objects::View& view, const Controller& controller);
+  void deactivate(bool blames_program);
   bool has_candidate() const;
-  external::ControllerReplica listed(const Replica& replica) const;
+  external::ControllerReplica listed(const Program& program) const;
   api::Time time_now() const;
 
-  // replicas_status.cpp
+  // controller_sessions_status.cpp
   void write(const objects::View& view, const Controller& controller);
   LocalSessions local_sessions(const objects::View& view) const;
   log::Transaction status_write(const objects::View& view, const Controller& controller,
@@ -66,11 +67,11 @@ class Replicas {
   Context& context_;
   const std::shared_ptr<const SessionsSetup> setup_;
   const std::string name_, shard_;
-  std::vector<Replica> replicas_;  // oldest first
-  std::optional<Lead> lead_;
+  std::vector<Program> programs_;  // oldest first
+  std::optional<Active> active_;
   bool stopping_ = false;  // the actors of the last active program have not ended yet
   size_t awaited_ = 0;     // StartChild requests that the supervisor has not answered yet
-  MonoTime next_lead_ = MonoTime::min();
+  MonoTime next_activation_ = MonoTime::min();
   // These are kept until a status that contains them has been committed.
   std::deque<external::ControllerSessionEnd> ended_;
   std::shared_ptr<const controllers::ControllerReport> last_report_;

@@ -1,4 +1,4 @@
-#include "node/base/state/hand_over.hpp"
+#include "node/base/state/leadership_transfer.hpp"
 
 #include <gtest/gtest.h>
 

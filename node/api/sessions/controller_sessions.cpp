@@ -1,6 +1,6 @@
 // Keeps the sessions of a Controller, and chooses its active program.
 
-#include "node/api/sessions/replicas.hpp"
+#include "node/api/sessions/controller_sessions.hpp"
 
 #include <algorithm>
 
@@ -16,7 +16,7 @@ constexpr Duration check_access_every = 1s;
 constexpr Duration report_close_within = 300ms;
 // Each activation costs log entries and a reconcile of all objects, even if the program fails at
 // once.
-constexpr Duration between_leads_min = 250ms;
+constexpr Duration between_activations_min = 250ms;
 constexpr Duration supervisor_deadline = 1min;
 
 void send_to(Session& session, external::ToProgram message) {
@@ -35,77 +35,79 @@ std::vector<controllers::FailingObject> suspects_in(const external::ControllerSt
 
 }  // namespace
 
-Replicas::Replicas(Context& context, std::shared_ptr<const SessionsSetup> setup, std::string name)
+ControllerSessions::ControllerSessions(Context& context, std::shared_ptr<const SessionsSetup> setup,
+                                       std::string name)
     : context_(context),
       setup_(std::move(setup)),
       name_(std::move(name)),
       shard_(controllers::external_shard(name_)) {}
 
-Replicas::~Replicas() {
-  if (lead_) {
-    lead_->link->close();
-    lead_->session->set_link(nullptr);
+ControllerSessions::~ControllerSessions() {
+  if (active_) {
+    active_->link->close();
+    active_->session->set_link(nullptr);
     setup_->controllers_supervisor.send_unbounded(StopChild{name_, {}});
   }
-  for (const Replica& replica : replicas_) replica.session->exchange().abort();
+  for (const Program& program : programs_) program.session->exchange().abort();
 }
 
-api::Time Replicas::time_now() const {
+api::Time ControllerSessions::time_now() const {
   return api::Time::from_unix_ns(context_.wall().time_since_epoch().count());
 }
 
-external::ControllerReplica Replicas::listed(const Replica& replica) const {
+external::ControllerReplica ControllerSessions::listed(const Program& program) const {
   external::ControllerReplica entry;
-  entry.replica = replica.state.replica;
+  entry.replica = program.state.replica;
   entry.node = setup_->node();
-  entry.sdk = replica.state.hello->sdk;
-  entry.since = replica.since;
+  entry.sdk = program.state.hello->sdk;
+  entry.since = program.since;
   return entry;
 }
 
-void Replicas::add(std::shared_ptr<Session> session) {
-  replicas_.push_back({std::move(session), time_now()});
+void ControllerSessions::add(std::shared_ptr<Session> session) {
+  programs_.push_back({std::move(session), time_now()});
 }
 
-void Replicas::end_all(const external::Goodbye& why) {
-  for (const Replica& replica : replicas_) replica.session->end(why);
+void ControllerSessions::end_all(const external::Goodbye& why) {
+  for (const Program& program : programs_) program.session->end(why);
 }
 
-bool Replicas::has_candidate() const {
-  return std::ranges::any_of(replicas_, &Replica::can_lead);
+bool ControllerSessions::has_candidate() const {
+  return std::ranges::any_of(programs_, &Program::is_candidate);
 }
 
-void Replicas::update(const objects::View& view) {
+void ControllerSessions::update(const objects::View& view) {
   const auto controller = view.get<external::Controller>("", name_);
-  for (Replica& replica : replicas_) update_replica(replica, view, !controller);
-  if (lead_) check_lead(view, controller);
-  std::erase_if(replicas_, [](const Replica& each) { return each.ended_at && each.closed_at; });
-  if (!lead_ && controller) start_lead(view, controller);
+  for (Program& program : programs_) update_program(program, view, !controller);
+  if (active_) check_active(view, controller);
+  std::erase_if(programs_, [](const Program& each) { return each.ended_at && each.closed_at; });
+  if (!active_ && controller) activate(view, controller);
   write(view, controller);
 }
 
-void Replicas::update_replica(Replica& replica, const objects::View& view, bool check_now) {
-  Session& session = *replica.session;
+void ControllerSessions::update_program(Program& program, const objects::View& view,
+                                        bool check_now) {
+  Session& session = *program.session;
   const MonoTime now = context_.now();
-  if (!replica.closed_at && session.exchange().closed()) replica.closed_at = now;
-  if (replica.closed_at && now - *replica.closed_at >= report_close_within)
+  if (!program.closed_at && session.exchange().closed()) program.closed_at = now;
+  if (program.closed_at && now - *program.closed_at >= report_close_within)
     session.end({"Disconnected", "the program has exited or closed the connection", true});
-  if (!replica.ended_at && (check_now || now >= replica.next_check)) {
-    replica.next_check = now + check_access_every;
+  if (!program.ended_at && (check_now || now >= program.next_check)) {
+    program.next_check = now + check_access_every;
     if (auto why = check_access(session.access(), name_, view, *setup_->controllers->tokens,
                                 true_clock_of(context_.clock()).wall()))
       session.end(std::move(*why));
   }
-  replica.state = session.state();
-  if (replica.ended_at && now - *replica.ended_at >= setup_->bounds.goodbye_time)
+  program.state = session.state();
+  if (program.ended_at && now - *program.ended_at >= setup_->bounds.goodbye_time)
     session.exchange().abort();
-  if (replica.ended_at || !replica.state.end) return;
-  replica.ended_at = now;
+  if (program.ended_at || !program.state.end) return;
+  program.ended_at = now;
   auto& end = ended_.emplace_back();
-  end.replica = replica.state.replica;
+  end.replica = program.state.replica;
   end.node = setup_->node();
-  end.reason = replica.state.end->reason;
-  end.message = replica.state.end->message;
+  end.reason = program.state.end->reason;
+  end.message = program.state.end->message;
   end.time = time_now();
   log_info("controller_session_ended", {{"controller", name_},
                                         {"replica", end.replica},
@@ -114,34 +116,34 @@ void Replicas::update_replica(Replica& replica, const objects::View& view, bool 
   if (ended_.size() > listed_ends_max) ended_.pop_front();
 }
 
-void Replicas::check_lead(const objects::View& view, const Controller& controller) {
-  Replica& active = *std::ranges::find(replicas_, lead_->session, &Replica::session);
+void ControllerSessions::check_active(const objects::View& view, const Controller& controller) {
+  Program& active = *std::ranges::find(programs_, active_->session, &Program::session);
   const auto is_elsewhere = [&](const external::ControllerReplica& standby) {
     return standby.node != setup_->node() && is_fit(view.snapshot(), standby.node);
   };
   if (active.state.silent && controller &&
       (has_candidate() || std::ranges::any_of(controller->status.standbys, is_elsewhere))) {
     active.session->end({"Silent", "the program has not answered; a standby takes over", true});
-    update_replica(active, view, false);
+    update_program(active, view, false);
   }
   if (const auto& end = active.state.end)
-    return end_lead(end->reason == "Disconnected" || is_programs_defect(end->reason));
-  if (controller && controller->metadata.uid == lead_->uid &&
-      controller->metadata.generation == lead_->generation &&
+    return deactivate(end->reason == "Disconnected" || is_programs_defect(end->reason));
+  if (controller && controller->metadata.uid == active_->uid &&
+      controller->metadata.generation == active_->generation &&
       may_host(view.snapshot(), shard_, setup_->node()))
     return;
-  end_lead(false);
+  deactivate(false);
   send_to(*active.session, external::StandBy{});
 }
 
-void Replicas::start_lead(const objects::View& view, const Controller& controller) {
-  if (stopping_ || context_.now() < next_lead_ || !has_candidate()) return;
+void ControllerSessions::activate(const objects::View& view, const Controller& controller) {
+  if (stopping_ || context_.now() < next_activation_ || !has_candidate()) return;
   if (!may_host(view.snapshot(), shard_, setup_->node())) return;
   // The spec may name another service account than at the last check.
-  for (Replica& replica : replicas_) update_replica(replica, view, true);
-  const auto chosen = std::ranges::find_if(replicas_, &Replica::can_lead);
-  if (chosen == replicas_.end()) return;
-  next_lead_ = context_.now() + between_leads_min;
+  for (Program& program : programs_) update_program(program, view, true);
+  const auto chosen = std::ranges::find_if(programs_, &Program::is_candidate);
+  if (chosen == programs_.end()) return;
+  next_activation_ = context_.now() + between_activations_min;
   const auto session = chosen->session;
   controllers::ExternalOptions options;
   options.name = name_;
@@ -160,22 +162,22 @@ void Replicas::start_lead(const objects::View& view, const Controller& controlle
   };
   options.suspects = last_report_ ? last_report_->failing : suspects_in(controller->status);
   const auto link = std::make_shared<controllers::ProgramLink>(std::move(options));
-  lead_ = Lead{session,
-               link,
-               controller->metadata.uid,
-               controller->metadata.generation,
-               listed(*chosen),
-               describe_mismatch(controller->spec, chosen->state.hello->description)};
-  lead_->replica.since = time_now();
+  active_ = Active{session,
+                   link,
+                   controller->metadata.uid,
+                   controller->metadata.generation,
+                   listed(*chosen),
+                   describe_mismatch(controller->spec, chosen->state.hello->description)};
+  active_->replica.since = time_now();
   session->set_link(link);
   log_info("controller_replica_active",
-           {{"controller", name_}, {"replica", lead_->replica.replica}});
+           {{"controller", name_}, {"replica", active_->replica.replica}});
   // The start fails if actors of an earlier incarnation of the LeadsActor are still there.
   const auto started = [this, link](const Result<Done>& result) {
     --awaited_;
-    if (result.ok() || !lead_ || lead_->link != link) return;
-    const auto active = lead_->session;
-    end_lead(false);
+    if (result.ok() || !active_ || active_->link != link) return;
+    const auto active = active_->session;
+    deactivate(false);
     send_to(*active, external::StandBy{});
   };
   ++awaited_;
@@ -184,11 +186,11 @@ void Replicas::start_lead(const objects::View& view, const Controller& controlle
                  reply_here<Done>(context_, supervisor_deadline, started)});
 }
 
-void Replicas::end_lead(bool blames_program) {
-  const Lead lead = *std::exchange(lead_, std::nullopt);
-  lead.session->set_link(nullptr);
-  const auto before = lead.link->report();
-  const auto after = lead.link->close();
+void ControllerSessions::deactivate(bool blames_program) {
+  const Active previous = *std::exchange(active_, std::nullopt);
+  previous.session->set_link(nullptr);
+  const auto before = previous.link->report();
+  const auto after = previous.link->close();
   // A program that never got the shard knows nothing about the objects.
   if (after.epoch != 0)
     last_report_ =

@@ -1,7 +1,7 @@
 // Writes the status of a Controller, and releases its shard.
 
 #include "actors/controllers/external/session_reader.hpp"
-#include "node/api/sessions/replicas.hpp"
+#include "node/api/sessions/controller_sessions.hpp"
 #include "node/api/sessions/rules/shard_holder.hpp"
 
 namespace shoal::sessions {
@@ -9,7 +9,7 @@ namespace {
 
 // The minimum time between two status writes of a node: if the programs have changed, and if only
 // their progress has.
-constexpr Duration replicas_period = 100ms, progress_period = 1s;
+constexpr Duration programs_period = 100ms, progress_period = 1s;
 constexpr Duration status_outcome_deadline = 45s;  // longer than the proposer keeps trying
 
 // The texts can quote the program.
@@ -41,35 +41,35 @@ Progress progress_of(const controllers::ControllerReport& report) {
 
 }  // namespace
 
-bool Replicas::is_idle() const {
-  return replicas_.empty() && !lead_ && !stopping_ && !writing_ && awaited_ == 0 &&
+bool ControllerSessions::is_idle() const {
+  return programs_.empty() && !active_ && !stopping_ && !writing_ && awaited_ == 0 &&
          context_.now() - written_at_ > progress_period;
 }
 
-LocalSessions Replicas::local_sessions(const objects::View& view) const {
+LocalSessions ControllerSessions::local_sessions(const objects::View& view) const {
   LocalSessions local;
   local.node = setup_->node();
   local.ended.assign(ended_.begin(), ended_.end());
   if (last_report_) local.progress = progress_of(*last_report_);
-  if (lead_ && view.snapshot().shard_host(shard_) == local.node) {
-    if (const auto report = lead_->link->report(); report.epoch != 0) {
-      local.active = {lead_->replica, static_cast<int64_t>(report.epoch), report.problem_reason,
-                      report.problem_message, lead_->mismatch};
+  if (active_ && view.snapshot().shard_host(shard_) == local.node) {
+    if (const auto report = active_->link->report(); report.epoch != 0) {
+      local.active = {active_->replica, static_cast<int64_t>(report.epoch), report.problem_reason,
+                      report.problem_message, active_->mismatch};
       local.progress = progress_of(report);
     }
   }
-  for (const Replica& replica : replicas_)
-    if (replica.can_lead() && !(lead_ && lead_->session == replica.session))
-      local.standbys.push_back(listed(replica));
+  for (const Program& program : programs_)
+    if (program.is_candidate() && !(active_ && active_->session == program.session))
+      local.standbys.push_back(listed(program));
   return local;
 }
 
-void Replicas::write(const objects::View& view, const Controller& controller) {
+void ControllerSessions::write(const objects::View& view, const Controller& controller) {
   const Duration waited = context_.now() - written_at_;
-  if (writing_ || (write_failed_ && waited < replicas_period)) return;
+  if (writing_ || (write_failed_ && waited < programs_period)) return;
   const bool releases =
-      !lead_ && !has_candidate() && view.snapshot().shard_host(shard_) == setup_->node();
-  if (!releases && waited < replicas_period) return;
+      !active_ && !has_candidate() && view.snapshot().shard_host(shard_) == setup_->node();
+  if (!releases && waited < programs_period) return;
   log::Transaction transaction;
   // The next holder finds the suspects in the status, so it is written together with the release.
   // But a status that cannot be written must not keep the shard here.
@@ -91,8 +91,9 @@ void Replicas::write(const objects::View& view, const Controller& controller) {
 }
 
 // The result is empty if an admission policy refuses the write.
-log::Transaction Replicas::status_write(const objects::View& view, const Controller& controller,
-                                        external::ControllerStatus status) {
+log::Transaction ControllerSessions::status_write(const objects::View& view,
+                                                  const Controller& controller,
+                                                  external::ControllerStatus status) {
   api::WriteContext write;
   write.caller = {"system:apiserver", "", {std::string(api::group_masters)}};
   write.now = context_.wall();
@@ -105,7 +106,7 @@ log::Transaction Replicas::status_write(const objects::View& view, const Control
   return planned.ok() ? std::move(planned->transaction) : log::Transaction();
 }
 
-void Replicas::propose(log::Transaction transaction) {
+void ControllerSessions::propose(log::Transaction transaction) {
   transaction.user = "system:apiserver";
   writing_ = true;
   written_at_ = context_.now();

@@ -1,4 +1,4 @@
-#include "node/base/state/hand_over.hpp"
+#include "node/base/state/leadership_transfer.hpp"
 
 #include <algorithm>
 #include <future>
@@ -7,7 +7,7 @@
 namespace shoal::node {
 namespace {
 
-constexpr Duration hand_over_poll_gap = std::chrono::milliseconds(1);
+constexpr Duration leader_poll_gap = std::chrono::milliseconds(1);
 
 }  // namespace
 
@@ -24,8 +24,8 @@ std::optional<MemberId> next_leader(const raft::RaftStatus& status) {
   return best ? std::optional(best->id) : std::nullopt;
 }
 
-void hand_over(const Ref<replica::RaftActor::Mail>& raft, const replica::Leadership& leadership,
-               MemberId self, Duration timeout) {
+void transfer_leadership(const Ref<replica::RaftActor::Mail>& raft,
+                         const replica::Leadership& leadership, MemberId self, Duration timeout) {
   if (leadership.leader() != self) return;
   const auto until = std::chrono::steady_clock::now() + timeout;
   auto asked = std::make_shared<std::promise<Result<raft::RaftStatus>>>();
@@ -40,7 +40,7 @@ void hand_over(const Ref<replica::RaftActor::Mail>& raft, const replica::Leaders
   // Wait until the new leader is known. Before that, this member is the leader or there is none.
   auto over = [&] { return leadership.leader() != self && leadership.leader() != MemberId{}; };
   while (!over() && std::chrono::steady_clock::now() < until)
-    std::this_thread::sleep_for(hand_over_poll_gap);
+    std::this_thread::sleep_for(leader_poll_gap);
 }
 
 }  // namespace shoal::node

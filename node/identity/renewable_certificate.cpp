@@ -1,8 +1,8 @@
-#include "node/identity/renewed.hpp"
+#include "node/identity/renewable_certificate.hpp"
 
 namespace shoal::node {
 
-Status Renewed::renew(WallTime now) {
+Status RenewableCertificate::renew(WallTime now) {
   const bool issued = source_ == Source::authority;
   if (issued && installed_ && !installed_->due_for_rotation(now)) return {};
   auto pair = make_(now);

@@ -15,7 +15,7 @@ std::optional<MemberId> next_leader(const raft::RaftStatus& status);
 
 // Transfers leadership and waits until another leader is known, at most for `timeout`. Does
 // nothing if this node is not the leader. Blocks.
-void hand_over(const Ref<replica::RaftActor::Mail>& raft, const replica::Leadership& leadership,
-               MemberId self, Duration timeout);
+void transfer_leadership(const Ref<replica::RaftActor::Mail>& raft,
+                         const replica::Leadership& leadership, MemberId self, Duration timeout);
 
 }  // namespace shoal::node
