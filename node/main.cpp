@@ -11,8 +11,7 @@
 
 #include "actors/runtime/services/thread_executor.hpp"
 #include "node/agent/resources/eviction/victims.hpp"
-#include "node/daemon/fsync.hpp"
-#include "node/daemon/own_address.hpp"
+#include "node/daemon/data_directory.hpp"
 #include "node/daemon/real_environment.hpp"
 #include "node/daemon/services/node.hpp"
 #include "node/guard/decide.hpp"

@@ -15,6 +15,7 @@
 #include "node/base/state/state.hpp"
 #include "node/options/options.hpp"
 #include "schema/base/metrics/metrics.hpp"
+#include "schema/base/status.hpp"
 #include "storage/engine/fault/faulty_disk.hpp"
 
 namespace shoal::node {
@@ -33,5 +34,10 @@ void handle_damage(const Options& options, const Status& damage);
 // Returns the free space on the disk with this directory. If it cannot be determined, the result is
 // a large disk without free space.
 disk_pressure::DiskSpace disk_space_of(const std::string& directory);
+
+// Makes fsync() and related calls return at once and without an effect, in this process and those
+// that it starts. This includes the calls of libraries such as RocksDB. Call it before the first
+// thread is created.
+Status skip_fsync();
 
 }  // namespace shoal::node

@@ -1,4 +1,4 @@
-#include "node/daemon/fsync.hpp"
+#include "node/daemon/data_directory.hpp"
 
 #include <linux/filter.h>
 #include <linux/seccomp.h>

@@ -1,4 +1,4 @@
-#include "node/daemon/own_address.hpp"
+#include "node/daemon/real_environment.hpp"
 
 #include "node/network/kernel/machine.hpp"
 #include "schema/base/log/logging.hpp"

@@ -38,4 +38,13 @@ class ClusterKeys {
   std::shared_ptr<aggregator::FrontProxy> front_proxy_;
 };
 
+// Signs certificates with the authority of the cluster. Every member has the key of the authority;
+// the epoch of the controller's shard decides which one writes certificates.
+
+using CurrentAuthority = std::function<Result<tls::Authority>()>;
+
+// Returns a copy of `tokens` that can also sign certificates with the current authority.
+std::shared_ptr<const api::Tokens> with_authority(const api::Tokens& tokens,
+                                                  CurrentAuthority current);
+
 }  // namespace shoal::node

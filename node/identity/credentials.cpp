@@ -1,6 +1,7 @@
 #include "node/identity/credentials.hpp"
 
 #include <arpa/inet.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>
@@ -9,7 +10,7 @@
 #include "actors/api/writes/registry/service_ranges.hpp"
 #include "actors/net/tls/pem_file.hpp"
 #include "actors/net/tls/token.hpp"
-#include "node/identity/kubeconfig.hpp"
+#include "schema/base/base64.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/sha256.hpp"
 #include "schema/base/text.hpp"
@@ -182,6 +183,34 @@ Result<StaticTokens> read_static_tokens(const std::string& token_file) {
     auto found = known.find(sha256_hex(token));
     return found == known.end() ? std::nullopt : std::optional(found->second);
   });
+}
+
+std::string print_kubeconfig(const std::string& cluster_name, const std::string& server,
+                             const std::string& ca_pem, const tls::KeyPair& client,
+                             const std::string& server_name) {
+  return fmt::format(
+      R"(apiVersion: v1
+kind: Config
+clusters:
+- name: {0}
+  cluster:
+    server: https://{1}{5}
+    certificate-authority-data: {2}
+users:
+- name: {0}-admin
+  user:
+    client-certificate-data: {3}
+    client-key-data: {4}
+contexts:
+- name: {0}
+  context:
+    cluster: {0}
+    user: {0}-admin
+current-context: {0}
+)",
+      cluster_name, server, encode_base64(ca_pem), encode_base64(client.certificate_pem),
+      encode_base64(client.key_pem),
+      server_name.empty() ? "" : "\n    tls-server-name: " + server_name);
 }
 
 }  // namespace shoal::node

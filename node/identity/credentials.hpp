@@ -10,6 +10,7 @@
 #include "actors/api/access/auth/tokens.hpp"
 #include "actors/cluster/keys/node_keys.hpp"
 #include "actors/net/tls/authority.hpp"
+#include "actors/net/tls/certificate.hpp"
 #include "node/options/options.hpp"
 #include "schema/base/result.hpp"
 
@@ -70,5 +71,11 @@ Result<StaticTokens> read_static_tokens(const std::string& token_file);
 // that all nodes share, unless the options name another signing key.
 Result<std::shared_ptr<const api::Tokens>> open_tokens(const Options& options,
                                                        std::shared_ptr<const keys::NodeKeys> keys);
+
+// Creates the kubeconfig of an administrator. Pure.
+// `server` is host:port. A non-empty `server_name` becomes tls-server-name.
+std::string print_kubeconfig(const std::string& cluster_name, const std::string& server,
+                             const std::string& ca_pem, const tls::KeyPair& client,
+                             const std::string& server_name);
 
 }  // namespace shoal::node

@@ -39,9 +39,6 @@ inline Status set_seconds(const po::variables_map& given, const char* flag, Dura
   return {};
 }
 
-// flags_json.cpp
-std::string flags_json(std::string_view usage, const po::options_description& flags);
-
 // ingress_flags.cpp. Options::manage_network and the other ports must be set before.
 void add_ingress_flags(po::options_description& flags);
 Status set_ingress_options(const po::variables_map& given, Options& options);
@@ -59,5 +56,9 @@ Status set_range_options(const po::variables_map& given, Options& options);
 // pod_flags.cpp: the runtime, cgroups and eviction. Options::dev must be set before.
 void add_pod_flags(po::options_description& flags);
 Status set_pod_options(const po::variables_map& given, Options& options);
+
+// volumes_dir.cpp. Local-path volumes are the only data of a node that no other node has. They must
+// be outside the data directory, which several repairs tell the administrator to empty.
+bool has_volumes_in_data_dir(const Options& options);
 
 }  // namespace shoal::node

@@ -10,7 +10,8 @@
 #include <sstream>
 
 #include "node/options/flags.hpp"
-#include "node/options/volumes_dir.hpp"
+#include "schema/base/json/value.hpp"
+#include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"
 
 namespace shoal::node {
@@ -507,6 +508,16 @@ Result<Options> from_flags(const po::variables_map& given) {
   return o;
 }
 
+// `shoald --help=json`, from which tools/dev/site generates the man page and the reference.
+std::string flags_json(const po::options_description& flags) {
+  json::Array options;
+  for (const auto& flag : flags.options())
+    options.push_back(json::Members{{"name", flag->long_name()},
+                                    {"value", flag->semantic()->max_tokens() > 0 ? "VALUE" : ""},
+                                    {"help", flag->description()}});
+  return json::print(json::Members{{"help", usage}, {"options", std::move(options)}}) + "\n";
+}
+
 }  // namespace
 
 Result<Endpoint> parse_endpoint(std::string_view text) {
@@ -530,7 +541,7 @@ Result<Endpoint> parse_endpoint(std::string_view text) {
 Result<Invocation> parse(const std::vector<std::string>& arguments) {
   auto flags = described();
   if (arguments.size() == 1 && arguments[0] == "--help=json")
-    return Invocation{Invocation::Act::print, {}, flags_json(usage, flags)};
+    return Invocation{Invocation::Act::print, {}, flags_json(flags)};
   po::variables_map given;
   try {
     po::store(po::command_line_parser(arguments).options(flags).positional({}).run(), given);

@@ -1,4 +1,4 @@
-#include "node/options/volumes_dir.hpp"
+#include "node/options/flags.hpp"
 
 #include <filesystem>
 

@@ -12,11 +12,21 @@ namespace shoal::node {
 
 class CacheActor final : public Actor<CacheActor, CacheMail> {
  public:
-  CacheActor(Context& context, std::shared_ptr<objects::Cache> cache);
-  Status start() override;
-  void on(const DropUnused&);
+  CacheActor(Context& context, std::shared_ptr<objects::Cache> cache)
+      : Actor(context), cache_(std::move(cache)) {}
+
+  Status start() override {
+    send_later(drop_every, DropUnused{});
+    return {};
+  }
+  void on(const DropUnused&) {
+    cache_->drop_unused();
+    send_later(drop_every, DropUnused{});
+  }
 
  private:
+  static constexpr Duration drop_every = std::chrono::seconds(5);
+
   const std::shared_ptr<objects::Cache> cache_;
 };
 

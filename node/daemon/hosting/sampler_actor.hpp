@@ -2,12 +2,26 @@
 // SamplerActor measures the CPU and memory that the pods of this process use. For the autoscaler
 // and the metrics API, it also collects the samples of the other nodes. It keeps no state.
 
+#include <memory>
+#include <vector>
+
 #include "actors/cluster/context/cluster.hpp"
+#include "actors/cluster/usage/usage.hpp"
 #include "node/daemon/hosting/agents.hpp"
-#include "node/daemon/hosting/pod_usage.hpp"
+#include "node/runtime/mailbox/runtime_ref.hpp"
 #include "schema/actor/actor.hpp"
+#include "schema/actor/reply.hpp"
 
 namespace shoal::node {
+
+// Answers with samples of the pods in these namespaces. Pods that a runtime cannot measure are
+// omitted. The clock must outlive the runtimes. Unless `machine` is empty, a request for all
+// namespaces also gets a sample of this machine, under that node name. An empty set of namespaces
+// means all. Thread safe; never blocks. The reply runs on any thread.
+void answer_usage(const std::vector<runtime::RuntimeRef>& runtimes,
+                  std::function<Uid(const Uid&)> api_uid, const std::string& machine,
+                  const Clock& clock, const usage::Namespaces& namespaces,
+                  Reply<usage::Samples> reply);
 
 // The objects that it points to must outlive the actor.
 struct SamplerSetup {

@@ -5,7 +5,6 @@
 #include "node/agent/plugins/driver_sync.hpp"
 #include "node/agent/volumes/claims/volume_folders.hpp"
 #include "node/network/child/child.hpp"
-#include "node/network/dns/sync/dns_metrics.hpp"
 #include "node/network/dns/sync/dns_sync.hpp"
 #include "node/network/ingress/acme/issuer.hpp"
 #include "node/network/ingress/ingress_metrics.hpp"

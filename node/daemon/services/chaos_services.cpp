@@ -6,7 +6,6 @@
 #include "node/guard/memory_folder.hpp"
 #include "node/guard/watchdog/watchdog.hpp"
 #include "node/operations/chaos/actors/actor_faults.hpp"
-#include "node/operations/chaos/actors/message_types.hpp"
 #include "node/operations/chaos/api/fault_api.hpp"
 #include "node/operations/chaos/host/host_families.hpp"
 #include "node/operations/chaos/injector/injector.hpp"

@@ -7,7 +7,7 @@
 #include <deque>
 
 #include "node/network/api_address/packet_socket.hpp"
-#include "node/network/api_address/rules/clients.hpp"
+#include "node/network/api_address/rules/packets.hpp"
 
 namespace shoal::network {
 

@@ -8,7 +8,7 @@
 #include <thread>
 
 #include "node/guard/process_id.hpp"
-#include "node/network/child/sockets.hpp"
+#include "node/network/child/processes.hpp"
 
 namespace shoal::node {
 namespace {

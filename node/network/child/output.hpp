@@ -6,7 +6,7 @@
 #include <mutex>
 
 #include "actors/runtime/services/thread.hpp"
-#include "node/network/child/sockets.hpp"
+#include "node/network/child/processes.hpp"
 
 namespace shoal::node {
 

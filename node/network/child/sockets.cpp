@@ -1,4 +1,4 @@
-#include "node/network/child/sockets.hpp"
+#include "node/network/child/processes.hpp"
 
 #include <netinet/in.h>
 #include <poll.h>

@@ -2,8 +2,11 @@
 // HostCertificates provides the certificates of all hosts with TLS. It checks those in Secrets, and
 // issues the missing ones, so that HAProxy never gets the key of an authority.
 
+#include "actors/net/tls/authority.hpp"
 #include "actors/net/tls/certificate.hpp"
 #include "node/network/ingress/haproxy/certificate_list.hpp"
+#include "storage/objects/plan.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::network {
 
@@ -24,5 +27,15 @@ class HostCertificates {
   std::string authority_;                 // the authority that has issued the entries
   std::map<std::string, Entry> entries_;  // by the key of the Secret, or by the hosts
 };
+
+// The certificate authority for hosts without a Secret of their own. Tenants choose these hosts, so
+// it must not be the authority that clients trust for the API. All nodes share it through the
+// Secret kube-system/shoal-ingress-ca, which an administrator may replace.
+
+// Returns the certificate and the key in the Secret, unchecked; nothing if it does not exist.
+std::optional<tls::KeyPair> read_ingress_authority(const objects::View& view);
+
+// Creates the Secret with a new random key. The plan is empty while its namespace is missing.
+Result<objects::Plan> plan_ingress_authority(const objects::View& view, WallTime now);
 
 }  // namespace shoal::network

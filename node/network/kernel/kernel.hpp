@@ -1,7 +1,11 @@
 #pragma once
 // Changes the network namespace of this process. All functions block and need CAP_NET_ADMIN.
 
+#include <sys/types.h>
+
+#include <cstdint>
 #include <functional>
+#include <set>
 #include <span>
 
 #include "node/network/rules/addresses.hpp"
@@ -44,5 +48,11 @@ Status enable_bridge_filter();
 
 // Deletes tracked UDP flows. `is_stale` gets their destination before and after translation.
 Status delete_udp_flows(const std::function<bool(Address original, Address translated)>& is_stale);
+
+// Ends connections to machines that are gone, long before TCP would give up on them.
+// Finds the TCP connections of a user's processes to these addresses, and opens another connection
+// to each address. If an address neither accepts nor refuses it within 600 ms, aborts the user's
+// connections to that address. Returns the number of aborted connections.
+size_t end_connections_to_silent(const std::set<uint32_t>& ips, uid_t user);
 
 }  // namespace shoal::network

@@ -1,4 +1,4 @@
-#include "node/network/kernel/silent_peers.hpp"
+#include "node/network/kernel/kernel.hpp"
 
 #include <linux/inet_diag.h>
 #include <linux/sock_diag.h>

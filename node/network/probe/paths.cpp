@@ -1,4 +1,4 @@
-#include "node/network/probe/paths.hpp"
+#include "node/network/probe/probe.hpp"
 
 #include <netinet/ip.h>
 #include <netinet/ip_icmp.h>

@@ -1,4 +1,4 @@
-#include "node/network/probe/probe_pod.hpp"
+#include "node/network/probe/probe.hpp"
 
 #include <fcntl.h>
 #include <linux/filter.h>

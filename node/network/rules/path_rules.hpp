@@ -10,7 +10,7 @@ namespace shoal::network {
 // The MTUs of the paths to other nodes, by their addresses. 0: that of this node's interface.
 using PathMtus = std::map<uint32_t, uint32_t>;
 
-// The probe is a pod without a process; see probe/probe_pod.hpp.
+// The probe is a pod without a process; see probe/probe.hpp.
 inline constexpr uint16_t probe_port = 9;
 // When the probe connects to this address, it reaches itself, as a pod does through its Service.
 inline constexpr uint32_t probe_mirror_ip = 169u << 24 | 254u << 16 | 20u << 8 | 254u;

@@ -2,7 +2,7 @@
 // runs.
 
 #include "actors/cluster/rules/member.hpp"
-#include "node/operations/backup/folder.hpp"
+#include "node/operations/backup/backups.hpp"
 #include "node/operations/backup/job/job.hpp"
 #include "node/operations/backup/job/recovery_key.hpp"
 #include "node/operations/backup/stored_objects.hpp"

@@ -3,6 +3,7 @@
 // starts the jobs, deletes old files, and publishes the node's report.
 
 #include "actors/api/server/extensions.hpp"
+#include "actors/cluster/backup/rules/schedule.hpp"
 #include "node/agent/resources/eviction/policy/policy.hpp"
 #include "node/base/sync/sync.hpp"
 #include "node/base/sync/writer.hpp"
@@ -38,5 +39,18 @@ void measure_backups(metrics::Registry& metrics, const objects::LocalReplica& re
 std::shared_ptr<api::Extensions> with_recovery_key(std::shared_ptr<api::Extensions> others,
                                                    const objects::LocalReplica& replica,
                                                    std::function<DataKeys()> data_keys);
+
+// The functions below manage the backups on the node's disk. They block. For this folder only.
+
+// Creates the folder if it is missing, deletes the backups that have expired or need too much
+// space, and returns the others, the newest first. Files with other names are never touched.
+Result<Backups> prune_folder(const BackupSetup& setup, const Retention& retention, int64_t now_s);
+
+// Deletes the temporary files of a job that has ended.
+void remove_leftovers(const std::string& data_dir);
+
+// Returns the bytes that must stay free on the disk of `folder`, on which `backups` are stored.
+uint64_t free_bytes_min(const BackupSetup& setup, const std::string& folder,
+                        const Backups& backups);
 
 }  // namespace shoal::backup

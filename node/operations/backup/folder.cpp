@@ -1,4 +1,4 @@
-#include "node/operations/backup/folder.hpp"
+#include "node/operations/backup/backups.hpp"
 
 #include <sys/stat.h>
 

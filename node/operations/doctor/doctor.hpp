@@ -43,4 +43,10 @@ struct DoctorSetup {
 // Call this before pods start, because it makes the node's CNI file sort first.
 std::vector<node::SyncSpec> doctor_syncs(const DoctorSetup& setup);
 
+// A path with a small MTU can keep nodes from electing a leader until they have measured it.
+inline constexpr Duration leader_wait_max = std::chrono::seconds(2);
+
+// The Sync `firewall`. `closed` gets the firewalls that drop by default and lack shoal's rule.
+node::SyncSpec firewall_sync(const DoctorSetup& setup, std::shared_ptr<SharedFindings> closed);
+
 }  // namespace shoal::doctor

@@ -3,7 +3,7 @@
 #include "actors/controllers/framework/admit.hpp"
 #include "node/base/state/state.hpp"
 #include "node/base/writer/writes.capnp.hpp"
-#include "node/operations/quarantine/rules/worker_strikes.hpp"
+#include "node/operations/quarantine/rules/rules.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/key.hpp"

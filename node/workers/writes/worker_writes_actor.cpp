@@ -8,7 +8,7 @@
 #include "actors/runtime/services/skewed_clock.hpp"
 #include "node/base/writer/node_context.hpp"
 #include "node/base/writer/writes_actor.hpp"
-#include "node/operations/quarantine/rules/worker_strikes.hpp"
+#include "node/operations/quarantine/rules/rules.hpp"
 #include "node/workers/writes/rules/confine.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/codec/capnp/message.hpp"

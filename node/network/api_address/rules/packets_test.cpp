@@ -2,7 +2,6 @@
 
 #include <gtest/gtest.h>
 
-#include "node/network/api_address/rules/clients.hpp"
 #include "schema/base/text.hpp"
 
 namespace shoal::network {

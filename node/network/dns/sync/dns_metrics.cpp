@@ -1,4 +1,4 @@
-#include "node/network/dns/sync/dns_metrics.hpp"
+#include "node/network/dns/sync/dns_sync.hpp"
 
 #include "node/network/dns/server/control_format.hpp"
 

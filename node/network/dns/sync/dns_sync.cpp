@@ -8,7 +8,6 @@
 #include "node/network/dns/forwarding.hpp"
 #include "node/network/dns/records/records.hpp"
 #include "node/network/dns/server/control_format.hpp"
-#include "node/network/dns/sync/dns_metrics.hpp"
 #include "node/network/kernel/kernel.hpp"
 #include "node/runtime/process/process_runtime.hpp"
 #include "schema/base/files.hpp"

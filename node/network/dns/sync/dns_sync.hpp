@@ -4,6 +4,8 @@
 
 #include "node/base/sync/sync.hpp"
 #include "node/base/sync/writer.hpp"
+#include "schema/base/metrics/metrics.hpp"
+#include "schema/base/result.hpp"
 #include "storage/store/watch_window.hpp"
 
 namespace shoal::dns {
@@ -19,5 +21,18 @@ struct DnsSetup {
 };
 
 node::SyncSpec dns_sync(const DnsSetup& setup);
+
+// DnsMetrics adds the reports of shoal-dns to the metrics of the node. Thread safe.
+class DnsMetrics {
+ public:
+  explicit DnsMetrics(metrics::Registry& registry);
+  // Accepts any bytes, because the process handles the queries of tenants.
+  Status add(std::string_view report) const;
+
+ private:
+  metrics::Family<metrics::Counter>& requests_;
+  metrics::Counter& rejected_;
+  metrics::Histogram& forward_seconds_;
+};
 
 }  // namespace shoal::dns

@@ -1,14 +1,16 @@
 #pragma once
 // A Filter is a table of iptables or nftables that belongs to another program, reduced to what
 // decides where it needs shoal's rule. A packet must pass every table, so a rule in shoal's own
-// table cannot admit it. Instead, shoal marks the packets of the cluster (marks.hpp), and inserts
+// table cannot admit it. Instead, shoal marks the packets of the cluster (admit_marks), and inserts
 // one rule that accepts the mark into each chain that drops packets by default. Rules that name
 // addresses or ports stay ahead of it. The parsers accept any text. Pure.
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
+#include "node/network/rules/service_rules.hpp"
 #include "schema/base/result.hpp"
 
 namespace shoal::network {
@@ -56,5 +58,11 @@ std::vector<std::string> denying_chains(const Filter& filter);
 // denying_chains(), and removes it from all other chains. Without `admit`, it only removes. Empty
 // if nothing must change.
 std::string admit_script(const Filter& filter, bool admit);
+
+// Computes the nftables table `shoal-firewall`, which marks the packets that other programs'
+// firewalls must admit. It opens no port of the machine to the outside or to other nodes, except
+// those of the tunnel and of the health checks of load balancers. Pure.
+Items admit_marks(const LocalNode& node, const ClusterRanges& ranges,
+                  const std::set<uint16_t>& health_ports);
 
 }  // namespace shoal::network

@@ -6,7 +6,6 @@
 #include "actors/net/tls/authority.hpp"
 #include "node/network/ingress/acme/certificates.hpp"
 #include "node/network/ingress/acme/order.hpp"
-#include "node/network/ingress/acme/pauses.hpp"
 
 namespace shoal::acme {
 namespace {

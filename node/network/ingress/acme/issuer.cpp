@@ -8,7 +8,6 @@
 #include "actors/runtime/services/skewed_clock.hpp"
 #include "node/network/ingress/acme/certificates.hpp"
 #include "node/network/ingress/acme/order.hpp"
-#include "node/network/ingress/acme/pauses.hpp"
 #include "schema/base/log/logging.hpp"
 #include "storage/objects/quarantine.hpp"
 

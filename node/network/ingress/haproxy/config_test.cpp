@@ -1,6 +1,11 @@
 #include "node/network/ingress/haproxy/config.hpp"
 
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include "node/network/ingress/haproxy/certificate_list.hpp"
 #include "node/network/ingress/haproxy/rendering_fixture.hpp"
+#include "node/network/ingress/haproxy/text.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/golden/golden.hpp"
 
@@ -93,6 +98,32 @@ TEST_F(Rendering, closes_the_rules_beyond_the_limit_of_an_object) {
   sections.resize(sections.find("\nbackend spare"));
   EXPECT_NE(sections.find("server s15 "), sections.npos);
   EXPECT_EQ(sections.find("server s16 "), sections.npos);
+}
+
+void ask_for(routing::Hosts& hosts, const std::string& name, const std::string& namespace_,
+             const std::string& secret) {
+  hosts.all[name].tls = {namespace_, secret, true, true, namespace_};
+}
+
+TEST(Challenges, are_answered_only_for_hosts_that_can_be_ordered) {
+  routing::Hosts hosts;
+  for (int i = 0; i < 51; ++i) ask_for(hosts, fmt::format("h{}.test", i), "a", "crowded");
+  ask_for(hosts, "web.a.svc", "a", "internal");
+  ask_for(hosts, "unnamed.test", "a", "");
+  ask_for(hosts, "good.test", "a", "good");
+  EXPECT_EQ(render_challenges(hosts, "key"), "good.test key\n");
+}
+
+TEST(Words, are_hosts_only_with_a_wildcard_at_their_start) {
+  for (const char* good : {"a.test", "*.a.test"}) EXPECT_TRUE(is_host_or_wildcard(good)) << good;
+  for (const char* bad : {"*", "*.", "a.*.test", "a.test 1", "a\nb", "!a.test", "A.test"})
+    EXPECT_FALSE(is_host_or_wildcard(bad)) << bad;
+  EXPECT_FALSE(is_host_or_wildcard(std::string(256, 'a')));
+}
+
+TEST(Words, cannot_end_their_line_or_their_quotes) {
+  EXPECT_EQ(word("a'\n\xff$b #"), R"('a'\x27''\x0a''\xff'$b #')");
+  EXPECT_EQ(in_format("%[src]"), "%%[src]");
 }
 
 }  // namespace

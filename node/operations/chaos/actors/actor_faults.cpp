@@ -9,7 +9,6 @@
 
 #include "actors/runtime/supervision/system.hpp"
 #include "node/operations/chaos/actors/injection_plan.hpp"
-#include "node/operations/chaos/actors/message_types.hpp"
 #include "schema/base/actor_path.hpp"
 #include "schema/base/files.hpp"
 #include "storage/replica/apply_page.hpp"

@@ -18,7 +18,7 @@ endforeach()
 list(REMOVE_DUPLICATES types)
 list(SORT types)
 list(JOIN types "\", \"" names)
-file(WRITE ${OUTPUT} "#include \"node/operations/chaos/actors/message_types.hpp\"
+file(WRITE ${OUTPUT} "#include \"node/operations/chaos/actors/actor_faults.hpp\"
 std::span<const std::string_view> shoal::chaos::declared_messages() {
   static constexpr std::string_view names[] = {\"${names}\"};
   return names;

@@ -1,4 +1,4 @@
-#include "node/operations/chaos/actors/message_types.hpp"
+#include "node/operations/chaos/actors/actor_faults.hpp"
 
 #include <gtest/gtest.h>
 

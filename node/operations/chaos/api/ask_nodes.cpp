@@ -1,4 +1,4 @@
-#include "node/operations/chaos/api/ask_nodes.hpp"
+#include "node/operations/chaos/api/fault_api.hpp"
 
 #include <algorithm>
 #include <mutex>

@@ -2,11 +2,34 @@
 // Answers authorized requests for the resource `faults` (docs/reference/faults.md). It reads only
 // the local replica and asks the nodes directly, so it works without a quorum.
 
+#include <functional>
+#include <map>
+
 #include "actors/api/server/setup.hpp"
 #include "actors/chaos/faults/ledger.hpp"
-#include "node/operations/chaos/api/ask_nodes.hpp"
+#include "actors/cluster/rules/peers.capnp.hpp"
+#include "schema/kinds/chaos/fault.hpp"
 
 namespace shoal::node {
+
+// The members of the cluster, including this node. Both functions are thread safe and do not block.
+struct FaultNodes {
+  std::function<std::vector<NodeName>()> names;
+  // The request's reply gets `timeout` if the node has not answered after the deadline.
+  std::function<void(const NodeName&, const cluster::FaultRequest&, Duration deadline)> ask;
+};
+
+struct FaultAnswers {
+  std::vector<live::Fault> faults;  // sorted by name
+  std::map<NodeName, Status> errors;
+};
+
+enum class AskUntil { all_answered, first_found };
+
+// Sends one request to several nodes at the same time. `done` is called once, on any thread.
+void ask_nodes(const FaultNodes& nodes, const std::map<NodeName, Duration>& deadlines,
+               cluster::FaultRequest request, AskUntil until,
+               std::function<void(FaultAnswers)> done);
 
 // Returns the peers and pods that faults of this node can name.
 chaos::Targets targets_of(const NodeName& node, std::vector<NodeName> members, objects::View view);

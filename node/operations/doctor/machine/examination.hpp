@@ -1,7 +1,9 @@
 #pragma once
-// Examines a machine that runs a node or will run one. It changes nothing. All functions block.
+// Examines a machine that runs a node or will run one. Only check_cni() can change anything. All
+// functions block.
 
 #include "node/operations/doctor/rules/finding.hpp"
+#include "node/operations/doctor/rules/ranges.hpp"
 #include "node/options/options.hpp"
 
 namespace shoal::doctor {
@@ -21,5 +23,16 @@ struct Examination {
 // leads to the peers, or to the internet. A running node checks its ports and ranges itself.
 Result<Examination> examine(const node::Options& options, bool is_running,
                             const std::vector<uint32_t>& peers);
+
+// The functions below read the networks that other programs have set up on this machine.
+
+// `resolv_conf` is a path.
+Result<std::vector<UsedNetwork>> read_used_networks(std::span<const network::Card> cards,
+                                                    const std::string& resolv_conf);
+// Returns the card that has this address, or one without a name.
+network::Card card_with(uint32_t ip, std::span<const network::Card> cards);
+
+// Calls plan_cni(). With `repair`, also creates or removes the link.
+Findings check_cni(const std::string& folder, const std::string& pod_range, bool repair);
 
 }  // namespace shoal::doctor

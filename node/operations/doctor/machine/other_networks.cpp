@@ -1,4 +1,4 @@
-#include "node/operations/doctor/machine/other_networks.hpp"
+#include "node/operations/doctor/machine/examination.hpp"
 
 #include <filesystem>
 #include <sstream>

@@ -1,9 +1,8 @@
-#include "node/operations/quarantine/rules/worker_strikes.hpp"
+#include "node/operations/quarantine/rules/rules.hpp"
 
 #include <algorithm>
 
 #include "actors/cluster/rules/member.hpp"
-#include "node/operations/quarantine/rules/rules.hpp"
 #include "storage/store/held_body.hpp"
 
 namespace shoal::quarantine {

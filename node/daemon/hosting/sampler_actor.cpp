@@ -1,4 +1,4 @@
-#include "node/daemon/hosting/pod_usage.hpp"
+#include "node/daemon/hosting/sampler_actor.hpp"
 
 #include <mutex>
 
