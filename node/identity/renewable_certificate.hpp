@@ -1,7 +1,7 @@
 #pragma once
-// RenewableCertificate is one certificate that this node presents. A certificate that the cluster's authority
-// issues is replaced before it expires and after the wall clock was set back. One from a file is
-// replaced when the file has changed. Not thread safe.
+// RenewableCertificate is one certificate that this node presents. A certificate that the cluster's
+// authority issues is replaced before it expires and after the wall clock was set back. One from a
+// file is replaced when the file has changed. Not thread safe.
 
 #include <functional>
 #include <optional>

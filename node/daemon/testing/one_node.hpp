@@ -23,8 +23,8 @@ class OneNode {
   http::Response remove(const std::string& target);
   http::Response post(const std::string& target, const std::string& json,
                       Duration timeout = std::chrono::seconds(30));
-  // Repeats a GET every few milliseconds until `accepts` returns true for the response. Returns false if
-  // `timeout` is over. last() returns the last response.
+  // Repeats a GET every few milliseconds until `accepts` returns true for the response. Returns
+  // false if `timeout` is over. last() returns the last response.
   bool until(const std::string& target, const std::function<bool(const http::Response&)>& accepts,
              Duration timeout = std::chrono::seconds(30));
   std::string last() const { return last_; }

@@ -3,7 +3,8 @@
 // The program has no privileges, and keeps serving while shoald restarts or is upgraded: the next
 // Child with the same name adopts its processes and its sockets.
 //
-// A Sync (node/base/sync/sync.hpp) owns the Child, so its actor supervises the program. In each run:
+// A Sync (node/base/sync/sync.hpp) owns the Child, so its actor supervises the program. In each
+// run:
 //
 //   SHOAL_TRY(child->write_file("zone", zone));
 //   if (child->serving_version() != version) SHOAL_TRY(child->start({"/usr/bin/x", "zone"},

@@ -1,6 +1,6 @@
 #pragma once
-// Scheduled backups on a node (docs/how-to/backups.md). actors/cluster/backup/rules decides; the Sync here
-// starts the jobs, deletes old files, and publishes the node's report.
+// Scheduled backups on a node (docs/how-to/backups.md). actors/cluster/backup/rules decides; the
+// Sync here starts the jobs, deletes old files, and publishes the node's report.
 
 #include "actors/api/server/extensions.hpp"
 #include "actors/cluster/backup/rules/schedule.hpp"

@@ -1,6 +1,7 @@
 #pragma once
-// NetworkTester tests the network of a node in rounds. Each round tests a few other nodes, so its cost
-// does not grow with the cluster. A round blocks for up to about four seconds. Not thread safe.
+// NetworkTester tests the network of a node in rounds. Each round tests a few other nodes, so its
+// cost does not grow with the cluster. A round blocks for up to about four seconds. Not thread
+// safe.
 
 #include "node/network/probe/probe.hpp"
 #include "node/operations/doctor/rules/reachability.hpp"

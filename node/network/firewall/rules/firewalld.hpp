@@ -1,7 +1,7 @@
 #pragma once
 // Since version 2.2, firewalld locks its table, and its rules cannot match marks. The package gives
-// it two empty policies and two sets (tools/packaging/debian/firewalld/), which a node fills at runtime.
-// They admit the same traffic as admit_marks(), and leave every node in its zone. Pure.
+// it two empty policies and two sets (tools/packaging/debian/firewalld/), which a node fills at
+// runtime. They admit the same traffic as admit_marks(), and leave every node in its zone. Pure.
 
 #include <set>
 
