@@ -83,7 +83,9 @@ bool read_api_requests(std::string_view text) {
 
 // Replaces the namespace of a scenario by `default`, and its other variables by their names.
 std::string without_variables(std::string text) {
-  for (size_t at = 0, end; (at = text.find("${", at), end = text.find('}', at)) != text.npos;) {
+  for (size_t at = text.find("${"); at != text.npos; at = text.find("${", at)) {
+    const size_t end = text.find('}', at);
+    if (end == text.npos) break;
     const std::string name = text.substr(at + 2, end - at - 2);
     text.replace(at, end + 1 - at, name == "ns" ? "default" : name);
   }

@@ -185,7 +185,8 @@ bool read_grpc_answer(std::string_view bytes) {
   bool ended = false, accepted = false;
   TaskGroup tasks(manual_loop());
   tasks.start(http::call_grpc(manual_loop(), call), [&](const Result<http::GrpcAnswer>& answer) {
-    ended = true, accepted = answer.ok();
+    ended = true;
+    accepted = answer.ok();
     require(!accepted || answer->response.size() <= 1024, "an answer is within its limit");
   });
   const PeerSocket server = listener.accept();

@@ -143,9 +143,12 @@ bool read_shim_message(std::string_view bytes) {
 
 Texts shim_seeds() {
   runtime::SandboxSpec sandbox;
-  sandbox.uid = "u", sandbox.labels = {{"a", "b"}};
+  sandbox.uid = "u";
+  sandbox.labels = {{"a", "b"}};
   runtime::ContainerSpec container;
-  container.command = {"sh"}, container.env = {{"A", "b"}}, container.mounts = {{"/h", "/c", true}};
+  container.command = {"sh"};
+  container.env = {{"A", "b"}};
+  container.mounts = {{"/h", "/c", true}};
   runtime::SandboxStatus status;
   status.containers.resize(2);
   return {shim::encode(sandbox), shim::encode(status), shim::frame_of(shim::encode(status)),

@@ -11,7 +11,10 @@
 
 int main(int count, char** arguments) {
   using namespace shoal::fuzz;
-  if (count < 2) return std::fputs("usage: fuzz-seeds FOLDER [FUZZER...]\n", stderr), 2;
+  if (count < 2) {
+    std::fputs("usage: fuzz-seeds FOLDER [FUZZER...]\n", stderr);
+    return 2;
+  }
   const Texts wanted(arguments + 2, arguments + count);
   int failures = 0;
   for (const Parser& parser : all_parsers()) {

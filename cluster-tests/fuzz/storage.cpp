@@ -145,7 +145,8 @@ Texts snapshot_pair_seeds() {
   std::string pairs;
   const Bytes chunk = *(*replica.state.export_snapshot())->chunk(0);
   (void)store::read_chunk(chunk.view(), 0, [&](auto family, auto key, auto value) {
-    return store::put_pair(pairs, family, key, value), Status();
+    store::put_pair(pairs, family, key, value);
+    return Status();
   });
   return {pairs};
 }

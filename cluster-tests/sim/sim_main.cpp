@@ -188,7 +188,10 @@ int main(int argc, char** argv) {
     po::variables_map given;
     po::store(po::parse_command_line(argc, argv, known), given);
     po::notify(given);
-    if (given.count("help")) return std::cout << known << teaching << "\n", 0;
+    if (given.count("help")) {
+      std::cout << known << teaching << "\n";
+      return 0;
+    }
     return run(given);
   } catch (const std::exception& error) {
     std::cerr << error.what() << "\n" << known;

@@ -42,7 +42,10 @@ std::vector<store::ObjectPtr> definitions_in(const store::Snapshot& snapshot,
 const std::vector<schema::KindPtr>& DefinedKinds::kinds_of(const store::ObjectPtr& object,
                                                            const Quarantine& quarantine) {
   Definition& known = definitions_[object->key];
-  if (known.object == object) return ReadCheck::note(known.read), known.kinds;
+  if (known.object == object) {
+    ReadCheck::note(known.read);
+    return known.kinds;
+  }
   const WorkMark mark = quarantine.mark(object->key);
   auto decoded = decode(definition_kind(), *object);
   known.read = decoded.status();
@@ -59,7 +62,10 @@ void DefinedKinds::forget_deleted(const store::Snapshot& snapshot) {
 std::shared_ptr<const KindTable> DefinedKinds::table(const View& view) {
   const store::Snapshot& snapshot = view.snapshot();
   std::lock_guard lock(mutex_);
-  if (table_ && table_at_ == snapshot.revision()) return ReadCheck::note(table_read_), table_;
+  if (table_ && table_at_ == snapshot.revision()) {
+    ReadCheck::note(table_read_);
+    return table_;
+  }
   const Quarantine quarantine(view, definitions_component);
   auto definitions = definitions_in(snapshot, quarantine);
   if (!table_ || definitions != table_from_) {
@@ -84,7 +90,10 @@ schema::KindPtr DefinedKinds::find(const View& view, std::string_view group,
   const auto object = view.snapshot().get(key_of(definition_kind(), {}, name));
   if (!object) return nullptr;
   const Quarantine quarantine(view, definitions_component);
-  if (quarantine.skips(object->key)) return note_quarantined_definition(name), nullptr;
+  if (quarantine.skips(object->key)) {
+    note_quarantined_definition(name);
+    return nullptr;
+  }
   std::lock_guard lock(mutex_);
   for (const auto& kind : kinds_of(object, quarantine))
     if (version.empty() ? !kind->stored : kind->version == version) return kind;

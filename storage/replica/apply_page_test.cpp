@@ -65,7 +65,8 @@ TEST_F(PageFile, counts_the_processes_that_an_entry_crashed) {
   for (uint32_t deaths = 0; deaths < apply_deaths_max; ++deaths) {
     auto page = open();
     EXPECT_EQ(page->held_at(), LogIndex{});
-    page->begin({4}), page->end({4});
+    page->begin({4});
+    page->end({4});
     page->begin({5});  // the process dies before end()
   }
   EXPECT_EQ(open()->held_at(), LogIndex{5});

@@ -60,13 +60,20 @@ TEST(PagedReader, raft_applies_and_replicates_old_entries_without_reading_the_di
     }
   };
   leader.node->campaign();
-  for (int tick = 0; tick < 50; ++tick) settle(), leader.node->tick();
+  for (int tick = 0; tick < 50; ++tick) {
+    settle();
+    leader.node->tick();
+  }
   EXPECT_TRUE(leader.node->is_leader()) << "heartbeats continue while the disk hangs";
   EXPECT_EQ(leader.disk.reads, 0);
 
   int pages = 0;
-  for (; leader.executor.run_one(); ++pages)
-    leader.reader.offer(leader.loaded, [&] { leader.node->entries_loaded(), settle(); });
+  for (; leader.executor.run_one(); ++pages) {
+    leader.reader.offer(leader.loaded, [&] {
+      leader.node->entries_loaded();
+      settle();
+    });
+  }
   EXPECT_EQ(leader.disk.reads, pages);
   EXPECT_EQ(leader.applied, LogIndex{old_entries + 1});
   EXPECT_EQ(follower.applied, LogIndex{old_entries + 1});

@@ -34,7 +34,10 @@ Status RaftActor::start() {
   const auto back = context().reentry();
   const auto take = [this](PagedReader::Page page) {
     (void)awake();
-    reader_->offer(std::move(page), [this] { raft_->entries_loaded(), drain(); });
+    reader_->offer(std::move(page), [this] {
+      raft_->entries_loaded();
+      drain();
+    });
   };
   reader_ = std::make_shared<PagedReader>(
       setup_->disk->reader(), *setup_->read_executor, [back, take](PagedReader::Page page) {

@@ -191,7 +191,8 @@ void Store::Machine::finish(Applied& applied, Visibility visibility) {
   SHOAL_CHECK(state.revision == registers.revision, "readers and the disk get the same revision");
   SHOAL_CHECK(applied.recorded.size() == applied.changes.size(), "each change enters the history");
   applied.revision = registers.revision;
-  registers.state_hash = applied.state_hash = chain_hash(registers.state_hash, applied);
+  applied.state_hash = chain_hash(registers.state_hash, applied);
+  registers.state_hash = applied.state_hash;
   applied.records.push_back({std::string(record_key::state), print_registers(registers)});
   applied_index = state.applied = applied.index;
   // Changes enter the watch window only when readers can see them.

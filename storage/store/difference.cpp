@@ -84,7 +84,10 @@ std::string difference(std::string_view base, std::string_view text, size_t byte
       ++at;
       continue;
     }
-    while (at > done && from > 0 && text[at - 1] == base[from - 1]) --at, --from;
+    while (at > done && from > 0 && text[at - 1] == base[from - 1]) {
+      --at;
+      --from;
+    }
     const size_t length = common_length(text.substr(at), base.substr(from));
     put_step(steps, text.substr(done, at - done), from, length);
     done = at += length;

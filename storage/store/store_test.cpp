@@ -20,8 +20,14 @@ TEST(Store, an_old_snapshot_stays_as_it_was) {
   std::vector<std::pair<Snapshot, std::string>> kept;
   const auto show = [](const Snapshot& s) {
     std::string out;
-    s.scan("", "", [&](const ObjectPtr& o) { return out += testing::print(o) + "\n", true; });
-    s.by_index("node", "n1", [&](const ObjectPtr& o) { return out += o->key + ",", true; });
+    s.scan("", "", [&](const ObjectPtr& o) {
+      out += testing::print(o) + "\n";
+      return true;
+    });
+    s.by_index("node", "n1", [&](const ObjectPtr& o) {
+      out += o->key + ",";
+      return true;
+    });
     return out + std::to_string(s.counter("c1"));
   };
   for (const auto& entry : workload(1, 200)) {
@@ -52,7 +58,10 @@ TEST(Store, counts_and_pages_by_prefix) {
     (void)store.apply(store.applied().next(), Term{1}, entry);
   const auto s = store.snapshot();
   std::vector<std::string> all, paged;
-  s.scan("/pods/a/p1", "", [&](const ObjectPtr& o) { return all.push_back(o->key), true; });
+  s.scan("/pods/a/p1", "", [&](const ObjectPtr& o) {
+    all.push_back(o->key);
+    return true;
+  });
   ASSERT_GT(all.size(), 3u);
   EXPECT_EQ(s.count("/pods/a/p1"), all.size());
   EXPECT_EQ(s.count("/none/"), 0u);
@@ -99,7 +108,10 @@ TEST(Watch, a_list_at_an_earlier_version_is_undone_from_history) {
     auto& [revision, objects] = past.emplace_back();
     const auto s = store.snapshot();
     revision = s.revision();
-    s.scan("", "", [&](const ObjectPtr& o) { return objects.emplace(o->key, o), true; });
+    s.scan("", "", [&](const ObjectPtr& o) {
+      objects.emplace(o->key, o);
+      return true;
+    });
   }
   size_t compared = 0;
   for (const auto& [revision, objects] : past) {

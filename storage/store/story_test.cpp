@@ -189,7 +189,10 @@ class Story {
     }
     if (w[1] == "index") {
       std::string out;
-      s.by_index(w[2], w[3], [&](const ObjectPtr& o) { return out += o->key + "\n", true; });
+      s.by_index(w[2], w[3], [&](const ObjectPtr& o) {
+        out += o->key + "\n";
+        return true;
+      });
       return out;
     }
     if (w[1] == "shard")

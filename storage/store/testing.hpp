@@ -71,9 +71,16 @@ inline std::string dump(const Store& store) {
   const auto s = store.snapshot();
   std::string out = std::to_string(s.applied().value) + " " + std::to_string(s.revision().value) +
                     " hash " + std::to_string(store.state_hash()) + "\n";
-  s.scan("", "", [&](const ObjectPtr& o) { return out += print(o) + "\n", true; });
-  for (const auto* node : {"n0", "n1", "n2"})
-    s.by_index("node", node, [&](const ObjectPtr& o) { return out += o->key + ",", true; });
+  s.scan("", "", [&](const ObjectPtr& o) {
+    out += print(o) + "\n";
+    return true;
+  });
+  for (const auto* node : {"n0", "n1", "n2"}) {
+    s.by_index("node", node, [&](const ObjectPtr& o) {
+      out += o->key + ",";
+      return true;
+    });
+  }
   for (const auto* counter : {"c0", "c1", "c2"}) out += std::to_string(s.counter(counter)) + " ";
   const auto horizon = store.window().horizon();
   out += "\nhorizon " + std::to_string(horizon.value) + "\n";

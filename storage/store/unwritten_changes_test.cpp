@@ -34,7 +34,10 @@ struct RecordedRun {
 
 std::vector<std::string> stored_versions(engine::MemoryDisk& disk) {
   std::vector<std::string> keys;
-  const auto keep = [&](auto key, auto) { return keys.emplace_back(key), true; };
+  const auto keep = [&](auto key, auto) {
+    keys.emplace_back(key);
+    return true;
+  };
   EXPECT_TRUE(disk.open()->scan(engine::Family::objects, {}, keep).ok());
   return keys;
 }

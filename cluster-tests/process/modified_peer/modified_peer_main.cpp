@@ -115,7 +115,10 @@ int main(int argc, char** argv) {
   const Status opened = argc == 2
                             ? peer.open(argv[1])
                             : Status(Code::bad_request, "usage: modified-peer DATA-DIRECTORY");
-  if (!opened.ok()) return std::cerr << opened.message() << "\n", 1;
+  if (!opened.ok()) {
+    std::cerr << opened.message() << "\n";
+    return 1;
+  }
   std::string verb, member, target;
   for (size_t size = 0; std::cin >> verb >> member >> target >> size;) {
     std::string payload(size, '\0');

@@ -195,19 +195,25 @@ bool Administrator::take_disks(uint64_t dice, Loss loss) {
   return true;
 }
 
-void Administrator::lose_disks(uint64_t dice, const Done& done) {
-  auto attempt = [this, dice, done] { return take_disks(dice, Loss::disks) && (done(), true); };
+void Administrator::take_disks_when_safe(uint64_t dice, Loss loss, const Done& done) {
+  auto attempt = [this, dice, loss, done] {
+    if (!take_disks(dice, loss)) return false;
+    done();
+    return true;
+  };
   soon(attempt, wise_tries_max);
+}
+
+void Administrator::lose_disks(uint64_t dice, const Done& done) {
+  take_disks_when_safe(dice, Loss::disks, done);
 }
 
 void Administrator::lose_state(uint64_t dice, const Done& done) {
-  auto attempt = [this, dice, done] { return take_disks(dice, Loss::state) && (done(), true); };
-  soon(attempt, wise_tries_max);
+  take_disks_when_safe(dice, Loss::state, done);
 }
 
 void Administrator::flip_bit(uint64_t dice, const Done& done) {
-  auto attempt = [this, dice, done] { return take_disks(dice, Loss::bit) && (done(), true); };
-  soon(attempt, wise_tries_max);
+  take_disks_when_safe(dice, Loss::bit, done);
 }
 
 }  // namespace shoal::sim

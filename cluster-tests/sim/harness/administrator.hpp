@@ -43,6 +43,7 @@ class Administrator {
   void delete_node(const NodeName& name);
   enum class Loss : uint8_t { disks, state, bit };
   bool take_disks(uint64_t dice, Loss loss);
+  void take_disks_when_safe(uint64_t dice, Loss loss, const Done& done);
   size_t members() const;
   bool all_up(const std::vector<MemberId>& members) const;
 

@@ -46,7 +46,10 @@ void FaultInjector::inject(const Fault& fault) {
   const auto kind = fault.kind;
   if (kind <= kill_any || kind == transfer || kind == swap_voters) on_disturbance_();
   if (kind == restore || kind == recover) return take_backup(fault);
-  if (kind >= pause) return ++done_[kind], of_machines(fault);
+  if (kind >= pause) {
+    ++done_[kind];
+    return of_machines(fault);
+  }
   if (kind >= bit_flip && kind != clock_jump && kind != clock_drift && kind != transfer &&
       kind != compaction)
     return of_members(fault);  // counts only faults that take effect

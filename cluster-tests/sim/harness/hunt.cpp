@@ -120,8 +120,11 @@ int hunt(const HuntOptions& options) {
 }
 
 bool plant(const std::string& name) {
-  for (const auto& bug : planted::all)
-    if (bug.name == name) return planted::active = bug.bug, true;
+  for (const auto& bug : planted::all) {
+    if (bug.name != name) continue;
+    planted::active = bug.bug;
+    return true;
+  }
   return false;
 }
 

@@ -231,8 +231,13 @@ void Network::deliver(size_t from, size_t to, const Frame& frame, uint64_t life)
   Path& end = path(from, to);
   if (!end.connection || hosts_[to].life != life) return;
   if (end.silent_since) return end.held.push_back(frame);
-  if (loop_.now() - second_began_ >= 1s) second_began_ = loop_.now(), in_this_second_ = 0;
-  if (stormy_ |= ++in_this_second_ > deliveries_max; stormy_) return;
+  if (loop_.now() - second_began_ >= 1s) {
+    second_began_ = loop_.now();
+    in_this_second_ = 0;
+  }
+  ++in_this_second_;
+  if (in_this_second_ > deliveries_max) stormy_ = true;
+  if (stormy_) return;
   ++delivered_;
   const auto hash = XXH3_64bits(frame.payload.data(), frame.payload.size());
   loop_.trace(hash);

@@ -31,7 +31,10 @@ void SimExchange::start(int, http::Headers) {
 
 bool SimExchange::write(Bytes chunk) {
   if (state_ != State::streaming) return false;
-  if (buffered_ > 0 && buffered_ + chunk.size() > buffered_max) return refused_ = true, false;
+  if (buffered_ > 0 && buffered_ + chunk.size() > buffered_max) {
+    refused_ = true;
+    return false;
+  }
   if (chunk.empty()) return true;
   buffered_ += chunk.size();
   if (client_.received) client_.received(std::move(chunk));

@@ -32,7 +32,8 @@ void SimNode::heal_disks() {
 }
 
 SimNode::~SimNode() {
-  wanted_ = false, end();
+  wanted_ = false;
+  end();
 }
 
 void SimNode::join() {

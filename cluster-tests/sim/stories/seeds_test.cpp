@@ -43,8 +43,11 @@ TEST(Shrinking, leaves_only_the_faults_that_matter) {
 
 TEST(Shrinking, stops_at_its_bound) {
   size_t runs = 0;
-  shrink(
-      {1, 2, 3, 4, 5, 6, 7, 8}, [&](const auto&) { return ++runs, false; }, 5);
+  const auto never_fails = [&](const auto&) {
+    ++runs;
+    return false;
+  };
+  shrink({1, 2, 3, 4, 5, 6, 7, 8}, never_fails, 5);
   EXPECT_EQ(runs, 5u);
 }
 

@@ -65,7 +65,10 @@ struct WorkerStory {
   }
   size_t moves(size_t mark = 0) const {
     size_t count = 0;
-    while ((mark = logged.find("event=upstream_left", mark)) != std::string::npos) ++count, ++mark;
+    while ((mark = logged.find("event=upstream_left", mark)) != std::string::npos) {
+      ++count;
+      ++mark;
+    }
     return count;
   }
   // Like the lease of a pod, this reads twice a second. Returns the longest time from the beginning

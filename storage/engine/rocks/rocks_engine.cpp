@@ -158,7 +158,8 @@ Status RocksIntake::add(Family family, std::string_view key, std::string_view va
   SHOAL_TRY(Status(fault_));
   if (family == family_ && !last_.empty() && key <= last_)
     return fault_ = {Code::bad_request, "keys are added in rising order"};
-  if ((unchecked_bytes_ += key.size() + value.size()) >= intake_sync_bytes) {
+  unchecked_bytes_ += key.size() + value.size();
+  if (unchecked_bytes_ >= intake_sync_bytes) {
     unchecked_bytes_ = 0;
     SHOAL_TRY(fault_ = check_room());
   }
@@ -478,7 +479,7 @@ Status check_disk_space(const std::string& directory) {
 bool is_locked(const std::string& directory) {
   const int fd = ::open((directory + "/LOCK").c_str(), O_RDONLY | O_CLOEXEC);
   if (fd < 0) return false;
-  struct flock wanted_lock {};
+  struct flock wanted_lock{};
   wanted_lock.l_type = F_WRLCK;
   wanted_lock.l_whence = SEEK_SET;
   const bool locked = ::fcntl(fd, F_GETLK, &wanted_lock) == 0 && wanted_lock.l_type != F_UNLCK;

@@ -69,8 +69,10 @@ void report_reads(const store::Store& store) {
   const auto snapshot = store.snapshot();
   std::vector<std::string> keys;
   auto start = std::chrono::steady_clock::now();
-  snapshot.scan("/pods/", "",
-                [&](const store::ObjectPtr& o) { return keys.push_back(o->key), true; });
+  snapshot.scan("/pods/", "", [&](const store::ObjectPtr& o) {
+    keys.push_back(o->key);
+    return true;
+  });
   fmt::print("scan      {:8.0f} ns an object\n", 1e9 * seconds_since(start) / keys.size());
   Random random(3);
   constexpr int gets = 1000000;
