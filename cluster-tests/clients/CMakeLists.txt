@@ -1,4 +1,4 @@
-# Real clients: kubectl by version, against a node of a three-node cluster that does not lead.
+# Tests with real clients. Each version of kubectl talks to a follower of a three-node cluster.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 set(story ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/client_story.py)
 add_test(NAME client_story_test COMMAND ${Python3_EXECUTABLE} -B client_story_test.py

@@ -1,4 +1,4 @@
-# The simulator: whole clusters in one thread, replayed from one number.
+# The simulator: it runs a whole cluster in one thread, and a seed determines the run.
 # With jemalloc, as in shoald, a seed takes a quarter less time.
 shoal_program(sim SOURCES sim_main.cpp LINKS sim_harness EXTERNAL options jemalloc)
 add_test(NAME sim_encoded_messages COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/same_when_encoded $<TARGET_FILE:sim>)

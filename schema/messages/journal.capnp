@@ -21,7 +21,7 @@ struct Record {
   actor @9 :Text;  # The path of the writer.
   user @10 :Text;  # The user of a request. Empty for other triggers.
   trace @11 :UInt64;  # The id of that request.
-  reason @12 :Text;  # The writer's own words.
+  reason @12 :Text;  # The writer's explanation.
   proposed @13 :Mail.WallTime;  # When the writer proposed the transaction.
   took @14 :Mail.Duration;  # The time until its node had applied it.
 }

@@ -23,7 +23,7 @@
 namespace shoal::archive {
 
 inline constexpr uint32_t file_format_level = 2;
-// A chunk ends after the pair that reaches this size.
+// Upper limits for the parts of a file.
 inline constexpr size_t stored_chunk_bytes_max = 64u << 20;
 inline constexpr size_t sealed_keys_bytes_max = 1u << 20;
 

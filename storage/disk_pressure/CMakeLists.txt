@@ -1,2 +1,2 @@
-#How much of a node's disk is left, and what that means: who may still grow, who may lead.
+# Limits for the free space on a node's disk, and the sizes of the databases on it.
 shoal_module(disk_pressure PURE LINKS base)

@@ -16,8 +16,9 @@ class Walk {
   using Visit = std::function<bool(Family family, std::string_view key, std::string_view value)>;
   Walk(const Engine& engine, std::vector<Family> families)
       : engine_(&engine), families_(std::move(families)) {}
-  // Reads on until about `bytes_max` bytes of keys and values were read, until the end, or until
-  // `visit` returns false. Returns the number of bytes, or an error if the disk cannot be read.
+  // Continues to read until about `bytes_max` bytes of keys and values were read, until the end, or
+  // until `visit` returns false. Returns the number of bytes, or an error if the disk cannot be
+  // read.
   [[nodiscard]] Result<size_t> step(size_t bytes_max, const Visit& visit);
   bool done() const { return at_ == families_.size(); }
 

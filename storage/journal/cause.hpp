@@ -1,6 +1,6 @@
 #pragma once
-// Cause is a writer's own account of why it proposes a transaction. It stays on the writer's node,
-// and is not a part of the log. Plain values.
+// Cause says why a writer proposes a transaction. It stays on the writer's node, and is not a part
+// of the log. Plain values.
 
 #include <cstdint>
 #include <functional>
@@ -15,7 +15,7 @@ struct Write;
 namespace shoal::journal {
 
 enum class Trigger : uint8_t {
-  unknown,      // the writer does not say
+  unknown,      // the writer gives no cause
   request,      // a client of the API
   change,       // the write of Wake::first, which the writer watches
   timer,        // a timer that the writer set when it worked for Wake::first
@@ -40,7 +40,8 @@ struct Wake {
 
 struct Cause {
   Wake wake = {};
-  // A few words for everybody who may read the written objects. Never put their content here.
+  // A short explanation. Every user who may read the written objects can see it. It must not
+  // contain their content.
   std::string reason = {};
   // Replaces `reason` if each write has its own. It is called before the proposer returns.
   std::function<std::string(const log::Write&)> reason_of = {};

@@ -1,4 +1,4 @@
-# The log's values and their encoding, and raft's log on an engine.
+# Transactions and their encoding, and the storage of Raft's log in an engine.
 shoal_module(log PURE
              LINKS base raft raft_codec engine log_format feature_level
              EXTERNAL xxhash fmt

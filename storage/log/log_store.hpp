@@ -31,8 +31,8 @@ struct LogState {
   LogIndex last;   // first - 1 if the log is empty
 };
 
-// Describes the log at the time of opening: the size (as in raft::entry_size) of the entries after
-// the previous step up to `upto`. Each step has at least step_bytes.
+// open() divides the log into steps of at least step_bytes. `bytes` is the size (raft::entry_size)
+// of the entries after the previous step, up to `upto`.
 struct LogStep {
   LogIndex upto;
   size_t bytes;
@@ -70,8 +70,9 @@ class LogStore : public raft::LogReader {
   // if they were written one after the other.
   [[nodiscard]] Status save(std::span<const raft::Save> saves);
 
-  // Lets the log start after the snapshot. The state machine must already have installed and synced
-  // it. Later entries are kept if the log contains the snapshot's last entry with the same term.
+  // Makes the log start after the snapshot. The state machine must already have installed and
+  // synced it. Later entries are kept if the log contains the snapshot's last entry with the same
+  // term.
   // Has no effect if repeated.
   [[nodiscard]] Status install_snapshot(const raft::SnapshotMeta& meta);
 

@@ -24,8 +24,7 @@ namespace shoal::log {
 inline constexpr size_t entry_bytes_max = 16u << 20;
 inline constexpr size_t entry_transactions_max = 4096;
 inline constexpr size_t transaction_bytes_max = 4u << 20;
-inline constexpr size_t transaction_parts_max =
-    4096;  // for each of preconditions, writes and records
+inline constexpr size_t transaction_parts_max = 4096;  // each of preconditions, writes and records
 inline constexpr size_t key_bytes_max = 1024;          // also the limit for all other names
 inline constexpr size_t write_indexes_max = 64;        // also the limit for touched nodes
 inline constexpr size_t expiry_objects_max = 4096;     // deleted by one expiry record
@@ -188,6 +187,7 @@ struct FeatureLevel {
   uint32_t level = 0;
   bool operator==(const FeatureLevel&) const = default;
 };
+// Makes all replicas skip the entry at this index, because applying it crashes them.
 struct Skip {
   LogIndex index;
   bool operator==(const Skip&) const = default;
@@ -217,7 +217,7 @@ struct Entry {
   std::vector<Bytes> transactions;
 };
 
-// The lowest feature level that allows the cluster to apply this. Encoded with the transaction.
+// Returns the lowest feature level at which the cluster can apply this. encode() stores it.
 uint32_t level_of(const Precondition& precondition);
 uint32_t level_of(const Transaction& transaction);
 

@@ -1,6 +1,6 @@
 #pragma once
-// Objects that follow their ConfigMaps and Secrets (docs/reference/workloads.md) are indexed by
-// their namespace, so that a change of a ConfigMap does not cost a scan of all Deployments.
+// Objects with this annotation (docs/reference/workloads.md) are indexed by their namespace, so
+// that a change of a ConfigMap does not cost a scan of all Deployments.
 
 #include <string_view>
 

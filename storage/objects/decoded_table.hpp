@@ -1,7 +1,7 @@
 #pragma once
 // DecodedTable is one shard of the Cache: a hash table from stored objects to their decoded values.
-// A reconcile looks up all pods of its object, so the entries are in one array, where a hit reads
-// and changes only one of them. Not thread safe.
+// It uses open addressing, so that a hit touches only one entry: a reconcile looks up all pods of
+// its object. Not thread safe.
 //
 // Entries are found by the address of the stored object. This is safe because stored objects are
 // immutable and an entry keeps its object alive; a new version is a new object.
@@ -20,7 +20,7 @@ class DecodedTable {
     BoxPtr box;
     uint32_t bytes = 0;
     bool used = true;    // since the last call of drop_unused()
-    bool recent = true;  // used since the last search for an entry to evict passed it
+    bool recent = true;  // used since the eviction hand last passed it
   };
 
   // Returns null if the object has not been decoded as this kind.

@@ -34,7 +34,7 @@ Typed<core::Node> get_node_outline(const View& view, std::string_view name);
 
 using OutlineTest = std::function<bool(const core::Pod& outline)>;
 
-// Like View::owned_by(), but returns only the outline of pods for which it `suffices`.
+// Like View::owned_by(), but returns only the outline of a pod if `suffices` is true for it.
 std::vector<Typed<core::Pod>> owned_pod_outlines(const View& view, Owner owner,
                                                  const OutlineTest& suffices);
 // Visits the pods of a namespace until `visit` returns false.

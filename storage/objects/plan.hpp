@@ -63,9 +63,9 @@ struct Unit {
 
 struct Plan {
   std::vector<Unit> units;
-  std::vector<Report> reports;         // about the object that the plan was made for
-  std::optional<Duration>
-      requeue_after;  // when a decision depends on the time: a deadline, a backoff
+  std::vector<Report> reports;  // about the object that the plan was made for
+  // Set if the decision depends on the time, such as a deadline or a backoff.
+  std::optional<Duration> requeue_after;
   bool empty() const { return units.empty() && reports.empty(); }
 };
 

@@ -4,12 +4,12 @@
 //
 //   const Quarantine quarantine(view, "scheduler");
 //   for (const auto& object : all) {
-//     if (quarantine.skips(object->key)) continue;  // in a way that opens nothing
+//     if (quarantine.skips(object->key)) continue;  // must fail closed
 //     const WorkMark mark = quarantine.mark(object->key);
 //     ...
 //
-// Code that keeps results must compute them again when skipped() changes. That happens with a
-// change below quarantines_prefix, and with a change of an object in a namespace that is held.
+// Code that caches results must compute them again when skipped() changes. It may change when a key
+// below quarantines_prefix changes, or an object in a namespace that has a hold.
 // Pure.
 
 #include <set>

@@ -23,7 +23,7 @@ inline bool is_quarantined(const QuarantineRecord& record) {
   return record.strikes.size() >= (is_hold(record) ? strikes_until_hold : strikes_until_quarantine);
 }
 
-// A strike that only its own node knows.
+// A strike against an object that is not in the replicated state yet.
 struct Charge {
   std::string component, key;
   Strike strike;

@@ -1,14 +1,15 @@
 #pragma once
 // Stored bytes that cannot be understood are an error, never an absent object. A View returns null
-// for such an object and leaves it out of lists, which keeps the code that decides simple. Whoever
-// acts on a decision must therefore make it under a ReadCheck, and discard it if a read has failed:
+// for such an object and leaves it out of lists, which keeps the code that decides simple. Code
+// that acts on a decision must therefore make it under a ReadCheck, and discard it if a read has
+// failed:
 //
 //   const ReadCheck reads;
 //   auto plan = decide(view);
 //   SHOAL_TRY(reads.status());
 //
 // A ReadCheck sees the reads of its own thread from its construction to its destruction, except
-// those that a later ReadCheck sees. It must be a local variable.
+// those inside a nested ReadCheck. It must be a local variable.
 
 #include "schema/base/status.hpp"
 

@@ -26,8 +26,9 @@ Result<const schema::Kind*> form_of(const schema::Kind& kind, const store::Objec
 // Returns an object that `form` has decoded, in the version of `kind`.
 schema::Box from_form(const schema::Kind& kind, const schema::Kind& form, const schema::Box& value);
 
-// Controllers do not ask conversion webhooks. They change an object that would need one in the
-// version in which it is stored. Returns the kind for that, and otherwise `kind`.
+// Returns the kind as which a controller must change this object. Controllers do not call
+// conversion webhooks, so this is the stored version if the object would need one, and otherwise
+// `kind`.
 const schema::Kind& kind_to_change(const View& view, const schema::Kind& kind,
                                    std::string_view namespace_, std::string_view name);
 

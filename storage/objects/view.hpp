@@ -49,8 +49,8 @@ class Cache {
   schema::KindPtr defined_kind(const store::Snapshot& snapshot, std::string_view group,
                                std::string_view version, std::string_view plural);
 
-  // Returns the value of a type that was computed when `last_change` was the same, or calls
-  // `derive`. Keeps the newest value of each type. See View::derived().
+  // Returns the cached value of `type` if it was computed for the same `last_change`, and otherwise
+  // calls `derive`. Keeps the newest value of each type. See View::derived().
   using AnyValue = std::shared_ptr<const void>;
   AnyValue derived(std::type_index type, Revision last_change,
                    const std::function<AnyValue()>& derive);

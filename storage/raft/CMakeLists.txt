@@ -1,3 +1,3 @@
-# Consensus as a pure core. The wire form is in codec/, what the tests drive it with in testing/.
+# Raft as a pure state machine. codec/ encodes its messages, and testing/ has the test harness.
 shoal_module(raft PURE LINKS base planted TEST_LINKS raft_testing)
 shoal_subfolders()

@@ -142,7 +142,8 @@ bool promotable(const RaftState& core) {
 }
 
 // Starved machines and slow networks cause elections that replace a living leader. Transfers of
-// leadership do not count, and note_reached() takes back the election for a voter that was away.
+// leadership do not count, and note_reached() discounts the election that the outage of a voter has
+// caused.
 void count_elections(RaftState& core) {
   ElectionBackoff& backoff = core.backoff;
   if (core.term > backoff.term) {

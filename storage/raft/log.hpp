@@ -1,8 +1,8 @@
 #pragma once
 // Log: the sequence of log entries, whether or not they are already durable. The log keeps its tail
 // in memory: all entries that are not yet saved or not yet committed, and a bounded cache of older
-// ones. Earlier entries are read through LogReader. These inequalities always hold: saving >=
-// stable, and committed, applying >= applied.
+// ones. Earlier entries are read through LogReader. At all times, saving >= stable, committed >=
+// applied and applying >= applied.
 //
 // Completed writes are identified by token, not by index and term. When entries are replaced while
 // their write is in progress, that write no longer counts for them. A late completion therefore

@@ -172,7 +172,7 @@ int Raft::idle_ticks() const {
     left = 1;
   else if (raft::promotable(core))
     left = core.election_timeout * timeout_factor(core) - elapsed;
-  // The owner takes a longer gap for a pause, and ends its repeated heartbeats.
+  // The owner would treat a longer gap as a pause of the process, and end its repeated heartbeats.
   return std::clamp(left, 1, 2 * core.config.election_ticks - 1);
 }
 

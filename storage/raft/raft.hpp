@@ -37,8 +37,8 @@
 namespace shoal::raft {
 
 struct Config {
-  MemberId id;        // random; created together with the empty disk of this member
-  Seed seed = 0;      // for random election timeouts
+  MemberId id;    // random; created together with the empty disk of this member
+  Seed seed = 0;  // for random election timeouts
   // An election starts after [n, 2n) ticks without a leader, plus rank * n / 2.
   int election_ticks = 10;
   int heartbeat_ticks = 1;
@@ -139,8 +139,8 @@ class Raft {
   // Inputs. Messages that contradict Raft's rules are dropped; they never cause a failure.
   void step(const Message& message);
   void tick();
-  // The number of ticks until one may have an effect, at least 1. The owner can sleep until then
-  // and report the ticks in between all at once.
+  // Returns the number of ticks until a tick may have an effect, at least 1. The owner can sleep
+  // until then and report the ticks in between all at once.
   int idle_ticks() const;
 
   // Only a leader accepts proposals; other members return Code::unavailable. So does a leader that
@@ -167,7 +167,7 @@ class Raft {
   void saved(SaveToken token);
   void applied(LogIndex index);
   void entries_loaded();  // see LogReader::prefetch()
-  void release();  // the state machine can now apply the entry at which it was held
+  void release();         // the state machine can now apply the entry at which it was held
 
   // Reports about connections and snapshots.
 

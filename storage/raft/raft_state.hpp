@@ -37,8 +37,8 @@ struct FastElection {
 
 // Lengthens the election timeout while elections repeat (election.cpp).
 struct ElectionBackoff {
-  Term term;           // the last one that was counted or excused
-  int elections = 0;   // recent ones that a longer timeout might have avoided
+  Term term;           // the last term that was considered
+  int elections = 0;   // recent elections that a longer timeout might have avoided
   int calm_ticks = 0;  // since `elections` was last raised or lowered by time
 };
 
@@ -61,7 +61,7 @@ struct RaftState {
   bool election_forced = false;  // this candidacy was requested by the leader (Election::handover)
   // The leader's control connection was closed and a reconnect was refused.
   bool leader_refused = false;
-  // Members with the same evidence against them; removed when heard again.
+  // All members that have refused a reconnect. A member is removed when it is heard again.
   std::set<MemberId> refused;
   // Vote requests whose answer is postponed; at most one for each voter.
   std::map<MemberId, Message> held;
@@ -150,8 +150,8 @@ void note_worse(RaftState& core, const Message& question);  // this member rejec
 void note_split(RaftState& core);  // this candidacy lost, or another candidate got votes
 // This member granted the pre-vote: the sender should campaign first.
 void yield_to_candidate(RaftState& core, const Message& pre_vote);
-void wait_for_winner(
-    RaftState& core);  // this member granted the vote: give the candidate time to win
+// This member granted the vote, and gives the candidate time to win.
+void wait_for_winner(RaftState& core);
 // leadership.cpp
 void tick_leader(RaftState& core);
 void transfer_to(RaftState& core, MemberId to);
@@ -189,8 +189,8 @@ Result<Proposed> change_as_leader(RaftState& core, const ConfChange& change);
 void membership_committed(RaftState& core);
 // The only way to append, so that the membership always follows the log.
 void append_to_log(RaftState& core, Entry entry);
-void note_changes_late(RaftState& core,
-                       const std::vector<Entry>& applied);  // only for a planted bug
+// Only for a planted bug.
+void note_changes_late(RaftState& core, const std::vector<Entry>& applied);
 
 // read_index.cpp
 Status ask_read(RaftState& core, uint64_t context);
@@ -205,8 +205,8 @@ void tick_reads(RaftState& core);
 
 // repeated_heartbeat.cpp
 bool has_repeated_heartbeat(const RaftState& core, MemberId peer);
-bool at_rest(
-    const RaftState& core);  // true: all heartbeats of this leader are repeated without Raft
+// Returns true if the transport repeats all heartbeats of this leader.
+bool at_rest(const RaftState& core);
 void begin_repeated_heartbeat(RaftState& core, MemberId id, const Progress& peer);
 // To be called after the heartbeat was answered.
 void follow_repeated_heartbeat(RaftState& core, const Message& heartbeat);

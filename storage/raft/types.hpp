@@ -205,7 +205,7 @@ size_t entry_size(const Entry& entry);  // the size of an entry in all limits, w
 
 std::string_view to_string(Role role);
 std::string_view to_string(MessageType type);
-std::string to_string(
-    const Membership& membership);  // for example "voters=(1 2)&&(1 2 3) learners=(4) auto-leave"
+// For example "voters=(1 2)&&(1 2 3) learners=(4) auto-leave".
+std::string to_string(const Membership& membership);
 
 }  // namespace shoal::raft

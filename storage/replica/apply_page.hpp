@@ -32,7 +32,8 @@ ApplyTrace after_start(const ApplyTrace& left, uint64_t program);
 LogIndex held_at(const ApplyTrace& trace);
 ApplyTrace after_applied(const ApplyTrace& trace, LogIndex index);
 
-// While this is set, a death of the process does not count against the entry that is being applied.
+// While `excused` is true, a crash of the process does not count against the entry that is being
+// applied.
 // Call it before a fault ends the process. The next process resets it. Thread safe.
 void excuse_death(const std::string& page_file, bool excused);
 

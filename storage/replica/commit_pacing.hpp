@@ -1,9 +1,9 @@
 #pragma once
 // CommitPacing decides whether a leader's message that only announces a commit may wait for the
-// next append. While writes follow each other at once, this saves a packet and a wake-up of each
-// follower for each write. A single write is announced at once, and so is every commit to a
-// follower that may be waiting for the outcome of its own write. A follower that waits for a read
-// needs no rule, because the leader's answer takes the announcement with it.
+// next append. While writes come back to back, this saves a packet and a wake-up of each follower
+// for each write. A single write is announced at once, and so is every commit to a follower that
+// may be waiting for the outcome of its own write. A follower that waits for a read needs no rule,
+// because the leader's answer flushes the waiting announcement.
 //
 // Pure, except for a lock; the time is an input. Thread safe.
 
@@ -15,7 +15,7 @@
 
 namespace shoal::replica {
 
-// If an append has followed an announcement within this time, the next one is expected as soon.
+// Writes count as back to back if an append follows an announcement within this time.
 inline constexpr Duration next_append_soon = std::chrono::milliseconds(1);
 // A follower counts as waiting for this long after it has sent a write.
 inline constexpr Duration writer_waits_for = std::chrono::milliseconds(250);

@@ -61,7 +61,7 @@ class PeerSender {
   virtual MonoTime heard(MemberId peer) const = 0;  // MonoTime::min(): not yet
 };
 
-// The way from this node to the current leader, which may be this node itself. Thread safe; nothing
+// Sends transactions to the current leader, which may be this node itself. Thread safe; nothing
 // blocks.
 class LeaderRoute {
  public:

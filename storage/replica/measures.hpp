@@ -1,6 +1,6 @@
 #pragma once
-// Metrics of the log and the proposer, with etcd's names where etcd has the same
-// metric. Each user creates its struct once and needs no further lookups. Thread safe.
+// Metrics of the log and the proposer, with etcd's names where etcd has the same metric. Each
+// actor creates its struct once and needs no further lookups. Thread safe.
 
 #include "schema/base/metrics/metrics.hpp"
 #include "schema/base/time.hpp"

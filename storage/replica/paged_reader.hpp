@@ -1,6 +1,6 @@
 #pragma once
 // PagedReader loads old entries for Raft on an executor, one page at a time, so that a slow disk
-// delays neither heartbeats nor new entries. It keeps a page only while Raft takes it. Belongs to
+// delays neither heartbeats nor new entries. It keeps a page only while Raft reads it. Belongs to
 // the Raft actor.
 
 #include <functional>

@@ -75,7 +75,7 @@ class RaftActor final : public Actor<RaftActor, RaftMail>, public WarmsUp, publi
 
   Status start() override;
   bool warm() const override;  // the log is open and a leader is known
-  // Not during an election, in which Raft may read entries from the disk.
+  // False during an election, in which Raft may read entries from the disk.
   bool may_run_on_caller() const override { return warm() && !opening_; }
   void on(const PeerMessage& m);
   void on(const Submit& m);

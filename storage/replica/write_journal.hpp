@@ -15,12 +15,12 @@ class WriteJournal {
  public:
   explicit WriteJournal(const Clock& clock) : clock_(clock), started_(clock.wall()) {}
 
-  // Returns the reply to propose the transaction with. It records the writes if they are committed,
-  // in the name of the calling actor, and passes the outcome on to `reply`.
+  // Wraps `reply`; propose the transaction with the result. If the transaction is committed, the
+  // wrapper records its writes under the path of the calling actor.
   Reply<store::Outcome> record(const log::Transaction& transaction, const journal::Cause& cause,
                                Reply<store::Outcome> reply);
 
-  // Takes milliseconds, but keeps the writers waiting only while it copies pointers.
+  // Takes milliseconds, but blocks writers only while it copies pointers.
   journal::Page read(std::string_view namespace_) const;
 
  private:

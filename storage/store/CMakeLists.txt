@@ -1,4 +1,4 @@
-# The replicated state machine (pure), and its disk side over the engine's seam.
+# The replicated state machine, and the code that saves its state in an engine.
 shoal_module(store PURE
              LINKS base planted log feature_level engine
              EXTERNAL xxhash fmt

@@ -51,7 +51,7 @@ struct Outcome {
   uint64_t have = 0;  // the actual value, see Refusal
   Revision first;     // if committed: each write has its own revision, first..last in order
   Revision last;      // if no object changed, last is the current revision and first the next one
-  // digest_of() the transaction that had this outcome. 0 if the store has not tried any.
+  // The digest_of() this outcome's transaction. 0 if the store refused it without checking it.
   uint64_t digest = 0;
   bool committed() const { return refusal == Refusal::none; }
   bool operator==(const Outcome&) const = default;

@@ -1,9 +1,9 @@
 #pragma once
-// SharedBases chooses the base to which a new body is held as a difference (held_body.hpp). The
-// previous version is often a poor base: a running pod is much more like another running pod of its
-// ReplicaSet than like itself before it started. Objects whose names differ only after the last
-// hyphen, and whose bodies have about the same size, therefore share a base. It keeps at most 16
-// MiB of bodies alive. The choice affects only the use of memory. Pure; not thread safe.
+// SharedBases chooses the base for the delta of a new body (held_body.hpp). The previous version is
+// often a poor base: a running pod is much more like another running pod of its ReplicaSet than
+// like itself before it started. Objects whose names differ only after the last hyphen, and whose
+// bodies have about the same size, therefore share a base. It keeps at most 16 MiB of bodies alive.
+// The choice affects only the use of memory. Pure; not thread safe.
 
 #include <array>
 #include <string_view>

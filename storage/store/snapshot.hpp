@@ -12,7 +12,7 @@
 
 namespace shoal::store {
 
-struct SnapshotState;  // the persistent trees, in snapshot.cpp
+struct SnapshotState;  // the persistent trees, see snapshot_state.hpp
 
 class Snapshot {
  public:

@@ -12,8 +12,8 @@ namespace shoal::store {
 namespace meta_key {
 // SnapshotHead: the last entry that the state contains.
 inline constexpr std::string_view applied = "applied";
-inline constexpr std::string_view importing =
-    "importing";  // SnapshotHead: an import has begun but not finished
+// SnapshotHead: an import has begun but not finished.
+inline constexpr std::string_view importing = "importing";
 }  // namespace meta_key
 
 Bytes print_head(const SnapshotHead& head);

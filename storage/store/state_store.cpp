@@ -209,8 +209,8 @@ bool StateStore::is_mostly_garbage() const {
   return garbage_bytes() >= std::max(garbage_bytes_always, stored);
 }
 
-// The size of the state is an estimate, so the files can exceed it without containing garbage. Only
-// a complete reclaim that frees nothing proves this, and only for the excess at its start.
+// The size of the state is an estimate, so the files can exceed it without containing garbage. If a
+// complete reclaim frees nothing, the excess at its start was not garbage.
 Status StateStore::reclaim() {
   // Read first, so that the engine has all deletions that this size reflects.
   const int64_t stored_before = std::max<int64_t>(stored_, 0);

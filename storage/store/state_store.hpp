@@ -23,11 +23,11 @@ namespace shoal::store {
 inline constexpr size_t chunk_bytes_max = 1u << 20;
 inline constexpr size_t chunk_last_at = 8;  // offset of the byte that marks the last chunk
 inline constexpr size_t flush_due_bytes = 16u << 20;
-// The minimum garbage for a reclaim while space is low. Otherwise the garbage must also be as large
-// as the stored data.
+// A reclaim needs garbage_bytes_min of garbage while space is low. At other times it needs
+// garbage_bytes_always, and at least as much garbage as stored data.
 inline constexpr uint64_t garbage_bytes_min = 4u << 20;
 inline constexpr uint64_t garbage_bytes_always = 64u << 20;
-// If so much is collected and no flush has taken it, write() passes it to the engine itself.
+// If this many bytes are waiting for a flush, write() passes them to the engine itself.
 inline constexpr size_t spill_due_bytes = flush_due_bytes + flush_due_bytes / 2;
 
 // The last entry that a snapshot contains. Sent before the chunks, so that the receiver can check

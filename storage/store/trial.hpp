@@ -17,8 +17,8 @@ class Trial {
   // `term` is that of the entry that contains the transaction.
   Trial(const SnapshotState& state, Term term) : state_(state), term_(term) {}
 
-  // Returns Refusal::none or the reason (with `part` and `have`). After none, the other members
-  // contain the changes.
+  // Returns Refusal::none or the reason (with `part` and `have`). If the transaction is accepted,
+  // the other members contain its changes.
   Outcome check(const log::Transaction& transaction);
 
   std::vector<RecordChange> take_changes() { return std::move(changes_); }
@@ -26,7 +26,7 @@ class Trial {
   void commit_records(RecordTree& records, const Edit& edit) const;
   void put_record(std::string key, uint64_t number, std::string text = {});
 
-  // Effects of records other than the changes of records.
+  // Further effects of the transaction's records, which the caller must carry out.
   std::vector<log::Origin> opened;
   Revision horizon;
   uint32_t feature_level = 0;  // 0: unchanged

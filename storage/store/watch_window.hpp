@@ -59,8 +59,8 @@ class WatchWindow {
   size_t bytes() const;  // size of keys and bodies
   size_t count() const;
 
-  // The horizon that removes every change up to `old`, and then the oldest ones until at most
-  // `bytes_max` are left; 0: there is nothing to remove. Always the end of a transaction. The
+  // Returns the horizon that removes every change up to `old`, and then the oldest ones until at
+  // most `bytes_max` are left; 0: there is nothing to remove. Always the end of a transaction. The
   // leader proposes it.
   Revision horizon_due(Revision old, size_t bytes_max) const;
 

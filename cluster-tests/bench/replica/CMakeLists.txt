@@ -1,4 +1,4 @@
-# Run by hand: shoal-bench-replica CLIENTS SECONDS [DIRECTORY]. Figures, not a test.
+# A benchmark of replication. Run it by hand: shoal-bench-replica CLIENTS SECONDS [DIRECTORY].
 shoal_program(shoal-bench-replica
               SOURCES replica_bench.cpp
               LINKS base replica supervision raft_codec rocks_engine

@@ -6,7 +6,7 @@
 //                              container was restarted although its node was not
 //   pod_creation_is_bounded    one owner created more than pods_per_minute_max pods in a minute
 //
-// Pure: a fold over what is reported.
+// Pure.
 
 #include <deque>
 #include <map>

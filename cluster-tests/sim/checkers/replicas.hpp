@@ -2,7 +2,7 @@
 // Replicas compares the members with each other during a run. It checks one_leader_per_term,
 // logs_match, replicas_identical, memberships_match, committed_is_durable and no_write_twice. It
 // also records their common history of changes, which the checkers of clients and watches use.
-// Pure: a fold over the reports of the members.
+// Pure.
 
 #include <cstdint>
 #include <functional>

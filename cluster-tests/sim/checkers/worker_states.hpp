@@ -1,5 +1,5 @@
 #pragma once
-// WorkerStates checks each state that a worker reaches. Pure: a fold over the reports of the nodes.
+// WorkerStates checks each state that a worker reaches. Pure.
 //
 //   worker_has_its_set       the state equals feed::visible_set() of a replica at the same index
 //   worker_has_no_more       it contains no foreign Secret or whole pod, nor other private objects

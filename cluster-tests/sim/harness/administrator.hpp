@@ -50,7 +50,7 @@ class Administrator {
   SimCluster& cluster_;
   bool registered_ = false;
   bool running_ = true;
-  size_t busy_ = 0;  // leaving and joining
+  size_t busy_ = 0;  // the machines that are leaving or joining
 };
 
 }  // namespace shoal::sim

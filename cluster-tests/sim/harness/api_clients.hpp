@@ -1,6 +1,6 @@
 #pragma once
 // ApiClients read and write a few ConfigMaps through changing nodes, and record the answers.
-// cluster-tests/sim/checkers/shared.hpp checks them. One thread.
+// actors/chaos/checkers/api_answers.hpp checks them. One thread.
 
 #include <map>
 #include <memory>

@@ -1,7 +1,7 @@
 #pragma once
 // ApiWatchers follow ConfigMaps through watches of the API, as informers do. Each lists and then
 // watches, or asks for initial events. When its watch ends, it resumes at another node.
-// cluster-tests/sim/checkers/shared.hpp checks the events. One thread.
+// actors/chaos/checkers/api_watch.hpp checks the events. One thread.
 
 #include <memory>
 #include <vector>

@@ -20,8 +20,8 @@ struct Backup {
 [[nodiscard]] Result<Backup> back_up(SimNode& node, LogIndex last);
 
 // Starts the first node of a cluster that has not run yet from the backup. Adds the violation
-// restore_is_complete if that fails, if an object differs, or if the new cluster can use a revision
-// up to `used` again.
+// restore_is_complete if that fails, if an object differs, or if the new cluster could reuse a
+// revision <= `used`.
 void restore(const Backup& backup, Revision used, SimCluster& cluster);
 
 }  // namespace shoal::sim

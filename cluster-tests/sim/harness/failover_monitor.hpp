@@ -1,7 +1,8 @@
 #pragma once
-// FailoverMonitor supplies the checkers of failover and of pods (checkers/failover.hpp,
-// checkers/pod_lifetimes.hpp) with facts. It samples the real health of the machines and what the
-// cluster believes about them, and follows the committed changes of pods and members. One thread.
+// FailoverMonitor supplies the checkers of failover and of pods
+// (actors/chaos/checkers/failover.hpp, checkers/pod_lifetimes.hpp) with facts. It samples the real
+// health of the machines and what the cluster believes about them, and follows the committed
+// changes of pods and members. One thread.
 
 #include "cluster-tests/sim/checkers/pod_lifetimes.hpp"
 #include "cluster-tests/sim/checkers/shared.hpp"

@@ -1,7 +1,7 @@
 #pragma once
-// Network: the paths between the machines, and the connections that exist over them. Links of a
-// node (schema/base/link.hpp) are made for each life of its process. A path may delay, lose,
-// duplicate and reorder frames.
+// Network: the paths between the machines, and the connections that exist over them. Each process
+// of a node gets its own Links (schema/base/link.hpp). A path may delay, lose, duplicate and
+// reorder frames.
 //
 // Connections behave like those of actors/net/link. When a process dies, they are closed and then
 // refused. When a path is blocked or a machine is silent, frames wait as they do in TCP; the

@@ -60,8 +60,8 @@ class SimCluster {
   bool can_lose_a_disk();
   // Call this before a stopped node loses its disks. Their entries still count as saved.
   void note_lost_disks(SimNode& node);
-  // Is called once for each entry, when the first replica has applied it. The listener must outlive
-  // all processes.
+  // The listener is called once for each entry, when the first replica has applied it. The listener
+  // must outlive all processes.
   using Committed = std::function<void(const raft::Entry&, const store::Applied&)>;
   void on_committed(Committed listener) { on_committed_.push_back(std::move(listener)); }
   using Started = std::function<void(const std::string& node)>;

@@ -25,7 +25,7 @@ class SimProcess;
 
 inline constexpr std::string_view cluster_data_key = "the data key of every simulation";
 
-// Through this, a node reports to the checkers and calls its simulated administrator.
+// The callbacks with which a node reports to the checkers and calls its simulated administrator.
 struct NodeEvents {
   std::function<void(const std::string& node, Term term)> led;
   std::function<void(const std::string& node, const raft::Entry&, const store::Applied&,
@@ -91,11 +91,11 @@ class SimNode {
   // Empties both disks of a node that is down. It returns with the same name, as a new member.
   void lose_disks();
   void lose_state();  // the node must be down; it keeps its log
-  // Before its first start: it is the only voter of the cluster that its disks now contain.
+  // Makes the node the only voter of the cluster that its disks contain. Call it before start().
   void found_from_disks();
   void upgrade_program() { parts_.self.set_levels({}); }  // for its next start
-  // Returns the log of the running process, or the one that the dead process has left. Returns null
-  // if it cannot be read.
+  // Returns the log of the running process, or opens it if the node is down. Returns null if it
+  // cannot be read.
   const log::LogStore* log_on_disk();
   // Whether the log has this entry or a snapshot that covers it. The node may be down.
   bool holds(LogIndex index, Term term);

@@ -1,8 +1,8 @@
 #pragma once
 // StandingWorkloads: a user who keeps one workload of each kind running: Jobs, a StatefulSet, a
 // DaemonSet, Deployments that cannot move their pods, bare pods and Services. The user creates what
-// is missing and changes the image of some workloads once, but never asks for the end of any other
-// pod. One thread.
+// is missing and changes the image of some workloads once, but never deletes a pod in any other
+// way. One thread.
 
 #include <optional>
 #include <string>

@@ -20,8 +20,8 @@ inline constexpr Duration outage_max = 2500ms;
 // a healthy leader was deposed.
 void undergo(Trial trial, SimCluster& cluster, Workload& workload);
 
-// These two trials last long enough for checkers/failover.hpp, which judges them. Each returns when
-// its fault has ended.
+// These two trials last long enough for FailoverChecker, which judges them. Each returns when its
+// fault has ended.
 // The leader or another node crashes, loses its power, is paused or is cut off.
 void lose_a_node(SimCluster& cluster);
 void hang_a_follower(SimCluster& cluster);

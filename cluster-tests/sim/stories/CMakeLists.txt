@@ -1,4 +1,4 @@
-# Stories on the simulator, and the seeds that every change must survive.
+# Scripted scenarios for the simulator, and the seeds that every change must pass.
 file(GLOB stories CONFIGURE_DEPENDS *_test.cpp)
 shoal_add_tests(sim "${stories}" "" "sim_harness;api_address_rules;ext_jemalloc"
                 Further/* Shrinking.* Workers.*)

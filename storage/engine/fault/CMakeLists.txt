@@ -1,2 +1,2 @@
-# Faults of a disk on request, for tests of whole processes.
+# Injects disk faults into a running process, for chaos tests.
 shoal_module(engine_fault LINKS engine)

@@ -40,7 +40,7 @@ class FaultyDisk {
   DiskEffects effects() const;
   // Whether the disk must be reported to have no free space.
   bool is_full();
-  // Waits as the fault demands, and returns its error.
+  // Waits for the delay of the current fault, and returns its error.
   Status before_write() { return injected_.load() ? suffer() : Status(); }
 
  private:

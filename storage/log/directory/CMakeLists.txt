@@ -1,2 +1,2 @@
-# The data directory's VERSION file; apart because it touches the disk and the log's values do not.
+# The VERSION file of the data directory. Unlike the module `log`, it accesses files.
 shoal_module(data_directory LINKS base feature_level EXTERNAL fmt)

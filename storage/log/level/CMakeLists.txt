@@ -1,2 +1,2 @@
-# Which feature levels a program knows; apart because the data directory's VERSION names one too.
+# The feature levels that this program knows. Both the log and the VERSION file use them.
 shoal_module(feature_level PURE LINKS base EXTERNAL fmt)

@@ -1,2 +1,2 @@
-# What raft's tests drive it with: a disk, a network and a notation, all in memory and in one thread.
+# The harness of Raft's tests: a disk and a network in memory, and the notation of testdata/.
 shoal_module(raft_testing LINKS golden raft)

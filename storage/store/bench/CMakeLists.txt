@@ -1,2 +1,2 @@
-# Run by hand: shoal-bench-store OBJECTS. Figures, not a test.
+# A benchmark of the state machine. Run it by hand: shoal-bench-store OBJECTS.
 shoal_program(shoal-bench-store SOURCES store_bench.cpp LINKS store)
