@@ -22,7 +22,7 @@
 #include "storage/engine/memory_engine.hpp"
 #include "storage/log/directory/version_file.hpp"
 #include "storage/replica/applied_gate.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::cluster {
 

@@ -11,7 +11,7 @@
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/quarantine.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::scheduler {
 namespace {
@@ -110,10 +110,10 @@ const schema::Kind* watched_kind(std::string_view key) {
   return nullptr;
 }
 
-store::Resources watched_resources() {
-  store::Resources watched;
+store::ResourceFilter watched_resources() {
+  store::ResourceFilter watched;
   for (const auto* kind : watched_kinds())
-    watched.add(store::Resources::of(objects::prefix_of(*kind, {})));
+    watched.add(store::ResourceFilter::of(objects::prefix_of(*kind, {})));
   return watched;
 }
 

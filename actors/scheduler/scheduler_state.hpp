@@ -11,7 +11,7 @@
 #include "actors/scheduler/model/plugin.hpp"
 #include "actors/scheduler/queue.hpp"
 #include "storage/objects/view.hpp"
-#include "storage/store/resources.hpp"
+#include "storage/store/resource_filter.hpp"
 
 namespace shoal::scheduler {
 
@@ -55,6 +55,6 @@ class SchedulerState {
 
 // Returns the kind of the object with this key if the scheduler uses that kind, otherwise null.
 const schema::Kind* watched_kind(std::string_view key);
-store::Resources watched_resources();  // the kinds that the scheduler uses
+store::ResourceFilter watched_resources();  // the kinds that the scheduler uses
 
 }  // namespace shoal::scheduler

@@ -126,7 +126,7 @@ const archive::Head archive_head{"c1", {LogIndex{4}, Term{1}}, {}};
 
 bool read_snapshot_pairs(std::string_view pairs) {
   const Bytes chunk = chunk_with_checksums(pairs);
-  (void)archive::Tally().count(chunk.view());
+  (void)archive::ChunkCounter().count(chunk.view());
   SmallReplica replica;
   auto sink = *replica.state.begin_import(archive_head.state);
   if (!sink->add(0, chunk).ok()) return false;

@@ -24,12 +24,12 @@
 #include "node/agent/parts/agent.capnp.hpp"
 #include "node/agent/parts/setup.hpp"
 #include "schema/actor/actor_spec.hpp"
-#include "storage/store/resources.hpp"
+#include "storage/store/resource_filter.hpp"
 
 namespace shoal::agent {
 
 // Returns the kinds that the agent watches: pods, nodes, and objects that configure pods.
-store::Resources watched_resources();
+store::ResourceFilter watched_resources();
 
 AgentRef make_agent();
 

@@ -39,15 +39,15 @@ Duration relist_delay(const AgentSetup& setup, Random& random) {
 
 }  // namespace
 
-store::Resources watched_resources() {
-  auto watched = store::Resources::of("/persistentvolumeclaims/");
+store::ResourceFilter watched_resources() {
+  auto watched = store::ResourceFilter::of("/persistentvolumeclaims/");
   for (const auto* kind :
        {&pods(), &objects::View::kind_of<core::Node>(), &objects::View::kind_of<core::ConfigMap>(),
         &objects::View::kind_of<core::Secret>()})
-    watched.add(store::Resources::of(objects::prefix_of(*kind, {})));
-  watched.add(store::Resources::of(trust_bundles_prefix));
-  watched.add(store::Resources::of(objects::quarantines_prefix));
-  watched.add(store::Resources::of(cluster::keys_record_key));
+    watched.add(store::ResourceFilter::of(objects::prefix_of(*kind, {})));
+  watched.add(store::ResourceFilter::of(trust_bundles_prefix));
+  watched.add(store::ResourceFilter::of(objects::quarantines_prefix));
+  watched.add(store::ResourceFilter::of(cluster::keys_record_key));
   return watched;
 }
 
@@ -408,7 +408,7 @@ void AgentActor::see_references(const store::Snapshot& snapshot) {
       Revision& revision = at->second;
       if (const auto object = first ? snapshot.get(key) : nullptr) revision = object->revision;
       if (key == trust_bundles_prefix)
-        revision = snapshot.last_change(store::Resources::place_of(key));
+        revision = snapshot.last_change(store::ResourceFilter::bit_of(key));
       auto before = references_.find(key);
       changed = changed || before == references_.end() || before->second != revision;
     }

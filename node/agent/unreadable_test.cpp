@@ -1,7 +1,7 @@
 // The agent never treats an object that it cannot decode as deleted.
 
 #include "node/agent/agent_world.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::agent {
 namespace {

@@ -114,7 +114,7 @@ class PolicySync final : public node::Sync {
   Status run(const objects::View& view, bool verify) override {
     Revision last;
     for (const auto prefix : sources)
-      last = std::max(last, view.snapshot().last_change(store::Resources::place_of(prefix)));
+      last = std::max(last, view.snapshot().last_change(store::ResourceFilter::bit_of(prefix)));
     if (last_change_ != last || sandboxes_.has_result() || ask_again_ ||
         (verify && interfaces_.has_unconfirmed()))
       SHOAL_TRY(update(view, last));

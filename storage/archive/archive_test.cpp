@@ -7,7 +7,7 @@
 #include <fstream>
 
 #include "storage/engine/memory_engine.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 #include "storage/store/testing.hpp"
 
 namespace shoal::archive {
@@ -68,7 +68,7 @@ TEST_F(Archive, a_saved_file_can_be_verified_and_summarized) {
   EXPECT_EQ(verified->bytes, fs::file_size(path()));
   EXPECT_EQ(saved->bytes, verified->bytes);
   EXPECT_EQ(verified->sealed_keys, "keys for " + verified->digest);
-  struct stat facts {};
+  struct stat facts{};
   ASSERT_EQ(::stat(path().c_str(), &facts), 0);
   EXPECT_EQ(facts.st_mode & 0777, 0600u);
 }

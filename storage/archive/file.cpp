@@ -33,20 +33,20 @@ Status sync_directory_of(const std::string& path) {
 
 }  // namespace
 
-struct RunningSum::State {
+struct RunningChecksum::State {
   XXH3_state_t* inner = XXH3_createState();
 };
 
-RunningSum::RunningSum() : state_(std::make_unique<State>()) {
+RunningChecksum::RunningChecksum() : state_(std::make_unique<State>()) {
   XXH3_64bits_reset(state_->inner);
 }
-RunningSum::~RunningSum() {
+RunningChecksum::~RunningChecksum() {
   XXH3_freeState(state_->inner);
 }
-void RunningSum::add(std::string_view bytes) {
+void RunningChecksum::add(std::string_view bytes) {
   XXH3_64bits_update(state_->inner, bytes.data(), bytes.size());
 }
-uint64_t RunningSum::value() const {
+uint64_t RunningChecksum::value() const {
   return XXH3_64bits_digest(state_->inner);
 }
 

@@ -11,10 +11,10 @@
 namespace shoal::archive {
 
 // The XXH3 hash of bytes that are added in pieces.
-class RunningSum {
+class RunningChecksum {
  public:
-  RunningSum();
-  ~RunningSum();
+  RunningChecksum();
+  ~RunningChecksum();
   void add(std::string_view bytes);
   uint64_t value() const;
 
@@ -40,7 +40,7 @@ class OutputFile {
   bool kept_ = false;
   uint64_t synced_bytes_ = 0;
   uint64_t bytes_ = 0;
-  RunningSum sum_;
+  RunningChecksum sum_;
 };
 
 class InputFile {
@@ -57,7 +57,7 @@ class InputFile {
   std::string path_;
   int fd_ = -1;
   uint64_t bytes_ = 0;
-  RunningSum sum_;
+  RunningChecksum sum_;
 };
 
 }  // namespace shoal::archive

@@ -7,7 +7,7 @@ namespace {
 class FileWriter final : public Writer {
  public:
   Status begin(const std::string& path, const Head& head) {
-    tally_.begin(head);
+    counter_.begin(head);
     SHOAL_TRY(file_.create(path));
     return file_.write(print(head));
   }
@@ -16,7 +16,7 @@ class FileWriter final : public Writer {
     if (complete_) return {Code::bad_request, "the last chunk of the snapshot was there already"};
     if (chunk.size() > stored_chunk_bytes_max)
       return {Code::bad_request, "a chunk of the snapshot is too large"};
-    SHOAL_ASSIGN(complete_, tally_.count(chunk.view()));
+    SHOAL_ASSIGN(complete_, counter_.count(chunk.view()));
     std::string size;
     store::put_int(size, static_cast<uint32_t>(chunk.size()));
     SHOAL_TRY(file_.write(size));
@@ -25,8 +25,8 @@ class FileWriter final : public Writer {
 
   Result<Summary> finish(const SealKeys& seal) override {
     if (!complete_) return Status(Code::bad_request, "the snapshot was cut short");
-    auto& keys = tally_.summary.sealed_keys;
-    SHOAL_ASSIGN(keys, seal(tally_.summary.digest));
+    auto& keys = counter_.summary.sealed_keys;
+    SHOAL_ASSIGN(keys, seal(counter_.summary.digest));
     if (keys.size() > sealed_keys_bytes_max)
       return Status(Code::too_large, "the keys of the cluster are too large for a snapshot");
     std::string size;
@@ -36,13 +36,13 @@ class FileWriter final : public Writer {
     store::put_int(sum, file_.sum());
     SHOAL_TRY(file_.write(sum));
     SHOAL_TRY(file_.commit());
-    tally_.summary.bytes = file_.bytes();
-    return tally_.summary;
+    counter_.summary.bytes = file_.bytes();
+    return counter_.summary;
   }
 
  private:
   OutputFile file_;
-  Tally tally_;
+  ChunkCounter counter_;
   bool complete_ = false;
 };
 

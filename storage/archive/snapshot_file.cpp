@@ -72,12 +72,13 @@ std::string print(const Head& head) {
   return out;
 }
 
-void Tally::begin(const Head& head) {
+void ChunkCounter::begin(const Head& head) {
   summary.head = head;
   summary.digest = digest_of(print(head));
 }
 
-Status Tally::count_pair(engine::Family family, std::string_view key, std::string_view value) {
+Status ChunkCounter::count_pair(engine::Family family, std::string_view key,
+                                std::string_view value) {
   if (family == engine::Family::objects) {
     const auto version = store::parse_version(key, value);
     if (!version) return {Code::bad_request, "a version of an object is damaged"};
@@ -96,7 +97,7 @@ Status Tally::count_pair(engine::Family family, std::string_view key, std::strin
   return {};
 }
 
-Result<bool> Tally::count(std::string_view chunk) {
+Result<bool> ChunkCounter::count(std::string_view chunk) {
   SHOAL_ASSIGN(const bool last,
                store::read_chunk(chunk, summary.chunks, [this](auto family, auto key, auto value) {
                  return count_pair(family, key, value);
@@ -110,29 +111,29 @@ Result<Summary> read_file(const std::string& path,
                           const std::function<Status(const Bytes& chunk)>& take) {
   InputFile file;
   SHOAL_TRY(file.open(path));
-  Tally tally;
+  ChunkCounter counter;
   SHOAL_ASSIGN(const auto head, read_head(file, path));
-  tally.begin(head);
+  counter.begin(head);
   bool last = false;
   while (!last) {
     SHOAL_ASSIGN(const auto size, read_number<uint32_t>(file));
     if (size > stored_chunk_bytes_max) return damaged(path, "a chunk's length is damaged");
     SHOAL_ASSIGN(const auto chunk, file.read(size));
-    const auto counted = tally.count(chunk);
+    const auto counted = counter.count(chunk);
     if (!counted.ok()) return damaged(path, counted.status().message());
     last = *counted;
     SHOAL_TRY(take(Bytes::copy(chunk)));
   }
   SHOAL_ASSIGN(const auto keys_size, read_number<uint32_t>(file));
   if (keys_size > sealed_keys_bytes_max) return damaged(path, "the length of its keys is damaged");
-  SHOAL_ASSIGN(tally.summary.sealed_keys, file.read(keys_size));
+  SHOAL_ASSIGN(counter.summary.sealed_keys, file.read(keys_size));
   const auto sum = file.sum();
   SHOAL_ASSIGN(const auto expected, read_number<uint64_t>(file));
   if (sum != expected) return damaged(path, "its checksum does not match");
   SHOAL_ASSIGN(const bool end, file.at_end());
   if (!end) return damaged(path, "there is data after its end");
-  tally.summary.bytes = file.bytes();
-  return tally.summary;
+  counter.summary.bytes = file.bytes();
+  return counter.summary;
 }
 
 Result<Summary> verify(const std::string& path) {

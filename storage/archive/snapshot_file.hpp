@@ -12,7 +12,7 @@ inline constexpr std::string_view magic = "shoalsnp";
 std::string print(const Head& head);
 
 // Counts the contents of chunks and refuses malformed ones.
-class Tally {
+class ChunkCounter {
  public:
   void begin(const Head& head);
   // Returns true for the last chunk.

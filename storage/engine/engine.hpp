@@ -87,12 +87,12 @@ class Reader {
 };
 
 // Collects a large amount of content on disk, next to the engine's data. Readers see it only after
-// Engine::take(). Uses a limited amount of memory. Content that was not taken is deleted by the
-// destructor or at the next start. Used by one thread at a time. An error makes only this Intake
-// unusable, not the engine.
-class Intake {
+// Engine::ingest(). Uses a limited amount of memory. Content that was not ingested is deleted by
+// the destructor or at the next start. Used by one thread at a time. An error makes only this
+// BulkLoad unusable, not the engine.
+class BulkLoad {
  public:
-  virtual ~Intake() = default;
+  virtual ~BulkLoad() = default;
   // Pairs must be added one family after the other, in strictly ascending key order; otherwise
   // bad_request.
   [[nodiscard]] virtual Status add(Family family, std::string_view key, std::string_view value) = 0;
@@ -106,11 +106,11 @@ class Engine : public Reader {
   [[nodiscard]] virtual Status write(const WriteBatch& batch) = 0;
   // Blocks until everything written so far is durable.
   [[nodiscard]] virtual Status sync() = 0;
-  // May be called by any thread. The Intake must be destroyed before the engine.
-  [[nodiscard]] virtual Result<std::unique_ptr<Intake>> intake() = 0;
-  // Adds the content of a finished Intake of this engine, completely or not at all. It is durable
+  // May be called by any thread. The BulkLoad must be destroyed before the engine.
+  [[nodiscard]] virtual Result<std::unique_ptr<BulkLoad>> begin_bulk_load() = 0;
+  // Adds the content of a finished BulkLoad of this engine, completely or not at all. It is durable
   // when the call returns. The keys must not exist yet.
-  [[nodiscard]] virtual Status take(std::unique_ptr<Intake> intake) = 0;
+  [[nodiscard]] virtual Status ingest(std::unique_ptr<BulkLoad> bulk_load) = 0;
   // Like scan(), but reads from the disk instead of caches and verifies all checksums. For finding
   // damage.
   [[nodiscard]] virtual Status read_through(Family family, const Range& range,

@@ -201,7 +201,7 @@ TEST_F(Rocks, reclaim_gives_back_the_space_of_removed_keys) {
 const bool has_private_mounts =
     ::unshare(CLONE_NEWNS) == 0 && ::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0;
 
-// A state of 26 MiB on a disk of 48 MiB. Two keys from an Intake enclose the others.
+// A state of 26 MiB on a disk of 48 MiB. Two keys from a BulkLoad enclose the others.
 class RocksOnSmallDisk : public Rocks {
  protected:
   void SetUp() override {
@@ -210,9 +210,9 @@ class RocksOnSmallDisk : public Rocks {
     ASSERT_TRUE(has_private_mounts) << "it needs root";
     ASSERT_EQ(::mount("shoal-test", disk_.c_str(), "tmpfs", 0, "size=48m"), 0);
     rocks_ = open(Durability::state);
-    auto intake = std::move(*rocks_->intake());
-    for (const char* key : {"0", "9"}) ASSERT_TRUE(intake->add(Family::objects, key, "v").ok());
-    ASSERT_TRUE(intake->finish().ok() && rocks_->take(std::move(intake)).ok());
+    auto bulk_load = std::move(*rocks_->begin_bulk_load());
+    for (const char* key : {"0", "9"}) ASSERT_TRUE(bulk_load->add(Family::objects, key, "v").ok());
+    ASSERT_TRUE(bulk_load->finish().ok() && rocks_->ingest(std::move(bulk_load)).ok());
     for (int i = 10; i < 36; ++i) ASSERT_TRUE(put(std::to_string(i)));
   }
   void TearDown() override {
@@ -244,10 +244,11 @@ TEST_F(RocksOnSmallDisk, a_reclaim_rewrites_the_state_in_steps_that_fit) {
   EXPECT_EQ(rocks_->reclaim().message(), "");
 }
 
-TEST_F(RocksOnSmallDisk, an_intake_that_does_not_fit_leaves_room_for_writes) {
-  const auto intake = std::move(*rocks_->intake());
+TEST_F(RocksOnSmallDisk, a_bulk_load_that_does_not_fit_leaves_room_for_writes) {
+  const auto bulk_load = std::move(*rocks_->begin_bulk_load());
   Status added;
-  for (int i = 10; added.ok(); ++i) added = intake->add(Family::records, std::to_string(i), value_);
+  for (int i = 10; added.ok(); ++i)
+    added = bulk_load->add(Family::records, std::to_string(i), value_);
   EXPECT_EQ(added.code(), Code::too_many_requests);
   EXPECT_TRUE(put("50"));
 }

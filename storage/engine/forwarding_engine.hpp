@@ -15,8 +15,10 @@ class ForwardingEngine : public Engine {
 
   Status write(const WriteBatch& batch) override { return inner_->write(batch); }
   Status sync() override { return inner_->sync(); }
-  Result<std::unique_ptr<Intake>> intake() override { return inner_->intake(); }
-  Status take(std::unique_ptr<Intake> intake) override { return inner_->take(std::move(intake)); }
+  Result<std::unique_ptr<BulkLoad>> begin_bulk_load() override { return inner_->begin_bulk_load(); }
+  Status ingest(std::unique_ptr<BulkLoad> bulk_load) override {
+    return inner_->ingest(std::move(bulk_load));
+  }
   Result<std::optional<Bytes>> get(Family family, std::string_view key) const override {
     return inner_->get(family, key);
   }

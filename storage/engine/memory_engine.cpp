@@ -3,7 +3,7 @@
 namespace shoal::engine {
 
 // Collects everything in one batch.
-class MemoryIntake : public Intake {
+class MemoryBulkLoad : public BulkLoad {
  public:
   Status add(Family family, std::string_view key, std::string_view value) override {
     if (family == family_ && !last_.empty() && key <= last_)
@@ -30,11 +30,11 @@ class MemoryEngine : public Engine {
   Status write(const WriteBatch& batch) override { return disk_.write(generation_, batch); }
   Status sync() override { return disk_.sync(generation_); }
 
-  Result<std::unique_ptr<Intake>> intake() override {
-    return std::unique_ptr<Intake>(std::make_unique<MemoryIntake>());
+  Result<std::unique_ptr<BulkLoad>> begin_bulk_load() override {
+    return std::unique_ptr<BulkLoad>(std::make_unique<MemoryBulkLoad>());
   }
-  Status take(std::unique_ptr<Intake> intake) override {
-    SHOAL_TRY(write(static_cast<MemoryIntake&>(*intake).batch()));
+  Status ingest(std::unique_ptr<BulkLoad> bulk_load) override {
+    SHOAL_TRY(write(static_cast<MemoryBulkLoad&>(*bulk_load).batch()));
     return sync();
   }
 
@@ -130,14 +130,14 @@ uint64_t MemoryDisk::writes() const {
   return writes_;
 }
 
-bool MemoryDisk::flip_bit(Family family, uint64_t dice) {
+bool MemoryDisk::flip_bit(Family family, uint64_t random_bits) {
   std::lock_guard lock(mutex_);
   auto& table = durable_.tables[static_cast<size_t>(family)];
   if (table.empty()) return false;
-  auto victim = std::next(table.begin(), static_cast<long>(dice % table.size()));
+  auto victim = std::next(table.begin(), static_cast<long>(random_bits % table.size()));
   std::string value(victim->second.view());
   if (value.empty()) return false;
-  const auto bit = dice / table.size() % (value.size() * 8);
+  const auto bit = random_bits / table.size() % (value.size() * 8);
   value[bit / 8] = static_cast<char>(value[bit / 8] ^ (1 << bit % 8));
   victim->second = Bytes::copy(value);
   live_ = durable_;

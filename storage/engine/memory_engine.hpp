@@ -30,9 +30,9 @@ class MemoryDisk {
   // Simulates a power failure: loses what was not synced and what faults have dropped.
   void crash();
   uint64_t writes() const;
-  // Flips one bit of one stored value; `dice` determines which. Returns false if the family is
-  // empty. Also loses what was not synced, even for an engine that is open.
-  bool flip_bit(Family family, uint64_t dice);
+  // Flips one bit of one stored value; `random_bits` determines which. Returns false if the family
+  // is empty. Also loses what was not synced, even for an engine that is open.
+  bool flip_bit(Family family, uint64_t random_bits);
 
  private:
   friend class MemoryEngine;

@@ -2,7 +2,7 @@
 
 namespace shoal::engine {
 
-Result<size_t> Walk::step(size_t bytes_max, const Visit& visit) {
+Result<size_t> ScanCursor::step(size_t bytes_max, const Visit& visit) {
   size_t bytes = 0;
   bool full = false;
   bool going = true;

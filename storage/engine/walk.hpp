@@ -1,7 +1,7 @@
 #pragma once
-// Walk: reads all content of some families from the disk once, in small steps. It holds no view
-// between steps, so it may or may not see what is written in the meantime. Used by one thread at a
-// time. The engine must outlive it.
+// ScanCursor: reads all content of some families from the disk once, in small steps. It holds no
+// view between steps, so it may or may not see what is written in the meantime. Used by one thread
+// at a time. The engine must outlive it.
 
 #include <functional>
 #include <string>
@@ -11,10 +11,10 @@
 
 namespace shoal::engine {
 
-class Walk {
+class ScanCursor {
  public:
   using Visit = std::function<bool(Family family, std::string_view key, std::string_view value)>;
-  Walk(const Engine& engine, std::vector<Family> families)
+  ScanCursor(const Engine& engine, std::vector<Family> families)
       : engine_(&engine), families_(std::move(families)) {}
   // Continues to read until about `bytes_max` bytes of keys and values were read, until the end, or
   // until `visit` returns false. Returns the number of bytes, or an error if the disk cannot be

@@ -47,14 +47,15 @@ void describe_write(const log::Write& write, const Versions& versions, Record& r
 
 }  // namespace
 
-std::vector<Draft> drafts_of(const log::Transaction& transaction, const Cause& cause,
-                             std::string_view actor, WallTime now) {
-  std::vector<Draft> drafts;
+std::vector<PendingRecord> pending_records_of(const log::Transaction& transaction,
+                                              const Cause& cause, std::string_view actor,
+                                              WallTime now) {
+  std::vector<PendingRecord> pending;
   Versions versions;
   for (size_t position = 0; position < transaction.writes.size(); ++position) {
     const log::Write& write = transaction.writes[position];
     if (!is_recorded(write.key)) continue;
-    if (drafts.empty()) versions = replaced_versions(transaction);
+    if (pending.empty()) versions = replaced_versions(transaction);
     auto record = std::make_shared<Record>();
     describe_write(write, versions, *record);
     record->trigger = cause.wake.trigger;
@@ -68,9 +69,9 @@ std::vector<Draft> drafts_of(const log::Transaction& transaction, const Cause& c
     record->reason = cause.reason_of ? cause.reason_of(write).substr(0, reason_bytes_max)
                                      : cause.reason.substr(0, reason_bytes_max);
     record->proposed = now;
-    drafts.push_back({position, std::move(record)});
+    pending.push_back({position, std::move(record)});
   }
-  return drafts;
+  return pending;
 }
 
 void Journal::add(RecordPtr record) {

@@ -16,15 +16,16 @@ inline constexpr size_t reason_bytes_max = 160;  // also the limit for the name 
 inline constexpr size_t owners_max = 4;
 
 // A record before the outcome of its transaction is known.
-struct Draft {
+struct PendingRecord {
   size_t position = 0;  // among the writes of the transaction
   std::shared_ptr<Record> record;
 };
 
-// Returns a draft for each write, except those of Events and Leases: they change all the time, and
-// cause no other write.
-std::vector<Draft> drafts_of(const log::Transaction& transaction, const Cause& cause,
-                             std::string_view actor, WallTime now);
+// Returns a pending record for each write, except those of Events and Leases: they change all the
+// time, and cause no other write.
+std::vector<PendingRecord> pending_records_of(const log::Transaction& transaction,
+                                              const Cause& cause, std::string_view actor,
+                                              WallTime now);
 
 using RecordPtr = std::shared_ptr<const Record>;
 

@@ -12,7 +12,7 @@ log::Write put(std::string key) {
   return write;
 }
 
-TEST(Drafts, describe_each_write_but_not_events_and_leases) {
+TEST(PendingRecords, describe_each_write_but_not_events_and_leases) {
   log::Transaction transaction;
   transaction.user = "alice";
   transaction.writes = {put("/events/a/e"),
@@ -25,17 +25,17 @@ TEST(Drafts, describe_each_write_but_not_events_and_leases) {
   transaction.preconditions = {log::precondition::AtRevision{"/pods/a/old", {7}},
                                log::precondition::Absent{"/pods/a/new"}};
   const Cause cause{{Trigger::change, {5}}, std::string(1000, 'x')};
-  const auto drafts = drafts_of(transaction, cause, "n1/actor", {});
-  ASSERT_EQ(drafts.size(), 3u);
-  EXPECT_EQ(drafts[0].position, 1u);
-  EXPECT_EQ(drafts[0].record->verb, Verb::create);
-  EXPECT_EQ(drafts[0].record->owners, std::vector<std::string>{"uid-of-set"});
-  EXPECT_EQ(drafts[0].record->cause.value, 5u);
-  EXPECT_EQ(drafts[0].record->reason.size(), reason_bytes_max);
-  EXPECT_EQ(drafts[1].position, 3u);
-  EXPECT_EQ(drafts[1].record->verb, Verb::update);
-  EXPECT_EQ(drafts[1].record->previous.value, 7u);
-  EXPECT_EQ(drafts[2].record->verb, Verb::remove);
+  const auto pending = pending_records_of(transaction, cause, "n1/actor", {});
+  ASSERT_EQ(pending.size(), 3u);
+  EXPECT_EQ(pending[0].position, 1u);
+  EXPECT_EQ(pending[0].record->verb, Verb::create);
+  EXPECT_EQ(pending[0].record->owners, std::vector<std::string>{"uid-of-set"});
+  EXPECT_EQ(pending[0].record->cause.value, 5u);
+  EXPECT_EQ(pending[0].record->reason.size(), reason_bytes_max);
+  EXPECT_EQ(pending[1].position, 3u);
+  EXPECT_EQ(pending[1].record->verb, Verb::update);
+  EXPECT_EQ(pending[1].record->previous.value, 7u);
+  EXPECT_EQ(pending[2].record->verb, Verb::remove);
 }
 
 TEST(Wake, keeps_the_first_and_the_last_change) {

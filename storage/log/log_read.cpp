@@ -60,14 +60,14 @@ std::vector<raft::Entry> LogStore::entries(LogIndex from, LogIndex end, size_t b
   return out;
 }
 
-engine::Walk LogStore::walk() const {
-  return engine::Walk(*engine_, {Family::entries});
+engine::ScanCursor LogStore::cursor() const {
+  return engine::ScanCursor(*engine_, {Family::entries});
 }
 
-Result<size_t> LogStore::check(engine::Walk& walk, size_t bytes_max) const {
+Result<size_t> LogStore::check(engine::ScanCursor& cursor, size_t bytes_max) const {
   std::optional<LogIndex> wrong;
   SHOAL_ASSIGN(const auto bytes,
-               walk.step(bytes_max, [&](Family, std::string_view key, std::string_view value) {
+               cursor.step(bytes_max, [&](Family, std::string_view key, std::string_view value) {
                  const auto index = parse_entry_key(key);
                  if (!index || !parse_entry(*index, value)) wrong = index.value_or(LogIndex{});
                  return !wrong;

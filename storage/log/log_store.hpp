@@ -56,10 +56,10 @@ class LogStore : public raft::LogReader {
     unreadable_ = std::move(callback);
   }
 
-  // For the scrub: check() verifies the entries from the position of `walk` on, and returns how
+  // For the scrub: check() verifies the entries from the position of `cursor` on, and returns how
   // many bytes it has read. It returns the error `damaged` if it finds damage.
-  engine::Walk walk() const;
-  [[nodiscard]] Result<size_t> check(engine::Walk& walk, size_t bytes_max) const;
+  engine::ScanCursor cursor() const;
+  [[nodiscard]] Result<size_t> check(engine::ScanCursor& cursor, size_t bytes_max) const;
 
   // Writes a Save in one synced batch. If save.snapshot is set, calls install_snapshot() first. New
   // entries replace those in the log from the first new one's index on, which must be between

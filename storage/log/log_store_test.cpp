@@ -79,10 +79,10 @@ TEST(LogStore, a_walk_reads_the_whole_log_in_steps_and_finds_damage) {
   auto log = open(disk);
   ASSERT_TRUE(log->save(save(entries)).ok());
   const auto walked = [&]() -> Result<size_t> {
-    auto walk = log->walk();
+    auto cursor = log->cursor();
     size_t bytes = 0, steps = 0;
-    for (; !walk.done(); ++steps) {
-      SHOAL_ASSIGN(const auto read, log->check(walk, 1000));
+    for (; !cursor.done(); ++steps) {
+      SHOAL_ASSIGN(const auto read, log->check(cursor, 1000));
       EXPECT_LT(read, 1200u);
       bytes += read;
     }

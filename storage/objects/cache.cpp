@@ -9,7 +9,7 @@
 #include "storage/objects/read_check.hpp"
 #include "storage/objects/versions.hpp"
 #include "storage/objects/view.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::objects {
 namespace {

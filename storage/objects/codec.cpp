@@ -15,8 +15,8 @@
 #include "storage/objects/outline.hpp"
 #include "storage/objects/read_check.hpp"
 #include "storage/objects/versions.hpp"
-#include "storage/store/held_body.hpp"
 #include "storage/store/key.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::objects {
 namespace {
@@ -35,7 +35,7 @@ std::vector<store::IndexKey> index_keys(const schema::Kind& kind, const meta::Ob
   }
   if (kind.adoptable && !controlled) keys.push_back({"unowned", metadata.namespace_});
   if (metadata.annotations.get(follow_config_annotation))
-    keys.push_back({std::string(config_followers_index), metadata.namespace_});
+    keys.push_back({std::string(follow_config_index), metadata.namespace_});
   for (const auto& index : kind.indexes) {
     const auto text = schema::plain_text_at(*kind.structure, value.get(), index.path);
     if (!text.empty()) keys.push_back({std::string(index.name), std::string(text)});

@@ -7,6 +7,6 @@
 namespace shoal::objects {
 
 inline constexpr std::string_view follow_config_annotation = "shoal.dev/follow-config";
-inline constexpr std::string_view config_followers_index = "follows-config";
+inline constexpr std::string_view follow_config_index = "follows-config";
 
 }  // namespace shoal::objects

@@ -12,7 +12,7 @@ class LocalReplica {
   virtual ~LocalReplica() = default;
   virtual View view() const = 0;  // the newest state
   // See WatchWindow::changes_of.
-  virtual Result<store::Changes> changes_of(const store::Resources& wanted, Revision after,
+  virtual Result<store::Changes> changes_of(const store::ResourceFilter& wanted, Revision after,
                                             size_t examined_max) const = 0;
 };
 

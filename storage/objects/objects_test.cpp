@@ -46,8 +46,8 @@ TEST(Codec, the_resource_version_comes_from_the_store_and_not_from_the_body) {
   auto encoded = encode(pods(), schema::Box::of(a_pod()));
   store::Object object;
   object.revision = {77};
-  object.held_encoding = encoded.encoding;
-  object.held_body = encoded.body;
+  object.raw_encoding = encoded.encoding;
+  object.raw_body = encoded.body;
   auto decoded = decode(pods(), object);
   ASSERT_TRUE(decoded.ok()) << decoded.status().message();
   const auto& pod = decoded->as<core::Pod>();
@@ -83,8 +83,8 @@ TEST(Codec, a_namespace_being_deleted_carries_its_flag) {
 TEST(Cache, the_same_version_is_decoded_once) {
   auto encoded = encode(pods(), schema::Box::of(a_pod()));
   auto object = std::make_shared<store::Object>();
-  object->held_encoding = encoded.encoding;
-  object->held_body = encoded.body;
+  object->raw_encoding = encoded.encoding;
+  object->raw_body = encoded.body;
   Cache cache;
   auto first = cache.get(pods(), object);
   ASSERT_TRUE(first);
@@ -98,8 +98,8 @@ TEST(Cache, an_outline_is_a_pod_with_fewer_fields) {
   pod.spec.serviceAccountName = "robot";
   auto encoded = encode(pods(), schema::Box::of(pod));
   auto object = std::make_shared<store::Object>();
-  object->held_encoding = encoded.encoding;
-  object->held_body = encoded.body;
+  object->raw_encoding = encoded.encoding;
+  object->raw_body = encoded.body;
   Cache cache;
   const auto& outline = cache.get(pod_outline_kind(), object)->as<core::Pod>();
   EXPECT_EQ(outline.spec.nodeName, "n1");
@@ -110,8 +110,8 @@ TEST(Cache, an_outline_is_a_pod_with_fewer_fields) {
 TEST(Cache, objects_that_are_not_used_are_removed) {
   auto encoded = encode(pods(), schema::Box::of(a_pod()));
   auto object = std::make_shared<store::Object>();
-  object->held_encoding = encoded.encoding;
-  object->held_body = encoded.body;
+  object->raw_encoding = encoded.encoding;
+  object->raw_body = encoded.body;
   Cache cache;
   std::weak_ptr<const schema::Box> decoded = cache.get(pods(), object);
   cache.drop_unused();
@@ -126,8 +126,8 @@ TEST(Cache, objects_that_are_not_used_are_removed) {
 
 TEST(Cache, a_damaged_body_returns_an_error) {
   auto object = std::make_shared<store::Object>();
-  object->held_encoding = store::Encoding::packed;
-  object->held_body = Bytes::copy("garbage");
+  object->raw_encoding = store::Encoding::packed;
+  object->raw_body = Bytes::copy("garbage");
   Cache cache;
   EXPECT_FALSE(cache.get(pods(), object));
 }

@@ -6,8 +6,8 @@
 #include "schema/codec/mail/mail.hpp"
 #include "storage/objects/cache_local.hpp"
 #include "storage/objects/quarantine_records.hpp"
-#include "storage/store/held_body.hpp"
-#include "storage/store/resources.hpp"
+#include "storage/store/object_body.hpp"
+#include "storage/store/resource_filter.hpp"
 
 namespace shoal::objects {
 namespace {
@@ -58,7 +58,7 @@ std::shared_ptr<const Quarantine::Keys> skipped_with_holds(
   Revision last_change;
   for (const auto& hold : holds)
     last_change =
-        std::max(last_change, view.snapshot().last_change(store::Resources::place_of(hold.key)));
+        std::max(last_change, view.snapshot().last_change(store::ResourceFilter::bit_of(hold.key)));
   const auto cache = cache_local<HeldKeys>(view);
   std::unique_lock lock(cache->mutex);
   auto& entry = cache->by_component[component];

@@ -6,7 +6,7 @@
 #include "schema/kinds/common/meta.hpp"
 #include "schema/kinds/kinds.hpp"
 #include "storage/objects/key.hpp"
-#include "storage/store/resources.hpp"
+#include "storage/store/resource_filter.hpp"
 
 namespace shoal::objects {
 
@@ -39,7 +39,7 @@ Revision View::revision_of(std::string_view text) {
 Revision View::last_change(std::span<const std::string_view> prefixes) const {
   Revision last;
   for (const auto prefix : prefixes)
-    last = std::max(last, snapshot_.last_change(store::Resources::place_of(prefix)));
+    last = std::max(last, snapshot_.last_change(store::ResourceFilter::bit_of(prefix)));
   return last;
 }
 

@@ -68,7 +68,7 @@ void ask_for_votes(RaftState& core, MessageType type, Term term, std::vector<Mes
 void become_candidate(RaftState& core, Election kind) {
   SHOAL_CHECK(!core.is_leader(), "a leader does not campaign");
   reset(core);
-  core.held.clear();
+  core.postponed_votes.clear();
   core.role = Role::candidate;
   core.leader = {};
   core.term = core.term.next();
@@ -117,7 +117,7 @@ void become_pre_candidate(RaftState& core) {
   SHOAL_CHECK(!core.is_leader(), "a leader does not campaign");
   fail_reads(core);
   reset(core);
-  core.held.clear();
+  core.postponed_votes.clear();
   core.role = Role::pre_candidate;
   core.leader = {};
   core.votes[core.config.id] = true;
@@ -204,7 +204,7 @@ void become_leader(RaftState& core) {
   core.leader = core.config.id;
   core.fast_election.tries = 0;
   core.leaderless = 0;
-  core.held.clear();
+  core.postponed_votes.clear();
   core.reads.confirmed = core.reads.round;
   for (MemberId id : core.membership().members()) {
     if (id == core.config.id) continue;
@@ -249,7 +249,7 @@ void handle_vote_request(RaftState& core, const Message& message) {
       to_peer(core, pre ? MessageType::pre_vote_reply : MessageType::vote_reply, message.from);
   reply.reject = !granted;
   if (!granted) {
-    note_worse(core, message);
+    note_outdated_candidate(core, message);
     refuse_for_log(core, message, reply);
   }
   if (pre) {

@@ -4,18 +4,18 @@
 #include <gtest/gtest.h>
 
 #include "schema/base/random.hpp"
-#include "storage/raft/testing/clockwork.hpp"
+#include "storage/raft/testing/timed_network.hpp"
 
 namespace shoal::raft {
 namespace {
 
-using testing::Clockwork;
+using testing::TimedNetwork;
 
 constexpr MemberId first{1};
 
 // A group whose leader, member 1, was killed some time after its last heartbeat.
-struct KilledLeader : Clockwork {
-  KilledLeader(int size, uint64_t seed, Delays delays) : Clockwork(size, seed, delays) {
+struct KilledLeader : TimedNetwork {
+  KilledLeader(int size, uint64_t seed, Delays delays) : TimedNetwork(size, seed, delays) {
     campaign(first);
     run_for(1000);
     EXPECT_TRUE(network().node(first).raft->is_leader()) << "seed " << seed;
@@ -25,7 +25,7 @@ struct KilledLeader : Clockwork {
 };
 
 // Returns the time in ms until a member leads and has committed an entry in its term.
-int elected_within(Clockwork& group, int limit) {
+int elected_within(TimedNetwork& group, int limit) {
   for (int waited = 0; waited < limit; ++waited) {
     if (group.working_leader()) return waited;
     group.run_for(1);
@@ -109,14 +109,14 @@ TEST(ElectionTime, an_immediate_restart_of_the_leader_does_not_delay_the_electio
 }
 
 // Cuts the leader off for this time, as if it got no CPU.
-void starve_leader(Clockwork& group, int ms) {
+void starve_leader(TimedNetwork& group, int ms) {
   const MemberId leader = group.working_leader();
   for (uint64_t id = 1; id <= 3; ++id) group.network().cut(leader, {id});
   group.run_for(ms);
   group.network().heal();
 }
 
-int time_to_replace_leader(Clockwork& group) {
+int time_to_replace_leader(TimedNetwork& group) {
   const MemberId leader = group.working_leader();
   EXPECT_TRUE(leader);
   group.kill(leader);
@@ -130,7 +130,7 @@ int time_to_replace_leader(Clockwork& group) {
 
 TEST(ElectionTime, the_timeout_grows_while_elections_repeat_and_shrinks_afterwards) {
   for (uint64_t seed = 1; seed <= 5; ++seed) {
-    Clockwork group(3, seed, {});
+    TimedNetwork group(3, seed, {});
     for (int i = 0; i < 120; ++i) {
       group.run_for(3400);
       starve_leader(group, 600);
@@ -143,7 +143,7 @@ TEST(ElectionTime, the_timeout_grows_while_elections_repeat_and_shrinks_afterwar
 
 TEST(ElectionTime, real_failures_and_transfers_do_not_slow_the_next_failover) {
   for (uint64_t seed = 1; seed <= 10; ++seed) {
-    Clockwork group(3, seed, {});
+    TimedNetwork group(3, seed, {});
     group.run_for(1000);
     for (int i = 0; i < 10; ++i) {
       const MemberId leader = group.working_leader();
@@ -157,7 +157,7 @@ TEST(ElectionTime, real_failures_and_transfers_do_not_slow_the_next_failover) {
 
 TEST(ElectionTime, a_network_that_is_slower_than_the_timeout_gets_a_stable_leader) {
   for (uint64_t seed = 1; seed <= 20; ++seed) {
-    Clockwork group(3, seed, {.message_max = 400, .save_max = 50});
+    TimedNetwork group(3, seed, {.message_max = 400, .save_max = 50});
     group.run_for(30'000);
     const Term term = group.highest_term();
     group.run_for(60'000);
@@ -169,7 +169,7 @@ TEST(ElectionTime, a_network_that_is_slower_than_the_timeout_gets_a_stable_leade
 TEST(ElectionTime, one_broken_link_never_deposes_a_leader) {
   for (uint64_t seed = 1; seed <= 50; ++seed) {
     const int size = seed % 2 ? 3 : 5;
-    Clockwork group(size, seed, {.message_max = 5, .save_max = 5});
+    TimedNetwork group(size, seed, {.message_max = 5, .save_max = 5});
     group.campaign(first);
     group.run_for(1000);
     const Term term = group.network().node(first).raft->term();

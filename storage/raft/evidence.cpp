@@ -92,7 +92,7 @@ void note_refused(RaftState& core, MemberId peer) {
   if (peer == core.leader) core.leader_refused = true;
   if (!core.leader || core.leader_refused)
     begin_fast_election(core, evidence_tries_max, turn(core));
-  answer_held(core);
+  answer_postponed_votes(core);
   recount_votes(core);
 }
 
@@ -112,15 +112,15 @@ void note_heard(RaftState& core, const Message& message) {
     core.leader = {};
 }
 
-void hold(RaftState& core, const Message& question) {
-  if (core.membership().is_voter(question.from)) core.held[question.from] = question;
+void postpone_vote(RaftState& core, const Message& question) {
+  if (core.membership().is_voter(question.from)) core.postponed_votes[question.from] = question;
 }
 
-void answer_held(RaftState& core) {
-  if (core.held.empty() || defends_leader(core)) return;
-  // Requests that must wait for a candidate are added to `held` again.
-  const std::map<MemberId, Message> held = std::exchange(core.held, {});
-  for (const auto& [id, question] : held) receive(core, question);
+void answer_postponed_votes(RaftState& core) {
+  if (core.postponed_votes.empty() || defends_leader(core)) return;
+  // Requests that must wait for a candidate are added to `postponed_votes` again.
+  const std::map<MemberId, Message> postponed = std::exchange(core.postponed_votes, {});
+  for (const auto& [id, question] : postponed) receive(core, question);
 }
 
 void woken(RaftState& core) {
@@ -137,7 +137,7 @@ void woken(RaftState& core) {
 
 // If this member rejected a candidate because its own log is newer and no leader is known, it
 // campaigns itself.
-void note_worse(RaftState& core, const Message& question) {
+void note_outdated_candidate(RaftState& core, const Message& question) {
   const bool worse = !core.log.up_to_date(question.index, question.log_term);
   if (worse && !core.leader && core.role == Role::follower && core.fast_election.tries == 0)
     begin_fast_election(core, split_tries_max, turn(core));

@@ -45,7 +45,7 @@ void hear_leader(RaftState& core, MemberId leader) {
   core.leader_refused = false;
   core.fast_election.tries = 0;
   core.leaderless = 0;
-  core.held.clear();
+  core.postponed_votes.clear();
 }
 
 bool well_formed(const Message& message) {

@@ -4,22 +4,22 @@
 
 #include <set>
 
-#include "storage/raft/testing/clockwork.hpp"
+#include "storage/raft/testing/timed_network.hpp"
 
 namespace shoal::raft {
 namespace {
 
-using testing::Clockwork;
+using testing::TimedNetwork;
 using Link = std::pair<uint64_t, uint64_t>;
 
 constexpr uint64_t seeds = 200;
 constexpr int limit_ms = 2000;
 
-class Shape : public Clockwork {
+class Shape : public TimedNetwork {
  public:
   // With `evidence`, both ends of a broken link learn that the other end refuses connections.
   Shape(uint64_t seed, bool evidence)
-      : Clockwork(5, seed, {.message_max = 5, .save_max = 5}), evidence_(evidence) {
+      : TimedNetwork(5, seed, {.message_max = 5, .save_max = 5}), evidence_(evidence) {
     campaign({1});
     run_for(1000);
     propose({1}, "before");

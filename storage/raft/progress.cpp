@@ -66,7 +66,7 @@ bool Progress::refuse(LogIndex refused, LogIndex hint) {
   // The follower has lost entries that it had acknowledged, or the refusal is a late copy. It is
   // safe to search again in both cases, because a lower `match` never commits anything.
   if (refused <= match && state != ReplicaState::snapshot) {
-    match = calm_at = {};
+    match = idle_at = {};
     become_probe();
     next = refused.next();
   }

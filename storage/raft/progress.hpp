@@ -41,7 +41,7 @@ struct Progress {
   LogIndex next{1};           // the next entry to send
   LogIndex pending_snapshot;  // in state snapshot: the snapshot's index
   LogIndex sent_commit;       // the highest commit index that the follower may know
-  LogIndex calm_at;  // the last entry, if the follower had it when it last answered a heartbeat
+  LogIndex idle_at;  // the last entry, if the follower had it when it last answered a heartbeat
   uint64_t acked_round = 0;      // the newest read round that the follower confirmed
   bool recently_active = false;  // heard since the last check for an active majority
   bool active_before = false;    // the value of recently_active at that check

@@ -53,7 +53,7 @@ bool settle_term(RaftState& core, const Message& message) {
   }
   const bool waits = message.type == MessageType::pre_vote && defends_candidate(core, message.from);
   if (asks_for_vote(message.type) && !message.force && (waits || defends_leader(core))) {
-    hold(core, message);
+    postpone_vote(core, message);
     return false;
   }
   if (message.type == MessageType::vote && message.force) core.backoff.term = message.term;
@@ -153,7 +153,7 @@ void Raft::tick() {
   ask_for_state(core);
   ++core.election_elapsed;
   if (!core.leader) ++core.leaderless;
-  answer_held(core);
+  answer_postponed_votes(core);
   if (core.election_elapsed < core.election_timeout * timeout_factor(core)) return;
   if (raft::promotable(core))
     raft::campaign(core, Election::ordinary);
@@ -167,8 +167,9 @@ int Raft::idle_ticks() const {
   int left = core.config.election_ticks;
   if (core.is_leader()) {
     left = left * timeout_factor(core) - elapsed;
-    if (!at_rest(core)) left = std::min(left, core.config.heartbeat_ticks - core.heartbeat_elapsed);
-  } else if (!core.reads.asked.empty() || !core.held.empty() || core.log.wants_state())
+    if (!all_heartbeats_repeated(core))
+      left = std::min(left, core.config.heartbeat_ticks - core.heartbeat_elapsed);
+  } else if (!core.reads.asked.empty() || !core.postponed_votes.empty() || core.log.wants_state())
     left = 1;
   else if (raft::promotable(core))
     left = core.election_timeout * timeout_factor(core) - elapsed;
@@ -225,7 +226,7 @@ void Raft::campaign() {
 
 void Raft::forget_leader() {
   if (core_->role == Role::follower) core_->leader = {};
-  answer_held(*core_);
+  answer_postponed_votes(*core_);
 }
 
 void Raft::saved(SaveToken token) {

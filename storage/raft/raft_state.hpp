@@ -64,7 +64,7 @@ struct RaftState {
   // All members that have refused a reconnect. A member is removed when it is heard again.
   std::set<MemberId> refused;
   // Vote requests whose answer is postponed; at most one for each voter.
-  std::map<MemberId, Message> held;
+  std::map<MemberId, Message> postponed_votes;
   FastElection fast_election;
   ElectionBackoff backoff;
   std::set<MemberId> newer;  // voters that rejected this candidacy because their log is newer
@@ -143,10 +143,11 @@ void adopt_newer_log(RaftState& core, const Message& reply);
 void note_refused(RaftState& core, MemberId peer);
 void note_reached(RaftState& core, MemberId peer);
 void note_heard(RaftState& core, const Message& message);
-void hold(RaftState& core, const Message& question);
-void answer_held(RaftState& core);  // once this member no longer defends the leader
+void postpone_vote(RaftState& core, const Message& question);
+void answer_postponed_votes(RaftState& core);  // once this member no longer defends the leader
 void woken(RaftState& core);
-void note_worse(RaftState& core, const Message& question);  // this member rejected the request
+void note_outdated_candidate(RaftState& core,
+                             const Message& question);  // this member rejected the request
 void note_split(RaftState& core);  // this candidacy lost, or another candidate got votes
 // This member granted the pre-vote: the sender should campaign first.
 void yield_to_candidate(RaftState& core, const Message& pre_vote);
@@ -206,7 +207,7 @@ void tick_reads(RaftState& core);
 // repeated_heartbeat.cpp
 bool has_repeated_heartbeat(const RaftState& core, MemberId peer);
 // Returns true if the transport repeats all heartbeats of this leader.
-bool at_rest(const RaftState& core);
+bool all_heartbeats_repeated(const RaftState& core);
 void begin_repeated_heartbeat(RaftState& core, MemberId id, const Progress& peer);
 // To be called after the heartbeat was answered.
 void follow_repeated_heartbeat(RaftState& core, const Message& heartbeat);

@@ -20,7 +20,7 @@ bool all_committed(const RaftState& core) {
 // its answer to a heartbeat.
 bool lacks_nothing(const RaftState& core, const Progress& peer) {
   const LogIndex last = core.log.last_index();
-  return peer.state == ReplicaState::replicate && peer.match == last && peer.calm_at == last &&
+  return peer.state == ReplicaState::replicate && peer.match == last && peer.idle_at == last &&
          !peer.can_learn_commit(core.log.committed()) && peer.acked_round == core.reads.round;
 }
 
@@ -48,7 +48,7 @@ bool has_repeated_heartbeat(const RaftState& core, MemberId peer) {
                      [&](const RepeatedHeartbeat& repeated) { return repeated.follower == peer; });
 }
 
-bool at_rest(const RaftState& core) {
+bool all_heartbeats_repeated(const RaftState& core) {
   return leads_at_rest(core) && core.repeated_heartbeats.size() == core.peers.size();
 }
 

@@ -199,7 +199,7 @@ void handle_heartbeat_reply(RaftState& core, const Message& message) {
     peer.acked_round = std::max(peer.acked_round, message.context);
   // If replication stalled for any reason, one append for each heartbeat finds the follower's
   // position.
-  if (peer.match == core.log.last_index()) peer.calm_at = peer.match;
+  if (peer.match == core.log.last_index()) peer.idle_at = peer.match;
   if (peer.match < core.log.last_index() || peer.state == ReplicaState::probe)
     send_append(core, message.from, Empty::even_when_full);
   confirm_reads(core);

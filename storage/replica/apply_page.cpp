@@ -17,7 +17,7 @@ constexpr uint32_t page_magic = 0x53415031;  // "SAP1"
 struct Layout {
   uint32_t magic;
   uint32_t deaths;
-  uint64_t killer;
+  uint64_t crashed_at;
   uint64_t program;
   std::atomic<uint64_t> applying;
   uint8_t excused;
@@ -27,7 +27,7 @@ static_assert(std::atomic<uint64_t>::is_always_lock_free);
 class MappedPage final : public ApplyPage {
  public:
   MappedPage(Layout* layout, uint64_t program) : layout_(layout) {
-    ApplyTrace left = layout->magic == page_magic ? trace() : ApplyTrace{};
+    ApplyProgress left = layout->magic == page_magic ? progress() : ApplyProgress{};
     if (layout->excused) left.applying = {};
     put(after_start(left, program));
     layout_->excused = 0;
@@ -40,18 +40,18 @@ class MappedPage final : public ApplyPage {
   }
   void end(LogIndex index) override {
     layout_->applying.store(0, std::memory_order_release);
-    if (layout_->killer) put(after_applied(trace(), index));
+    if (layout_->crashed_at) put(after_applied(progress(), index));
   }
-  ApplyTrace trace() const override {
-    return {{layout_->applying.load()}, {layout_->killer}, layout_->deaths, layout_->program};
+  ApplyProgress progress() const override {
+    return {{layout_->applying.load()}, {layout_->crashed_at}, layout_->deaths, layout_->program};
   }
 
  private:
-  void put(const ApplyTrace& trace) {
-    layout_->applying.store(trace.applying.value);
-    layout_->killer = trace.killer.value;
-    layout_->deaths = trace.deaths;
-    layout_->program = trace.program;
+  void put(const ApplyProgress& progress) {
+    layout_->applying.store(progress.applying.value);
+    layout_->crashed_at = progress.crashed_at.value;
+    layout_->deaths = progress.deaths;
+    layout_->program = progress.program;
   }
   Layout* layout_;
 };
@@ -62,20 +62,21 @@ Status failed(const std::string& file) {
 
 }  // namespace
 
-ApplyTrace after_start(const ApplyTrace& left, uint64_t program) {
+ApplyProgress after_start(const ApplyProgress& left, uint64_t program) {
   if (left.program != program) return {{}, {}, 0, program};
   if (!left.applying) return left;
-  const bool again = left.applying == left.killer;
+  const bool again = left.applying == left.crashed_at;
   return {{}, left.applying, again ? left.deaths + 1 : 1, program};
 }
 
-LogIndex held_at(const ApplyTrace& trace) {
-  return trace.deaths >= apply_deaths_max ? trace.killer : LogIndex{};
+LogIndex held_at(const ApplyProgress& progress) {
+  return progress.deaths >= apply_deaths_max ? progress.crashed_at : LogIndex{};
 }
 
-ApplyTrace after_applied(const ApplyTrace& trace, LogIndex index) {
-  if (trace.killer > index) return {{}, trace.killer, trace.deaths, trace.program};
-  return {{}, {}, 0, trace.program};
+ApplyProgress after_applied(const ApplyProgress& progress, LogIndex index) {
+  if (progress.crashed_at > index)
+    return {{}, progress.crashed_at, progress.deaths, progress.program};
+  return {{}, {}, 0, progress.program};
 }
 
 void excuse_death(const std::string& page_file, bool excused) {

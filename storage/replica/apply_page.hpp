@@ -17,20 +17,20 @@ namespace shoal::replica {
 
 inline constexpr uint32_t apply_deaths_max = 3;
 
-struct ApplyTrace {
+struct ApplyProgress {
   LogIndex applying;    // 0: no entry is being applied
-  LogIndex killer;      // the entry that caused the last crashes; 0: none, or it was applied since
+  LogIndex crashed_at;  // the entry of the last crashes; 0: none, or it was applied since
   uint32_t deaths = 0;  // consecutive crashes at this entry
   uint64_t program = 0;
-  bool operator==(const ApplyTrace&) const = default;
+  bool operator==(const ApplyProgress&) const = default;
 };
 
-// Pure. after_start() returns the trace of a new process, based on the previous one. held_at()
-// returns the entry that must not be applied, or 0. after_applied() returns the trace after entries
-// up to `index` were applied.
-ApplyTrace after_start(const ApplyTrace& left, uint64_t program);
-LogIndex held_at(const ApplyTrace& trace);
-ApplyTrace after_applied(const ApplyTrace& trace, LogIndex index);
+// Pure. after_start() returns the progress of a new process, based on the previous one. held_at()
+// returns the entry that must not be applied, or 0. after_applied() returns the progress after
+// entries up to `index` were applied.
+ApplyProgress after_start(const ApplyProgress& left, uint64_t program);
+LogIndex held_at(const ApplyProgress& progress);
+ApplyProgress after_applied(const ApplyProgress& progress, LogIndex index);
 
 // While `excused` is true, a crash of the process does not count against the entry that is being
 // applied.
@@ -47,8 +47,8 @@ class ApplyPage {
   virtual ~ApplyPage() = default;
   virtual void begin(LogIndex index) = 0;
   virtual void end(LogIndex index) = 0;  // all entries up to `index` are applied
-  virtual ApplyTrace trace() const = 0;
-  LogIndex held_at() const { return replica::held_at(trace()); }
+  virtual ApplyProgress progress() const = 0;
+  LogIndex held_at() const { return replica::held_at(progress()); }
 };
 
 }  // namespace shoal::replica

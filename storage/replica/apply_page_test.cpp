@@ -12,26 +12,27 @@ namespace {
 
 constexpr uint64_t program = 7;
 
-ApplyTrace trace(uint64_t applying, uint64_t killer, uint32_t deaths, uint64_t of = program) {
-  return {{applying}, {killer}, deaths, of};
+ApplyProgress progress(uint64_t applying, uint64_t crashed_at, uint32_t deaths,
+                       uint64_t of = program) {
+  return {{applying}, {crashed_at}, deaths, of};
 }
 
-TEST(ApplyTrace, a_start_counts_the_crashes_of_the_last_entry) {
+TEST(ApplyProgress, a_start_counts_the_crashes_of_the_last_entry) {
   const struct {
     const char* what;
-    ApplyTrace left, now;
+    ApplyProgress left, now;
     uint64_t held;
   } rows[] = {
-      {"a new page", trace(0, 0, 0, 0), trace(0, 0, 0), 0},
-      {"nothing was under way", trace(0, 0, 0), trace(0, 0, 0), 0},
-      {"a first death", trace(5, 0, 0), trace(0, 5, 1), 0},
-      {"a second one there", trace(5, 5, 1), trace(0, 5, 2), 0},
-      {"a third", trace(5, 5, 2), trace(0, 5, 3), 5},
-      {"held: it is not tried, and stays so", trace(0, 5, 3), trace(0, 5, 3), 5},
-      {"another entry", trace(6, 5, 2), trace(0, 6, 1), 0},
-      {"a death elsewhere leaves the count", trace(0, 5, 2), trace(0, 5, 2), 0},
-      {"another program tries again", trace(0, 5, 3, 6), trace(0, 0, 0), 0},
-      {"and is not blamed for the old one's death", trace(5, 5, 2, 6), trace(0, 0, 0), 0},
+      {"a new page", progress(0, 0, 0, 0), progress(0, 0, 0), 0},
+      {"nothing was under way", progress(0, 0, 0), progress(0, 0, 0), 0},
+      {"a first death", progress(5, 0, 0), progress(0, 5, 1), 0},
+      {"a second one there", progress(5, 5, 1), progress(0, 5, 2), 0},
+      {"a third", progress(5, 5, 2), progress(0, 5, 3), 5},
+      {"held: it is not tried, and stays so", progress(0, 5, 3), progress(0, 5, 3), 5},
+      {"another entry", progress(6, 5, 2), progress(0, 6, 1), 0},
+      {"a death elsewhere leaves the count", progress(0, 5, 2), progress(0, 5, 2), 0},
+      {"another program tries again", progress(0, 5, 3, 6), progress(0, 0, 0), 0},
+      {"and is not blamed for the old one's death", progress(5, 5, 2, 6), progress(0, 0, 0), 0},
   };
   for (const auto& row : rows) {
     EXPECT_EQ(after_start(row.left, program), row.now) << row.what;
@@ -39,10 +40,10 @@ TEST(ApplyTrace, a_start_counts_the_crashes_of_the_last_entry) {
   }
 }
 
-TEST(ApplyTrace, an_applied_entry_is_no_longer_blamed) {
-  EXPECT_EQ(after_applied(trace(0, 5, 2), {4}), trace(0, 5, 2));
-  EXPECT_EQ(after_applied(trace(0, 5, 2), {5}), trace(0, 0, 0));
-  EXPECT_EQ(after_applied(trace(9, 5, 3), {9}), trace(0, 0, 0));
+TEST(ApplyProgress, an_applied_entry_is_no_longer_blamed) {
+  EXPECT_EQ(after_applied(progress(0, 5, 2), {4}), progress(0, 5, 2));
+  EXPECT_EQ(after_applied(progress(0, 5, 2), {5}), progress(0, 0, 0));
+  EXPECT_EQ(after_applied(progress(9, 5, 3), {9}), progress(0, 0, 0));
 }
 
 struct PageFile : testing::Test {
@@ -76,9 +77,9 @@ TEST_F(PageFile, counts_the_processes_that_an_entry_crashed) {
 
 TEST_F(PageFile, is_replaced_if_its_format_is_different) {
   std::ofstream(file) << "x";
-  EXPECT_EQ(open()->trace(), trace(0, 0, 0));
+  EXPECT_EQ(open()->progress(), progress(0, 0, 0));
   std::ofstream(file) << std::string(4096, 'x');
-  EXPECT_EQ(open()->trace(), trace(0, 0, 0));
+  EXPECT_EQ(open()->progress(), progress(0, 0, 0));
 }
 
 TEST_F(PageFile, reports_an_error_if_it_cannot_be_created) {

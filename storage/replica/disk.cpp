@@ -212,7 +212,7 @@ void Disk::apply(uint64_t generation, std::vector<raft::Entry> entries,
     }
     if (store_.applied() == entries.back().index)
       offer(membership, entries.back().index, entries.back().term);
-    keep_small(entries, membership);
+    compact_if_due(entries, membership);
     drop_passed();
     CallerRuns woken;
     done(entries.back().index);
@@ -234,8 +234,8 @@ void Disk::apply_batch(uint64_t generation, std::shared_ptr<const store::Batch> 
 
 // Flushes the state if enough of it is not durable or if the log has grown enough, and then
 // compacts the log. Some flushed entries are kept for followers that are slightly behind.
-void Disk::keep_small(const std::vector<raft::Entry>& entries,
-                      const raft::SnapshotMeta& membership) {
+void Disk::compact_if_due(const std::vector<raft::Entry>& entries,
+                          const raft::SnapshotMeta& membership) {
   for (const auto& entry : entries) tail_.grow(entry.index, raft::entry_size(entry));
   const bool due = parts_.state->unflushed_bytes() >= parts_.flush_due_bytes ||
                    tail_.since_mark() >= parts_.log_kept.step_bytes;

@@ -168,10 +168,11 @@ class Disk final : public LogDisk, public StateMachine {
   void begin_held();
   void hold(LogIndex index) { held_at_.store(index.value); }
   bool find_skip(LogIndex held, LogIndex readable);
-  void keep_small(const std::vector<raft::Entry>& entries, const raft::SnapshotMeta& membership);
+  void compact_if_due(const std::vector<raft::Entry>& entries,
+                      const raft::SnapshotMeta& membership);
   void begin_flush(LogIndex cut, const raft::SnapshotMeta& membership);
   void end_flush(LogIndex reached, LogIndex cut, const raft::SnapshotMeta& membership);
-  bool cut_short();
+  bool compact_early();
   void reclaim();
   // The following members are defined in disk_snapshot.cpp.
   struct Staging {
@@ -209,7 +210,7 @@ class Disk final : public LogDisk, public StateMachine {
   // Used by the log's executor: while a snapshot is being installed on the applier's executor, jobs
   // for the log wait here in order.
   bool installing_ = false;
-  std::deque<std::function<void()>> held_;
+  std::deque<std::function<void()>> deferred_;
   std::recursive_mutex posting_mutex_;  // recursive, because some executors run a job at once
   std::mutex saves_mutex_;
   std::deque<WaitingSave> saves_;  // passed to write() but not yet taken by the log's executor

@@ -7,7 +7,7 @@ namespace shoal::replica {
 void Disk::free_disk_space() {
   if (freeing_disk_space_.exchange(true)) return;
   post(parts_.apply_executor, [this] {
-    if (!cut_short()) {
+    if (!compact_early()) {
       freeing_disk_space_ = false;
       return;
     }
@@ -22,7 +22,7 @@ void Disk::free_disk_space() {
 
 // Flushes the state and truncates the log, even if little was written, because the space of deleted
 // objects cannot be freed before that. Returns false if there is nothing to free.
-bool Disk::cut_short() {
+bool Disk::compact_early() {
   if (flushing_ || !state_fault_.ok() || !applied_membership_) return false;
   const auto applied = store_.applied();
   const auto kept = parts_.log_kept.short_bytes;

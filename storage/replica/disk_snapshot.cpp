@@ -126,7 +126,7 @@ void Disk::drop_passed() {
 // While a snapshot is being installed, jobs for the log wait, so that they stay in order.
 void Disk::on_log(std::function<void()> job) {
   post(parts_.log_executor, [this, job = std::move(job)]() mutable {
-    if (installing_) return held_.push_back(std::move(job));
+    if (installing_) return deferred_.push_back(std::move(job));
     job();
   });
 }
@@ -186,13 +186,13 @@ void Disk::resume_log(raft::Save save, Status imported, const std::function<void
   // died.
   if (log_fault_.ok()) log_fault_ = parts_.log->save(save);
   installing_ = false;
-  auto held = std::move(held_);
-  held_.clear();
+  auto deferred = std::move(deferred_);
+  deferred_.clear();
   report(log_fault_);
   done(log_fault_);
-  for (auto& job : held) {
+  for (auto& job : deferred) {
     if (installing_)
-      held_.push_back(std::move(job));
+      deferred_.push_back(std::move(job));
     else
       job();
   }

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "storage/replica/measures.hpp"
+#include "storage/replica/replica_metrics.hpp"
 
 namespace shoal::replica {
 namespace {
@@ -14,7 +14,7 @@ constexpr size_t submit_batch_max = 256;  // transactions in one message to the 
 
 ProposerActor::ProposerActor(Context& context, std::shared_ptr<const ProposerSetup> setup)
     : Actor(context), setup_(std::move(setup)) {
-  if (setup_->metrics) measures_ = std::make_unique<ProposerMeasures>(*setup_->metrics);
+  if (setup_->metrics) metrics_ = std::make_unique<ProposerMetrics>(*setup_->metrics);
 }
 ProposerActor::~ProposerActor() = default;
 
@@ -30,7 +30,7 @@ void ProposerActor::on(const Propose& m) {
     return m.reply.answer(Status(Code::unavailable, "the cluster has not risen to feature level " +
                                                         std::to_string(needed) + " yet"));
   auto bytes = setup_->outbox->add(m.transaction, context().now() + m.timeout, m.reply);
-  if (measures_ && !bytes.ok()) measures_->failed.add();
+  if (metrics_ && !bytes.ok()) metrics_->failed.add();
   if (bytes.ok() && !timed_) timed_.emplace(setup_->outbox->newest(), context().now());
   if (bytes.ok() && setup_->outbox->open()) {
     // Runs after the messages that are already in the mailbox, so that their transactions are sent
@@ -49,7 +49,7 @@ void ProposerActor::on(const Outcomes& m) {
     if (applied.origin != outbox.origin()) continue;
     begins |= outbox.outcome(applied.sequence, applied.outcome);
     if (!timed_ || timed_->first != applied.sequence) continue;
-    if (measures_) measures_->seconds.observe(context().now() - timed_->second);
+    if (metrics_) metrics_->seconds.observe(context().now() - timed_->second);
     timed_.reset();
   }
   measure();
@@ -66,8 +66,7 @@ void ProposerActor::on(const LeaderChanged& m) {
 void ProposerActor::check_later() {
   if (reconcile_due_ || setup_->outbox->size() == 0) return;
   reconcile_due_ = true;
-  context().later(
-      check_every, [this] { check_timeouts(); }, "check_timeouts");
+  context().later(check_every, [this] { check_timeouts(); }, "check_timeouts");
 }
 
 void ProposerActor::check_timeouts() {
@@ -77,10 +76,10 @@ void ProposerActor::check_timeouts() {
   setup_->outbox->expire(now);
   auto overdue = setup_->outbox->overdue(now - setup_->repeat_after, now);
   if (const auto expired = before - setup_->outbox->size(); expired > 0) {
-    if (measures_) measures_->failed.add(expired);
+    if (metrics_) metrics_->failed.add(expired);
     timed_.reset();
   }
-  if (measures_) measures_->repeated.add(overdue.size());
+  if (metrics_) metrics_->repeated.add(overdue.size());
   submit(std::move(overdue));
   measure();
   check_later();
@@ -91,7 +90,7 @@ void ProposerActor::submit_gathered() {
 }
 
 void ProposerActor::measure() {
-  if (measures_) measures_->pending.set(static_cast<int64_t>(setup_->outbox->size()));
+  if (metrics_) metrics_->pending.set(static_cast<int64_t>(setup_->outbox->size()));
 }
 
 void ProposerActor::submit(std::vector<Bytes> transactions) {

@@ -20,7 +20,7 @@ class Registry;
 
 namespace shoal::replica {
 
-struct ProposerMeasures;
+struct ProposerMetrics;
 
 struct ProposerSetup {
   std::shared_ptr<Outbox> outbox;
@@ -50,7 +50,7 @@ class ProposerActor final : public Actor<ProposerActor, ProposerMail>, public Ru
 
   bool reconcile_due_ = false;
   std::vector<Bytes> gathered_;  // sent after the waiting messages of the mailbox were processed
-  std::unique_ptr<ProposerMeasures> measures_;  // null: no metrics
+  std::unique_ptr<ProposerMetrics> metrics_;  // null: no metrics
   // The latency metric is measured for one transaction at a time.
   std::optional<std::pair<OriginSequence, MonoTime>> timed_;
   std::shared_ptr<const ProposerSetup> setup_;

@@ -5,8 +5,8 @@
 #include "schema/actor/trace.hpp"
 #include "schema/base/log/logging.hpp"
 #include "storage/log/transaction.hpp"
-#include "storage/replica/measures.hpp"
 #include "storage/replica/paged_reader.hpp"
+#include "storage/replica/replica_metrics.hpp"
 
 namespace shoal::replica {
 namespace {
@@ -22,7 +22,7 @@ RaftActor::RaftActor(Context& context, std::shared_ptr<const RaftSetup> setup)
     : Actor(context), setup_(std::move(setup)) {
   // The contexts of reads must never repeat, neither between incarnations nor between members.
   next_read_ = this->context().random().next() | 1;
-  if (setup_->metrics) measures_ = std::make_unique<RaftMeasures>(*setup_->metrics);
+  if (setup_->metrics) metrics_ = std::make_unique<RaftMetrics>(*setup_->metrics);
 }
 
 RaftActor::~RaftActor() {
@@ -179,7 +179,7 @@ void RaftActor::flush_submits() {
     }
     auto proposed = raft_->propose(setup_->make_entry(batch, context().wall()));
     if (proposed.ok()) {
-      if (measures_) measures_->entry_transactions.observe(static_cast<double>(batch.size()));
+      if (metrics_) metrics_->entry_transactions.observe(static_cast<double>(batch.size()));
       waiting_bytes_ -= bytes;
       awaited_ = batch.size() >= busy_entry_transactions ? proposed->index : LogIndex{};
       drain();
@@ -193,7 +193,7 @@ void RaftActor::flush_submits() {
 }
 
 void RaftActor::drop_submits() {
-  if (measures_) measures_->submits_dropped.add(waiting_.size());
+  if (metrics_) metrics_->submits_dropped.add(waiting_.size());
   waiting_.clear();
   waiting_bytes_ = 0;
   awaited_ = {};
@@ -213,7 +213,7 @@ void RaftActor::answer_reads(const std::vector<raft::ReadState>& states) {
   for (const raft::ReadState& state : states) {
     auto found = reads_.find(state.context);
     if (found == reads_.end()) continue;
-    if (state.failed && measures_) measures_->reads_failed.add();
+    if (state.failed && metrics_) metrics_->reads_failed.add();
     if (state.failed)
       found->second.answer(Status(Code::unavailable, "leadership moved; try again"));
     else
@@ -286,7 +286,7 @@ void RaftActor::on(const Stalled& m) {
 void RaftActor::drain() {
   while (raft_->has_ready()) carry_out(raft_->take_ready());
   seek_skip();
-  if (measures_) measure();
+  if (metrics_) measure();
   wake_in_time();
 }
 
@@ -319,7 +319,7 @@ void RaftActor::carry_out(raft::Ready ready) {
         [back = context().reentry(), this, began = context().now()](LogIndex index) {
           back.post(
               [this, index, began] {
-                if (measures_) measures_->applied(context().now() - began);
+                if (metrics_) metrics_->applied(context().now() - began);
                 applied(index);
               },
               "applied");
@@ -356,8 +356,7 @@ void RaftActor::write(raft::Save save, std::vector<raft::Message> after) {
                        after = std::move(after)](Status status) mutable {
                         back.post(
                             [this, token, status, began, after = std::move(after)]() mutable {
-                              if (measures_)
-                                measures_->save_seconds.observe(context().now() - began);
+                              if (metrics_) metrics_->save_seconds.observe(context().now() - began);
                               saved(token, status, std::move(after));
                             },
                             "saved");
@@ -387,8 +386,8 @@ void RaftActor::applied(LogIndex index) {
 
 void RaftActor::announce(const raft::SoftState& state) {
   log_election(state);
-  if (measures_ && state.leader && state.leader != setup_->leadership->leader())
-    measures_->leader_changes.add();
+  if (metrics_ && state.leader && state.leader != setup_->leadership->leader())
+    metrics_->leader_changes.add();
   setup_->leadership->set(state.leader, raft_->term());
   if (state.role != raft::Role::leader) drop_submits();
   update_sole_replica();
@@ -419,11 +418,11 @@ void RaftActor::log_first_commit() {
 
 void RaftActor::measure() {
   auto set = [](metrics::Gauge& gauge, auto value) { gauge.set(static_cast<int64_t>(value)); };
-  set(measures_->committed, raft_->committed().value);
-  set(measures_->submits_waiting, waiting_.size());
-  set(measures_->submit_bytes_waiting, waiting_bytes_);
-  set(measures_->saves_under_way, writes_under_way_);
-  set(measures_->reads_waiting, reads_.size());
+  set(metrics_->committed, raft_->committed().value);
+  set(metrics_->submits_waiting, waiting_.size());
+  set(metrics_->submit_bytes_waiting, waiting_bytes_);
+  set(metrics_->saves_under_way, writes_under_way_);
+  set(metrics_->reads_waiting, reads_.size());
 }
 
 void RaftActor::update_sole_replica() {

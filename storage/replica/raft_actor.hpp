@@ -26,7 +26,7 @@ class Registry;
 namespace shoal::replica {
 
 class PagedReader;
-struct RaftMeasures;
+struct RaftMetrics;
 
 struct RaftTiming {
   Duration tick = std::chrono::milliseconds(25);
@@ -136,7 +136,7 @@ class RaftActor final : public Actor<RaftActor, RaftMail>, public WarmsUp, publi
   bool refusal_logged_ = false;   // the event was logged since a leader was last known
   bool campaign_logged_ = false;  // the same
   LogIndex opening_;              // the first entry of this leader's term; 0: it is committed
-  std::unique_ptr<RaftMeasures> measures_;  // null: no metrics
+  std::unique_ptr<RaftMetrics> metrics_;  // null: no metrics
 };
 
 }  // namespace shoal::replica

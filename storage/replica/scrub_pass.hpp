@@ -10,7 +10,7 @@ namespace shoal::replica {
 class ScrubPass {
  public:
   explicit ScrubPass(const Disk& disk)
-      : disk_(disk), log_(disk.log().walk()), state_(disk.state().walk()) {}
+      : disk_(disk), log_(disk.log().cursor()), state_(disk.state().cursor()) {}
   bool done() const { return log_.done() && state_.done(); }
   // Reads the next part and returns its size in bytes. Fails if the disk cannot be read, or with
   // engine::damaged if the data is damaged.
@@ -21,8 +21,8 @@ class ScrubPass {
 
  private:
   const Disk& disk_;
-  engine::Walk log_;
-  engine::Walk state_;
+  engine::ScanCursor log_;
+  engine::ScanCursor state_;
 };
 
 }  // namespace shoal::replica

@@ -7,16 +7,17 @@ namespace shoal::replica {
 Reply<store::Outcome> WriteJournal::record(const log::Transaction& transaction,
                                            const journal::Cause& cause,
                                            Reply<store::Outcome> reply) {
-  auto drafts = journal::drafts_of(transaction, cause, log_context().actor, clock_.wall());
-  if (drafts.empty()) return reply;
+  auto pending =
+      journal::pending_records_of(transaction, cause, log_context().actor, clock_.wall());
+  if (pending.empty()) return reply;
   return Reply<store::Outcome>::forwarding(
-      [this, drafts = std::move(drafts), began = clock_.mono(),
+      [this, pending = std::move(pending), began = clock_.mono(),
        reply = std::move(reply)](Result<store::Outcome> outcome) {
         // First, so that a client finds its own write in the timeline.
         if (outcome.ok() && outcome->committed()) {
           const Duration took = clock_.mono() - began;
           const std::lock_guard lock(mutex_);
-          for (const auto& [position, record] : drafts) {
+          for (const auto& [position, record] : pending) {
             record->revision = {outcome->first.value + position};
             record->took = took;
             journal_.add(record);

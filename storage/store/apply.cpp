@@ -4,8 +4,8 @@
 #include "schema/base/check.hpp"
 #include "storage/planted/planted.hpp"
 #include "storage/store/binary.hpp"
-#include "storage/store/held_body.hpp"
 #include "storage/store/machine.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::store {
 namespace {
@@ -32,7 +32,7 @@ bool opens_itself(const log::Transaction& transaction, uint64_t have) {
 
 ObjectPtr make_object(const log::Write& write, Revision revision, const Object* before,
                       const Object* similar, SharedBases& bases) {
-  auto object = std::make_shared<HeldObject>();
+  auto object = std::make_shared<DeltaObject>();
   object->key = write.key;
   object->uid = write.uid;
   object->revision = revision;
@@ -67,18 +67,18 @@ void Store::Machine::change(const std::string& key, const ObjectPtr& before, Obj
     state.objects.put(after, edit());
   else
     state.objects.remove(key, edit());
-  if (const auto place = Resources::place_of(key); place < state.last_changes.size())
-    state.last_changes[place] = revision;
+  if (const auto bit = ResourceFilter::bit_of(key); bit < state.last_changes.size())
+    state.last_changes[bit] = revision;
   applied.changes.push_back({revision, before, std::move(after)});
 }
 
 // Everything was checked before, so nothing can fail here, and no transaction is committed in part.
-void Store::Machine::commit(const log::Transaction& transaction, Trial& trial, Outcome& outcome,
-                            Applied& applied) {
-  trial.commit_records(state.records, edit());
-  for (auto& record : trial.take_changes()) applied.records.push_back(std::move(record));
-  for (const auto& origin : trial.opened) origins.open(origin);
-  for (const auto index : trial.skips)
+void Store::Machine::commit(const log::Transaction& transaction, StagedTransaction& staged,
+                            Outcome& outcome, Applied& applied) {
+  staged.commit_records(state.records, edit());
+  for (auto& record : staged.take_changes()) applied.records.push_back(std::move(record));
+  for (const auto& origin : staged.opened) origins.open(origin);
+  for (const auto index : staged.skips)
     if (skipped.insert(index).second && index < applied.index) applied.must_rebuild = true;
   const auto first_change = applied.changes.size();
   Revision revision = registers.revision;
@@ -91,7 +91,7 @@ void Store::Machine::commit(const log::Transaction& transaction, Trial& trial, O
            write.body ? make_object(write, revision, before.get(), similar, bases) : nullptr,
            revision, applied);
   }
-  for (const auto& key : trial.expired) {
+  for (const auto& key : staged.expired) {
     revision = revision.next();
     change(key, object(key), nullptr, revision, applied);
   }
@@ -103,14 +103,14 @@ void Store::Machine::commit(const log::Transaction& transaction, Trial& trial, O
     applied.recorded.push_back({applied.changes[i], outcome.first, outcome.last, registers.time});
   registers.revision = revision;
   state.revision = revision;
-  registers.horizon = std::max(registers.horizon, trial.horizon);
-  if (trial.feature_level) state.feature_level = applied.feature_level = trial.feature_level;
+  registers.horizon = std::max(registers.horizon, staged.horizon);
+  if (staged.feature_level) state.feature_level = applied.feature_level = staged.feature_level;
 }
 
 Outcome Store::Machine::attempt(const log::Transaction& transaction, Applied& applied) {
-  Trial trial(state, applied.term);
-  auto outcome = trial.check(transaction);
-  if (outcome.committed()) commit(transaction, trial, outcome, applied);
+  StagedTransaction staged(state, applied.term);
+  auto outcome = staged.check(transaction);
+  if (outcome.committed()) commit(transaction, staged, outcome, applied);
   return outcome;
 }
 
@@ -154,7 +154,7 @@ void Store::Machine::begin_cluster_epoch(ClusterEpoch epoch, Applied& applied) {
   state.revision = registers.revision;
   registers.horizon = registers.revision;
   origins.close_all();
-  Trial raised(state, applied.term);
+  StagedTransaction raised(state, applied.term);
   state.records.scan("", [&](const RecordPtr& record) {
     const bool is_epoch =
         record->key.starts_with(record_key::shard) || record->key.starts_with(record_key::node);

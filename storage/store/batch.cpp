@@ -8,9 +8,9 @@ namespace shoal::store {
 namespace {
 
 ObjectPtr held_copy(const Object& object, const Object* before, SharedBases& bases) {
-  auto held = std::make_shared<HeldObject>();
+  auto held = std::make_shared<DeltaObject>();
   static_cast<Object&>(*held) = object;
-  bases.hold(*held, object.held_encoding, object.held_body.view(), before);
+  bases.hold(*held, object.raw_encoding, object.raw_body.view(), before);
   return held;
 }
 

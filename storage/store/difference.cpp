@@ -20,20 +20,20 @@ uint64_t word_at(std::string_view text, size_t at) {
 }
 
 // Finds the aligned words of the base by their content.
-class WordPlaces {
+class WordIndex {
  public:
-  explicit WordPlaces(std::string_view base)
-      : bits_(std::bit_width(base.size() / word_bytes) + 1), places_(size_t{1} << bits_) {
+  explicit WordIndex(std::string_view base)
+      : bits_(std::bit_width(base.size() / word_bytes) + 1), words_(size_t{1} << bits_) {
     for (size_t at = 0; at + word_bytes <= base.size(); at += word_bytes)
-      places_[slot(word_at(base, at))] = static_cast<uint16_t>(at);
+      words_[slot(word_at(base, at))] = static_cast<uint16_t>(at);
   }
   // The result may be the position of another word.
-  size_t guess(uint64_t word) const { return places_[slot(word)]; }
+  size_t guess(uint64_t word) const { return words_[slot(word)]; }
 
  private:
   size_t slot(uint64_t word) const { return word * 0x9e3779b97f4a7c15 >> (64 - bits_); }
   size_t bits_;
-  std::vector<uint16_t> places_;
+  std::vector<uint16_t> words_;
 };
 
 size_t common_length(std::string_view a, std::string_view b) {
@@ -69,17 +69,17 @@ void put_step(std::string& steps, std::string_view added, size_t from, size_t le
 
 }  // namespace
 
-std::string difference(std::string_view base, std::string_view text, size_t bytes_max) {
-  if (base.size() < word_bytes || std::max(base.size(), text.size()) > difference_text_bytes_max)
+std::string make_delta(std::string_view base, std::string_view text, size_t bytes_max) {
+  if (base.size() < word_bytes || std::max(base.size(), text.size()) > delta_text_bytes_max)
     return {};
-  const WordPlaces places(base);
+  const WordIndex words(base);
   std::string steps;
   steps.reserve(bytes_max);
   size_t done = 0, base_done = 0;  // where the last step ended, in the text and in the base
   for (size_t at = 0; at + word_bytes <= text.size() && steps.size() + at - done <= bytes_max;) {
     const uint64_t word = word_at(text, at);
     size_t from = base_done + (at - done);  // most changes keep the length
-    if (from + word_bytes > base.size() || word_at(base, from) != word) from = places.guess(word);
+    if (from + word_bytes > base.size() || word_at(base, from) != word) from = words.guess(word);
     if (word_at(base, from) != word) {
       ++at;
       continue;
@@ -98,7 +98,7 @@ std::string difference(std::string_view base, std::string_view text, size_t byte
   return steps;
 }
 
-void restore(std::string_view base, std::string_view steps, std::span<char> text) {
+void apply_delta(std::string_view base, std::string_view steps, std::span<char> text) {
   while (!steps.empty()) {
     const size_t added = take_count(steps), from = take_count(steps), length = take_count(steps);
     SHOAL_CHECK(

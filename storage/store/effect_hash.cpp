@@ -3,7 +3,7 @@
 #include <xxhash.h>
 
 #include "storage/store/binary.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 #include "storage/store/outcome_rows.hpp"
 #include "storage/store/record_entry.hpp"
 

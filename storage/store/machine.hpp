@@ -12,8 +12,8 @@
 #include "storage/store/registers.hpp"
 #include "storage/store/shared_bases.hpp"
 #include "storage/store/snapshot_state.hpp"
+#include "storage/store/staged_transaction.hpp"
 #include "storage/store/store.hpp"
-#include "storage/store/trial.hpp"
 
 namespace shoal::store {
 
@@ -41,7 +41,7 @@ struct Store::Machine {
   void begin_cluster_epoch(ClusterEpoch epoch, Applied& applied);
   TransactionOutcome apply_transaction(const Bytes& bytes, Applied& applied);
   Outcome attempt(const log::Transaction& transaction, Applied& applied);
-  void commit(const log::Transaction& transaction, Trial& trial, Outcome& outcome,
+  void commit(const log::Transaction& transaction, StagedTransaction& staged, Outcome& outcome,
               Applied& applied);
   void change(const std::string& key, const ObjectPtr& before, ObjectPtr after, Revision revision,
               Applied& applied);

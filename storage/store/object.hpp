@@ -21,9 +21,9 @@ struct Object {
   uint32_t flags = 0;
   std::vector<IndexKey> indexes;
   // The body is a Cap'n Proto message without resourceVersion, which is `revision`. It may be held
-  // as a difference, so that only the functions of held_body.hpp read it.
-  Encoding held_encoding = Encoding::plain;
-  Bytes held_body;
+  // as a delta, so that only the functions of object_body.hpp read it.
+  Encoding raw_encoding = Encoding::plain;
+  Bytes raw_body;
 };
 using ObjectPtr = std::shared_ptr<const Object>;
 

@@ -1,6 +1,6 @@
 #pragma once
-// SharedBases chooses the base for the delta of a new body (held_body.hpp). The previous version is
-// often a poor base: a running pod is much more like another running pod of its ReplicaSet than
+// SharedBases chooses the base for the delta of a new body (object_body.hpp). The previous version
+// is often a poor base: a running pod is much more like another running pod of its ReplicaSet than
 // like itself before it started. Objects whose names differ only after the last hyphen, and whose
 // bodies have about the same size, therefore share a base. It keeps at most 16 MiB of bodies alive.
 // The choice affects only the use of memory. Pure; not thread safe.
@@ -8,14 +8,14 @@
 #include <array>
 #include <string_view>
 
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::store {
 
 class SharedBases {
  public:
-  // Like hold_body(). The key of the object must be set.
-  void hold(HeldObject& object, Encoding encoding, std::string_view body, const Object* similar);
+  // Like set_body(). The key of the object must be set.
+  void hold(DeltaObject& object, Encoding encoding, std::string_view body, const Object* similar);
 
  private:
   struct Group {

@@ -76,8 +76,8 @@ size_t Snapshot::count(std::string_view prefix) const {
   return end - state_->objects.rank(range.first);
 }
 
-Revision Snapshot::last_change(uint16_t place) const {
-  return place < state_->last_changes.size() ? state_->last_changes[place] : state_->revision;
+Revision Snapshot::last_change(uint16_t bit) const {
+  return bit < state_->last_changes.size() ? state_->last_changes[bit] : state_->revision;
 }
 
 void Snapshot::by_index(std::string_view index, std::string_view value,

@@ -31,10 +31,10 @@ class Snapshot {
   void scan(std::string_view prefix, std::string_view after,
             const std::function<bool(const ObjectPtr&)>& visit) const;
   size_t count(std::string_view prefix) const;
-  // Returns the revision of the last change of a resource, given by Resources::place_of(). It can
-  // be too high, because resources may share a place, but never too low. Between two snapshots with
-  // the same value, no object of the resource has changed.
-  Revision last_change(uint16_t place) const;
+  // Returns the revision of the last change of a resource, given by ResourceFilter::bit_of(). It
+  // can be too high, because resources may share a bit, but never too low. Between two snapshots
+  // with the same value, no object of the resource has changed.
+  Revision last_change(uint16_t bit) const;
 
   // Visits the objects that have this index key, in key order, for example by_index("node", "n1").
   void by_index(std::string_view index, std::string_view value,

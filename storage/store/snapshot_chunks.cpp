@@ -153,8 +153,8 @@ Result<bool> read_chunk(std::string_view chunk, uint64_t number, const VisitPair
   return last;
 }
 
-SnapshotSink::SnapshotSink(const SnapshotHead& head, std::unique_ptr<engine::Intake> intake)
-    : head_(head), intake_(std::move(intake)), reader_(std::make_unique<ContentReader>()) {}
+SnapshotSink::SnapshotSink(const SnapshotHead& head, std::unique_ptr<engine::BulkLoad> bulk_load)
+    : head_(head), bulk_load_(std::move(bulk_load)), reader_(std::make_unique<ContentReader>()) {}
 SnapshotSink::~SnapshotSink() = default;
 
 Status SnapshotSink::add(uint64_t number, const Bytes& chunk) {
@@ -179,14 +179,14 @@ Status SnapshotSink::add(uint64_t number, const Bytes& chunk) {
 // If a chunk arrives intact but cannot be parsed, the sender's data is damaged. The snapshot is
 // refused before the state of this node is changed.
 Status SnapshotSink::add_pair(Family family, std::string_view key, std::string_view value) {
-  SHOAL_TRY(intake_->add(family, key, value));
+  SHOAL_TRY(bulk_load_->add(family, key, value));
   bytes_ += key.size() + value.size();
   if (!reader_->add(family, key, value).ok()) return damaged_before("a pair does not parse");
   return {};
 }
 
 Status SnapshotSink::finish() {
-  SHOAL_TRY(intake_->finish());
+  SHOAL_TRY(bulk_load_->finish());
   auto content = reader_->finish();
   if (!content.ok()) return damaged_before("an object's versions do not fit");
   content_ = std::move(*content);

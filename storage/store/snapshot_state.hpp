@@ -7,7 +7,7 @@
 
 #include "storage/log/level/feature_level.hpp"
 #include "storage/store/record_entry.hpp"
-#include "storage/store/resources.hpp"
+#include "storage/store/resource_filter.hpp"
 #include "storage/store/snapshot.hpp"
 #include "storage/store/tree.hpp"
 
@@ -39,9 +39,9 @@ struct SnapshotState {
   LogIndex applied;
   ClusterEpoch cluster_epoch;
   uint32_t feature_level = log::level_first;
-  // Indexed by the place of a resource, see Snapshot::last_change. Not stored: after a load, each
+  // Indexed by the bit of a resource, see Snapshot::last_change. Not stored: after a load, each
   // value is the revision of the loaded state.
-  std::array<Revision, Resources::places> last_changes = {};
+  std::array<Revision, ResourceFilter::bits> last_changes = {};
   // On a worker: the sorted prefixes of the only resources that may be read. Null on a replica.
   std::shared_ptr<const std::vector<std::string>> readable;
 };

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "storage/store/content_reader.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 #include "storage/store/snapshot_chunk.hpp"
 #include "storage/store/state_meta.hpp"
 #include "storage/store/stored_form.hpp"
@@ -147,8 +147,8 @@ Status StateStore::flush() {
 }
 
 Result<std::unique_ptr<SnapshotSink>> StateStore::begin_import(const SnapshotHead& head) {
-  SHOAL_ASSIGN(auto intake, engine_->intake());
-  return std::make_unique<SnapshotSink>(head, std::move(intake));
+  SHOAL_ASSIGN(auto bulk_load, engine_->begin_bulk_load());
+  return std::make_unique<SnapshotSink>(head, std::move(bulk_load));
 }
 
 Result<Content> StateStore::finish_import(std::unique_ptr<SnapshotSink> sink) {
@@ -164,7 +164,7 @@ Result<Content> StateStore::finish_import(std::unique_ptr<SnapshotSink> sink) {
     return operation.kind == engine::WriteBatch::Operation::Kind::remove_range;
   };
   if (std::ranges::any_of(replaced.operations(), is_range)) (void)engine_->reclaim();
-  SHOAL_TRY(engine_->take(std::move(sink->intake_)));
+  SHOAL_TRY(engine_->ingest(std::move(sink->bulk_load_)));
   engine::WriteBatch done;
   done.remove(Family::meta, std::string(meta_key::importing));
   done.put(Family::meta, std::string(meta_key::applied), print_head(sink->head()));
@@ -177,14 +177,14 @@ Result<Content> StateStore::finish_import(std::unique_ptr<SnapshotSink> sink) {
   return std::move(*sink->content_);
 }
 
-engine::Walk StateStore::walk() const {
-  return engine::Walk(*engine_, {Family::objects, Family::records});
+engine::ScanCursor StateStore::cursor() const {
+  return engine::ScanCursor(*engine_, {Family::objects, Family::records});
 }
 
-Result<size_t> StateStore::check(engine::Walk& walk, size_t bytes_max) const {
+Result<size_t> StateStore::check(engine::ScanCursor& cursor, size_t bytes_max) const {
   bool whole = true;
   SHOAL_ASSIGN(const auto bytes,
-               walk.step(bytes_max, [&](Family family, std::string_view key, auto value) {
+               cursor.step(bytes_max, [&](Family family, std::string_view key, auto value) {
                  whole = is_whole(family, key, value);
                  return whole;
                }));

@@ -5,9 +5,9 @@
 // from the log, so the log may be compacted only up to last_flushed_applied().
 //
 // Threads: one thread, the applier's, calls all functions, with these exceptions: end_flush() and
-// reclaim() may run on another thread, and any thread may call begin_import(), walk(), check() and
-// the functions that read an atomic. An error is final: the owner must close the engine, open it
-// again and load.
+// reclaim() may run on another thread, and any thread may call begin_import(), cursor(), check()
+// and the functions that read an atomic. An error is final: the owner must close the engine, open
+// it again and load.
 
 #include <atomic>
 #include <memory>
@@ -57,7 +57,7 @@ class UnwrittenChanges;
 // is installed. If it is not installed, the destructor deletes it. Used by one thread at a time.
 class SnapshotSink {
  public:
-  SnapshotSink(const SnapshotHead& head, std::unique_ptr<engine::Intake> intake);
+  SnapshotSink(const SnapshotHead& head, std::unique_ptr<engine::BulkLoad> bulk_load);
   ~SnapshotSink();
   const SnapshotHead& head() const { return head_; }
   // Adds chunks in order; a chunk that was added before is ignored. bad_request: the chunk is
@@ -73,7 +73,7 @@ class SnapshotSink {
   [[nodiscard]] Status finish();
 
   SnapshotHead head_;
-  std::unique_ptr<engine::Intake> intake_;
+  std::unique_ptr<engine::BulkLoad> bulk_load_;
   std::unique_ptr<ContentReader> reader_;
   std::optional<Content> content_;  // set when complete
   uint64_t next_ = 0;
@@ -103,10 +103,10 @@ class StateStore {
   // Reading the export fails if the disk cannot be read or the data is damaged.
   [[nodiscard]] Result<std::unique_ptr<SnapshotSource>> export_snapshot();
 
-  // For the scrub; thread safe. check() verifies the data from the position of `walk` on, and
+  // For the scrub; thread safe. check() verifies the data from the position of `cursor` on, and
   // returns how many bytes it has read. It returns the error `damaged` if it finds damage.
-  engine::Walk walk() const;
-  [[nodiscard]] Result<size_t> check(engine::Walk& walk, size_t bytes_max) const;
+  engine::ScanCursor cursor() const;
+  [[nodiscard]] Result<size_t> check(engine::ScanCursor& cursor, size_t bytes_max) const;
 
   // May be called by any thread. The sink must be destroyed before this object.
   [[nodiscard]] Result<std::unique_ptr<SnapshotSink>> begin_import(const SnapshotHead& head);

@@ -412,8 +412,8 @@ TEST(StateStore, a_record_that_does_not_parse_refuses_the_load_and_is_found_by_a
     StateStore again(disk.open());
     const auto loaded = again.load();
     EXPECT_TRUE(engine::is_damaged(loaded.status())) << key << ": " << loaded.status().to_string();
-    auto walk = again.walk();
-    EXPECT_TRUE(engine::is_damaged(again.check(walk, 1 << 20).status())) << key;
+    auto cursor = again.cursor();
+    EXPECT_TRUE(engine::is_damaged(again.check(cursor, 1 << 20).status())) << key;
   }
 }
 
@@ -423,15 +423,15 @@ TEST(StateStore, damage_is_neither_sent_in_a_snapshot_nor_passed_by_a_walk) {
     MemoryDisk disk(Durability::state);
     StateStore state(disk.open());
     run(state, entries, 10);
-    auto whole = state.walk();
+    auto whole = state.cursor();
     while (!whole.done()) ASSERT_TRUE(state.check(whole, 500).ok());
     ASSERT_TRUE(disk.flip_bit(engine::Family::objects, dice * 7919));
     auto source = state.export_snapshot();
     ASSERT_TRUE(source.ok());
     EXPECT_TRUE(engine::is_damaged((*source)->chunk(0).status())) << dice;
-    auto walk = state.walk();
+    auto cursor = state.cursor();
     Status found;
-    while (!walk.done() && found.ok()) found = state.check(walk, 500).status();
+    while (!cursor.done() && found.ok()) found = state.check(cursor, 500).status();
     EXPECT_TRUE(engine::is_damaged(found)) << dice;
   }
 }

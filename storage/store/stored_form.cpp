@@ -5,7 +5,7 @@
 #include <cstring>
 
 #include "storage/store/binary.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 #include "storage/store/outcome_rows.hpp"
 #include "storage/store/record_entry.hpp"
 #include "storage/store/registers.hpp"
@@ -46,7 +46,7 @@ bool record_is_whole(std::string_view key, std::string_view value) {
 }
 
 ObjectPtr parse_object(BinaryReader& in, const Version& version, const Object* similar) {
-  auto object = std::make_shared<HeldObject>();
+  auto object = std::make_shared<DeltaObject>();
   object->key = version.key;
   object->revision = version.revision;
   const auto encoding = static_cast<Encoding>(in.integer<uint8_t>());
@@ -58,7 +58,7 @@ ObjectPtr parse_object(BinaryReader& in, const Version& version, const Object* s
     object->indexes.push_back({std::string(index), std::string(in.text())});
   }
   if (encoding > Encoding::encrypted) return nullptr;
-  hold_body(*object, encoding, in.rest(), similar);
+  set_body(*object, encoding, in.rest(), similar);
   return object;
 }
 

@@ -25,7 +25,7 @@ struct Version {
 };
 
 Bytes print_version(std::string_view stored_key, const HistoryEntry& recorded);
-// `similar` is an object that may have a similar body (held_body.hpp), or null.
+// `similar` is an object that may have a similar body (object_body.hpp), or null.
 std::optional<Version> parse_version(std::string_view stored_key, std::string_view value,
                                      const Object* similar = nullptr);
 

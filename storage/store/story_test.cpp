@@ -10,7 +10,7 @@
 
 #include "schema/base/golden/golden.hpp"
 #include "storage/engine/memory_engine.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 #include "storage/store/state_store.hpp"
 #include "storage/store/store.hpp"
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "schema/base/random.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 #include "storage/store/store.hpp"
 
 namespace shoal::store::testing {

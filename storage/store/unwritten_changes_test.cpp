@@ -70,7 +70,7 @@ TEST(UnwrittenChanges, large_objects_that_were_deleted_or_emptied_do_not_stay_in
     Applied applied{.index = {1}, .term = {1}};
     const auto version = [](uint64_t revision, size_t size) {
       Object object{"/configmaps/a/b", "u", {revision}, {1}};
-      object.held_body = Bytes::copy(std::string(size, 'x'));
+      object.raw_body = Bytes::copy(std::string(size, 'x'));
       return std::make_shared<const Object>(std::move(object));
     };
     applied.recorded = {{{{2}, version(1, large), deletes ? nullptr : version(2, 1)}}};

@@ -8,7 +8,7 @@
 
 #include "schema/base/check.hpp"
 #include "storage/planted/planted.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::store {
 namespace {
@@ -28,8 +28,8 @@ size_t logical_bytes(const Change& change) {
 // lock.
 struct WatchWindow::Chunk {
   std::array<HistoryEntry, chunk_changes> slots;
-  std::array<uint16_t, chunk_changes> resources;  // Resources::place_of the slots' keys
-  Resources all;  // the resources of all slots; protected by the lock
+  std::array<uint16_t, chunk_changes> resources;  // ResourceFilter::bit_of the slots' keys
+  ResourceFilter all;  // the resources of all slots; protected by the lock
   std::atomic<size_t> filled{0};
   size_t dropped = 0;  // compacted slots at the front; changed by the applier, under the lock
   const HistoryEntry& newest() const { return slots[filled - 1]; }
@@ -49,7 +49,7 @@ size_t WatchWindow::first_after(Revision after) const {
   return static_cast<size_t>(at - chunks_.begin());
 }
 
-WatchWindow::Reading WatchWindow::chunks_after(const Resources& wanted, Revision after,
+WatchWindow::Reading WatchWindow::chunks_after(const ResourceFilter& wanted, Revision after,
                                                size_t examined_max) const {
   std::lock_guard lock(mutex_);
   Reading reading{{}, last_, last_time_, after < horizon_};
@@ -77,16 +77,16 @@ WatchWindow::Reading WatchWindow::chunks_after(const Resources& wanted, Revision
 
 Result<Changes> WatchWindow::changes_since(Revision after, std::string_view prefix,
                                            size_t examined_max) const {
-  return read(Resources::of(prefix), prefix, after, examined_max);
+  return read(ResourceFilter::of(prefix), prefix, after, examined_max);
 }
 
-Result<Changes> WatchWindow::changes_of(const Resources& wanted, Revision after,
+Result<Changes> WatchWindow::changes_of(const ResourceFilter& wanted, Revision after,
                                         size_t examined_max) const {
   return read(wanted, "", after, examined_max);
 }
 
-Result<Changes> WatchWindow::read(const Resources& wanted, std::string_view prefix, Revision after,
-                                  size_t examined_max) const {
+Result<Changes> WatchWindow::read(const ResourceFilter& wanted, std::string_view prefix,
+                                  Revision after, size_t examined_max) const {
   const auto reading = chunks_after(wanted, after, examined_max);
   if (reading.expired)
     return Status(Code::expired, "The resourceVersion for the provided watch is too old.");
@@ -110,7 +110,7 @@ Result<Changes> WatchWindow::read(const Resources& wanted, std::string_view pref
 
 Result<std::vector<std::pair<std::string, ObjectPtr>>> WatchWindow::undo_since(
     Revision at, std::string_view prefix) const {
-  const auto reading = chunks_after(Resources::all(), at, SIZE_MAX / 2);
+  const auto reading = chunks_after(ResourceFilter::all(), at, SIZE_MAX / 2);
   const Status expired(Code::expired, "The provided resource version is no longer available.");
   if (reading.expired || at > reading.last) return expired;
   std::map<std::string, ObjectPtr> was;
@@ -169,8 +169,8 @@ void WatchWindow::append(std::vector<HistoryEntry> recorded) {
     last_ = one.change.revision;
     last_time_ = one.time;
     auto& chunk = *chunks_.back();
-    chunk.all.add(Resources::of(one.change.key()));
-    chunk.resources[chunk.filled] = Resources::place_of(one.change.key());
+    chunk.all.add(ResourceFilter::of(one.change.key()));
+    chunk.resources[chunk.filled] = ResourceFilter::bit_of(one.change.key());
     chunk.slots[chunk.filled] = std::move(one);
     chunk.filled.fetch_add(1, std::memory_order_release);
   }

@@ -14,7 +14,7 @@
 #include "schema/base/result.hpp"
 #include "schema/base/time.hpp"
 #include "storage/store/object.hpp"
-#include "storage/store/resources.hpp"
+#include "storage/store/resource_filter.hpp"
 
 namespace shoal::store {
 
@@ -45,7 +45,7 @@ class WatchWindow {
   [[nodiscard]] Result<Changes> changes_since(Revision after, std::string_view prefix,
                                               size_t examined_max = 1024) const;
   // The same for several resources. The result may also contain changes of other resources.
-  [[nodiscard]] Result<Changes> changes_of(const Resources& wanted, Revision after,
+  [[nodiscard]] Result<Changes> changes_of(const ResourceFilter& wanted, Revision after,
                                            size_t examined_max = 1024) const;
 
   // For a list at an earlier revision: returns each key under `prefix` that was changed after `at`,
@@ -78,8 +78,8 @@ class WatchWindow {
     WallTime last_time{};
     bool expired = false;
   };
-  Reading chunks_after(const Resources& wanted, Revision after, size_t examined_max) const;
-  Result<Changes> read(const Resources& wanted, std::string_view prefix, Revision after,
+  Reading chunks_after(const ResourceFilter& wanted, Revision after, size_t examined_max) const;
+  Result<Changes> read(const ResourceFilter& wanted, std::string_view prefix, Revision after,
                        size_t examined_max) const;
   size_t first_after(Revision after) const;
 

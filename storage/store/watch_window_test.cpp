@@ -35,15 +35,15 @@ std::vector<HistoryEntry> history(uint64_t seed, size_t changes) {
   return out;
 }
 
-TEST(Resources, contain_every_added_resource) {
-  EXPECT_TRUE(Resources::of("/pods/default/web").meet(Resources::of("/pods/")));
-  EXPECT_FALSE(Resources::of("/pods/default/web").meet(Resources::of("/secrets/")));
-  EXPECT_FALSE(Resources::of("/pods/default/web").meet(Resources()));
-  EXPECT_TRUE(Resources::of("/pods/default/web").meet(Resources::all()));
-  EXPECT_TRUE(Resources::of("/pods/").has(Resources::place_of("/pods/default/web")));
-  EXPECT_TRUE(Resources().has(Resources::place_of("/po"))) << "it may be of any";
-  EXPECT_EQ(Resources::of("/po"), Resources::all());
-  EXPECT_EQ(Resources::of(""), Resources::all());
+TEST(ResourceFilter, contain_every_added_resource) {
+  EXPECT_TRUE(ResourceFilter::of("/pods/default/web").meet(ResourceFilter::of("/pods/")));
+  EXPECT_FALSE(ResourceFilter::of("/pods/default/web").meet(ResourceFilter::of("/secrets/")));
+  EXPECT_FALSE(ResourceFilter::of("/pods/default/web").meet(ResourceFilter()));
+  EXPECT_TRUE(ResourceFilter::of("/pods/default/web").meet(ResourceFilter::all()));
+  EXPECT_TRUE(ResourceFilter::of("/pods/").has(ResourceFilter::bit_of("/pods/default/web")));
+  EXPECT_TRUE(ResourceFilter().has(ResourceFilter::bit_of("/po"))) << "it may be of any";
+  EXPECT_EQ(ResourceFilter::of("/po"), ResourceFilter::all());
+  EXPECT_EQ(ResourceFilter::of(""), ResourceFilter::all());
 }
 
 TEST(WatchWindow, filtering_by_resource_misses_none_of_their_changes) {
@@ -57,7 +57,7 @@ TEST(WatchWindow, filtering_by_resource_misses_none_of_their_changes) {
       if (one.change.key().starts_with(resource)) expected.push_back(one.change.revision);
     size_t looks = 0;
     for (Revision at; at < window.last(); ++looks) {
-      const auto some = window.changes_of(Resources::of(resource), at, 1 + random.below(300));
+      const auto some = window.changes_of(ResourceFilter::of(resource), at, 1 + random.below(300));
       ASSERT_TRUE(some.ok());
       ASSERT_GT(some->through, at);
       for (const auto& change : some->changes)

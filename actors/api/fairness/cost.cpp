@@ -4,7 +4,7 @@
 #include <charconv>
 
 #include "storage/objects/key.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::fairness {
 namespace {

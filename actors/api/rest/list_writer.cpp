@@ -5,7 +5,7 @@
 #include "actors/api/writes/admission/admission.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/read_check.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::api {
 namespace {

@@ -1,12 +1,12 @@
 #include "actors/cluster/context/member_records.hpp"
 
-#include "storage/store/resources.hpp"
+#include "storage/store/resource_filter.hpp"
 
 namespace shoal::cluster {
 
 std::shared_ptr<const MemberRecords::Decoded> MemberRecords::of(
     const store::Snapshot& state) const {
-  const Revision last_change = state.last_change(store::Resources::place_of(members_prefix));
+  const Revision last_change = state.last_change(store::ResourceFilter::bit_of(members_prefix));
   {
     std::lock_guard lock(mutex_);
     if (decoded_ && last_change_ == last_change) return decoded_;

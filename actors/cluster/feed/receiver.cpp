@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "schema/base/sha256.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::feed {
 namespace {
@@ -14,8 +14,8 @@ store::Object received_object(SentObject sent) {
   store::Object object{std::move(sent.key), std::move(sent.uid), sent.revision, sent.created,
                        sent.flags};
   if (!sent.node.empty()) object.indexes = {{std::string(node_index), std::move(sent.node)}};
-  object.held_encoding = store::Encoding{sent.encoding};
-  object.held_body = std::move(sent.body);
+  object.raw_encoding = store::Encoding{sent.encoding};
+  object.raw_body = std::move(sent.body);
   return object;
 }
 

@@ -3,7 +3,7 @@
 #include "actors/cluster/keys/keys.capnp.hpp"
 #include "schema/codec/mail/mail.hpp"
 #include "storage/objects/sealing/sealing.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::keys {
 

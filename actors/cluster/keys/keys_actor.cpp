@@ -3,7 +3,7 @@
 #include "actors/cluster/keys/rotation.hpp"
 #include "actors/runtime/services/skewed_clock.hpp"
 #include "schema/actor/poll_delay.hpp"
-#include "storage/store/resources.hpp"
+#include "storage/store/resource_filter.hpp"
 
 namespace shoal::keys {
 namespace {
@@ -56,7 +56,7 @@ log::Transaction KeysActor::next_work() {
 // This goes on after a rotation, because a node that is behind can still write with the old key.
 log::Transaction KeysActor::next_secrets(const store::Snapshot& state, const KeySet& keys) {
   const std::pair now(keys.generation,
-                      state.last_change(store::Resources::place_of(secrets_prefix)));
+                      state.last_change(store::ResourceFilter::bit_of(secrets_prefix)));
   if (now == encrypted_) return {};
   auto work = plan_encryption(state, keys, cursor_);
   if (work.writes.empty() && cursor_.empty()) encrypted_ = now;

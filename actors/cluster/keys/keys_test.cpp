@@ -7,7 +7,7 @@
 #include "actors/cluster/rules/member.hpp"
 #include "schema/base/text.hpp"
 #include "storage/objects/sealing/sealing.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::keys {
 namespace {

@@ -14,7 +14,7 @@
 #include "storage/objects/read_check.hpp"
 #include "storage/objects/sealing/sealing.hpp"
 #include "storage/objects/view.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::keys {
 namespace {

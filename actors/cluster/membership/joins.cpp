@@ -5,7 +5,7 @@
 #include "actors/net/tls/token.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/sha256.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::cluster {
 namespace {

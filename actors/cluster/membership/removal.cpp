@@ -1,6 +1,6 @@
 #include "actors/cluster/membership/member_changes.hpp"
 
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 #include "storage/store/outcome.hpp"
 
 namespace shoal::cluster {

@@ -8,7 +8,7 @@
 #include "actors/net/tls/pem_file.hpp"
 #include "actors/net/tls/token.hpp"
 #include "schema/base/sha256.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::cluster {
 namespace {

@@ -6,7 +6,7 @@
 #include "actors/cluster/rules/cluster.capnp.hpp"
 #include "schema/base/ipv4.hpp"
 #include "schema/codec/mail/mail.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::cluster {
 

@@ -11,7 +11,7 @@
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
-#include "storage/store/resources.hpp"
+#include "storage/store/resource_filter.hpp"
 
 namespace shoal::cluster {
 namespace {
@@ -152,7 +152,7 @@ HostState state_of(const Member& member) {
 // Decodes only the Nodes that have changed since the last call.
 void NodeLiveness::refresh(const objects::View& view) {
   const auto prefix = objects::prefix_of(objects::View::kind_of<core::Node>(), {});
-  const Revision last_change = view.snapshot().last_change(store::Resources::place_of(prefix));
+  const Revision last_change = view.snapshot().last_change(store::ResourceFilter::bit_of(prefix));
   if (std::exchange(last_change_, last_change) == last_change) return;
   auto before = std::exchange(nodes_, {});
   view.snapshot().scan(prefix, {}, [&](const store::ObjectPtr& object) {

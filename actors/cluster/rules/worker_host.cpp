@@ -6,7 +6,7 @@
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/networking/networking.hpp"
 #include "storage/objects/view.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::cluster {
 namespace {

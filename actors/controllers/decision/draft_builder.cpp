@@ -17,7 +17,7 @@
 #include "schema/kinds/kinds.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/operation.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::decision {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "actors/controllers/decision/scope.hpp"
 #include "storage/objects/plan.hpp"
-#include "storage/store/resources.hpp"
+#include "storage/store/resource_filter.hpp"
 
 namespace shoal::decision {
 
@@ -19,7 +19,8 @@ inline constexpr std::string_view permission_resources[] = {
 inline Revision last_change_of_permissions(const objects::View& view) {
   Revision changed;
   for (const auto resource : permission_resources)
-    changed = std::max(changed, view.snapshot().last_change(store::Resources::place_of(resource)));
+    changed =
+        std::max(changed, view.snapshot().last_change(store::ResourceFilter::bit_of(resource)));
   return changed;
 }
 

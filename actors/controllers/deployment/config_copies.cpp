@@ -170,7 +170,7 @@ void enqueue_config_users(const ObjectChange& seen, const objects::View& view,
                           std::vector<ObjectName>& out) {
   const auto& namespace_ = seen.metadata().namespace_;
   for (const auto& deployment :
-       view.by_index<apps::Deployment>(objects::config_followers_index, namespace_))
+       view.by_index<apps::Deployment>(objects::follow_config_index, namespace_))
     if (follows_config(*deployment))
       out.push_back(
           {&objects::View::kind_of<apps::Deployment>(), namespace_, deployment->metadata.name});

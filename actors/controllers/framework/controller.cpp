@@ -60,12 +60,13 @@ std::string ControllerRow::shard(uint32_t number) const {
   return std::string(name) + "-" + std::to_string(number);
 }
 
-store::Resources ControllerRow::watched_resources() const {
-  store::Resources out;
-  for (const auto* kind : primaries) out.add(store::Resources::of(objects::prefix_of(*kind, {})));
+store::ResourceFilter ControllerRow::watched_resources() const {
+  store::ResourceFilter out;
+  for (const auto* kind : primaries)
+    out.add(store::ResourceFilter::of(objects::prefix_of(*kind, {})));
   for (const auto& watch : watches)
-    out.add(watch.kind ? store::Resources::of(objects::prefix_of(*watch.kind, {}))
-                       : store::Resources::all());
+    out.add(watch.kind ? store::ResourceFilter::of(objects::prefix_of(*watch.kind, {}))
+                       : store::ResourceFilter::all());
   return out;
 }
 

@@ -38,7 +38,7 @@
 #include "schema/base/time.hpp"
 #include "storage/objects/plan.hpp"
 #include "storage/objects/view.hpp"
-#include "storage/store/resources.hpp"
+#include "storage/store/resource_filter.hpp"
 
 namespace shoal::api {
 struct Tokens;
@@ -155,8 +155,8 @@ struct ControllerRow {
 
   // system:serviceaccount:kube-system:deployment-controller
   std::string user() const;
-  std::string shard(uint32_t number) const;    // deployment-0, external:website
-  store::Resources watched_resources() const;  // kinds whose changes may require a reconcile
+  std::string shard(uint32_t number) const;         // deployment-0, external:website
+  store::ResourceFilter watched_resources() const;  // kinds whose changes may require a reconcile
   bool watches_every_kind() const;
 };
 

@@ -167,7 +167,7 @@ class PodIndex {
   std::optional<Revision> each_change(Revision after, Revision last, Visit visit) const {
     constexpr size_t changes_max = 1024;
     while (after < last) {
-      const auto read = changes_(store::Resources::of(pods_prefix), after, changes_max);
+      const auto read = changes_(store::ResourceFilter::of(pods_prefix), after, changes_max);
       if (!read.ok()) return {};
       if (read->through <= after) break;
       for (const auto& change : read->changes)
@@ -189,7 +189,8 @@ class PodIndex {
 
   // Returns false if the window is still behind the view.
   bool catch_up(const objects::View& view) {
-    const auto last_change = view.snapshot().last_change(store::Resources::place_of(pods_prefix));
+    const auto last_change =
+        view.snapshot().last_change(store::ResourceFilter::bit_of(pods_prefix));
     if (namespaces_.empty() || last_change <= seen_) seen_ = std::max(seen_, view.revision());
     const auto reached = each_change(seen_, view.revision(), [&](const objects::KeyParts& pod) {
       const auto found = namespaces_.find(pod.namespace_);

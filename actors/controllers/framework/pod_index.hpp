@@ -19,7 +19,7 @@ namespace shoal::controllers {
 
 // Enables the index for all views with this cache. `changes` is WatchWindow::changes_of of their
 // store; it is called only during searches.
-using ReadChanges = std::function<Result<store::Changes>(store::Resources, Revision, size_t)>;
+using ReadChanges = std::function<Result<store::Changes>(store::ResourceFilter, Revision, size_t)>;
 void index_pods(const std::shared_ptr<objects::Cache>& cache, ReadChanges changes);
 
 enum class PodForm : uint8_t { whole, outline };  // see storage/objects/outline.hpp

@@ -80,7 +80,7 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
   void hosting_if_included();
   void lose();
   std::vector<ObjectName> primaries(const objects::View& view) const;
-  void watch(const store::Resources& more);
+  void watch(const store::ResourceFilter& more);
   void check_everything(const objects::View& view);
   void read_changes();
   void enqueue(const store::Change& change, const objects::View& view,
@@ -140,9 +140,9 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
   AdaptivePolling polling_{*shard_setup_->is_polling};
   std::optional<MonoTime> pump_at_;
   EventAggregator events_;
-  bool writing_events_ = false;            // the timer is set, or a batch waits for webhooks
-  std::unique_ptr<QueueMetrics> metrics_;  // null without a metrics registry
-  store::Resources watched_resources_;     // the kinds to read changes of
+  bool writing_events_ = false;              // the timer is set, or a batch waits for webhooks
+  std::unique_ptr<QueueMetrics> metrics_;    // null without a metrics registry
+  store::ResourceFilter watched_resources_;  // the kinds to read changes of
   std::map<std::string, const schema::Kind*, std::less<>> kinds_;  // watched kinds, by key prefix
   std::unique_ptr<ReadWatches> reads_;       // null unless the controller records reads
   std::unique_ptr<ExternalShard> external_;  // null for a built-in controller

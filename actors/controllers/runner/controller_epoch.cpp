@@ -8,7 +8,7 @@
 #include "storage/objects/key.hpp"
 #include "storage/objects/outline.hpp"
 #include "storage/objects/quarantine_records.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -190,8 +190,8 @@ std::vector<ObjectName> ControllerActor::primaries(const objects::View& view) co
 }
 
 // The replica may have applied changes of the new resources without a notification.
-void ControllerActor::watch(const store::Resources& more) {
-  const store::Resources before = watched_resources_;
+void ControllerActor::watch(const store::ResourceFilter& more) {
+  const store::ResourceFilter before = watched_resources_;
   watched_resources_.add(more);
   if (watched_resources_ == before) return;
   setup_.subscriptions->set(this, watched_resources_, Notifier(self(), Changed{}));

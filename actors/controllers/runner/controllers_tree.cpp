@@ -4,8 +4,8 @@
 
 namespace shoal::controllers {
 
-void ControllersTree::changed(const store::Resources& of) const {
-  const bool everything = of == store::Resources::all();
+void ControllersTree::changed(const store::ResourceFilter& of) const {
+  const bool everything = of == store::ResourceFilter::all();
   // If the mailbox is full, it already contains this message.
   for (const auto& shard : shards)
     if (everything ||

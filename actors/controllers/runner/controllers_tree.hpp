@@ -22,7 +22,7 @@ struct ControllersTree {
   std::shared_ptr<const ControllersSetup> setup;
   struct Shard {
     ControllerRef ref;
-    store::Resources watched_resources;
+    store::ResourceFilter watched_resources;
     std::string name;
     std::shared_ptr<std::atomic<bool>> is_polling = std::make_shared<std::atomic<bool>>();
   };
@@ -31,7 +31,7 @@ struct ControllersTree {
   // Notifies the shards of this node that watch these kinds. Call it after the local replica has
   // applied changes of them. After the placement of shards has changed, call it for all kinds,
   // which also notifies the other shards.
-  void changed(const store::Resources& of = store::Resources::all()) const;
+  void changed(const store::ResourceFilter& of = store::ResourceFilter::all()) const;
 };
 
 ControllersTree controllers_tree(std::span<const ControllerRow> rows,

@@ -13,7 +13,7 @@ namespace {
 TEST(ControllersTree, a_change_is_not_reported_to_the_shards_of_other_nodes) {
   const auto setup = std::make_shared<ControllersSetup>();
   setup->hosts = [](std::string_view shard) { return shard == "here"; };
-  const auto pods = store::Resources::of("/pods/");
+  const auto pods = store::ResourceFilter::of("/pods/");
   ControllersTree tree;
   tree.setup = setup;
   for (const char* name : {"here", "elsewhere"})
@@ -51,7 +51,7 @@ TEST(ControllersTree, a_controller_reads_a_stream_of_changes_that_do_not_concern
   const auto& shard = world.tree().shards.at(0);
   for (int i = 0; i < 20; ++i) write("m" + std::to_string(i));
   ASSERT_TRUE(*shard.is_polling);
-  world.tree().changed(store::Resources::of("/configmaps/"));
+  world.tree().changed(store::ResourceFilter::of("/configmaps/"));
   EXPECT_EQ(shard.ref.mailbox()->depth(), 0u);
   world.set_faults({.notified = [](uint64_t) { return 0u; }});
   write("wanted");

@@ -108,9 +108,9 @@ bool ExternalShard::follow_kinds(const objects::View& view) {
   watched_.clear();
   child_prefixes_.clear();
   missing_kind_.clear();
-  resources_ = store::Resources::of(definitions_resource);
+  resources_ = store::ResourceFilter::of(definitions_resource);
   for (const auto resource : decision::permission_resources)
-    resources_.add(store::Resources::of(resource));
+    resources_.add(store::ResourceFilter::of(resource));
   for (const auto& name : names) {
     const auto kind = decision::find_kind(view, name.apiVersion, name.kind);
     const bool is_primary = served_.empty();
@@ -121,7 +121,7 @@ bool ExternalShard::follow_kinds(const objects::View& view) {
     if (!stored) continue;
     const std::string prefix = objects::prefix_of(*stored, {});
     watched_.emplace_back(prefix, stored);
-    resources_.add(store::Resources::of(prefix));
+    resources_.add(store::ResourceFilter::of(prefix));
     if (is_primary)
       primary_ = stored;
     else

@@ -30,7 +30,7 @@ class ExternalShard {
   bool follow(const objects::View& view, const objects::Quarantine& quarantine);
   std::set<ObjectName> take_reported();              // objects whose actors have reported or failed
   bool quarantined() const { return quarantined_; }  // no object may be reconciled
-  const store::Resources& resources() const { return resources_; }
+  const store::ResourceFilter& resources() const { return resources_; }
   // Returns the stored form of the primary kind or of a kind of children, or null.
   schema::KindPtr watched_kind(std::string_view key) const;
   std::vector<ObjectName> keys_to_enqueue(const ObjectChange& change);
@@ -73,7 +73,7 @@ class ExternalShard {
   std::vector<std::pair<std::string, schema::KindPtr>> watched_;  // with the prefix of their keys
   std::set<std::string, std::less<>> child_prefixes_;
   std::string missing_kind_;  // why a kind cannot be used
-  store::Resources resources_;
+  store::ResourceFilter resources_;
   Revision permissions_changed_;
   uint64_t permissions_ = 0;
   Status reach_;  // see decision::check_reach()

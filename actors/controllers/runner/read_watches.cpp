@@ -30,7 +30,7 @@ DependencyIndex::LabelsOf labels_from(const ShardSetup& shard, const objects::Vi
 
 std::optional<Revision> ReadWatches::record(const ObjectName& name,
                                             const Reconciliation& reconciliation, Revision seen) {
-  for (const auto& read : reconciliation.reads) resources_.add(store::Resources::of(read.key));
+  for (const auto& read : reconciliation.reads) resources_.add(store::ResourceFilter::of(read.key));
   index_.set(name, reconciliation.revision, reconciliation.reads);
   if (reconciliation.reads.empty() || seen <= reconciliation.revision) return std::nullopt;
   return search(name, reconciliation, seen);
@@ -41,12 +41,12 @@ std::optional<Revision> ReadWatches::search(const ObjectName& name,
                                             Revision seen) const {
   const objects::View view = shard_->setup->view();
   std::vector<RecordedRead> reads;
-  store::Resources resources;
+  store::ResourceFilter resources;
   for (const auto& read : reconciliation.reads) {
-    const Revision changed = view.snapshot().last_change(store::Resources::place_of(read.key));
+    const Revision changed = view.snapshot().last_change(store::ResourceFilter::bit_of(read.key));
     if (view.revision() >= seen && changed <= reconciliation.revision) continue;
     reads.push_back(read);
-    resources.add(store::Resources::of(read.key));
+    resources.add(store::ResourceFilter::of(read.key));
   }
   if (reads.empty()) return std::nullopt;
   const auto changes =

@@ -21,7 +21,7 @@ class ReadWatches {
   std::vector<ObjectName> take_affected(const store::Change& change, const objects::View& view,
                                         const objects::Quarantine& quarantine);
   // All resources that any reconcile has read.
-  const store::Resources& resources() const { return resources_; }
+  const store::ResourceFilter& resources() const { return resources_; }
 
  private:
   std::optional<Revision> search(const ObjectName& name, const Reconciliation& reconciliation,
@@ -29,7 +29,7 @@ class ReadWatches {
 
   std::shared_ptr<const ShardSetup> shard_;
   DependencyIndex index_;
-  store::Resources resources_;
+  store::ResourceFilter resources_;
 };
 
 }  // namespace shoal::controllers

@@ -7,14 +7,14 @@
 #include <mutex>
 
 #include "schema/actor/notifier.hpp"
-#include "storage/store/resources.hpp"
+#include "storage/store/resource_filter.hpp"
 
 namespace shoal::controllers {
 
 class Subscriptions {
  public:
   // `owner` is any address that identifies the subscriber.
-  void set(const void* owner, const store::Resources& wanted, Notifier notifier) {
+  void set(const void* owner, const store::ResourceFilter& wanted, Notifier notifier) {
     const std::lock_guard lock(mutex_);
     all_.insert_or_assign(owner, std::pair(wanted, std::move(notifier)));
     any_ = true;
@@ -25,7 +25,7 @@ class Subscriptions {
     all_.erase(owner);
     any_ = !all_.empty();
   }
-  void notify(const store::Resources& changed) const {
+  void notify(const store::ResourceFilter& changed) const {
     if (!any_) return;
     const std::lock_guard lock(mutex_);
     for (const auto& [owner, each] : all_)
@@ -35,7 +35,7 @@ class Subscriptions {
  private:
   std::atomic<bool> any_ = false;
   mutable std::mutex mutex_;
-  std::map<const void*, std::pair<store::Resources, Notifier>> all_;
+  std::map<const void*, std::pair<store::ResourceFilter, Notifier>> all_;
 };
 
 }  // namespace shoal::controllers

@@ -18,7 +18,7 @@ class Model : public objects::LocalReplica {
   explicit Model(const Clock& clock, uint64_t seed = 1);
 
   objects::View view() const override { return {store_.snapshot(), cache_}; }
-  Result<store::Changes> changes_of(const store::Resources& wanted, Revision after,
+  Result<store::Changes> changes_of(const store::ResourceFilter& wanted, Revision after,
                                     size_t examined_max) const override {
     return store_.window().changes_of(wanted, after, examined_max);
   }

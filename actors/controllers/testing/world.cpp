@@ -98,7 +98,7 @@ std::shared_ptr<ControllersSetup> World::setup() {
 }
 
 // Returns only changes that the local replica has applied.
-Result<store::Changes> World::changes_of(const store::Resources& wanted, Revision after,
+Result<store::Changes> World::changes_of(const store::ResourceFilter& wanted, Revision after,
                                          size_t examined_max) const {
   auto all = model_.store().window().changes_of(wanted, after, examined_max);
   if (!all.ok()) return all;

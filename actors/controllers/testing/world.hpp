@@ -124,7 +124,7 @@ class World : private objects::LocalReplica {
   static std::shared_ptr<const api::Tokens> make_tokens();
   std::shared_ptr<ControllersSetup> setup();
   objects::View view() const override { return local_; }
-  Result<store::Changes> changes_of(const store::Resources& wanted, Revision after,
+  Result<store::Changes> changes_of(const store::ResourceFilter& wanted, Revision after,
                                     size_t examined_max) const override;
   void propose(log::Transaction transaction, Reply<store::Outcome> reply);
   void check_not_blind(const log::Transaction& transaction);

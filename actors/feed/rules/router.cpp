@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "actors/cluster/feed/receiver.hpp"
-#include "storage/store/held_body.hpp"
 #include "storage/store/key.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::feed {
 namespace {
@@ -38,9 +38,9 @@ std::string policies_warning(const std::string& policy) {
          " and those with later names match no pods of other nodes; merge or delete some";
 }
 
-store::Resources routed_resources() {
-  store::Resources all;
-  for (const std::string_view prefix : fed_resources()) all.add(store::Resources::of(prefix));
+store::ResourceFilter routed_resources() {
+  store::ResourceFilter all;
+  for (const std::string_view prefix : fed_resources()) all.add(store::ResourceFilter::of(prefix));
   return all;
 }
 
@@ -62,7 +62,7 @@ Router::Router(objects::View view)
 // Returns `unavailable` if the window does not reach that far yet.
 Result<std::set<std::string>> Router::changed_keys(const objects::LocalReplica& replica,
                                                    Revision through) const {
-  static const store::Resources wanted = routed_resources();
+  static const store::ResourceFilter wanted = routed_resources();
   std::set<std::string> keys;
   for (Revision at = view_.revision(); at < through;) {
     SHOAL_ASSIGN(const store::Changes read, replica.changes_of(wanted, at, 4096));

@@ -362,7 +362,7 @@ TEST_F(Routing, a_large_batch_has_several_parts_and_enters_the_window_as_one_ste
   EXPECT_EQ(read->through, replica_.view().revision());
   const store::Snapshot state = worker_.store.snapshot();
   EXPECT_LT(state.get("/secrets/a/old")->revision, before);
-  EXPECT_GT(state.last_change(store::Resources::place_of("/secrets/")), before);
+  EXPECT_GT(state.last_change(store::ResourceFilter::bit_of("/secrets/")), before);
   for (const char* name : {"t", "u", "v", "w"}) {
     replica_.put(std::string("/services/a/") + name, large);
     next_batch();

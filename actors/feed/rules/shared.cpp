@@ -15,7 +15,7 @@
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/images/image_constants.hpp"
 #include "storage/objects/quarantine_records.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::feed {
 namespace {

@@ -9,8 +9,8 @@
 #include "schema/model/walk/json_decode.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/sealing/sealing.hpp"
-#include "storage/store/held_body.hpp"
 #include "storage/store/key.hpp"
+#include "storage/store/object_body.hpp"
 #include "storage/store/testing.hpp"
 
 namespace shoal::feed::testing {
@@ -30,7 +30,7 @@ class TestReplica : public objects::LocalReplica {
     record(log::record::OriginOpen{"node/n1", 1});
   }
   objects::View view() const override { return {store_.snapshot(), cache_}; }
-  Result<store::Changes> changes_of(const store::Resources& wanted, Revision after,
+  Result<store::Changes> changes_of(const store::ResourceFilter& wanted, Revision after,
                                     size_t examined_max) const override {
     return store_.window().changes_of(wanted, after, examined_max);
   }

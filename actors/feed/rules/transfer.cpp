@@ -2,7 +2,7 @@
 
 #include "actors/cluster/feed/receiver.hpp"
 #include "actors/feed/rules/visible.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::feed {
 namespace {

@@ -11,7 +11,7 @@
 #include "actors/feed/rules/reduce.hpp"
 #include "schema/kinds/certificates/certificates.hpp"
 #include "schema/kinds/resource/resource.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::feed {
 namespace {

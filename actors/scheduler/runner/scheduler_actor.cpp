@@ -8,7 +8,7 @@
 #include "actors/scheduler/runner/scheduler_metrics.hpp"
 #include "actors/scheduler/scheduler_state.hpp"
 #include "storage/objects/quarantine.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::scheduler {
 namespace {
@@ -198,7 +198,7 @@ SchedulerActor::SchedulerActor(Context& context, std::shared_ptr<const Scheduler
     : Actor(context), state_(std::make_unique<State>(std::move(setup))) {}
 SchedulerActor::~SchedulerActor() = default;
 
-store::Resources SchedulerActor::watched_resources() {
+store::ResourceFilter SchedulerActor::watched_resources() {
   return scheduler::watched_resources();
 }
 

@@ -76,7 +76,7 @@ class SchedulerActor final : public Actor<SchedulerActor, SchedulerMail>, public
  public:
   SchedulerActor(Context& context, std::shared_ptr<const SchedulerSetup> setup);
   ~SchedulerActor() override;
-  static store::Resources watched_resources();  // kinds whose changes the scheduler uses
+  static store::ResourceFilter watched_resources();  // kinds whose changes the scheduler uses
   Status start() override;
   bool warm() const override;  // it has taken over the shard and read the state, or is not the host
   void on(const Changed& m);

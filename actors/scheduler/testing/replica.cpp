@@ -30,7 +30,7 @@ std::shared_ptr<SchedulerSetup> Replica::setup() {
   return setup;
 }
 
-Result<store::Changes> Replica::changes_of(const store::Resources& wanted, Revision after,
+Result<store::Changes> Replica::changes_of(const store::ResourceFilter& wanted, Revision after,
                                            size_t examined_max) const {
   if (history_is_gone) return Status(Code::expired, "gone");
   return store_.window().changes_of(wanted, after, examined_max);

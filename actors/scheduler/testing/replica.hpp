@@ -18,7 +18,7 @@ class Replica : public objects::LocalReplica {
 
   std::shared_ptr<SchedulerSetup> setup();
   objects::View view() const override { return {store_.snapshot(), cache_}; }
-  Result<store::Changes> changes_of(const store::Resources& wanted, Revision after,
+  Result<store::Changes> changes_of(const store::ResourceFilter& wanted, Revision after,
                                     size_t examined_max) const override;
   const store::Store& store() const { return store_; }
 

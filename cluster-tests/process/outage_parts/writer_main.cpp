@@ -27,7 +27,7 @@
 #include <stdexcept>
 #include <vector>
 
-#include "cluster-tests/process/outage_parts/wire.hpp"
+#include "cluster-tests/process/outage_parts/blocking_connection.hpp"
 #include "schema/base/base64.hpp"
 
 namespace shoal::outage {
@@ -41,7 +41,7 @@ constexpr size_t log_bytes_max = size_t{256} << 20;
 
 struct WriterOptions {
   std::vector<Target> targets;
-  Trust trust;
+  TlsFiles tls_files;
   std::string method = "POST", path, type = "application/json", body, revision;
   std::string progress;
   uint64_t first = 1;
@@ -85,14 +85,14 @@ class Writer {
  public:
   explicit Writer(WriterOptions options)
       : options_(std::move(options)),
-        wire_(options_.trust),
+        connection_(options_.tls_files),
         number_(options_.first),
         acknowledged_(shared_count(options_.progress)) {}
 
   void run() {
     while (!input_ended() && log_.size() < log_bytes_max) {
       int64_t start = mono_ns();
-      bool done = (wire_.is_open() || connect(start)) && write_one();
+      bool done = (connection_.is_open() || connect(start)) && write_one();
       sleep_until(done ? start + options_.every : mono_ns() + pause_after_failure);
     }
     std::fwrite(log_.data(), 1, log_.size(), stdout);
@@ -100,7 +100,7 @@ class Writer {
 
  private:
   bool connect(int64_t start) {
-    bool done = wire_.connect(options_.targets[target_], start + options_.try_for);
+    bool done = connection_.connect(options_.targets[target_], start + options_.try_for);
     if (done)
       log_ += fmt::format("c {} {} {}\n", target_, start, mono_ns());
     else
@@ -108,13 +108,13 @@ class Writer {
     return done;
   }
   void next_target() {
-    wire_.close();
+    connection_.close();
     target_ = (target_ + 1) % options_.targets.size();
   }
   bool write_one();
 
   const WriterOptions options_;
-  Wire wire_;
+  BlockingConnection connection_;
   size_t target_ = 0;
   uint64_t number_;
   std::atomic<uint64_t>* acknowledged_;
@@ -133,7 +133,7 @@ bool Writer::write_one() {
       options_.method, options_.path, to.host, to.port, options_.type, body.size(), body);
   int status = 0;
   int64_t start = mono_ns();
-  bool answered = wire_.exchange(request, start + options_.try_for, status, answer_);
+  bool answered = connection_.exchange(request, start + options_.try_for, status, answer_);
   int64_t end = mono_ns();
   bool good = answered && status >= 200 && status < 300;
   uint64_t revision = 0;
@@ -156,10 +156,10 @@ Target target_of(const std::string& text) {
 WriterOptions parse_options(const std::vector<std::string>& words) {
   WriterOptions options;
   std::map<std::string, std::string*> texts = {
-      {"--ca", &options.trust.ca},      {"--certificate", &options.trust.certificate},
-      {"--key", &options.trust.key},    {"--method", &options.method},
-      {"--path", &options.path},        {"--type", &options.type},
-      {"--body", &options.body},        {"--revision", &options.revision},
+      {"--ca", &options.tls_files.ca},   {"--certificate", &options.tls_files.certificate},
+      {"--key", &options.tls_files.key}, {"--method", &options.method},
+      {"--path", &options.path},         {"--type", &options.type},
+      {"--body", &options.body},         {"--revision", &options.revision},
       {"--progress", &options.progress}};
   for (size_t i = 0; i + 1 < words.size(); i += 2) {
     const auto& name = words[i];

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "cluster-tests/sim/checkers/history.hpp"
-#include "cluster-tests/sim/checkers/replicas.hpp"
+#include "cluster-tests/sim/checkers/replica_checker.hpp"
 #include "cluster-tests/sim/checkers/watch_guarantees.hpp"
 #include "storage/raft/config_change.hpp"
 
@@ -65,9 +65,9 @@ TEST(Linearizable, a_precondition_is_checked_where_its_write_takes_effect) {
   EXPECT_TRUE(linearizable({write(1, 0, 10), write(3, 11, 12), update}));
 }
 
-TEST(Replicas, two_leaders_in_one_term_are_reported) {
+TEST(ReplicaChecker, two_leaders_in_one_term_are_reported) {
   Violations violations;
-  Replicas replicas(violations, on_quorum);
+  ReplicaChecker replicas(violations, on_quorum);
   replicas.led("n1", Term{3});
   replicas.led("n1", Term{3});
   EXPECT_TRUE(violations.empty());
@@ -75,9 +75,9 @@ TEST(Replicas, two_leaders_in_one_term_are_reported) {
   EXPECT_EQ(violations.all().at(0).checker, "one_leader_per_term");
 }
 
-TEST(Replicas, different_entries_or_states_at_one_index_are_reported) {
+TEST(ReplicaChecker, different_entries_or_states_at_one_index_are_reported) {
   Violations violations;
-  Replicas replicas(violations, on_quorum);
+  ReplicaChecker replicas(violations, on_quorum);
   raft::Entry entry{Term{1}, LogIndex{1}, raft::EntryKind::normal, Bytes::copy("a")};
   store::Applied applied;
   applied.index = LogIndex{1};
@@ -91,19 +91,19 @@ TEST(Replicas, different_entries_or_states_at_one_index_are_reported) {
   EXPECT_EQ(violations.all()[1].checker, "logs_match");
 }
 
-TEST(Replicas, applying_an_entry_that_no_quorum_has_saved_is_reported) {
+TEST(ReplicaChecker, applying_an_entry_that_no_quorum_has_saved_is_reported) {
   Violations violations;
-  Replicas replicas(violations,
-                    [](LogIndex, Term) { return std::optional<std::string>(" n1 has it"); });
+  ReplicaChecker replicas(violations,
+                          [](LogIndex, Term) { return std::optional<std::string>(" n1 has it"); });
   store::Applied applied;
   applied.index = LogIndex{1};
   replicas.applied("n1", {Term{}, LogIndex{1}, raft::EntryKind::normal, {}}, applied, 7);
   EXPECT_EQ(violations.all().at(0).checker, "committed_is_durable");
 }
 
-TEST(Replicas, a_membership_that_differs_from_the_log_is_reported) {
+TEST(ReplicaChecker, a_membership_that_differs_from_the_log_is_reported) {
   Violations violations;
-  Replicas replicas(violations, on_quorum);
+  ReplicaChecker replicas(violations, on_quorum);
   raft::Membership first;
   first.voters = {MemberId{1}, MemberId{2}, MemberId{3}};
   replicas.began_with(first);
@@ -117,9 +117,9 @@ TEST(Replicas, a_membership_that_differs_from_the_log_is_reported) {
   EXPECT_EQ(violations.all().at(0).checker, "memberships_match");
 }
 
-TEST(Replicas, a_lost_acknowledged_write_is_reported) {
+TEST(ReplicaChecker, a_lost_acknowledged_write_is_reported) {
   Violations violations;
-  Replicas replicas(violations, on_quorum);
+  ReplicaChecker replicas(violations, on_quorum);
   replicas.no_acknowledged_write_lost({write(1, 0, 10, Answer::none)});
   EXPECT_TRUE(violations.empty());
   replicas.no_acknowledged_write_lost({write(1, 0, 10)});

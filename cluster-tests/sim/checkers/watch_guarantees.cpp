@@ -16,14 +16,14 @@ Transition transition(uint64_t before, uint64_t after) {
 
 }  // namespace
 
-void WatchGuarantees::expired(const Replicas& replicas, Violations& violations) {
+void WatchGuarantees::expired(const ReplicaChecker& replicas, Violations& violations) {
   if (position_ >= replicas.horizon())
     violations.add("watch_resumable", name_ + ": the watch expired at revision " +
                                           std::to_string(position_.value) +
                                           ", which is still in the history");
 }
 
-void WatchGuarantees::saw(const store::Changes& changes, const Replicas& replicas,
+void WatchGuarantees::saw(const store::Changes& changes, const ReplicaChecker& replicas,
                           Violations& violations) {
   for (const auto& change : changes.changes) event(change, replicas, violations);
   if (changes.through < position_) {
@@ -40,7 +40,7 @@ void WatchGuarantees::saw(const store::Changes& changes, const Replicas& replica
                                        " lies inside a transaction");
 }
 
-void WatchGuarantees::event(const store::Change& change, const Replicas& replicas,
+void WatchGuarantees::event(const store::Change& change, const ReplicaChecker& replicas,
                             Violations& violations) {
   auto at = name_ + ": revision " + std::to_string(change.revision.value);
   const auto& key = (change.after ? change.after : change.before)->key;
@@ -73,7 +73,7 @@ void WatchGuarantees::event(const store::Change& change, const Replicas& replica
 }
 
 void WatchGuarantees::nothing_missed(uint64_t from, uint64_t through, const char* checker,
-                                     const Replicas& replicas, Violations& violations) {
+                                     const ReplicaChecker& replicas, Violations& violations) {
   const auto& history = replicas.history();
   for (auto it = history.upper_bound(from); it != history.end() && it->first <= through; ++it)
     if (it->second.key.starts_with(prefix_))

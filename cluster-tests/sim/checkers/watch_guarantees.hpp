@@ -6,7 +6,7 @@
 
 #include <string>
 
-#include "cluster-tests/sim/checkers/replicas.hpp"
+#include "cluster-tests/sim/checkers/replica_checker.hpp"
 #include "storage/store/watch_window.hpp"
 
 namespace shoal::sim {
@@ -24,14 +24,14 @@ class WatchGuarantees {
     ++lists_;
   }
   // Reports that a node has refused to resume the watch because its position was compacted.
-  void expired(const Replicas& replicas, Violations& violations);
-  void saw(const store::Changes& changes, const Replicas& replicas, Violations& violations);
+  void expired(const ReplicaChecker& replicas, Violations& violations);
+  void saw(const store::Changes& changes, const ReplicaChecker& replicas, Violations& violations);
 
  private:
-  void event(const store::Change& change, const Replicas& replicas, Violations& violations);
+  void event(const store::Change& change, const ReplicaChecker& replicas, Violations& violations);
   // Checks that the history has no change under the prefix in (from, through].
   void nothing_missed(uint64_t from, uint64_t through, const char* checker,
-                      const Replicas& replicas, Violations& violations);
+                      const ReplicaChecker& replicas, Violations& violations);
 
   std::string name_;
   std::string prefix_;

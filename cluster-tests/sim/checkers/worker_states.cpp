@@ -6,7 +6,7 @@
 #include "actors/cluster/feed/receiver.hpp"
 #include "actors/feed/rules/visible.hpp"
 #include "schema/kinds/core/pod.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::sim {
 namespace {

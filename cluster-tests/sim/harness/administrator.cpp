@@ -12,8 +12,8 @@ namespace shoal::sim {
 namespace {
 
 constexpr Duration again_after = 20ms;
-constexpr Duration wise_again = 200ms;
-constexpr int wise_tries_max = 40;
+constexpr Duration retry_pause = 200ms;
+constexpr int task_tries_max = 40;
 constexpr Duration timeout = 3s;
 constexpr Duration farewell = 1500ms;  // a member that has left runs this much longer
 constexpr Duration disk_replaced = 150ms;
@@ -76,7 +76,7 @@ void Administrator::commit_first(const log::Transaction& transaction) {
 
 void Administrator::soon(std::function<bool()> attempt, int tries_left) {
   if (!running_ || tries_left == 0 || attempt()) return;
-  cluster_.loop().after(wise_again, [this, attempt = std::move(attempt), tries_left] {
+  cluster_.loop().after(retry_pause, [this, attempt = std::move(attempt), tries_left] {
     soon(attempt, tries_left - 1);
   });
 }
@@ -103,19 +103,19 @@ void Administrator::join(const Done& done) {
     }
     return false;
   };
-  soon(attempt, wise_tries_max);
+  soon(attempt, task_tries_max);
 }
 
-void Administrator::leave(uint64_t dice, const Done& done) {
-  auto attempt = [this, dice, done] {
+void Administrator::leave(uint64_t random_bits, const Done& done) {
+  auto attempt = [this, random_bits, done] {
     if (busy() || members() <= cluster_.founders() || !cluster_.can_lose_a_disk()) return false;
-    auto* node = &cluster_.node(dice % cluster_.size());
+    auto* node = &cluster_.node(random_bits % cluster_.size());
     for (size_t i = 0; !node->wanted(); ++i) node = &cluster_.node(i);
     ++busy_;
     ask_to_leave(*node, done);
     return true;
   };
-  soon(attempt, wise_tries_max);
+  soon(attempt, task_tries_max);
 }
 
 // Asks running nodes until one confirms that the member has left.
@@ -147,7 +147,7 @@ void Administrator::gone(SimNode& node, const Done& done) {
 void Administrator::delete_node(const NodeName& name) {
   auto again = [this, name](const http::Response& response) {
     if (response.status == 200 || response.status == 404) return;
-    cluster_.loop().after(wise_again, [this, name] { delete_node(name); });
+    cluster_.loop().after(retry_pause, [this, name] { delete_node(name); });
   };
   SimNode* at = any_node(cluster_, cluster_.random());
   if (!at) return again({no_answer, {}, {}});
@@ -163,14 +163,14 @@ bool Administrator::all_up(const std::vector<MemberId>& members) const {
 }
 
 // Waits while the disk of a voter is replaced, because the group could not lose another voter.
-void Administrator::swap_voters(uint64_t dice, const Done& done) {
+void Administrator::swap_voters(uint64_t random_bits, const Done& done) {
   SimNode* leads = cluster_.leader();
   if (!leads) return;
   const auto membership = leads->status().membership;
   if (membership.joint() || membership.voters.size() < 3 || !all_up(membership.voters)) return;
   raft::ConfChange change;
   change.transition = raft::Transition::joint_implicit;
-  auto out = membership.voters[dice % membership.voters.size()];
+  auto out = membership.voters[random_bits % membership.voters.size()];
   if (!membership.learners.empty())
     change.changes.push_back({raft::ChangeKind::add_voter, membership.learners.front()});
   change.changes.push_back({raft::ChangeKind::add_learner, out});
@@ -178,8 +178,8 @@ void Administrator::swap_voters(uint64_t dice, const Done& done) {
   done();
 }
 
-bool Administrator::take_disks(uint64_t dice, Loss loss) {
-  auto& node = cluster_.node(dice % cluster_.size());
+bool Administrator::take_disks(uint64_t random_bits, Loss loss) {
+  auto& node = cluster_.node(random_bits % cluster_.size());
   if (!registered_ || busy() || !node.up() || !cluster_.can_lose_a_disk()) return false;
   node.end();
   if (loss != Loss::state) cluster_.note_lost_disks(node);
@@ -187,33 +187,33 @@ bool Administrator::take_disks(uint64_t dice, Loss loss) {
     node.lose_disks();
   else if (loss == Loss::state)
     node.lose_state();
-  else if (dice / 8 % 2)
-    node.log_disk().flip_bit(engine::Family::entries, dice / 16);
+  else if (random_bits / 8 % 2)
+    node.log_disk().flip_bit(engine::Family::entries, random_bits / 16);
   else
-    node.state_disk().flip_bit(engine::Family::objects, dice / 16);
+    node.state_disk().flip_bit(engine::Family::objects, random_bits / 16);
   cluster_.loop().after(disk_replaced, [&node] { node.start(); });
   return true;
 }
 
-void Administrator::take_disks_when_safe(uint64_t dice, Loss loss, const Done& done) {
-  auto attempt = [this, dice, loss, done] {
-    if (!take_disks(dice, loss)) return false;
+void Administrator::take_disks_when_safe(uint64_t random_bits, Loss loss, const Done& done) {
+  auto attempt = [this, random_bits, loss, done] {
+    if (!take_disks(random_bits, loss)) return false;
     done();
     return true;
   };
-  soon(attempt, wise_tries_max);
+  soon(attempt, task_tries_max);
 }
 
-void Administrator::lose_disks(uint64_t dice, const Done& done) {
-  take_disks_when_safe(dice, Loss::disks, done);
+void Administrator::lose_disks(uint64_t random_bits, const Done& done) {
+  take_disks_when_safe(random_bits, Loss::disks, done);
 }
 
-void Administrator::lose_state(uint64_t dice, const Done& done) {
-  take_disks_when_safe(dice, Loss::state, done);
+void Administrator::lose_state(uint64_t random_bits, const Done& done) {
+  take_disks_when_safe(random_bits, Loss::state, done);
 }
 
-void Administrator::flip_bit(uint64_t dice, const Done& done) {
-  take_disks_when_safe(dice, Loss::bit, done);
+void Administrator::flip_bit(uint64_t random_bits, const Done& done) {
+  take_disks_when_safe(random_bits, Loss::bit, done);
 }
 
 }  // namespace shoal::sim

@@ -27,12 +27,12 @@ class Administrator {
   void stop() { running_ = false; }  // tasks in progress still finish
 
   using Done = std::function<void()>;
-  void join(const Done& done);                  // a spare machine; its disks are new
-  void leave(uint64_t dice, const Done& done);  // never below the number of founders
-  void swap_voters(uint64_t dice, const Done& done);
-  void lose_disks(uint64_t dice, const Done& done);
-  void lose_state(uint64_t dice, const Done& done);  // the log stays
-  void flip_bit(uint64_t dice, const Done& done);    // while the node is down for a moment
+  void join(const Done& done);                         // a spare machine; its disks are new
+  void leave(uint64_t random_bits, const Done& done);  // never below the number of founders
+  void swap_voters(uint64_t random_bits, const Done& done);
+  void lose_disks(uint64_t random_bits, const Done& done);
+  void lose_state(uint64_t random_bits, const Done& done);  // the log stays
+  void flip_bit(uint64_t random_bits, const Done& done);    // while the node is down for a moment
 
  private:
   void commit_first(const log::Transaction& transaction);
@@ -42,8 +42,8 @@ class Administrator {
   void gone(SimNode& node, const Done& done);
   void delete_node(const NodeName& name);
   enum class Loss : uint8_t { disks, state, bit };
-  bool take_disks(uint64_t dice, Loss loss);
-  void take_disks_when_safe(uint64_t dice, Loss loss, const Done& done);
+  bool take_disks(uint64_t random_bits, Loss loss);
+  void take_disks_when_safe(uint64_t random_bits, Loss loss, const Done& done);
   size_t members() const;
   bool all_up(const std::vector<MemberId>& members) const;
 

@@ -139,10 +139,10 @@ void ApiClients::choose_state(Client& client, ApiRequest& request) {
   auto& random = client.random;
   const bool list = request.verb == ApiVerb::list;
   if (list && random.below(3) == 0) request.limit = 1 + random.below(options_.names);
-  const auto dice = random.below(8);
-  if (dice == 0) request.at_least = Revision{};
-  if (dice == 1) request.at_least = client.listed;
-  if (dice == 2 && list && client.listed) request.exactly = client.listed;
+  const auto random_bits = random.below(8);
+  if (random_bits == 0) request.at_least = Revision{};
+  if (random_bits == 1) request.at_least = client.listed;
+  if (random_bits == 2 && list && client.listed) request.exactly = client.listed;
   if (request.at_least == Revision{}) request.limit = 0;  // such a list is not paged
 }
 

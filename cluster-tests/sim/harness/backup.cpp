@@ -1,7 +1,7 @@
 #include "cluster-tests/sim/harness/backup.hpp"
 
 #include "actors/cluster/recovery/new_epoch.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::sim {
 namespace {

@@ -12,7 +12,7 @@
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/discovery/discovery.hpp"
 #include "storage/objects/key.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::sim {
 namespace {

@@ -67,17 +67,17 @@ void FaultInjector::of_members(const Fault& fault) {
   auto done = [this, kind = fault.kind] { ++done_[kind]; };
   switch (fault.kind) {
     case FaultKind::bit_flip:
-      return administrator_.flip_bit(fault.dice, done);
+      return administrator_.flip_bit(fault.random_bits, done);
     case FaultKind::lost_disk:
-      return administrator_.lose_disks(fault.dice, done);
+      return administrator_.lose_disks(fault.random_bits, done);
     case FaultKind::lost_state:
-      return administrator_.lose_state(fault.dice, done);
+      return administrator_.lose_state(fault.random_bits, done);
     case FaultKind::join:
       return administrator_.join(done);
     case FaultKind::leave:
-      return administrator_.leave(fault.dice, done);
+      return administrator_.leave(fault.random_bits, done);
     default:
-      return administrator_.swap_voters(fault.dice, done);
+      return administrator_.swap_voters(fault.random_bits, done);
   }
 }
 
@@ -85,15 +85,15 @@ void FaultInjector::of_machines(const Fault& fault) {
   if (fault.kind == FaultKind::switch_ports) return restart_switch(fault);
   if (fault.kind == FaultKind::power_cut) return cut_power(fault);
   if (fault.kind == FaultKind::pause) return chosen(fault).pause(fault.lasting);
-  const size_t leader = leader_or(fault.dice), n = cluster_.size();
+  const size_t leader = leader_or(fault.random_bits), n = cluster_.size();
   if (fault.kind == FaultKind::pause_leader) return cluster_.node(leader).pause(fault.lasting);
-  auto& follower = cluster_.node((leader + 1 + fault.dice % (n - 1)) % n);
+  auto& follower = cluster_.node((leader + 1 + fault.random_bits % (n - 1)) % n);
   follower.speed().hung_until = cluster_.loop().now() + fault.lasting;
 }
 
 // A path works again when both of its ports are back.
 void FaultInjector::restart_switch(const Fault& fault) {
-  Random random(fault.dice);
+  Random random(fault.random_bits);
   std::vector<Duration> back;
   for (size_t a = 0; a < cluster_.size(); ++a) {
     back.emplace_back(random.below(static_cast<uint64_t>(fault.lasting.count())));
@@ -103,7 +103,7 @@ void FaultInjector::restart_switch(const Fault& fault) {
 
 // One node in three is late, which may be a majority.
 void FaultInjector::cut_power(const Fault& fault) {
-  Random random(fault.dice);
+  Random random(fault.random_bits);
   for (size_t i = 0; i < cluster_.size(); ++i) {
     const Duration boots = boot_time + Duration(random.below(boot_time.count()));
     cluster_.node(i).restart(random.below(3) ? boots : boots + fault.lasting, true);
@@ -121,8 +121,8 @@ void FaultInjector::take_backup(const Fault& fault) {
   auto backup = back_up(node, recovers ? log->last_index() : std::min(applied, log->last_index()));
   if (!backup.ok()) return;  // the node has just lost its state, or its disk is damaged
   // The machine after the founders has a name and a key that the backup often does not know.
-  const bool elsewhere = !recovers && fault.dice / 64 % 2;
-  backup->machine = elsewhere ? cluster_.founders() : fault.dice % cluster_.size();
+  const bool elsewhere = !recovers && fault.random_bits / 64 % 2;
+  backup->machine = elsewhere ? cluster_.founders() : fault.random_bits % cluster_.size();
   backup_ = std::move(*backup);
   ++done_[fault.kind];
 }
@@ -130,8 +130,9 @@ void FaultInjector::take_backup(const Fault& fault) {
 void FaultInjector::of_clocks(const Fault& fault) {
   auto& clock = chosen(fault).clock();
   if (fault.kind == FaultKind::clock_jump)
-    return clock.jump(Duration(static_cast<int64_t>(fault.dice / 64 % 600'000'000'000)) - 300s);
-  clock.drift(static_cast<int64_t>(fault.dice / 64 % 200'000) - 100'000);
+    return clock.jump(Duration(static_cast<int64_t>(fault.random_bits / 64 % 600'000'000'000)) -
+                      300s);
+  clock.drift(static_cast<int64_t>(fault.random_bits / 64 % 200'000) - 100'000);
 }
 
 size_t FaultInjector::leader_or(size_t other) {
@@ -148,7 +149,7 @@ void FaultInjector::of_actors(const Fault& fault) {
   if (fault.kind == FaultKind::kill_proposer)
     return (void)node.system().kill(node.name() + (node.worker() ? "/writes" : "/proposer"));
   const auto tree = node.system().tree();
-  (void)node.system().kill(tree[fault.dice / 64 % tree.size()].path);
+  (void)node.system().kill(tree[fault.random_bits / 64 % tree.size()].path);
 }
 
 void FaultInjector::of_processes(const Fault& fault) {
@@ -157,10 +158,10 @@ void FaultInjector::of_processes(const Fault& fault) {
       cluster_.node(i).restart(200ms + Duration(fault.lasting / (i + 2)), true);
     return;
   }
-  size_t which = fault.dice % cluster_.size();
+  size_t which = fault.random_bits % cluster_.size();
   if (fault.kind == FaultKind::crash_leader) which = leader_or(which);
   // Half of the processes return as fast as the guard restarts them.
-  Duration away = fault.dice / 8 % 2 ? 150ms : fault.lasting;
+  Duration away = fault.random_bits / 8 % 2 ? 150ms : fault.lasting;
   cluster_.node(which).restart(away, fault.kind == FaultKind::power_loss);
 }
 
@@ -175,20 +176,21 @@ void FaultInjector::block(std::vector<std::pair<size_t, size_t>> paths, Duration
 
 void FaultInjector::of_paths(const Fault& fault) {
   size_t n = cluster_.size();
-  size_t first = fault.dice % n;
+  size_t first = fault.random_bits % n;
   if (fault.kind == FaultKind::isolate_leader || fault.kind == FaultKind::stranded_leader)
     first = leader_or(first);
   if (fault.kind == FaultKind::stranded_leader)
     cluster_.node(first).speed().hung_until =
         cluster_.loop().now() + fault.lasting / 2 + stranded_longer;
-  if (fault.kind == FaultKind::one_way && fault.dice / 512 % 2) {
+  if (fault.kind == FaultKind::one_way && fault.random_bits / 512 % 2) {
     first = leader_or(first);
     slow_disks(fault.lasting);
   }
   if (fault.kind == FaultKind::flap)
-    return flap(first, (first + 1 + fault.dice / 8 % (n - 1)) % n, 5 + fault.dice / 64 % 20);
+    return flap(first, (first + 1 + fault.random_bits / 8 % (n - 1)) % n,
+                5 + fault.random_bits / 64 % 20);
   auto place = [&](size_t i) { return (i + n - first) % n; };  // in a ring that begins at `first`
-  const size_t second = 1 + fault.dice / 8 % (n - 1);
+  const size_t second = 1 + fault.random_bits / 8 % (n - 1);
   std::vector<std::pair<size_t, size_t>> paths;
   for (size_t a = 0; a < n; ++a) {
     for (size_t b = 0; b < n; ++b) {
@@ -226,10 +228,10 @@ void FaultInjector::flap(size_t a, size_t b, uint64_t times) {
 
 void FaultInjector::of_quality(const Fault& fault) {
   PathQuality quality;
-  if (fault.kind == FaultKind::loss) quality.loss_permille = 20 + fault.dice % 300;
+  if (fault.kind == FaultKind::loss) quality.loss_permille = 20 + fault.random_bits % 300;
   if (fault.kind == FaultKind::delay) {
-    quality.delay_min = Duration(static_cast<int64_t>(fault.dice % 10'000'000));
-    quality.delay_max = quality.delay_min + 5ms + Duration(fault.dice / 64 % 60'000'000);
+    quality.delay_min = Duration(static_cast<int64_t>(fault.random_bits % 10'000'000));
+    quality.delay_max = quality.delay_min + 5ms + Duration(fault.random_bits / 64 % 60'000'000);
   }
   if (fault.kind == FaultKind::duplicate) quality.twice_permille = 200;
   if (fault.kind == FaultKind::reorder) {
@@ -244,7 +246,7 @@ void FaultInjector::of_quality(const Fault& fault) {
 void FaultInjector::of_disks(const Fault& fault) {
   auto& node = chosen(fault);
   if (fault.kind == FaultKind::slow_disk) {
-    node.speed().slowness = 5 + fault.dice / 64 % 100;
+    node.speed().slowness = 5 + fault.random_bits / 64 % 100;
     cluster_.loop().after(fault.lasting, [&node] { node.speed().slowness = 1; });
   } else if (fault.kind == FaultKind::hung_disk) {
     node.speed().hung_until = cluster_.loop().now() + fault.lasting;
@@ -253,26 +255,27 @@ void FaultInjector::of_disks(const Fault& fault) {
     const bool log = fault.kind <= log_torn;
     auto& disk = log ? node.log_disk() : node.state_disk();
     const bool full = fault.kind == log_enospc || fault.kind == state_enospc;
-    const uint64_t writes = full ? 1 + fault.dice / 256 % full_writes_max : 1;
-    const auto what = full                       ? engine::Fault::full
-                      : fault.kind == log_torn   ? engine::Fault::tear
-                      : fault.dice / 64 % 3 == 0 ? engine::Fault::keep
-                                                 : engine::Fault::fail;
+    const uint64_t writes = full ? 1 + fault.random_bits / 256 % full_writes_max : 1;
+    const auto what = full                              ? engine::Fault::full
+                      : fault.kind == log_torn          ? engine::Fault::tear
+                      : fault.random_bits / 64 % 3 == 0 ? engine::Fault::keep
+                                                        : engine::Fault::fail;
     for (uint64_t i = 1; i <= writes; ++i) disk.inject(disk.writes() + i, what);
   }
 }
 
 void FaultInjector::of_leadership(const Fault& fault) {
-  auto& node = cluster_.node(leader_or(fault.dice));
+  auto& node = cluster_.node(leader_or(fault.random_bits));
   if (!node.serves()) return;
   if (fault.kind == FaultKind::transfer) {
-    auto& to = cluster_.node(fault.dice / 64 % cluster_.size());
+    auto& to = cluster_.node(fault.random_bits / 64 % cluster_.size());
     (void)node.raft().send(replica::TransferLeadership{to.id(), {}});
     return;
   }
   log::Transaction transaction;
   auto last = node.store().snapshot().revision().value;
-  transaction.records.push_back(log::record::Compaction{{last - last / (2 + fault.dice % 20)}});
+  transaction.records.push_back(
+      log::record::Compaction{{last - last / (2 + fault.random_bits % 20)}});
   (void)node.proposer().send(replica::Propose{std::move(transaction), 3s, {}});
 }
 

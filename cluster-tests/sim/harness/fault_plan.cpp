@@ -69,7 +69,7 @@ std::vector<Fault> plan_faults(Random random, const FaultOptions& options) {
     Fault fault;
     fault.at = options.from + Duration(static_cast<int64_t>(random.below(span)));
     fault.kind = static_cast<FaultKind>(random.below(fault_kinds));
-    fault.dice = random.next() >> 1;
+    fault.random_bits = random.next() >> 1;
     fault.lasting = 100ms + Duration(static_cast<int64_t>(random.below(4'000'000'000)));
     if (outlasts_failover(fault.kind)) fault.lasting *= 2;
     plan.push_back(fault);
@@ -81,7 +81,7 @@ std::vector<Fault> plan_faults(Random random, const FaultOptions& options) {
 std::string print(const Fault& fault) {
   auto seconds = [](Duration d) { return std::to_string(static_cast<double>(d.count()) / 1e9); };
   return seconds(fault.at) + " s: " + std::string(fault_name(fault.kind)) + " for " +
-         seconds(fault.lasting) + " s, dice " + std::to_string(fault.dice);
+         seconds(fault.lasting) + " s, dice " + std::to_string(fault.random_bits);
 }
 
 }  // namespace shoal::sim

@@ -69,7 +69,7 @@ std::string_view fault_name(FaultKind kind);
 struct Fault {
   Duration at{0};
   FaultKind kind{};
-  uint64_t dice = 0;  // random bits for further choices, such as a node
+  uint64_t random_bits = 0;  // random bits for further choices, such as a node
   Duration lasting{0};
 };
 
@@ -113,7 +113,7 @@ class FaultInjector {
   void block(std::vector<std::pair<size_t, size_t>> paths, Duration lasting);
   void slow_disks(Duration lasting);  // on all nodes
   void flap(size_t a, size_t b, uint64_t times);
-  SimNode& chosen(const Fault& fault) { return cluster_.node(fault.dice % cluster_.size()); }
+  SimNode& chosen(const Fault& fault) { return cluster_.node(fault.random_bits % cluster_.size()); }
   size_t leader_or(size_t other);
 
   SimCluster& cluster_;

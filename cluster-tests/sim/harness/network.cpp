@@ -236,8 +236,8 @@ void Network::deliver(size_t from, size_t to, const Frame& frame, uint64_t life)
     in_this_second_ = 0;
   }
   ++in_this_second_;
-  if (in_this_second_ > deliveries_max) stormy_ = true;
-  if (stormy_) return;
+  if (in_this_second_ > deliveries_max) message_storm_ = true;
+  if (message_storm_) return;
   ++delivered_;
   const auto hash = XXH3_64bits(frame.payload.data(), frame.payload.size());
   loop_.trace(hash);

@@ -62,7 +62,7 @@ class Network {
   void flap(const NodeName& a, const NodeName& b);
   uint64_t delivered() const { return delivered_; }
   // Whether more than deliveries_max frames arrived in one second. Delivery then stops.
-  bool stormy() const { return stormy_; }
+  bool saw_message_storm() const { return message_storm_; }
 
  private:
   friend class SimLinks;
@@ -113,7 +113,7 @@ class Network {
   uint64_t delivered_ = 0;
   Duration second_began_{0};
   uint64_t in_this_second_ = 0;
-  bool stormy_ = false;
+  bool message_storm_ = false;
 };
 
 // One process's end of the network.

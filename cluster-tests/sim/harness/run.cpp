@@ -8,24 +8,24 @@
 #include "cluster-tests/sim/harness/hostile_tenant.hpp"
 #include "cluster-tests/sim/harness/rollouts.hpp"
 #include "cluster-tests/sim/harness/show.hpp"
+#include "cluster-tests/sim/harness/store_watchers.hpp"
 #include "cluster-tests/sim/harness/trial.hpp"
-#include "cluster-tests/sim/harness/watchers.hpp"
 
 namespace shoal::sim {
 namespace {
 
 constexpr Duration simulated_max = 180s;  // when faults leave too little time for the operations
 constexpr Duration quiet_max = 30s;
-constexpr Duration settle_max = 90s;  // for Deployments, after lost nodes were deleted
-constexpr Duration last_words = 5s;   // the time that controllers get to update statuses
+constexpr Duration settle_max = 90s;          // for Deployments, after lost nodes were deleted
+constexpr Duration status_updates_take = 5s;  // the time that controllers get to update statuses
 constexpr Duration still_for = 10s;
 constexpr Duration settle_check_every = 250ms;
 constexpr Duration upgrade_at = 25s;
 constexpr Duration restored_alone_for = 5s;
 
 // A cluster whose users run pods. The destructor of Rollouts ends the nodes.
-struct Operated {
-  Operated(uint64_t seed, const RunOptions& options)
+struct ClusterWithUsers {
+  ClusterWithUsers(uint64_t seed, const RunOptions& options)
       : cluster(seed, nodes_of(options), 1, workers_of(options)) {
     if (options.stop_at_first) cluster.stop_at_first();
     printed_log = show(cluster, options.show);
@@ -44,33 +44,33 @@ struct Operated {
 };
 
 // The same with faults, and with clients whose answers are checked.
-struct Scene : Operated {
-  explicit Scene(const RunOptions& options) : Operated(options.seed, options) {}
-  Workload workload{cluster, {}};
+struct ClusterUnderTest : ClusterWithUsers {
+  explicit ClusterUnderTest(const RunOptions& options) : ClusterWithUsers(options.seed, options) {}
+  StoreClients store_clients{cluster, {}};
   ApiClients api{cluster, {}};
   ApiWatchers api_watchers{cluster, api, 8};
-  Watchers watchers{cluster, 3};
+  StoreWatchers watchers{cluster, 3};
   FaultInjector faults{cluster, administrator};
 };
 
-void fail(Operated& scene, const std::string& what) {
-  scene.cluster.violations().add("converges_when_quiet", what + scene.cluster.describe());
+void fail(ClusterWithUsers& tested, const std::string& what) {
+  tested.cluster.violations().add("converges_when_quiet", what + tested.cluster.describe());
 }
 
-bool agree(Operated& scene) {
-  auto& cluster = scene.cluster;
+bool agree(ClusterWithUsers& tested) {
+  auto& cluster = tested.cluster;
   auto settled = [&] {
-    return cluster.converged() && !scene.administrator.busy() && cluster.membership_settled();
+    return cluster.converged() && !tested.administrator.busy() && cluster.membership_settled();
   };
   if (cluster.run_until(quiet_max, settled)) return true;
-  fail(scene, cluster.converged() ? "the membership does not settle"
-                                  : "the nodes do not agree on a leader and its log");
+  fail(tested, cluster.converged() ? "the membership does not settle"
+                                   : "the nodes do not agree on a leader and its log");
   return false;
 }
 
-void stays_settled(Operated& scene) {
-  auto& cluster = scene.cluster;
-  cluster.run_for(last_words);
+void stays_settled(ClusterWithUsers& tested) {
+  auto& cluster = tested.cluster;
+  cluster.run_for(status_updates_take);
   const auto settled = cluster.replicas().last();
   cluster.run_for(still_for);
   const auto& history = cluster.replicas().history();
@@ -90,40 +90,40 @@ std::string stalled_member(SimCluster& cluster) {
   return "";
 }
 
-void workloads_settle(Operated& scene) {
-  scene.rollouts.stop();
+void workloads_settle(ClusterWithUsers& tested) {
+  tested.rollouts.stop();
   std::string why;
   for (Duration waited{0}; waited < settle_max; waited += settle_check_every) {
-    why = scene.rollouts.unsettled();
-    if (why.empty()) why = scene.standing.unsettled();
-    if (why.empty()) why = stalled_member(scene.cluster);
-    if (why.empty()) return stays_settled(scene);
-    scene.cluster.run_for(settle_check_every);
+    why = tested.rollouts.unsettled();
+    if (why.empty()) why = tested.standing.unsettled();
+    if (why.empty()) why = stalled_member(tested.cluster);
+    if (why.empty()) return stays_settled(tested);
+    tested.cluster.run_for(settle_check_every);
   }
-  fail(scene, why);
+  fail(tested, why);
 }
 
-void converges_when_quiet(Scene& scene) {
-  auto& cluster = scene.cluster;
-  auto& workload = scene.workload;
+void converges_when_quiet(ClusterUnderTest& tested) {
+  auto& cluster = tested.cluster;
+  auto& store_clients = tested.store_clients;
   if (!cluster.run_until(quiet_max,
-                         [&] { return workload.under_way() + scene.api.under_way() == 0; }))
-    fail(scene, "some requests never get an answer");
+                         [&] { return store_clients.under_way() + tested.api.under_way() == 0; }))
+    fail(tested, "some requests never get an answer");
   size_t answered = 0, asked = 0;
   for (size_t i = 0; i < cluster.size(); ++i) {
     if (!cluster.node(i).serves()) continue;
     ++asked;
-    workload.write(cluster.node(i), Action::put, Workload::key(i), 0, {},
-                   [&](const Operation& op) { answered += op.answer == Answer::done; });
+    store_clients.write(cluster.node(i), Action::put, StoreClients::key(i), 0, {},
+                        [&](const Operation& op) { answered += op.answer == Answer::done; });
   }
   cluster.run_until(5s, [&] { return answered == asked; });
   if (answered != asked)
-    fail(scene, "only " + std::to_string(answered) + " of " + std::to_string(asked) +
-                    " nodes accept a write");
-  auto caught_up = [&] { return scene.watchers.caught_up() && scene.api_watchers.caught_up(); };
+    fail(tested, "only " + std::to_string(answered) + " of " + std::to_string(asked) +
+                     " nodes accept a write");
+  auto caught_up = [&] { return tested.watchers.caught_up() && tested.api_watchers.caught_up(); };
   if (!cluster.run_until(quiet_max, [&] { return cluster.converged() && caught_up(); }))
-    fail(scene, "some replicas or watches do not catch up");
-  workloads_settle(scene);
+    fail(tested, "some replicas or watches do not catch up");
+  workloads_settle(tested);
   if (cluster.violations().empty()) attack_as_tenant(cluster);
 }
 
@@ -153,96 +153,98 @@ std::vector<Fault> plan_of(const RunOptions& options, SimCluster& cluster) {
   return kept;
 }
 
-void live(Scene& scene, const RunOptions& options, const std::vector<Fault>& plan, Trial trial) {
-  auto& cluster = scene.cluster;
+void live(ClusterUnderTest& tested, const RunOptions& options, const std::vector<Fault>& plan,
+          Trial trial) {
+  auto& cluster = tested.cluster;
   cluster.start();
-  scene.administrator.register_members();
-  scene.workload.start();
-  scene.watchers.start();
-  scene.api.start();
-  scene.api_watchers.start();
-  scene.start_users();
-  cluster.loop().at(upgrade_at, [&scene] { scene.standing.upgrade(); });
-  scene.faults.on_disturbance([&scene] { scene.monitor.disturb(); });
-  scene.faults.on_unrest([&scene] { scene.workload.burst(); });
-  scene.faults.schedule(plan);
+  tested.administrator.register_members();
+  tested.store_clients.start();
+  tested.watchers.start();
+  tested.api.start();
+  tested.api_watchers.start();
+  tested.start_users();
+  cluster.loop().at(upgrade_at, [&tested] { tested.standing.upgrade(); });
+  tested.faults.on_disturbance([&tested] { tested.monitor.disturb(); });
+  tested.faults.on_unrest([&tested] { tested.store_clients.burst(); });
+  tested.faults.schedule(plan);
   cluster.run_for(simulated_min);
   cluster.run_until(simulated_max - simulated_min,
-                    [&] { return scene.workload.answered() >= operations_min; });
+                    [&] { return tested.store_clients.answered() >= operations_min; });
   cluster.compare();
   if (options.stop_at_first && !cluster.violations().empty()) return;
-  scene.faults.end_all();
-  if (!agree(scene)) return;
-  undergo(trial, cluster, scene.workload);
-  scene.workload.stop();
-  scene.api.stop();
-  if (!agree(scene)) return;
+  tested.faults.end_all();
+  if (!agree(tested)) return;
+  run_trial(trial, cluster, tested.store_clients);
+  tested.store_clients.stop();
+  tested.api.stop();
+  if (!agree(tested)) return;
   lose_a_node(cluster);
-  if (!agree(scene)) return;
+  if (!agree(tested)) return;
   hang_a_follower(cluster);
-  scene.rollouts.stop();
-  if (agree(scene)) converges_when_quiet(scene);
+  tested.rollouts.stop();
+  if (agree(tested)) converges_when_quiet(tested);
 }
 
 // All machines are lost. One begins a cluster from the backup, and the others join it later.
-void live_restored(Operated& scene, const Backup& backup, SimCluster& lost) {
-  auto& cluster = scene.cluster;
+void live_restored(ClusterWithUsers& tested, const Backup& backup, SimCluster& lost) {
+  auto& cluster = tested.cluster;
   cluster.loop().advance(lost.loop().now());
   restore(backup, lost.replicas().last(), cluster);
   if (!cluster.violations().empty()) return;
-  scene.administrator.register_token();
-  scene.standing.upgrade();
-  scene.start_users();
+  tested.administrator.register_token();
+  tested.standing.upgrade();
+  tested.start_users();
   cluster.run_for(restored_alone_for);
   for (size_t i = 0; i < cluster.size(); ++i) cluster.node(i).want(true);
   cluster.start();
-  if (agree(scene)) workloads_settle(scene);
+  if (agree(tested)) workloads_settle(tested);
   cluster.every_death_is_answered();
   cluster.compare();
   cluster.durable();
 }
 
-void restore_after(Scene& scene, const RunOptions& options) {
-  auto& lost = scene.cluster;
-  scene.printed_log.reset();
-  Operated restored(lost.random().next(), options);
-  live_restored(restored, *scene.faults.backup(), lost);
+void restore_after(ClusterUnderTest& tested, const RunOptions& options) {
+  auto& lost = tested.cluster;
+  tested.printed_log.reset();
+  ClusterWithUsers restored(lost.random().next(), options);
+  live_restored(restored, *tested.faults.backup(), lost);
   lost.loop().trace(restored.cluster.loop().trace_hash());
   lost.loop().advance(restored.cluster.loop().now());
   for (const auto& found : restored.cluster.violations().all())
     lost.violations().add(found.checker, "after the restore: " + found.what);
 }
 
-void check(Scene& scene) {
-  auto& cluster = scene.cluster;
+void check(ClusterUnderTest& tested) {
+  auto& cluster = tested.cluster;
   cluster.every_death_is_answered();
   cluster.compare();
-  scene.workload.give_up();
+  tested.store_clients.give_up();
   cluster.durable();
-  history_linearizable(scene.workload.history(), cluster.violations());
-  cluster.replicas().no_acknowledged_write_lost(scene.workload.history());
-  scene.api.judge();
+  history_linearizable(tested.store_clients.history(), cluster.violations());
+  cluster.replicas().no_acknowledged_write_lost(tested.store_clients.history());
+  tested.api.judge();
 }
 
-Report report_of(Scene& scene, const RunOptions& options, const std::vector<Fault>& plan) {
-  auto& cluster = scene.cluster;
+Report report_of(ClusterUnderTest& tested, const RunOptions& options,
+                 const std::vector<Fault>& plan) {
+  auto& cluster = tested.cluster;
   Report report;
   report.seed = options.seed;
   report.nodes = cluster.founders();
-  report.operations = scene.workload.answered();
-  report.unanswered = scene.workload.history().size() - scene.workload.answered();
-  report.retries = scene.workload.retries();
-  for (const auto& [kind, count] : scene.faults.done())
+  report.operations = tested.store_clients.answered();
+  report.unanswered = tested.store_clients.history().size() - tested.store_clients.answered();
+  report.retries = tested.store_clients.retries();
+  for (const auto& [kind, count] : tested.faults.done())
     report.faults[std::string(fault_name(kind))] = count;
   report.elections = cluster.replicas().elections();
   report.reconfigurations = cluster.replicas().reconfigurations();
   report.deaths = cluster.deaths();
   report.snapshots = cluster.snapshots();
-  report.watch_events = scene.watchers.events();
-  report.api_answers = scene.api.answered();
-  report.api_events = scene.api_watchers.events();
-  report.rollouts = scene.rollouts.changes();
-  report.deaths_checked = scene.monitor.deaths_checked();
+  report.watch_events = tested.watchers.events();
+  report.api_answers = tested.api.answered();
+  report.api_events = tested.api_watchers.events();
+  report.rollouts = tested.rollouts.changes();
+  report.deaths_checked = tested.monitor.deaths_checked();
   report.simulated = cluster.loop().now();
   report.trace_hash = cluster.loop().trace_hash();
   for (const auto& fault : plan) report.plan.push_back(print(fault));
@@ -261,14 +263,14 @@ size_t workers_of(const RunOptions& options) {
 }
 
 Report run_seed(const RunOptions& options) {
-  Scene scene(options);
-  auto plan = plan_of(options, scene.cluster);
-  live(scene, options, plan, static_cast<Trial>(scene.cluster.random().below(trials)));
-  check(scene);
-  if (scene.faults.backup() && scene.cluster.violations().empty()) restore_after(scene, options);
-  Report report = report_of(scene, options, plan);
-  if (!options.only && !options.plan) enough_happened(report, scene.cluster.violations());
-  report.violations = scene.cluster.violations().all();
+  ClusterUnderTest tested(options);
+  auto plan = plan_of(options, tested.cluster);
+  live(tested, options, plan, static_cast<Trial>(tested.cluster.random().below(trials)));
+  check(tested);
+  if (tested.faults.backup() && tested.cluster.violations().empty()) restore_after(tested, options);
+  Report report = report_of(tested, options, plan);
+  if (!options.only && !options.plan) enough_happened(report, tested.cluster.violations());
+  report.violations = tested.cluster.violations().all();
   return report;
 }
 

@@ -11,7 +11,7 @@
 namespace shoal::sim {
 namespace {
 
-constexpr Duration doubt_lasts = 1s;
+constexpr Duration unconfirmed_max = 1s;
 constexpr Duration worker_lag_max = 1500ms;
 constexpr uint64_t appended_ahead_max = 64;  // entries; a later change cannot have been known yet
 constexpr size_t scan_bytes_max = 4 << 20;
@@ -142,8 +142,8 @@ void SimCluster::settle() {
 // Advances to the next moment with an event, at most to `end`, and runs its events.
 void SimCluster::step(Duration end) {
   settle();
-  judge_doubts(loop_.now() - doubt_lasts);
-  if (network_->stormy() && !std::exchange(storm_reported_, true))
+  check_unconfirmed(loop_.now() - unconfirmed_max);
+  if (network_->saw_message_storm() && !std::exchange(storm_reported_, true))
     violations_.add("no_storm", "more than " + std::to_string(deliveries_max) +
                                     " messages in one simulated second");
   Duration next = std::min(end, loop_.next().value_or(end));
@@ -308,28 +308,28 @@ bool SimCluster::on_quorum(LogIndex index, Term term) {
   return false;
 }
 
-void SimCluster::doubt(LogIndex index, Term term) {
-  Doubt doubt{index, loop_.now(), {}, who_holds(index, term)};
+void SimCluster::note_unconfirmed(LogIndex index, Term term) {
+  UnconfirmedEntry entry{index, loop_.now(), {}, who_holds(index, term)};
   for (const auto& [id, last] : lost_logs_)
-    if (index <= last) doubt.holders.insert(id);
+    if (index <= last) entry.holders.insert(id);
   for (const auto& node : nodes_)
-    if (node->holds(index, term)) doubt.holders.insert(node->id());
-  doubts_.push_back(std::move(doubt));
+    if (node->holds(index, term)) entry.holders.insert(node->id());
+  unconfirmed_.push_back(std::move(entry));
 }
 
-void SimCluster::judge_doubts(Duration before) {
-  for (; !doubts_.empty() && doubts_.front().since <= before; doubts_.pop_front()) {
-    const auto& doubt = doubts_.front();
-    auto held = [&](MemberId id) -> std::optional<bool> { return doubt.holders.contains(id); };
+void SimCluster::check_unconfirmed(Duration before) {
+  for (; !unconfirmed_.empty() && unconfirmed_.front().since <= before; unconfirmed_.pop_front()) {
+    const auto& entry = unconfirmed_.front();
+    auto held = [&](MemberId id) -> std::optional<bool> { return entry.holders.contains(id); };
     bool explained = false;
     for (uint64_t ahead = 1; ahead <= appended_ahead_max && !explained; ++ahead)
-      explained = raft::quorum_vote(replicas_.membership_at({doubt.index.value + ahead}), held) ==
+      explained = raft::quorum_vote(replicas_.membership_at({entry.index.value + ahead}), held) ==
                   raft::VoteResult::won;
     if (!explained)
       violations_.add("committed_is_durable",
-                      "index " + std::to_string(doubt.index.value) +
+                      "index " + std::to_string(entry.index.value) +
                           ": the entry was applied, but was not on the disks of a quorum," +
-                          doubt.who);
+                          entry.who);
   }
 }
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "cluster-tests/sim/checkers/replicas.hpp"
+#include "cluster-tests/sim/checkers/replica_checker.hpp"
 #include "cluster-tests/sim/checkers/worker_states.hpp"
 #include "cluster-tests/sim/harness/sim_node.hpp"
 #include "storage/objects/view.hpp"
@@ -28,7 +28,7 @@ class SimCluster {
   Network& network() { return *network_; }
   Random& random() { return random_; }
   Violations& violations() { return violations_; }
-  Replicas& replicas() { return replicas_; }
+  ReplicaChecker& replicas() { return replicas_; }
   size_t size() const { return nodes_.size(); }  // with the spare ones
   size_t founders() const { return founders_; }
   SimNode& node(size_t i) { return *nodes_[i]; }
@@ -69,7 +69,7 @@ class SimCluster {
   // Checks that all actors of all nodes are running.
   void every_death_is_answered();
   // Checks the entries whose durability is still in doubt.
-  void durable() { judge_doubts(loop_.now()); }
+  void durable() { check_unconfirmed(loop_.now()); }
   // Compares the current logs and states of the members.
   void compare();
 
@@ -77,7 +77,7 @@ class SimCluster {
   // An entry that was applied but is not on the disks of a quorum of any known membership. The
   // leader may have used a membership that it has appended but not saved yet; a log will soon show
   // it.
-  struct Doubt {
+  struct UnconfirmedEntry {
     LogIndex index;
     Duration since{0};
     std::set<MemberId> holders;
@@ -86,8 +86,8 @@ class SimCluster {
   NodeEvents events();
   void join(const cluster::Member& self, std::function<void(Result<cluster::Members>)> done);
   bool on_quorum(LogIndex index, Term term);
-  void doubt(LogIndex index, Term term);
-  void judge_doubts(Duration before);
+  void note_unconfirmed(LogIndex index, Term term);
+  void check_unconfirmed(Duration before);
   std::string who_holds(LogIndex index, Term term);  // for error messages
   bool quorum_holds(const raft::Membership& membership, LogIndex index, Term term);
   bool has_caught_up(SimNode& node, SimNode& leader);
@@ -97,17 +97,18 @@ class SimCluster {
   Random random_;
   EventLoop loop_;
   Violations violations_;
-  Replicas replicas_{violations_, [this](LogIndex index, Term term) -> std::optional<std::string> {
-                       if (!on_quorum(index, term)) doubt(index, term);
-                       return std::nullopt;
-                     }};
+  ReplicaChecker replicas_{violations_,
+                           [this](LogIndex index, Term term) -> std::optional<std::string> {
+                             if (!on_quorum(index, term)) note_unconfirmed(index, term);
+                             return std::nullopt;
+                           }};
   WorkerStates worker_states_{violations_};
   std::unique_ptr<Network> network_;
   std::vector<std::unique_ptr<SimNode>> nodes_;
   size_t founders_;
   bool stop_at_first_ = false;
   bool storm_reported_ = false;
-  std::deque<Doubt> doubts_;
+  std::deque<UnconfirmedEntry> unconfirmed_;
   std::shared_ptr<objects::Cache> cache_ = std::make_shared<objects::Cache>();
   std::vector<Committed> on_committed_;
   Started on_started_ = [](const std::string&) {};

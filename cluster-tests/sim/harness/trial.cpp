@@ -14,7 +14,7 @@ constexpr std::string_view names[trials] = {"hung_disk", "broken_link", "everybo
 // While it exists, it writes through every node and records the longest time without success.
 struct Probe {
   SimCluster& cluster;
-  Workload& workload;
+  StoreClients& store_clients;
   Duration last_success;
   Duration longest{0};
   bool running = true;
@@ -25,8 +25,8 @@ void probe(const std::shared_ptr<Probe>& probing, size_t through) {
   auto& cluster = probing->cluster;
   auto& node = cluster.node(through % cluster.size());
   if (node.serves())
-    probing->workload.write(
-        node, Action::put, Workload::key(through % 7), 0, {}, [probing](const Operation& op) {
+    probing->store_clients.write(
+        node, Action::put, StoreClients::key(through % 7), 0, {}, [probing](const Operation& op) {
           if (op.answer != Answer::done || !probing->running) return;
           auto now = probing->cluster.loop().now();
           probing->longest = std::max(probing->longest, now - probing->last_success);
@@ -100,7 +100,7 @@ void hang_a_follower(SimCluster& cluster) {
   cluster.run_for(hang_lasts);
 }
 
-void undergo(Trial trial, SimCluster& cluster, Workload& workload) {
+void run_trial(Trial trial, SimCluster& cluster, StoreClients& store_clients) {
   SimNode* leader = cluster.leader();
   const auto membership = leader->status().membership;
   std::vector<size_t> voters;
@@ -109,7 +109,7 @@ void undergo(Trial trial, SimCluster& cluster, Workload& workload) {
       voters.insert(&cluster.node(i) == leader ? voters.begin() : voters.end(), i);
   if (trial == Trial::chain && voters.size() > chain_max) trial = Trial::everybody_reaches_one;
   const Term term = leader->leadership().term();
-  auto probing = std::make_shared<Probe>(Probe{cluster, workload, cluster.loop().now()});
+  auto probing = std::make_shared<Probe>(Probe{cluster, store_clients, cluster.loop().now()});
   begin(trial, cluster, voters);
   probe(probing, 0);
   cluster.run_for(trial_lasts);

@@ -2,7 +2,7 @@
 // A trial injects one fault into a healthy cluster, which must keep serving. The random faults
 // cannot check this, because several of them together may stop a cluster. One thread.
 
-#include "cluster-tests/sim/harness/workload.hpp"
+#include "cluster-tests/sim/harness/store_clients.hpp"
 
 namespace shoal::sim {
 
@@ -18,7 +18,7 @@ inline constexpr Duration outage_max = 2500ms;
 
 // Adds `keeps_serving` when the longest time without an acknowledged write was above outage_max, or
 // a healthy leader was deposed.
-void undergo(Trial trial, SimCluster& cluster, Workload& workload);
+void run_trial(Trial trial, SimCluster& cluster, StoreClients& store_clients);
 
 // These two trials last long enough for FailoverChecker, which judges them. Each returns when its
 // fault has ended.

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "cluster-tests/sim/harness/administrator.hpp"
-#include "cluster-tests/sim/harness/workload.hpp"
+#include "cluster-tests/sim/harness/store_clients.hpp"
 
 namespace shoal::sim {
 namespace {
@@ -26,39 +26,39 @@ bool forget_object(SimNode& node, const std::string& key) {
   return versions > 0 && engine->write(batch).ok() && engine->sync().ok();
 }
 
-struct Scene {
-  explicit Scene(uint64_t seed) : cluster(seed, 3) {}
+struct ThreeReplicas {
+  explicit ThreeReplicas(uint64_t seed) : cluster(seed, 3) {}
   bool put(SimNode& at, const std::string& key) {
     bool answered = false;
     clients.write(at, Action::put, key, 0, {}, [&](const Operation&) { answered = true; });
     return cluster.run_until(10s, [&] { return answered; });
   }
   void put_many(SimNode& at, size_t count) {
-    for (size_t i = 0; i < count; ++i) ASSERT_TRUE(put(at, Workload::key(i % 30)));
+    for (size_t i = 0; i < count; ++i) ASSERT_TRUE(put(at, StoreClients::key(i % 30)));
   }
   SimCluster cluster;
   Administrator administrator{cluster};
-  Workload clients{cluster, {}};
+  StoreClients clients{cluster, {}};
 };
 
 TEST_P(DifferingReplica, detects_its_difference_and_is_rebuilt) {
-  Scene scene(GetParam());
-  auto& cluster = scene.cluster;
+  ThreeReplicas tested(GetParam());
+  auto& cluster = tested.cluster;
   cluster.start();
-  scene.administrator.register_members();
+  tested.administrator.register_members();
   ASSERT_TRUE(
       cluster.run_until(20s, [&] { return cluster.converged() && cluster.membership_settled(); }));
   auto& wrong = cluster.node(GetParam() % 3);
   auto& other = cluster.node((GetParam() + 1) % 3);
-  ASSERT_TRUE(scene.put(other, "/sim/lost"));
-  scene.put_many(other, 400);  // enough for several flushes
+  ASSERT_TRUE(tested.put(other, "/sim/lost"));
+  tested.put_many(other, 400);  // enough for several flushes
   ASSERT_TRUE(cluster.violations().empty());
   const auto before = wrong.id();
   wrong.end();
   ASSERT_TRUE(forget_object(wrong, "/sim/lost"));
   wrong.start();
-  ASSERT_TRUE(scene.put(other, "/sim/lost"));  // a create on that replica, an update on the others
-  scene.put_many(other, 150);
+  ASSERT_TRUE(tested.put(other, "/sim/lost"));  // a create on that replica, an update on the others
+  tested.put_many(other, 150);
   ASSERT_TRUE(cluster.run_until(20s, [&] {
     return wrong.id() != before && cluster.converged() && cluster.membership_settled();
   })) << cluster.describe();
@@ -72,7 +72,7 @@ TEST_P(DifferingReplica, detects_its_difference_and_is_rebuilt) {
   }
   EXPECT_TRUE(found);
   const auto reported = cluster.violations().all().size();
-  scene.put_many(other, 150);
+  tested.put_many(other, 150);
   ASSERT_TRUE(cluster.run_until(10s, [&] { return cluster.converged(); }));
   cluster.compare();
   EXPECT_EQ(cluster.violations().all().size(), reported) << cluster.violations().all().back().what;

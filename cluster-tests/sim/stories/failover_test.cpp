@@ -7,8 +7,8 @@
 namespace shoal::sim {
 namespace {
 
-void expect_survived(FaultKind kind, Duration lasting, uint64_t dice = 1) {
-  const auto report = run_seed({.nodes = 3, .plan = {{{10s, kind, dice, lasting}}}});
+void expect_survived(FaultKind kind, Duration lasting, uint64_t random_bits = 1) {
+  const auto report = run_seed({.nodes = 3, .plan = {{{10s, kind, random_bits, lasting}}}});
   EXPECT_TRUE(report.faults.contains(std::string(fault_name(kind))));
   for (const auto& violation : report.violations)
     ADD_FAILURE() << violation.checker << ": " << violation.what;

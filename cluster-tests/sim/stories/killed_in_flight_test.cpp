@@ -5,7 +5,7 @@
 
 #include <array>
 
-#include "cluster-tests/sim/harness/workload.hpp"
+#include "cluster-tests/sim/harness/store_clients.hpp"
 
 namespace shoal::sim {
 namespace {
@@ -69,10 +69,10 @@ bool reached(Stage stage, SimCluster& cluster, SimNode& node, LogIndex base) {
 }
 
 // Starts the maximum number of concurrent writes, so that the next one must wait in a batch.
-void fill_the_log_writer(SimCluster& cluster, Workload& clients, SimNode& node) {
+void fill_the_log_writer(SimCluster& cluster, StoreClients& clients, SimNode& node) {
   cluster.leader()->speed().hung_until = cluster.loop().now() + 50ms;
   for (size_t i = 0; i < replica::writes_under_way_max; ++i) {
-    clients.write(node, Action::put, Workload::key(i), 0, {}, [](const Operation&) {});
+    clients.write(node, Action::put, StoreClients::key(i), 0, {}, [](const Operation&) {});
     cluster.run_for(10us);
   }
   cluster.run_for(10ms);
@@ -83,7 +83,7 @@ TEST_P(KilledInFlight, one_outcome_and_at_most_one_write) {
   auto stage = static_cast<Stage>(number);
   SimCluster cluster(seed, 3);
   Answers received;
-  Workload clients(cluster, {});
+  StoreClients clients(cluster, {});
   settle_on(cluster);
   SimNode* node = cluster.leader();
   ASSERT_NE(node, nullptr);

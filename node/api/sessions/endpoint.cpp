@@ -64,8 +64,8 @@ std::shared_ptr<api::Extensions> with_sessions(std::shared_ptr<api::Extensions> 
   return std::make_shared<SessionEndpoint>(std::move(others), std::move(setup), clock);
 }
 
-void notify_sessions(const SessionsSetup& setup, const store::Resources& changed) {
-  static const uint16_t place = store::Resources::place_of(controllers_prefix);
+void notify_sessions(const SessionsSetup& setup, const store::ResourceFilter& changed) {
+  static const uint16_t place = store::ResourceFilter::bit_of(controllers_prefix);
   if (changed.has(place)) (void)setup.leads_actor.send(Changed{});
 }
 

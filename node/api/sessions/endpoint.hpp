@@ -17,6 +17,6 @@ std::shared_ptr<api::Extensions> with_sessions(std::shared_ptr<api::Extensions> 
                                                const Clock& clock);
 
 // Call this when the local replica has applied changes of these kinds.
-void notify_sessions(const SessionsSetup& setup, const store::Resources& changed);
+void notify_sessions(const SessionsSetup& setup, const store::ResourceFilter& changed);
 
 }  // namespace shoal::sessions

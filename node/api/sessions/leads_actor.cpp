@@ -87,7 +87,7 @@ void LeadsActor::on(const OpenSession& m) {
 void LeadsActor::update() {
   const objects::View view = setup_->controllers->view();
   const Revision changed =
-      view.snapshot().last_change(store::Resources::place_of(controllers_prefix));
+      view.snapshot().last_change(store::ResourceFilter::bit_of(controllers_prefix));
   const Duration period = swept_ == changed ? sweep_period_max : sweep_period_min;
   if (!swept_ || context().now() - swept_at_ >= period) {
     swept_ = changed;

@@ -166,7 +166,7 @@ class SessionsTest : public ::testing::Test {
     for (; time > Duration::zero(); time -= step) {
       world_.run_for(step);
       for (const auto& program : programs_) program->step();
-      notify_sessions(*setup_, store::Resources::all());
+      notify_sessions(*setup_, store::ResourceFilter::all());
     }
   }
 

@@ -49,22 +49,22 @@ void State::on_replaced(std::function<void()> listener) {
   replaced_listeners_.push_back(std::move(listener));
 }
 
-void State::on_changed(std::function<void(const store::Resources&, Revision)> listener) {
+void State::on_changed(std::function<void(const store::ResourceFilter&, Revision)> listener) {
   changed_listeners_.push_back(std::move(listener));
 }
 
 void State::replaced() {
   const Revision revision = store().snapshot().revision();
   for (const auto& listener : replaced_listeners_) listener();
-  for (const auto& listener : changed_listeners_) listener(store::Resources::all(), revision);
+  for (const auto& listener : changed_listeners_) listener(store::ResourceFilter::all(), revision);
   gate_.advance(store().applied(), revision);
 }
 
 void State::applied(const store::Applied& applied) {
   for (const auto& listener : applied_listeners_) listener(applied);
   if (!applied.changes.empty()) {
-    store::Resources touched;
-    for (const auto& change : applied.changes) touched.add(store::Resources::of(change.key()));
+    store::ResourceFilter touched;
+    for (const auto& change : applied.changes) touched.add(store::ResourceFilter::of(change.key()));
     for (const auto& listener : changed_listeners_) listener(touched, applied.revision);
   }
   // Called last, so that requests which wait for this index see everything that the listeners were

@@ -14,7 +14,7 @@
 #include "storage/replica/disk.hpp"
 #include "storage/replica/leadership.hpp"
 #include "storage/replica/replica.capnp.hpp"
-#include "storage/store/resources.hpp"
+#include "storage/store/resource_filter.hpp"
 
 namespace shoal::node {
 
@@ -54,7 +54,7 @@ class State final : public objects::LocalReplica {
   uint64_t log_bytes() const { return bytes_of(*parts_.log_engine); }
   uint64_t state_bytes() const { return bytes_of(*parts_.state_engine); }
   objects::View view() const override { return {store().snapshot(), cache_}; }
-  Result<store::Changes> changes_of(const store::Resources& wanted, Revision after,
+  Result<store::Changes> changes_of(const store::ResourceFilter& wanted, Revision after,
                                     size_t examined_max) const override {
     return store().window().changes_of(wanted, after, examined_max);
   }
@@ -69,7 +69,7 @@ class State final : public objects::LocalReplica {
   void on_object_changed(std::string_view key, std::function<void()> listener);
   // Calls the listener with the resources that an entry or a snapshot has changed. These listeners
   // run after those above.
-  void on_changed(std::function<void(const store::Resources&, Revision)> listener);
+  void on_changed(std::function<void(const store::ResourceFilter&, Revision)> listener);
 
  private:
   explicit State(StateParts parts) : parts_(std::move(parts)) {}
@@ -80,7 +80,7 @@ class State final : public objects::LocalReplica {
   StateParts parts_;
   std::vector<std::function<void(const store::Applied&)>> applied_listeners_;
   std::vector<std::function<void()>> replaced_listeners_;
-  std::vector<std::function<void(const store::Resources&, Revision)>> changed_listeners_;
+  std::vector<std::function<void(const store::ResourceFilter&, Revision)>> changed_listeners_;
   replica::Leadership leadership_;
   replica::AppliedGate gate_;
   // The cache must hold all objects that one reconcile reads: for a DaemonSet, 5,000 nodes and as

@@ -14,7 +14,7 @@
 #include "schema/actor/actor_spec.hpp"
 #include "storage/objects/local_replica.hpp"
 #include "storage/replica/handles.hpp"
-#include "storage/store/resources.hpp"
+#include "storage/store/resource_filter.hpp"
 
 namespace shoal::metrics {
 class Registry;
@@ -78,7 +78,7 @@ class Syncs {
 
   std::vector<ActorSpec> actors() const;
   // Call this when the local replica has applied changes of these resources. Thread safe.
-  void changed(const store::Resources& resources) const;
+  void changed(const store::ResourceFilter& resources) const;
   // Waits for the runs in progress. Call this after the actors have stopped.
   void stop();
 

@@ -35,7 +35,7 @@ class SyncActor final : public Actor<SyncActor, SyncMail> {
 struct SyncRunner {
   SyncSetup setup;
   SyncSpec spec;
-  store::Resources sources;
+  store::ResourceFilter sources;
   metrics::Histogram* durations = nullptr;
   metrics::Counter* failures = nullptr;
   std::unique_ptr<Sync> sync;  // used only by `executor`
@@ -132,8 +132,8 @@ Syncs::Syncs(const SyncSetup& setup, std::vector<SyncSpec> specs) {
       "Failed updates of a part of this node, such as routes or drivers", {"part"});
   for (auto& spec : specs) {
     auto& runner = *runners_.emplace_back(std::make_unique<SyncRunner>());
-    runner.sources = store::Resources::of(objects::quarantines_prefix);
-    for (const auto prefix : spec.sources) runner.sources.add(store::Resources::of(prefix));
+    runner.sources = store::ResourceFilter::of(objects::quarantines_prefix);
+    for (const auto prefix : spec.sources) runner.sources.add(store::ResourceFilter::of(prefix));
     runner.durations = &durations.with({spec.name});
     runner.failures = &failures.with({spec.name});
     runner.setup = setup;
@@ -157,7 +157,7 @@ std::vector<ActorSpec> Syncs::actors() const {
   return specs;
 }
 
-void Syncs::changed(const store::Resources& resources) const {
+void Syncs::changed(const store::ResourceFilter& resources) const {
   for (const auto& runner : runners_)
     if (runner->sources.meet(resources)) runner->spec.wake();
 }

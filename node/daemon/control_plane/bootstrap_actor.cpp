@@ -34,7 +34,7 @@ void BootstrapActor::on(const Reconcile&) {
 // Pods must stop using the API server of a dead node soon. Everything else may wait.
 bool BootstrapActor::is_due() {
   const Revision members = setup_->replica->view().snapshot().last_change(
-      store::Resources::place_of(cluster::members_prefix));
+      store::ResourceFilter::bit_of(cluster::members_prefix));
   if (std::exchange(members_seen_, members) == members && context().now() < due_) return false;
   due_ = context().now() + check_rarely;
   return true;

@@ -74,10 +74,10 @@ std::shared_ptr<cluster::HostedShards> ControlPlane::make_shards() const {
   return std::make_shared<cluster::HostedShards>(std::move(all), std::move(runners));
 }
 
-void ControlPlane::changed(const store::Resources& of) const {
+void ControlPlane::changed(const store::ResourceFilter& of) const {
   static const auto scheduled = scheduler::SchedulerActor::watched_resources();
   controllers_.changed(of);
-  if (of == store::Resources::all() || (scheduled.meet(of) && hosted_->has(scheduler_shard)))
+  if (of == store::ResourceFilter::all() || (scheduled.meet(of) && hosted_->has(scheduler_shard)))
     (void)scheduler_.send(scheduler::Changed{});
 }
 

@@ -67,7 +67,7 @@ class ControlPlane {
   // The PlacementActor uses the result to start and stop shards on this node.
   const std::shared_ptr<cluster::HostedShards>& shards() const { return hosted_; }
   // Call this when the local replica has applied changes of these kinds.
-  void changed(const store::Resources& of) const;
+  void changed(const store::ResourceFilter& of) const;
   // Whether a new cluster has the objects that it needs.
   bool bootstrapped() const { return *bootstrapped_; }
 

@@ -290,7 +290,7 @@ void Agents::stop_pods(const Clock& clock) const {
     log_warning("pods_not_stopped_in_time");
 }
 
-void Agents::changed(const store::Resources& of, Revision revision) const {
+void Agents::changed(const store::ResourceFilter& of, Revision revision) const {
   static const auto watched = agent::watched_resources();
   if (!watched.meet(of)) return;
   (void)own_.agent.send(agent::Changed{revision});

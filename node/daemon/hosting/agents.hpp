@@ -57,7 +57,7 @@ class Agents {
   // Stops the pods of the real node permanently. Blocks for a bounded time until they have stopped.
   void stop_pods(const Clock& clock) const;
   // Call this when the local replica has applied changes of these kinds.
-  void changed(const store::Resources& of, Revision revision) const;
+  void changed(const store::ResourceFilter& of, Revision revision) const;
   // Returns null unless this process represents the node.
   std::shared_ptr<const agent::AgentSetup> setup_of(const std::string& node) const;
   // These convert between a pod's uid in the API and in the runtime, which differ for static pods.

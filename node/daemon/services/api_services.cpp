@@ -123,7 +123,7 @@ Status add_api(Parts& node) {
   node.responder = std::make_shared<api::ApiResponder>(setup, node.api_actors);
   node.add(api::api_tree(node.api_actors, setup));
   state.on_changed([open = setup->watches, watches = node.api_actors.watches](
-                       const store::Resources&, Revision revision) {
+                       const store::ResourceFilter&, Revision revision) {
     if (open->load() > 0) (void)watches.send(api::Changed{revision});
   });
   return {};

@@ -33,8 +33,8 @@ Status add_certificates(Parts& node) {
   node.add(worker<CertificatesActor>("certificates", actor, renew));
   node.state->on_object_changed(api::api_settings_key,
                                 [actor] { (void)actor.send(NamesChanged{}); });
-  node.state->on_changed([actor, members = store::Resources::of(cluster::members_prefix)](
-                             const store::Resources& changed, Revision) {
+  node.state->on_changed([actor, members = store::ResourceFilter::of(cluster::members_prefix)](
+                             const store::ResourceFilter& changed, Revision) {
     if (members.meet(changed)) (void)actor.send(NamesChanged{});
   });
   return {};

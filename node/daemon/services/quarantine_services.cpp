@@ -36,8 +36,8 @@ Status add_quarantine(Parts& node) {
                                    QuarantineSetup{node.options.name, node.state.get(),
                                                    recorded_work(), node.proposer, node.writer()}));
   report_strikes_to(Notifier(actor, ReviewQuarantines{}));
-  node.state->on_changed([actor, records = store::Resources::of(objects::quarantines_prefix)](
-                             const store::Resources& changed, Revision) {
+  node.state->on_changed([actor, records = store::ResourceFilter::of(objects::quarantines_prefix)](
+                             const store::ResourceFilter& changed, Revision) {
     if (records.meet(changed)) (void)actor.send(ReviewQuarantines{});
   });
   return {};

@@ -64,8 +64,8 @@ Result<ActorSpec> relay_actor(Parts& node) {
   SHOAL_ASSIGN(node.api_relay,
                http::Forwarder::start(relay_options(node.options.listen_api, node.proxy->loop())));
   const auto actor = make_ref<RelayActor>();
-  node.state->on_changed([actor, members = store::Resources::of(cluster::members_prefix)](
-                             const store::Resources& changed, Revision) {
+  node.state->on_changed([actor, members = store::ResourceFilter::of(cluster::members_prefix)](
+                             const store::ResourceFilter& changed, Revision) {
     if (members.meet(changed)) (void)actor.send(ChooseReplicas{});
   });
   return worker<RelayActor>("relay", actor,

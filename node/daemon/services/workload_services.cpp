@@ -104,8 +104,9 @@ Status add_bootstrap(Parts& node) {
 
 Status add_controllers(Parts& node) {
   node.add(node.control_plane->tree());
-  node.state->on_changed(
-      [&node](const store::Resources& changed, Revision) { node.control_plane->changed(changed); });
+  node.state->on_changed([&node](const store::ResourceFilter& changed, Revision) {
+    node.control_plane->changed(changed);
+  });
   return {};
 }
 
@@ -122,7 +123,7 @@ Status add_controller_sessions(Parts& node) {
                     [&node] { return node.clock.wall(); }};
   node.add(sessions::sessions_tree(setup));
   node.api->extensions = sessions::with_sessions(node.api->extensions, setup, node.clock);
-  node.state->on_changed([setup](const store::Resources& changed, Revision) {
+  node.state->on_changed([setup](const store::ResourceFilter& changed, Revision) {
     sessions::notify_sessions(*setup, changed);
   });
   return {};
@@ -145,7 +146,7 @@ Status add_machine(Parts& node) {
                           [address] { return address->owns ? 1.0 : 0.0; });
   node.add(supervisor("machine", {}, node.syncs->actors()));
   node.state->on_changed(
-      [&node](const store::Resources& changed, Revision) { node.syncs->changed(changed); });
+      [&node](const store::ResourceFilter& changed, Revision) { node.syncs->changed(changed); });
   return {};
 }
 

@@ -10,7 +10,7 @@
 #include "node/identity/node_certificates.hpp"
 #include "node/identity/worker_names.hpp"
 #include "schema/base/sha256.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::node {
 namespace {

@@ -31,7 +31,7 @@ std::string acme_thumbprint(const objects::View& view) {
 }
 
 Revision last_change_of(const objects::View& view, std::string_view prefix) {
-  return view.snapshot().last_change(store::Resources::place_of(prefix));
+  return view.snapshot().last_change(store::ResourceFilter::bit_of(prefix));
 }
 
 // All serving nodes close the same routes, so only the first one that is ready reports them.

@@ -74,8 +74,8 @@ std::set<std::string> ServiceIndex::update(const objects::View& view,
 std::set<std::string> ServiceIndex::changed_keys(const objects::View& view,
                                                  const store::WatchWindow& window) {
   if (!read_through_ || view.revision() < *read_through_) return all_keys(view);
-  auto wanted = store::Resources::of(services_prefix);
-  wanted.add(store::Resources::of(slices_prefix));
+  auto wanted = store::ResourceFilter::of(services_prefix);
+  wanted.add(store::ResourceFilter::of(slices_prefix));
   std::set<std::string> keys;
   while (*read_through_ < view.revision()) {
     const auto read = window.changes_of(wanted, *read_through_);

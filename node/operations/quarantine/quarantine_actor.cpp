@@ -8,7 +8,7 @@
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/operation.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::node {
 namespace {

@@ -36,7 +36,7 @@ T from_yaml(const std::string& text) {
 class WorkerWorld : public ::testing::Test, public objects::LocalReplica {
  public:
   objects::View view() const override { return outdated_ ? *outdated_ : log_.view(); }
-  Result<store::Changes> changes_of(const store::Resources&, Revision, size_t) const override {
+  Result<store::Changes> changes_of(const store::ResourceFilter&, Revision, size_t) const override {
     return Status(Code::internal, "not used");
   }
 

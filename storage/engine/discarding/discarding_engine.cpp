@@ -3,7 +3,7 @@
 namespace shoal::engine {
 namespace {
 
-class DiscardingIntake final : public Intake {
+class DiscardingBulkLoad final : public BulkLoad {
  public:
   Status add(Family, std::string_view, std::string_view) override { return {}; }
   Status finish() override { return {}; }
@@ -26,10 +26,10 @@ class DiscardingEngine final : public Engine {
   Status scan(Family, const Range&, const Visit&) const override { return {}; }
   Status write(const WriteBatch&) override { return {}; }
   Status sync() override { return {}; }
-  Result<std::unique_ptr<Intake>> intake() override {
-    return std::unique_ptr<Intake>(std::make_unique<DiscardingIntake>());
+  Result<std::unique_ptr<BulkLoad>> begin_bulk_load() override {
+    return std::unique_ptr<BulkLoad>(std::make_unique<DiscardingBulkLoad>());
   }
-  Status take(std::unique_ptr<Intake>) override { return {}; }
+  Status ingest(std::unique_ptr<BulkLoad>) override { return {}; }
   std::unique_ptr<Reader> view() const override { return std::make_unique<RefusingReader>(); }
   Status reclaim() override { return {}; }
   Status drop_files(Family, std::string_view) override { return {}; }

@@ -23,9 +23,9 @@ class FaultyEngine : public ForwardingEngine {
     SHOAL_TRY(meet_fault());
     return ForwardingEngine::sync();
   }
-  Status take(std::unique_ptr<Intake> intake) override {
+  Status ingest(std::unique_ptr<BulkLoad> bulk_load) override {
     SHOAL_TRY(meet_fault());
-    return ForwardingEngine::take(std::move(intake));
+    return ForwardingEngine::ingest(std::move(bulk_load));
   }
 
  private:
@@ -77,7 +77,7 @@ bool FaultyDisk::is_full() {
   return true;
 }
 
-Status FaultyDisk::suffer() {
+Status FaultyDisk::run_fault() {
   std::unique_lock lock(mutex_);
   if (!is_active()) return {};
   const uint64_t serial = serial_;

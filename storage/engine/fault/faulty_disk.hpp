@@ -41,10 +41,10 @@ class FaultyDisk {
   // Whether the disk must be reported to have no free space.
   bool is_full();
   // Waits for the delay of the current fault, and returns its error.
-  Status before_write() { return injected_.load() ? suffer() : Status(); }
+  Status before_write() { return injected_.load() ? run_fault() : Status(); }
 
  private:
-  Status suffer();
+  Status run_fault();
   bool is_active() const;  // needs the lock
 
   std::atomic<bool> injected_{false};

@@ -11,7 +11,7 @@
 namespace shoal::engine {
 
 // Null pointers: not measured.
-struct EngineMeasures {
+struct EngineMetrics {
   metrics::Histogram* write_seconds = nullptr;
   // Size of keys and values, before the engine encodes them.
   metrics::Counter* write_bytes = nullptr;
@@ -19,7 +19,7 @@ struct EngineMeasures {
 };
 
 // The metrics and the clock must outlive the engine.
-std::unique_ptr<Engine> measure(std::unique_ptr<Engine> inner, EngineMeasures measures,
+std::unique_ptr<Engine> measure(std::unique_ptr<Engine> inner, EngineMetrics metrics,
                                 const Clock& clock);
 
 }  // namespace shoal::engine

@@ -95,21 +95,21 @@ class RocksView : public Reader {
   RocksReader reader_;
 };
 
-// An Intake consists of sorted files in its own folder. RocksDB adds these files to the database
+// A BulkLoad consists of sorted files in its own folder. RocksDB adds these files to the database
 // without a memtable, a write-ahead log or rewriting them.
-constexpr uint64_t intake_file_factor = 4;  // their size, in ordinary files
+constexpr uint64_t bulk_load_file_factor = 4;  // their size, in ordinary files
 // Otherwise syncs of the log could wait for a large file.
-constexpr uint64_t intake_sync_bytes = 1u << 20;
+constexpr uint64_t bulk_load_sync_bytes = 1u << 20;
 // Followed by a number; inside the database's directory.
-constexpr std::string_view intake_folder = "intake-";
+constexpr std::string_view bulk_load_folder = "intake-";
 
-class RocksIntake : public Intake {
+class RocksBulkLoad : public BulkLoad {
  public:
   // `handles` is indexed by family. `handles` and `db` must outlive this object.
-  static Result<std::unique_ptr<RocksIntake>> create(
+  static Result<std::unique_ptr<RocksBulkLoad>> create(
       rocksdb::DB& db, const std::vector<rocksdb::ColumnFamilyHandle*>& handles,
       std::filesystem::path folder);
-  ~RocksIntake() override;
+  ~RocksBulkLoad() override;
 
   Status add(Family family, std::string_view key, std::string_view value) override;
   Status finish() override;
@@ -117,8 +117,8 @@ class RocksIntake : public Intake {
   std::vector<rocksdb::IngestExternalFileArg> files() const;
 
  private:
-  RocksIntake(rocksdb::DB& db, const std::vector<rocksdb::ColumnFamilyHandle*>& handles,
-              std::filesystem::path folder)
+  RocksBulkLoad(rocksdb::DB& db, const std::vector<rocksdb::ColumnFamilyHandle*>& handles,
+                std::filesystem::path folder)
       : db_(db), handles_(handles), folder_(std::move(folder)) {}
   Status check_room() const;
   Status open(Family family);
@@ -129,14 +129,14 @@ class RocksIntake : public Intake {
   std::filesystem::path folder_;
   std::unique_ptr<rocksdb::SstFileWriter> writer_;  // for the current file
   Family family_ = Family::meta;
-  const uint64_t file_bytes_ = intake_file_factor * db_.GetOptions().target_file_size_base;
+  const uint64_t file_bytes_ = bulk_load_file_factor * db_.GetOptions().target_file_size_base;
   uint64_t unchecked_bytes_ = 0;  // added since check_room()
   std::string last_;              // the last key
   std::vector<std::string> files_[families];
   Status fault_;
 };
 
-Result<std::unique_ptr<RocksIntake>> RocksIntake::create(
+Result<std::unique_ptr<RocksBulkLoad>> RocksBulkLoad::create(
     rocksdb::DB& db, const std::vector<rocksdb::ColumnFamilyHandle*>& handles,
     std::filesystem::path folder) {
   std::error_code error;
@@ -145,21 +145,21 @@ Result<std::unique_ptr<RocksIntake>> RocksIntake::create(
   if (error || ::chmod(folder.c_str(), 0700) != 0)
     return Status(error.value() == ENOSPC ? Code::too_many_requests : Code::internal,
                   folder.string() + ": cannot be made: " + error.message());
-  return std::unique_ptr<RocksIntake>(new RocksIntake(db, handles, std::move(folder)));
+  return std::unique_ptr<RocksBulkLoad>(new RocksBulkLoad(db, handles, std::move(folder)));
 }
 
-RocksIntake::~RocksIntake() {
+RocksBulkLoad::~RocksBulkLoad() {
   writer_.reset();
   std::error_code ignored;  // the next open removes what remains
   std::filesystem::remove_all(folder_, ignored);
 }
 
-Status RocksIntake::add(Family family, std::string_view key, std::string_view value) {
+Status RocksBulkLoad::add(Family family, std::string_view key, std::string_view value) {
   SHOAL_TRY(Status(fault_));
   if (family == family_ && !last_.empty() && key <= last_)
     return fault_ = {Code::bad_request, "keys are added in rising order"};
   unchecked_bytes_ += key.size() + value.size();
-  if (unchecked_bytes_ >= intake_sync_bytes) {
+  if (unchecked_bytes_ >= bulk_load_sync_bytes) {
     unchecked_bytes_ = 0;
     SHOAL_TRY(fault_ = check_room());
   }
@@ -169,8 +169,8 @@ Status RocksIntake::add(Family family, std::string_view key, std::string_view va
   return fault_ = to_status(writer_->Put(slice(key), slice(value)));
 }
 
-// A database that finds its disk full fails for good, so an Intake leaves room for a compaction.
-Status RocksIntake::check_room() const {
+// A database that finds its disk full fails for good, so a BulkLoad leaves room for a compaction.
+Status RocksBulkLoad::check_room() const {
   uint64_t stored = 0;
   (void)db_.GetAggregatedIntProperty(rocksdb::DB::Properties::kLiveSstFilesSize, &stored);
   const uint64_t needed = std::min(stored, db_.GetOptions().max_compaction_bytes);
@@ -179,31 +179,31 @@ Status RocksIntake::check_room() const {
   return {Code::too_many_requests, "no space left on device beside the current state"};
 }
 
-Status RocksIntake::open(Family family) {
+Status RocksBulkLoad::open(Family family) {
   family_ = family;
   auto& files = files_[static_cast<size_t>(family)];
   auto* handle = handles_[static_cast<size_t>(family)];
   const auto name = std::to_string(static_cast<int>(family)) + "-" + std::to_string(files.size());
   files.push_back((folder_ / (name + ".sst")).string());
   rocksdb::EnvOptions env(db_.GetDBOptions());
-  env.bytes_per_sync = intake_sync_bytes;
+  env.bytes_per_sync = bulk_load_sync_bytes;
   env.strict_bytes_per_sync = true;
   writer_ = std::make_unique<rocksdb::SstFileWriter>(env, db_.GetOptions(handle), handle);
   return fault_ = to_status(writer_->Open(files.back()));
 }
 
-Status RocksIntake::close() {
+Status RocksBulkLoad::close() {
   fault_ = to_status(writer_->Finish());  // also syncs the file
   writer_.reset();
   return fault_;
 }
 
-Status RocksIntake::finish() {
+Status RocksBulkLoad::finish() {
   SHOAL_TRY(Status(fault_));
   return writer_ ? close() : Status();
 }
 
-std::vector<rocksdb::IngestExternalFileArg> RocksIntake::files() const {
+std::vector<rocksdb::IngestExternalFileArg> RocksBulkLoad::files() const {
   std::vector<rocksdb::IngestExternalFileArg> out;
   for (size_t family = 0; family < families; ++family) {
     if (files_[family].empty()) continue;
@@ -286,16 +286,16 @@ class RocksEngine : public Engine {
     return outcome(db_->Flush({}, handles_));
   }
 
-  Result<std::unique_ptr<Intake>> intake() override {
-    const auto name = std::string(intake_folder) + std::to_string(++intakes_);
-    SHOAL_ASSIGN(auto made,
-                 RocksIntake::create(*db_, handles_, std::filesystem::path(db_->GetName()) / name));
-    return std::unique_ptr<Intake>(std::move(made));
+  Result<std::unique_ptr<BulkLoad>> begin_bulk_load() override {
+    const auto name = std::string(bulk_load_folder) + std::to_string(++bulk_loads_);
+    SHOAL_ASSIGN(auto made, RocksBulkLoad::create(*db_, handles_,
+                                                  std::filesystem::path(db_->GetName()) / name));
+    return std::unique_ptr<BulkLoad>(std::move(made));
   }
 
-  Status take(std::unique_ptr<Intake> intake) override {
+  Status ingest(std::unique_ptr<BulkLoad> bulk_load) override {
     SHOAL_TRY(failed());
-    const auto files = static_cast<RocksIntake&>(*intake).files();
+    const auto files = static_cast<RocksBulkLoad&>(*bulk_load).files();
     return files.empty() ? Status() : outcome(db_->IngestExternalFiles(files));
   }
 
@@ -367,7 +367,7 @@ class RocksEngine : public Engine {
   std::shared_ptr<rocksdb::Cache> cache_;  // the block cache
   Durability durability_;
   RocksReader reader_;
-  std::atomic<uint64_t> intakes_{0};
+  std::atomic<uint64_t> bulk_loads_{0};
   mutable std::mutex failed_mutex_;
   Status failed_;  // the error that made the engine unusable
 };
@@ -487,11 +487,11 @@ bool is_locked(const std::string& directory) {
   return locked;
 }
 
-// Removes the files of an Intake whose process died.
-void remove_intakes(const std::string& directory) {
+// Removes the files of a BulkLoad whose process died.
+void remove_bulk_loads(const std::string& directory) {
   std::error_code ignored;
   for (const auto& entry : std::filesystem::directory_iterator(directory, ignored))
-    if (entry.path().filename().string().starts_with(intake_folder))
+    if (entry.path().filename().string().starts_with(bulk_load_folder))
       std::filesystem::remove_all(entry.path(), ignored);
 }
 
@@ -561,7 +561,7 @@ Result<std::unique_ptr<Engine>> read_rocks(const std::string& directory, Durabil
 
 Result<std::unique_ptr<Engine>> open_rocks(const std::string& directory, Durability durability) {
   SHOAL_TRY(make_private(directory));
-  remove_intakes(directory);
+  remove_bulk_loads(directory);
   SHOAL_TRY(check_disk_space(directory));
   const auto sizes = sizes_at(directory);
   const auto cache = make_cache();

@@ -22,8 +22,8 @@ core::Secret a_secret() {
 store::Object stored(const schema::Kind& kind, const Encoded& encoded, std::string name) {
   store::Object object;
   object.key = key_of(kind, "a", name);
-  object.held_encoding = encoded.encoding;
-  object.held_body = encoded.body;
+  object.raw_encoding = encoded.encoding;
+  object.raw_body = encoded.body;
   return object;
 }
 

@@ -25,8 +25,8 @@ Result<std::string> ObjectCopies::add_page(const schema::Kind& kind, std::string
     object->uid = metadata.uid;
     object->revision = Revision{std::strtoull(metadata.resourceVersion.c_str(), nullptr, 10)};
     object->indexes = std::move(encoded.indexes);
-    object->held_encoding = encoded.encoding;
-    object->held_body = std::move(encoded.body);
+    object->raw_encoding = encoded.encoding;
+    object->raw_body = std::move(encoded.body);
     objects_[object->key] = object;
   }
   const auto* metadata = page->find("metadata");

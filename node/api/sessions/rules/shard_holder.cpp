@@ -1,7 +1,7 @@
 #include "node/api/sessions/rules/shard_holder.hpp"
 
 #include "actors/cluster/rules/member.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::sessions {
 namespace {

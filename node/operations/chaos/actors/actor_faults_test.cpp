@@ -291,7 +291,7 @@ TEST_P(ActorFaults, a_crash_proves_itself_to_the_next_process_and_blames_no_entr
   after(200ms);
   EXPECT_EQ(crashes, 1);
   start_process();
-  EXPECT_EQ((*replica::ApplyPage::open(folder + "/page", 1))->trace().deaths, 0u);
+  EXPECT_EQ((*replica::ApplyPage::open(folder + "/page", 1))->progress().deaths, 0u);
   EXPECT_TRUE(family->adopt(crash).ok());
   EXPECT_EQ(
       crash.evidence.summary,
@@ -301,7 +301,7 @@ TEST_P(ActorFaults, a_crash_proves_itself_to_the_next_process_and_blames_no_entr
   after(0s);
   EXPECT_EQ(crashes, 1);
   (*page)->begin({7});
-  EXPECT_EQ((*replica::ApplyPage::open(folder + "/page", 1))->trace().deaths, 1u);
+  EXPECT_EQ((*replica::ApplyPage::open(folder + "/page", 1))->progress().deaths, 1u);
 }
 
 TEST_P(ActorFaults, a_spin_on_a_real_thread_ends_at_the_deadline) {

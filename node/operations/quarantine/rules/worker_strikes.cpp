@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/cluster/rules/member.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::quarantine {
 namespace {

@@ -1,5 +1,5 @@
 #pragma once
-// Workload has clients that create, change, delete and read a few dozen objects through any node,
+// StoreClients create, change, delete and read a few dozen objects through any node,
 // and record the answers. A client sends one request at a time, moves to another node when its node
 // dies, and retries after a failure. A retry is a new operation; the result of the unanswered one
 // stays unknown. One thread.
@@ -14,16 +14,16 @@
 
 namespace shoal::sim {
 
-struct WorkloadOptions {
+struct StoreClientsOptions {
   size_t clients = 8;
   size_t keys = 36;
   Duration think_max = 700ms;
 };
 
-class Workload {
+class StoreClients {
  public:
-  Workload(SimCluster& cluster, WorkloadOptions options);
-  ~Workload();
+  StoreClients(SimCluster& cluster, StoreClientsOptions options);
+  ~StoreClients();
 
   void start();
   // Starts a short burst of reads and writes of one object, through all nodes.
@@ -60,7 +60,7 @@ class Workload {
   SimNode* pick(Client& client);
 
   SimCluster& cluster_;
-  WorkloadOptions options_;
+  StoreClientsOptions options_;
   std::vector<std::unique_ptr<Client>> clients_;
   std::vector<Operation> history_;
   uint64_t next_id_ = 1;

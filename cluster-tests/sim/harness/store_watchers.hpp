@@ -1,6 +1,6 @@
 #pragma once
-// Watchers follow the changes of the store: one at every node, and some that move between nodes.
-// Their events are checked against the guarantees of watches. One thread.
+// StoreWatchers follow the changes of the store: one at every node, and some that move between
+// nodes. Their events are checked against the guarantees of watches. One thread.
 
 #include <memory>
 #include <vector>
@@ -10,9 +10,9 @@
 
 namespace shoal::sim {
 
-class Watchers {
+class StoreWatchers {
  public:
-  Watchers(SimCluster& cluster, size_t roaming);
+  StoreWatchers(SimCluster& cluster, size_t roaming);
   void start();
   // Whether every watch has reached the revision of the replicas.
   bool caught_up() const;

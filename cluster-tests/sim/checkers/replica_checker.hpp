@@ -1,5 +1,5 @@
 #pragma once
-// Replicas compares the members with each other during a run. It checks one_leader_per_term,
+// ReplicaChecker compares the members with each other during a run. It checks one_leader_per_term,
 // logs_match, replicas_identical, memberships_match, committed_is_durable and no_write_twice. It
 // also records their common history of changes, which the checkers of clients and watches use.
 // Pure.
@@ -19,22 +19,22 @@
 namespace shoal::sim {
 
 // A change that every replica must make.
-struct Made {
+struct CommittedChange {
   std::string key;
   uint64_t version = 0;   // 0 if the object was deleted
   uint64_t previous = 0;  // the version before the change
   bool created = false;
   bool deleted = false;
   Revision transaction_last;
-  bool operator==(const Made&) const = default;
+  bool operator==(const CommittedChange&) const = default;
 };
 
-class Replicas {
+class ReplicaChecker {
  public:
   // Called when an entry is applied for the first time. Returns nothing if a quorum has saved the
   // entry, and otherwise names the members that have.
   using OnQuorum = std::function<std::optional<std::string>(LogIndex index, Term term)>;
-  Replicas(Violations& violations, OnQuorum on_quorum)
+  ReplicaChecker(Violations& violations, OnQuorum on_quorum)
       : violations_(violations), on_quorum_(std::move(on_quorum)) {
     memberships_[LogIndex{}];
   }
@@ -59,7 +59,7 @@ class Replicas {
   // Checks that the history contains every acknowledged write, and no write that has failed.
   void no_acknowledged_write_lost(const std::vector<Operation>& history);
 
-  const std::map<uint64_t, Made>& history() const { return history_; }
+  const std::map<uint64_t, CommittedChange>& history() const { return history_; }
   Revision last() const { return {history_.empty() ? 0 : history_.rbegin()->first}; }
   size_t elections() const { return leaders_.size(); }
   // Returns the highest revision up to which any replica has compacted its history.
@@ -86,7 +86,7 @@ class Replicas {
   std::map<Term, std::string> leaders_;
   std::map<LogIndex, Seen> entries_;
   std::map<std::pair<LogIndex, Term>, uint64_t> logged_;  // payloads, including uncommitted ones
-  std::map<uint64_t, Made> history_;
+  std::map<uint64_t, CommittedChange> history_;
   std::map<std::pair<log::Origin, uint64_t>, LogIndex> transactions_;
 };
 

@@ -1,6 +1,6 @@
 #pragma once
-// Wire is one blocking connection of the outage writer, with or without TLS. Every operation has a
-// deadline. Times are nanoseconds of CLOCK_MONOTONIC. Not thread safe.
+// BlockingConnection is one connection of the outage writer, with or without TLS. Every operation
+// has a deadline. Times are nanoseconds of CLOCK_MONOTONIC. Not thread safe.
 
 #include <cstdint>
 #include <memory>
@@ -18,16 +18,16 @@ struct Target {
   uint16_t port = 0;
 };
 
-struct Trust {  // paths of PEM files; empty for plain TCP
+struct TlsFiles {  // paths of PEM files; empty for plain TCP
   std::string ca, certificate, key;
 };
 
-class Wire {
+class BlockingConnection {
  public:
   // Throws std::runtime_error when the files cannot be used.
-  explicit Wire(const Trust& trust);
-  ~Wire();
-  Wire(const Wire&) = delete;
+  explicit BlockingConnection(const TlsFiles& tls_files);
+  ~BlockingConnection();
+  BlockingConnection(const BlockingConnection&) = delete;
 
   // connect() and exchange() close the connection and return false on an error or a timeout.
   bool connect(const Target& target, int64_t deadline_ns);

@@ -1,7 +1,7 @@
 #pragma once
-// Trial: checks one transaction against the state. All preconditions, records and writes are
-// checked before anything changes, so a refused transaction has no effect. Changes of records are
-// kept in the Trial until the transaction is committed. Pure; cannot fail.
+// StagedTransaction: checks one transaction against the state. All preconditions, records and
+// writes are checked before anything changes, so a refused transaction has no effect. Changes of
+// records are kept in the StagedTransaction until the transaction is committed. Pure; cannot fail.
 
 #include <map>
 
@@ -12,10 +12,10 @@
 
 namespace shoal::store {
 
-class Trial {
+class StagedTransaction {
  public:
   // `term` is that of the entry that contains the transaction.
-  Trial(const SnapshotState& state, Term term) : state_(state), term_(term) {}
+  StagedTransaction(const SnapshotState& state, Term term) : state_(state), term_(term) {}
 
   // Returns Refusal::none or the reason (with `part` and `have`). If the transaction is accepted,
   // the other members contain its changes.
@@ -41,7 +41,8 @@ class Trial {
   struct PreconditionCheck;
   struct RecordStep;
   const Object* object(std::string_view key) const;
-  const RecordEntry* record(std::string_view key) const;  // includes the changes of this Trial
+  const RecordEntry* record(
+      std::string_view key) const;  // includes the changes of this StagedTransaction
   uint64_t number(std::string_view prefix, std::string_view name) const;
   bool refuse(Refusal refusal, uint64_t have = 0);
   void remove_record(const std::string& key);

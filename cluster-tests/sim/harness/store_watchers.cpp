@@ -1,4 +1,4 @@
-#include "cluster-tests/sim/harness/watchers.hpp"
+#include "cluster-tests/sim/harness/store_watchers.hpp"
 
 #include <algorithm>
 
@@ -9,7 +9,7 @@ constexpr Duration reconcile_max = 120ms;
 
 }  // namespace
 
-Watchers::Watchers(SimCluster& cluster, size_t roaming) : cluster_(cluster) {
+StoreWatchers::StoreWatchers(SimCluster& cluster, size_t roaming) : cluster_(cluster) {
   for (size_t i = 0; i < cluster.size() + roaming; ++i) {
     bool roams = i >= cluster.size();
     std::string prefix = roams ? "/sim/ns" + std::to_string(i % 3) + "/" : "";
@@ -20,11 +20,11 @@ Watchers::Watchers(SimCluster& cluster, size_t roaming) : cluster_(cluster) {
   }
 }
 
-void Watchers::start() {
+void StoreWatchers::start() {
   for (auto& watcher : watchers_) later(*watcher);
 }
 
-void Watchers::later(Watcher& watcher) {
+void StoreWatchers::later(Watcher& watcher) {
   Duration wait(static_cast<int64_t>(watcher.random.below(reconcile_max.count()) + 1));
   cluster_.loop().after(wait, [this, &watcher] {
     reconcile(watcher);
@@ -32,7 +32,7 @@ void Watchers::later(Watcher& watcher) {
   });
 }
 
-void Watchers::reconcile(Watcher& watcher) {
+void StoreWatchers::reconcile(Watcher& watcher) {
   if (watcher.roams && (!cluster_.node(watcher.node).serves() || watcher.random.below(20) == 0))
     watcher.node = watcher.random.below(cluster_.size());
   auto& node = cluster_.node(watcher.node);
@@ -49,7 +49,7 @@ void Watchers::reconcile(Watcher& watcher) {
   if (revision >= guarantees.position()) guarantees.listed(revision);
 }
 
-bool Watchers::caught_up() const {
+bool StoreWatchers::caught_up() const {
   return std::all_of(watchers_.begin(), watchers_.end(), [&](const auto& watcher) {
     const auto& node = cluster_.node(watcher->node);
     const bool waits = !node.wanted() || node.worker();  // for a node without a replica
@@ -57,7 +57,7 @@ bool Watchers::caught_up() const {
   });
 }
 
-uint64_t Watchers::events() const {
+uint64_t StoreWatchers::events() const {
   uint64_t sum = 0;
   for (const auto& watcher : watchers_) sum += watcher->guarantees.events();
   return sum;

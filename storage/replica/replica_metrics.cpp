@@ -1,8 +1,8 @@
-#include "storage/replica/measures.hpp"
+#include "storage/replica/replica_metrics.hpp"
 
 namespace shoal::replica {
 
-RaftMeasures::RaftMeasures(metrics::Registry& r)
+RaftMetrics::RaftMetrics(metrics::Registry& r)
     : leader_changes(r.counter("etcd_server_leader_changes_seen_total",
                                "Leader changes that this node has seen")),
       committed(r.gauge("etcd_server_proposals_committed_total",
@@ -32,12 +32,12 @@ RaftMeasures::RaftMeasures(metrics::Registry& r)
       slow_applies(r.counter("etcd_server_slow_apply_total",
                              "Batches of committed entries that took 100 ms or longer to apply")) {}
 
-void RaftMeasures::applied(Duration took) {
+void RaftMetrics::applied(Duration took) {
   apply_seconds.observe(took);
   if (took >= slow_apply) slow_applies.add();
 }
 
-ProposerMeasures::ProposerMeasures(metrics::Registry& r)
+ProposerMetrics::ProposerMetrics(metrics::Registry& r)
     : pending(
           r.gauge("etcd_server_proposals_pending", "Writes of this node that have no outcome yet")),
       failed(r.counter("etcd_server_proposals_failed_total",

@@ -1,6 +1,6 @@
 #pragma once
-// Clockwork: a Network with simulated time. Ticks, messages, saves and wake-ups happen at a certain
-// millisecond. Each link delivers its messages in order, as a connection does, and the seed
+// TimedNetwork: a Network with simulated time. Ticks, messages, saves and wake-ups happen at a
+// certain millisecond. Each link delivers its messages in order, as a connection does, and the seed
 // determines all delays. Deterministic; not thread safe.
 
 #include <functional>
@@ -10,7 +10,7 @@
 
 namespace shoal::raft::testing {
 
-class Clockwork {
+class TimedNetwork {
  public:
   struct Delays {
     int message_max = 5;  // upper limit in ms; the lower limit is 0
@@ -19,8 +19,8 @@ class Clockwork {
   static constexpr int tick_ms = 25;
 
   // Creates members 1..size, all voters, with the same timeouts in ticks as real replicas.
-  Clockwork(int size, uint64_t seed, Delays delays);
-  Clockwork(const Clockwork&) = delete;  // pending actions hold a pointer to this object
+  TimedNetwork(int size, uint64_t seed, Delays delays);
+  TimedNetwork(const TimedNetwork&) = delete;  // pending actions hold a pointer to this object
 
   Network& network() { return network_; }
   int now() const { return now_; }  // in ms

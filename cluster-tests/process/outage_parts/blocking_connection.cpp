@@ -1,4 +1,4 @@
-#include "cluster-tests/process/outage_parts/wire.hpp"
+#include "cluster-tests/process/outage_parts/blocking_connection.hpp"
 
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -50,32 +50,32 @@ int64_t mono_ns() {
   return now.tv_sec * 1'000'000'000LL + now.tv_nsec;
 }
 
-Wire::Wire(const Trust& trust) {
-  if (trust.ca.empty()) return;
+BlockingConnection::BlockingConnection(const TlsFiles& tls_files) {
+  if (tls_files.ca.empty()) return;
   context_ = SSL_CTX_new(TLS_client_method());
-  bool ok =
-      SSL_CTX_load_verify_locations(context_, trust.ca.c_str(), nullptr) == 1 &&
-      SSL_CTX_use_certificate_file(context_, trust.certificate.c_str(), SSL_FILETYPE_PEM) == 1 &&
-      SSL_CTX_use_PrivateKey_file(context_, trust.key.c_str(), SSL_FILETYPE_PEM) == 1;
+  bool ok = SSL_CTX_load_verify_locations(context_, tls_files.ca.c_str(), nullptr) == 1 &&
+            SSL_CTX_use_certificate_file(context_, tls_files.certificate.c_str(),
+                                         SSL_FILETYPE_PEM) == 1 &&
+            SSL_CTX_use_PrivateKey_file(context_, tls_files.key.c_str(), SSL_FILETYPE_PEM) == 1;
   if (!ok) throw std::runtime_error("the certificates cannot be used");
   SSL_CTX_set_verify(context_, SSL_VERIFY_PEER, nullptr);
   SSL_CTX_set_mode(context_, SSL_MODE_AUTO_RETRY | SSL_MODE_ENABLE_PARTIAL_WRITE |
                                  SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
 }
 
-Wire::~Wire() {
+BlockingConnection::~BlockingConnection() {
   close();
   SSL_CTX_free(context_);
 }
 
-void Wire::close() {
+void BlockingConnection::close() {
   SSL_free(tls_);
   tls_ = nullptr;
   if (fd_ >= 0) ::close(fd_);
   fd_ = -1;
 }
 
-bool Wire::wait(short events, int64_t deadline_ns) {
+bool BlockingConnection::wait(short events, int64_t deadline_ns) {
   for (;;) {
     int64_t left = deadline_ns - mono_ns();
     if (left <= 0) return false;
@@ -87,7 +87,7 @@ bool Wire::wait(short events, int64_t deadline_ns) {
   }
 }
 
-bool Wire::open_socket(const Target& target, int64_t deadline_ns) {
+bool BlockingConnection::open_socket(const Target& target, int64_t deadline_ns) {
   fd_ = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
   if (fd_ < 0) return false;
   int on = 1;
@@ -103,7 +103,7 @@ bool Wire::open_socket(const Target& target, int64_t deadline_ns) {
   return getsockopt(fd_, SOL_SOCKET, SO_ERROR, &error, &size) == 0 && error == 0;
 }
 
-bool Wire::wait_for_tls(int result, int64_t deadline_ns) {
+bool BlockingConnection::wait_for_tls(int result, int64_t deadline_ns) {
   int wanted = SSL_get_error(tls_, result);
   if (wanted == SSL_ERROR_WANT_READ) return wait(POLLIN, deadline_ns);
   if (wanted == SSL_ERROR_WANT_WRITE) return wait(POLLOUT, deadline_ns);
@@ -111,7 +111,7 @@ bool Wire::wait_for_tls(int result, int64_t deadline_ns) {
   return false;
 }
 
-bool Wire::handshake(int64_t deadline_ns) {
+bool BlockingConnection::handshake(int64_t deadline_ns) {
   tls_ = SSL_new(context_);
   SSL_set_fd(tls_, fd_);
   for (;;) {
@@ -121,14 +121,14 @@ bool Wire::handshake(int64_t deadline_ns) {
   }
 }
 
-bool Wire::connect(const Target& target, int64_t deadline_ns) {
+bool BlockingConnection::connect(const Target& target, int64_t deadline_ns) {
   close();
   bool done = open_socket(target, deadline_ns) && (!context_ || handshake(deadline_ns));
   if (!done) close();
   return done;
 }
 
-bool Wire::write_all(const std::string& bytes, int64_t deadline_ns) {
+bool BlockingConnection::write_all(const std::string& bytes, int64_t deadline_ns) {
   size_t sent = 0;
   while (sent < bytes.size()) {
     const char* from = bytes.data() + sent;
@@ -150,7 +150,7 @@ bool Wire::write_all(const std::string& bytes, int64_t deadline_ns) {
   return true;
 }
 
-bool Wire::read_more(std::string& bytes, int64_t deadline_ns) {
+bool BlockingConnection::read_more(std::string& bytes, int64_t deadline_ns) {
   char buffer[read_bytes];
   for (;;) {
     if (tls_) {
@@ -171,8 +171,8 @@ bool Wire::read_more(std::string& bytes, int64_t deadline_ns) {
   }
 }
 
-bool Wire::exchange(const std::string& request, int64_t deadline_ns, int& status,
-                    std::string& answer) {
+bool BlockingConnection::exchange(const std::string& request, int64_t deadline_ns, int& status,
+                                  std::string& answer) {
   answer.clear();
   bool done = write_all(request, deadline_ns + ns_per_ms);
   while (done && end_of_answer(answer) == std::string::npos)

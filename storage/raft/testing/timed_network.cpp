@@ -1,8 +1,9 @@
-#include "storage/raft/testing/clockwork.hpp"
+#include "storage/raft/testing/timed_network.hpp"
 
 namespace shoal::raft::testing {
 
-Clockwork::Clockwork(int size, uint64_t seed, Delays delays) : random_(seed), delays_(delays) {
+TimedNetwork::TimedNetwork(int size, uint64_t seed, Delays delays)
+    : random_(seed), delays_(delays) {
   network_.async = true;
   Membership all;
   for (int id = 1; id <= size; ++id) all.voters.push_back({static_cast<uint64_t>(id)});
@@ -18,11 +19,11 @@ Clockwork::Clockwork(int size, uint64_t seed, Delays delays) : random_(seed), de
   }
 }
 
-void Clockwork::at(int after, std::function<void()> act) {
+void TimedNetwork::at(int after, std::function<void()> act) {
   agenda_.emplace(std::pair(now_ + after, next_++), std::move(act));
 }
 
-void Clockwork::run_for(int ms) {
+void TimedNetwork::run_for(int ms) {
   const int end = now_ + ms;
   while (!agenda_.empty() && agenda_.begin()->first.first <= end) {
     auto next = agenda_.extract(agenda_.begin());
@@ -32,22 +33,22 @@ void Clockwork::run_for(int ms) {
   now_ = end;
 }
 
-void Clockwork::tick(MemberId id) {
+void TimedNetwork::tick(MemberId id) {
   at(tick_ms, [this, id] { tick(id); });
   input(id, [](Raft& raft) { raft.tick(); });
 }
 
-void Clockwork::campaign(MemberId id) {
+void TimedNetwork::campaign(MemberId id) {
   input(id, [](Raft& raft) { raft.campaign(); });
 }
 
-bool Clockwork::propose(MemberId id, const std::string& text) {
+bool TimedNetwork::propose(MemberId id, const std::string& text) {
   bool taken = false;
   input(id, [&](Raft& raft) { taken = raft.propose(Bytes::copy(text)).ok(); });
   return taken;
 }
 
-void Clockwork::restart_at(MemberId id, int after) {
+void TimedNetwork::restart_at(MemberId id, int after) {
   at(after, [this, id] {
     saves_seen_[id] = 0;
     wake_seen_[id] = 0;
@@ -57,20 +58,20 @@ void Clockwork::restart_at(MemberId id, int after) {
 }
 
 // A closed link is noticed only after all of its messages have arrived.
-void Clockwork::refuse_at(MemberId id, MemberId peer, int after) {
+void TimedNetwork::refuse_at(MemberId id, MemberId peer, int after) {
   const int last = link_free_[{peer, id}];
   at(std::max(after, last - now_),
      [this, id, peer] { input(id, [&](Raft& raft) { raft.peer_link_refused(peer); }); });
 }
 
-void Clockwork::input(MemberId id, const std::function<void(Raft&)>& act) {
+void TimedNetwork::input(MemberId id, const std::function<void(Raft&)>& act) {
   Node& node = network_.node(id);
   if (!node.raft) return;
   act(*node.raft);
   turn(id);
 }
 
-void Clockwork::turn(MemberId id) {
+void TimedNetwork::turn(MemberId id) {
   network_.turn(id);
   Node& node = network_.node(id);
   if (!node.raft) return;
@@ -103,7 +104,7 @@ void Clockwork::turn(MemberId id) {
   }
 }
 
-MemberId Clockwork::working_leader() {
+MemberId TimedNetwork::working_leader() {
   for (auto& [id, node] : network_.nodes()) {
     if (!node.raft || !node.raft->is_leader()) continue;
     const Term committed = node.raft->membership_at(node.raft->committed()).term;
@@ -112,7 +113,7 @@ MemberId Clockwork::working_leader() {
   return {};
 }
 
-Term Clockwork::highest_term() {
+Term TimedNetwork::highest_term() {
   Term highest;
   for (auto& [id, node] : network_.nodes())
     if (node.raft) highest = std::max(highest, node.raft->term());

@@ -10,8 +10,8 @@ namespace shoal::replica {
 // If applying a batch of entries takes longer, it is counted as slow, as in etcd.
 inline constexpr Duration slow_apply = std::chrono::milliseconds(100);
 
-struct RaftMeasures {
-  explicit RaftMeasures(metrics::Registry& registry);
+struct RaftMetrics {
+  explicit RaftMetrics(metrics::Registry& registry);
   metrics::Counter& leader_changes;
   metrics::Gauge& committed;
   metrics::Counter& reads_failed;
@@ -27,8 +27,8 @@ struct RaftMeasures {
   void applied(Duration took);
 };
 
-struct ProposerMeasures {
-  explicit ProposerMeasures(metrics::Registry& registry);
+struct ProposerMetrics {
+  explicit ProposerMetrics(metrics::Registry& registry);
   metrics::Gauge& pending;
   metrics::Counter& failed;
   metrics::Counter& repeated;

@@ -1,4 +1,4 @@
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 #include <gtest/gtest.h>
 
@@ -15,10 +15,10 @@ std::string random_text(Random& random, size_t size) {
   return text;
 }
 
-HeldObject held(std::string_view body, const Object* similar = nullptr,
-                Encoding encoding = Encoding::packed) {
-  HeldObject object;
-  hold_body(object, encoding, body, similar);
+DeltaObject held(std::string_view body, const Object* similar = nullptr,
+                 Encoding encoding = Encoding::packed) {
+  DeltaObject object;
+  set_body(object, encoding, body, similar);
   EXPECT_EQ(body_of(object).view(), body);
   EXPECT_EQ(body_size(object), body.size());
   EXPECT_EQ(encoding_of(object), encoding);
@@ -29,16 +29,16 @@ TEST(HeldBody, takes_little_memory_beside_a_similar_one) {
   Random random(1);
   std::string text = random_text(random, 3000);
   const auto first = held(text);
-  EXPECT_EQ(first.held_body.size(), 3000u);
+  EXPECT_EQ(first.raw_body.size(), 3000u);
   text.replace(100, 5, "other");
   text.insert(2000, "longer");
   const auto second = held(text, &first);
-  EXPECT_LT(second.held_body.size(), 100u);
+  EXPECT_LT(second.raw_body.size(), 100u);
   // The third one uses the same base as the second.
   text.erase(500, 20);
   const auto third = held(text, &second);
-  EXPECT_LT(third.held_body.size(), 100u);
-  EXPECT_EQ(third.base.data(), first.held_body.data());
+  EXPECT_LT(third.raw_body.size(), 100u);
+  EXPECT_EQ(third.base.data(), first.raw_body.data());
 }
 
 TEST(HeldBody, is_whole_beside_a_different_one) {
@@ -46,7 +46,7 @@ TEST(HeldBody, is_whole_beside_a_different_one) {
   const auto first = held(random_text(random, 3000));
   const auto second = held(random_text(random, 3000), &first);
   EXPECT_TRUE(second.base.empty());
-  EXPECT_EQ(second.held_body.size(), 3000u);
+  EXPECT_EQ(second.raw_body.size(), 3000u);
 }
 
 TEST(HeldBody, only_medium_packed_bodies_are_compared) {
@@ -60,7 +60,7 @@ TEST(HeldBody, only_medium_packed_bodies_are_compared) {
   const auto sealed = held(text, nullptr, Encoding::encrypted), first = held(text);
   EXPECT_TRUE(held(text, &sealed).base.empty());
   EXPECT_TRUE(held(text, &first, Encoding::encrypted).base.empty());
-  EXPECT_LT(held(text, &first).held_body.size(), 100u);
+  EXPECT_LT(held(text, &first).raw_body.size(), 100u);
 }
 
 // Each body is a changed copy of the previous one. Also checks that the base is replaced when it is
@@ -68,12 +68,12 @@ TEST(HeldBody, only_medium_packed_bodies_are_compared) {
 TEST(HeldBody, is_restored_after_any_sequence_of_changes) {
   Random random(7);
   std::string text = random_text(random, 2000);
-  auto last = std::make_unique<HeldObject>(held(text));
+  auto last = std::make_unique<DeltaObject>(held(text));
   size_t whole = 0;
   for (int i = 0; i < 2000; ++i) {
     const size_t at = random.below(text.size()), size = random.below(60);
     text.replace(at, size, random_text(random, random.below(60) + (text.size() < 1000 ? 60 : 0)));
-    auto next = std::make_unique<HeldObject>(held(text, last.get()));
+    auto next = std::make_unique<DeltaObject>(held(text, last.get()));
     whole += next->base.empty() ? 1 : 0;
     last = std::move(next);
   }
@@ -82,18 +82,18 @@ TEST(HeldBody, is_restored_after_any_sequence_of_changes) {
 }
 
 // With few different bytes, there are many short and overlapping matches.
-TEST(Difference, restores_texts_with_repetitions) {
+TEST(Delta, restores_texts_with_repetitions) {
   Random random(3);
   for (int i = 0; i < 5000; ++i) {
     auto base = random_text(random, 8 + random.below(300));
     auto text = random_text(random, random.below(300));
     for (auto* each : {&base, &text})
       for (char& c : *each) c = c % (2 + i % 16) == 0;
-    const auto steps = difference(base, text, 1000);
+    const auto steps = make_delta(base, text, 1000);
     std::string restored(text.size(), 'x');
-    restore(base, steps, restored);
+    apply_delta(base, steps, restored);
     ASSERT_EQ(restored, text);
-    ASSERT_EQ(difference(base, text, steps.size() - 1), "");
+    ASSERT_EQ(make_delta(base, text, steps.size() - 1), "");
   }
 }
 
@@ -104,12 +104,12 @@ TEST(SharedBases, hold_a_status_that_many_pods_get_only_once) {
   size_t bytes = 0;
   for (int i = 0; i < 100; ++i) {
     const auto uid = random_text(random, 36);
-    HeldObject pending, running;
+    DeltaObject pending, running;
     pending.key = running.key = "/pods/default/web-" + std::to_string(i);
     bases.hold(pending, Encoding::packed, uid + spec, nullptr);
     bases.hold(running, Encoding::packed, uid + spec + status, &pending);
     EXPECT_EQ(body_of(running).view(), uid + spec + status);
-    bytes += running.held_body.size();
+    bytes += running.raw_body.size();
   }
   EXPECT_LT(bytes, 10'000u);
 }

@@ -1,4 +1,4 @@
-#include "cluster-tests/sim/harness/workload.hpp"
+#include "cluster-tests/sim/harness/store_clients.hpp"
 
 namespace shoal::sim {
 namespace {
@@ -36,7 +36,7 @@ log::Transaction transaction_of(const Operation& op, Revision at) {
 
 }  // namespace
 
-struct Workload::Call {
+struct StoreClients::Call {
   Operation op;
   Then then;
   SimNode* node = nullptr;
@@ -44,26 +44,26 @@ struct Workload::Call {
   bool finished = false;
 };
 
-struct Workload::Client {
+struct StoreClients::Client {
   Random random;
   size_t node = 0;
   std::string retry;  // the key to retry, if any
   Action retried = Action::read;
 };
 
-Workload::Workload(SimCluster& cluster, WorkloadOptions options)
+StoreClients::StoreClients(SimCluster& cluster, StoreClientsOptions options)
     : cluster_(cluster), options_(options) {}
 // The open requests are answered while their clients still exist.
-Workload::~Workload() {
+StoreClients::~StoreClients() {
   running_ = false;
   for (size_t i = 0; i < cluster_.size(); ++i) cluster_.node(i).end();
 }
 
-std::string Workload::key(size_t number) {
+std::string StoreClients::key(size_t number) {
   return "/sim/ns" + std::to_string(number % 3) + "/k" + std::to_string(number);
 }
 
-void Workload::start() {
+void StoreClients::start() {
   for (size_t i = 0; i < options_.clients; ++i) {
     clients_.push_back(std::make_unique<Client>(
         Client{Random(cluster_.random().next()), i % cluster_.size(), {}, {}}));
@@ -71,7 +71,7 @@ void Workload::start() {
   }
 }
 
-void Workload::think(Client& client) {
+void StoreClients::think(Client& client) {
   if (!running_) return;
   auto most = static_cast<uint64_t>(options_.think_max.count());
   cluster_.loop().after(Duration(static_cast<int64_t>(client.random.below(most) + 1)),
@@ -79,7 +79,7 @@ void Workload::think(Client& client) {
 }
 
 // The client keeps its node as long as that is up.
-SimNode* Workload::pick(Client& client) {
+SimNode* StoreClients::pick(Client& client) {
   if (client.random.below(8) == 0) client.node = client.random.below(cluster_.size());
   for (size_t i = 0; i < cluster_.size(); ++i) {
     auto& node = cluster_.node(client.node);
@@ -89,7 +89,7 @@ SimNode* Workload::pick(Client& client) {
   return nullptr;
 }
 
-void Workload::act(Client& client) {
+void StoreClients::act(Client& client) {
   if (!running_) return;
   SimNode* node = pick(client);
   if (!node) return think(client);
@@ -120,7 +120,7 @@ void Workload::act(Client& client) {
 }
 
 // A client without an answer, or with a temporary error, retries soon, maybe at another node.
-void Workload::answered(Client& client, const Operation& op) {
+void StoreClients::answered(Client& client, const Operation& op) {
   bool again = op.answer == Answer::none || op.answer == Answer::failed;
   if (!again || !running_) return think(client);
   client.node = client.random.below(cluster_.size());
@@ -130,12 +130,12 @@ void Workload::answered(Client& client, const Operation& op) {
                         [this, &client] { act(client); });
 }
 
-void Workload::burst() {
+void StoreClients::burst() {
   if (!running_) return;
   burst_on("/sim/hot/k" + std::to_string(bursts_++), cluster_.loop().now() + burst_lasts, 0);
 }
 
-void Workload::burst_on(const std::string& key, Duration until, uint64_t number) {
+void StoreClients::burst_on(const std::string& key, Duration until, uint64_t number) {
   if (!running_ || cluster_.loop().now() >= until) return;
   auto& node = cluster_.node(cluster_.random().below(cluster_.size()));
   auto nothing = [](const Operation&) {};
@@ -146,7 +146,7 @@ void Workload::burst_on(const std::string& key, Duration until, uint64_t number)
 }
 
 // Reads an object and then changes it. Another client may change it in between.
-void Workload::change(Client& client, SimNode& node, Action action, const std::string& key) {
+void StoreClients::change(Client& client, SimNode& node, Action action, const std::string& key) {
   read(node, key, [this, &client, &node, action, key](const Operation& seen) {
     auto then = [this, &client](const Operation&) { think(client); };
     if (seen.answer != Answer::done || !node.serves() || !running_) return then(seen);
@@ -155,9 +155,9 @@ void Workload::change(Client& client, SimNode& node, Action action, const std::s
   });
 }
 
-std::shared_ptr<Workload::Call> Workload::begin(SimNode& node, Action action,
-                                                const std::string& key, Then then,
-                                                Duration timeout) {
+std::shared_ptr<StoreClients::Call> StoreClients::begin(SimNode& node, Action action,
+                                                        const std::string& key, Then then,
+                                                        Duration timeout) {
   auto call = std::make_shared<Call>();
   call->op.id = next_id_++;
   call->op.action = action;
@@ -174,7 +174,7 @@ std::shared_ptr<Workload::Call> Workload::begin(SimNode& node, Action action,
   return call;
 }
 
-void Workload::finish(Call& call, Answer answer) {
+void StoreClients::finish(Call& call, Answer answer) {
   if (std::exchange(call.finished, true)) return;
   if (call.gone) call.node->forget_gone(call.gone);
   call.op.answer = answer;
@@ -186,12 +186,12 @@ void Workload::finish(Call& call, Answer answer) {
   then(Operation(call.op));
 }
 
-void Workload::give_up() {
+void StoreClients::give_up() {
   running_ = false;
   while (!calls_.empty()) finish(*calls_.begin()->second, Answer::none);
 }
 
-void Workload::read(SimNode& node, const std::string& key, Then then) {
+void StoreClients::read(SimNode& node, const std::string& key, Then then) {
   auto call = begin(node, Action::read, key, std::move(then), read_timeout);
   Reply<LogIndex> reply([this, call](Result<LogIndex> index) {
     cluster_.loop().after(1us, [this, call, index] { answer_read(call, index); });
@@ -200,7 +200,7 @@ void Workload::read(SimNode& node, const std::string& key, Then then) {
     finish(*call, Answer::failed);
 }
 
-void Workload::answer_read(const std::shared_ptr<Call>& call, const Result<LogIndex>& index) {
+void StoreClients::answer_read(const std::shared_ptr<Call>& call, const Result<LogIndex>& index) {
   if (call->finished) return;
   if (!index.ok()) return finish(*call, Answer::failed);
   call->node->when_applied(*index, [this, call] {
@@ -213,8 +213,8 @@ void Workload::answer_read(const std::shared_ptr<Call>& call, const Result<LogIn
   });
 }
 
-void Workload::write(SimNode& node, Action action, const std::string& key, uint64_t expected,
-                     Revision at, Then then) {
+void StoreClients::write(SimNode& node, Action action, const std::string& key, uint64_t expected,
+                         Revision at, Then then) {
   auto call = begin(node, action, key, std::move(then), write_timeout_more);
   call->op.expected = expected;
   Reply<store::Outcome> reply([this, call](Result<store::Outcome> outcome) {
@@ -225,7 +225,7 @@ void Workload::write(SimNode& node, Action action, const std::string& key, uint6
   if (node.proposer().send(std::move(propose)) != Delivery::accepted) finish(*call, Answer::failed);
 }
 
-void Workload::answer_write(Call& call, const Result<store::Outcome>& outcome) {
+void StoreClients::answer_write(Call& call, const Result<store::Outcome>& outcome) {
   if (call.finished) return;
   if (!outcome.ok())
     return finish(

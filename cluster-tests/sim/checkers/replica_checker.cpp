@@ -1,11 +1,11 @@
-#include "cluster-tests/sim/checkers/replicas.hpp"
+#include "cluster-tests/sim/checkers/replica_checker.hpp"
 
 #include <xxhash.h>
 
 #include <charconv>
 
 #include "storage/raft/config_change.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::sim {
 
@@ -23,15 +23,15 @@ uint64_t version_of(const store::ObjectPtr& object) {
   return version;
 }
 
-void Replicas::led(const std::string& node, Term term) {
+void ReplicaChecker::led(const std::string& node, Term term) {
   auto [found, fresh] = leaders_.emplace(term, node);
   if (!fresh && found->second != node)
     violations_.add("one_leader_per_term",
                     "term " + std::to_string(term.value) + ": " + found->second + " and " + node);
 }
 
-void Replicas::applied(const std::string& node, const raft::Entry& entry,
-                       const store::Applied& applied, uint64_t state_hash) {
+void ReplicaChecker::applied(const std::string& node, const raft::Entry& entry,
+                             const store::Applied& applied, uint64_t state_hash) {
   Seen seen{applied.term, payload_hash(entry), state_hash};
   auto [found, fresh] = entries_.emplace(applied.index, seen);
   auto at = node + " at index " + std::to_string(applied.index.value);
@@ -53,7 +53,7 @@ void Replicas::applied(const std::string& node, const raft::Entry& entry,
   for (const auto& recorded : applied.recorded) changed(node, recorded);
 }
 
-void Replicas::installed(const std::string& node, LogIndex index, uint64_t state_hash) {
+void ReplicaChecker::installed(const std::string& node, LogIndex index, uint64_t state_hash) {
   auto found = entries_.find(index);
   if (found == entries_.end() || found->second.state != state_hash)
     violations_.add("replicas_identical",
@@ -62,7 +62,7 @@ void Replicas::installed(const std::string& node, LogIndex index, uint64_t state
 }
 
 // Checks that each transaction takes effect at most once.
-void Replicas::committed(const store::Applied& applied) {
+void ReplicaChecker::committed(const store::Applied& applied) {
   for (const auto& one : applied.outcomes) {
     if (one.repeated || !one.outcome.committed()) continue;
     auto [found, fresh] =
@@ -75,14 +75,14 @@ void Replicas::committed(const store::Applied& applied) {
   }
 }
 
-void Replicas::changed(const std::string& node, const store::HistoryEntry& recorded) {
+void ReplicaChecker::changed(const std::string& node, const store::HistoryEntry& recorded) {
   const auto& change = recorded.change;
-  Made made{(change.after ? change.after : change.before)->key,
-            version_of(change.after),
-            version_of(change.before),
-            change.before == nullptr,
-            change.after == nullptr,
-            recorded.transaction_last};
+  CommittedChange made{(change.after ? change.after : change.before)->key,
+                       version_of(change.after),
+                       version_of(change.before),
+                       change.before == nullptr,
+                       change.after == nullptr,
+                       recorded.transaction_last};
   auto [found, fresh] = history_.emplace(change.revision.value, made);
   if (!fresh && found->second != made)
     violations_.add("replicas_identical",
@@ -90,8 +90,8 @@ void Replicas::changed(const std::string& node, const store::HistoryEntry& recor
                         std::to_string(change.revision.value));
 }
 
-void Replicas::membership(const std::string& node, const std::vector<raft::Entry>& entries,
-                          const raft::SnapshotMeta& meta) {
+void ReplicaChecker::membership(const std::string& node, const std::vector<raft::Entry>& entries,
+                                const raft::SnapshotMeta& meta) {
   for (const auto& entry : entries) {
     if (entry.index <= memberships_known_) continue;
     memberships_known_ = entry.index;
@@ -112,11 +112,11 @@ void Replicas::membership(const std::string& node, const std::vector<raft::Entry
                                              std::to_string(expected->first.value));
 }
 
-const raft::Membership& Replicas::membership_at(LogIndex index) const {
+const raft::Membership& ReplicaChecker::membership_at(LogIndex index) const {
   return std::prev(memberships_.upper_bound(index))->second;
 }
 
-void Replicas::log(const std::string& node, const std::vector<raft::Entry>& entries) {
+void ReplicaChecker::log(const std::string& node, const std::vector<raft::Entry>& entries) {
   for (const auto& entry : entries) {
     auto hash = payload_hash(entry);
     auto [found, fresh] = logged_.emplace(std::pair(entry.index, entry.term), hash);
@@ -127,7 +127,7 @@ void Replicas::log(const std::string& node, const std::vector<raft::Entry>& entr
   }
 }
 
-void Replicas::no_acknowledged_write_lost(const std::vector<Operation>& history) {
+void ReplicaChecker::no_acknowledged_write_lost(const std::vector<Operation>& history) {
   // Counts for each key separately, because version_of() also finds a number in an API object whose
   // stored bytes happen to begin with a digit.
   std::map<std::pair<std::string, uint64_t>, uint64_t> made;  // number of writes of each version
