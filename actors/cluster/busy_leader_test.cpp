@@ -4,7 +4,7 @@
 #include "actors/runtime/supervision/system.hpp"
 #include "storage/raft/testing/memory_disk.hpp"
 #include "storage/replica/raft_actor.hpp"
-#include "storage/replica/testing/inline_executor.hpp"
+#include "storage/replica/testing/executors.hpp"
 
 namespace shoal::replica {
 namespace {

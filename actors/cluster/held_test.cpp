@@ -7,7 +7,7 @@
 #include "actors/cluster/three_nodes.hpp"
 #include "actors/net/link/client_link.hpp"
 #include "storage/log/level/feature_level.hpp"
-#include "storage/replica/apply_fault.hpp"
+#include "storage/replica/apply_page.hpp"
 
 namespace shoal::cluster {
 namespace {

@@ -5,8 +5,8 @@
 #include <mutex>
 
 #include "schema/kinds/common/meta.hpp"
-#include "storage/objects/cache_local.hpp"
 #include "storage/objects/quarantine.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::routing {
 

@@ -9,8 +9,8 @@
 #include <iostream>
 #include <sstream>
 
+#include "cluster-tests/sim/harness/faults.hpp"
 #include "cluster-tests/sim/harness/hunt.hpp"
-#include "cluster-tests/sim/harness/shrink.hpp"
 #include "cluster-tests/sim/harness/totals.hpp"
 #include "schema/actor/actor.hpp"
 

@@ -10,12 +10,12 @@
 #include "node/daemon/services/exits.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/random.hpp"
-#include "storage/disk_pressure/database_sizes.hpp"
+#include "storage/disk_pressure/disk_pressure.hpp"
 #include "storage/engine/discarding/discarding_engine.hpp"
 #include "storage/engine/measured/measured_engine.hpp"
 #include "storage/engine/rocks/rocks_engine.hpp"
 #include "storage/log/directory/version_file.hpp"
-#include "storage/replica/apply_fault.hpp"
+#include "storage/replica/apply_page.hpp"
 
 namespace shoal::node {
 namespace {

@@ -18,7 +18,7 @@ struct Entry {
 }
 
 struct Transaction
-    $Mail.coded("log::Transaction") $Mail.includes(["storage/log/transaction_message.hpp"]) {
+    $Mail.coded("log::Transaction") $Mail.includes(["storage/log/transaction.hpp"]) {
   formatLevel @0 :UInt32;
   # The feature level that introduced the newest part of the transaction. It is refused if the
   # cluster's level is lower.

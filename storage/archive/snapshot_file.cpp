@@ -5,7 +5,6 @@
 #include "schema/base/sha256.hpp"
 #include "storage/store/binary.hpp"
 #include "storage/store/record_entry.hpp"
-#include "storage/store/registers.hpp"
 #include "storage/store/snapshot_chunk.hpp"
 #include "storage/store/stored_form.hpp"
 

@@ -30,7 +30,7 @@ struct DiskLimit {
 };
 
 // By default, the soft limit leaves space for all concurrent flushes and compactions
-// (database_sizes.hpp), and the critical limit for the remaining writes to the log.
+// (DatabaseSizes), and the critical limit for the remaining writes to the log.
 struct DiskLimits {
   DiskLimit soft{uint64_t{1} << 30, 150};
   DiskLimit critical{uint64_t{128} << 20, 50};
@@ -61,5 +61,21 @@ std::string shortage(DiskSpace space);
 // Returns the message for a refused write. `who` names the node and says that it "is low on disk
 // space (...)".
 std::string refusal(const std::string& who);
+
+// DatabaseSizes limits the working space of a node's two databases. A flush or a compaction writes
+// new files before it deletes old ones, so each must be small on a small disk: all that can run at
+// the same time must fit within the default of --disk-soft. Pure; sizes are in bytes.
+struct DatabaseSizes {
+  uint64_t file;             // size of an SST file, and of the write buffer
+  uint64_t first_level;      // rewritten completely by each compaction of new files
+  uint64_t compaction;       // target limit for the input of one compaction
+  uint64_t write_ahead_log;  // of the log database
+  // For objects, these multiply the size of the first level and the number of new files, so that
+  // they are rewritten less often. New files are also compacted when they reach that size.
+  uint64_t objects_factor;
+  uint64_t objects_files_factor;
+};
+
+DatabaseSizes database_sizes(uint64_t disk_size);
 
 }  // namespace shoal::disk_pressure

@@ -3,8 +3,6 @@
 
 #include "schema/messages/log.capnp.h"
 #include "storage/log/transaction.hpp"
-#include "storage/log/transaction_bounds.hpp"
-#include "storage/log/transaction_message.hpp"
 
 namespace shoal::log {
 namespace {

@@ -15,7 +15,7 @@
 #include <mutex>
 #include <span>
 
-#include "storage/engine/walk.hpp"
+#include "storage/engine/engine.hpp"
 #include "storage/raft/log_reader.hpp"
 
 namespace shoal::log {

@@ -234,4 +234,26 @@ uint32_t level_of(const Transaction& transaction);
 // The returned transactions are slices of `bytes`. They are not decoded or checked.
 [[nodiscard]] Result<Entry> decode_entry(const Bytes& bytes, uint32_t level = Levels{}.highest);
 
+// The work that only the Raft leader does is fenced like that of a controller: it is a shard with
+// an epoch. This epoch is not stored. It is the term of the entry that is being applied. Pure.
+inline constexpr std::string_view leader_shard = "leader";
+
+// Holds only in an entry that the leader of this term has appended. If the transaction is sent
+// again after a failover, it is refused.
+inline Precondition in_term(Term term) {
+  return precondition::AtShardEpoch{std::string(leader_shard), ShardEpoch{term.value}};
+}
+
+// A transaction as a part of a message between actors (schema/messages/log.capnp). It may be
+// incomplete or too large for the log, because the proposer completes and checks it. Pure.
+Bytes to_message(const Transaction& transaction);
+Status from_message(const Bytes& message, Transaction& transaction);
+// For traces: the user and the keys, but not the objects.
+std::string describe(const Transaction& transaction);
+
+// The error for a part that exceeds one of the limits above.
+Status too_large(std::string_view what, size_t size);
+// Checks sizes and counts, and refuses empty names and keys that occur twice.
+[[nodiscard]] Status check_bounds(const Transaction& transaction);
+
 }  // namespace shoal::log

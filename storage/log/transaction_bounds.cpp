@@ -1,4 +1,4 @@
-#include "storage/log/transaction_bounds.hpp"
+#include "storage/log/transaction.hpp"
 
 #include <fmt/format.h>
 

@@ -9,7 +9,6 @@
 #include "schema/kinds/custom/custom_kind.hpp"
 #include "schema/model/walk/defaults.hpp"
 #include "schema/model/walk/each_at.hpp"
-#include "storage/objects/config_followers.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/keyring.hpp"
 #include "storage/objects/outline.hpp"

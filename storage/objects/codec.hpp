@@ -4,6 +4,8 @@
 // transactions. What it needs to know is therefore stored next to the body: uid, flags and index
 // keys. Pure.
 
+#include <string_view>
+
 #include "schema/base/result.hpp"
 #include "schema/model/descriptor/box.hpp"
 #include "storage/store/object.hpp"
@@ -41,4 +43,10 @@ namespace shoal::objects {
 // The metadata of an object of any kind.
 const meta::ObjectMeta& metadata_of(const schema::Kind& kind, const schema::Box& value);
 meta::ObjectMeta& metadata_of(const schema::Kind& kind, schema::Box& value);
+
+// Objects with this annotation (docs/reference/workloads.md) are indexed by their namespace, so
+// that a change of a ConfigMap does not cost a scan of all Deployments.
+inline constexpr std::string_view follow_config_annotation = "shoal.dev/follow-config";
+inline constexpr std::string_view follow_config_index = "follows-config";
+
 }  // namespace shoal::objects

@@ -4,8 +4,8 @@
 #include <mutex>
 
 #include "schema/codec/mail/mail.hpp"
-#include "storage/objects/cache_local.hpp"
 #include "storage/objects/quarantine_records.hpp"
+#include "storage/objects/view.hpp"
 #include "storage/store/object_body.hpp"
 #include "storage/store/resource_filter.hpp"
 

@@ -8,6 +8,7 @@
 
 #include "schema/base/random.hpp"
 #include "storage/raft/testing/network.hpp"
+#include "storage/raft/testing/notation.hpp"
 
 namespace shoal::raft {
 namespace {
@@ -217,6 +218,20 @@ TEST(Raft, no_message_can_stop_a_member) {
       }
     }
   }
+}
+
+// The file of a story must not record a violation, not even after REWRITE=1.
+golden::Run story_without_violations() {
+  return [run = testing::new_story()](const golden::Block& block) {
+    const std::string result = run(block);
+    EXPECT_EQ(result.find("VIOLATION"), result.npos) << block.text << result;
+    return result;
+  };
+}
+
+// Runs the files of testdata/, which are written in the notation of testing/notation.hpp.
+TEST(Raft, stories_have_the_expected_results) {
+  EXPECT_EQ(golden::check_folder("testdata", story_without_violations), "");
 }
 
 }  // namespace

@@ -11,7 +11,7 @@
 
 #include "storage/engine/memory_engine.hpp"
 #include "storage/replica/disk.hpp"
-#include "storage/replica/testing/queue_executor.hpp"
+#include "storage/replica/testing/executors.hpp"
 #include "storage/store/testing.hpp"
 
 namespace shoal::replica {

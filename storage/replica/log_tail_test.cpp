@@ -4,7 +4,7 @@
 
 #include "storage/engine/memory_engine.hpp"
 #include "storage/replica/disk.hpp"
-#include "storage/replica/testing/inline_executor.hpp"
+#include "storage/replica/testing/executors.hpp"
 
 namespace shoal::replica {
 namespace {

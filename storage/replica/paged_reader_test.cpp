@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "storage/raft/testing/memory_disk.hpp"
-#include "storage/replica/testing/queue_executor.hpp"
+#include "storage/replica/testing/executors.hpp"
 
 namespace shoal::replica {
 namespace {

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "storage/store/record_entry.hpp"
-#include "storage/store/registers.hpp"
 
 namespace shoal::store {
 

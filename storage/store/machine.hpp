@@ -7,9 +7,8 @@
 #include <mutex>
 #include <set>
 
-#include "storage/store/effect_hash.hpp"
 #include "storage/store/origins.hpp"
-#include "storage/store/registers.hpp"
+#include "storage/store/record_entry.hpp"
 #include "storage/store/shared_bases.hpp"
 #include "storage/store/snapshot_state.hpp"
 #include "storage/store/staged_transaction.hpp"

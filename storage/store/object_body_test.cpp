@@ -3,7 +3,6 @@
 #include <gtest/gtest.h>
 
 #include "schema/base/random.hpp"
-#include "storage/store/difference.hpp"
 #include "storage/store/shared_bases.hpp"
 
 namespace shoal::store {

@@ -3,9 +3,12 @@
 // key, a number and a text, whose meaning depends on the key (docs/internals/formats.md). Pure.
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
+#include "schema/base/ids.hpp"
+#include "schema/base/time.hpp"
 #include "storage/store/tree.hpp"
 
 namespace shoal::store {
@@ -25,7 +28,7 @@ using RecordTree = Tree<RecordPtr, RecordKey>;
 // The keys of records, or their prefixes. The comments state what follows after a prefix, and the
 // meaning of the record's number and text.
 namespace record_key {
-inline constexpr std::string_view state = "state";           // Registers, see registers.hpp
+inline constexpr std::string_view state = "state";           // Registers, see below
 inline constexpr std::string_view level = "level";           // number: the feature level
 inline constexpr std::string_view shard = "shard/";          // number: epoch; text: host
 inline constexpr std::string_view node = "node/";            // number: epoch
@@ -47,5 +50,17 @@ RecordPtr parse_record(std::string key, std::string_view value);
 
 const RecordEntry* find_record(const RecordTree& records, std::string_view prefix,
                                std::string_view name);
+
+// Registers: the numbers that change with every entry. They are stored as one record. Pure.
+struct Registers {
+  Revision revision;
+  Revision horizon;  // where the watch window begins
+  ClusterEpoch cluster_epoch;
+  WallTime time{};          // the timestamp of the newest entry
+  uint64_t state_hash = 0;  // over everything that was applied, see chain_hash()
+};
+
+std::string print_registers(const Registers& registers);
+std::optional<Registers> parse_registers(std::string_view value);
 
 }  // namespace shoal::store

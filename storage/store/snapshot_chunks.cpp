@@ -3,7 +3,7 @@
 #include "storage/store/binary.hpp"
 #include "storage/store/content_reader.hpp"
 #include "storage/store/snapshot_chunk.hpp"
-#include "storage/store/state_meta.hpp"
+#include "storage/store/state_store.hpp"
 #include "storage/store/stored_form.hpp"
 
 // The format of a chunk: number (u64), last (u8), pairs of family (u8), key (u16 length and text)

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <limits>
 
-#include "storage/log/leader_shard.hpp"
+#include "storage/log/transaction.hpp"
 #include "storage/store/binary.hpp"
 
 namespace shoal::store {

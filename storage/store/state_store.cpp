@@ -5,7 +5,6 @@
 #include "storage/store/content_reader.hpp"
 #include "storage/store/object_body.hpp"
 #include "storage/store/snapshot_chunk.hpp"
-#include "storage/store/state_meta.hpp"
 #include "storage/store/stored_form.hpp"
 #include "storage/store/unwritten_changes.hpp"
 

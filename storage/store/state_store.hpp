@@ -13,8 +13,9 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <string_view>
 
-#include "storage/engine/walk.hpp"
+#include "storage/engine/engine.hpp"
 #include "storage/store/store.hpp"
 
 namespace shoal::store {
@@ -140,5 +141,19 @@ class StateStore {
   std::atomic<int64_t> stored_{0};    // approximate bytes of all versions and records
   std::atomic<uint64_t> residue_{0};  // garbage that the last reclaim left
 };
+
+// The keys of the family `meta` in the state database, and the format of their values.
+namespace meta_key {
+// SnapshotHead: the last entry that the state contains.
+inline constexpr std::string_view applied = "applied";
+// SnapshotHead: an import has begun but not finished.
+inline constexpr std::string_view importing = "importing";
+}  // namespace meta_key
+
+Bytes print_head(const SnapshotHead& head);
+std::optional<SnapshotHead> parse_head(std::string_view value);
+
+// Returns the head of a database. Nothing if the database is empty or an import was interrupted.
+[[nodiscard]] Result<std::optional<SnapshotHead>> read_head(const engine::Reader& reader);
 
 }  // namespace shoal::store

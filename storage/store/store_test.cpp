@@ -6,7 +6,7 @@
 #include <cstdlib>
 #include <map>
 
-#include "storage/log/leader_shard.hpp"
+#include "storage/log/transaction.hpp"
 #include "storage/store/testing.hpp"
 
 namespace shoal::store {

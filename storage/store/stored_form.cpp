@@ -8,7 +8,6 @@
 #include "storage/store/object_body.hpp"
 #include "storage/store/outcome_rows.hpp"
 #include "storage/store/record_entry.hpp"
-#include "storage/store/registers.hpp"
 
 namespace shoal::store {
 namespace {

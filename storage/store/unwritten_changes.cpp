@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "storage/store/record_entry.hpp"
-#include "storage/store/state_meta.hpp"
+#include "storage/store/state_store.hpp"
 #include "storage/store/stored_form.hpp"
 
 namespace shoal::store {

@@ -2,7 +2,7 @@
 
 #include "actors/cluster/context/cluster_context.hpp"
 #include "schema/base/log/logging.hpp"
-#include "storage/store/effect_hash.hpp"
+#include "storage/store/store.hpp"
 
 namespace shoal::cluster {
 

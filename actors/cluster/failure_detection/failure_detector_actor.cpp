@@ -1,7 +1,7 @@
 #include "actors/cluster/failure_detection/failure_detector_actor.hpp"
 
 #include "schema/base/log/logging.hpp"
-#include "storage/log/leader_shard.hpp"
+#include "storage/log/transaction.hpp"
 #include "storage/planted/planted.hpp"
 
 namespace shoal::cluster {

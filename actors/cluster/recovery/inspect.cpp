@@ -9,7 +9,7 @@
 #include "storage/log/directory/version_file.hpp"
 #include "storage/log/log_store.hpp"
 #include "storage/raft/raft.hpp"
-#include "storage/store/state_meta.hpp"
+#include "storage/store/state_store.hpp"
 
 namespace shoal::cluster {
 namespace {

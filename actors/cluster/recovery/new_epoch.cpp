@@ -5,7 +5,6 @@
 #include "actors/cluster/rules/member.hpp"
 #include "storage/log/log_store.hpp"
 #include "storage/store/record_entry.hpp"
-#include "storage/store/registers.hpp"
 #include "storage/store/state_store.hpp"
 
 namespace shoal::cluster {

@@ -6,7 +6,7 @@
 #include "actors/controllers/deployment/rollout.hpp"
 #include "actors/controllers/framework/name_hash.hpp"
 #include "schema/kinds/core/core.hpp"
-#include "storage/objects/config_followers.hpp"
+#include "storage/objects/codec.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -7,10 +7,10 @@
 #include <set>
 
 #include "actors/controllers/framework/pod_facts.hpp"
-#include "storage/objects/cache_local.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/outline.hpp"
 #include "storage/objects/read_check.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::controllers {
 namespace {

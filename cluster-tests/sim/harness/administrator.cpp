@@ -5,7 +5,7 @@
 #include "actors/cluster/identity/join_key.hpp"
 #include "actors/net/tls/token.hpp"
 #include "cluster-tests/sim/harness/api_wire.hpp"
-#include "cluster-tests/sim/harness/send_request.hpp"
+#include "cluster-tests/sim/harness/sim_exchange.hpp"
 #include "schema/base/sha256.hpp"
 
 namespace shoal::sim {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "cluster-tests/sim/checkers/shared.hpp"
-#include "cluster-tests/sim/harness/send_request.hpp"
+#include "cluster-tests/sim/harness/sim_exchange.hpp"
 #include "storage/objects/view.hpp"
 
 namespace shoal::sim {

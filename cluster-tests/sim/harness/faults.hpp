@@ -3,7 +3,9 @@
 // shrunk. plan_faults is pure. FaultInjector carries the plan out, and undoes each fault when its
 // time is over.
 
+#include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -123,5 +125,13 @@ class FaultInjector {
   std::optional<Backup> backup_;
   std::map<FaultKind, uint64_t> done_;
 };
+
+inline constexpr size_t shrink_runs_max = 80;
+
+// Reduces the faults of a failing run to a few that cause the same failure.
+// Removes halves, then quarters, and finally single faults, as long as the rest still fails.
+std::vector<size_t> shrink(std::vector<size_t> all,
+                           const std::function<bool(const std::vector<size_t>&)>& still_fails,
+                           size_t runs_max = shrink_runs_max);
 
 }  // namespace shoal::sim

@@ -4,7 +4,7 @@
 
 #include "actors/api/writes/registry/versions.hpp"
 #include "cluster-tests/sim/harness/api_wire.hpp"
-#include "cluster-tests/sim/harness/send_request.hpp"
+#include "cluster-tests/sim/harness/sim_exchange.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "storage/objects/key.hpp"

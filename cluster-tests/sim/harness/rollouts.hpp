@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "cluster-tests/sim/checkers/deployments.hpp"
-#include "cluster-tests/sim/harness/send_request.hpp"
+#include "cluster-tests/sim/harness/sim_exchange.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "storage/objects/view.hpp"
 

@@ -4,11 +4,14 @@
 // options give equal reports.
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "cluster-tests/sim/harness/faults.hpp"
+#include "cluster-tests/sim/harness/sim_cluster.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal::sim {
 
@@ -25,7 +28,7 @@ struct RunOptions {
   bool stop_at_first = false;               // stop at the first violation
   std::optional<std::vector<size_t>> only;  // the numbers of the faults to keep
   std::optional<std::vector<Fault>> plan;   // in place of the seed's plan, for stories
-  std::vector<std::string> show;            // see show.hpp
+  std::vector<std::string> show;            // see show()
 };
 
 struct Report {
@@ -56,5 +59,9 @@ size_t workers_of(const RunOptions& options);
 Report run_seed(const RunOptions& options);
 // Measures how many seconds of an idle cluster are simulated per real second.
 double idle_seconds_per_s(size_t nodes, Duration lasting);
+
+// Prints each committed change whose key contains one of the texts, with the simulated time. Also
+// prints the log while the result exists. Does nothing without texts, and never changes the run.
+std::unique_ptr<LogListener> show(SimCluster& cluster, std::vector<std::string> texts);
 
 }  // namespace shoal::sim

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "actors/net/http/exchange.hpp"
+#include "cluster-tests/sim/harness/sim_cluster.hpp"
 
 namespace shoal::sim {
 
@@ -44,5 +45,18 @@ class SimExchange final : public http::Exchange {
   std::vector<std::function<void()>> on_close_;
   std::function<void()> on_drained_;
 };
+
+inline constexpr Duration request_timeout = 4s;
+inline constexpr int no_answer = 0;  // the status if the node died or the request timed out
+
+// Calls `then` once and never synchronously, also without an answer. `node` must be up.
+void send_request(SimCluster& cluster, SimNode& node, http::Request request,
+                  std::function<void(const http::Response&)> then);
+
+// Sends the request to any node, again and again, until it succeeds or its object already exists.
+void send_until_done(SimCluster& cluster, const http::Request& request);
+
+// A node that is up, drawn from `random`; null when none is.
+SimNode* any_node(SimCluster& cluster, Random& random);
 
 }  // namespace shoal::sim

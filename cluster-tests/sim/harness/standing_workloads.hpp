@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "cluster-tests/sim/harness/send_request.hpp"
+#include "cluster-tests/sim/harness/sim_exchange.hpp"
 #include "schema/kinds/core/pod.hpp"
 
 namespace shoal::sim {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "cluster-tests/sim/harness/shrink.hpp"
+#include "cluster-tests/sim/harness/faults.hpp"
 #include "cluster-tests/sim/harness/totals.hpp"
 
 namespace shoal::sim {

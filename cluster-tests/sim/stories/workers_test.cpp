@@ -8,7 +8,7 @@
 #include "actors/feed/rules/visible.hpp"
 #include "cluster-tests/sim/harness/administrator.hpp"
 #include "cluster-tests/sim/harness/api_wire.hpp"
-#include "cluster-tests/sim/harness/send_request.hpp"
+#include "cluster-tests/sim/harness/sim_exchange.hpp"
 #include "cluster-tests/sim/harness/totals.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/kinds/core/core.hpp"

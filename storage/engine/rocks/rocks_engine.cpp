@@ -17,7 +17,7 @@
 #include <filesystem>
 #include <mutex>
 
-#include "storage/disk_pressure/database_sizes.hpp"
+#include "storage/disk_pressure/disk_pressure.hpp"
 
 namespace shoal::engine {
 namespace {

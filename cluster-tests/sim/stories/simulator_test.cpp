@@ -1,14 +1,16 @@
-// The same seed must produce the same trace. The trace differs if anything depends on memory
-// addresses, threads, the real clock or the order of an unordered container.
+// Tests of the simulator itself.
 
 #include <gtest/gtest.h>
 
 #include "cluster-tests/sim/harness/run.hpp"
+#include "cluster-tests/sim/harness/sim_cluster.hpp"
 #include "schema/base/log/logging.hpp"
 
 namespace shoal::sim {
 namespace {
 
+// The trace differs if anything depends on memory addresses, threads, the real clock or the order
+// of an unordered container.
 TEST(Simulator, the_same_seed_gives_the_same_run) {
   auto first = run_seed({.seed = 7});
   auto other = run_seed({.seed = 8});
@@ -32,6 +34,22 @@ TEST(Simulator, a_plan_of_faults_is_a_function_of_its_seed) {
   for (const auto& fault : plan_faults(Random(4), {})) another += print(fault) + "\n";
   EXPECT_EQ(one, same);
   EXPECT_NE(one, another);
+}
+
+// A simulated node runs the table of services of shoald, except for the rows that need a real
+// machine.
+TEST(Wiring, a_simulated_node_has_the_actors_of_shoald_that_need_no_real_machine) {
+  SimCluster cluster(1, 3, 0, 0);
+  cluster.start();
+  cluster.run_for(10ms);
+  const auto runs = [&](const std::string& path) {
+    return cluster.node(0).system().find("n1/" + path).has_value();
+  };
+  for (const char* path : {"raft", "proposer", "cluster/placement", "api/queues", "cache", "scrub",
+                           "controllers", "scheduler", "agent"})
+    EXPECT_TRUE(runs(path)) << path;
+  for (const char* path : {"upstream", "certificates", "keys", "guard", "webhooks", "machine"})
+    EXPECT_FALSE(runs(path)) << path;
 }
 
 }  // namespace

@@ -1,6 +1,5 @@
 #pragma once
-// An executor whose jobs wait until the test runs them, one at a time and in order.
-// Single-threaded.
+// Executors without threads, for tests.
 
 #include <deque>
 
@@ -8,6 +7,13 @@
 
 namespace shoal::replica::testing {
 
+// An executor without a thread: post() runs the job immediately.
+struct InlineExecutor final : Executor {
+  void post(std::function<void()> job) override { job(); }
+};
+
+// An executor whose jobs wait until the test runs them, one at a time and in order.
+// Single-threaded.
 class QueueExecutor final : public Executor {
  public:
   void post(std::function<void()> job) override { jobs_.push_back(std::move(job)); }

@@ -1,4 +1,4 @@
-#include "storage/store/effect_hash.hpp"
+#include "storage/store/store.hpp"
 
 #include <xxhash.h>
 
