@@ -54,7 +54,8 @@ size_t sequence_length(std::string_view s) {
 size_t put_control(unsigned char c, char* out) {
   constexpr char digits[] = "0123456789abcdef";
   const auto pair = [&](char letter) {
-    out[0] = '\\', out[1] = letter;
+    out[0] = '\\';
+    out[1] = letter;
     return size_t{2};
   };
   switch (c) {

@@ -7,7 +7,7 @@ from source_tree import fault
 # As clang-format writes it, a `<` after a name opens template arguments, and a `>` after a space does not close them.
 TOKEN = re.compile(r"^[ \t]*#(?:.*\\\n)*.*|->|<<|::|\.\.\.|(?<=\w)<(?![=<])|(?<=\s)>+|\w+|\S", re.MULTILINE)
 PREFIX = re.compile(r"^(?:.*(?:\b(?:if|for|while)(?: constexpr)? \(|\belse|(?<!\?)\b(?:default|case [\w :]+|public|private) :) )?")
-DECLARATION = re.compile(r"(?!(?:co_)?return |throw |delete |co_await )(?:[\w:]+ |< |> |[&*] )*(?:\w+|>)(?: [&*])* [A-Za-z_\[]")
+DECLARATION = re.compile(r"(?!(?:co_)?return |throw |delete |co_await )(?:[\w:]+ |< |> |[&*] )*(?:\w+|>)(?: [&*])* [A-Za-z_]")
 BEFORE_EXPRESSION = re.compile(r"return|co_return|if|while|switch|[^\w\])>}]")
 
 
