@@ -53,10 +53,10 @@ sigset_t block_stop_signals() {
 
 // The main thread has nothing else to do, so it also watches the heap and the machine's address.
 // Returns 0 if the address is lost.
-int wait_for_signal(const sigset_t& signals, const Options& options) {
+int wait_for_signal(const sigset_t& signals, const options::Options& options) {
   constexpr timespec check_every{.tv_sec = 3};
   bool huge_pages = false;
-  while (!has_lost_own_address(options)) {
+  while (!daemon::has_lost_own_address(options)) {
     huge_pages = huge_pages || allow_huge_pages_if_large();
     if (const int signal = sigtimedwait(&signals, nullptr, &check_every); signal > 0) return signal;
   }
@@ -77,25 +77,26 @@ Status plant_bug() {
   return {};
 }
 
-void prepare_machine(Options& options) {
-  announce_shutdown_time(agent::shutdown_time_max(options.resources.shutdown_grace_max));
+void prepare_machine(options::Options& options) {
+  guard::announce_shutdown_time(agent::shutdown_time_max(options.resources.shutdown_grace_max));
   if (options.unsafe_no_fsync)
-    if (auto skipped = skip_fsync(); !skipped.ok())
+    if (auto skipped = daemon::skip_fsync(); !skipped.ok())
       log_warning("fsync_not_skipped", {{"reason", skipped.message()}});
   if (options.witness) return;
-  make_room_to_start(options);
-  give_up_taken_kubelet_port(options);
+  daemon::make_room_to_start(options);
+  api::give_up_taken_kubelet_port(options);
 }
 
 // Runs the node until the process receives one of the signals.
-Status serve(const Options& options, const sigset_t& signals) {
-  RealEnvironment environment(options);
-  SHOAL_ASSIGN(const auto node, Node::start(options, environment));
+Status serve(const options::Options& options, const sigset_t& signals) {
+  daemon::RealEnvironment environment(options);
+  SHOAL_ASSIGN(const auto node, daemon::Node::start(options, environment));
   if (options.witness)
     log_info("witnessing", {{"node", options.name}});
   else
-    log_info("serving", {{"node", options.name},
-                         {"api", Endpoint{options.listen_api.host, node->api_port()}.to_string()}});
+    log_info("serving",
+             {{"node", options.name},
+              {"api", options::Endpoint{options.listen_api.host, node->api_port()}.to_string()}});
   const int signal = wait_for_signal(signals, options);
   if (signal == 0) {
     node->stop();
@@ -108,23 +109,24 @@ Status serve(const Options& options, const sigset_t& signals) {
 }
 
 Status run(int argc, char** argv) {
-  SHOAL_ASSIGN(auto invocation, parse(std::vector<std::string>(argv + 1, argv + argc)));
-  if (invocation.act == Invocation::Act::print) {
+  SHOAL_ASSIGN(auto invocation, options::parse(std::vector<std::string>(argv + 1, argv + argc)));
+  if (invocation.act == options::Invocation::Act::print) {
     std::fputs(invocation.text.c_str(), stdout);
     return {};
   }
-  Options& options = invocation.options;
+  options::Options& options = invocation.options;
   SHOAL_TRY(plant_bug());
   umask(077);
   const sigset_t signals = block_stop_signals();
-  SHOAL_TRY(choose_runtime(options));
-  if (!options.no_guard && !under_guard()) return exec_under_guard(options.data_dir, argc, argv);
-  record_work_for_guard(options.allow_faults ? options.data_dir + "/work-fault" : "");
-  replace_lost_guard(options.data_dir, argc, argv);
+  SHOAL_TRY(daemon::choose_runtime(options));
+  if (!options.no_guard && !guard::under_guard())
+    return guard::exec_under_guard(options.data_dir, argc, argv);
+  guard::record_work_for_guard(options.allow_faults ? options.data_dir + "/work-fault" : "");
+  guard::replace_lost_guard(options.data_dir, argc, argv);
   log_thread();
   log_to_stderr(options.log_level);
-  log_restarts(options.data_dir);
-  SHOAL_TRY(follow_own_address(options));
+  guard::log_restarts(options.data_dir);
+  SHOAL_TRY(daemon::follow_own_address(options));
   prepare_machine(options);
   return serve(options, signals);
 }

@@ -6,27 +6,32 @@
 #include "storage/replica/raft_actor.hpp"
 #include "storage/replica/testing/executors.hpp"
 
-namespace shoal::replica {
+namespace shoal::cluster {
 namespace {
 
 // Member 1 of two. Its disk saves at once, and the test plays the other member.
-class BusyLeader : public ::testing::Test, LogDisk, StateMachine, PeerSender, LeaderRoute {
+class BusyLeader : public ::testing::Test,
+                   replica::LogDisk,
+                   replica::StateMachine,
+                   replica::PeerSender,
+                   replica::LeaderRoute {
  protected:
   void SetUp() override {
     const auto make_entry = [this](const std::vector<Bytes>& transactions, WallTime) {
       sizes_.push_back(transactions.size());
       return Bytes::copy("entry");
     };
-    const auto setup = std::make_shared<RaftSetup>(RaftSetup{.id = {1},
-                                                             .disk = this,
-                                                             .read_executor = &executor_,
-                                                             .machine = this,
-                                                             .peers = this,
-                                                             .leadership = &leadership_,
-                                                             .route = this,
-                                                             .make_entry = make_entry});
-    system_->run({}, {worker<RaftActor>("raft", raft_, setup)});
-    while (sent_.empty()) run_for(*system_, clock_, RaftTiming().tick);
+    const auto setup =
+        std::make_shared<replica::RaftSetup>(replica::RaftSetup{.id = {1},
+                                                                .disk = this,
+                                                                .read_executor = &executor_,
+                                                                .machine = this,
+                                                                .peers = this,
+                                                                .leadership = &leadership_,
+                                                                .route = this,
+                                                                .make_entry = make_entry});
+    system_->run({}, {worker<replica::RaftActor>("raft", raft_, setup)});
+    while (sent_.empty()) run_for(*system_, clock_, replica::RaftTiming().tick);
     answer(raft::MessageType::pre_vote_reply);
     answer(raft::MessageType::vote_reply);
     acknowledge_all();
@@ -39,11 +44,11 @@ class BusyLeader : public ::testing::Test, LogDisk, StateMachine, PeerSender, Le
 
   testing::InlineExecutor executor_;
   raft::testing::MemoryDisk disk_;
-  Leadership leadership_;
+  replica::Leadership leadership_;
   std::vector<size_t> sizes_;  // of the entries
   std::vector<raft::Message> sent_;
   ManualClock clock_;
-  Ref<RaftMail> raft_ = make_ref<RaftActor>();
+  Ref<replica::RaftMail> raft_ = make_ref<replica::RaftActor>();
   std::unique_ptr<System> system_ = System::create({.clock = &clock_, .deterministic = true});
 
  private:
@@ -76,30 +81,30 @@ class BusyLeader : public ::testing::Test, LogDisk, StateMachine, PeerSender, Le
 };
 
 TEST_F(BusyLeader, a_few_transactions_do_not_wait_for_a_commit) {
-  propose(busy_entry_transactions - 1);
+  propose(replica::busy_entry_transactions - 1);
   propose(1);
-  EXPECT_EQ(sizes_, (std::vector<size_t>{busy_entry_transactions - 1, 1}));
+  EXPECT_EQ(sizes_, (std::vector<size_t>{replica::busy_entry_transactions - 1, 1}));
 }
 
 TEST_F(BusyLeader, the_next_entry_carries_the_commit_index_of_a_large_one) {
-  propose(busy_entry_transactions);
+  propose(replica::busy_entry_transactions);
   propose(1);
   propose(2);
   sent_.clear();
   acknowledge_all();
-  EXPECT_EQ(sizes_, (std::vector<size_t>{busy_entry_transactions, 3}));
+  EXPECT_EQ(sizes_, (std::vector<size_t>{replica::busy_entry_transactions, 3}));
   ASSERT_FALSE(sent_.empty());
   ASSERT_EQ(sent_.back().entries.size(), 1u);
   EXPECT_EQ(sent_.back().commit.next(), sent_.back().entries[0].index);
 }
 
 TEST_F(BusyLeader, a_slow_follower_delays_the_next_entry_by_one_tick_at_most) {
-  propose(busy_entry_transactions);
+  propose(replica::busy_entry_transactions);
   propose(1);
   EXPECT_EQ(sizes_.size(), 1u);
-  run_for(*system_, clock_, RaftTiming().tick);
+  run_for(*system_, clock_, replica::RaftTiming().tick);
   EXPECT_EQ(sizes_.size(), 2u);
 }
 
 }  // namespace
-}  // namespace shoal::replica
+}  // namespace shoal::cluster

@@ -14,10 +14,10 @@ constexpr int frames_sent = 3000;
 // The links of n2 with its real key, but without a working member.
 struct Impostor {
   Impostor(const TestMachine& machine, const Member& victim) {
-    LinkOptions options;
+    link::LinkOptions options;
     options.name = machine.name;
     options.cluster = (*log::read_version(machine.data_dir))->cluster;
-    options.key = *load_or_make_node_key(machine.data_dir + "/identity");
+    options.key = *link::load_or_make_node_key(machine.data_dir + "/identity");
     options.listen_port = machine.port;
     LinkCallbacks callbacks;
     callbacks.on_frame = [](const NodeName&, Frame) {};
@@ -26,7 +26,7 @@ struct Impostor {
     callbacks.is_pinned = [pin = victim.pin, name = victim.name](const KeyPin& shown) {
       return shown == pin ? name : NodeName();
     };
-    links = *make_links(std::move(options), std::move(callbacks));
+    links = *link::make_links(std::move(options), std::move(callbacks));
     links->remember(victim.address());
     for (auto lane : {LinkClass::control, LinkClass::bulk})
       EXPECT_TRUE(eventually([&] { return links->is_up(victim.name, lane); }));
@@ -34,7 +34,7 @@ struct Impostor {
   void send(const NodeName& to, Frame frame, LinkClass lane) {
     EXPECT_TRUE(eventually([&] { return links->send(to, frame, lane) == Sent::queued; }));
   }
-  std::unique_ptr<RealLinks> links;
+  std::unique_ptr<link::RealLinks> links;
 };
 
 std::string noise(Random& random, size_t size_max) {

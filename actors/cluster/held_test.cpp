@@ -46,12 +46,12 @@ struct HeldNode : testing::Test {
     return found;
   }
   Result<bool> skip(const NodeName& at, LogIndex index) {
-    auto options = client_of(machine(at).data_dir);
+    auto options = link::client_of(machine(at).data_dir);
     if (!options.ok()) return options.status();
     options->node = at;
     options->host = "127.0.0.1";
     options->port = machine(at).port;
-    SHOAL_ASSIGN(auto link, ClientLink::open(*options, link_timeout));
+    SHOAL_ASSIGN(auto link, link::ClientLink::open(*options, link_timeout));
     return ask_node(*link, SkipEntry{index}, link_timeout);
   }
   bool has_hash_of_n1(const NodeName& name) {

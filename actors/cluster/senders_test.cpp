@@ -12,19 +12,19 @@ class HostileWitness : public testing::Test {
  protected:
   void SetUp() override {
     three_.found();
-    const NodeKey key = *make_node_key();
+    const link::NodeKey key = *link::make_node_key();
     witness_ = {.name = "w", .id = MemberId{7}, .pin = key.pin, .host = "127.0.0.1", .port = 1};
     witness_.witness = true;
     witness_.set_levels({});
     ASSERT_TRUE(node().put(member_key("w"), std::string(encode(witness_).view())).ok());
     ASSERT_TRUE(eventually([&] { return node().cluster->members().contains("w"); }));
-    LinkOptions options{"w", parse_token(node().token())->cluster, key};
+    link::LinkOptions options{"w", parse_token(node().token())->cluster, key};
     LinkCallbacks callbacks;
     callbacks.on_frame = [](const NodeName&, Frame) {};
     callbacks.on_up = [](const NodeName&, LinkClass) {};
     callbacks.on_down = [](const NodeName&, LinkClass, LinkDown, const std::string&) {};
     callbacks.is_pinned = [](const KeyPin&) { return "n1"; };
-    links_ = std::move(*make_links(std::move(options), std::move(callbacks)));
+    links_ = std::move(*link::make_links(std::move(options), std::move(callbacks)));
     links_->remember({"n1", "127.0.0.1", node().cluster->port()});
     ASSERT_TRUE(eventually([&] { return links_->is_up("n1", LinkClass::control); }));
   }
@@ -40,7 +40,7 @@ class HostileWitness : public testing::Test {
 
   Three three_;
   Member witness_;
-  std::unique_ptr<RealLinks> links_;
+  std::unique_ptr<link::RealLinks> links_;
 };
 
 TEST_F(HostileWitness, cannot_write_read_or_kill) {
@@ -55,7 +55,8 @@ TEST_F(HostileWitness, cannot_write_read_or_kill) {
   for (const PeerMail& message : messages)
     EXPECT_EQ(ask(message), Code::forbidden) << mail::render(message);
   const Bytes request = to_remote(AdminMail(ReadSnapshot{})).bytes;
-  EXPECT_EQ(ask_with({.target = std::string(admin_target), .payload = request}), Code::forbidden);
+  EXPECT_EQ(ask_with({.target = std::string(link::admin_target), .payload = request}),
+            Code::forbidden);
   EXPECT_TRUE(three_.m1.reported("the role of w does not allow"));
 }
 

@@ -158,7 +158,7 @@ class TestNode {
   }
   // Puts key=value and waits for the outcome.
   Status put(const std::string& key, const std::string& value,
-             store::Encoding encoding = store::Encoding::plain) {
+             log::Encoding encoding = log::Encoding::plain) {
     log::Transaction transaction;
     log::Write write;
     write.key = key;

@@ -158,8 +158,8 @@ class RealCluster final : public Cluster {
   Ref<RetentionActor::Mail> retention_;
   uint16_t port_ = 0;
   const std::shared_ptr<link::LinkFaults> link_faults_ = std::make_shared<link::LinkFaults>();
-  RealLinks* real_links_ = nullptr;  // owned by cluster_; null in the simulator
-  MemberId logged_leader_;           // used only by the Raft actor
+  link::RealLinks* real_links_ = nullptr;  // owned by cluster_; null in the simulator
+  MemberId logged_leader_;                 // used only by the Raft actor
 };
 
 // Handles incoming frames. They are decoded on the links' thread, which does not copy their Data.
@@ -304,7 +304,7 @@ Status RealCluster::open() {
     cluster_->refresh();
     return {};
   }
-  LinkOptions options;
+  link::LinkOptions options;
   options.name = setup.self.name;
   options.cluster = setup.identity.secrets.cluster;
   options.key = setup.identity.key;
@@ -322,7 +322,7 @@ Status RealCluster::open() {
     return member && member->worker ? std::optional(link_limits_of(*member)) : std::nullopt;
   };
   if (setup.self.worker) options.join_source = setup.self.host;
-  SHOAL_ASSIGN(auto links, make_links(std::move(options), callbacks()));
+  SHOAL_ASSIGN(auto links, link::make_links(std::move(options), callbacks()));
   port_ = links->port();
   real_links_ = links.get();
   if (!setup.self.port) cluster_->setup.self.port = port_;

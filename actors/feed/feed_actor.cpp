@@ -44,7 +44,7 @@ void FeedHandle::state_advanced() const {
   if (shared_->listens && shared_->listens.exchange(false)) actor_.send_unbounded(StateAdvanced{});
 }
 
-FeedMeasures::FeedMeasures(metrics::Registry& registry)
+FeedMetrics::FeedMetrics(metrics::Registry& registry)
     : sessions(
           registry.gauge("shoal_feed_sessions", "Workers that get their state from this node")),
       opened(registry.counter("shoal_feed_sessions_opened_total",
@@ -56,7 +56,7 @@ FeedMeasures::FeedMeasures(metrics::Registry& registry)
 
 Status FeedActor::start() {
   setup_.handle.note_start();
-  setup_.measures.sessions.set(0);
+  setup_.metrics.sessions.set(0);
   return {};
 }
 
@@ -87,7 +87,7 @@ void FeedActor::advance() {
     for (const auto& [worker, subscriber] : subscribers_) due.insert(worker);
   }
   for (const NodeName& worker : due) serve(worker);
-  setup_.measures.sessions.set(router_ ? int64_t(router_->sessions()) : 0);
+  setup_.metrics.sessions.set(router_ ? int64_t(router_->sessions()) : 0);
 }
 
 void FeedActor::report_budget_warnings() {
@@ -123,7 +123,7 @@ void FeedActor::drop_idle() {
     if (router_) router_->close(each.first);
     return true;
   });
-  setup_.measures.sessions.set(router_ ? int64_t(router_->sessions()) : 0);
+  setup_.metrics.sessions.set(router_ ? int64_t(router_->sessions()) : 0);
   if (subscribers_.empty()) return router_.reset();
   context().later(session_idle_max / 2, [this] { drop_idle(); }, "drop idle");
 }
@@ -197,9 +197,9 @@ void FeedActor::open(const NodeName& worker, Subscriber& subscriber) {
   subscriber.may_open_at =
       std::max(subscriber.may_open_at, began - (open_burst - 1) * open_gap) +
       std::clamp<Duration>(open_cost_factor * (context().now() - began), open_gap, open_delay_max);
-  setup_.measures.sessions.set(int64_t(router_->sessions()));
+  setup_.metrics.sessions.set(int64_t(router_->sessions()));
   if (!transfer.ok()) return std::exchange(subscriber.poll, {})->reply.answer(transfer.status());
-  setup_.measures.opened.add();
+  setup_.metrics.opened.add();
   subscriber.session = poll.session;
   subscriber.sent = 0;
   subscriber.transfer = std::move(*transfer);
@@ -217,8 +217,8 @@ void FeedActor::send_part(Subscriber& subscriber) {
   size_t bytes = 0;
   for (const SentObject& object : part.objects) bytes += object.key.size() + object.body.size();
   for (const std::string& key : part.removed) bytes += key.size();
-  setup_.measures.objects.add(part.objects.size());
-  setup_.measures.bytes.add(bytes);
+  setup_.metrics.objects.add(part.objects.size());
+  setup_.metrics.bytes.add(bytes);
   ++subscriber.sent;
   std::exchange(subscriber.poll, {})->reply.answer(std::move(part));
 }

@@ -67,8 +67,8 @@ class FeedHandle {
   std::shared_ptr<Shared> shared_ = std::make_shared<Shared>();
 };
 
-struct FeedMeasures {
-  explicit FeedMeasures(metrics::Registry& registry);
+struct FeedMetrics {
+  explicit FeedMetrics(metrics::Registry& registry);
   metrics::Gauge& sessions;
   metrics::Counter &opened, &objects, &bytes;
 };
@@ -78,7 +78,7 @@ struct FeedSetup {
   const objects::LocalReplica* replica = nullptr;
   const replica::Leadership* leadership = nullptr;
   Ref<replica::RaftMail> raft;
-  FeedMeasures measures;
+  FeedMetrics metrics;
   Ref<objects::EventsMail> events = {};  // about pods that exceed a budget
 };
 

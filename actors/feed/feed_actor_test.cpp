@@ -15,7 +15,7 @@ class Opening : public ::testing::Test, public TestReplica {
     options.deterministic = true;
     system_ = System::create(std::move(options));
     system_->run({}, {worker<FeedActor>("feed", handle_.actor(),
-                                        FeedSetup{handle_, this, &leadership_, {}, measures_})});
+                                        FeedSetup{handle_, this, &leadership_, {}, metrics_})});
   }
   ~Opening() override { system_->stop(); }
 
@@ -36,7 +36,7 @@ class Opening : public ::testing::Test, public TestReplica {
   mutable ManualClock clock_;
   mutable Duration cost_{};  // of the next view
   metrics::Registry registry_;
-  FeedMeasures measures_{registry_};
+  FeedMetrics metrics_{registry_};
   replica::Leadership leadership_;
   FeedHandle handle_{clock_};
   std::optional<Code> answer_;
@@ -79,7 +79,7 @@ TEST_F(Opening, no_session_is_computed_for_a_worker_that_has_left) {
   handle_.state_advanced();
   system_->run_ready();
   EXPECT_EQ(answer_, Code::expired);
-  EXPECT_EQ(measures_.opened.value(), 0u);
+  EXPECT_EQ(metrics_.opened.value(), 0u);
   open();
   EXPECT_EQ(answer_, Code::ok);
 }

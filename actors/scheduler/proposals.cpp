@@ -289,7 +289,7 @@ void combine_bindings(std::vector<Proposal>& proposals, size_t nodes_max) {
 
 journal::Cause cause_of(const Proposal& proposal) {
   const auto bound = [](const log::Write& write) -> std::string {
-    const auto node = std::ranges::find(write.indexes, "node", &store::IndexKey::index);
+    const auto node = std::ranges::find(write.indexes, "node", &log::IndexKey::index);
     return node == write.indexes.end() ? "reserved for a pod" : "bound to " + node->value;
   };
   if (proposal.binds) return {{journal::Trigger::version}, "", bound};

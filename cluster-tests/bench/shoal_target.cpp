@@ -15,7 +15,7 @@ constexpr Duration connect_timeout = std::chrono::seconds(10);
 
 class ShoalTarget final : public Target {
  public:
-  ShoalTarget(std::unique_ptr<ClientLink> link, const LoadOptions& load)
+  ShoalTarget(std::unique_ptr<link::ClientLink> link, const LoadOptions& load)
       : value_(Bytes::copy(value_of(load))), link_(std::move(link)) {}
 
   void write(int, uint64_t key, std::function<void(bool)> done) override {
@@ -36,18 +36,18 @@ class ShoalTarget final : public Target {
 
  private:
   Bytes value_;
-  std::unique_ptr<ClientLink> link_;
+  std::unique_ptr<link::ClientLink> link_;
 };
 
 }  // namespace
 
 Result<std::unique_ptr<Target>> connect_shoal(const LoadOptions& load) {
-  SHOAL_ASSIGN(auto options, client_of(load.data_dir));
+  SHOAL_ASSIGN(auto options, link::client_of(load.data_dir));
   auto colon = load.address.rfind(':');
   options.node = load.node;
   options.host = load.address.substr(0, colon);
   options.port = static_cast<uint16_t>(std::atoi(load.address.c_str() + colon + 1));
-  SHOAL_ASSIGN(auto link, ClientLink::open(options, connect_timeout));
+  SHOAL_ASSIGN(auto link, link::ClientLink::open(options, connect_timeout));
   return std::unique_ptr<Target>(std::make_unique<ShoalTarget>(std::move(link), load));
 }
 

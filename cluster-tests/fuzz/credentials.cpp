@@ -119,7 +119,7 @@ Texts web_key_seeds() {
 }
 
 bool read_der_certificate(std::string_view der) {
-  is_authority_certificate(der);
+  pkix::is_authority_certificate(der);
   const auto certificate = tls::Certificate::from_der(der);
   if (!certificate.ok()) return false;
   certificate->identity();
@@ -135,10 +135,10 @@ bool read_der_request(std::string_view der) {
   const std::string pem = "-----BEGIN CERTIFICATE REQUEST-----\n" + encode_base64(der) +
                           "\n-----END CERTIFICATE REQUEST-----\n";
   (void)tls::parse_signing_request(pem);
-  const auto wanted = read_signing_request(pem);
+  const auto wanted = pkix::read_signing_request(pem);
   if (!wanted.ok()) return false;
-  for (const auto signer : {client_signer, kubelet_client_signer, kubelet_serving_signer})
-    (void)check_for_signer(signer, {"digital signature", "server auth"}, *wanted);
+  for (const auto signer : {pkix::client_signer, kubelet_client_signer, kubelet_serving_signer})
+    (void)pkix::check_for_signer(signer, {"digital signature", "server auth"}, *wanted);
   (void)test_authority().sign_request(
       {.request_pem = pem,
        .common_name = wanted->common_name,
@@ -164,7 +164,7 @@ bool read_pem(std::string_view text) {
   (void)tls::parse_signing_request(text);
   (void)tls::read_public_keys(text);
   size_t blocks = 0;
-  while (next_pem_block(text)) ++blocks;
+  while (pkix::next_pem_block(text)) ++blocks;
   return blocks > 0;
 }
 
@@ -184,7 +184,7 @@ template <size_t index>
 Texts der_seed() {
   const std::string pem = pem_seeds()[index];
   std::string_view text = pem;
-  return {next_pem_block(text)->bytes};
+  return {pkix::next_pem_block(text)->bytes};
 }
 
 bool read_client_hello(std::string_view bytes) {

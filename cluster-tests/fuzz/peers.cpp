@@ -77,16 +77,16 @@ bool read_encoded(std::string_view bytes) {
 }
 
 std::string frame_bytes(const Frame& frame) {
-  return encode_frame_header(frame) + std::string(frame.payload.view());
+  return link::encode_frame_header(frame) + std::string(frame.payload.view());
 }
 
 bool read_link_frame(std::string_view bytes) {
-  const auto frame = decode_frame(Bytes::copy(bytes));
+  const auto frame = link::decode_frame(Bytes::copy(bytes));
   if (!frame.ok()) return false;
   require(frame->sender.size() <= frame_path_max && frame->target.size() <= frame_path_max,
           "the paths of a frame are within their limit");
-  require(!failure_in(*frame).ok(), "a failure is never read as a success");
-  const auto again = decode_frame(Bytes::copy(frame_bytes(*frame)));
+  require(!link::failure_in(*frame).ok(), "a failure is never read as a success");
+  const auto again = link::decode_frame(Bytes::copy(frame_bytes(*frame)));
   require(again.ok() && frame_bytes(*again) == frame_bytes(*frame),
           "a frame can be encoded and decoded again");
   return true;
@@ -98,7 +98,8 @@ Texts link_frame_seeds() {
                       .sender = "n1/raft",
                       .target = "n2/raft",
                       .payload = Bytes::copy("payload")};
-  return {frame_bytes(request), frame_bytes(response_to(request, Status(Code::conflict, "why")))};
+  return {frame_bytes(request),
+          frame_bytes(link::response_to(request, Status(Code::conflict, "why")))};
 }
 
 // Receives the pieces as a connection does. Returns the messages before the first error, encoded

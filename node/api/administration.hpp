@@ -8,10 +8,10 @@
 #include "actors/cluster/context/cluster.hpp"
 #include "node/base/state/state.hpp"
 
-namespace shoal::node {
+namespace shoal::api {
 
 // Passes all other requests on to `others`. The references must outlive the result.
-std::shared_ptr<api::Extensions> with_admin_api(std::shared_ptr<api::Extensions> others,
-                                                cluster::Cluster& cluster, const State& state);
+std::shared_ptr<Extensions> with_admin_api(std::shared_ptr<Extensions> others,
+                                           cluster::Cluster& cluster, const node::State& state);
 
-}  // namespace shoal::node
+}  // namespace shoal::api

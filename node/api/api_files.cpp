@@ -10,11 +10,8 @@
 #include "actors/scheduler/config/config.hpp"
 #include "schema/base/log/logging.hpp"
 
-namespace shoal::node {
+namespace shoal::api {
 namespace {
-
-using api::OidcProvider;
-using api::TokenWebhook;
 
 constexpr uint64_t megabyte = 1024 * 1024;  // as for kube-apiserver
 
@@ -38,7 +35,7 @@ Result<std::vector<std::unique_ptr<OidcProvider>>> open_issuers(const std::strin
   std::vector<std::unique_ptr<OidcProvider>> issuers;
   if (path.empty()) return issuers;
   SHOAL_ASSIGN(const std::string text, read_setting(flag, path));
-  auto all = api::read_authentication_config(text);
+  auto all = read_authentication_config(text);
   if (!all.ok()) return wrong_file(flag, path, all.status());
   for (auto& one : *all) {
     const std::string issuer = one.issuer;
@@ -47,7 +44,7 @@ Result<std::vector<std::unique_ptr<OidcProvider>>> open_issuers(const std::strin
     issuers.push_back(std::make_unique<OidcProvider>(OidcProvider::Setup{
         .settings = std::move(one),
         .clock = &clock,
-        .fetch = api::fetch_keys,
+        .fetch = fetch_keys,
         .worker = make_serial_executor(pool, "oidc-keys"),
         .on_failed = [issuer](const std::string& why) {
           log_warning("oidc_keys_failed", {{"issuer", issuer}, {"reason", why}});
@@ -64,7 +61,7 @@ Result<std::unique_ptr<TokenWebhook>> open_webhook(const std::string& path,
   constexpr std::string_view flag = "authentication-token-webhook-config-file";
   SHOAL_ASSIGN(const std::string text, read_setting(flag, path));
   const auto folder = std::filesystem::path(path).parent_path();
-  auto server = api::read_webhook_config(text, [&](const std::string& name) {
+  auto server = read_webhook_config(text, [&](const std::string& name) {
     return tls::read_private_file((folder / name).string(), tls::Readers::everybody);
   });
   if (!server.ok()) return wrong_file(flag, path, server.status());
@@ -81,18 +78,19 @@ Result<std::unique_ptr<TokenWebhook>> open_webhook(const std::string& path,
 
 }  // namespace
 
-Result<std::shared_ptr<api::ExternalTokens>> open_external_tokens(
-    const Options& options, const api::Tokens& own, const Clock& clock, BlockingPool& pool,
-    std::shared_ptr<IoLoop> webhook_loop) {
+Result<std::shared_ptr<ExternalTokens>> open_external_tokens(const options::Options& options,
+                                                             const Tokens& own, const Clock& clock,
+                                                             BlockingPool& pool,
+                                                             std::shared_ptr<IoLoop> webhook_loop) {
   SHOAL_ASSIGN(auto issuers, open_issuers(options.authentication_config, own.issuers, clock, pool));
   SHOAL_ASSIGN(auto webhook, open_webhook(options.token_webhook_config_file, own.audiences, clock,
                                           std::move(webhook_loop)));
-  if (issuers.empty() && !webhook) return std::shared_ptr<api::ExternalTokens>();
-  return std::shared_ptr<api::ExternalTokens>(
-      std::make_shared<api::TokenProviders>(std::move(issuers), std::move(webhook)));
+  if (issuers.empty() && !webhook) return std::shared_ptr<ExternalTokens>();
+  return std::shared_ptr<ExternalTokens>(
+      std::make_shared<TokenProviders>(std::move(issuers), std::move(webhook)));
 }
 
-Result<std::shared_ptr<const scheduler::Profiles>> open_profiles(const Options& options) {
+Result<std::shared_ptr<const scheduler::Profiles>> open_profiles(const options::Options& options) {
   constexpr std::string_view flag = "scheduler-config";
   if (options.scheduler_config.empty()) return std::shared_ptr<const scheduler::Profiles>();
   SHOAL_ASSIGN(const std::string text, read_setting(flag, options.scheduler_config));
@@ -101,12 +99,13 @@ Result<std::shared_ptr<const scheduler::Profiles>> open_profiles(const Options& 
   return profiles;
 }
 
-Result<std::shared_ptr<api::AuditLog>> open_audit_log(const Options& options, const Clock& clock,
+Result<std::shared_ptr<api::AuditLog>> open_audit_log(const options::Options& options,
+                                                      const Clock& clock,
                                                       metrics::Registry& metrics) {
   if (options.audit_policy_file.empty()) return std::shared_ptr<api::AuditLog>();
   SHOAL_ASSIGN(const std::string text,
                read_setting("audit-policy-file", options.audit_policy_file));
-  auto policy = api::AuditPolicy::read(text);
+  auto policy = AuditPolicy::read(text);
   if (!policy.ok())
     return wrong_file("audit-policy-file", options.audit_policy_file, policy.status());
   auto log = api::AuditLog::open(
@@ -124,4 +123,4 @@ Result<std::shared_ptr<api::AuditLog>> open_audit_log(const Options& options, co
   return log;
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::api

@@ -24,18 +24,20 @@ class BlockingPool;
 class IoLoop;
 }  // namespace shoal
 
-namespace shoal::node {
+namespace shoal::api {
 
 // Returns null if the options name no issuer. `own` are the tokens of this cluster.
-Result<std::shared_ptr<api::ExternalTokens>> open_external_tokens(
-    const Options& options, const api::Tokens& own, const Clock& clock, BlockingPool& pool,
-    std::shared_ptr<IoLoop> webhook_loop);
+Result<std::shared_ptr<ExternalTokens>> open_external_tokens(const options::Options& options,
+                                                             const Tokens& own, const Clock& clock,
+                                                             BlockingPool& pool,
+                                                             std::shared_ptr<IoLoop> webhook_loop);
 
 // Returns null if the options name no configuration of the scheduler.
-Result<std::shared_ptr<const scheduler::Profiles>> open_profiles(const Options& options);
+Result<std::shared_ptr<const scheduler::Profiles>> open_profiles(const options::Options& options);
 
 // Returns null if the options ask for no audit log.
-Result<std::shared_ptr<api::AuditLog>> open_audit_log(const Options& options, const Clock& clock,
+Result<std::shared_ptr<api::AuditLog>> open_audit_log(const options::Options& options,
+                                                      const Clock& clock,
                                                       metrics::Registry& metrics);
 
-}  // namespace shoal::node
+}  // namespace shoal::api

@@ -9,15 +9,15 @@
 #include "node/runtime/shim/host/files.hpp"
 #include "schema/base/log/logging.hpp"
 
-namespace shoal::node {
+namespace shoal::api {
 namespace {
 
-constexpr Duration open_requests_grace = std::chrono::seconds(1);
+constexpr shoal::Duration open_requests_grace = std::chrono::seconds(1);
 // The clients of the kubelet API send no bodies.
 constexpr http::ServerLimits kubelet_limits{
     .body_bytes_max = 64 * 1024, .streams_max = 25, .server_body_bytes_max = 16 << 20};
 
-bool is_taken(const Endpoint& endpoint) {
+bool is_taken(const options::Endpoint& endpoint) {
   const auto ip = parse_ipv4(endpoint.host);
   const shim::Fd probe(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   if (!ip || !probe) return false;
@@ -30,17 +30,19 @@ bool is_taken(const Endpoint& endpoint) {
 
 }  // namespace
 
-Status ApiListeners::install(const tls::KeyPair& certificate, RenewableCertificate::Source source,
+Status ApiListeners::install(const tls::KeyPair& certificate,
+                             identity::RenewableCertificate::Source source,
                              const std::string& client_ca_pem) {
-  if (source == RenewableCertificate::Source::authority)
+  if (source == identity::RenewableCertificate::Source::authority)
     SHOAL_TRY(serve_kubelet_api(certificate, client_ca_pem));
   http::ServerOptions serve;
   if (!options_.tls_cert_file.empty()) {
-    auto& context = source == RenewableCertificate::Source::file ? file_tls_ : issued_tls_;
+    auto& context =
+        source == identity::RenewableCertificate::Source::file ? file_tls_ : issued_tls_;
     SHOAL_ASSIGN(context, http::TlsContext::server(certificate, client_ca_pem));
     if (api_server_ || !file_tls_.load()) return {};
     serve.tls = http::TlsContext::by_server_name([this](std::string_view name) {
-      return (name == internal_server_name ? issued_tls_ : file_tls_).load();
+      return (name == identity::internal_server_name ? issued_tls_ : file_tls_).load();
     });
   }
   if (api_server_) return api_server_->set_certificate(certificate, client_ca_pem);
@@ -72,12 +74,12 @@ Status ApiListeners::serve_kubelet_api(const tls::KeyPair& certificate,
 }
 
 void ApiListeners::stop() {
-  if (kubelet_server_) kubelet_server_->stop(Duration::zero());
+  if (kubelet_server_) kubelet_server_->stop(shoal::Duration::zero());
   if (api_server_) api_server_->stop(open_requests_grace);
 }
 
-void give_up_taken_kubelet_port(Options& options) {
-  Endpoint& endpoint = options.listen_kubelet;
+void give_up_taken_kubelet_port(options::Options& options) {
+  options::Endpoint& endpoint = options.listen_kubelet;
   if (endpoint.port == 0 || !is_taken(endpoint)) return;
   log_warning(
       "kubelet_port_taken",
@@ -85,4 +87,4 @@ void give_up_taken_kubelet_port(Options& options) {
   endpoint.port = 0;
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::api

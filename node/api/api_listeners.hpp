@@ -10,12 +10,12 @@
 #include "node/identity/node_certificates.hpp"
 #include "node/options/options.hpp"
 
-namespace shoal::node {
+namespace shoal::api {
 
-class ApiListeners final : public TlsServers {
+class ApiListeners final : public identity::TlsServers {
  public:
   // `options` must outlive this object.
-  ApiListeners(const Options& options, std::shared_ptr<http::Responder> api,
+  ApiListeners(const options::Options& options, std::shared_ptr<http::Responder> api,
                std::shared_ptr<http::Responder> kubelet, SupervisorRef supervisor)
       : options_(options),
         api_(std::move(api)),
@@ -23,17 +23,19 @@ class ApiListeners final : public TlsServers {
         supervisor_(std::move(supervisor)) {}
   ~ApiListeners() override { stop(); }
 
-  Status install(const tls::KeyPair& certificate, RenewableCertificate::Source source,
+  Status install(const tls::KeyPair& certificate, identity::RenewableCertificate::Source source,
                  const std::string& client_ca_pem) override;
   uint16_t api_port() const override { return api_server_->port(); }
-  void disconnect_clients(Duration grace) override { api_server_->disconnect_clients(grace); }
+  void disconnect_clients(shoal::Duration grace) override {
+    api_server_->disconnect_clients(grace);
+  }
   // Closes the ports, and gives open requests to the API a moment to finish.
   void stop();
 
  private:
   Status serve_kubelet_api(const tls::KeyPair& certificate, const std::string& client_ca_pem);
 
-  const Options& options_;
+  const options::Options& options_;
   const std::shared_ptr<http::Responder> api_, kubelet_;
   const SupervisorRef supervisor_;
   std::atomic<std::shared_ptr<const http::TlsContext>> issued_tls_, file_tls_;  // --tls-cert-file
@@ -44,6 +46,6 @@ class ApiListeners final : public TlsServers {
 // Sets the port of the kubelet API to 0 if it is in use. A pod may hold the port, and only a
 // running node can remove that pod. The node then does not publish the port, because clients would
 // send their tokens to its holder.
-void give_up_taken_kubelet_port(Options& options);
+void give_up_taken_kubelet_port(options::Options& options);
 
-}  // namespace shoal::node
+}  // namespace shoal::api

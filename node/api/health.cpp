@@ -6,7 +6,7 @@
 
 #include "storage/replica/replica.capnp.hpp"
 
-namespace shoal::node {
+namespace shoal::api {
 namespace {
 
 // Combines simultaneous requests: a question is asked once, and everybody who asks meanwhile gets
@@ -73,7 +73,7 @@ Result<Done> disk_serves(const Result<raft::RaftStatus>& status, disk_pressure::
 // much later. Test environments do so every 100 ms.
 void await_bootstrap(const std::function<bool()>& bootstrapped, const Later& later, int looks,
                      const Reply<Done>& reply) {
-  constexpr Duration pause = std::chrono::milliseconds(5);
+  constexpr shoal::Duration pause = std::chrono::milliseconds(5);
   const bool done = bootstrapped();
   if (done || looks * pause >= health_timeout)
     return reply.answer(reported(done, "the default objects do not exist yet"));
@@ -85,7 +85,7 @@ Result<Done> replica_serves(const Result<Done>& caught_up) {
   return reported(false, "not caught up with the leader: " + caught_up.status().message());
 }
 
-api::HealthCheck shutdown_check(const HealthSetup& setup) {
+HealthCheck shutdown_check(const HealthSetup& setup) {
   return {"shutdown",
           [ask = setup.stopping](Reply<Done> reply) {
             reply.answer(reported(!ask(), "this node is shutting down"));
@@ -102,13 +102,13 @@ std::string why_held(LogIndex held) {
          "raft skip " + entry + "`";
 }
 
-std::vector<api::HealthCheck> node_health(const HealthSetup& setup) {
+std::vector<HealthCheck> node_health(const HealthSetup& setup) {
   const auto get_status = [actor = setup.raft](Reply<raft::RaftStatus> reply) {
     (void)actor.send(replica::GetStatus{std::move(reply)});
   };
   auto raft = std::make_shared<Shared<raft::RaftStatus>>(get_status, setup);
   auto replica = std::make_shared<Shared<Done>>(setup.catch_up, setup);
-  std::vector<api::HealthCheck> checks;
+  std::vector<HealthCheck> checks;
   checks.push_back({"raft", [raft](Reply<Done> reply) {
                       raft->ask([reply](auto status) { reply.answer(raft_lives(status)); });
                     }});
@@ -145,8 +145,8 @@ std::vector<api::HealthCheck> node_health(const HealthSetup& setup) {
   return checks;
 }
 
-std::vector<api::HealthCheck> worker_health(const HealthSetup& setup,
-                                            std::function<Status()> check_node) {
+std::vector<HealthCheck> worker_health(const HealthSetup& setup,
+                                       std::function<Status()> check_node) {
   const auto upstream = std::make_shared<Shared<Done>>(setup.catch_up, setup);
   const auto ask_upstream = [upstream](Reply<Done> reply) {
     upstream->ask([reply](auto done) { reply.answer(replica_serves(done)); });
@@ -158,4 +158,4 @@ std::vector<api::HealthCheck> worker_health(const HealthSetup& setup,
   return {{"upstream", ask_upstream, true}, {"node", ask_node, true}, shutdown_check(setup)};
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::api

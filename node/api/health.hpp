@@ -26,14 +26,15 @@
 #include "storage/raft/raft.hpp"
 #include "storage/replica/handles.hpp"
 
-namespace shoal::node {
+namespace shoal::api {
 
-inline constexpr Duration health_timeout = std::chrono::seconds(1);  // time limit for each check
+inline constexpr shoal::Duration health_timeout =
+    std::chrono::seconds(1);  // time limit for each check
 // Maximum number of requests that share one check.
 inline constexpr size_t health_waiters_max = 1000;
 
 // Runs a job after a delay.
-using Later = std::function<void(Duration delay, std::function<void()> job)>;
+using Later = std::function<void(shoal::Duration delay, std::function<void()> job)>;
 
 // The checks reach actors only by messages, through `raft` and `catch_up`. The functions read
 // thread-safe state, ask the environment or set a timer; none runs code of an actor.
@@ -54,9 +55,9 @@ struct HealthSetup {
 // Describes the state of a replica that has stopped applying entries, for clients and the log.
 std::string why_held(LogIndex held);
 
-std::vector<api::HealthCheck> node_health(const HealthSetup& setup);
+std::vector<HealthCheck> node_health(const HealthSetup& setup);
 // Uses only catch_up, stopping and later of the setup.
-std::vector<api::HealthCheck> worker_health(const HealthSetup& setup,
-                                            std::function<Status()> check_node);
+std::vector<HealthCheck> worker_health(const HealthSetup& setup,
+                                       std::function<Status()> check_node);
 
-}  // namespace shoal::node
+}  // namespace shoal::api

@@ -4,17 +4,17 @@
 
 #include <algorithm>
 
-namespace shoal::node {
+namespace shoal::api {
 namespace {
 
 // Its requests have no bodies, but each stream of a pod is a connection.
 constexpr http::ServerLimits worker_port_limits{
     .body_bytes_max = 64 * 1024, .streams_max = 25, .server_body_bytes_max = 16 << 20};
-constexpr Duration retired_authority_grace = std::chrono::seconds(1);
+constexpr shoal::Duration retired_authority_grace = std::chrono::seconds(1);
 
 }  // namespace
 
-Result<std::shared_ptr<WorkerListener>> WorkerListener::open(const Endpoint& endpoint) {
+Result<std::shared_ptr<WorkerListener>> WorkerListener::open(const options::Endpoint& endpoint) {
   std::shared_ptr<WorkerListener> self(new WorkerListener());
   self->server_ = {.address = endpoint.host, .port = endpoint.port, .limits = worker_port_limits};
   if (const Status opened = http::open_port(self->server_); !opened.ok())
@@ -62,7 +62,7 @@ void WorkerListener::stop() {
   if (server_.listener >= 0) close(std::exchange(server_.listener, -1));
   const auto listener = listener_;
   lock.unlock();
-  if (listener) listener->stop(Duration::zero());
+  if (listener) listener->stop(shoal::Duration::zero());
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::api

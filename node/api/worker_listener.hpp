@@ -9,12 +9,12 @@
 #include "node/identity/kubelet_port/credentials.capnp.hpp"
 #include "node/options/options.hpp"
 
-namespace shoal::node {
+namespace shoal::api {
 
 class WorkerListener {
  public:
   // With port 0, the kernel chooses a free port.
-  static Result<std::shared_ptr<WorkerListener>> open(const Endpoint& endpoint);
+  static Result<std::shared_ptr<WorkerListener>> open(const options::Endpoint& endpoint);
   ~WorkerListener() { stop(); }
 
   // Call this before install(). The actor of the port will start below `supervisor`.
@@ -36,4 +36,4 @@ class WorkerListener {
   bool stopped_ = false;
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::api

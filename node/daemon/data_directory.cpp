@@ -17,7 +17,7 @@
 #include "storage/log/directory/version_file.hpp"
 #include "storage/replica/apply_page.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 namespace fs = std::filesystem;
@@ -87,7 +87,7 @@ uint64_t this_program() {
 
 // Records which entry is being applied, so that an entry that crashes the process is recognized
 // after the restart.
-Status watch_apply(replica::DiskParts& parts, const Options& options) {
+Status watch_apply(replica::DiskParts& parts, const options::Options& options) {
   SHOAL_ASSIGN(parts.page,
                replica::ApplyPage::open(options.data_dir + "/apply.page", this_program()));
   if (options.allow_faults)
@@ -95,7 +95,7 @@ Status watch_apply(replica::DiskParts& parts, const Options& options) {
   return {};
 }
 
-cluster::Member member_of(const Options& options, MemberId id) {
+cluster::Member member_of(const options::Options& options, MemberId id) {
   cluster::Member self;
   self.name = options.name;
   self.id = id;
@@ -112,7 +112,7 @@ cluster::Member member_of(const Options& options, MemberId id) {
   return self;
 }
 
-cluster::EntryOptions entry_of(const Options& options, const cluster::Member& self) {
+cluster::EntryOptions entry_of(const options::Options& options, const cluster::Member& self) {
   cluster::EntryOptions entry;
   entry.data_dir = options.data_dir;
   entry.self = self;
@@ -128,7 +128,7 @@ cluster::EntryOptions entry_of(const Options& options, const cluster::Member& se
 }
 
 // Sets the identity and the role. `id` is the member id in the log.
-Status enter_as(const Options& options, MemberId id, StateParts& parts) {
+Status enter_as(const options::Options& options, MemberId id, node::StateParts& parts) {
   if (options.join.port && !options.join.host.starts_with("127.") &&
       options.advertise.starts_with("127."))
     log_warning("loopback_advertised",
@@ -163,7 +163,7 @@ Status delete_former_replica(const std::string& data_dir) {
 }
 
 // A worker keeps its state only in memory. Its log on disk only provides its member id.
-Status use_no_databases(StateParts& parts) {
+Status use_no_databases(node::StateParts& parts) {
   auto log_engine = engine::make_discarding_engine();
   auto state_engine = engine::make_discarding_engine();
   parts.log_engine = log_engine.get();
@@ -173,8 +173,8 @@ Status use_no_databases(StateParts& parts) {
   return {};
 }
 
-Status open_databases(const Options& options, metrics::Registry& metrics,
-                      engine::FaultyDisk& faults, StateParts& parts) {
+Status open_databases(const options::Options& options, metrics::Registry& metrics,
+                      engine::FaultyDisk& faults, node::StateParts& parts) {
   SHOAL_ASSIGN(auto log_engine, open_log(options.data_dir));
   if (options.allow_faults) log_engine = faults.wrap(std::move(log_engine));
   log_engine = measured_log(std::move(log_engine), metrics);
@@ -203,7 +203,7 @@ Status open_databases(const Options& options, metrics::Registry& metrics,
   return watch_apply(parts.disk, options);
 }
 
-void start_executors(metrics::Registry& metrics, StateParts& parts) {
+void start_executors(metrics::Registry& metrics, node::StateParts& parts) {
   const auto start = [&](const std::string& name, const ThreadOptions& options) {
     auto executor = make_thread_executor("shoal-" + name, options);
     parts.executor_actors.push_back(executor->actor(name));
@@ -217,10 +217,11 @@ void start_executors(metrics::Registry& metrics, StateParts& parts) {
   parts.scrub_executor = start("scrub", {});
 }
 
-Result<std::unique_ptr<State>> load_state(const Options& options, metrics::Registry& metrics,
-                                          engine::FaultyDisk& faults) {
+Result<std::unique_ptr<node::State>> load_state(const options::Options& options,
+                                                metrics::Registry& metrics,
+                                                engine::FaultyDisk& faults) {
   SHOAL_TRY(log::check_directory(options.data_dir, options.levels));
-  StateParts parts;
+  node::StateParts parts;
   SHOAL_TRY(open_databases(options, metrics, faults, parts));
   start_executors(metrics, parts);
   replica::DiskParts& disk = parts.disk;
@@ -237,7 +238,7 @@ Result<std::unique_ptr<State>> load_state(const Options& options, metrics::Regis
     exit_failed_disk(status);
   };
   disk.on_damage = [&options](const Status& damage) { handle_damage(options, damage); };
-  return State::open(std::move(parts));
+  return node::State::open(std::move(parts));
 }
 
 // The log is moved last, because a node without a log asks to rejoin.
@@ -259,7 +260,7 @@ Status set_aside(const std::string& data_dir) {
 
 // Only the state is lost. The node remains the same member, but cannot become the leader until
 // another member has sent it a state.
-Status check_lost_state(const Options& options, State& state) {
+Status check_lost_state(const options::Options& options, node::State& state) {
   const auto first = state.disk().log().first_index().value;
   const auto meta = state.disk().log().start_meta();
   if (meta && meta->membership.voters == std::vector{state.member()})
@@ -274,8 +275,9 @@ Status check_lost_state(const Options& options, State& state) {
   return {};
 }
 
-Result<std::unique_ptr<State>> load_or_rejoin(const Options& options, metrics::Registry& metrics,
-                                              engine::FaultyDisk& faults) {
+Result<std::unique_ptr<node::State>> load_or_rejoin(const options::Options& options,
+                                                    metrics::Registry& metrics,
+                                                    engine::FaultyDisk& faults) {
   std::error_code error;
   const bool asked = fs::exists(options.data_dir + rebuild_file, error);
   const bool others = cluster::others_are_a_group(options.data_dir, options.name);
@@ -296,16 +298,16 @@ Result<std::unique_ptr<State>> load_or_rejoin(const Options& options, metrics::R
 
 }  // namespace
 
-Result<std::unique_ptr<State>> open_data_directory(const Options& options,
-                                                   metrics::Registry& metrics,
-                                                   engine::FaultyDisk& faults) {
-  release_disk_reserve(options.data_dir);
+Result<std::unique_ptr<node::State>> open_data_directory(const options::Options& options,
+                                                         metrics::Registry& metrics,
+                                                         engine::FaultyDisk& faults) {
+  node::release_disk_reserve(options.data_dir);
   auto state = load_or_rejoin(options, metrics, faults);
-  if (state.ok()) keep_disk_reserve(options.data_dir);
+  if (state.ok()) node::keep_disk_reserve(options.data_dir);
   return state;
 }
 
-void handle_damage(const Options& options, const Status& damage) {
+void handle_damage(const options::Options& options, const Status& damage) {
   if (cluster::others_are_a_group(options.data_dir, options.name)) exit_failed_disk(damage);
   log_error("disk_damaged", {{"alone", true}, {"reason", damage.message()}});
 }
@@ -317,4 +319,4 @@ disk_pressure::DiskSpace disk_space_of(const std::string& directory) {
   return {space.available, space.capacity};
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -18,18 +18,18 @@
 #include "schema/base/status.hpp"
 #include "storage/engine/fault/faulty_disk.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 
 // Returns forbidden, without opening anything, if the directory has a newer format or a feature
 // level that this program does not support. If a disk fails later, the process ends. The arguments
 // must outlive the result. With --allow-faults, `faults` sees the writes of the log.
-Result<std::unique_ptr<State>> open_data_directory(const Options& options,
-                                                   metrics::Registry& metrics,
-                                                   engine::FaultyDisk& faults);
+Result<std::unique_ptr<node::State>> open_data_directory(const options::Options& options,
+                                                         metrics::Registry& metrics,
+                                                         engine::FaultyDisk& faults);
 
 // Handles damage on the disk to data that is also in memory. If other members have the data, the
 // process ends and rejoins. Otherwise the node continues and reports the problem.
-void handle_damage(const Options& options, const Status& damage);
+void handle_damage(const options::Options& options, const Status& damage);
 
 // Returns the free space on the disk with this directory. If it cannot be determined, the result is
 // a large disk without free space.
@@ -40,4 +40,4 @@ disk_pressure::DiskSpace disk_space_of(const std::string& directory);
 // thread is created.
 Status skip_fsync();
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -11,7 +11,7 @@
 #include <cstring>
 #include <iterator>
 
-namespace shoal::node {
+namespace shoal::daemon {
 
 // A seccomp filter answers these system calls with success. It compares only their numbers, which
 // is enough because the process makes only system calls of its own architecture.
@@ -35,4 +35,4 @@ Status skip_fsync() {
   return {Code::unavailable, std::string("cannot switch off fsync: ") + std::strerror(errno)};
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

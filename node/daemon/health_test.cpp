@@ -8,7 +8,7 @@
 #include "storage/replica/applied_gate.hpp"
 #include "storage/replica/testing/fakes.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 // A node whose parts answer as the test requests, with a simulated clock.
@@ -21,10 +21,10 @@ struct HealthFixture {
   std::vector<Reply<LogIndex>> catching_up;
   std::vector<Reply<raft::RaftStatus>> unanswered;
   std::vector<std::function<void()>> timers;
-  std::vector<api::HealthCheck> checks = node_health(made());
+  std::vector<api::HealthCheck> checks = api::node_health(made());
 
-  HealthSetup made() {
-    HealthSetup health;
+  api::HealthSetup made() {
+    api::HealthSetup health;
     health.raft = fake_actor<replica::RaftMail>([this](replica::RaftMail m) {
       if (auto* read = std::get_if<replica::ReadIndex>(&m))
         return catching_up.push_back(read->reply);
@@ -130,7 +130,7 @@ TEST(NodeHealth, the_answer_waits_for_the_default_objects_for_a_second) {
 }
 
 TEST(NodeHealth, is_served_and_a_hanging_disk_makes_the_node_unready_but_live) {
-  OneNode node([](Options& options) { options.allow_faults = true; });
+  OneNode node([](options::Options& options) { options.allow_faults = true; });
   ASSERT_TRUE(node.started().ok()) << node.started().message();
   auto ready = [](const auto& response) { return response.status == 200; };
   ASSERT_TRUE(node.until("/readyz", ready)) << node.last();
@@ -159,4 +159,4 @@ TEST(NodeHealth, is_served_and_a_hanging_disk_makes_the_node_unready_but_live) {
 }
 
 }  // namespace
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -10,7 +10,7 @@
 #include "schema/base/files.hpp"
 #include "schema/base/golden/golden.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 struct MetricSample {
@@ -126,4 +126,4 @@ TEST(NodeMetrics, are_well_formed_and_match_the_documentation) {
 }
 
 }  // namespace
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -9,7 +9,7 @@
 
 #include "node/daemon/testing/one_node.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 size_t count(std::string_view text, std::string_view what) {
@@ -54,7 +54,7 @@ bool may_create_pods(OneNode& node) {
 }
 
 TEST(OneNode, a_deployment_runs_on_simulated_nodes) {
-  OneNode node([](Options& options) { options.simulated_nodes = 3; });
+  OneNode node([](options::Options& options) { options.simulated_nodes = 3; });
   ASSERT_TRUE(node.started().ok()) << node.started().message();
   ASSERT_TRUE(may_create_pods(node)) << node.last();
   ASSERT_TRUE(node.until("/api/v1/nodes", [](const http::Response& response) {
@@ -122,7 +122,7 @@ std::string text_after(const std::string& page, const std::string& before) {
 }
 
 TEST(OneNode, removes_old_history_and_events_and_answers_410) {
-  OneNode node([](Options& options) {
+  OneNode node([](options::Options& options) {
     options.history = std::chrono::milliseconds(200);
     options.event_ttl = std::chrono::milliseconds(200);
   });
@@ -170,7 +170,7 @@ TEST(OneNode, syncs_nothing_and_writes_nothing_while_nothing_happens) {
   constexpr auto quiet = std::chrono::milliseconds(1500);
   const char* syncs = "etcd_disk_wal_fsync_duration_seconds_count";
   const char* puts = "etcd_mvcc_put_total";
-  OneNode node([](Options& options) { options.simulated_nodes = 2; });
+  OneNode node([](options::Options& options) { options.simulated_nodes = 2; });
   ASSERT_TRUE(node.started().ok()) << node.started().message();
   ASSERT_TRUE(may_create_pods(node)) << node.last();
   // The start is complete when nothing is written for some time. Leases are renewed every 40 s.
@@ -190,4 +190,4 @@ TEST(OneNode, syncs_nothing_and_writes_nothing_while_nothing_happens) {
 }
 
 }  // namespace
-}  // namespace shoal::node
+}  // namespace shoal::daemon

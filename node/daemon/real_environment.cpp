@@ -14,7 +14,7 @@
 #include "schema/base/log/logging.hpp"
 #include "storage/log/directory/version_file.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 constexpr std::chrono::nanoseconds kill_after_answer = std::chrono::milliseconds(100);
@@ -32,7 +32,7 @@ void kill_process_soon() {
 }
 
 // A witness applies no entries, so the other members report the level to it.
-void follow_feature_level(const Options& options, uint32_t level) {
+void follow_feature_level(const options::Options& options, uint32_t level) {
   if (auto noted = log::note_level(options.data_dir, level); !noted.ok())
     log_warning("level_not_noted", {{"reason", noted.message()}});
   if (auto known = log::check_level(level, options.levels); !known.ok()) exit_unknown_level(known);
@@ -40,9 +40,9 @@ void follow_feature_level(const Options& options, uint32_t level) {
 
 }  // namespace
 
-RealEnvironment::RealEnvironment(Options options)
+RealEnvironment::RealEnvironment(options::Options options)
     : options_(std::move(options)),
-      running_page_(open_running_page()),
+      running_page_(guard::open_running_page()),
       pool_(make_blocking_pool(ThreadCounts::of_this_machine().blocking_max)) {}
 
 SystemOptions RealEnvironment::system_options() {
@@ -53,8 +53,8 @@ SystemOptions RealEnvironment::system_options() {
   return system;
 }
 
-Result<std::unique_ptr<State>> RealEnvironment::open_state(metrics::Registry& metrics) {
-  SHOAL_TRY(make_private_directory(options_.data_dir));
+Result<std::unique_ptr<node::State>> RealEnvironment::open_state(metrics::Registry& metrics) {
+  SHOAL_TRY(guard::make_private_directory(options_.data_dir));
   unlink(cluster::removal_note_of(options_.data_dir).c_str());
   return open_data_directory(options_, metrics, disk_);
 }
@@ -81,7 +81,7 @@ void RealEnvironment::set_links(cluster::ClusterSetup& setup) {
 }
 
 agent::NodeFacts RealEnvironment::measure_machine() const {
-  const bool containerd = options_.runtime == RuntimeChoice::cri;
+  const bool containerd = options_.runtime == options::RuntimeChoice::cri;
   return agent::measure_node(containerd ? options_.containers.kubelet_dir : options_.data_dir);
 }
 
@@ -95,7 +95,7 @@ std::string RealEnvironment::pod_range(const std::string& assigned) const {
 }
 
 Result<std::vector<ActorSpec>> RealEnvironment::open_runtime(agent::AgentSetup& setup) {
-  if (options_.runtime == RuntimeChoice::simulated) return std::vector<ActorSpec>();
+  if (options_.runtime == options::RuntimeChoice::simulated) return std::vector<ActorSpec>();
   setup.pool = pool_.get();
   return open_containers(options_, setup);
 }
@@ -112,4 +112,4 @@ void RealEnvironment::change_role(bool worker) {
   exit_to_change_role(worker);
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -10,11 +10,11 @@
 #include "schema/actor/blocking.hpp"
 #include "storage/engine/fault/faulty_disk.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 
 class RealEnvironment final : public Environment {
  public:
-  explicit RealEnvironment(Options options);
+  explicit RealEnvironment(options::Options options);
 
   Needs provides() const override { return needs_sockets | needs_host | needs_cryptography; }
   const Clock& clock() const override { return options_.allow_faults ? clock_ : system_clock(); }
@@ -22,7 +22,7 @@ class RealEnvironment final : public Environment {
   FaultyParts faulty_parts() override { return {&disk_, &clock_}; }
   SystemOptions system_options() override;
 
-  Result<std::unique_ptr<State>> open_state(metrics::Registry& metrics) override;
+  Result<std::unique_ptr<node::State>> open_state(metrics::Registry& metrics) override;
   disk_pressure::DiskSpace disk_space() const override;
   void set_links(cluster::ClusterSetup& setup) override;
 
@@ -35,7 +35,7 @@ class RealEnvironment final : public Environment {
   void change_role(bool worker) override;
 
  private:
-  const Options options_;
+  const options::Options options_;
   SkewedClock clock_{system_clock()};
   mutable engine::FaultyDisk disk_;
   const std::unique_ptr<RunningPage> running_page_;  // null without a guard
@@ -47,9 +47,9 @@ class RealEnvironment final : public Environment {
 
 // If the machine has another address in the network of the advertised one, changes `options` to it.
 // Returns `unavailable` if it has no address in that network, so that the guard tries again.
-Status follow_own_address(Options& options);
+Status follow_own_address(options::Options& options);
 
 // Whether the machine has lost the address since follow_own_address(). The node must then restart.
-bool has_lost_own_address(const Options& options);
+bool has_lost_own_address(const options::Options& options);
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -2,7 +2,7 @@
 
 #include "schema/base/log/logging.hpp"
 
-namespace shoal::node {
+namespace shoal::identity {
 namespace {
 
 // Validity depends on the wall clock, which can be changed at any time.
@@ -29,4 +29,4 @@ void CertificatesActor::on(const Renew&) {
   send_later(pause_, Renew{});
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::identity

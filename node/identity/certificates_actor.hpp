@@ -7,7 +7,7 @@
 #include "node/identity/node_identity.capnp.hpp"
 #include "schema/actor/actor.hpp"
 
-namespace shoal::node {
+namespace shoal::identity {
 
 class CertificatesActor final : public Actor<CertificatesActor, CertificatesMail> {
  public:
@@ -26,4 +26,4 @@ class CertificatesActor final : public Actor<CertificatesActor, CertificatesMail
   Duration pause_ = std::chrono::milliseconds(100);
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::identity

@@ -6,9 +6,10 @@
 #include "actors/net/tls/authority.hpp"
 #include "node/identity/credentials.hpp"
 
-namespace shoal::node {
+namespace shoal::identity {
 
-Result<std::unique_ptr<ClusterKeys>> ClusterKeys::open(const Options& options, State& state) {
+Result<std::unique_ptr<ClusterKeys>> ClusterKeys::open(const options::Options& options,
+                                                       node::State& state) {
   const auto& secrets = state.identity().secrets;
   Result<keys::KeySet> known =
       keys::KeySet{.data_keys = {secrets.data_key},
@@ -51,7 +52,7 @@ Result<std::string> sign(const tls::Authority& authority,
   const auto has = [&](std::string_view usage) {
     return std::ranges::find(parameters.usages, usage) != parameters.usages.end();
   };
-  const RequestedCertificate& wanted = parameters.wanted;
+  const pkix::RequestedCertificate& wanted = parameters.wanted;
   return authority.sign_request({.request_pem = parameters.request_pem,
                                  .common_name = wanted.common_name,
                                  .organizations = wanted.organizations,
@@ -78,4 +79,4 @@ std::shared_ptr<const api::Tokens> with_authority(const api::Tokens& tokens,
   return made;
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::identity

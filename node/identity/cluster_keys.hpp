@@ -12,12 +12,13 @@
 #include "node/base/state/state.hpp"
 #include "node/options/options.hpp"
 
-namespace shoal::node {
+namespace shoal::identity {
 
 class ClusterKeys {
  public:
   // Also lets the views of `state` decrypt Secrets. The arguments must outlive the result.
-  static Result<std::unique_ptr<ClusterKeys>> open(const Options& options, State& state);
+  static Result<std::unique_ptr<ClusterKeys>> open(const options::Options& options,
+                                                   node::State& state);
 
   const std::shared_ptr<const keys::NodeKeys>& node_keys() const { return keys_; }
   // The certificate of the oldest authority that the node's files contained at its start.
@@ -47,4 +48,4 @@ using CurrentAuthority = std::function<Result<tls::Authority>()>;
 std::shared_ptr<const api::Tokens> with_authority(const api::Tokens& tokens,
                                                   CurrentAuthority current);
 
-}  // namespace shoal::node
+}  // namespace shoal::identity

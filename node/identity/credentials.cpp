@@ -15,7 +15,7 @@
 #include "schema/base/sha256.hpp"
 #include "schema/base/text.hpp"
 
-namespace shoal::node {
+namespace shoal::identity {
 namespace {
 
 struct StaticToken {
@@ -62,7 +62,7 @@ bool is_ipv6_host(const std::string& host) {
 
 // An empty host stands for this node.
 std::string kubeconfig_for(const std::string& trusted_pem, const tls::KeyPair& admin,
-                           const Options& options, std::string host, uint16_t port) {
+                           const options::Options& options, std::string host, uint16_t port) {
   if (host.empty())
     host = options.listen_api.host == "0.0.0.0" ? options.advertise : options.listen_api.host;
   const auto names = server_names(options);
@@ -76,7 +76,7 @@ std::string kubeconfig_for(const std::string& trusted_pem, const tls::KeyPair& a
 
 }  // namespace
 
-tls::ServerNames server_names(const Options& options) {
+tls::ServerNames server_names(const options::Options& options) {
   tls::ServerNames names;
   names.dns = {options.name,
                "localhost",
@@ -104,15 +104,17 @@ Result<tls::KeyPair> read_certificate(const std::string& certificate_file,
   return pair;
 }
 
-Result<std::string> client_authorities(const std::string& authority_pem, const Options& options) {
+Result<std::string> client_authorities(const std::string& authority_pem,
+                                       const options::Options& options) {
   if (options.client_ca_file.empty()) return authority_pem;
   SHOAL_ASSIGN(auto more, read_user_file(options.client_ca_file));
   SHOAL_TRY(tls::Certificate::from_pem(more));
   return authority_pem + "\n" + more;
 }
 
-Result<TrustedClients> trusted_clients(const std::string& authority_pem, const Options& options) {
-  const FrontProxyOptions& proxy = options.front_proxy;
+Result<TrustedClients> trusted_clients(const std::string& authority_pem,
+                                       const options::Options& options) {
+  const options::FrontProxyOptions& proxy = options.front_proxy;
   SHOAL_ASSIGN(const auto users, client_authorities(authority_pem, options));
   if (proxy.ca_file.empty()) return TrustedClients{users, {tls::fingerprints_in(users)}};
   SHOAL_ASSIGN(const auto proxies, read_user_file(proxy.ca_file));
@@ -130,13 +132,13 @@ Result<TrustedClients> trusted_clients(const std::string& authority_pem, const O
   return TrustedClients{users + "\n" + proxies, std::move(trust)};
 }
 
-Result<tls::KeyPair> server_certificate(const tls::Authority& authority, const Options& options,
-                                        WallTime now) {
+Result<tls::KeyPair> server_certificate(const tls::Authority& authority,
+                                        const options::Options& options, WallTime now) {
   return authority.issue_server("shoald:" + options.name, server_names(options), now);
 }
 
-Result<tls::KeyPair> node_certificate(const tls::Authority& authority, const Options& options,
-                                      WallTime now) {
+Result<tls::KeyPair> node_certificate(const tls::Authority& authority,
+                                      const options::Options& options, WallTime now) {
   return authority.issue_client("system:node:" + options.name,
                                 {std::string(api::group_nodes), std::string(api::group_masters)},
                                 now);
@@ -148,21 +150,23 @@ Result<tls::KeyPair> admin_certificate(const tls::Authority& authority, WallTime
 }
 
 Status write_admin_kubeconfig(const std::string& trusted_pem, const tls::KeyPair& admin,
-                              const Options& options, uint16_t api_port) {
+                              const options::Options& options, uint16_t api_port) {
   return tls::write_private_file(options.data_dir + "/admin.kubeconfig",
                                  kubeconfig_for(trusted_pem, admin, options, "", api_port));
 }
 
 Result<std::string> issue_kubeconfig(const tls::Authority& authority,
-                                     const std::string& trusted_pem, const Options& options,
-                                     int64_t seconds, const std::string& server, WallTime now) {
+                                     const std::string& trusted_pem,
+                                     const options::Options& options, int64_t seconds,
+                                     const std::string& server, WallTime now) {
   if (seconds < 1 || seconds > admin_life_max / std::chrono::seconds(1))
     return Status(Code::bad_request, "the lifetime of a kubeconfig must be between 1s and 365d");
   const size_t colon = server.find(':', server.starts_with('[') ? server.find(']') : 0);
   const std::string host = server.substr(0, colon);
-  const auto port =
-      colon == server.npos ? options.listen_api : parse_endpoint("0.0.0.0" + server.substr(colon));
-  if (!port.ok() || (!server.empty() && !is_host_name(host) && !is_ipv6_host(host)))
+  const auto port = colon == server.npos
+                        ? options.listen_api
+                        : options::parse_endpoint("0.0.0.0" + server.substr(colon));
+  if (!port.ok() || (!server.empty() && !options::is_host_name(host) && !is_ipv6_host(host)))
     return Status(
         Code::bad_request,
         "the server of a kubeconfig must be HOST or HOST:PORT, with an IPv6 address in brackets");
@@ -213,4 +217,4 @@ current-context: {0}
       server_name.empty() ? "" : "\n    tls-server-name: " + server_name);
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::identity

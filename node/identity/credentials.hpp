@@ -14,17 +14,17 @@
 #include "node/options/options.hpp"
 #include "schema/base/result.hpp"
 
-namespace shoal::node {
+namespace shoal::identity {
 
 // A client that asks the API server for this name always gets a certificate of the cluster's CA.
 inline constexpr const char* internal_server_name = "kubernetes.default.svc.cluster.local";
 
 // Returns the node's name and addresses, loopback addresses, and the names that Kubernetes clients
 // use inside a cluster.
-tls::ServerNames server_names(const Options& options);
+tls::ServerNames server_names(const options::Options& options);
 // Creates the node's server certificate, with those names.
-Result<tls::KeyPair> server_certificate(const tls::Authority& authority, const Options& options,
-                                        WallTime now);
+Result<tls::KeyPair> server_certificate(const tls::Authority& authority,
+                                        const options::Options& options, WallTime now);
 
 // Reads a certificate and its key from the files of the user.
 Result<tls::KeyPair> read_certificate(const std::string& certificate_file,
@@ -32,7 +32,8 @@ Result<tls::KeyPair> read_certificate(const std::string& certificate_file,
 
 // Returns the certificates of the authorities that may sign client certificates: `authority`, and
 // those in options.client_ca_file.
-Result<std::string> client_authorities(const std::string& authority_pem, const Options& options);
+Result<std::string> client_authorities(const std::string& authority_pem,
+                                       const options::Options& options);
 
 // Like client_authorities(), but adds the authorities of front proxies, and records which
 // authorities sign users and which sign proxies.
@@ -40,12 +41,13 @@ struct TrustedClients {
   std::string pem;
   api::ClientTrust trust;
 };
-Result<TrustedClients> trusted_clients(const std::string& authority_pem, const Options& options);
+Result<TrustedClients> trusted_clients(const std::string& authority_pem,
+                                       const options::Options& options);
 
 // Creates the certificate that this node presents to the API servers of other nodes. The node only
 // forwards requests that it has authorized itself, so it is in the group system:masters.
-Result<tls::KeyPair> node_certificate(const tls::Authority& authority, const Options& options,
-                                      WallTime now);
+Result<tls::KeyPair> node_certificate(const tls::Authority& authority,
+                                      const options::Options& options, WallTime now);
 
 // The certificate of an administrator, who is in the group system:masters.
 inline constexpr Duration admin_life_max = std::chrono::hours(24 * 365);
@@ -54,12 +56,13 @@ Result<tls::KeyPair> admin_certificate(const tls::Authority& authority, WallTime
 
 // Writes DATA/admin.kubeconfig with mode 0600.
 Status write_admin_kubeconfig(const std::string& trusted_pem, const tls::KeyPair& admin,
-                              const Options& options, uint16_t api_port);
+                              const options::Options& options, uint16_t api_port);
 
 // Returns a kubeconfig with a new certificate. `server` is HOST, HOST:PORT or empty.
 Result<std::string> issue_kubeconfig(const tls::Authority& authority,
-                                     const std::string& trusted_pem, const Options& options,
-                                     int64_t seconds, const std::string& server, WallTime now);
+                                     const std::string& trusted_pem,
+                                     const options::Options& options, int64_t seconds,
+                                     const std::string& server, WallTime now);
 
 // Returns a function that finds the user of a static token. Each line of `token_file` contains
 // token,user,uid,"group,group" as in the static token file of kube-apiserver. An empty path: there
@@ -69,7 +72,7 @@ Result<StaticTokens> read_static_tokens(const std::string& token_file);
 
 // Creates what this node needs to issue and check tokens. They follow the rotations of the keys
 // that all nodes share, unless the options name another signing key.
-Result<std::shared_ptr<const api::Tokens>> open_tokens(const Options& options,
+Result<std::shared_ptr<const api::Tokens>> open_tokens(const options::Options& options,
                                                        std::shared_ptr<const keys::NodeKeys> keys);
 
 // Creates the kubeconfig of an administrator. Pure.
@@ -78,4 +81,4 @@ std::string print_kubeconfig(const std::string& cluster_name, const std::string&
                              const std::string& ca_pem, const tls::KeyPair& client,
                              const std::string& server_name);
 
-}  // namespace shoal::node
+}  // namespace shoal::identity

@@ -5,7 +5,7 @@
 #include "node/identity/credentials.hpp"
 #include "node/identity/worker_names.hpp"
 
-namespace shoal::node {
+namespace shoal::identity {
 namespace {
 
 // The time that open requests get when an authority is retired. One of them may be the rotation.
@@ -31,14 +31,14 @@ constexpr size_t issued_api_certificate = 1;  // its place in NodeCertificates::
 
 }  // namespace
 
-Options with_api_names(Options options, const api::ApiSettings& settings) {
+options::Options with_api_names(options::Options options, const api::ApiSettings& settings) {
   for (const auto& host : settings.hosts())
     (parse_ipv4(host) ? options.tls_addresses : options.tls_dns_names).push_back(host);
   return options;
 }
 
 // A node that has just joined learns the range from its replica, not from its flags.
-Options with_api_names(Options options, const objects::View& view) {
+options::Options with_api_names(options::Options options, const objects::View& view) {
   options.service_range =
       api::cluster_service_range(view, options.service_range.value_or(api::default_service_range));
   return with_api_names(std::move(options), settings_to_certify(view));
@@ -88,7 +88,7 @@ RenewableCertificate NodeCertificates::api_certificate(TlsServers& servers,
     if (source == RenewableCertificate::Source::file)
       return read_certificate(options_.tls_cert_file, options_.tls_private_key_file);
     SHOAL_ASSIGN(const auto signer, keys_.authority());
-    const Options named = named_options();
+    const options::Options named = named_options();
     certified_ = server_names(named);
     return server_certificate(signer, named, now);
   };
@@ -100,9 +100,9 @@ RenewableCertificate NodeCertificates::api_certificate(TlsServers& servers,
   return {"the API server", make, install, source};
 }
 
-Options NodeCertificates::named_options() const {
+options::Options NodeCertificates::named_options() const {
   const objects::View view = state_.view();
-  Options named = with_api_names(options_, view);
+  options::Options named = with_api_names(options_, view);
   const auto workers = view.derived<WorkerAddresses>();
   std::ranges::copy(workers->all, std::back_inserter(named.tls_addresses));
   return named;
@@ -137,4 +137,4 @@ Status NodeCertificates::install_keys(const keys::KeySet& keys) {
   return renewed;
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::identity

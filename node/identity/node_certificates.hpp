@@ -13,7 +13,7 @@
 #include "node/identity/cluster_keys.hpp"
 #include "node/identity/renewable_certificate.hpp"
 
-namespace shoal::node {
+namespace shoal::identity {
 
 // The servers that present a node's certificates. NodeCertificates makes one call at a time.
 class TlsServers {
@@ -27,16 +27,16 @@ class TlsServers {
 };
 
 // Returns the options with the cluster's API address and names added to the certificate's names.
-Options with_api_names(Options options, const api::ApiSettings& settings);
+options::Options with_api_names(options::Options options, const api::ApiSettings& settings);
 
 // Does the same with the settings in the view, and also sets the cluster's range of Services.
-Options with_api_names(Options options, const objects::View& view);
+options::Options with_api_names(options::Options options, const objects::View& view);
 
 class NodeCertificates {
  public:
   // The arguments must outlive this object.
-  NodeCertificates(const Options& options, const ClusterKeys& keys, const State& state,
-                   const Clock& clock)
+  NodeCertificates(const options::Options& options, const ClusterKeys& keys,
+                   const node::State& state, const Clock& clock)
       : options_(options), keys_(keys), state_(state), clock_(clock) {}
 
   // Installs the first certificates. `servers` are used until close().
@@ -57,12 +57,12 @@ class NodeCertificates {
 
  private:
   RenewableCertificate api_certificate(TlsServers& servers, RenewableCertificate::Source source);
-  Options named_options() const;
+  options::Options named_options() const;
   Status renew_locked(bool all);
 
-  const Options& options_;
+  const options::Options& options_;
   const ClusterKeys& keys_;
-  const State& state_;
+  const node::State& state_;
   const Clock& clock_;
   std::atomic<std::shared_ptr<const api::ClientTrust>> client_trust_;
   std::atomic<std::shared_ptr<const tls::KeyPair>> client_certificate_;
@@ -73,4 +73,4 @@ class NodeCertificates {
   std::string oldest_authority_ = keys_.first_authority_pem();  // as of the last install_keys()
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::identity

@@ -11,7 +11,7 @@
 #include "schema/base/result.hpp"
 #include "schema/base/time.hpp"
 
-namespace shoal::node {
+namespace shoal::identity {
 
 class RenewableCertificate {
  public:
@@ -55,4 +55,4 @@ inline Status RenewableCertificate::renew(WallTime now) {
   return {};
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::identity

@@ -4,7 +4,7 @@
 
 #include "actors/net/tls/authority.hpp"
 
-namespace shoal::node {
+namespace shoal::identity {
 namespace {
 
 constexpr WallTime begin{1'800'000'000s};
@@ -71,4 +71,4 @@ TEST(RenewableCertificate, is_replaced_when_its_file_has_changed) {
 }
 
 }  // namespace
-}  // namespace shoal::node
+}  // namespace shoal::identity

@@ -7,7 +7,7 @@
 #include "actors/net/tls/pem_file.hpp"
 #include "node/identity/credentials.hpp"
 
-namespace shoal::node {
+namespace shoal::identity {
 namespace {
 
 constexpr std::string_view default_issuer = "https://kubernetes.default.svc.cluster.local";
@@ -41,7 +41,7 @@ struct TokenOptions {
   }
 };
 
-Result<TokenOptions> read_token_options(const Options& options) {
+Result<TokenOptions> read_token_options(const options::Options& options) {
   TokenOptions read{.issuers = options.service_account_issuers,
                     .audiences = options.api_audiences,
                     .key_set_url = options.service_account_jwks_uri};
@@ -97,7 +97,7 @@ std::shared_ptr<const api::Tokens> failing_tokens(const Status& why) {
 
 }  // namespace
 
-Result<std::shared_ptr<const api::Tokens>> open_tokens(const Options& options,
+Result<std::shared_ptr<const api::Tokens>> open_tokens(const options::Options& options,
                                                        std::shared_ptr<const keys::NodeKeys> keys) {
   SHOAL_ASSIGN(auto read, read_token_options(options));
   if (const auto& path = options.service_account_signing_key_file; !path.empty()) {
@@ -112,4 +112,4 @@ Result<std::shared_ptr<const api::Tokens>> open_tokens(const Options& options,
   });
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::identity

@@ -6,7 +6,7 @@
 #include "schema/base/sha256.hpp"
 #include "schema/base/text.hpp"
 
-namespace shoal::node {
+namespace shoal::identity {
 namespace {
 
 bool is_own_name(const NodeName& name, const tls::ServerNames& of_api) {
@@ -57,4 +57,4 @@ std::vector<std::string> worker_addresses(const cluster::Members& members) {
   return {addresses.begin(), addresses.end()};
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::identity

@@ -5,7 +5,7 @@
 #include "actors/cluster/rules/member.hpp"
 #include "actors/net/tls/authority.hpp"
 
-namespace shoal::node {
+namespace shoal::identity {
 
 // Returns the name by which a replica identifies a worker. It is derived from the member's key, so
 // a removed worker's certificate is worthless for a successor with the same name.
@@ -22,4 +22,4 @@ tls::ServerNames worker_names(const cluster::Member& worker, const cluster::Memb
 // workers relay connections to it.
 std::vector<std::string> worker_addresses(const cluster::Members& members);
 
-}  // namespace shoal::node
+}  // namespace shoal::identity

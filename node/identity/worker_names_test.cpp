@@ -5,7 +5,7 @@
 #include "actors/api/writes/registry/service_ranges.hpp"
 #include "node/identity/credentials.hpp"
 
-namespace shoal::node {
+namespace shoal::identity {
 namespace {
 
 // Returns the names after the one that every worker gets.
@@ -16,7 +16,7 @@ std::string names_for(const std::string& name, const std::string& host) {
       {"n2",
        {.name = "n2", .host = "10.0.0.2", .api = "10.0.1.2:6443", .pod_cidr = "10.244.2.0/24"}},
       {"w2", {.name = "w2", .host = "10.0.0.3", .worker = true}}};
-  Options replica;
+  options::Options replica;
   replica.name = "n1";
   replica.advertise = "10.0.0.1";
   replica.tls_dns_names = {"API"};
@@ -48,7 +48,7 @@ TEST(WorkerNames, of_the_largest_cluster_fit_into_the_certificate_of_a_replica) 
   cluster::Members members{{"odd", {.host = "no address", .worker = true}}};
   for (uint32_t i = 0; i < cluster::members_max; ++i)
     members["w" + std::to_string(i)] = {.host = print_ipv4(10u << 24 | i), .worker = i > 0};
-  Options replica;
+  options::Options replica;
   replica.name = "n1";
   replica.tls_addresses = worker_addresses(members);
   EXPECT_EQ(replica.tls_addresses.size(), cluster::members_max - 1);
@@ -57,4 +57,4 @@ TEST(WorkerNames, of_the_largest_cluster_fit_into_the_certificate_of_a_replica) 
 }
 
 }  // namespace
-}  // namespace shoal::node
+}  // namespace shoal::identity

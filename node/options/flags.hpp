@@ -6,7 +6,7 @@
 
 #include "node/options/options.hpp"
 
-namespace shoal::node {
+namespace shoal::options {
 
 namespace po = boost::program_options;
 
@@ -61,4 +61,4 @@ Status set_pod_options(const po::variables_map& given, Options& options);
 // be outside the data directory, which several repairs tell the administrator to empty.
 bool has_volumes_in_data_dir(const Options& options);
 
-}  // namespace shoal::node
+}  // namespace shoal::options

@@ -6,7 +6,7 @@
 #include "node/options/flags.hpp"
 #include "schema/kinds/common/addresses.hpp"
 
-namespace shoal::node {
+namespace shoal::options {
 namespace {
 
 Status set_ingress_endpoint(const po::variables_map& given, bool secure, Options& o) {
@@ -103,4 +103,4 @@ Status set_ingress_options(const po::variables_map& given, Options& o) {
                             : wrong("ingress-access-log", "needs --listen-http or --listen-https");
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::options

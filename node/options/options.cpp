@@ -14,7 +14,7 @@
 #include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"
 
-namespace shoal::node {
+namespace shoal::options {
 namespace {
 
 constexpr std::string_view usage =
@@ -577,4 +577,4 @@ std::vector<uint16_t> Options::own_ports() const {
   return ports;
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::options

@@ -19,7 +19,7 @@
 #include "storage/disk_pressure/disk_pressure.hpp"
 #include "storage/log/level/feature_level.hpp"
 
-namespace shoal::node {
+namespace shoal::options {
 
 struct Endpoint {
   std::string host;  // an IP address, not a name
@@ -173,4 +173,4 @@ Result<Endpoint> parse_endpoint(std::string_view text);
 // Whether the text consists of DNS labels and dots. This is also true for an IPv4 address.
 bool is_host_name(std::string_view text);
 
-}  // namespace shoal::node
+}  // namespace shoal::options

@@ -4,7 +4,7 @@
 
 #include <fstream>
 
-namespace shoal::node {
+namespace shoal::options {
 namespace {
 
 std::string refused(std::vector<std::string> arguments) {
@@ -249,4 +249,4 @@ TEST(Options, help_describes_all_options) {
 }
 
 }  // namespace
-}  // namespace shoal::node
+}  // namespace shoal::options

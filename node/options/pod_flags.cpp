@@ -6,7 +6,7 @@
 #include "schema/kinds/core/node_labels.hpp"
 #include "schema/model/walk/names.hpp"
 
-namespace shoal::node {
+namespace shoal::options {
 namespace {
 
 void add_container_flags(po::options_description& flags) {
@@ -222,4 +222,4 @@ Status set_pod_options(const po::variables_map& given, Options& o) {
   return set_resource_policy(given, o.resources);
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::options

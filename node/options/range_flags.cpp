@@ -2,7 +2,7 @@
 
 #include "node/options/flags.hpp"
 
-namespace shoal::node {
+namespace shoal::options {
 namespace {
 
 Status set_range(const po::variables_map& given, const char* flag, int bits_min, int bits_max,
@@ -50,4 +50,4 @@ Status set_range_options(const po::variables_map& given, Options& o) {
   return {};
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::options

@@ -2,7 +2,7 @@
 
 #include "node/options/flags.hpp"
 
-namespace shoal::node {
+namespace shoal::options {
 namespace {
 
 constexpr std::string_view no_ingress = "a worker serves no Ingresses and Gateways";
@@ -60,4 +60,4 @@ Status note_replica_flags(const po::variables_map& given, Options& options) {
   return {};
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::options

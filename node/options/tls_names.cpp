@@ -7,7 +7,7 @@
 
 #include "node/options/flags.hpp"
 
-namespace shoal::node {
+namespace shoal::options {
 
 bool is_host_name(std::string_view text) {
   const auto allowed = [](unsigned char c) { return std::isalnum(c) || c == '-' || c == '.'; };
@@ -32,4 +32,4 @@ Status set_tls_names(const po::variables_map& given, Options& options) {
   return {};
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::options

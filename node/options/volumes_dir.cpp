@@ -2,7 +2,7 @@
 
 #include <filesystem>
 
-namespace shoal::node {
+namespace shoal::options {
 namespace {
 
 // An absolute path without dots, links or a slash at the end.
@@ -26,4 +26,4 @@ bool has_volumes_in_data_dir(const Options& options) {
   return (plain_path(options.volumes_path()) + "/").starts_with(plain_path(options.data_dir) + "/");
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::options

@@ -88,7 +88,7 @@ bool read_offset(std::string_view zone, int64_t& seconds) {
 // Only known names reach the library, which opens any path and remembers each name forever.
 bool offset_in(std::string_view zone, int64_t unix_s, int64_t& seconds) {
   if (zone.empty() || zone == "UTC") return true;
-  if (!is_time_zone(zone)) return read_offset(zone, seconds);
+  if (!api::is_time_zone(zone)) return read_offset(zone, seconds);
   cctz::time_zone rules;
   if (!cctz::load_time_zone(std::string(zone), &rules)) return false;
   seconds = rules.lookup(cctz::time_point<cctz::seconds>(cctz::seconds(unix_s))).offset;

@@ -73,7 +73,7 @@ void validate_api_service(const apiregistration::APIService& service, const std:
 void validate_signing_request(const certificates::CertificateSigningRequestSpec& spec,
                               const std::string& path, FieldErrors& errors) {
   const std::string request = spec.request.value_or("");
-  if (const auto read = read_signing_request(request); !read.ok()) {
+  if (const auto read = pkix::read_signing_request(request); !read.ok()) {
     json::Writer text;
     text.base64(request);
     errors.push_back(schema::invalid(path + ".request", spec.request ? text.take() : "null",

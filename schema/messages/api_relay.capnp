@@ -3,7 +3,7 @@
 
 using Mail = import "mail.capnp";
 $Mail.folder("node/workers/relay");
-$Mail.namespace("node");
+$Mail.namespace("workers");
 
 struct RelayMail $Mail.mailbox {
   chooseReplicas @0 :Void;  # The members may have changed.

@@ -3,7 +3,7 @@
 
 using Mail = import "mail.capnp";
 $Mail.folder("node/daemon/control_plane");
-$Mail.namespace("node");
+$Mail.namespace("daemon");
 
 struct BootstrapMail $Mail.mailbox {
   reconcile @0 :Void;  # Create the objects that every cluster has, if they are missing.

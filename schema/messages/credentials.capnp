@@ -4,7 +4,7 @@
 
 using Mail = import "mail.capnp";
 $Mail.folder("node/identity/kubelet_port");
-$Mail.namespace("node");
+$Mail.namespace("identity");
 
 struct CredentialsMail $Mail.mailbox {
   # From a worker to the target "credentials" of its upstream.

@@ -3,7 +3,7 @@
 
 using Mail = import "mail.capnp";
 $Mail.folder("node/guard/fencing");
-$Mail.namespace("node");
+$Mail.namespace("guard");
 
 struct LeaseMail $Mail.mailbox {
   renewLeases @0 :Void;  # Renew the leases of the pods that this node still owns.

@@ -4,6 +4,7 @@
 
 using Mail = import "mail.capnp";
 $Mail.folder("actors/net/link");
+$Mail.namespace("link");
 $Mail.includes(["schema/base/frame.hpp"]);
 
 struct FrameHeader {

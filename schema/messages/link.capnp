@@ -5,6 +5,7 @@
 
 using Mail = import "mail.capnp";
 $Mail.folder("actors/net/link");
+$Mail.namespace("link");
 $Mail.includes(["actors/net/link/hello.hpp"]);
 
 struct Hello $Mail.cpp("link::Hello") {

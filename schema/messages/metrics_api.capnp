@@ -4,7 +4,7 @@
 using Mail = import "mail.capnp";
 using Call = import "call.capnp";
 $Mail.folder("actors/api/metrics_api");
-$Mail.namespace("usage");
+$Mail.namespace("metrics_api");
 
 struct MetricsMail $Mail.mailbox {
   union {

@@ -3,7 +3,7 @@
 
 using Mail = import "mail.capnp";
 $Mail.folder("node/identity");
-$Mail.namespace("node");
+$Mail.namespace("identity");
 
 struct CertificatesMail $Mail.mailbox {
   union {

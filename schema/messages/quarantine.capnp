@@ -3,7 +3,7 @@
 
 using Mail = import "mail.capnp";
 $Mail.folder("node/operations/quarantine");
-$Mail.namespace("node");
+$Mail.namespace("quarantine");
 
 struct QuarantineMail $Mail.mailbox {
   reviewQuarantines @0 :Void;  # This node has a new strike, or a record may have changed.

@@ -4,7 +4,7 @@
 using Mail = import "mail.capnp";
 using Core = import "/schema/kinds/core/core.capnp";
 $Mail.folder("schema/codec/mail");
-$Mail.namespace("sample");
+$Mail.namespace("mail::sample");
 
 struct Sample {
   flag @0 :Bool;  # A bit.

@@ -5,7 +5,7 @@ using Mail = import "mail.capnp";
 using Call = import "call.capnp";
 using Journal = import "journal.capnp";
 $Mail.folder("node/api/inspection");
-$Mail.namespace("node");
+$Mail.namespace("api");
 
 struct TimelineMail $Mail.mailbox {
   union {

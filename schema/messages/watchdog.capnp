@@ -3,7 +3,7 @@
 
 using Mail = import "mail.capnp";
 $Mail.folder("node/guard/watchdog");
-$Mail.namespace("node");
+$Mail.namespace("guard");
 
 struct GuardMail $Mail.mailbox {
   beat @0 :Void;  # Write the next heartbeat.

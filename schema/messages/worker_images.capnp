@@ -3,7 +3,7 @@
 
 using Mail = import "mail.capnp";
 $Mail.folder("node/runtime/images");
-$Mail.namespace("node");
+$Mail.namespace("images");
 
 struct ImagesMail $Mail.mailbox {
   # From a worker to the target "images" of its upstream.

@@ -3,7 +3,7 @@
 
 using Mail = import "mail.capnp";
 $Mail.folder("node/workers/writes");
-$Mail.namespace("node");
+$Mail.namespace("workers");
 
 struct WorkerWritesMail $Mail.mailbox {
   requestsWait @0 :Void;  # The RequestQueue may contain a request that can begin.

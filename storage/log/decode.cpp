@@ -114,7 +114,7 @@ std::optional<Write> decode(wire::Write::Reader in, const Bytes& whole) {
   for (const auto key : in.getIndexes())
     write.indexes.push_back({text(key.getIndex()), text(key.getValue())});
   for (const auto node : in.getTouchedNodes()) write.touched_nodes.push_back(text(node));
-  write.encoding = static_cast<store::Encoding>(in.getEncoding());
+  write.encoding = static_cast<Encoding>(in.getEncoding());
   switch (in.which()) {
     case wire::Write::DELETE:
       return write;

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-namespace shoal::store {
+namespace shoal::log {
 
 // The encoding of an object's body (docs/internals/formats.md). The store never decodes it.
 enum class Encoding : uint8_t { plain = 0, packed = 1, compressed = 2, encrypted = 3 };
@@ -23,4 +23,4 @@ struct IndexKey {
   auto operator<=>(const IndexKey&) const = default;
 };
 
-}  // namespace shoal::store
+}  // namespace shoal::log

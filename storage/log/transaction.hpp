@@ -110,9 +110,9 @@ struct Write {
   std::string key;
   Uid uid;
   uint32_t flags = 0;  // store::ObjectFlag
-  std::vector<store::IndexKey> indexes;
+  std::vector<IndexKey> indexes;
   std::vector<NodeName> touched_nodes;  // the placement sequences of these nodes increase by one
-  store::Encoding encoding = store::Encoding::plain;
+  Encoding encoding = Encoding::plain;
   std::optional<Bytes> body;  // nothing: delete the object
   bool operator==(const Write&) const = default;
 };

@@ -68,7 +68,7 @@ Status check_write(const Write& write) {
     return too_large("touched nodes", write.touched_nodes.size());
   for (const auto& key : write.indexes) SHOAL_TRY(check_names({key.index, key.value}));
   for (const auto& node : write.touched_nodes) SHOAL_TRY(check_name(node));
-  if (write.encoding > store::Encoding::encrypted) return out_of_bounds("an unknown encoding");
+  if (write.encoding > Encoding::encrypted) return out_of_bounds("an unknown encoding");
   return {};
 }
 

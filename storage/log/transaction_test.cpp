@@ -28,10 +28,10 @@ Transaction one_of_everything() {
   Write put;
   put.key = "/pods/a/b";
   put.uid = "u";
-  put.flags = store::flag_namespace_terminating;
+  put.flags = flag_namespace_terminating;
   put.indexes = {{"node", "n1"}};
   put.touched_nodes = {"n1", "n2"};
-  put.encoding = store::Encoding::packed;
+  put.encoding = Encoding::packed;
   put.body = Bytes::copy("body");
   Write erase;
   erase.key = "/pods/a/c";

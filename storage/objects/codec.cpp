@@ -22,11 +22,11 @@ namespace {
 
 // Bodies are packed. This halves their size in the log, on disk and in memory, and costs a few
 // microseconds.
-constexpr store::Encoding body_encoding = store::Encoding::packed;
+constexpr log::Encoding body_encoding = log::Encoding::packed;
 
-std::vector<store::IndexKey> index_keys(const schema::Kind& kind, const meta::ObjectMeta& metadata,
-                                        const schema::Box& value) {
-  std::vector<store::IndexKey> keys;
+std::vector<log::IndexKey> index_keys(const schema::Kind& kind, const meta::ObjectMeta& metadata,
+                                      const schema::Box& value) {
+  std::vector<log::IndexKey> keys;
   bool controlled = false;
   for (const auto& owner : metadata.ownerReferences) {
     keys.push_back(store::owner_key(owner.uid, metadata.namespace_));
@@ -50,7 +50,7 @@ uint32_t flags_of(const meta::ObjectMeta& metadata, const schema::Box& value) {
   const bool contains =
       value.is<core::Namespace>() || value.is<apiextensions::CustomResourceDefinition>();
   const bool terminating = contains && !metadata.deletionTimestamp.is_zero();
-  return terminating ? uint32_t{store::flag_namespace_terminating} : 0;
+  return terminating ? uint32_t{log::flag_namespace_terminating} : 0;
 }
 
 Status unreadable_object(const store::Object& object, const Status& why) {
@@ -104,16 +104,16 @@ Result<schema::Box> decode(const schema::Kind& kind, const store::Object& object
   schema::Box value(*whole_kind(kind).structure);
   Status status;
   switch (store::encoding_of(object)) {
-    case store::Encoding::plain:
+    case log::Encoding::plain:
       status = schema::decode_message(*kind.structure, store::body_of(object), value.get());
       break;
-    case store::Encoding::packed:
+    case log::Encoding::packed:
       status = schema::decode_packed_message(*kind.structure, store::body_of(object), value.get());
       break;
-    case store::Encoding::encrypted:
+    case log::Encoding::encrypted:
       status = decode_sealed(kind, object, keys, value);
       break;
-    case store::Encoding::compressed:
+    case log::Encoding::compressed:
       status = {Code::internal, "the body is held in a form this program does not read"};
       break;
   }
@@ -147,7 +147,7 @@ Encoded encode(const schema::Kind& kind, const schema::Box& value, const Keyring
   if (keys != nullptr && value.is<core::Secret>()) {
     const std::string key = key_of(kind, metadata.namespace_, metadata.name);
     encoded.body = keys->seal(key, encoded.body.view());
-    encoded.encoding = store::Encoding::encrypted;
+    encoded.encoding = log::Encoding::encrypted;
   }
   return encoded;
 }

@@ -23,9 +23,9 @@ Result<schema::Box> decode(const schema::Kind& kind, const store::Object& object
 schema::Box from_stored(const schema::Kind& kind, const schema::Box& stored);
 
 struct Encoded {
-  store::Encoding encoding = store::Encoding::plain;
+  log::Encoding encoding = log::Encoding::plain;
   uint32_t flags = 0;
-  std::vector<store::IndexKey> indexes;
+  std::vector<log::IndexKey> indexes;
   Bytes body;
 };
 // Clears metadata.resourceVersion of its copy. Index keys: store::owner_key() for each owner, the

@@ -61,7 +61,7 @@ TEST(Codec, the_resource_version_comes_from_the_store_and_not_from_the_body) {
 
 TEST(Codec, a_pod_is_found_by_its_owner_and_its_node) {
   auto keys = encode(pods(), schema::Box::of(a_pod())).indexes;
-  EXPECT_EQ(keys, (std::vector<store::IndexKey>{
+  EXPECT_EQ(keys, (std::vector<log::IndexKey>{
                       {"owned-by", "uid-of-web/default"}, {"unowned", "default"}, {"node", "n2"}}));
 }
 
@@ -69,7 +69,7 @@ TEST(Codec, an_object_that_follows_its_configuration_is_found_by_its_namespace) 
   auto pod = a_pod();
   pod.metadata.annotations["shoal.dev/follow-config"] = "true";
   const auto keys = encode(pods(), schema::Box::of(pod)).indexes;
-  EXPECT_EQ(keys.at(2), (store::IndexKey{"follows-config", "default"}));
+  EXPECT_EQ(keys.at(2), (log::IndexKey{"follows-config", "default"}));
 }
 
 TEST(Codec, a_namespace_being_deleted_carries_its_flag) {
@@ -77,7 +77,7 @@ TEST(Codec, a_namespace_being_deleted_carries_its_flag) {
   const auto& kind = *find_kind("", "v1", "namespaces");
   EXPECT_EQ(encode(kind, schema::Box::of(namespace_)).flags, 0u);
   namespace_.metadata.deletionTimestamp = api::Time::from_unix_s(1);
-  EXPECT_EQ(encode(kind, schema::Box::of(namespace_)).flags, store::flag_namespace_terminating);
+  EXPECT_EQ(encode(kind, schema::Box::of(namespace_)).flags, log::flag_namespace_terminating);
 }
 
 TEST(Cache, the_same_version_is_decoded_once) {
@@ -126,7 +126,7 @@ TEST(Cache, objects_that_are_not_used_are_removed) {
 
 TEST(Cache, a_damaged_body_returns_an_error) {
   auto object = std::make_shared<store::Object>();
-  object->raw_encoding = store::Encoding::packed;
+  object->raw_encoding = log::Encoding::packed;
   object->raw_body = Bytes::copy("garbage");
   Cache cache;
   EXPECT_FALSE(cache.get(pods(), object));

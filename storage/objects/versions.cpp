@@ -20,7 +20,7 @@ schema::Box convert(const schema::Box& object, const schema::Kind& from, const s
   return to.stored ? from_stored(to, stored) : std::move(stored);
 }
 
-std::string_view stored_version(const std::vector<store::IndexKey>& indexes) {
+std::string_view stored_version(const std::vector<log::IndexKey>& indexes) {
   for (const auto& [index, value] : indexes)
     if (index == version_index) return value;
   return {};

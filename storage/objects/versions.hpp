@@ -18,7 +18,7 @@ schema::Box convert(const schema::Box& object, const schema::Kind& from, const s
 // A custom resource records the version in which it is stored as an index key with this name.
 inline constexpr std::string_view version_index = "version";
 // Returns an empty string for other objects.
-std::string_view stored_version(const std::vector<store::IndexKey>& indexes);
+std::string_view stored_version(const std::vector<log::IndexKey>& indexes);
 
 // Returns the kind that decodes the body of this object of kind `kind`. It is an error if the
 // definition of a custom resource no longer has the object's version.

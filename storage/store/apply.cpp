@@ -57,7 +57,7 @@ ObjectPtr Store::Machine::object(std::string_view key) const {
 
 void Store::Machine::change(const std::string& key, const ObjectPtr& before, ObjectPtr after,
                             Revision revision, Applied& applied) {
-  static const std::vector<IndexKey> none;
+  static const std::vector<log::IndexKey> none;
   const auto& old_keys = before ? before->indexes : none;
   const auto& new_keys = after ? after->indexes : none;
   for (const auto& k : old_keys)

@@ -45,11 +45,11 @@ KeyParts split_key(std::string_view key) {
   return parts;
 }
 
-IndexKey owner_key(std::string_view uid, std::string_view ns) {
+log::IndexKey owner_key(std::string_view uid, std::string_view ns) {
   return {std::string(owner_index), std::string(uid) + '/' + std::string(ns)};
 }
 
-std::string_view owner_uid(const IndexKey& key) {
+std::string_view owner_uid(const log::IndexKey& key) {
   return std::string_view(key.value).substr(0, key.value.rfind('/'));
 }
 

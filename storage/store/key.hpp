@@ -29,7 +29,7 @@ KeyParts split_key(std::string_view key);
 // The index key of an object in the namespace `ns` for one of its owner references. Anybody can
 // write any uid into a reference, so the key contains the namespace. See Snapshot::dependents().
 inline constexpr std::string_view owner_index = "owned-by";
-IndexKey owner_key(std::string_view uid, std::string_view ns);
-std::string_view owner_uid(const IndexKey& key);  // of an owner_key()
+log::IndexKey owner_key(std::string_view uid, std::string_view ns);
+std::string_view owner_uid(const log::IndexKey& key);  // of an owner_key()
 
 }  // namespace shoal::store

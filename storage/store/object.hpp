@@ -19,10 +19,10 @@ struct Object {
   Revision revision;  // metadata.resourceVersion: the revision of the last write
   Revision created;   // the revision of the write that created the object
   uint32_t flags = 0;
-  std::vector<IndexKey> indexes;
+  std::vector<log::IndexKey> indexes;
   // The body is a Cap'n Proto message without resourceVersion, which is `revision`. It may be held
   // as a delta, so that only the functions of object_body.hpp read it.
-  Encoding raw_encoding = Encoding::plain;
+  log::Encoding raw_encoding = log::Encoding::plain;
   Bytes raw_body;
 };
 using ObjectPtr = std::shared_ptr<const Object>;

@@ -23,9 +23,9 @@ const DeltaObject* as_delta(const Object& object) {
 // only once.
 Bytes base_of(const Object& similar) {
   const auto* delta = as_delta(similar);
-  return delta                                      ? delta->base
-         : similar.raw_encoding == Encoding::packed ? similar.raw_body
-                                                    : Bytes();
+  return delta                                           ? delta->base
+         : similar.raw_encoding == log::Encoding::packed ? similar.raw_body
+                                                         : Bytes();
 }
 
 bool is_fit(size_t size) {
@@ -34,10 +34,10 @@ bool is_fit(size_t size) {
 
 }  // namespace
 
-void set_body(DeltaObject& object, Encoding encoding, std::string_view body,
+void set_body(DeltaObject& object, log::Encoding encoding, std::string_view body,
               const Object* similar) {
   object.raw_encoding = encoding;
-  if (similar && encoding == Encoding::packed && is_fit(body.size())) {
+  if (similar && encoding == log::Encoding::packed && is_fit(body.size())) {
     Bytes base = base_of(*similar);
     const auto found =
         is_fit(base.size()) ? make_delta(base.view(), body, body.size() / 2) : std::string();
@@ -65,8 +65,8 @@ size_t body_size(const Object& object) {
   return delta ? delta->whole : object.raw_body.size();
 }
 
-Encoding encoding_of(const Object& object) {
-  return as_delta(object) ? Encoding::packed : object.raw_encoding;
+log::Encoding encoding_of(const Object& object) {
+  return as_delta(object) ? log::Encoding::packed : object.raw_encoding;
 }
 
 namespace {

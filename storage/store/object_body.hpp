@@ -22,16 +22,17 @@ struct DeltaObject : Object {
 
 // Object::raw_encoding of a body that is held as a delta. The body itself has the encoding
 // Encoding::packed.
-inline constexpr Encoding delta_encoding{0xff};
+inline constexpr log::Encoding delta_encoding{0xff};
 
 // Sets the body and its encoding. `similar` is another object that may have a similar body, or
 // null.
-void set_body(DeltaObject& object, Encoding encoding, std::string_view body, const Object* similar);
+void set_body(DeltaObject& object, log::Encoding encoding, std::string_view body,
+              const Object* similar);
 
 // Return the body of an object as it was written.
 Bytes body_of(const Object& object);
 size_t body_size(const Object& object);
-Encoding encoding_of(const Object& object);
+log::Encoding encoding_of(const Object& object);
 
 // A delta describes a text relative to a base: a sequence of steps, each of which adds some new
 // bytes and then a part of the base. Every replica does this for every write, so speed matters more

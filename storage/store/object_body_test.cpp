@@ -15,7 +15,7 @@ std::string random_text(Random& random, size_t size) {
 }
 
 DeltaObject held(std::string_view body, const Object* similar = nullptr,
-                 Encoding encoding = Encoding::packed) {
+                 log::Encoding encoding = log::Encoding::packed) {
   DeltaObject object;
   set_body(object, encoding, body, similar);
   EXPECT_EQ(body_of(object).view(), body);
@@ -56,9 +56,9 @@ TEST(HeldBody, only_medium_packed_bodies_are_compared) {
     EXPECT_TRUE(held(text, &first).base.empty()) << size;
   }
   const std::string text = random_text(random, 64 * 1024);
-  const auto sealed = held(text, nullptr, Encoding::encrypted), first = held(text);
+  const auto sealed = held(text, nullptr, log::Encoding::encrypted), first = held(text);
   EXPECT_TRUE(held(text, &sealed).base.empty());
-  EXPECT_TRUE(held(text, &first, Encoding::encrypted).base.empty());
+  EXPECT_TRUE(held(text, &first, log::Encoding::encrypted).base.empty());
   EXPECT_LT(held(text, &first).raw_body.size(), 100u);
 }
 
@@ -105,8 +105,8 @@ TEST(SharedBases, hold_a_status_that_many_pods_get_only_once) {
     const auto uid = random_text(random, 36);
     DeltaObject pending, running;
     pending.key = running.key = "/pods/default/web-" + std::to_string(i);
-    bases.hold(pending, Encoding::packed, uid + spec, nullptr);
-    bases.hold(running, Encoding::packed, uid + spec + status, &pending);
+    bases.hold(pending, log::Encoding::packed, uid + spec, nullptr);
+    bases.hold(running, log::Encoding::packed, uid + spec + status, &pending);
     EXPECT_EQ(body_of(running).view(), uid + spec + status);
     bytes += running.raw_body.size();
   }

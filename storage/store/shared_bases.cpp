@@ -13,9 +13,9 @@ bool is_held_well(const DeltaObject& object) {
 
 }  // namespace
 
-void SharedBases::hold(DeltaObject& object, Encoding encoding, std::string_view body,
+void SharedBases::hold(DeltaObject& object, log::Encoding encoding, std::string_view body,
                        const Object* similar) {
-  if (encoding != Encoding::packed || body.size() < shared_bytes_min ||
+  if (encoding != log::Encoding::packed || body.size() < shared_bytes_min ||
       body.size() > shared_bytes_max)
     return set_body(object, encoding, body, similar);
   const auto stem = std::string_view(object.key).substr(0, object.key.find_last_of("-/"));

@@ -15,7 +15,8 @@ namespace shoal::store {
 class SharedBases {
  public:
   // Like set_body(). The key of the object must be set.
-  void hold(DeltaObject& object, Encoding encoding, std::string_view body, const Object* similar);
+  void hold(DeltaObject& object, log::Encoding encoding, std::string_view body,
+            const Object* similar);
 
  private:
   struct Group {

@@ -36,7 +36,7 @@ void check_readable(const SnapshotState& state, std::string_view key) {
 
 }  // namespace
 
-std::string index_entry(const IndexKey& key, std::string_view object_key) {
+std::string index_entry(const log::IndexKey& key, std::string_view object_key) {
   std::string out;
   out.reserve(key.index.size() + key.value.size() + object_key.size() + 2);
   out.append(key.index).push_back('\0');

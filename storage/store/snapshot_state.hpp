@@ -46,6 +46,6 @@ struct SnapshotState {
   std::shared_ptr<const std::vector<std::string>> readable;
 };
 
-std::string index_entry(const IndexKey& key, std::string_view object_key);
+std::string index_entry(const log::IndexKey& key, std::string_view object_key);
 
 }  // namespace shoal::store

@@ -93,7 +93,7 @@ struct StagedTransaction::PreconditionCheck {
   }
   bool operator()(const log::precondition::NamespaceActive& g) {
     const auto* found = staged.object(g.key);
-    return (found && !(found->flags & flag_namespace_terminating)) ||
+    return (found && !(found->flags & log::flag_namespace_terminating)) ||
            staged.refuse(Refusal::namespace_active, found ? found->revision.value : 0);
   }
   bool operator()(const log::precondition::Counter& g) {

@@ -48,7 +48,7 @@ ObjectPtr parse_object(BinaryReader& in, const Version& version, const Object* s
   auto object = std::make_shared<DeltaObject>();
   object->key = version.key;
   object->revision = version.revision;
-  const auto encoding = static_cast<Encoding>(in.integer<uint8_t>());
+  const auto encoding = static_cast<log::Encoding>(in.integer<uint8_t>());
   object->flags = in.integer<uint32_t>();
   object->created.value = in.integer<uint64_t>();
   object->uid = in.text();
@@ -56,7 +56,7 @@ ObjectPtr parse_object(BinaryReader& in, const Version& version, const Object* s
     const auto index = in.text();
     object->indexes.push_back({std::string(index), std::string(in.text())});
   }
-  if (encoding > Encoding::encrypted) return nullptr;
+  if (encoding > log::Encoding::encrypted) return nullptr;
   set_body(*object, encoding, in.rest(), similar);
   return object;
 }

@@ -103,7 +103,7 @@ bool add_write(log::Transaction& t, const Words& w) {
     for (size_t i = 4; i < w.size(); ++i) {
       const auto equals = w[i].find('=');
       if (w[i] == "terminating")
-        write.flags |= flag_namespace_terminating;
+        write.flags |= log::flag_namespace_terminating;
       else if (w[i].starts_with("touch:"))
         write.touched_nodes.push_back(w[i].substr(6));
       else

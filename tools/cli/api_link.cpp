@@ -35,7 +35,7 @@ Result<Bytes> payload_of(Result<http::Response> response) {
                 local::failure_of({response->status, std::string(response->body.view())}));
 }
 
-class ApiLink final : public ClientLink {
+class ApiLink final : public link::ClientLink {
  public:
   explicit ApiLink(const local::Access& access) : client_(local::client_options(access)) {}
 
@@ -65,10 +65,10 @@ class ApiLink final : public ClientLink {
 
 }  // namespace
 
-Result<std::unique_ptr<ClientLink>> open_api_link(const local::Access& access) {
+Result<std::unique_ptr<link::ClientLink>> open_api_link(const local::Access& access) {
   auto link = std::make_unique<ApiLink>(access);
   SHOAL_TRY(link->open());
-  return std::unique_ptr<ClientLink>(std::move(link));
+  return std::unique_ptr<link::ClientLink>(std::move(link));
 }
 
 }  // namespace shoal::cli

@@ -122,13 +122,14 @@ Status run_backup_restore(const Arguments& arguments) {
 
 Status with_temporary_file(const std::string& content,
                            const std::function<Status(const std::string& path)>& use) {
-  SHOAL_ASSIGN(const auto temporary, open_temporary_file());
+  SHOAL_ASSIGN(const auto temporary, push::open_temporary_file());
   const std::string file = fmt::format("/proc/self/fd/{}", fileno(temporary.get()));
   const Status status = use(file);
   if (!status.message().starts_with(file + ":")) return status;
-  const std::string name = status.code() == Code::internal
-                               ? "the copy of the backup in " + temporary_folder() + " ($TMPDIR)"
-                               : content;
+  const std::string name =
+      status.code() == Code::internal
+          ? "the copy of the backup in " + push::temporary_folder() + " ($TMPDIR)"
+          : content;
   return {status.code(), name + status.message().substr(file.size())};
 }
 

@@ -147,8 +147,8 @@ Result<ClusterAccess> ClusterAccess::of_node(const std::string& data_dir,
   if (arguments.has("context")) return Status(Code::bad_request, "--context needs a kubeconfig");
   ClusterAccess found;
   found.data_dir_ = data_dir;
-  ClientLinkOptions& own = found.own_;
-  SHOAL_ASSIGN(own, client_of(data_dir));
+  link::ClientLinkOptions& own = found.own_;
+  SHOAL_ASSIGN(own, link::client_of(data_dir));
   if (own.node.empty()) own.node = arguments.get("node");
   if (arguments.has("at")) SHOAL_TRY(split_address(arguments.get("at"), own.host, own.port));
   if (own.node.empty() || own.port == 0)
@@ -170,29 +170,31 @@ Result<local::ApiCall> ClusterAccess::api() const {
   return call;
 }
 
-Result<std::unique_ptr<ClientLink>> ClusterAccess::link(const std::string& node) const {
+Result<std::unique_ptr<link::ClientLink>> ClusterAccess::link(const std::string& node) const {
   if (local_) return link_to_local(node);
   if (!data_dir_.empty() && (node.empty() || node == own_.node)) return link_to_own();
   return link_through_api(node);
 }
 
-Result<std::unique_ptr<ClientLink>> ClusterAccess::link_to_own() const {
+Result<std::unique_ptr<link::ClientLink>> ClusterAccess::link_to_own() const {
   SHOAL_TRY(local::reach(own_.host));
-  return ClientLink::open(own_, connect_timeout);
+  return link::ClientLink::open(own_, connect_timeout);
 }
 
-Result<std::unique_ptr<ClientLink>> ClusterAccess::link_to_local(const std::string& node) const {
+Result<std::unique_ptr<link::ClientLink>> ClusterAccess::link_to_local(
+    const std::string& node) const {
   for (const auto& each : local_->nodes) {
     const auto& plan = each.plan;
     if (node.empty() ? each.killed : node != plan.name) continue;
     if (!plan.network_namespace.empty()) SHOAL_TRY(local::enter_network(plan.network_namespace));
-    SHOAL_ASSIGN(const auto options, client_of(local::data_folder(plan)));
-    return ClientLink::open(options, connect_timeout);
+    SHOAL_ASSIGN(const auto options, link::client_of(local::data_folder(plan)));
+    return link::ClientLink::open(options, connect_timeout);
   }
   return Status(Code::not_found, "no such node runs");
 }
 
-Result<std::unique_ptr<ClientLink>> ClusterAccess::link_through_api(const std::string& node) const {
+Result<std::unique_ptr<link::ClientLink>> ClusterAccess::link_through_api(
+    const std::string& node) const {
   SHOAL_ASSIGN(const auto call, api());
   SHOAL_ASSIGN(auto access, local::access_of(call.kubeconfig, call.context));
   if (node.empty()) return open_api_link(access);
@@ -205,7 +207,7 @@ Result<std::unique_ptr<ClientLink>> ClusterAccess::link_through_api(const std::s
   return open_api_link(access);
 }
 
-Result<std::unique_ptr<ClientLink>> link_to_node(const Arguments& arguments) {
+Result<std::unique_ptr<link::ClientLink>> link_to_node(const Arguments& arguments) {
   SHOAL_ASSIGN(const auto cluster, ClusterAccess::find(arguments));
   return cluster.link(arguments.get("node"));
 }

@@ -40,7 +40,7 @@ class ClusterAccess {
   Result<local::ApiCall> api() const;
   // Connects to `node`, or to any node if that is empty. Uses the peer port if the node's data
   // directory is on this machine, and otherwise the API, which admits only administrators.
-  Result<std::unique_ptr<ClientLink>> link(const std::string& node) const;
+  Result<std::unique_ptr<link::ClientLink>> link(const std::string& node) const;
   // The name of the node whose data directory was found; may be empty.
   const std::string& own_node() const { return own_.node; }
   const std::string& data_dir() const { return data_dir_; }  // of that node
@@ -50,18 +50,18 @@ class ClusterAccess {
   static Result<ClusterAccess> of_local(const std::string& name, const std::string& context);
   static Result<ClusterAccess> of_node(const std::string& data_dir, const Arguments& arguments);
   static Result<ClusterAccess> of_this_machine(const Arguments& arguments);
-  Result<std::unique_ptr<ClientLink>> link_to_local(const std::string& node) const;
-  Result<std::unique_ptr<ClientLink>> link_to_own() const;
-  Result<std::unique_ptr<ClientLink>> link_through_api(const std::string& node) const;
+  Result<std::unique_ptr<link::ClientLink>> link_to_local(const std::string& node) const;
+  Result<std::unique_ptr<link::ClientLink>> link_to_own() const;
+  Result<std::unique_ptr<link::ClientLink>> link_through_api(const std::string& node) const;
 
   std::optional<local::ClusterRecord> local_;
   local::ApiCall api_;    // has no kubeconfig if data_dir_ is set
   std::string data_dir_;  // of a node on this machine
-  ClientLinkOptions own_;
+  link::ClientLinkOptions own_;
 };
 
 // Finds the cluster and connects to the node --node, or to any node.
-Result<std::unique_ptr<ClientLink>> link_to_node(const Arguments& arguments);
+Result<std::unique_ptr<link::ClientLink>> link_to_node(const Arguments& arguments);
 // Returns the data directory that --data-dir or --config names, or else that of this machine's
 // configuration, for a command that does not talk to a node.
 Result<std::string> data_dir_of(const Arguments& arguments);
@@ -71,6 +71,6 @@ std::optional<std::string> stopped_node(const Arguments& arguments);
 // Returns a ClientLink that sends its requests through the API, as the user of a kubeconfig
 // (actors/cluster/admin/requests.hpp). Blocks until the server has answered. Returns forbidden if
 // the user is not an administrator.
-Result<std::unique_ptr<ClientLink>> open_api_link(const local::Access& access);
+Result<std::unique_ptr<link::ClientLink>> open_api_link(const local::Access& access);
 
 }  // namespace shoal::cli

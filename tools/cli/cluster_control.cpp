@@ -17,7 +17,7 @@ std::unique_ptr<upgrade::ClusterControl> control_of(ApiSession& session,
   const auto send = [&session](std::string method, std::string target, const std::string& body) {
     return session.send(std::move(method), std::move(target), body);
   };
-  const auto open_link = [&](const std::string& node) -> Result<std::unique_ptr<ClientLink>> {
+  const auto open_link = [&](const std::string& node) -> Result<std::unique_ptr<link::ClientLink>> {
     if (node.empty()) return open_api_link(session.access());
     SHOAL_ASSIGN(const auto cluster, ClusterAccess::find(arguments));
     // The link to a node of a local cluster moves its thread into another network namespace.

@@ -48,7 +48,7 @@ Result<doctor::Findings> ask_nodes(const Arguments& arguments, const std::string
 }
 
 // For the checks before a node starts, its state is only a warning: it may still be starting.
-doctor::Findings ask_own_node(const node::Options& options, bool before_start) {
+doctor::Findings ask_own_node(const options::Options& options, bool before_start) {
   const auto own = Arguments::parse(with_cluster_options({}), {"--data-dir", options.data_dir});
   auto findings = ask_nodes(own.value(), before_start ? options.name : "");
   if (!findings.ok())
@@ -61,7 +61,7 @@ doctor::Findings ask_own_node(const node::Options& options, bool before_start) {
 }
 
 // Returns the options that a node on this machine would have.
-Result<node::Options> planned_options(const Arguments& arguments) {
+Result<options::Options> planned_options(const Arguments& arguments) {
   std::vector<std::string> flags{"--manage-network", "--name=node"};
   if (arguments.has("config"))
     flags = {"--config", arguments.get("config"), "--name=node"};
@@ -70,12 +70,12 @@ Result<node::Options> planned_options(const Arguments& arguments) {
   for (const std::string name : planned_settings)
     if (arguments.has(name)) flags.push_back("--" + name + "=" + arguments.get(name));
   if (arguments.has("vxlan")) flags.push_back("--vxlan");
-  SHOAL_ASSIGN(auto invocation, node::parse(flags));
+  SHOAL_ASSIGN(auto invocation, options::parse(flags));
   return std::move(invocation.options);
 }
 
 Result<doctor::Examination> examine_here(const Arguments& arguments,
-                                         const std::optional<node::Options>& running) {
+                                         const std::optional<options::Options>& running) {
   std::vector<uint32_t> peers;
   for (const auto& text : arguments.all("peer")) {
     if (!parse_ipv4(text))

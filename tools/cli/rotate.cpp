@@ -73,7 +73,7 @@ std::string rotation_text(const keys::RotationStatus& status) {
                     authority_advice(status.next_ca_step));
 }
 
-Result<keys::RotationStatus> ask_rotation(ClientLink& link, const std::string& step) {
+Result<keys::RotationStatus> ask_rotation(link::ClientLink& link, const std::string& step) {
   auto answer = cluster::ask_node(link, keys::Rotate{step}, rotate_step_timeout);
   if (answer.ok()) return answer;
   const Code code = answer.status().code();

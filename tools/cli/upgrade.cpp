@@ -16,7 +16,7 @@ constexpr Duration upgrade_link_timeout = std::chrono::seconds(5);
 constexpr Duration check_every = std::chrono::milliseconds(200);
 constexpr int reconciles_max = 50;  // polls while the level rises
 
-Result<UpgradeView> ask_node(ClientLink& link) {
+Result<UpgradeView> ask_node(link::ClientLink& link) {
   SHOAL_ASSIGN(const auto report,
                cluster::ask_node(link, cluster::GetRaftReport{}, upgrade_link_timeout));
   return view_upgrade({{"this node", cluster::raft_item(report), ""}});

@@ -21,8 +21,8 @@ namespace shoal::aggregator {
 // An API version that this node serves unless an APIService names a server for its group.
 struct BuiltInApi {
   std::string group, version;
-  json::Value resources;          // an APIResourceList
-  Ref<usage::MetricsMail> actor;  // answers the requests for resources
+  json::Value resources;                // an APIResourceList
+  Ref<metrics_api::MetricsMail> actor;  // answers the requests for resources
 };
 
 struct AggregatorSetup {

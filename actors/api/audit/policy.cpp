@@ -25,7 +25,7 @@ bool fits(const Words& words, std::string_view word) {
   return words.empty() || has(words, word);
 }
 
-std::vector<AuditStage> read_stages(Settings& from) {
+std::vector<AuditStage> read_stages(settings::Settings& from) {
   std::vector<AuditStage> stages;
   for (const std::string& name : from.texts("omitStages")) {
     const auto known = std::ranges::find(stage_names, name);
@@ -37,7 +37,7 @@ std::vector<AuditStage> read_stages(Settings& from) {
   return stages;
 }
 
-AuditLevel read_level(Settings& from) {
+AuditLevel read_level(settings::Settings& from) {
   const std::string name = from.text("level");
   const auto known = std::ranges::find(level_names, name);
   if (known != level_names.end()) return static_cast<AuditLevel>(known - level_names.begin());
@@ -48,7 +48,7 @@ AuditLevel read_level(Settings& from) {
   return AuditLevel::none;
 }
 
-AuditRule::Resources read_resources(Settings& from) {
+AuditRule::Resources read_resources(settings::Settings& from) {
   AuditRule::Resources read{from.text("group"), from.texts("resources"),
                             from.texts("resourceNames")};
   // The core group is empty. There is no group that stands for all.
@@ -65,7 +65,7 @@ bool is_path_pattern(const std::string& path) {
   return path.starts_with('/') && path.find('*') >= path.size() - 1;
 }
 
-AuditRule read_rule(Settings& from) {
+AuditRule read_rule(settings::Settings& from) {
   AuditRule rule;
   rule.config.level = read_level(from);
   rule.config.omitted = read_stages(from);
@@ -74,7 +74,8 @@ AuditRule read_rule(Settings& from) {
   rule.verbs = from.texts("verbs");
   rule.namespaces = from.texts("namespaces");
   rule.paths = from.texts("nonResourceURLs");
-  from.each("resources", [&](Settings& one) { rule.resources.push_back(read_resources(one)); });
+  from.each("resources",
+            [&](settings::Settings& one) { rule.resources.push_back(read_resources(one)); });
   for (const std::string& path : rule.paths)
     if (!is_path_pattern(path))
       from.refuse("nonResourceURLs",
@@ -132,11 +133,11 @@ bool AuditConfig::wants(AuditStage stage) const {
 
 Result<AuditPolicy> AuditPolicy::read(std::string_view text) {
   AuditPolicy policy;
-  const auto read = [&](Settings& file) {
+  const auto read = [&](settings::Settings& file) {
     file.ignore("metadata");
     const auto omitted = read_stages(file);
     const bool omit_managed_fields = file.boolean("omitManagedFields").value_or(false);
-    file.each("rules", [&](Settings& from) {
+    file.each("rules", [&](settings::Settings& from) {
       AuditRule rule = read_rule(from);
       rule.config.omitted.insert(rule.config.omitted.end(), omitted.begin(), omitted.end());
       rule.config.omit_managed_fields =
@@ -145,7 +146,7 @@ Result<AuditPolicy> AuditPolicy::read(std::string_view text) {
     });
     if (policy.rules_.empty()) file.refuse("rules", "the policy has no rules");
   };
-  SHOAL_TRY(Settings::read(text, "Policy", "audit.k8s.io", {"v1"}, read));
+  SHOAL_TRY(settings::Settings::read(text, "Policy", "audit.k8s.io", {"v1"}, read));
   return policy;
 }
 

@@ -2,7 +2,7 @@
 
 #include "schema/base/json/writer.hpp"
 
-namespace shoal::usage {
+namespace shoal::metrics_api {
 namespace {
 
 constexpr Duration window_min = 1s, window_max = 30s, collect_timeout = 10s;
@@ -23,13 +23,13 @@ void MetricsActor::on(const ReadMetrics& m) {
 }
 
 void MetricsActor::on(const TakeSamples&) {
-  const auto reply = reply_here<Samples>(
-      collect_timeout, [this](Result<Samples> samples) { add_round(std::move(samples)); });
+  const auto reply = reply_here<usage::Samples>(
+      collect_timeout, [this](Result<usage::Samples> samples) { add_round(std::move(samples)); });
   // If this fails, the reply is destroyed and reports the error.
   (void)setup_.sampler.send(cluster::CollectUsage{{}, reply});
 }
 
-void MetricsActor::add_round(Result<Samples> samples) {
+void MetricsActor::add_round(Result<usage::Samples> samples) {
   if (!samples.ok()) {
     const Status failed{Code::unavailable,
                         "the nodes cannot be measured: " + samples.status().message()};
@@ -44,7 +44,7 @@ void MetricsActor::add_round(Result<Samples> samples) {
     send_later(window_min, TakeSamples{});
     return;
   }
-  measured_ = {context().wall(), rates(rounds_)};
+  measured_ = {context().wall(), usage::rates(rounds_)};
   for (const auto& request : std::exchange(waiting_, {})) answer(request);
 }
 
@@ -54,4 +54,4 @@ void MetricsActor::answer(const ReadMetrics& m) const {
                                : api::status_answer(document.status(), {}));
 }
 
-}  // namespace shoal::usage
+}  // namespace shoal::metrics_api

@@ -9,7 +9,7 @@
 #include "schema/actor/actor.hpp"
 #include "storage/objects/local_replica.hpp"
 
-namespace shoal::usage {
+namespace shoal::metrics_api {
 
 struct MetricsSetup {
   const objects::LocalReplica* replica = nullptr;
@@ -23,14 +23,14 @@ class MetricsActor final : public Actor<MetricsActor, MetricsMail> {
   void on(const TakeSamples&);
 
  private:
-  void add_round(Result<Samples> samples);
+  void add_round(Result<usage::Samples> samples);
   void answer(const ReadMetrics& m) const;
 
   const MetricsSetup setup_;
-  std::vector<ReadMetrics> waiting_;  // not empty exactly while samples are being taken
-  std::vector<Samples> rounds_;       // at most two, the older one first
-  MonoTime sampled_{};                // the end of the last round
+  std::vector<ReadMetrics> waiting_;    // not empty exactly while samples are being taken
+  std::vector<usage::Samples> rounds_;  // at most two, the older one first
+  MonoTime sampled_{};                  // the end of the last round
   Measurement measured_;
 };
 
-}  // namespace shoal::usage
+}  // namespace shoal::metrics_api

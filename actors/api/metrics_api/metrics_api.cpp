@@ -7,13 +7,13 @@
 #include "schema/kinds/core/pod.hpp"
 #include "storage/objects/codec.hpp"
 
-namespace shoal::usage {
+namespace shoal::metrics_api {
 namespace {
 
 using json::Members;
 using json::Value;
 
-Value quantities(const ContainerUsage& used) {
+Value quantities(const usage::ContainerUsage& used) {
   return Members{{"cpu", std::to_string(used.cpu_milli) + "m"},
                  {"memory", std::to_string(used.memory_bytes / 1024) + "Ki"}};
 }
@@ -44,7 +44,7 @@ Value pod_metrics(const meta::ObjectMeta& pod, const Measurement& measured) {
 
 Value node_metrics(const meta::ObjectMeta& node, const objects::View& view,
                    const Measurement& measured) {
-  ContainerUsage sum;
+  usage::ContainerUsage sum;
   std::optional<Duration> window;
   const auto add = [&](const Uid& key) {
     const auto found = measured.usage.find(key);
@@ -55,7 +55,7 @@ Value node_metrics(const meta::ObjectMeta& node, const objects::View& view,
       sum.memory_bytes += used.memory_bytes;
     }
   };
-  add(machine_key(node.name));
+  add(usage::machine_key(node.name));
   if (!window)
     for (const auto& pod : view.by_index<core::Pod>("node", node.name)) add(pod->metadata.uid);
   if (!window) return {};
@@ -116,4 +116,4 @@ Result<Value> read_metrics(const api::Call& call, const objects::View& view,
   return document;
 }
 
-}  // namespace shoal::usage
+}  // namespace shoal::metrics_api

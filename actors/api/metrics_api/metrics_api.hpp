@@ -6,14 +6,14 @@
 #include "schema/base/json/value.hpp"
 #include "storage/objects/view.hpp"
 
-namespace shoal::usage {
+namespace shoal::metrics_api {
 
 inline constexpr const char* metrics_group = "metrics.k8s.io";
 inline constexpr const char* metrics_versions[] = {"v1", "v1beta1"};
 
 struct Measurement {
   WallTime time{};
-  std::map<Uid, PodUsage> usage;  // of pods, and of machines (machine_key)
+  std::map<Uid, usage::PodUsage> usage;  // of pods, and of machines (machine_key)
 };
 
 // The APIResourceList of a version.
@@ -24,4 +24,4 @@ json::Value metrics_resources(const std::string& version);
 Result<json::Value> read_metrics(const api::Call& call, const objects::View& view,
                                  const Measurement& measured);
 
-}  // namespace shoal::usage
+}  // namespace shoal::metrics_api

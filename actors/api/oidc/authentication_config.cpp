@@ -10,7 +10,7 @@ namespace {
 
 using Expressions = std::vector<const cel::Expression*>;
 
-std::optional<cel::Expression> read_expression(Settings& from, std::string_view name,
+std::optional<cel::Expression> read_expression(settings::Settings& from, std::string_view name,
                                                std::string_view variable,
                                                cel::ExpectedType wanted) {
   const std::string text = from.text(name);
@@ -24,7 +24,7 @@ std::optional<cel::Expression> read_expression(Settings& from, std::string_view 
   return std::nullopt;
 }
 
-void read_url(Settings& from, std::string_view name, const std::string& url) {
+void read_url(settings::Settings& from, std::string_view name, const std::string& url) {
   constexpr std::string_view scheme = "https://";
   if (!url.starts_with(scheme) || url.size() == scheme.size())
     return from.refuse(name, "URL scheme must be https");
@@ -34,7 +34,7 @@ void read_url(Settings& from, std::string_view name, const std::string& url) {
   if (url.find('#') != url.npos) from.refuse(name, "URL must not contain a fragment");
 }
 
-void read_audiences(Settings& from, JwtAuthenticator& to) {
+void read_audiences(settings::Settings& from, JwtAuthenticator& to) {
   to.audiences = from.texts("audiences");
   const std::string policy = from.text("audienceMatchPolicy");
   if (to.audiences.empty()) from.refuse("audiences", "at least one audience is required");
@@ -48,7 +48,7 @@ void read_audiences(Settings& from, JwtAuthenticator& to) {
     from.refuse("audienceMatchPolicy", "must be empty or MatchAny for single audience");
 }
 
-void read_issuer(Settings& from, JwtAuthenticator& to) {
+void read_issuer(settings::Settings& from, JwtAuthenticator& to) {
   to.issuer = from.text("url");
   read_url(from, "url", to.issuer);
   to.discovery_url = from.text("discoveryURL");
@@ -62,7 +62,7 @@ void read_issuer(Settings& from, JwtAuthenticator& to) {
   read_audiences(from, to);
 }
 
-TokenRule read_claim_rule(Settings& from) {
+TokenRule read_claim_rule(settings::Settings& from) {
   TokenRule rule{
       .claim = from.text("claim"),
       .value = from.text("requiredValue"),
@@ -79,7 +79,7 @@ TokenRule read_claim_rule(Settings& from) {
   return rule;
 }
 
-TokenRule read_user_rule(Settings& from) {
+TokenRule read_user_rule(settings::Settings& from) {
   TokenRule rule;
   rule.expression = read_expression(from, "expression", "user", cel::ExpectedType::boolean);
   rule.message = from.text("message");
@@ -88,7 +88,7 @@ TokenRule read_user_rule(Settings& from) {
 }
 
 // Only the username and the groups have a prefix.
-ClaimSource read_source(Settings& from, bool with_prefix, cel::ExpectedType wanted) {
+ClaimSource read_source(settings::Settings& from, bool with_prefix, cel::ExpectedType wanted) {
   ClaimSource source;
   source.claim = from.text("claim");
   source.expression = read_expression(from, "expression", "claims", wanted);
@@ -106,7 +106,7 @@ ClaimSource read_source(Settings& from, bool with_prefix, cel::ExpectedType want
   return source;
 }
 
-void read_extra(Settings& from, JwtAuthenticator& to) {
+void read_extra(settings::Settings& from, JwtAuthenticator& to) {
   const std::string key = from.text("key");
   auto value = read_expression(from, "valueExpression", "claims", cel::ExpectedType::anything);
   const std::string domain = key.substr(0, key.find('/'));
@@ -135,7 +135,7 @@ bool reads_claim(const cel::Part& part, std::string_view name) {
 }
 
 // An address that nobody has verified could be that of another user.
-void check_email(Settings& from, const JwtAuthenticator& provider) {
+void check_email(settings::Settings& from, const JwtAuthenticator& provider) {
   const auto& username = provider.username.expression;
   if (!username || !reads_claim(username->root(), "email")) return;
   Expressions all{&*username};
@@ -152,29 +152,30 @@ void check_email(Settings& from, const JwtAuthenticator& provider) {
                 "claims.email is used in claimMappings.username.expression");
 }
 
-void read_mappings(Settings& from, JwtAuthenticator& to) {
-  from.object("username", [&](Settings& username) {
+void read_mappings(settings::Settings& from, JwtAuthenticator& to) {
+  from.object("username", [&](settings::Settings& username) {
     to.username = read_source(username, true, cel::ExpectedType::text);
   });
-  from.object("groups", [&](Settings& groups) {
+  from.object("groups", [&](settings::Settings& groups) {
     to.groups = read_source(groups, true, cel::ExpectedType::anything);
   });
-  from.object("uid",
-              [&](Settings& uid) { to.uid = read_source(uid, false, cel::ExpectedType::text); });
-  from.each("extra", [&](Settings& extra) { read_extra(extra, to); });
+  from.object("uid", [&](settings::Settings& uid) {
+    to.uid = read_source(uid, false, cel::ExpectedType::text);
+  });
+  from.each("extra", [&](settings::Settings& extra) { read_extra(extra, to); });
 }
 
-JwtAuthenticator read_authenticator(Settings& from) {
+JwtAuthenticator read_authenticator(settings::Settings& from) {
   JwtAuthenticator to;
-  from.object("issuer", [&](Settings& issuer) { read_issuer(issuer, to); });
+  from.object("issuer", [&](settings::Settings& issuer) { read_issuer(issuer, to); });
   if (to.issuer.empty()) from.refuse("issuer.url", "Required value");
   from.each("claimValidationRules",
-            [&](Settings& rule) { to.claim_rules.push_back(read_claim_rule(rule)); });
-  from.object("claimMappings", [&](Settings& mappings) { read_mappings(mappings, to); });
+            [&](settings::Settings& rule) { to.claim_rules.push_back(read_claim_rule(rule)); });
+  from.object("claimMappings", [&](settings::Settings& mappings) { read_mappings(mappings, to); });
   if (!to.username.is_set())
     from.refuse("claimMappings.username", "claim or expression is required");
   from.each("userValidationRules",
-            [&](Settings& rule) { to.user_rules.push_back(read_user_rule(rule)); });
+            [&](settings::Settings& rule) { to.user_rules.push_back(read_user_rule(rule)); });
   check_email(from, to);
   return to;
 }
@@ -183,8 +184,8 @@ JwtAuthenticator read_authenticator(Settings& from) {
 
 Result<std::vector<JwtAuthenticator>> read_authentication_config(std::string_view text) {
   std::vector<JwtAuthenticator> all;
-  const auto read = [&](Settings& file) {
-    file.each("jwt", [&](Settings& one) {
+  const auto read = [&](settings::Settings& file) {
+    file.each("jwt", [&](settings::Settings& one) {
       all.push_back(read_authenticator(one));
       const auto same = [&](const JwtAuthenticator& other) {
         return other.issuer == all.back().issuer;
@@ -194,8 +195,8 @@ Result<std::vector<JwtAuthenticator>> read_authentication_config(std::string_vie
     if (all.size() > authenticators_max)
       file.refuse("jwt", "must have at most " + std::to_string(authenticators_max) + " items");
   };
-  SHOAL_TRY(Settings::read(text, "AuthenticationConfiguration", "apiserver.config.k8s.io",
-                           {"v1", "v1beta1", "v1alpha1"}, read));
+  SHOAL_TRY(settings::Settings::read(text, "AuthenticationConfiguration", "apiserver.config.k8s.io",
+                                     {"v1", "v1beta1", "v1alpha1"}, read));
   return all;
 }
 

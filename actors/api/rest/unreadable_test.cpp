@@ -15,7 +15,7 @@ class StoredBytes : public ::testing::Test {
   static constexpr const char* secrets = "/api/v1/namespaces/default/secrets";
   static constexpr const char* gadget = "/apis/example.com/v2/namespaces/default/gadgets/g";
 
-  void damage(const std::string& key, store::Encoding encoding = store::Encoding::packed) {
+  void damage(const std::string& key, log::Encoding encoding = log::Encoding::packed) {
     log::Transaction transaction;
     transaction.writes.push_back(
         {.key = key, .uid = "uid", .encoding = encoding, .body = Bytes::copy("damaged")});
@@ -81,7 +81,7 @@ class StoredBytes : public ::testing::Test {
 };
 
 TEST_F(StoredBytes, a_secret_without_its_key_fails_every_request) {
-  damage("/secrets/default/s", store::Encoding::encrypted);
+  damage("/secrets/default/s", log::Encoding::encrypted);
   const std::string secret = std::string(secrets) + "/s";
   for (const auto& answer :
        {read(secret), read(secrets), read(secrets, {{"labelSelector", "a"}})}) {

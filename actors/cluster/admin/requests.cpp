@@ -13,7 +13,7 @@ std::string request_name(const AdminMail& request) {
   return name;
 }
 
-void send_request(ClientLink& link, const AdminMail& request, Duration deadline) {
+void send_request(link::ClientLink& link, const AdminMail& request, Duration deadline) {
   RemoteMessage message = to_remote(request);
   link.request(request_name(request), std::move(message.bytes), deadline,
                [reply = message.reply](Result<Bytes> answer) { reply.answer(std::move(answer)); });

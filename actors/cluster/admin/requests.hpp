@@ -21,11 +21,11 @@ inline constexpr std::string_view cluster_id_request = "cluster-id";
 std::string request_name(const AdminMail& request);
 
 // The request's reply gets the answer, on the thread of the link.
-void send_request(ClientLink& link, const AdminMail& request, Duration deadline);
+void send_request(link::ClientLink& link, const AdminMail& request, Duration deadline);
 
 // Sends a request and waits for the answer.
 template <class Request>
-[[nodiscard]] Result<AnswerTo<Request>> ask_node(ClientLink& link, Request request,
+[[nodiscard]] Result<AnswerTo<Request>> ask_node(link::ClientLink& link, Request request,
                                                  Duration deadline) {
   using Value = AnswerTo<Request>;
   auto answer = std::make_shared<std::promise<Result<Value>>>();

@@ -224,7 +224,8 @@ Sent ClusterContext::send(const NodeName& to, const PeerMail& message) const {
 }
 
 Sent ClusterContext::send_with_next(const NodeName& to, const PeerMail& message) const {
-  if (std::shared_lock lock(links_mutex_); auto* real = dynamic_cast<RealLinks*>(links_.get()))
+  if (std::shared_lock lock(links_mutex_);
+      auto* real = dynamic_cast<link::RealLinks*>(links_.get()))
     return real->send_with_next(to, frame_for(message));
   return send(to, message);
 }
@@ -328,7 +329,7 @@ void put_member(log::Transaction& transaction, const Member& member,
     transaction.preconditions.push_back(log::precondition::Absent{key});
   log::Write write;
   write.key = key;
-  write.uid = pin_text(member.pin).substr(0, 32);
+  write.uid = link::pin_text(member.pin).substr(0, 32);
   write.body = encode(member);
   transaction.writes.push_back(std::move(write));
 }

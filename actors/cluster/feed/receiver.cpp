@@ -14,7 +14,7 @@ store::Object received_object(SentObject sent) {
   store::Object object{std::move(sent.key), std::move(sent.uid), sent.revision, sent.created,
                        sent.flags};
   if (!sent.node.empty()) object.indexes = {{std::string(node_index), std::move(sent.node)}};
-  object.raw_encoding = store::Encoding{sent.encoding};
+  object.raw_encoding = log::Encoding{sent.encoding};
   object.raw_body = std::move(sent.body);
   return object;
 }

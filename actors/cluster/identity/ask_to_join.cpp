@@ -70,9 +70,11 @@ Result<Bytes> try_addresses(Links& links, const std::vector<MemberAddress>& addr
 
 }  // namespace
 
-Result<std::unique_ptr<RealLinks>> make_join_links(const NodeName& name, const std::string& cluster,
-                                                   const NodeKey& key, const std::string& source) {
-  LinkOptions link;
+Result<std::unique_ptr<link::RealLinks>> make_join_links(const NodeName& name,
+                                                         const std::string& cluster,
+                                                         const link::NodeKey& key,
+                                                         const std::string& source) {
+  link::LinkOptions link;
   link.join_source = source;
   link.name = name;
   link.cluster = cluster;
@@ -82,10 +84,11 @@ Result<std::unique_ptr<RealLinks>> make_join_links(const NodeName& name, const s
   callbacks.on_up = [](const NodeName&, LinkClass) {};
   callbacks.on_down = [](const NodeName&, LinkClass, LinkDown, const std::string&) {};
   callbacks.is_pinned = [](const KeyPin&) { return NodeName(); };
-  return make_links(std::move(link), std::move(callbacks));
+  return link::make_links(std::move(link), std::move(callbacks));
 }
 
-Result<JoinAnswer> ask_to_join(const JoinOptions& options, const NodeKey& key, const Clock& clock) {
+Result<JoinAnswer> ask_to_join(const JoinOptions& options, const link::NodeKey& key,
+                               const Clock& clock) {
   SHOAL_ASSIGN(auto links, make_join_links(options.self.name, options.token.cluster, key));
   JoinRequest reported{options.token.id, options.token.secret, options.self, {}};
   reported.member.pin = key.pin;

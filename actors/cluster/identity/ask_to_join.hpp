@@ -26,13 +26,12 @@ struct JoinOptions {
 
 // Returns unavailable if nobody answered in time or if no member that answered has a leader.
 // Otherwise returns the reason for the refusal.
-[[nodiscard]] Result<JoinAnswer> ask_to_join(const JoinOptions& options, const NodeKey& key,
+[[nodiscard]] Result<JoinAnswer> ask_to_join(const JoinOptions& options, const link::NodeKey& key,
                                              const Clock& clock);
 
 // Returns temporary links for a node that is not a member yet. See LinkOptions::join_source.
-[[nodiscard]] Result<std::unique_ptr<RealLinks>> make_join_links(const NodeName& name,
-                                                                 const std::string& cluster,
-                                                                 const NodeKey& key,
-                                                                 const std::string& source = "");
+[[nodiscard]] Result<std::unique_ptr<link::RealLinks>> make_join_links(
+    const NodeName& name, const std::string& cluster, const link::NodeKey& key,
+    const std::string& source = "");
 
 }  // namespace shoal::cluster

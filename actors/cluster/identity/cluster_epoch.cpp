@@ -19,7 +19,7 @@ struct Inquiry {
   using Take = std::function<void(const NodeName&, const Status&)>;
 
   // `take` runs on the thread of the returned links. Destroying them ends the questions.
-  Result<std::unique_ptr<RealLinks>> ask(const Take& take) const {
+  Result<std::unique_ptr<link::RealLinks>> ask(const Take& take) const {
     SHOAL_ASSIGN(auto links, make_join_links(question.self.name, question.cluster, key));
     MembershipQuestion sent = question;
     sent.send = [links = links.get()](const auto& at, const auto& pin, Bytes request, auto done) {
@@ -36,7 +36,7 @@ struct Inquiry {
   bool is_over() const { return unanswered.empty() || !ended.ok(); }
 
   MembershipQuestion question;
-  NodeKey key;
+  link::NodeKey key;
   std::map<NodeName, Member> unanswered = {};
   Status ended = {};
 };
@@ -59,7 +59,7 @@ Result<Inquiry> ask_briefly(const Inquiry& inquiry) {
 }
 
 struct LateInquiry final : Service {
-  std::unique_ptr<RealLinks> links;  // while answers are missing
+  std::unique_ptr<link::RealLinks> links;  // while answers are missing
 };
 
 // An unreachable member must not delay the start, but the answer of a slow one still counts.

@@ -101,7 +101,7 @@ TEST(ClusterEpochCheck, unreachable_members_do_not_prevent_a_start) {
   ASSERT_TRUE(n1.put("demo/k/a", "v").ok());
   Identity identity;
   identity.secrets.cluster = "any";
-  identity.key = *load_or_make_node_key(three.m2.data_dir + "/identity");
+  identity.key = *link::load_or_make_node_key(three.m2.data_dir + "/identity");
   identity.known = n1.cluster->members();
   three.nodes.erase("n3");
   Member self;

@@ -165,7 +165,7 @@ Status enter_by_answer(const EntryOptions& options, const Files& files, const Jo
   return log::claim_directory(options.data_dir, secrets.cluster);
 }
 
-Status enter_by_token(const EntryOptions& options, const Files& files, const NodeKey& key,
+Status enter_by_token(const EntryOptions& options, const Files& files, const link::NodeKey& key,
                       const JoinToken& token, const Members& known, const Clock& clock) {
   JoinOptions asking{options.self, token, {{options.join, {}}}, options.timeout};
   // After a restore, the pods of a former member still run, so it prefers their addresses.
@@ -188,7 +188,7 @@ bool awaits_keys(const EntryOptions& options, const Files& files, const Members&
 
 // Rejoins a cluster. The node is identified by its key. It asks all replicas it knows, and also the
 // address in --join, in case all have moved. A witness or a worker could answer with forged keys.
-Status rejoin(const EntryOptions& options, const Files& files, const NodeKey& key,
+Status rejoin(const EntryOptions& options, const Files& files, const link::NodeKey& key,
               const std::string& cluster, const Members& known, const Clock& clock) {
   JoinToken no_token;
   no_token.cluster = cluster;
@@ -234,7 +234,7 @@ Status check_role(const EntryOptions& options, const Members& known, bool& moved
 
 // The others know this node by its key. Under a second name, it would be a member that never
 // answers.
-Status check_name(const EntryOptions& options, const Members& known, const NodeKey& key) {
+Status check_name(const EntryOptions& options, const Members& known, const link::NodeKey& key) {
   const auto* own = find_pin(known, key.pin);
   if (!own || own->name == options.self.name) return {};
   return {Code::conflict, options.data_dir + " belongs to the node " + own->name +
@@ -264,7 +264,7 @@ Result<std::optional<JoinToken>> token_of(const EntryOptions& options,
   return std::optional(std::move(token));
 }
 
-Status enter(const EntryOptions& options, const Files& files, const NodeKey& key,
+Status enter(const EntryOptions& options, const Files& files, const link::NodeKey& key,
              const Clock& clock) {
   SHOAL_ASSIGN(auto cluster, cluster_to_enter(options, files));
   if (cluster) SHOAL_TRY(log::claim_directory(options.data_dir, *cluster));
@@ -404,7 +404,7 @@ Result<Identity> enter_cluster(const EntryOptions& options, const Clock& clock) 
   Files files{options.data_dir + "/identity"};
   SHOAL_TRY(make_private_directory(options.data_dir));
   SHOAL_TRY(place_identity(options));
-  SHOAL_ASSIGN(auto key, load_or_make_node_key(files.directory));
+  SHOAL_ASSIGN(auto key, link::load_or_make_node_key(files.directory));
   SHOAL_TRY(enter(options, files, key, clock));
   SHOAL_ASSIGN(auto version, log::read_version(options.data_dir));
   if (!version) return Status(Code::internal, "the file VERSION is missing");

@@ -42,7 +42,7 @@ struct Secrets {
 };
 
 struct Identity {
-  NodeKey key;
+  link::NodeKey key;
   Secrets secrets;
   // The first configuration of an empty log: only this node if it creates the cluster, otherwise
   // nobody.

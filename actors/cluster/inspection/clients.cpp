@@ -98,7 +98,7 @@ void serve_client(const ClusterContextPtr& cluster, const NodeName& client, Fram
   const Reply<Bytes> reply([cluster, client, frame](Result<Bytes> answer) {
     cluster->respond(client, frame, std::move(answer), LinkClass::control);
   });
-  if (frame.target != admin_target)
+  if (frame.target != link::admin_target)
     return reply.answer(Status(Code::forbidden, "only nodes may send to " + frame.target));
   serve_request(cluster, client, std::nullopt, payload, reply);
 }

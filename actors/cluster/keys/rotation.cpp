@@ -234,7 +234,7 @@ log::Transaction plan_encryption(const store::Snapshot& state, const KeySet& key
                                   .uid = secret->uid,
                                   .flags = secret->flags,
                                   .indexes = secret->indexes,
-                                  .encoding = store::Encoding::encrypted,
+                                  .encoding = log::Encoding::encrypted,
                                   .body = keyring->seal(secret->key, *text)});
     bytes += body.size();
     return transaction.writes.size() < batch_secrets_max && bytes < batch_bytes_max;

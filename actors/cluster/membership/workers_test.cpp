@@ -47,7 +47,8 @@ class JoinedWorker : public testing::Test {
     callbacks.on_up = [](const NodeName&, LinkClass) {};
     callbacks.on_down = [](const NodeName&, LinkClass, LinkDown, const std::string&) {};
     callbacks.is_pinned = [](const KeyPin&) { return "n1"; };
-    links_ = std::move(*make_links({"w", identity_.secrets.cluster, identity_.key}, callbacks));
+    links_ =
+        std::move(*link::make_links({"w", identity_.secrets.cluster, identity_.key}, callbacks));
     links_->remember({"n1", "127.0.0.1", node().cluster->port()});
   }
   // Repeats the request while the link is down, or the replica asks for that.
@@ -68,7 +69,7 @@ class JoinedWorker : public testing::Test {
   TestMachine machine_{"w"};
   EntryOptions entry_;
   Identity identity_;
-  std::unique_ptr<RealLinks> links_;
+  std::unique_ptr<link::RealLinks> links_;
 };
 
 TEST_F(JoinedWorker, gets_the_keys_only_after_its_promotion) {

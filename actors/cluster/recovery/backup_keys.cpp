@@ -97,7 +97,7 @@ bool are_keys_of(const Secrets& secrets, const archive::Summary& backup) {
   return sealed.substr(std::min(sealed.size(), key_id_length)).starts_with(fingerprint_of(secrets));
 }
 
-Result<Secrets> newest_secrets(Secrets secrets, const NodeKey& node_key,
+Result<Secrets> newest_secrets(Secrets secrets, const link::NodeKey& node_key,
                                const store::Snapshot& state) {
   SHOAL_ASSIGN(const auto known, data_keys_of(secrets));
   SHOAL_ASSIGN(auto own, tls::PrivateKey::from_pem(node_key.private_pem));
@@ -111,7 +111,7 @@ Result<KeyCheck> check_keys(const Secrets& secrets, const store::Snapshot& state
   const auto keyring = known.keyring(0);
   KeyCheck check{.outdated = keys::record_of(state).generation > known.generation};
   state.scan(keys::secrets_prefix, "", [&](const store::ObjectPtr& secret) {
-    if (store::encoding_of(*secret) == store::Encoding::encrypted &&
+    if (store::encoding_of(*secret) == log::Encoding::encrypted &&
         !keyring->open(secret->key, store::body_of(*secret).view()).ok() && ++check.unreadable == 1)
       check.first_unreadable =
           std::string_view(secret->key).substr(std::string_view(keys::secrets_prefix).size());

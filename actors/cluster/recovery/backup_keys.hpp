@@ -32,7 +32,7 @@ bool are_keys_of(const Secrets& secrets, const archive::Summary& backup);
 
 // The files of a node can be older than a rotation in its state. Returns the newer keys then, if
 // they were encrypted for `node_key`. Otherwise returns `secrets`.
-[[nodiscard]] Result<Secrets> newest_secrets(Secrets secrets, const NodeKey& node_key,
+[[nodiscard]] Result<Secrets> newest_secrets(Secrets secrets, const link::NodeKey& node_key,
                                              const store::Snapshot& state);
 
 struct KeyCheck {

@@ -10,8 +10,8 @@ constexpr Duration part_timeout = std::chrono::seconds(30);
 
 }  // namespace
 
-Result<LiveSnapshot> save_live_snapshot(ClientLink& link, WallTime now, const BackupTarget& target,
-                                        Freshness freshness,
+Result<LiveSnapshot> save_live_snapshot(link::ClientLink& link, WallTime now,
+                                        const BackupTarget& target, Freshness freshness,
                                         const std::function<Status(uint64_t)>& has_room) {
   const ReadSnapshot first{.only_if_current = freshness == Freshness::current};
   SHOAL_ASSIGN(auto part, ask_node(link, first, part_timeout));

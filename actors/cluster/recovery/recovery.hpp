@@ -91,7 +91,7 @@ enum class Freshness : uint8_t {
 // Saves the state of a running node, with all acknowledged writes if the node can catch up.
 // `has_room` is asked before each write. Its error ends the call, and no file remains.
 [[nodiscard]] Result<LiveSnapshot> save_live_snapshot(
-    ClientLink& link, WallTime now, const BackupTarget& target, Freshness freshness,
+    link::ClientLink& link, WallTime now, const BackupTarget& target, Freshness freshness,
     const std::function<Status(uint64_t bytes)>& has_room = nullptr);
 
 struct RestoreRequest {

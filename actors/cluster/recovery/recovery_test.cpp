@@ -55,7 +55,7 @@ struct Trial {
       disks.push_back({root + "/" + name_of(i), MemberId{random.next() | 1}, LogIndex{length}});
       const Secrets secrets{cluster, "ca", "ca key", "token key", std::string(32, 'k')};
       EXPECT_TRUE(save_cluster_secrets(disks[i].data_dir + "/identity", secrets).ok());
-      pins.push_back(load_or_make_node_key(disks[i].data_dir + "/identity")->pin);
+      pins.push_back(link::load_or_make_node_key(disks[i].data_dir + "/identity")->pin);
       group.voters.push_back(disks.back().id);
     }
     std::sort(group.voters.begin(), group.voters.end());

@@ -50,7 +50,7 @@ class Restore : public testing::Test {
   void put_secret(const std::string& data_key) {
     const std::string key = "/secrets/default/password";
     put({.key = key,
-         .encoding = store::Encoding::encrypted,
+         .encoding = log::Encoding::encrypted,
          .body = (*objects::make_keyring({data_key}))->seal(key, "text")});
   }
   // Returns the keys after a rotation that has not encrypted any Secret again yet.

@@ -68,7 +68,7 @@ Result<FolderKeys> read_folder_keys(const std::string& data_dir, const store::Sn
   SHOAL_ASSIGN(auto secrets, read_cluster_secrets(identity));
   std::error_code error;
   if (!fs::exists(identity + "/node.key", error)) return FolderKeys{std::move(secrets), {}};
-  SHOAL_ASSIGN(const auto key, load_or_make_node_key(identity));
+  SHOAL_ASSIGN(const auto key, link::load_or_make_node_key(identity));
   SHOAL_ASSIGN(secrets, newest_secrets(std::move(secrets), key, state));
   return FolderKeys{std::move(secrets), key.pin};
 }

@@ -48,7 +48,7 @@ struct JoinedCluster {
     const auto entry = *log::encode_entry(ClusterEpoch{1}, wall_from_unix_ns(1), all);
     return store.apply(LogIndex{sequence}, Term{1}, entry).outcomes.at(0).outcome.committed();
   }
-  void write(const std::string& key, Bytes body, store::Encoding encoding = {}) {
+  void write(const std::string& key, Bytes body, log::Encoding encoding = {}) {
     log::Transaction transaction;
     transaction.writes.push_back(
         {.key = key, .uid = key, .encoding = encoding, .body = std::move(body)});

@@ -40,8 +40,9 @@ std::string reason_to_approve(const objects::View& view, const CertificateSignin
   const auto& spec = request.spec;
   if (!request.status.conditions.empty() || !request.status.certificate.empty()) return {};
   if (spec.signerName != kubelet_client_signer) return {};
-  const auto wanted = read_signing_request(spec.request.value_or(""));
-  if (!wanted.ok() || !check_for_signer(spec.signerName, spec.usages, *wanted).ok()) return {};
+  const auto wanted = pkix::read_signing_request(spec.request.value_or(""));
+  if (!wanted.ok() || !pkix::check_for_signer(spec.signerName, spec.usages, *wanted).ok())
+    return {};
   const api::Authorizer authorizer(view);
   const api::Caller caller = requester(spec);
   api::Attributes permission;
@@ -86,8 +87,8 @@ objects::Unit approve(CertificateSigningRequest request, const std::string& why)
 Result<std::string> sign(const CertificateSigningRequest& request, const Inputs& inputs) {
   const auto& spec = request.spec;
   const std::string pem = spec.request.value_or("");
-  SHOAL_ASSIGN(const auto wanted, read_signing_request(pem));
-  SHOAL_TRY(check_for_signer(spec.signerName, spec.usages, wanted));
+  SHOAL_ASSIGN(const auto wanted, pkix::read_signing_request(pem));
+  SHOAL_TRY(pkix::check_for_signer(spec.signerName, spec.usages, wanted));
   Duration life = certificate_life_max;
   if (spec.expirationSeconds)
     life = std::clamp<Duration>(std::chrono::seconds(*spec.expirationSeconds), certificate_life_min,
@@ -98,7 +99,7 @@ Result<std::string> sign(const CertificateSigningRequest& request, const Inputs&
 }
 
 bool is_own_signer(std::string_view signer) {
-  return signer == client_signer || signer == kubelet_client_signer ||
+  return signer == pkix::client_signer || signer == kubelet_client_signer ||
          signer == kubelet_serving_signer;
 }
 

@@ -16,7 +16,7 @@ constexpr std::string_view finalizer = "kubernetes";
 
 bool namespace_is_terminating(const objects::View& view, const std::string& namespace_) {
   auto stored = view.snapshot().get(store::namespace_key(namespace_));
-  return stored && (stored->flags & store::flag_namespace_terminating);
+  return stored && (stored->flags & log::flag_namespace_terminating);
 }
 
 // After a deletion, the namespace may be empty or its conditions may change.

@@ -116,7 +116,7 @@ PodGarbageController::Observed PodGarbageController::observe(const objects::View
   const auto& kind = objects::View::kind_of<core::Pod>();
   view.snapshot().scan(
       objects::prefix_of(kind, object.name), {}, [&](const store::ObjectPtr& stored) {
-        const auto node = std::ranges::find(stored->indexes, "node", &store::IndexKey::index);
+        const auto node = std::ranges::find(stored->indexes, "node", &log::IndexKey::index);
         const bool has_node = node != stored->indexes.end() && !node->value.empty();
         if (has_node && !is_absent(view, node->value)) return true;
         const auto box = view.get(kind, object.name, objects::split_key(stored->key).name);

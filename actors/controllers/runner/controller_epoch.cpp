@@ -32,7 +32,7 @@ uint32_t shard_of(const ObjectName& name, uint32_t shards) {
 // Members, join tokens and similar records have no kind. Unlike custom resources whose definition
 // is gone, they are stored plain, and each attempt to decode one would end in an exception.
 bool is_cluster_record(const schema::Kind& kind, const store::Object& object) {
-  return store::encoding_of(object) == store::Encoding::plain &&
+  return store::encoding_of(object) == log::Encoding::plain &&
          (&kind == &custom::unknown_kind(true) || &kind == &custom::unknown_kind(false));
 }
 

@@ -153,7 +153,7 @@ ObjectPtr reduced_form(const store::Object& object, Bytes body) {
                                                              object.created,
                                                              flag_reduced,
                                                              {},
-                                                             store::Encoding::packed,
+                                                             log::Encoding::packed,
                                                              std::move(body)});
 }
 
@@ -165,7 +165,7 @@ ObjectPtr unreadable_form(const store::Object& object) {
                                                              object.created,
                                                              flag_reduced,
                                                              {},
-                                                             store::Encoding::encrypted,
+                                                             log::Encoding::encrypted,
                                                              Bytes()});
 }
 

@@ -15,11 +15,11 @@ SentObject sent_form(const store::Object& object, const objects::Keyring* keys) 
     if (index == node_index) sent.node = value;
   sent.encoding = uint8_t(store::encoding_of(object));
   sent.body = store::body_of(object);
-  if (store::encoding_of(object) != store::Encoding::encrypted || sent.body.empty()) return sent;
+  if (store::encoding_of(object) != log::Encoding::encrypted || sent.body.empty()) return sent;
   if (!keys) return sent_form(*unreadable_form(object), keys);
   const auto opened = keys->open(object.key, sent.body.view());
   if (!opened.ok()) return sent_form(*unreadable_form(object), keys);
-  sent.encoding = uint8_t(store::Encoding::packed);
+  sent.encoding = uint8_t(log::Encoding::packed);
   sent.body = Bytes::copy(*opened);
   return sent;
 }

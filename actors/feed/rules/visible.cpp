@@ -172,7 +172,7 @@ bool may_have_owner(std::string_view key) {
 NodeName owner_of(const objects::View& view, const store::Object& object) {
   const std::string& key = object.key;
   if (key.starts_with(pods_prefix)) {
-    const auto found = std::ranges::find(object.indexes, node_index, &store::IndexKey::index);
+    const auto found = std::ranges::find(object.indexes, node_index, &log::IndexKey::index);
     return found == object.indexes.end() ? "" : found->value;
   }
   if (key.starts_with(volumes_prefix)) {

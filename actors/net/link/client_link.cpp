@@ -7,7 +7,7 @@
 #include "actors/net/link/links.hpp"
 #include "storage/log/directory/version_file.hpp"
 
-namespace shoal {
+namespace shoal::link {
 namespace {
 
 class RealClientLink final : public ClientLink {
@@ -89,4 +89,4 @@ Result<std::unique_ptr<ClientLink>> ClientLink::open(const ClientLinkOptions& op
   return std::unique_ptr<ClientLink>(std::move(link));
 }
 
-}  // namespace shoal
+}  // namespace shoal::link

@@ -17,7 +17,7 @@
 #include "schema/base/result.hpp"
 #include "schema/base/time.hpp"
 
-namespace shoal {
+namespace shoal::link {
 
 inline constexpr std::string_view admin_target = "admin";  // the Frame::target of all requests
 
@@ -46,4 +46,4 @@ class ClientLink {
                        std::function<void(Result<Bytes>)> done) = 0;
 };
 
-}  // namespace shoal
+}  // namespace shoal::link

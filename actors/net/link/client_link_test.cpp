@@ -8,7 +8,7 @@
 
 #include "actors/net/link/links.hpp"
 
-namespace shoal {
+namespace shoal::link {
 namespace {
 
 constexpr Duration client_timeout = std::chrono::seconds(20);
@@ -117,4 +117,4 @@ TEST(ClientLink, requests_to_a_stopping_node_fail_immediately) {
 }
 
 }  // namespace
-}  // namespace shoal
+}  // namespace shoal::link

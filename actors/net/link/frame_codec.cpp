@@ -6,7 +6,7 @@
 #include "schema/codec/mail/mail.capnp.hpp"
 #include "schema/codec/mail/mail.hpp"
 
-namespace shoal {
+namespace shoal::link {
 
 std::string encode_frame_header(const Frame& frame) {
   const FrameHeader header{frame.kind,
@@ -54,4 +54,4 @@ Status failure_in(const Frame& frame) {
   return {Code::internal, "the other node has answered with an error that cannot be read"};
 }
 
-}  // namespace shoal
+}  // namespace shoal::link

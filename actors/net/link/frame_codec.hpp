@@ -7,7 +7,7 @@
 #include "schema/base/frame.hpp"
 #include "schema/base/result.hpp"
 
-namespace shoal {
+namespace shoal::link {
 
 // Returns the bytes before the payload. Paths that are too long are shortened.
 std::string encode_frame_header(const Frame& frame);
@@ -19,4 +19,4 @@ Frame response_to(const Frame& request, Result<Bytes> answer);
 // Returns the error in a frame of the kind `failure`.
 Status failure_in(const Frame& frame);
 
-}  // namespace shoal
+}  // namespace shoal::link

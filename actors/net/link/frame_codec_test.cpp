@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace shoal {
+namespace shoal::link {
 namespace {
 
 std::string encoded_frame(const Frame& frame) {
@@ -61,4 +61,4 @@ TEST(Frame, paths_are_cut_at_their_bound) {
 }
 
 }  // namespace
-}  // namespace shoal
+}  // namespace shoal::link

@@ -23,10 +23,10 @@
 #include "schema/base/metrics/metrics.hpp"
 #include "schema/base/random.hpp"
 
-namespace shoal {
+namespace shoal::link {
 namespace {
 
-using namespace link::test;
+using namespace link::testing;
 
 Frame frame(const std::string& payload) {
   Frame f;
@@ -39,7 +39,7 @@ Frame frame(const std::string& payload) {
 
 TEST(Link, a_fault_holds_frames_in_order_until_it_is_cleared) {
   Pair p;
-  const auto faults = p.a.options.faults = std::make_shared<link::LinkFaults>();
+  const auto faults = p.a.options.faults = std::make_shared<LinkFaults>();
   p.a.options.silence_max = p.b.options.silence_max = 1h;
   p.open();
   faults->set("b", {.ends = MonoTime::max(), .incoming = false});
@@ -106,9 +106,7 @@ TEST(Link, threads_that_write_to_the_socket_themselves_keep_their_frames_whole_a
 TEST(Link, a_flood_is_read_slowly_and_loses_nothing) {
   Pair p;
   p.a.options.silence_max = p.b.options.silence_max = 1h;
-  p.b.options.limits_of = [](const NodeName&) {
-    return link::PeerLimits{1 << 20, 4 << 20, 1000, 0s};
-  };
+  p.b.options.limits_of = [](const NodeName&) { return PeerLimits{1 << 20, 4 << 20, 1000, 0s}; };
   p.open();
   const auto began = Steady::now();
   for (int i = 0; i < 20; ++i) (void)p.a.links->send("b", frame("small"), LinkClass::bulk);
@@ -513,4 +511,4 @@ TEST(Link, prints_performance_figures) {
 }
 
 }  // namespace
-}  // namespace shoal
+}  // namespace shoal::link

@@ -18,13 +18,13 @@
 namespace shoal::metrics {
 class Registry;
 }
-namespace shoal::link {
-class LinkFaults;
+namespace shoal {
+struct ActorSpec;
 }
 
-namespace shoal {
+namespace shoal::link {
 
-struct ActorSpec;
+class LinkFaults;
 
 struct LinkOptions {
   NodeName name;
@@ -33,10 +33,10 @@ struct LinkOptions {
   std::string listen_host = "127.0.0.1";
   uint16_t listen_port = 0;  // 0: any free port, see RealLinks::port()
 
-  link::SuspicionOptions suspicion;
+  SuspicionOptions suspicion;
   // Links for which `is_quiet` returns true send fewer heartbeats. A dead peer is still suspected
   // within a second.
-  link::SuspicionOptions quiet_suspicion{.interval = 250ms, .floor = 700ms};
+  SuspicionOptions quiet_suspicion{.interval = 250ms, .floor = 700ms};
   std::function<bool(const NodeName& peer)> is_quiet = [](const NodeName&) { return false; };
   Duration silence_max = 3s;    // without a message for this long, the control connection is closed
   Duration handshake_max = 5s;  // for TLS and Hello together
@@ -62,7 +62,7 @@ struct LinkOptions {
   metrics::Registry* metrics = nullptr;      // may be null
   std::shared_ptr<link::LinkFaults> faults;  // may be null
   // Returns the limits for a peer, or nothing if the peer is trusted. May be null.
-  std::function<std::optional<link::PeerLimits>(const NodeName& peer)> limits_of;
+  std::function<std::optional<PeerLimits>(const NodeName& peer)> limits_of;
   // Links::join() connects from this address, if the machine has it.
   std::string join_source;
 };
@@ -84,4 +84,4 @@ class RealLinks : public Links {
 // it.
 Result<std::unique_ptr<RealLinks>> make_links(LinkOptions options, LinkCallbacks callbacks);
 
-}  // namespace shoal
+}  // namespace shoal::link

@@ -6,7 +6,7 @@
 #include "schema/base/sha256.hpp"
 #include "schema/base/text.hpp"
 
-namespace shoal {
+namespace shoal::link {
 namespace {
 
 Result<KeyPin> pin_of_pem(const std::string& pem) {
@@ -56,4 +56,4 @@ std::string pin_text(const KeyPin& pin) {
   return to_hex(pin);
 }
 
-}  // namespace shoal
+}  // namespace shoal::link

@@ -11,7 +11,7 @@ namespace shoal::tls {
 class Certificate;
 }
 
-namespace shoal {
+namespace shoal::link {
 
 struct NodeKey {
   std::string private_pem;  // never logged
@@ -29,4 +29,4 @@ namespace link {
 KeyPin pin_of(const tls::Certificate& certificate);
 }  // namespace link
 
-}  // namespace shoal
+}  // namespace shoal::link

@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <fstream>
 
-namespace shoal {
+namespace shoal::link {
 namespace {
 
 struct Directory {
@@ -23,7 +23,7 @@ TEST(NodeKey, is_created_once_in_private_files_and_loaded_again) {
   ASSERT_TRUE(made.ok()) << made.status().to_string();
   EXPECT_EQ(made->pin.size(), 32u);
   EXPECT_EQ(pin_text(made->pin).size(), 64u);
-  struct stat facts {};
+  struct stat facts{};
   ASSERT_EQ(::stat((directory.path + "/node.key").c_str(), &facts), 0);
   EXPECT_EQ(facts.st_mode & 0777, 0600u);
   auto found = load_or_make_node_key(directory.path);
@@ -43,4 +43,4 @@ TEST(NodeKey, a_key_without_its_certificate_is_an_error) {
 }
 
 }  // namespace
-}  // namespace shoal
+}  // namespace shoal::link

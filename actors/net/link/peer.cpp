@@ -4,7 +4,7 @@
 #include <boost/asio/post.hpp>
 
 #include "actors/net/link/frame_codec.hpp"
-#include "actors/net/link/link_measures.hpp"
+#include "actors/net/link/link_metrics.hpp"
 #include "schema/actor/caller_runs.hpp"
 
 namespace shoal::link {
@@ -53,9 +53,9 @@ Peer::Peer(PeerContext context, NodeName name)
       flush_timer_(context_.io) {
   const auto& options = context_.options;
   if (!options.metrics) return;
-  measures_ = std::make_unique<PeerMeasures>(*options.metrics, options.name, name_);
-  control_.lane.show_queue(measures_->control_queue);
-  bulk_.lane.show_queue(measures_->bulk_queue);
+  metrics_ = std::make_unique<PeerMetrics>(*options.metrics, options.name, name_);
+  control_.lane.show_queue(metrics_->control_queue);
+  bulk_.lane.show_queue(metrics_->bulk_queue);
 }
 
 Peer::~Peer() = default;
@@ -120,7 +120,7 @@ void Peer::forget() {
     state_of(lane).lane.detach();
     if (connection) connection->close(Connection::CloseReason::local, "forgotten");
     fail_pending(lane, "the peer was forgotten");
-    if (measures_) measures_->active.set(0);
+    if (metrics_) metrics_->active.set(0);
     if (was_up) report(lane, LinkDown::forgotten, "forgotten");
   }
 }
@@ -276,7 +276,7 @@ void Peer::adopt(LinkClass lane, std::shared_ptr<Connection> connection) {
   if (lane == LinkClass::control) {
     suspicion_ = std::make_unique<Suspicion>(suspicion_options(), context_.clock.mono());
     suspected_ = false;
-    if (measures_) measures_->active.set(1);
+    if (metrics_) metrics_->active.set(1);
     tick();
   }
   context_.callbacks.on_up(name_, lane);
@@ -286,9 +286,9 @@ void Peer::lost(LinkClass lane, Connection::CloseReason why, const std::string& 
   LaneState& state = state_of(lane);
   state.lane.detach();
   if (lane == LinkClass::control) ticker_.cancel();
-  if (measures_ && lane == LinkClass::control) {
-    measures_->active.set(0);
-    measures_->lost.add();
+  if (metrics_ && lane == LinkClass::control) {
+    metrics_->active.set(0);
+    metrics_->lost.add();
   }
   LinkDown down = why == Connection::CloseReason::protocol ? LinkDown::protocol_error
                   : why == Connection::CloseReason::silent ? LinkDown::silent
@@ -351,8 +351,8 @@ void Peer::probe_again() {
 
 Sent Peer::queue(const Frame& frame, LinkClass lane) {
   const Sent sent = state_of(lane).lane.queue(frame);
-  if (measures_ && sent == Sent::queued) measures_->sent_bytes.add(frame.payload.size());
-  if (measures_ && sent != Sent::queued) measures_->not_sent.add();
+  if (metrics_ && sent == Sent::queued) metrics_->sent_bytes.add(frame.payload.size());
+  if (metrics_ && sent != Sent::queued) metrics_->not_sent.add();
   return sent;
 }
 
@@ -450,7 +450,7 @@ void Peer::update_limits() {
 }
 
 void Peer::deliver(Frame frame) {
-  if (measures_) measures_->received_bytes.add(frame.payload.size());
+  if (metrics_) metrics_->received_bytes.add(frame.payload.size());
   if (frame.kind == FrameKind::response) return finish(frame.correlation, std::move(frame));
   if (frame.kind == FrameKind::failure) return finish(frame.correlation, failure_in(frame));
   context_.callbacks.on_frame(name_, std::move(frame));

@@ -20,7 +20,7 @@
 
 namespace shoal::link {
 
-struct PeerMeasures;
+struct PeerMetrics;
 
 // The state that all peers share.
 struct PeerContext {
@@ -133,7 +133,7 @@ class Peer : public std::enable_shared_from_this<Peer> {
   uint64_t next_correlation_ = 1;
   std::map<uint64_t, Pending> pending_;
   bool forgotten_ = false;
-  std::unique_ptr<PeerMeasures> measures_;  // null without a metrics registry
+  std::unique_ptr<PeerMetrics> metrics_;  // null without a metrics registry
 };
 
 }  // namespace shoal::link

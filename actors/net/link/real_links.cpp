@@ -5,13 +5,13 @@
 
 #include "actors/net/link/frame_codec.hpp"
 #include "actors/net/link/handshake_slots.hpp"
-#include "actors/net/link/link_measures.hpp"
+#include "actors/net/link/link_metrics.hpp"
 #include "actors/net/link/peer.hpp"
 #include "actors/net/link/peer_actors.hpp"
 #include "actors/net/link/peer_discovery.hpp"
 #include "actors/runtime/services/service.hpp"
 
-namespace shoal {
+namespace shoal::link {
 namespace link {
 namespace {
 
@@ -525,7 +525,7 @@ void Impl::join(const PeerAddress& peer, const KeyPin& expected, Bytes token, Du
 }  // namespace link
 
 Result<std::unique_ptr<RealLinks>> make_links(LinkOptions options, LinkCallbacks callbacks) {
-  if (options.metrics) link::PeerMeasures::declare(*options.metrics);
+  if (options.metrics) PeerMetrics::declare(*options.metrics);
   auto links = std::make_unique<link::Impl>(std::move(options), std::move(callbacks));
   Status opened;
   try {
@@ -537,4 +537,4 @@ Result<std::unique_ptr<RealLinks>> make_links(LinkOptions options, LinkCallbacks
   return std::unique_ptr<RealLinks>(std::move(links));
 }
 
-}  // namespace shoal
+}  // namespace shoal::link

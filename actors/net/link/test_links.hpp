@@ -11,7 +11,7 @@
 
 #include "actors/net/link/links.hpp"
 
-namespace shoal::link::test {
+namespace shoal::link::testing {
 
 using Steady = std::chrono::steady_clock;
 inline constexpr auto timeout = std::chrono::seconds(20);
@@ -130,4 +130,4 @@ struct Pair {
   Node b{"b"};
 };
 
-}  // namespace shoal::link::test
+}  // namespace shoal::link::testing

@@ -6,7 +6,7 @@
 #include "actors/net/link/handshake_slots.hpp"
 #include "actors/net/link/test_links.hpp"
 
-namespace shoal::link::test {
+namespace shoal::link::testing {
 namespace {
 
 void distrust(Node& node, const NodeName& untrusted) {
@@ -69,4 +69,4 @@ TEST(Untrusted, a_member_is_not_expected_at_the_address_of_such_a_peer) {
 }
 
 }  // namespace
-}  // namespace shoal::link::test
+}  // namespace shoal::link::testing

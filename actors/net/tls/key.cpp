@@ -48,7 +48,7 @@ Result<PublicKey> PublicKey::from_pem(std::string_view pem) {
 Result<PublicKey> PublicKey::from_der(std::string_view spki_der) {
   auto bytes = reinterpret_cast<const unsigned char*>(spki_der.data());
   const unsigned char* end = bytes + spki_der.size();
-  KeyPtr key(has_costly_curve(spki_der) ? nullptr : d2i_PUBKEY(nullptr, &bytes, end - bytes));
+  KeyPtr key(pkix::has_costly_curve(spki_der) ? nullptr : d2i_PUBKEY(nullptr, &bytes, end - bytes));
   if (!key || bytes != end) return openssl_error(Code::bad_request, "not a DER public key");
   return PublicKey(std::make_shared<const Impl>(Impl{std::move(key)}));
 }
@@ -141,7 +141,8 @@ static KeyPtr decode_private_key(const PemBlock& block) {
     type = OBJ_obj2nid(algorithm);
   if (type != EVP_PKEY_RSA && type != EVP_PKEY_RSA_PSS && block.der.size() > other_bytes_max)
     return nullptr;
-  if (has_costly_curve(block.der) || has_costly_curve(std::string(inner, inner + inner_size)))
+  if (pkix::has_costly_curve(block.der) ||
+      pkix::has_costly_curve(std::string(inner, inner + inner_size)))
     return nullptr;
   return KeyPtr(wrapped ? EVP_PKCS82PKEY(wrapped.get())
                         : d2i_PrivateKey(type, nullptr, &start, std::ssize(block.der)));

@@ -58,7 +58,7 @@ std::vector<PemBlock> pem_blocks(std::string_view text) {
 
 BioPtr pem_bio(std::string_view text) {
   for (const auto& block : pem_blocks(text))
-    if (has_costly_curve(block.der)) return memory_bio("");
+    if (pkix::has_costly_curve(block.der)) return memory_bio("");
   return memory_bio(text);
 }
 

@@ -86,11 +86,11 @@ TEST(Parsing, refuses_curves_on_which_decoding_can_take_long) {
     const std::string certificate = pem_blocks(pair.certificate_pem).at(0).der;
     EXPECT_EQ(Certificate::from_pem(pair.certificate_pem).ok(), is_cheap);
     EXPECT_EQ(Certificate::from_der(certificate).ok(), is_cheap);
-    EXPECT_EQ(is_authority_certificate(certificate).has_value(), is_cheap);
+    EXPECT_EQ(pkix::is_authority_certificate(certificate).has_value(), is_cheap);
     EXPECT_EQ(PrivateKey::from_pem(pair.key_pem).ok(), is_cheap);
     const std::string request = foreign_certificate(key, true).certificate_pem;
     EXPECT_EQ(parse_signing_request(request).ok(), is_cheap);
-    EXPECT_EQ(decode_signing_request(pem_blocks(request).at(0).der).ok(), is_cheap);
+    EXPECT_EQ(pkix::decode_signing_request(pem_blocks(request).at(0).der).ok(), is_cheap);
   }
 }
 

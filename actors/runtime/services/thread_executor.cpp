@@ -16,8 +16,8 @@
 namespace shoal {
 namespace {
 
-struct ExecutorMeasures {
-  ExecutorMeasures(metrics::Registry& r, const std::string& name)
+struct ExecutorMetrics {
+  ExecutorMetrics(metrics::Registry& r, const std::string& name)
       : waiting(r.gauges("shoal_executor_queue_depth", "Jobs in the queue of a background thread",
                          {"executor"})
                     .with({name})),
@@ -44,7 +44,7 @@ class OwnThreadExecutor final : public ThreadExecutor {
  public:
   OwnThreadExecutor(std::string name, ThreadOptions options)
       : name_(std::move(name)), options_(options) {
-    if (options.metrics && options.clock) measures_.emplace(*options.metrics, name_);
+    if (options.metrics && options.clock) metrics_.emplace(*options.metrics, name_);
     std::lock_guard lock(mutex_);
     thread_ = Thread(name_, [this] { run(); });
   }
@@ -64,7 +64,7 @@ class OwnThreadExecutor final : public ThreadExecutor {
     std::mutex mutex = {};
   };
   void adopt();
-  MonoTime now() const { return measures_ ? options_.clock->mono() : MonoTime(); }
+  MonoTime now() const { return metrics_ ? options_.clock->mono() : MonoTime(); }
   void run();
   void run_job(Job& job);
   bool start_successor();
@@ -72,7 +72,7 @@ class OwnThreadExecutor final : public ThreadExecutor {
   const std::string name_;
   const ThreadOptions options_;
   const std::shared_ptr<Handle> handle_{new Handle{this}};
-  std::optional<ExecutorMeasures> measures_;
+  std::optional<ExecutorMetrics> metrics_;
   std::mutex mutex_;
   std::condition_variable wake_;
   std::deque<Job> jobs_;
@@ -96,7 +96,7 @@ void OwnThreadExecutor::post(std::function<void()> job) {
   {
     std::lock_guard lock(mutex_);
     jobs_.push_back({std::move(job), now(), current_actor()});
-    if (measures_) measures_->waiting.add(1);
+    if (metrics_) metrics_->waiting.add(1);
   }
   wake_.notify_one();
 }
@@ -142,7 +142,7 @@ void OwnThreadExecutor::run_job(Job& job) {
     job.poster.fail("a job has failed on the thread " + name_);
   }
   job.run = nullptr;
-  if (measures_) measures_->ran(job.posted, began, now());
+  if (metrics_) metrics_->ran(job.posted, began, now());
 }
 
 // If no thread can be created, the actor fails, and this thread continues. This holds the lock and

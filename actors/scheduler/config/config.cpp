@@ -8,7 +8,7 @@
 namespace shoal::scheduler {
 namespace {
 
-using api::Settings;
+using settings::Settings;
 
 constexpr int64_t plugin_weight_max = 1'000'000;
 constexpr int64_t resource_weight_max = 100;

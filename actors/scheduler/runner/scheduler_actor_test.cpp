@@ -437,7 +437,7 @@ TEST_P(RunningScheduler, never_overcommits_or_moves_a_pod_and_places_all_when_it
   std::map<std::string, int> bindings;
   for (const auto& change : history->changes) {
     auto node = [](const store::ObjectPtr& o) {
-      for (const auto& key : o ? o->indexes : std::vector<store::IndexKey>{})
+      for (const auto& key : o ? o->indexes : std::vector<log::IndexKey>{})
         if (key.index == "node") return key.value;
       return std::string();
     };

@@ -17,7 +17,7 @@
 #include "actors/net/link/client_link.hpp"
 #include "actors/net/link/links.hpp"
 
-namespace shoal {
+namespace shoal::modified_peer {
 namespace {
 
 constexpr Duration answer_max = 30s;
@@ -43,13 +43,13 @@ Result<Bytes> ask(Links& links, const NodeName& member, const Frame& frame) {
 class ModifiedPeer {
  public:
   Status open(const std::string& directory) {
-    SHOAL_ASSIGN(self_, client_of(directory));
+    SHOAL_ASSIGN(self_, link::client_of(directory));
     std::ostringstream saved;
     saved << std::ifstream(directory + "/identity/members").rdbuf();
     SHOAL_ASSIGN(members_, cluster::decode_members(Bytes::copy(saved.str())));
-    LinkOptions options{self_.node, self_.cluster, self_.key, self_.host, self_.port};
+    link::LinkOptions options{self_.node, self_.cluster, self_.key, self_.host, self_.port};
     options.second_waits = {};
-    SHOAL_ASSIGN(links_, make_links(std::move(options), callbacks()));
+    SHOAL_ASSIGN(links_, link::make_links(std::move(options), callbacks()));
     for (const auto& [name, member] : members_)
       if (name != self_.node && !member.worker) links_->remember(member.address());
     return {};
@@ -83,17 +83,17 @@ class ModifiedPeer {
 
   // ClientLink would refuse a node with another key before that node could refuse the client.
   Result<Bytes> ask_as_client(const cluster::Member& to, const Frame& frame) {
-    std::unique_ptr<RealLinks> links;
+    std::unique_ptr<link::RealLinks> links;
     SHOAL_TRY(
         first_result([&](auto done) {
-          LinkOptions options{self_.node, self_.cluster, self_.key};
+          link::LinkOptions options{self_.node, self_.cluster, self_.key};
           options.client = true;
           LinkCallbacks events = callbacks();
           events.on_up = [done](const NodeName&, LinkClass) { done(Bytes()); };
           events.on_down = [done](const NodeName&, LinkClass, LinkDown why, std::string text) {
             done(Status(why == LinkDown::handshake ? Code::forbidden : Code::unavailable, text));
           };
-          auto made = make_links(std::move(options), std::move(events));
+          auto made = link::make_links(std::move(options), std::move(events));
           if (!made.ok()) return done(made.status());
           links = std::move(*made);
           links->remember(to.address());
@@ -101,16 +101,16 @@ class ModifiedPeer {
     return ask(*links, to.name, frame);
   }
 
-  ClientLinkOptions self_;
+  link::ClientLinkOptions self_;
   cluster::Members members_;
-  std::unique_ptr<RealLinks> links_;
+  std::unique_ptr<link::RealLinks> links_;
 };
 
 }  // namespace
-}  // namespace shoal
+}  // namespace shoal::modified_peer
 
 int main(int argc, char** argv) {
-  using namespace shoal;
+  using namespace shoal::modified_peer;
   ModifiedPeer peer;
   const Status opened = argc == 2
                             ? peer.open(argv[1])

@@ -15,7 +15,7 @@
 #include <cstring>
 #include <stdexcept>
 
-namespace shoal::outage {
+namespace shoal::outage_parts {
 namespace {
 
 constexpr size_t read_bytes = 16 * 1024;
@@ -185,4 +185,4 @@ bool BlockingConnection::exchange(const std::string& request, int64_t deadline_n
   return true;
 }
 
-}  // namespace shoal::outage
+}  // namespace shoal::outage_parts

@@ -9,7 +9,7 @@
 struct ssl_ctx_st;
 struct ssl_st;
 
-namespace shoal::outage {
+namespace shoal::outage_parts {
 
 int64_t mono_ns();
 
@@ -52,4 +52,4 @@ class BlockingConnection {
   int fd_ = -1;
 };
 
-}  // namespace shoal::outage
+}  // namespace shoal::outage_parts

@@ -30,7 +30,7 @@
 #include "cluster-tests/process/outage_parts/blocking_connection.hpp"
 #include "schema/base/base64.hpp"
 
-namespace shoal::outage {
+namespace shoal::outage_parts {
 namespace {
 
 constexpr int64_t us = 1000;
@@ -183,13 +183,14 @@ WriterOptions parse_options(const std::vector<std::string>& words) {
 }
 
 }  // namespace
-}  // namespace shoal::outage
+}  // namespace shoal::outage_parts
 
 int main(int count, char** words) {
   signal(SIGPIPE, SIG_IGN);
   fcntl(0, F_SETFL, fcntl(0, F_GETFL) | O_NONBLOCK);
   try {
-    shoal::outage::Writer(shoal::outage::parse_options({words + 1, words + count})).run();
+    shoal::outage_parts::Writer(shoal::outage_parts::parse_options({words + 1, words + count}))
+        .run();
   } catch (const std::exception& error) {
     std::fprintf(stderr, "outage-writer: %s\n", error.what());
     return 2;

@@ -70,7 +70,7 @@ std::optional<ApiObject> object_of(const store::ObjectPtr& object, objects::Cach
   ApiObject out;
   out.uid = object->uid;
   out.revision = object->revision;
-  if (object->flags & store::flag_namespace_terminating) out.data["ending"] = "true";
+  if (object->flags & log::flag_namespace_terminating) out.data["ending"] = "true";
   if (!object->key.starts_with(objects::prefix_of(kind, ""))) return out;
   const auto box = cache.get(kind, object);
   if (!box) return out;

@@ -300,7 +300,7 @@ void SimLinks::request(const NodeName& peer, Frame frame, LinkClass link, Durati
 
 void SimLinks::respond(const NodeName& peer, const Frame& request, Result<Bytes> answer,
                        LinkClass link) {
-  (void)send(peer, response_to(request, std::move(answer)), link);
+  (void)send(peer, link::response_to(request, std::move(answer)), link);
 }
 
 void SimLinks::join(const PeerAddress&, const KeyPin&, Bytes, Duration,
@@ -310,7 +310,7 @@ void SimLinks::join(const PeerAddress&, const KeyPin&, Bytes, Duration,
 
 void SimLinks::receive(const NodeName& from, const Frame& frame) {
   if (frame.kind == FrameKind::response) return finish(frame.correlation, frame);
-  if (frame.kind == FrameKind::failure) return finish(frame.correlation, failure_in(frame));
+  if (frame.kind == FrameKind::failure) return finish(frame.correlation, link::failure_in(frame));
   if (callbacks_.on_frame) callbacks_.on_frame(from, frame);
 }
 

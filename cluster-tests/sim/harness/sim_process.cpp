@@ -36,21 +36,21 @@ class WatchedMachine final : public replica::StateMachine {
   OnApplied on_applied_;
 };
 
-node::Options options_of_member(const cluster::Member& self) {
-  node::Options options;
+options::Options options_of_member(const cluster::Member& self) {
+  options::Options options;
   options.name = self.name;
   options.advertise = self.host;
   options.zone = self.zone;
   options.witness = self.witness;
   options.pod_cidr = self.pod_cidr;
-  options.runtime = node::RuntimeChoice::simulated;
+  options.runtime = options::RuntimeChoice::simulated;
   return options;
 }
 
 }  // namespace
 
 Status SimProcess::start() {
-  SHOAL_ASSIGN(node_, node::Node::start(options_of_member(machine_.self()), *this));
+  SHOAL_ASSIGN(node_, daemon::Node::start(options_of_member(machine_.self()), *this));
   if (machine_.self().witness) return {};  // it has no state to check
   // No actor has run yet, so the checkers miss nothing.
   node::State& state = *parts().state;
@@ -75,7 +75,7 @@ void SimProcess::leader_changed(const replica::LeaderChanged& change) {
   if (!dead_ && change.self) machine_.parts_.events.led(machine_.name(), change.term);
 }
 
-node::Tuning SimProcess::tuning() const {
+daemon::Tuning SimProcess::tuning() const {
   return {.hash_every = 64, .spread_after = 2s, .raft_cache_bytes = 2 << 10};
 }
 

@@ -9,18 +9,18 @@
 
 namespace shoal::sim {
 
-class SimProcess final : public node::Environment, private replica::LeaderRoute {
+class SimProcess final : public daemon::Environment, private replica::LeaderRoute {
  public:
   explicit SimProcess(SimNode& machine) : machine_(machine) {}
   ~SimProcess() override;  // as SIGKILL
 
   Status start();
-  node::Parts& parts() { return node_->parts(); }
+  daemon::Parts& parts() { return node_->parts(); }
   SimExecutor& log_executor() { return *log_executor_; }
 
  private:
-  node::Needs provides() const override { return node::needs_nothing; }
-  node::Tuning tuning() const override;
+  daemon::Needs provides() const override { return node::needs_nothing; }
+  daemon::Tuning tuning() const override;
   const Clock& clock() const override { return machine_.clock_; }
   Seed seed() override { return machine_.random_.seed(); }
   SystemOptions system_options() override;
@@ -51,7 +51,7 @@ class SimProcess final : public node::Environment, private replica::LeaderRoute 
   SimExecutor* log_executor_ = nullptr;    // owned by the node
   replica::LeaderRoute* route_ = nullptr;  // owned by the node
   std::unique_ptr<replica::StateMachine> watched_machine_;
-  std::unique_ptr<node::Node> node_;
+  std::unique_ptr<daemon::Node> node_;
 };
 
 }  // namespace shoal::sim

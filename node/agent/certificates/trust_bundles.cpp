@@ -49,7 +49,7 @@ Result<std::string> trust_bundle_text(const objects::View& view,
   std::set<std::string> anchors;
   for (const auto& bundle : bundles) {
     std::string_view rest = bundle->spec.trustBundle;
-    while (auto block = next_pem_block(rest)) anchors.insert(std::move(block->bytes));
+    while (auto block = pkix::next_pem_block(rest)) anchors.insert(std::move(block->bytes));
   }
   std::string text;
   for (const std::string& anchor : anchors) {

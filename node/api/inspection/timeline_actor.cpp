@@ -8,7 +8,7 @@
 #include "storage/replica/write_journal.hpp"
 #include "storage/store/key.hpp"
 
-namespace shoal::node {
+namespace shoal::api {
 namespace {
 
 // Each request holds the journals of all nodes in memory.
@@ -30,10 +30,10 @@ void TimelineActor::on(const BuildTimeline& m) {
 }
 
 Status TimelineActor::begin(const BuildTimeline& m) {
-  const std::string tenant = api::tenant_of(m.call.caller.user);
+  const std::string tenant = tenant_of(m.call.caller.user);
   if (waiting_.size() >= timelines_max || waiting_.count(tenant) >= tenant_timelines_max)
     return {Code::too_many_requests, "this node is building too many timelines; try again"};
-  SHOAL_ASSIGN(const auto since, api::query_integer(m.call.query, "sinceSeconds"));
+  SHOAL_ASSIGN(const auto since, query_integer(m.call.query, "sinceSeconds"));
   if (since && (*since < 1 || *since > since_seconds_max))
     return {Code::bad_request, "sinceSeconds must be between one second and one year"};
   SHOAL_ASSIGN(auto subject,
@@ -44,7 +44,7 @@ Status TimelineActor::begin(const BuildTimeline& m) {
       namespace_of(subject), [this, back = context().reentry(), m, subject](auto pages) {
         back.post(
             [this, m, subject, pages = std::move(pages)]() mutable {
-              waiting_.erase(waiting_.find(api::tenant_of(m.call.caller.user)));
+              waiting_.erase(waiting_.find(tenant_of(m.call.caller.user)));
               m.reply.answer(finish(m.call, subject, std::move(pages)));
             },
             "journals");
@@ -52,7 +52,7 @@ Status TimelineActor::begin(const BuildTimeline& m) {
   return {};
 }
 
-Result<std::string> TimelineActor::finish(const api::Call& call, const timeline::Subject& subject,
+Result<std::string> TimelineActor::finish(const Call& call, const timeline::Subject& subject,
                                           std::map<NodeName, journal::Page> pages) const {
   timeline::Journals journals{std::move(pages)};
   journals.pages[setup_.node] = setup_.writes->read(namespace_of(subject));
@@ -77,4 +77,4 @@ Result<std::string> TimelineActor::finish(const api::Call& call, const timeline:
   return out.take();
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::api

@@ -16,7 +16,7 @@ namespace shoal::replica {
 class WriteJournal;
 }
 
-namespace shoal::node {
+namespace shoal::api {
 
 // The pointers must outlive the actor.
 struct TimelineSetup {
@@ -34,11 +34,11 @@ class TimelineActor final : public Actor<TimelineActor, TimelineMail> {
 
  private:
   Status begin(const BuildTimeline& m);
-  Result<std::string> finish(const api::Call& call, const timeline::Subject& subject,
+  Result<std::string> finish(const Call& call, const timeline::Subject& subject,
                              std::map<NodeName, journal::Page> pages) const;
 
   const TimelineSetup setup_;
   std::multiset<std::string> waiting_;  // the tenants whose requests wait for other nodes
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::api

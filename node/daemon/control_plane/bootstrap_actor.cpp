@@ -6,7 +6,7 @@
 #include "schema/actor/poll_delay.hpp"
 #include "schema/base/log/logging.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 constexpr Duration check_soon = std::chrono::milliseconds(5);
@@ -90,4 +90,4 @@ void BootstrapActor::add_defaults(const objects::View& view, objects::Plan& plan
   for (auto& unit : missing.units) plan.units.push_back(std::move(unit));
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -15,7 +15,7 @@
 #include "storage/replica/handles.hpp"
 #include "storage/replica/leadership.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 
 struct BootstrapSetup {
   const objects::LocalReplica* replica = nullptr;
@@ -50,4 +50,4 @@ class BootstrapActor final : public Actor<BootstrapActor, BootstrapMail> {
   std::unique_ptr<controllers::DefaultObjects> defaults_;  // null unless they are being checked
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -2,7 +2,7 @@
 #include "actors/cluster/rules/placement.hpp"
 #include "actors/controllers/table/controllers.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 constexpr const char* scheduler_shard = "scheduler";
@@ -135,4 +135,4 @@ std::shared_ptr<const EventsSetup> ControlPlane::events_setup() const {
   return setup;
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

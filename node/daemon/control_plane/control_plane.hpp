@@ -24,7 +24,7 @@
 #include "storage/objects/local_replica.hpp"
 #include "storage/replica/handles.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 
 // The dependencies of the control plane on the rest of the node. All functions may be called from
 // any thread and must not block.
@@ -89,4 +89,4 @@ class ControlPlane {
   const std::shared_ptr<cluster::HostedShards> hosted_ = make_shards();
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -2,7 +2,7 @@
 
 #include "actors/controllers/framework/admit.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 constexpr Duration write_every = std::chrono::seconds(1);
@@ -49,4 +49,4 @@ void EventsActor::propose_some(const objects::View& view) {
     setup_->writer.proposer()(std::move(proposal.transaction), {});
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -11,7 +11,7 @@
 #include "storage/objects/local_replica.hpp"
 #include "storage/objects/report.capnp.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 
 struct EventsSetup {
   std::string component;    // the component that reports, such as kubelet
@@ -19,7 +19,7 @@ struct EventsSetup {
   std::string user;         // the user that writes the Events
   std::string host;
   const objects::LocalReplica* replica = nullptr;
-  NodeWriter writer;
+  node::NodeWriter writer;
 };
 
 class EventsActor final : public Actor<EventsActor, objects::EventsMail> {
@@ -37,4 +37,4 @@ class EventsActor final : public Actor<EventsActor, objects::EventsMail> {
 
 using EventsRef = Ref<EventsActor::Mail>;
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -6,7 +6,7 @@
 #include "actors/controllers/autoscaler/autoscaler.hpp"
 #include "storage/objects/key.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 constexpr Duration measure_every = 5s;
@@ -118,4 +118,4 @@ void UsageActor::finish_round(usage::Namespaces namespaces, usage::Samples sampl
   send_later(measure_every, MeasureUsage{});
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

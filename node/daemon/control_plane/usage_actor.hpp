@@ -16,7 +16,7 @@
 #include "schema/actor/actor.hpp"
 #include "storage/objects/local_replica.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 
 using LatestUsage = std::atomic<std::shared_ptr<const usage::Table>>;
 
@@ -53,4 +53,4 @@ class UsageActor final : public Actor<UsageActor, UsageMail> {
   size_t queries_inflight_ = 0;
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -29,7 +29,7 @@
 #include "schema/kinds/core/node_labels.hpp"
 #include "storage/replica/outbox.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 // The address ranges of simulated nodes must not overlap with those of real nodes or of simulated
@@ -43,7 +43,8 @@ std::string simulated_cidr(const std::string& host_cidr, uint32_t n) {
   return "10." + std::to_string(128 + i / 256 % 128) + "." + std::to_string(i % 256) + ".0/24";
 }
 
-std::shared_ptr<agent::AgentSetup> common_setup(const Options& options, const AgentsSetup& common) {
+std::shared_ptr<agent::AgentSetup> common_setup(const options::Options& options,
+                                                const AgentsSetup& common) {
   auto setup = std::make_shared<agent::AgentSetup>();
   setup->node = options.name;
   setup->replica = common.replica;
@@ -60,7 +61,7 @@ std::shared_ptr<agent::AgentSetup> common_setup(const Options& options, const Ag
     setup->facts.labels.emplace_back(routing::ingress_node_label, "true");
   for (const auto& [port, secure] : options.gateway_ports)
     setup->facts.labels.emplace_back(routing::port_label(secure, port), "true");
-  const Registration& registration = options.registration;
+  const options::Registration& registration = options.registration;
   std::ranges::copy(registration.labels, std::back_inserter(setup->facts.labels));
   for (const auto& [key, value, effect] : registration.taints)
     setup->facts.taints.push_back({key, value, effect});
@@ -78,16 +79,16 @@ std::shared_ptr<agent::AgentSetup> common_setup(const Options& options, const Ag
   return setup;
 }
 
-Result<std::shared_ptr<runtime::Driver>> open_driver(const Options& options,
+Result<std::shared_ptr<runtime::Driver>> open_driver(const options::Options& options,
                                                      const agent::AgentSetup& setup) {
   // The kernel should kill any container before this process. This needs CAP_SYS_RESOURCE.
   shim::write_file("/proc/self/oom_score_adj", "-999");
-  if (options.runtime == RuntimeChoice::process)
+  if (options.runtime == options::RuntimeChoice::process)
     return runtime::open_process_driver(
         {.pool = setup.pool,
          .pods_dir = setup.pods_dir,
          .hidden_paths = {options.data_dir, options.volumes_path()}});
-  const ContainerOptions& containers = options.containers;
+  const options::ContainerOptions& containers = options.containers;
   return runtime::open_cri_driver(
       {.pool = setup.pool,
        .socket = containers.socket,
@@ -111,18 +112,18 @@ Result<std::shared_ptr<runtime::Driver>> open_driver(const Options& options,
 }
 
 // Without root, cgroups cannot be created, so pods have no limits.
-agent::Machine machine_of(const Options& options) {
+agent::Machine machine_of(const options::Options& options) {
   return {options.resources,
           pods_folder(options),
           geteuid() == 0 ? "/" + options.cgroup_root + "/kubepods" : "",
           options.containers.cgroup_driver,
           options.data_dir,
-          options.runtime == RuntimeChoice::cri ? cri_folder(options) : ""};
+          options.runtime == options::RuntimeChoice::cri ? cri_folder(options) : ""};
 }
 
 // The cgroup of all pods may use what is not reserved. The scheduler also leaves room for the hard
 // thresholds, so that pods are evicted before the kernel has to kill them.
-Status manage_resources(const Options& options, agent::AgentSetup& setup) {
+Status manage_resources(const options::Options& options, agent::AgentSetup& setup) {
   using api::Quantity;
   agent::Machine machine = machine_of(options);
   const agent::Reserved& reserved = options.resources.reserved;
@@ -159,16 +160,17 @@ Status manage_resources(const Options& options, agent::AgentSetup& setup) {
 ActorSpec fence_pods(agent::AgentSetup& setup) {
   const auto cgroup =
       setup.cgroup_parent.empty() ? "" : setup.cgroup_parent + agent::lease_bound_cgroup;
-  auto leases = std::make_shared<PodLeases>(cgroup, setup.machine->driver);
+  auto leases = std::make_shared<guard::PodLeases>(cgroup, setup.machine->driver);
   setup.check_lease = [leases](const Uid& pod) { return leases->check(pod); };
-  return worker<LeaseActor>("leases", make_ref<LeaseActor>(),
-                            LeaseSetup{setup.node, setup.replica, setup.catch_up, leases});
+  return worker<guard::LeaseActor>(
+      "leases", make_ref<guard::LeaseActor>(),
+      guard::LeaseSetup{setup.node, setup.replica, setup.catch_up, leases});
 }
 
 }  // namespace
 
-Status choose_runtime(Options& options) {
-  using enum RuntimeChoice;
+Status choose_runtime(options::Options& options) {
+  using enum options::RuntimeChoice;
   if (options.runtime == simulated) return {};
   const auto exists = [](const std::string& path) { return access(path.c_str(), F_OK) == 0; };
   const bool used_cri = exists(cri_folder(options));
@@ -178,12 +180,12 @@ Status choose_runtime(Options& options) {
     return {Code::invalid,
             "this node still has pods of its previous runtime. Start it without --runtime, and "
             "remove all its pods before you change the runtime"};
-  if (options.runtime != RuntimeChoice::cri) return {};
+  if (options.runtime != options::RuntimeChoice::cri) return {};
   const std::string instead = ", or pass --runtime process to run programs of this host as pods";
   if (geteuid() != 0) return {Code::invalid, "containers need root. Run shoald as root" + instead};
   SHOAL_TRY(check_kubelet_folder(options));
   // A node that has run containers waits for containerd, because the cluster may need its replica.
-  const ContainerOptions& containers = options.containers;
+  const options::ContainerOptions& containers = options.containers;
   if (options.runtime_given || used_cri || exists(containers.socket)) return {};
   return {Code::invalid, "containerd is not running: " + containers.socket +
                              " does not exist. Install and start it (on Debian: apt-get install "
@@ -191,8 +193,8 @@ Status choose_runtime(Options& options) {
                              instead};
 }
 
-void make_room_to_start(const Options& options) {
-  if (options.runtime == RuntimeChoice::simulated) return;
+void make_room_to_start(const options::Options& options) {
+  if (options.runtime == options::RuntimeChoice::simulated) return;
   const agent::Machine machine = machine_of(options);
   if (!machine.is_disk_full()) return;
   char memory_folder[PATH_MAX];
@@ -202,12 +204,13 @@ void make_room_to_start(const Options& options) {
     log_warning("evicted_from_full_disk", {{"pod", pod}});
 }
 
-Result<std::vector<ActorSpec>> open_containers(const Options& options, agent::AgentSetup& setup) {
+Result<std::vector<ActorSpec>> open_containers(const options::Options& options,
+                                               agent::AgentSetup& setup) {
   SHOAL_TRY(claim_folders(options));
   setup.node_resolver = agent::parse_resolv_conf(shim::read_resolv_conf(options.resolv_conf));
   SHOAL_ASSIGN(const auto driver, open_driver(options, setup));
   setup.runtime = runtime::runtime_of(driver);
-  if (options.runtime == RuntimeChoice::cri)
+  if (options.runtime == options::RuntimeChoice::cri)
     setup.drivers = std::make_shared<plugins::PodRequests>();
   // Without networks of their own, the nodes of a local cluster share the machine's ports.
   bool own_network = setup.runtime.capabilities.pod_network;
@@ -225,7 +228,8 @@ Result<std::vector<ActorSpec>> open_containers(const Options& options, agent::Ag
 
 Agents::~Agents() = default;
 
-Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSetup common) {
+Result<std::unique_ptr<Agents>> Agents::create(const options::Options& options,
+                                               AgentsSetup common) {
   std::unique_ptr<Agents> agents(new Agents());
   auto setup = common_setup(options, common);
   setup->record_event = common.record_event;
@@ -337,4 +341,4 @@ std::shared_ptr<const agent::AgentSetup> Agents::setup_of(const std::string& nod
   return nullptr;
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -13,15 +13,15 @@
 #include "storage/objects/local_replica.hpp"
 #include "storage/replica/handles.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 
 // The settings that all agents of a process share.
 struct AgentsSetup {
   const objects::LocalReplica* replica = nullptr;
   replica::CatchUp catch_up;
-  NodeWriter writer;
+  node::NodeWriter writer;
   agent::EventRecorder record_event;  // for the real node; simulated nodes report none
-  TokenSource tokens;
+  node::TokenSource tokens;
   std::shared_ptr<runtime::ImageSource> image_source;  // may be null
   metrics::Registry* metrics = nullptr;
   const Clock* clock = nullptr;
@@ -33,20 +33,22 @@ struct AgentsSetup {
 
 // Chooses the container runtime. Without --runtime, a node keeps the one that it used before.
 // Writes no files. The error says why the runtime cannot be used, and what to do.
-Status choose_runtime(Options& options);
+Status choose_runtime(options::Options& options);
 
 // Frees disk space. Call this before opening the replica, which fails while a pod keeps the disk
 // full.
-void make_room_to_start(const Options& options);
+void make_room_to_start(const options::Options& options);
 
 // Opens the runtime that the options select, and adds it to `setup` with everything else that real
 // containers need. Returns the actors that belong to it. The error says what the runtime needs on
 // this machine, and what to do.
-Result<std::vector<ActorSpec>> open_containers(const Options& options, agent::AgentSetup& setup);
+Result<std::vector<ActorSpec>> open_containers(const options::Options& options,
+                                               agent::AgentSetup& setup);
 
 class Agents {
  public:
-  static Result<std::unique_ptr<Agents>> create(const Options& options, AgentsSetup common);
+  static Result<std::unique_ptr<Agents>> create(const options::Options& options,
+                                                AgentsSetup common);
   ~Agents();
 
   // Returns the actors for the node's tree: agent, registrar and pods. Those of simulated nodes are
@@ -82,4 +84,4 @@ class Agents {
   std::map<NodeName, agent::AgentRef, std::less<>> simulated_by_name_;
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

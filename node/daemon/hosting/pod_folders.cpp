@@ -4,7 +4,7 @@
 
 #include "node/runtime/shim/host/files.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 constexpr const char* link_to_kubelet = "/cri/kubelet";
@@ -26,17 +26,17 @@ Status link_folder(const std::string& link, const std::string& folder) {
 
 }  // namespace
 
-std::string pods_folder(const Options& options) {
-  const bool cri = options.runtime == RuntimeChoice::cri;
+std::string pods_folder(const options::Options& options) {
+  const bool cri = options.runtime == options::RuntimeChoice::cri;
   return (cri ? options.containers.kubelet_dir : options.data_dir) + "/pods";
 }
 
-std::string cri_folder(const Options& options) {
+std::string cri_folder(const options::Options& options) {
   return options.data_dir + "/cri";
 }
 
-bool has_sandboxes(const Options& options, RuntimeChoice runtime) {
-  const bool cri = runtime == RuntimeChoice::cri;
+bool has_sandboxes(const options::Options& options, options::RuntimeChoice runtime) {
+  const bool cri = runtime == options::RuntimeChoice::cri;
   const std::string pods = options.data_dir + (cri ? link_to_kubelet : "") + "/pods";
   std::error_code error;
   for (const auto& pod : std::filesystem::directory_iterator(pods, error))
@@ -44,7 +44,7 @@ bool has_sandboxes(const Options& options, RuntimeChoice runtime) {
   return false;
 }
 
-Status check_kubelet_folder(const Options& options) {
+Status check_kubelet_folder(const options::Options& options) {
   const std::string& folder = options.containers.kubelet_dir;
   std::error_code error;
   const std::string owner = std::filesystem::read_symlink(folder + link_to_data, error);
@@ -55,7 +55,7 @@ Status check_kubelet_folder(const Options& options) {
                                "node is gone, delete " +
                                folder + link_to_data};
   const std::string used = options.data_dir + link_to_kubelet;
-  if (!is_same_folder(used, folder) && has_sandboxes(options, RuntimeChoice::cri))
+  if (!is_same_folder(used, folder) && has_sandboxes(options, options::RuntimeChoice::cri))
     return {Code::invalid, "this node still has pods in " +
                                std::filesystem::read_symlink(used, error).string() +
                                ". Remove all its pods before you change --kubelet-dir"};
@@ -66,8 +66,8 @@ Status check_kubelet_folder(const Options& options) {
   return {};
 }
 
-Status claim_folders(const Options& options) {
-  if (std::error_code error; options.runtime != RuntimeChoice::cri) {
+Status claim_folders(const options::Options& options) {
+  if (std::error_code error; options.runtime != options::RuntimeChoice::cri) {
     std::filesystem::remove_all(cri_folder(options), error);
     return {};
   }
@@ -80,4 +80,4 @@ Status claim_folders(const Options& options) {
   return link_folder(folder + link_to_data, options.data_dir);
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -5,17 +5,17 @@
 
 #include "node/options/options.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 
-std::string pods_folder(const Options& options);
-std::string cri_folder(const Options& options);  // exists while the node uses containerd
+std::string pods_folder(const options::Options& options);
+std::string cri_folder(const options::Options& options);  // exists while the node uses containerd
 
 // Whether pods are left that this node has started with the runtime.
-bool has_sandboxes(const Options& options, RuntimeChoice runtime);
+bool has_sandboxes(const options::Options& options, options::RuntimeChoice runtime);
 // A node deletes the folders of pods that it does not know. So this returns `invalid` if another
 // node uses --kubelet-dir, and also if this node still has pods in another one. Writes no files.
-Status check_kubelet_folder(const Options& options);
+Status check_kubelet_folder(const options::Options& options);
 // Records the runtime and the folders that the node uses from now on.
-Status claim_folders(const Options& options);
+Status claim_folders(const options::Options& options);
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

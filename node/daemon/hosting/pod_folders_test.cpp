@@ -5,13 +5,13 @@
 
 #include <filesystem>
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 TEST(PodFolders, belong_to_one_node_while_it_exists) {
   const std::string dir = testing::TempDir() + "shoal-pod-folders-" + std::to_string(getpid());
   const auto claim = [&](const std::string& data, const std::string& kubelet) {
-    Options options;
+    options::Options options;
     options.data_dir = dir + data;
     options.containers.kubelet_dir = dir + kubelet;
     return claim_folders(options).message();
@@ -28,4 +28,4 @@ TEST(PodFolders, belong_to_one_node_while_it_exists) {
 }
 
 }  // namespace
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -5,7 +5,7 @@
 #include "actors/cluster/usage/usage.hpp"
 #include "schema/base/files.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 // Shared by the replies of all runtimes. It answers when the last of them has been destroyed.
@@ -67,4 +67,4 @@ void answer_usage(const std::vector<runtime::RuntimeRef>& runtimes,
   for (const auto& runtime : runtimes) sample_runtime(runtime, clock, sampling);
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -12,7 +12,7 @@
 #include "schema/actor/actor.hpp"
 #include "schema/actor/reply.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 
 // Answers with samples of the pods in these namespaces. Pods that a runtime cannot measure are
 // omitted. The clock must outlive the runtimes. Unless `machine` is empty, a request for all
@@ -43,4 +43,4 @@ class SamplerActor final : public Actor<SamplerActor, cluster::SamplerMail> {
   const SamplerSetup setup_;
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -13,13 +13,14 @@
 #include "node/network/network.hpp"
 #include "node/operations/doctor/doctor.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
-std::map<routing::ListenerPort, network::Address> ingress_addresses(const Options& options) {
+std::map<routing::ListenerPort, network::Address> ingress_addresses(
+    const options::Options& options) {
   std::map<routing::ListenerPort, network::Address> addresses;
   for (const bool secure : {false, true}) {
-    const Endpoint& standard = secure ? options.listen_https : options.listen_http;
+    const options::Endpoint& standard = secure ? options.listen_https : options.listen_http;
     const uint32_t ip = parse_ipv4(standard.host).value_or(0);
     if (standard.port != 0) addresses[{secure}] = {ip, standard.port};
     for (const auto& [port, with_tls] : options.gateway_ports)
@@ -28,7 +29,8 @@ std::map<routing::ListenerPort, network::Address> ingress_addresses(const Option
   return addresses;
 }
 
-Result<network::LocalNode> local_node(const Options& options, const std::string& pod_cidr) {
+Result<network::LocalNode> local_node(const options::Options& options,
+                                      const std::string& pod_cidr) {
   if (geteuid() != 0) return Status(Code::forbidden, "--manage-network needs root");
   if (access(network::nft_path, X_OK) != 0)
     return Status(Code::not_found, "--manage-network needs nft: install the package nftables");
@@ -57,20 +59,21 @@ Result<network::LocalNode> local_node(const Options& options, const std::string&
                             ingress};
 }
 
-std::string access_log_of(const Options& options) {
+std::string access_log_of(const options::Options& options) {
   const std::string& given = options.ingress_access_log;
   return given.empty() ? options.data_dir + "/ingress/access.log" : given == "none" ? "" : given;
 }
 
 // The ports of the API and of the Ingress.
-std::vector<uint16_t> public_ports(const Options& options) {
+std::vector<uint16_t> public_ports(const options::Options& options) {
   auto ports = options.own_ports();
   std::erase(ports, options.listen_peer.port);
   std::erase(ports, options.listen_kubelet.port);
   return ports;
 }
 
-SyncSpec drivers_of(const agent::AgentSetup& agent, const Options& options, const Clock& clock) {
+node::SyncSpec drivers_of(const agent::AgentSetup& agent, const options::Options& options,
+                          const Clock& clock) {
   const std::string& folder = options.containers.kubelet_dir;
   return plugins::driver_sync({agent.node, folder, agent.drivers, agent.writer, agent.tokens,
                                &clock, agent.runtime.ref, agent.pool});
@@ -90,9 +93,10 @@ doctor::Findings ingress_findings(const std::vector<std::string>& port_errors,
   return findings;
 }
 
-std::vector<SyncSpec> network_and_doctor(const network::NetworkSetup& setup, const Options& options,
-                                         std::shared_ptr<const doctor::SharedFindings> of_ingress) {
-  const bool has_cni = options.runtime == RuntimeChoice::cri;
+std::vector<node::SyncSpec> network_and_doctor(
+    const network::NetworkSetup& setup, const options::Options& options,
+    std::shared_ptr<const doctor::SharedFindings> of_ingress) {
+  const bool has_cni = options.runtime == options::RuntimeChoice::cri;
   auto specs = network::network_syncs(setup);
   for (auto& spec :
        doctor::doctor_syncs({setup.node, options.open_firewall, options.cluster_cidr,
@@ -104,14 +108,13 @@ std::vector<SyncSpec> network_and_doctor(const network::NetworkSetup& setup, con
 
 }  // namespace
 
-Result<std::unique_ptr<Syncs>> open_syncs(const Options& options, const SyncSetup& setup,
-                                          const State& state, const Agents& agents,
-                                          const Clock& clock,
-                                          const std::shared_ptr<network::ApiAddress>& api_address,
-                                          std::vector<SyncSpec> others) {
+Result<std::unique_ptr<node::Syncs>> open_syncs(
+    const options::Options& options, const node::SyncSetup& setup, const node::State& state,
+    const Agents& agents, const Clock& clock,
+    const std::shared_ptr<network::ApiAddress>& api_address, std::vector<node::SyncSpec> others) {
   const agent::AgentSetup& own = agents.own_setup();
-  std::vector<SyncSpec> specs;
-  const WriterSetup writer{options.name, own.writer, &clock};
+  std::vector<node::SyncSpec> specs;
+  const node::WriterSetup writer{options.name, own.writer, &clock};
   const auto of_ingress = std::make_shared<doctor::SharedFindings>();
   if (options.manage_network) {
     SHOAL_ASSIGN(const auto node, local_node(options, own.pod_cidr));
@@ -126,7 +129,7 @@ Result<std::unique_ptr<Syncs>> open_syncs(const Options& options, const SyncSetu
     specs.push_back(dns::dns_sync({node.dns_ip, options.data_dir, options.resolv_conf, writer,
                                    &state.store().window(), setup.metrics}));
   } else {
-    remove_child(options.data_dir, "dns");
+    network::remove_child(options.data_dir, "dns");
     const dns::DnsMetrics unused(*setup.metrics);  // every node lists the same metrics
   }
   if (!state.self().worker) specs.push_back(acme::issuer_sync(writer));
@@ -147,15 +150,15 @@ Result<std::unique_ptr<Syncs>> open_syncs(const Options& options, const SyncSetu
                                            setup.metrics,
                                            on_result}));
   } else {
-    remove_child(options.data_dir, "ingress");
+    network::remove_child(options.data_dir, "ingress");
     const network::IngressMetrics unused(*setup.metrics);
   }
   const auto is_here = [&agents](const std::string& node) { return agents.find(node) != nullptr; };
   specs.push_back(
-      volume_folders({options.volumes_path(), is_here, options.name, own.writer, &clock}));
+      agent::volume_folders({options.volumes_path(), is_here, options.name, own.writer, &clock}));
   if (own.drivers) specs.push_back(drivers_of(own, options, clock));
   std::ranges::move(others, std::back_inserter(specs));
-  return std::make_unique<Syncs>(setup, std::move(specs));
+  return std::make_unique<node::Syncs>(setup, std::move(specs));
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

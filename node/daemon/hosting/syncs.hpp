@@ -9,14 +9,13 @@
 #include "node/network/api_address/api_address.hpp"
 #include "node/options/options.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 
 // The Syncs write through the node's own agent. The references must outlive the result. The result
 // also contains the Syncs in `others`.
-Result<std::unique_ptr<Syncs>> open_syncs(const Options& options, const SyncSetup& setup,
-                                          const State& state, const Agents& agents,
-                                          const Clock& clock,
-                                          const std::shared_ptr<network::ApiAddress>& api_address,
-                                          std::vector<SyncSpec> others);
+Result<std::unique_ptr<node::Syncs>> open_syncs(
+    const options::Options& options, const node::SyncSetup& setup, const node::State& state,
+    const Agents& agents, const Clock& clock,
+    const std::shared_ptr<network::ApiAddress>& api_address, std::vector<node::SyncSpec> others);
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

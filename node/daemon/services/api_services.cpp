@@ -12,18 +12,18 @@
 #include "node/api/administration.hpp"
 #include "node/api/api_files.hpp"
 #include "node/api/health.hpp"
-#include "node/api/inspection/inspection_views.hpp"
+#include "node/api/inspection/inspection_resources.hpp"
 #include "node/api/inspection/timeline_actor.hpp"
-#include "node/api/live_views.hpp"
+#include "node/api/live_resources.hpp"
 #include "node/daemon/services/services.hpp"
 #include "node/network/api_address/api_address.hpp"
 #include "schema/base/log/logging.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 std::vector<api::HealthCheck> health_checks(Parts& node) {
-  HealthSetup setup;
+  api::HealthSetup setup;
   setup.raft = node.raft;
   setup.catch_up = node.catch_up();
   setup.held_at = [&node] { return node.state->disk().held_at(); };
@@ -33,21 +33,22 @@ std::vector<api::HealthCheck> health_checks(Parts& node) {
   setup.bootstrapped = [&node] { return node.control_plane->bootstrapped(); };
   setup.stopping = [&node] { return node.stopping.load(); };
   setup.later = node.later();
-  return node_health(setup);
+  return api::node_health(setup);
 }
 
 void set_admission(const Parts& node, api::ApiSetup& setup) {
   setup.disabled_plugins = node.disabled_plugins;
   setup.not_ready_toleration = node.options.not_ready_toleration;
   setup.unreachable_toleration = node.options.unreachable_toleration;
-  if (node.options.runtime == RuntimeChoice::simulated) setup.pod_runtime = PodRuntime::none;
-  if (node.options.runtime == RuntimeChoice::cri) setup.pod_runtime = PodRuntime::cri;
+  if (node.options.runtime == options::RuntimeChoice::simulated)
+    setup.pod_runtime = PodRuntime::none;
+  if (node.options.runtime == options::RuntimeChoice::cri) setup.pod_runtime = PodRuntime::cri;
   setup.webhooks = node.webhooks;
   setup.shortage = std::bind_front(&Parts::shortage, &node);
   setup.held_state = [&node]() -> std::optional<api::HeldState> {
     const auto held = node.cluster->held();
     if (!held.at) return std::nullopt;
-    return api::HeldState{why_held(held.at), held.readable};
+    return api::HeldState{api::why_held(held.at), held.readable};
   };
 }
 
@@ -70,7 +71,7 @@ void measure_api_services(Parts& node) {
 }  // namespace
 
 Status choose_admission_plugins(Parts& node) {
-  const Options& options = node.options;
+  const options::Options& options = node.options;
   SHOAL_ASSIGN(node.disabled_plugins,
                api::choose_plugins(options.enabled_plugins, options.disabled_plugins));
   for (const auto& name : options.disabled_plugins)
@@ -95,8 +96,8 @@ Status add_webhooks(Parts& node) {
 }
 
 Status add_api(Parts& node) {
-  const Options& options = node.options;
-  State& state = *node.state;
+  const options::Options& options = node.options;
+  node::State& state = *node.state;
   const auto setup = node.api = std::make_shared<api::ApiSetup>();
   setup->store = &state.store();
   setup->cache = state.cache();
@@ -117,9 +118,9 @@ Status add_api(Parts& node) {
       options.max_requests_inflight + options.max_mutating_requests_inflight, node.clock,
       node.metrics);
   setup->health = health_checks(node);
-  SHOAL_ASSIGN(setup->audit, open_audit_log(options, node.clock, node.metrics));
+  SHOAL_ASSIGN(setup->audit, api::open_audit_log(options, node.clock, node.metrics));
   set_admission(node, *setup);
-  setup->live = make_live_views(*node.cluster, node.raft, options.name);
+  setup->live = api::make_live_resources(*node.cluster, node.raft, options.name);
   node.responder = std::make_shared<api::ApiResponder>(setup, node.api_actors);
   node.add(api::api_tree(node.api_actors, setup));
   state.on_changed([open = setup->watches, watches = node.api_actors.watches](
@@ -131,10 +132,10 @@ Status add_api(Parts& node) {
 
 // `shoal trace` and `shoal timeline`.
 Status add_inspection(Parts& node) {
-  node.api->live = with_inspection(node.api->live, *node.cluster, node.timeline);
-  node.add(worker<TimelineActor>(
+  node.api->live = api::with_inspection(node.api->live, *node.cluster, node.timeline);
+  node.add(worker<api::TimelineActor>(
       "timeline", node.timeline,
-      TimelineSetup{node.options.name, node.cluster.get(), &node.writes, node.view()}));
+      api::TimelineSetup{node.options.name, node.cluster.get(), &node.writes, node.view()}));
   return {};
 }
 
@@ -155,31 +156,31 @@ Status add_extensions(Parts& node) {
   aggregator::AggregatorSetup setup{
       node.state.get(), &node.clock, node.proxy, node.keys->front_proxy(), {}};
   if (!node.options.api_only) {
-    const auto actor = make_ref<usage::MetricsActor>();
-    node.add(worker<usage::MetricsActor>("metrics-api", actor,
-                                         usage::MetricsSetup{setup.replica, node.sampler}));
-    for (const auto* served : usage::metrics_versions)
+    const auto actor = make_ref<metrics_api::MetricsActor>();
+    node.add(worker<metrics_api::MetricsActor>(
+        "metrics-api", actor, metrics_api::MetricsSetup{setup.replica, node.sampler}));
+    for (const auto* served : metrics_api::metrics_versions)
       setup.built_in.push_back(
-          {usage::metrics_group, served, usage::metrics_resources(served), actor});
+          {metrics_api::metrics_group, served, metrics_api::metrics_resources(served), actor});
   }
   const auto made = std::make_shared<aggregator::Aggregator>(std::move(setup));
   measure_api_services(node);
   using aggregator::AvailabilityActor;
-  const auto leads = std::bind_front(&State::leads, node.state.get());
+  const auto leads = std::bind_front(&node::State::leads, node.state.get());
   node.add(worker<AvailabilityActor>("api-services", node.api_services,
                                      aggregator::AvailabilitySetup{made, leads, node.propose()}));
-  node.api->extensions = with_admin_api(made, *node.cluster, *node.state);
+  node.api->extensions = api::with_admin_api(made, *node.cluster, *node.state);
   return {};
 }
 
 Status open_api_ports(Parts& node) {
   const auto kubelet =
       std::make_shared<api::KubeletResponder>(node.api, node.api_actors, node.options.name);
-  node.listeners = std::make_unique<ApiListeners>(node.options, node.responder, kubelet,
-                                                  node.api_actors.supervisor);
+  node.listeners = std::make_unique<api::ApiListeners>(node.options, node.responder, kubelet,
+                                                       node.api_actors.supervisor);
   SHOAL_TRY(node.certificates->open(*node.listeners));
   if (node.api_address) node.api_address->begin_serving();
   return {};
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -12,13 +12,13 @@
 #include "node/operations/chaos/machine/machine_faults.hpp"
 #include "storage/replica/apply_page.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 // Returns the folder of the ledger, in which families may keep files too. It is empty if the
 // machine has no tmpfs, or if the node can have no faults.
-std::string faults_folder(const Options& options) {
-  if (!options.allow_faults && !under_guard()) return "";
+std::string faults_folder(const options::Options& options) {
+  if (!options.allow_faults && !guard::under_guard()) return "";
   char path[PATH_MAX];
   if (!guard::make_memory_folder((options.data_dir + "/guard").c_str(), path, sizeof path))
     return "";
@@ -32,11 +32,11 @@ std::vector<NodeName> member_names(const Parts& node) {
 }
 
 chaos::HostSetup host_setup(Parts& node) {
-  const Options& options = node.options;
+  const options::Options& options = node.options;
   chaos::HostSetup setup;
   setup.real_pods = node.agents && !node.agents->own_setup().simulated;
   if (setup.real_pods) setup.pods_cgroup = node.agents->own_setup().cgroup_parent;
-  if (setup.real_pods && options.runtime == RuntimeChoice::cri)
+  if (setup.real_pods && options.runtime == options::RuntimeChoice::cri)
     setup.cri_socket = options.containers.socket;
   setup.cgroup_driver = options.containers.cgroup_driver;
   setup.link_faults = node.cluster->link_faults();
@@ -60,11 +60,11 @@ void record_wrong_clock(const Parts& node, const std::string& fault) {
 }
 
 // A witness has no agents and no API.
-std::vector<FamilyRow> families_of(Parts& node) {
+std::vector<chaos::FamilyRow> families_of(Parts& node) {
   using live::FaultFamily;
   const FaultyParts parts = node.environment.faulty_parts();
   const std::string folder = faults_folder(node.options);
-  std::vector<FamilyRow> rows;
+  std::vector<chaos::FamilyRow> rows;
   const auto system = [&node]() -> System& { return *node.system; };
   rows.push_back({FaultFamily::actor, "actors",
                   chaos::make_actor_faults({system,
@@ -72,12 +72,12 @@ std::vector<FamilyRow> families_of(Parts& node) {
                                             node.options.data_dir + "/apply.page",
                                             {},
                                             chaos::declared_messages()})});
-  rows.push_back(
-      {FaultFamily::disk, "disk",
-       make_disk_faults({parts.disk, !node.state->self().worker, under_guard(), folder})});
-  rows.push_back(
-      {FaultFamily::clock, "clock",
-       make_clock_faults(*parts.clock, std::bind_front(record_wrong_clock, std::cref(node)))});
+  rows.push_back({FaultFamily::disk, "disk",
+                  chaos::make_disk_faults(
+                      {parts.disk, !node.state->self().worker, guard::under_guard(), folder})});
+  rows.push_back({FaultFamily::clock, "clock",
+                  chaos::make_clock_faults(*parts.clock,
+                                           std::bind_front(record_wrong_clock, std::cref(node)))});
   const chaos::HostSetup host = host_setup(node);
   rows.push_back({FaultFamily::process, "processes", chaos::make_process_family(host)});
   rows.push_back({FaultFamily::link, "links", chaos::make_link_family(host)});
@@ -89,11 +89,11 @@ std::vector<FamilyRow> families_of(Parts& node) {
 
 Status open_faults(Parts& node) {
   const auto targets = [&node] {
-    return targets_of(node.options.name, member_names(node), node.state->view());
+    return chaos::targets_of(node.options.name, member_names(node), node.state->view());
   };
-  node.faults = std::make_shared<FaultInjector>(
-      InjectorSetup{node.options.name, node.options.allow_faults, faults_folder(node.options),
-                    node.state->identity().secrets.cluster, targets});
+  node.faults = std::make_shared<chaos::FaultInjector>(chaos::InjectorSetup{
+      node.options.name, node.options.allow_faults, faults_folder(node.options),
+      node.state->identity().secrets.cluster, targets});
   return {};
 }
 
@@ -104,9 +104,9 @@ Status add_faults(Parts& node) {
 
 Status add_fault_api(Parts& node) {
   node.api->answer_faults = std::bind_front(
-      answer_faults,
-      FaultNodes{std::bind_front(member_names, std::cref(node)),
-                 std::bind_front(&cluster::Cluster::ask_faults, node.cluster.get())});
+      chaos::answer_faults,
+      chaos::FaultNodes{std::bind_front(member_names, std::cref(node)),
+                        std::bind_front(&cluster::Cluster::ask_faults, node.cluster.get())});
   return {};
 }
 
@@ -115,4 +115,4 @@ Status start_faults(Parts& node) {
   return {};
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -21,7 +21,7 @@ namespace shoal::engine {
 class FaultyDisk;
 }
 
-namespace shoal::node {
+namespace shoal::daemon {
 
 // Some services need one of these. They do not run in an environment that lacks it.
 enum Need : unsigned {
@@ -59,7 +59,7 @@ class Environment {
   virtual SystemOptions system_options() = 0;
 
   // Opens the engines of the log and the state with their executors, and enters the cluster.
-  virtual Result<std::unique_ptr<State>> open_state(metrics::Registry& metrics) = 0;
+  virtual Result<std::unique_ptr<node::State>> open_state(metrics::Registry& metrics) = 0;
   // Raft applies entries to the result. The simulator observes them there.
   virtual replica::StateMachine& state_machine(replica::Disk& disk) { return disk; }
   // Raft reports changes of the leader to the result. The simulator observes them there.
@@ -83,4 +83,4 @@ class Environment {
   virtual void change_role(bool worker) = 0;
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -7,7 +7,7 @@
 #include "node/guard/decide.hpp"
 #include "schema/base/log/logging.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 constexpr int code_disk_failed = 74;   // EX_IOERR
@@ -48,4 +48,4 @@ void exit_unknown_level(const Status& why) {
   exit_with(guard::do_not_restart);
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -5,7 +5,7 @@
 
 #include "schema/base/status.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 
 // A file in the data directory that contains the reason for exit_to_rebuild().
 inline constexpr const char* rebuild_file = "/rebuild";
@@ -23,4 +23,4 @@ inline constexpr const char* rebuild_file = "/rebuild";
 // This program does not support the cluster's feature level.
 [[noreturn]] void exit_unknown_level(const Status& why);
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -6,31 +6,31 @@
 #include "node/identity/certificates_actor.hpp"
 #include "schema/base/log/logging.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 
 Status open_keys(Parts& node) {
-  SHOAL_ASSIGN(node.keys, ClusterKeys::open(node.options, *node.state));
+  SHOAL_ASSIGN(node.keys, identity::ClusterKeys::open(node.options, *node.state));
   node.tokens = node.keys->tokens();
-  node.certificates = std::make_unique<NodeCertificates>(node.options, *node.keys, *node.state,
-                                                         true_clock_of(node.clock));
+  node.certificates = std::make_unique<identity::NodeCertificates>(
+      node.options, *node.keys, *node.state, true_clock_of(node.clock));
   return {};
 }
 
 Status add_authentication(Parts& node) {
   node.api->tokens = node.tokens;
   node.api->client_trust =
-      std::bind_front(&NodeCertificates::client_trust, node.certificates.get());
+      std::bind_front(&identity::NodeCertificates::client_trust, node.certificates.get());
   SHOAL_ASSIGN(node.api->external_tokens,
-               open_external_tokens(node.options, *node.tokens, true_clock_of(node.clock),
-                                    node.system->blocking_pool(), node.webhook_loop));
+               api::open_external_tokens(node.options, *node.tokens, true_clock_of(node.clock),
+                                         node.system->blocking_pool(), node.webhook_loop));
   return {};
 }
 
 Status add_certificates(Parts& node) {
   const std::function<Status()> renew =
-      std::bind_front(&NodeCertificates::renew, node.certificates.get());
-  const auto actor = make_ref<CertificatesActor>();
-  node.add(worker<CertificatesActor>("certificates", actor, renew));
+      std::bind_front(&identity::NodeCertificates::renew, node.certificates.get());
+  const auto actor = make_ref<identity::CertificatesActor>();
+  node.add(worker<identity::CertificatesActor>("certificates", actor, renew));
   node.state->on_object_changed(api::api_settings_key,
                                 [actor] { (void)actor.send(NamesChanged{}); });
   node.state->on_changed([actor, members = store::ResourceFilter::of(cluster::members_prefix)](
@@ -45,7 +45,7 @@ Status add_key_rotation(Parts& node) {
   setup->node = node.options.name;
   setup->keys = node.keys->node_keys();
   setup->replica = node.state.get();
-  setup->leads = std::bind_front(&State::leads, node.state.get());
+  setup->leads = std::bind_front(&node::State::leads, node.state.get());
   setup->propose = node.propose();
   setup->install = [&node](const keys::KeySet& keys) {
     const Status status = node.certificates->install_keys(keys);
@@ -59,4 +59,4 @@ Status add_key_rotation(Parts& node) {
   return {};
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

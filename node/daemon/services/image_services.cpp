@@ -5,17 +5,18 @@
 #include "node/runtime/images/blob_api.hpp"
 #include "node/runtime/images/worker_blobs.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 // An image must neither cause evictions nor stop the creation of objects.
-uint64_t reserve_for_others(const Options& options, uint64_t disk_bytes) {
+uint64_t reserve_for_others(const options::Options& options, uint64_t disk_bytes) {
   const uint64_t for_state = options.disk_limits.soft.of(disk_bytes);
   uint64_t reserve = for_state;
   for (const auto* thresholds : {&options.resources.hard, &options.resources.soft})
     for (const auto& [signal, threshold] : *thresholds)
-      if ((signal == agent::Signal::node_bytes && options.runtime != RuntimeChoice::simulated) ||
-          (signal == agent::Signal::image_bytes && options.runtime == RuntimeChoice::cri))
+      if ((signal == agent::Signal::node_bytes &&
+           options.runtime != options::RuntimeChoice::simulated) ||
+          (signal == agent::Signal::image_bytes && options.runtime == options::RuntimeChoice::cri))
         reserve = std::max(reserve, uint64_t(threshold.of(int64_t(disk_bytes))));
   return reserve + for_state / disk_pressure::return_part;
 }
@@ -29,46 +30,47 @@ Result<BlobChunk> chunk_in(const Result<http::Response>& response) {
 
 void read_from_replica(const Parts& node, const cluster::Member& source, const BlobRange& range,
                        const Reply<BlobChunk>& reply) {
-  const auto endpoint = parse_endpoint(source.api);
+  const auto endpoint = options::parse_endpoint(source.api);
   if (!endpoint.ok()) return reply.answer(endpoint.status());
   http::ClientOptions server;
   server.host = endpoint->host;
   server.port = endpoint->port;
   server.ca_pem = node.keys->trusted_pem();
-  server.server_name = internal_server_name;
+  server.server_name = identity::internal_server_name;
   server.certificate = node.certificates->client_certificate();
   const std::string url = images::blob_url(range.owner, range.digest, range.size, range.offset) +
                           (range.check ? "&check=1" : "");
-  node.proxy->send(std::move(server), {.target = url, .timeout = chunk_timeout},
+  node.proxy->send(std::move(server), {.target = url, .timeout = images::chunk_timeout},
                    [reply](const Result<http::Response>& got) { reply.answer(chunk_in(got)); });
 }
 
 void read_through_upstream(const Parts& node, const cluster::Member& source, const BlobRange& range,
                            const Reply<BlobChunk>& reply) {
-  node.cluster->ask_upstream(
-      images_target, to_remote(ImagesMail(ReadBlob{source.name, range, reply})), chunk_timeout);
+  node.cluster->ask_upstream(images::images_target,
+                             to_remote(images::ImagesMail(ReadBlob{source.name, range, reply})),
+                             images::chunk_timeout);
 }
 
 }  // namespace
 
 Status open_images(Parts& node) {
   const auto read = node.state->self().worker ? read_through_upstream : read_from_replica;
-  node.images = std::make_shared<ClusterImages>(
-      ImagesSetup{.node = node.options.name,
-                  .folder = node.options.data_dir + "/images",
-                  .reserve = std::bind_front(reserve_for_others, std::cref(node.options)),
-                  .view = node.view(),
-                  .members = [&node] { return node.cluster->members(); },
-                  .read = std::bind_front(read, std::cref(node))});
+  node.images = std::make_shared<images::ClusterImages>(
+      images::ImagesSetup{.node = node.options.name,
+                          .folder = node.options.data_dir + "/images",
+                          .reserve = std::bind_front(reserve_for_others, std::cref(node.options)),
+                          .view = node.view(),
+                          .members = [&node] { return node.cluster->members(); },
+                          .read = std::bind_front(read, std::cref(node))});
   return {};
 }
 
 Status add_image_api(Parts& node) {
   node.api->extensions =
-      with_blob_api(node.api->extensions, node.images, node.system->blocking_pool());
-  node.cluster->serve_workers(images_target,
-                              blob_service(node.images, node.system->blocking_pool()));
+      images::with_blob_api(node.api->extensions, node.images, node.system->blocking_pool());
+  node.cluster->serve_workers(images::images_target,
+                              images::blob_service(node.images, node.system->blocking_pool()));
   return {};
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -9,7 +9,7 @@
 #include "node/operations/chaos/injector/injector.hpp"
 #include "node/runtime/images/cluster_images.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 constexpr Duration stop_grace = std::chrono::seconds(5);
@@ -23,7 +23,8 @@ Role role_of(const Parts& node) {
 
 }  // namespace
 
-Result<std::unique_ptr<Node>> Node::start(const Options& options, Environment& environment) {
+Result<std::unique_ptr<Node>> Node::start(const options::Options& options,
+                                          Environment& environment) {
   std::unique_ptr<Node> node(new Node(options, environment));
   const Needs provided = environment.provides() | (options.api_only ? needs_nothing : needs_pods);
   for (const Service& service : all_services())
@@ -45,8 +46,8 @@ void Node::stop() {
   if (parts_.api_address) parts_.api_address->hand_over();
   parts_.stopping = true;
   if (parts_.faults) parts_.faults->stop();
-  transfer_leadership(parts_.raft, parts_.state->leadership(), parts_.state->member(),
-                      leadership_transfer_timeout);
+  node::transfer_leadership(parts_.raft, parts_.state->leadership(), parts_.state->member(),
+                            leadership_transfer_timeout);
   if (parts_.listeners) parts_.listeners->stop();
   if (parts_.kubelet_port) parts_.kubelet_port->stop();
   if (parts_.api_relay) parts_.api_relay->stop();
@@ -76,4 +77,4 @@ Node::~Node() {
   parts_.cluster.reset();
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -6,11 +6,12 @@
 
 #include "node/daemon/services/parts.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 
 class Node {
  public:
-  static Result<std::unique_ptr<Node>> start(const Options& options, Environment& environment);
+  static Result<std::unique_ptr<Node>> start(const options::Options& options,
+                                             Environment& environment);
   // Without a call of stop(), this looks like a crash to the other members.
   ~Node();
 
@@ -22,9 +23,9 @@ class Node {
   void stop();
 
  private:
-  Node(const Options& options, Environment& environment) : parts_(options, environment) {}
+  Node(const options::Options& options, Environment& environment) : parts_(options, environment) {}
 
   Parts parts_;
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

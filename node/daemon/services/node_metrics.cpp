@@ -15,7 +15,7 @@
 // NOLINTNEXTLINE: the library defines this name
 extern "C" __attribute__((weak)) int mallctl(const char*, void*, size_t*, void*, size_t) noexcept;
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 double seconds(const timeval& time) {
@@ -102,4 +102,4 @@ void measure_process(metrics::Registry& registry) {
       .set(1);
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -10,12 +10,12 @@
 #include "schema/base/metrics/metrics.hpp"
 #include "storage/disk_pressure/disk_pressure.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 
 // CPU, memory, heap and open files.
 void measure_process(metrics::Registry& registry);
 // Leadership, log positions and sizes. `state` must outlive the last read.
-void measure_replica(metrics::Registry& registry, State& state);
+void measure_replica(metrics::Registry& registry, node::State& state);
 // The disk that contains the data.
 void measure_disk(metrics::Registry& registry, std::function<disk_pressure::DiskSpace()> space);
 // The number of actors and of waiting messages in each top-level branch of the supervision tree.
@@ -35,4 +35,4 @@ class ApplyMetrics {
   metrics::Counter& deletes_;
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -2,7 +2,7 @@
 
 #include "actors/cluster/rules/disk_decision.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 
 void Parts::add(std::vector<ActorSpec> actors) {
   std::ranges::move(actors, std::back_inserter(tree));
@@ -41,4 +41,4 @@ std::string Parts::shortage() const {
   return "This node " + disk_pressure::shortage(space);
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -19,21 +19,26 @@
 #include "node/daemon/services/environment.hpp"
 #include "storage/replica/write_journal.hpp"
 
+namespace shoal::api {
+class WorkerListener;
+}
+namespace shoal::chaos {
+class FaultInjector;
+}
 namespace shoal::http {
 class Forwarder;
+}
+namespace shoal::images {
+class ClusterImages;
 }
 namespace shoal::network {
 struct ApiAddress;
 }
 
-namespace shoal::node {
-
-class ClusterImages;
-class FaultInjector;
-class WorkerListener;
+namespace shoal::daemon {
 
 struct Parts {
-  Parts(Options node_options, Environment& node_environment)
+  Parts(options::Options node_options, Environment& node_environment)
       : options(std::move(node_options)), environment(node_environment) {}
 
   // Appends actors to the node's supervision tree.
@@ -46,11 +51,14 @@ struct Parts {
   // Returns a proposer that refuses to create objects while a disk is low on space.
   replica::Proposer propose();
   // Returns the handle for the node's own writes. A worker sends them to a replica.
-  NodeWriter writer() { return state->self().worker ? NodeWriter(writes_actor) : propose(); }
+  node::NodeWriter writer() {
+    return state->self().worker ? node::NodeWriter(writes_actor) : propose();
+  }
   // Describes the node that is low on disk space, for disk_pressure::refusal(); empty: none.
   std::string shortage() const;
 
-  Options options;  // constant once the role of the node is known, before any part uses them
+  options::Options
+      options;  // constant once the role of the node is known, before any part uses them
   Environment& environment;
   const Clock& clock = environment.clock();
   metrics::Registry metrics;
@@ -61,28 +69,28 @@ struct Parts {
   // These exist before their actors, so that any service can send messages to them.
   Ref<replica::RaftActor::Mail> raft = make_ref<replica::RaftActor>();
   replica::ProposerRef proposer = make_ref<replica::ProposerActor>(8192);
-  WritesRef writes_actor{std::make_shared<Mailbox>(16384)};
+  node::WritesRef writes_actor{std::make_shared<Mailbox>(16384)};
   EventsRef pod_events = make_ref<EventsActor>();
   Ref<keys::KeysActor::Mail> keys_actor = make_ref<keys::KeysActor>();
   Ref<cluster::SamplerMail> sampler{std::make_shared<Mailbox>()};
   Ref<aggregator::AvailabilityMail> api_services{std::make_shared<Mailbox>()};
-  Ref<TimelineMail> timeline{std::make_shared<Mailbox>(64)};
+  Ref<api::TimelineMail> timeline{std::make_shared<Mailbox>(64)};
   api::ApiActors api_actors = api::make_api_actors(environment.system_options().threads);
 
   api::DisabledPlugins disabled_plugins;
-  std::unique_ptr<State> state;
-  std::unique_ptr<ClusterKeys> keys;
+  std::unique_ptr<node::State> state;
+  std::unique_ptr<identity::ClusterKeys> keys;
   std::shared_ptr<const api::Tokens> tokens;
-  std::unique_ptr<NodeCertificates> certificates;
+  std::unique_ptr<identity::NodeCertificates> certificates;
   std::shared_ptr<IoLoop> webhook_loop;
   webhook::Webhooks webhooks;
-  std::shared_ptr<FaultInjector> faults;
+  std::shared_ptr<chaos::chaos::FaultInjector> faults;
   std::unique_ptr<cluster::Cluster> cluster;
   std::unique_ptr<ControlPlane> control_plane;
-  std::shared_ptr<ClusterImages> images;
+  std::shared_ptr<images::images::ClusterImages> images;
   std::unique_ptr<Agents> agents;
-  std::unique_ptr<Syncs> syncs;
-  std::unique_ptr<Syncs> backups;
+  std::unique_ptr<node::Syncs> syncs;
+  std::unique_ptr<node::Syncs> backups;
   std::shared_ptr<network::ApiAddress> api_address;
   std::shared_ptr<http::Proxy> proxy;
   std::unique_ptr<PodStreams> streams;
@@ -90,10 +98,10 @@ struct Parts {
   std::shared_ptr<http::Responder> responder;
   std::vector<ActorSpec> tree;  // until the actors run
   std::unique_ptr<System> system;
-  std::unique_ptr<ApiListeners> listeners;
+  std::unique_ptr<api::ApiListeners> listeners;
   // A worker has these instead of `listeners`.
-  std::shared_ptr<WorkerListener> kubelet_port;  // may be null
+  std::shared_ptr<api::api::WorkerListener> kubelet_port;  // may be null
   std::shared_ptr<http::Forwarder> api_relay;
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -11,7 +11,7 @@
 #include "node/guard/watchdog/watchdog.hpp"
 #include "schema/base/log/logging.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 constexpr Duration first_state_timeout = std::chrono::minutes(10);
@@ -70,8 +70,9 @@ Status add_log(Parts& node) {
 }
 
 Status add_guard(Parts& node) {
-  node.add(worker<GuardActor>("guard", make_ref<GuardActor>()).on(Scheduler::consensus));
-  if (auto watch = guard_watch("guard-watch")) node.add(std::move(*watch));
+  node.add(
+      worker<guard::GuardActor>("guard", make_ref<guard::GuardActor>()).on(Scheduler::consensus));
+  if (auto watch = guard::guard_watch("guard-watch")) node.add(std::move(*watch));
   return {};
 }
 
@@ -102,4 +103,4 @@ Status run_actors(Parts& node) {
   return {};
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

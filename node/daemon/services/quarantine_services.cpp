@@ -4,10 +4,10 @@
 #include "node/guard/watchdog/work_recorder.hpp"
 #include "node/operations/quarantine/quarantine_actor.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
-void measure_quarantines(metrics::Registry& registry, const State& state) {
+void measure_quarantines(metrics::Registry& registry, const node::State& state) {
   registry.gauges_read("shoal_quarantined_objects",
                        "Objects that a component skips, because they have made it fail twice",
                        {"component"}, [&state](const metrics::Registry::Emit& emit) {
@@ -23,19 +23,21 @@ void measure_quarantines(metrics::Registry& registry, const State& state) {
 }  // namespace
 
 Status skip_charged_objects(Parts& node) {
-  if (const auto* work = recorded_work())
-    objects::skip_until_recorded(node.state->view(), charges_in(*work, node.options.name));
+  if (const auto* work = guard::recorded_work())
+    objects::skip_until_recorded(node.state->view(),
+                                 quarantine::charges_in(*work, node.options.name));
   return {};
 }
 
 Status add_quarantine(Parts& node) {
   measure_quarantines(node.metrics, *node.state);
-  if (!recorded_work()) return {};  // a test runs this node inside its own process
-  const auto actor = make_ref<QuarantineActor>();
-  node.add(worker<QuarantineActor>("quarantine", actor,
-                                   QuarantineSetup{node.options.name, node.state.get(),
-                                                   recorded_work(), node.proposer, node.writer()}));
-  report_strikes_to(Notifier(actor, ReviewQuarantines{}));
+  if (!guard::recorded_work()) return {};  // a test runs this node inside its own process
+  const auto actor = make_ref<quarantine::QuarantineActor>();
+  node.add(worker<quarantine::QuarantineActor>(
+      "quarantine", actor,
+      quarantine::QuarantineSetup{node.options.name, node.state.get(), guard::recorded_work(),
+                                  node.proposer, node.writer()}));
+  guard::report_strikes_to(Notifier(actor, ReviewQuarantines{}));
   node.state->on_changed([actor, records = store::ResourceFilter::of(objects::quarantines_prefix)](
                              const store::ResourceFilter& changed, Revision) {
     if (records.meet(changed)) (void)actor.send(ReviewQuarantines{});
@@ -43,4 +45,4 @@ Status add_quarantine(Parts& node) {
   return {};
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -6,10 +6,10 @@
 #include "actors/cluster/rules/member.hpp"
 #include "node/daemon/services/node_metrics.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
-void measure_leadership(metrics::Registry& registry, State& state) {
+void measure_leadership(metrics::Registry& registry, node::State& state) {
   auto& leadership = state.leadership();
   registry.gauge_read("etcd_server_has_leader", "Whether this node knows a leader",
                       [&leadership] { return leadership.leader() ? 1.0 : 0.0; });
@@ -23,35 +23,35 @@ void measure_leadership(metrics::Registry& registry, State& state) {
                       [&state] { return static_cast<double>(state.store().applied().value); });
 }
 
-void measure_held(metrics::Registry& registry, State& state) {
+void measure_held(metrics::Registry& registry, node::State& state) {
   registry.gauge_read(
       "shoal_apply_held_index",
       "Index of the log entry that repeatedly crashed this node and is not applied; 0: none",
       [&state] { return static_cast<double>(state.disk().held_at().value); });
 }
 
-void measure_content(metrics::Registry& registry, State& state) {
+void measure_content(metrics::Registry& registry, node::State& state) {
   const auto number = [&state](auto read) {
     return [&state, read] { return static_cast<double>(read(state)); };
   };
   registry.gauge_read("etcd_debugging_mvcc_current_revision", "The revision this node has applied",
-                      number([](State& s) { return s.store().snapshot().revision().value; }));
+                      number([](node::State& s) { return s.store().snapshot().revision().value; }));
   registry.gauge_read("etcd_debugging_mvcc_compact_revision",
                       "The revision up to which history has been compacted",
-                      number([](State& s) { return s.store().window().horizon().value; }));
+                      number([](node::State& s) { return s.store().window().horizon().value; }));
   registry.gauge_read("etcd_debugging_mvcc_keys_total", "Objects this node holds",
-                      number([](State& s) { return s.store().snapshot().count(""); }));
+                      number([](node::State& s) { return s.store().snapshot().count(""); }));
   registry.gauge_read("shoal_watch_window_changes", "Number of changes in the history for watches",
-                      number([](State& s) { return s.store().window().count(); }));
+                      number([](node::State& s) { return s.store().window().count(); }));
   registry.gauge_read("shoal_watch_window_bytes", "Size of the history for watches, in bytes",
-                      number([](State& s) { return s.store().window().bytes(); }));
+                      number([](node::State& s) { return s.store().window().bytes(); }));
   registry.gauge_read("etcd_mvcc_db_total_size_in_bytes", "Size of the state database, in bytes",
-                      number([](State& s) { return s.state_bytes(); }));
+                      number([](node::State& s) { return s.state_bytes(); }));
   registry.gauge_read("shoal_log_size_bytes", "Size of the log, in bytes",
-                      number([](State& s) { return s.log_bytes(); }));
+                      number([](node::State& s) { return s.log_bytes(); }));
 }
 
-void measure_members(metrics::Registry& registry, State& state) {
+void measure_members(metrics::Registry& registry, node::State& state) {
   registry.gauges_read(
       "shoal_member_declared_dead", "Whether the leader has declared a replica or witness dead",
       {"member"}, [&state](const metrics::Registry::Emit& emit) {
@@ -104,7 +104,7 @@ Branches branches_of(const std::vector<ActorView>& tree) {
 
 }  // namespace
 
-void measure_replica(metrics::Registry& registry, State& state) {
+void measure_replica(metrics::Registry& registry, node::State& state) {
   measure_leadership(registry, state);
   measure_held(registry, state);
   measure_members(registry, state);
@@ -168,4 +168,4 @@ void ApplyMetrics::count(const store::Applied& applied) {
   if (applied.changes.size() > puts) deletes_.add(applied.changes.size() - puts);
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

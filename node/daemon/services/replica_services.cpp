@@ -18,19 +18,19 @@
 #include "storage/replica/outbox.hpp"
 #include "storage/replica/scrub_actor.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 // Small, because a witness sends no entries to others.
 constexpr size_t witness_cache_bytes = 1u << 20;
 
 // How much longer than by default a node waits for answers.
-Duration extra_patience(const Options& options) {
+Duration extra_patience(const options::Options& options) {
   const replica::RaftTiming usual;
   return options.election_timeout - usual.tick * usual.election_ticks;
 }
 
-replica::RaftTiming raft_timing(const Options& options) {
+replica::RaftTiming raft_timing(const options::Options& options) {
   replica::RaftTiming timing;
   const auto ticks = static_cast<int>((options.election_timeout - 1ns) / timing.tick) + 1;
   timing.election_retry_ms = timing.election_retry_ms * ticks / timing.election_ticks;
@@ -61,13 +61,14 @@ void connect_to_control_plane(Parts& node, cluster::ClusterSetup& setup) {
 
 void connect_to_keys(Parts& node, cluster::ClusterSetup& setup) {
   setup.keys_actor = node.keys_actor;
-  setup.data_key = std::bind_front(&ClusterKeys::data_key, node.keys.get());
-  setup.rotated_keys = std::bind_front(&ClusterKeys::rotated_keys, node.keys.get());
+  setup.data_key = std::bind_front(&identity::ClusterKeys::data_key, node.keys.get());
+  setup.rotated_keys = std::bind_front(&identity::ClusterKeys::rotated_keys, node.keys.get());
   setup.kubeconfig = [&node](int64_t seconds, const std::string& server) -> Result<std::string> {
     SHOAL_ASSIGN(const auto signer, node.keys->authority());
-    const Options named = with_api_names(node.options, api::api_settings_of(node.state->view()));
-    return issue_kubeconfig(signer, node.keys->trusted_pem(), named, seconds, server,
-                            true_clock_of(node.clock).wall());
+    const options::Options named =
+        identity::with_api_names(node.options, api::api_settings_of(node.state->view()));
+    return identity::issue_kubeconfig(signer, node.keys->trusted_pem(), named, seconds, server,
+                                      true_clock_of(node.clock).wall());
   };
 }
 
@@ -76,13 +77,14 @@ void connect_to_keys(Parts& node, cluster::ClusterSetup& setup) {
 Status open_state(Parts& node) {
   SHOAL_ASSIGN(node.state, node.environment.open_state(node.metrics));
   if (const auto held = node.state->disk().held_at())
-    log_error("replica_held",
-              {{"entry", held}, {"deaths", replica::apply_deaths_max}, {"reason", why_held(held)}});
+    log_error(
+        "replica_held",
+        {{"entry", held}, {"deaths", replica::apply_deaths_max}, {"reason", api::why_held(held)}});
   return {};
 }
 
 Status check_cluster_epoch(Parts& node) {
-  State& state = *node.state;
+  node::State& state = *node.state;
   const ClusterEpoch epoch = cluster::cluster_epoch_of(state.disk().log(), state.store());
   const std::string data_key = node.keys ? node.keys->data_key() : "";  // a worker has none
   const std::string& data_dir = node.options.data_dir;
@@ -96,7 +98,7 @@ Status check_cluster_epoch(Parts& node) {
 }
 
 Status open_links(Parts& node) {
-  State& state = *node.state;
+  node::State& state = *node.state;
   cluster::ClusterSetup setup;
   setup.identity = state.identity();
   setup.self = state.self();
@@ -117,8 +119,8 @@ Status open_links(Parts& node) {
   if (node.control_plane) connect_to_control_plane(node, setup);
   if (node.keys) connect_to_keys(node, setup);
   if (node.faults) {
-    setup.serve_faults = std::bind_front(&FaultInjector::serve, node.faults);
-    setup.describe_faults = std::bind_front(&FaultInjector::describe, node.faults);
+    setup.serve_faults = std::bind_front(&chaos::FaultInjector::serve, node.faults);
+    setup.describe_faults = std::bind_front(&chaos::FaultInjector::describe, node.faults);
   }
   node.environment.set_links(setup);
   SHOAL_ASSIGN(node.cluster, cluster::Cluster::create(std::move(setup)));
@@ -140,7 +142,7 @@ Status add_links(Parts& node) {
 }
 
 Status add_raft(Parts& node) {
-  State& state = *node.state;
+  node::State& state = *node.state;
   auto setup = std::make_shared<replica::RaftSetup>();
   setup->id = state.member();
   setup->timing = raft_timing(node.options);
@@ -169,7 +171,7 @@ Status add_upstream(Parts& node) {
 }
 
 Status add_proposer(Parts& node) {
-  State& state = *node.state;
+  node::State& state = *node.state;
   const std::string origin = log::node_origin(node.options.name);
   auto setup = std::make_shared<replica::ProposerSetup>();
   setup->outbox = std::make_shared<replica::Outbox>(
@@ -191,12 +193,12 @@ Status add_proposer(Parts& node) {
 }
 
 Status add_feed(Parts& node) {
-  State& state = *node.state;
+  node::State& state = *node.state;
   const feed::FeedHandle handle(node.clock);
   const EventsRef events = make_ref<EventsActor>();
   node.add(worker<feed::FeedActor>("feed", handle.actor(),
                                    feed::FeedSetup{handle, &state, &state.leadership(), node.raft,
-                                                   feed::FeedMeasures(node.metrics), events}));
+                                                   feed::FeedMetrics(node.metrics), events}));
   const EventsSetup reporter{"feed", false,        "system:shoal:cluster", node.options.name,
                              &state, node.writer()};
   node.add(
@@ -213,7 +215,7 @@ Status add_cluster(Parts& node) {
 }
 
 Status add_cache(Parts& node) {
-  node.add(worker<CacheActor>("cache", make_ref<CacheActor>(), node.state->cache()));
+  node.add(worker<node::CacheActor>("cache", make_ref<node::CacheActor>(), node.state->cache()));
   return {};
 }
 
@@ -228,4 +230,4 @@ Status add_scrub(Parts& node) {
   return {};
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -5,7 +5,7 @@
 
 #include "node/daemon/services/services.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 constexpr unsigned serving_roles = role_replica | role_worker;  // they have a state and run pods
@@ -81,4 +81,4 @@ std::span<const Service> all_services() {
   return service_table;
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

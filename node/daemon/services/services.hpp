@@ -5,7 +5,7 @@
 
 #include "node/daemon/services/parts.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 
 enum Role : unsigned { role_replica = 1 << 0, role_worker = 1 << 1, role_witness = 1 << 2 };
 
@@ -81,4 +81,4 @@ Status add_guard(Parts& node);
 Status await_first_state(Parts& node);
 Status run_actors(Parts& node);
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -15,13 +15,14 @@
 #include "schema/base/log/logging.hpp"
 #include "schema/kinds/core/node.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
-AskIssuer issuer_of(Parts& node) {
-  return [cluster = node.cluster.get()](const CredentialsMail& request, Duration deadline) {
-    cluster->ask_upstream(credentials_target, to_remote(request), deadline);
-  };
+identity::AskIssuer issuer_of(Parts& node) {
+  return
+      [cluster = node.cluster.get()](const identity::CredentialsMail& request, Duration deadline) {
+        cluster->ask_upstream(identity::credentials_target, to_remote(request), deadline);
+      };
 }
 
 Status check_node_ready(const Parts& node) {
@@ -42,42 +43,44 @@ bool is_reachable(const Parts& node) {
 }
 
 ActorSpec renewal_actor(Parts& node) {
-  const auto checks = std::make_shared<CallerChecks>(issuer_of(node), node.clock);
+  const auto checks = std::make_shared<identity::CallerChecks>(issuer_of(node), node.clock);
   const auto responder = std::make_shared<WorkerResponder>(WorkerResponderSetup{
       .node = node.options.name,
       .streams = node.streams.get(),
       .view = node.view(),
       .catch_up = node.catch_up(),
       .later = node.later(),
-      .health = worker_health({.catch_up = node.catch_up(),
-                               .stopping = [&node] { return node.stopping.load(); },
-                               .later = node.later()},
-                              std::bind_front(check_node_ready, std::cref(node))),
-      .check_caller = std::bind_front(&CallerChecks::check, checks)});
+      .health = api::worker_health({.catch_up = node.catch_up(),
+                                    .stopping = [&node] { return node.stopping.load(); },
+                                    .later = node.later()},
+                                   std::bind_front(check_node_ready, std::cref(node))),
+      .check_caller = std::bind_front(&identity::CallerChecks::check, checks)});
   node.kubelet_port->set_responder(responder, node.api_actors.supervisor);
-  return worker<RenewalActor>(
-      "certificates", make_ref<RenewalActor>(),
-      RenewalSetup{issuer_of(node), std::bind_front(&WorkerListener::install, node.kubelet_port)});
+  return worker<identity::RenewalActor>(
+      "certificates", make_ref<identity::RenewalActor>(),
+      identity::RenewalSetup{issuer_of(node),
+                             std::bind_front(&api::WorkerListener::install, node.kubelet_port)});
 }
 
 Result<ActorSpec> relay_actor(Parts& node) {
-  SHOAL_ASSIGN(node.api_relay,
-               http::Forwarder::start(relay_options(node.options.listen_api, node.proxy->loop())));
-  const auto actor = make_ref<RelayActor>();
+  SHOAL_ASSIGN(node.api_relay, http::Forwarder::start(workers::relay_options(
+                                   node.options.listen_api, node.proxy->loop())));
+  const auto actor = make_ref<workers::RelayActor>();
   node.state->on_changed([actor, members = store::ResourceFilter::of(cluster::members_prefix)](
                              const store::ResourceFilter& changed, Revision) {
     if (members.meet(changed)) (void)actor.send(ChooseReplicas{});
   });
-  return worker<RelayActor>("relay", actor,
-                            RelaySetup{node.state->self(), node.api_relay.get(),
-                                       [&node] { return node.cluster->members(); },
-                                       std::bind_front(is_reachable, std::cref(node))});
+  return worker<workers::RelayActor>(
+      "relay", actor,
+      workers::RelaySetup{node.state->self(), node.api_relay.get(),
+                          [&node] { return node.cluster->members(); },
+                          std::bind_front(is_reachable, std::cref(node))});
 }
 
 }  // namespace
 
 Status adapt_options_to_worker(Parts& node) {
-  Options& options = node.options;
+  options::Options& options = node.options;
   for (const auto& [flag, reason] : options.replica_flags)
     log_warning("flag_ignored_on_worker", {{"flag", "--" + flag}, {"reason", reason}});
   options.listen_http = options.listen_https = {};
@@ -88,20 +91,21 @@ Status adapt_options_to_worker(Parts& node) {
 // The agent publishes the port, and the firewall admits it, so it must be known before they open.
 Status open_kubelet_port(Parts& node) {
   if (node.options.no_kubelet_port || node.options.api_only) return {};
-  Endpoint& endpoint = node.options.listen_kubelet;
+  options::Endpoint& endpoint = node.options.listen_kubelet;
   if (endpoint.host.empty()) endpoint.host = node.options.listen_api.host;
-  SHOAL_ASSIGN(node.kubelet_port, WorkerListener::open(endpoint));
+  SHOAL_ASSIGN(node.kubelet_port, api::WorkerListener::open(endpoint));
   endpoint.port = node.kubelet_port->port();
   return {};
 }
 
 Status add_credentials_issuer(Parts& node) {
-  const auto actor = make_ref<IssuerActor>(issuer_messages_max);
-  node.add(worker<IssuerActor>(
+  const auto actor = make_ref<identity::IssuerActor>(identity::issuer_messages_max);
+  node.add(worker<identity::IssuerActor>(
       "worker-credentials", actor,
-      IssuerSetup{&node.options, node.state.get(), node.keys.get(), node.api->external_tokens,
-                  node.catch_up(), &true_clock_of(node.clock)}));
-  node.cluster->serve_workers(credentials_target, credentials_service(actor));
+      identity::IssuerSetup{&node.options, node.state.get(), node.keys.get(),
+                            node.api->external_tokens, node.catch_up(),
+                            &true_clock_of(node.clock)}));
+  node.cluster->serve_workers(identity::credentials_target, identity::credentials_service(actor));
   node.state->on_object_changed(keys::record_key,
                                 [actor] { (void)actor.send(AuthoritiesChanged{}); });
   return {};
@@ -115,4 +119,4 @@ Status add_worker_ports(Parts& node) {
   return {};
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

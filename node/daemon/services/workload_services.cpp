@@ -12,7 +12,7 @@
 #include "node/runtime/images/copies_sync.hpp"
 #include "node/runtime/images/worker_blobs.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 // Returns the range that the replicated state assigns to this node, or the requested one until that
@@ -41,7 +41,8 @@ void publish_authorities(const Parts& node, ControlPlaneSetup& setup) {
   if (!node.keys) return;
   using controllers::ConfigEntries;
   setup.extension_authentication = [&node](ConfigEntries published) -> Result<ConfigEntries> {
-    SHOAL_ASSIGN(const auto client_ca, client_authorities(node.keys->trusted_pem(), node.options));
+    SHOAL_ASSIGN(const auto client_ca,
+                 identity::client_authorities(node.keys->trusted_pem(), node.options));
     return node.keys->front_proxy()->publish(std::move(published), client_ca,
                                              true_clock_of(node.clock).wall());
   };
@@ -50,9 +51,9 @@ void publish_authorities(const Parts& node, ControlPlaneSetup& setup) {
 }  // namespace
 
 Status open_control_plane(Parts& node) {
-  const Options& options = node.options;
+  const options::Options& options = node.options;
   ControlPlaneSetup setup;
-  SHOAL_ASSIGN(setup.scheduler_profiles, open_profiles(options));
+  SHOAL_ASSIGN(setup.scheduler_profiles, api::open_profiles(options));
   setup.api_only = options.api_only;
   setup.node = options.name;
   setup.self = node.state->member();
@@ -116,7 +117,7 @@ Status add_controller_sessions(Parts& node) {
   setup->controllers = node.control_plane->controller_actors().setup;
   setup->controllers_supervisor = node.control_plane->controller_actors().supervisor;
   setup->catch_up = node.catch_up();
-  setup->is_raft_leader = std::bind_front(&State::leads, node.state.get());
+  setup->is_raft_leader = std::bind_front(&node::State::leads, node.state.get());
   setup->shortage = node.api->shortage;
   if (const auto log = node.api->audit)
     setup->audit = {&log->policy(), [log](api::AuditEvent event) { log->add(std::move(event)); },
@@ -130,14 +131,15 @@ Status add_controller_sessions(Parts& node) {
 }
 
 Status add_machine(Parts& node) {
-  const SyncSetup setup{node.state.get(), node.catch_up(), &node.metrics};
+  const node::SyncSetup setup{node.state.get(), node.catch_up(), &node.metrics};
   const auto address = node.api_address = std::make_shared<network::ApiAddress>();
   address->partly_cut_off = std::bind_front(&cluster::Cluster::partly_cut_off, node.cluster.get());
-  std::vector<SyncSpec> others;
+  std::vector<node::SyncSpec> others;
   if (node.images && node.state->self().worker)
-    others.push_back(downloads_sync(node.images));
+    others.push_back(images::downloads_sync(node.images));
   else if (node.images)
-    others.push_back(copies_sync(node.images, {node.options.name, node.propose(), &node.clock}));
+    others.push_back(
+        images::copies_sync(node.images, {node.options.name, node.propose(), &node.clock}));
   SHOAL_ASSIGN(node.syncs, open_syncs(node.options, setup, *node.state, *node.agents, node.clock,
                                       address, std::move(others)));
   if (node.options.manage_network)
@@ -151,7 +153,7 @@ Status add_machine(Parts& node) {
 }
 
 Status add_agents(Parts& node) {
-  State& state = *node.state;
+  node::State& state = *node.state;
   Agents& agents = *node.agents;
   const NodeName& name = node.options.name;
   node.add(worker<EventsActor>(
@@ -159,7 +161,7 @@ Status add_agents(Parts& node) {
       std::make_shared<const EventsSetup>(
           EventsSetup{"kubelet", true, "system:node:" + name, name, &state, node.writer()})));
   node.add(agents.tree());
-  const bool simulated = node.options.runtime == RuntimeChoice::simulated;
+  const bool simulated = node.options.runtime == options::RuntimeChoice::simulated;
   node.add(worker<SamplerActor>(
       "sampler", node.sampler,
       SamplerSetup{&agents, node.cluster.get(), simulated ? "" : node.options.name}));
@@ -172,4 +174,4 @@ Status add_agents(Parts& node) {
   return {};
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

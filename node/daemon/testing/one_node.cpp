@@ -8,7 +8,7 @@
 #include <fstream>
 #include <thread>
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 constexpr Duration ask_again = std::chrono::milliseconds(10);
@@ -20,15 +20,16 @@ std::string make_directory() {
 
 }  // namespace
 
-OneNode::OneNode(const std::function<void(Options&)>& change) : directory_(make_directory()) {
-  Options options;
+OneNode::OneNode(const std::function<void(options::Options&)>& change)
+    : directory_(make_directory()) {
+  options::Options options;
   options.name = "n1";
   options.data_dir = directory_ + "/data";
   options.listen_api = {"127.0.0.1", 0};
   options.listen_peer = {"127.0.0.1", 0};
   options.advertise = "127.0.0.1";
   options.init = true;
-  options.runtime = RuntimeChoice::simulated;
+  options.runtime = options::RuntimeChoice::simulated;
   options.token_auth_file = directory_ + "/tokens";
   std::ofstream(options.token_auth_file) << "of-the-test,admin,1,system:masters\n";
   chmod(options.token_auth_file.c_str(), 0600);
@@ -97,4 +98,4 @@ bool OneNode::until(const std::string& target,
   return true;
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -10,12 +10,12 @@
 #include "node/daemon/real_environment.hpp"
 #include "node/daemon/services/node.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 
 class OneNode {
  public:
   // `change` can modify the default options.
-  explicit OneNode(const std::function<void(Options&)>& change = [](Options&) {});
+  explicit OneNode(const std::function<void(options::Options&)>& change = [](options::Options&) {});
   ~OneNode();
 
   const Status& started() const { return started_; }
@@ -39,4 +39,4 @@ class OneNode {
   std::unique_ptr<http::Client> client_;
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

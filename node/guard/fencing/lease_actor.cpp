@@ -4,7 +4,7 @@
 #include "schema/actor/poll_delay.hpp"
 #include "schema/kinds/core/lease_bound.hpp"
 
-namespace shoal::node {
+namespace shoal::guard {
 namespace {
 
 constexpr Duration renew_leases_every = std::chrono::milliseconds(500);
@@ -29,7 +29,7 @@ void LeaseActor::on(const RenewLeases&) {
   if (renewable_pods().empty()) return;
   // Unlike the actor's clock, this one also advances while the machine is suspended.
   const int64_t deadline_ns =
-      guard::boot_now_ns() + std::chrono::nanoseconds(core::pod_lease_duration).count();
+      boot_now_ns() + std::chrono::nanoseconds(core::pod_lease_duration).count();
   setup_.catch_up(
       reply_here<Done>(core::pod_lease_duration, [this, deadline_ns](const Result<Done>& current) {
         if (!current.ok()) return;
@@ -37,4 +37,4 @@ void LeaseActor::on(const RenewLeases&) {
       }));
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::guard

@@ -9,7 +9,7 @@
 #include "storage/objects/local_replica.hpp"
 #include "storage/replica/handles.hpp"
 
-namespace shoal::node {
+namespace shoal::guard {
 
 struct LeaseSetup {
   NodeName node;
@@ -29,4 +29,4 @@ class LeaseActor final : public Actor<LeaseActor, LeaseMail> {
   LeaseSetup setup_;
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::guard

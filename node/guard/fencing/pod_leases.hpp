@@ -10,7 +10,7 @@
 #include "schema/base/ids.hpp"
 #include "schema/base/status.hpp"
 
-namespace shoal::node {
+namespace shoal::guard {
 
 class PodLeases {
  public:
@@ -25,8 +25,8 @@ class PodLeases {
  private:
   const std::string cgroup_parent_;
   const runtime::CgroupDriver driver_;
-  guard::LeaseTable* table_ = nullptr;  // null without a guard
+  LeaseTable* table_ = nullptr;  // null without a guard
   Status problem_;
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::guard

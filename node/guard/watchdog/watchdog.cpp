@@ -24,14 +24,14 @@
 #include "schema/base/log/logging.hpp"
 #include "schema/base/result.hpp"
 
-namespace shoal::node {
+namespace shoal::guard {
 namespace {
 
 constexpr Duration beat_every = std::chrono::milliseconds(200);
 
 guard::Page* page() {
-  const char* file = getenv(guard::page_variable);
-  static guard::Page* const mapped = file ? guard::map_page(file, false) : nullptr;
+  const char* file = getenv(page_variable);
+  static guard::Page* const mapped = file ? map_page(file, false) : nullptr;
   return mapped;
 }
 
@@ -39,11 +39,11 @@ guard::Page* page() {
 // slots are taken, the further threads share the last one.
 struct SlotLease {
   SlotLease() {
-    while (index < guard::slots_max - 1 && taken[index].exchange(true)) ++index;
+    while (index < slots_max - 1 && taken[index].exchange(true)) ++index;
   }
   ~SlotLease() { taken[index] = false; }
 
-  static inline std::atomic<bool> taken[guard::slots_max];
+  static inline std::atomic<bool> taken[slots_max];
   uint32_t index = 0;
 };
 
@@ -51,12 +51,12 @@ class GuardedPage final : public RunningPage {
  public:
   explicit GuardedPage(guard::Page* page) : page_(page) {}
   void begin(std::string_view actor_path, uint64_t message_id) override {
-    slot().begin(actor_path, message_id, guard::boot_now_ns());
+    slot().begin(actor_path, message_id, boot_now_ns());
   }
   void end() override { slot().end(); }
 
  private:
-  guard::Slot& slot() {
+  Slot& slot() {
     thread_local const SlotLease lease;
     return page_->slots[lease.index];
   }
@@ -82,7 +82,7 @@ GuardWatch* running_watch = nullptr;  // a process has one guard, and watches it
 // exec() deletes the timers of a process but keeps a pending stop, which would then never end.
 std::mutex exec_or_stop;
 
-void log_restart(const guard::Death& death) {
+void log_restart(const Death& death) {
   std::string actors;
   for (const auto& message : death.active_messages)
     actors += (actors.empty() ? "" : ",") + message.actor;
@@ -107,7 +107,7 @@ Status make_private_directory(const std::string& path) {
 }
 
 bool under_guard() {
-  return getenv(guard::page_variable) != nullptr;
+  return getenv(page_variable) != nullptr;
 }
 
 Status exec_under_guard(const std::string& data_dir, int argc, char** argv) {
@@ -126,8 +126,8 @@ Status exec_under_guard(const std::string& data_dir, int argc, char** argv) {
 }
 
 void log_restarts(const std::string& data_dir) {
-  const std::string path = data_dir + "/guard/" + guard::crashes_file;
-  for (const auto& death : guard::parse_crashes(read_file(path))) log_restart(death);
+  const std::string path = data_dir + "/guard/" + crashes_file;
+  for (const auto& death : parse_crashes(read_file(path))) log_restart(death);
   unlink(path.c_str());
 }
 
@@ -137,7 +137,7 @@ void announce_shutdown_time(Duration time) {
 }
 
 void record_work_for_guard(const std::string& fault_file) {
-  record_work(page() ? page()->work : *new guard::WorkTable(), fault_file);
+  record_work(page() ? page()->work : *new WorkTable(), fault_file);
 }
 
 std::unique_ptr<RunningPage> open_running_page() {
@@ -146,7 +146,7 @@ std::unique_ptr<RunningPage> open_running_page() {
 }
 
 void replace_lost_guard(const std::string& data_dir, int argc, char** argv) {
-  const char* number = getenv(guard::alive_variable);
+  const char* number = getenv(alive_variable);
   if (!number) return;
   int alive = std::atoi(number);
   // Neither the shims nor the next guard may inherit this descriptor.
@@ -156,8 +156,8 @@ void replace_lost_guard(const std::string& data_dir, int argc, char** argv) {
   const bool supervised = main_process && std::atoi(main_process) == getppid();
   const auto replace = [supervised, data_dir, argc, argv] {
     std::lock_guard lock(exec_or_stop);
-    unsetenv(guard::page_variable);
-    unsetenv(guard::alive_variable);
+    unsetenv(page_variable);
+    unsetenv(alive_variable);
     if (!supervised) (void)exec_under_guard(data_dir, argc, argv);
     _exit(1);
   };
@@ -174,7 +174,7 @@ std::optional<ActorSpec> guard_watch(std::string id) {
 
 Status stop_process_until(MonoTime deadline) {
   std::lock_guard lock(exec_or_stop);
-  guard::SignalTimer timer;
+  SignalTimer timer;
   if (!timer.set(SIGCONT, deadline.time_since_epoch().count()))
     return {Code::internal, std::string("cannot set a timer: ") + std::strerror(errno)};
   if (system_clock().mono() >= deadline)
@@ -194,4 +194,4 @@ void GuardActor::on(const Beat&) {
   send_later(poll_delay(context().now(), beat_every), Beat{});
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::guard

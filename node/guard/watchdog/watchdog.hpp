@@ -18,7 +18,7 @@ namespace shoal::guard {
 struct Page;
 }
 
-namespace shoal::node {
+namespace shoal::guard {
 
 // Creates a folder and its missing parents with mode 0700.
 Status make_private_directory(const std::string& path);
@@ -67,4 +67,4 @@ class GuardActor final : public Actor<GuardActor, GuardMail> {
   guard::Page* page_ = nullptr;
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::guard

@@ -17,7 +17,7 @@
 #include "node/guard/page.hpp"
 #include "schema/base/work_mark.hpp"
 
-namespace shoal::node {
+namespace shoal::guard {
 namespace {
 
 // The compiler must not know that the loops and the recursion below never end.
@@ -73,7 +73,7 @@ class SignalStack {
 
 class TableRecorder final : public WorkRecorder {
  public:
-  TableRecorder(guard::WorkTable& work_table, const std::string& fault_file)
+  TableRecorder(WorkTable& work_table, const std::string& fault_file)
       : table(work_table), faults_(fault_file) {}
 
   void begin(std::string_view component, std::string_view key) override {
@@ -81,7 +81,7 @@ class TableRecorder final : public WorkRecorder {
     marks.charged = false;
     const uint32_t at = marks.depth++;
     if (at == 0) marks.slot = claim_slot(marks);
-    if (!marks.slot || at >= guard::work_depth_max) return;
+    if (!marks.slot || at >= work_depth_max) return;
     auto& frame = marks.slot->frames[at];
     frame.work.set(component, key);
     frame.serial.store(++marks.slot->serials, std::memory_order_relaxed);
@@ -91,7 +91,7 @@ class TableRecorder final : public WorkRecorder {
   void end(bool by_exception) override {
     ThreadMarks& marks = thread_marks;
     const uint32_t at = --marks.depth;
-    if (!marks.slot || at >= guard::work_depth_max) return;
+    if (!marks.slot || at >= work_depth_max) return;
     if (by_exception && !std::exchange(marks.charged, true)) charge(marks.slot->frames[at].work);
     marks.slot->depth.store(at, std::memory_order_release);
     if (at == 0) std::exchange(marks.slot, nullptr)->thread.store(0, std::memory_order_release);
@@ -106,7 +106,7 @@ class TableRecorder final : public WorkRecorder {
     reviewer_ = std::move(reviewer);
   }
 
-  guard::WorkTable& table;
+  WorkTable& table;
   struct sigaction earlier_actions[NSIG] = {};
 
  private:
@@ -114,18 +114,18 @@ class TableRecorder final : public WorkRecorder {
     if (marks.thread == 0) {
       thread_local const SignalStack stack;
       marks.thread = gettid();
-      marks.preferred_slot = threads_++ % guard::work_slots_max;
+      marks.preferred_slot = threads_++ % work_slots_max;
     }
-    for (uint32_t tries = 0; tries < guard::work_slots_max; ++tries) {
+    for (uint32_t tries = 0; tries < work_slots_max; ++tries) {
       auto& slot = table.slots[marks.preferred_slot];
       if (int32_t none = 0; slot.thread.compare_exchange_strong(none, marks.thread)) return &slot;
-      marks.preferred_slot = (marks.preferred_slot + 1) % guard::work_slots_max;
+      marks.preferred_slot = (marks.preferred_slot + 1) % work_slots_max;
     }
     return nullptr;
   }
 
-  void charge(const guard::Work& work) {
-    table.add_strike(work, guard::Failure::exception, guard::boot_now_ns());
+  void charge(const Work& work) {
+    table.add_strike(work, Failure::exception, boot_now_ns());
     const std::lock_guard lock(mutex_);
     if (reviewer_) reviewer_->notify();
   }
@@ -142,7 +142,7 @@ TableRecorder* table_recorder = nullptr;  // never destroyed, because threads us
 void on_fatal_signal(int signal, siginfo_t* info, void*) {
   const bool from_kernel = info->si_code > 0;
   const bool own = from_kernel || (info->si_code == SI_TKILL && info->si_pid == getpid());
-  guard::WorkTable& table = table_recorder->table;
+  WorkTable& table = table_recorder->table;
   if (uint32_t none = 0; own && thread_marks.slot)
     table.crashed.compare_exchange_strong(none, uint32_t(thread_marks.slot - table.slots) + 1);
   sigaction(signal, &table_recorder->earlier_actions[signal], nullptr);
@@ -171,7 +171,7 @@ void WorkFaults::inject(std::string_view component, std::string_view key) const 
   }
 }
 
-void record_work(guard::WorkTable& table, const std::string& fault_file) {
+void record_work(WorkTable& table, const std::string& fault_file) {
   table_recorder = new TableRecorder(table, fault_file);
   set_work_recorder(table_recorder);
   struct sigaction action{};
@@ -181,7 +181,7 @@ void record_work(guard::WorkTable& table, const std::string& fault_file) {
     sigaction(signal, &action, &table_recorder->earlier_actions[signal]);
 }
 
-guard::WorkTable* recorded_work() {
+WorkTable* recorded_work() {
   return table_recorder ? &table_recorder->table : nullptr;
 }
 
@@ -189,4 +189,4 @@ void report_strikes_to(Notifier reviewer) {
   if (table_recorder) table_recorder->report_strikes_to(std::move(reviewer));
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::guard

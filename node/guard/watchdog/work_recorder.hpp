@@ -10,7 +10,7 @@
 #include "node/guard/work_table.hpp"
 #include "schema/actor/notifier.hpp"
 
-namespace shoal::node {
+namespace shoal::guard {
 
 // Simulates bugs that certain objects trigger, for tests of whole processes. A file on the node
 // has one line for each fault:
@@ -30,12 +30,12 @@ class WorkFaults {
 };
 
 // Call this once, before the first thread starts. `fault_file` is for WorkFaults.
-void record_work(guard::WorkTable& table, const std::string& fault_file);
+void record_work(WorkTable& table, const std::string& fault_file);
 
 // Returns null before record_work().
-guard::WorkTable* recorded_work();
+WorkTable* recorded_work();
 
 // `reviewer` is notified whenever an exception has become a strike. Thread safe.
 void report_strikes_to(Notifier reviewer);
 
-}  // namespace shoal::node
+}  // namespace shoal::guard

@@ -5,7 +5,7 @@
 
 #include "node/identity/kubelet_port/credentials.capnp.hpp"
 
-namespace shoal::node {
+namespace shoal::identity {
 
 inline constexpr std::string_view credentials_target = "credentials";
 // A replica delays its answer to GetCertificate for this long if nothing changes.
@@ -15,4 +15,4 @@ inline constexpr size_t caller_checks_max = 16;  // in progress for one worker
 // See Cluster::ask_upstream.
 using AskIssuer = std::function<void(const CredentialsMail& request, Duration deadline)>;
 
-}  // namespace shoal::node
+}  // namespace shoal::identity

@@ -4,7 +4,7 @@
 #include "actors/api/access/request/errors.hpp"
 #include "schema/base/sha256.hpp"
 
-namespace shoal::node {
+namespace shoal::identity {
 namespace {
 
 constexpr Duration caller_check_deadline = 15s;
@@ -61,4 +61,4 @@ void CallerChecks::finish(const std::string& key, MonoTime asked, bool allowed) 
   if (valid_until_.size() < permissions_max) valid_until_[key] = asked + permission_life;
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::identity

@@ -9,7 +9,7 @@
 #include "actors/api/access/auth/caller.hpp"
 #include "node/identity/kubelet_port/ask_issuer.hpp"
 
-namespace shoal::node {
+namespace shoal::identity {
 
 inline constexpr Duration permission_life = std::chrono::seconds(10);
 inline constexpr size_t permissions_max = 256;
@@ -33,4 +33,4 @@ class CallerChecks : public std::enable_shared_from_this<CallerChecks> {
   size_t open_ = 0;
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::identity

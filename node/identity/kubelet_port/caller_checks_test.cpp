@@ -5,7 +5,7 @@
 #include "actors/cluster/context/request_quota.hpp"
 #include "actors/runtime/supervision/system.hpp"
 
-namespace shoal::node {
+namespace shoal::identity {
 namespace {
 
 class Callers : public testing::Test {
@@ -73,4 +73,4 @@ TEST(RequestQuota, counts_the_open_requests_of_each_worker) {
 }
 
 }  // namespace
-}  // namespace shoal::node
+}  // namespace shoal::identity

@@ -12,7 +12,7 @@
 #include "schema/base/sha256.hpp"
 #include "storage/store/object_body.hpp"
 
-namespace shoal::node {
+namespace shoal::identity {
 namespace {
 
 constexpr Duration signing_gap = 100ms;  // between two certificates for one worker
@@ -46,7 +46,7 @@ Result<WorkerCertificate> IssuerActor::certify(const CertifyWorker& m) {
   SHOAL_ASSIGN(const auto key, tls::PublicKey::from_pem(m.request.public_key));
   SHOAL_ASSIGN(const auto authority,
                tls::Authority::from_pem(signer.certificate_pem, signer.key_pem));
-  const Options of_api = with_api_names(*setup_.options, view);
+  const options::Options of_api = with_api_names(*setup_.options, view);
   auto service_ranges = view.derived<api::ServiceRanges>()->ready;
   service_ranges.push_back(*of_api.service_range);
   const tls::LeafRequest leaf{.common_name = "shoal-worker",
@@ -129,4 +129,4 @@ cluster::WorkerService credentials_service(Ref<IssuerMail> issuer) {
   };
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::identity

@@ -12,14 +12,14 @@
 #include "node/identity/kubelet_port/ask_issuer.hpp"
 #include "schema/actor/actor.hpp"
 
-namespace shoal::node {
+namespace shoal::identity {
 
 inline constexpr size_t issuer_messages_max = 32 * cluster::members_max;
 
 // The objects that it points to must outlive the actor.
 struct IssuerSetup {
-  const Options* options = nullptr;
-  const State* state = nullptr;
+  const options::Options* options = nullptr;
+  const node::State* state = nullptr;
   const ClusterKeys* keys = nullptr;
   std::shared_ptr<api::ExternalTokens> external_tokens;  // may be null
   replica::CatchUp catch_up;
@@ -52,4 +52,4 @@ class IssuerActor final : public Actor<IssuerActor, IssuerMail> {
 // Returns the service for the target `credentials_target`.
 cluster::WorkerService credentials_service(Ref<IssuerMail> issuer);
 
-}  // namespace shoal::node
+}  // namespace shoal::identity

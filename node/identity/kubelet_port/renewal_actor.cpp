@@ -4,7 +4,7 @@
 
 #include "schema/base/log/logging.hpp"
 
-namespace shoal::node {
+namespace shoal::identity {
 namespace {
 
 constexpr Duration renewal_pause_min = 20ms, renewal_pause_max = 1s;
@@ -43,4 +43,4 @@ Status RenewalActor::install(const Result<WorkerCertificate>& answer) {
   return {};
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::identity

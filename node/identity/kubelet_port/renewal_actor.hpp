@@ -8,7 +8,7 @@
 #include "node/identity/kubelet_port/ask_issuer.hpp"
 #include "schema/actor/actor.hpp"
 
-namespace shoal::node {
+namespace shoal::identity {
 
 struct RenewalSetup {
   AskIssuer ask;
@@ -30,4 +30,4 @@ class RenewalActor final : public Actor<RenewalActor, RenewalMail> {
   Duration pause_{};  // after the last failure
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::identity

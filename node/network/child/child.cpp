@@ -13,7 +13,7 @@
 #include "node/network/child/output.hpp"
 #include "node/network/child/processes.hpp"
 
-namespace shoal::node {
+namespace shoal::network {
 namespace {
 
 namespace fs = std::filesystem;
@@ -307,4 +307,4 @@ std::string program_version(const std::string& path) {
          std::to_string(file.st_mtime);
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::network

@@ -32,12 +32,12 @@
 #include "schema/base/result.hpp"
 #include "schema/base/time.hpp"
 
-namespace shoal::node {
+namespace shoal::network {
 
 inline constexpr int child_control_fd = 3, child_first_socket_fd = 4;
 
 struct ChildSocket {
-  network::Address address;
+  Address address;
   int type = SOCK_STREAM;  // or SOCK_DGRAM
   bool ipv6 = false;       // it listens at all IPv6 addresses, and address.ip is 0
   bool operator==(const ChildSocket&) const = default;
@@ -114,4 +114,4 @@ void remove_child(const std::string& data_dir, const std::string& name);
 // version, so that an upgrade replaces the process.
 std::string program_version(const std::string& path);
 
-}  // namespace shoal::node
+}  // namespace shoal::network

@@ -10,7 +10,7 @@
 #include "node/guard/process_id.hpp"
 #include "node/network/child/processes.hpp"
 
-namespace shoal::node {
+namespace shoal::network {
 namespace {
 
 // Answers each control request with the value of a Python expression.
@@ -156,4 +156,4 @@ TEST_F(Children, drain_in_a_bounded_number) {
 }
 
 }  // namespace
-}  // namespace shoal::node
+}  // namespace shoal::network

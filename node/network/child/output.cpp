@@ -8,7 +8,7 @@
 
 #include "schema/base/text.hpp"
 
-namespace shoal::node {
+namespace shoal::network {
 namespace {
 
 constexpr size_t pipe_bytes = 1 << 20, line_bytes_max = 64 << 10, recent_bytes_max = 1024;
@@ -92,4 +92,4 @@ void ChildOutput::log_line(std::string_view line) {
     log_info("child_output", {{"child", spec_.name}, {"line", line}});
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::network

@@ -8,7 +8,7 @@
 #include "actors/runtime/services/thread.hpp"
 #include "node/network/child/processes.hpp"
 
-namespace shoal::node {
+namespace shoal::network {
 
 class ChildOutput {
  public:
@@ -38,4 +38,4 @@ class ChildOutput {
   Thread thread_;
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::network

@@ -13,7 +13,7 @@
 
 #include "node/base/spawn/spawn.hpp"
 
-namespace shoal::node {
+namespace shoal::network {
 namespace {
 
 constexpr const char* record_file = "processes";
@@ -37,7 +37,7 @@ std::vector<std::string> without_privileges(const std::vector<std::string>& comm
 
 std::vector<std::string> child_environment() {
   const char* marker = getenv(marker_variable);
-  return marker ? std::vector{std::string(marker_variable) + "=" + marker} : no_variables;
+  return marker ? std::vector{std::string(marker_variable) + "=" + marker} : node::no_variables;
 }
 
 }  // namespace
@@ -79,13 +79,13 @@ Result<ChildAccount> account_of(const ChildUser& user) {
 
 Result<ChildProcess> spawn_child(const std::vector<std::string>& command, ChildAccount account,
                                  const std::string& folder, const std::vector<int>& descriptors) {
-  std::vector<int> files{null_device};
+  std::vector<int> files{node::null_device};
   files.insert(files.end(), descriptors.begin(), descriptors.end());
-  const auto started = spawn_program({.command = without_privileges(command, account),
-                                      .files = files,
-                                      .environment = child_environment(),
-                                      .folder = folder,
-                                      .leads = Spawn::Leads::session});
+  const auto started = node::spawn_program({.command = without_privileges(command, account),
+                                            .files = files,
+                                            .environment = child_environment(),
+                                            .folder = folder,
+                                            .leads = node::Spawn::Leads::session});
   if (!started.ok())
     return Status(Code::unavailable,
                   "cannot start " + command[0] + ": " + started.status().message());
@@ -125,4 +125,4 @@ Status write_processes(const std::string& folder, const std::vector<ChildProcess
   return failure_to("write to " + folder);
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::network

@@ -8,7 +8,7 @@
 #include "node/network/child/child.hpp"
 #include "node/runtime/shim/host/files.hpp"
 
-namespace shoal::node {
+namespace shoal::network {
 
 using shim::Fd;
 
@@ -54,4 +54,4 @@ Result<ChildProcess> spawn_child(const std::vector<std::string>& command, ChildA
 std::vector<ChildProcess> read_processes(const std::string& folder);
 Status write_processes(const std::string& folder, const std::vector<ChildProcess>& processes);
 
-}  // namespace shoal::node
+}  // namespace shoal::network

@@ -9,7 +9,7 @@
 #include <algorithm>
 #include <optional>
 
-namespace shoal::node {
+namespace shoal::network {
 namespace {
 
 constexpr int waiting_datagram_bytes_max = 4 << 20;  // about 10,000 queries
@@ -128,4 +128,4 @@ Result<std::string> ask_at(const std::string& path, std::string_view request, Du
   return Status(Code::unavailable, "the answer of the process is too long");
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::network

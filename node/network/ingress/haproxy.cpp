@@ -29,19 +29,19 @@ constexpr unsigned haproxy_threads_max = 8;
 haproxy::Settings settings_of(const HaproxySetup& setup) {
   rlimit files{};
   getrlimit(RLIMIT_NOFILE, &files);
-  return {setup.addresses, node::child_control_fd,
+  return {setup.addresses, child_control_fd,
           std::clamp(std::thread::hardware_concurrency(), 1u, haproxy_threads_max),
           std::min<uint64_t>(files.rlim_max, 1 << 20), setup.proxies};
 }
 
 // A port that is open at all IPv4 addresses is also open at all IPv6 addresses.
-std::vector<std::pair<routing::ListenerPort, node::ChildSocket>> sockets_for(
+std::vector<std::pair<routing::ListenerPort, ChildSocket>> sockets_for(
     const std::map<routing::ListenerPort, Address>& addresses) {
-  std::vector<std::pair<routing::ListenerPort, node::ChildSocket>> sockets;
+  std::vector<std::pair<routing::ListenerPort, ChildSocket>> sockets;
   for (const auto& [port, address] : addresses) {
-    sockets.emplace_back(port, node::ChildSocket{address});
+    sockets.emplace_back(port, ChildSocket{address});
     if (address.ip == 0 && kernel_has_ipv6())
-      sockets.emplace_back(port, node::ChildSocket{.address = address, .ipv6 = true});
+      sockets.emplace_back(port, ChildSocket{.address = address, .ipv6 = true});
   }
   return sockets;
 }
@@ -52,7 +52,7 @@ std::string digest_of(const std::string& namespace_, const haproxy::Config& conf
 }
 
 // HAProxy ends each answer with an empty line, unless it has given up.
-Result<std::string> run_command(const node::Child& child, const std::string& request) {
+Result<std::string> run_command(const Child& child, const std::string& request) {
   auto answer = child.ask(request, command_timeout);
   if (answer.ok() && answer->empty()) return Status(Code::unavailable, "the answer is empty");
   return answer;
@@ -67,22 +67,22 @@ Result<std::unique_ptr<Haproxy>> Haproxy::open(const HaproxySetup& setup) {
                       ": install the package haproxy, or start shoald with --listen-http none "
                       "--listen-https none");
   const auto log = std::make_shared<AccessLog>(setup.access_log, *setup.metrics);
-  node::ChildSpec spec{.name = "ingress",
-                       .data_dir = setup.data_dir,
-                       .user = node::ingress_user,
-                       .needs_all_sockets = false,
-                       .ready_request = "show version\n",
-                       .drain_signal = SIGUSR1,
-                       .drain_max = haproxy_drain_max,
-                       .draining_max = haproxy_draining_max,
-                       .on_exit = setup.on_exit,
-                       .on_output = [log](auto& lines) { log->take(lines); }};
+  ChildSpec spec{.name = "ingress",
+                 .data_dir = setup.data_dir,
+                 .user = ingress_user,
+                 .needs_all_sockets = false,
+                 .ready_request = "show version\n",
+                 .drain_signal = SIGUSR1,
+                 .drain_max = haproxy_drain_max,
+                 .draining_max = haproxy_draining_max,
+                 .on_exit = setup.on_exit,
+                 .on_output = [log](auto& lines) { log->take(lines); }};
   for (const auto& [port, socket] : sockets_for(setup.addresses)) spec.sockets.push_back(socket);
-  SHOAL_ASSIGN(auto child, node::Child::open(std::move(spec)));
+  SHOAL_ASSIGN(auto child, Child::open(std::move(spec)));
   return std::make_unique<Haproxy>(setup, std::move(child));
 }
 
-Haproxy::Haproxy(const HaproxySetup& setup, std::unique_ptr<node::Child> child)
+Haproxy::Haproxy(const HaproxySetup& setup, std::unique_ptr<Child> child)
     : program_(setup.program),
       settings_(settings_of(setup)),
       reload_interval_(setup.reload_interval),
@@ -199,7 +199,7 @@ haproxy::Config Haproxy::render(const objects::View& view, const Wanted& wanted,
 bool Haproxy::is_outdated(const haproxy::Config& config, const Wanted& wanted) const {
   for (const auto& [name, digest] : installed_->refused_digests)
     if (digest != digest_of(name, config, wanted)) return true;
-  return installed_->program_version != node::program_version(program_);
+  return installed_->program_version != network::program_version(program_);
 }
 
 Status Haproxy::reload(const objects::View& view, const Wanted& wanted,
@@ -265,7 +265,7 @@ Result<Haproxy::Installed> Haproxy::write_files(const haproxy::Config& config, c
   if (ports.empty()) return Status(Code::unavailable, "no port of the Ingress can be opened");
   Installed next{haproxy::Routes(config, wanted.services, seed_),
                  wanted.certificates.without(closed), wanted.challenges,
-                 node::program_version(program_)};
+                 network::program_version(program_)};
   const std::string binds =
       haproxy::bind_lines(ports, node::child_first_socket_fd, next.certificates.has_default());
   child_->remove_files([](const std::string&) { return true; });  // a process reads them only once

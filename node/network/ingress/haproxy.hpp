@@ -34,7 +34,7 @@ class Haproxy {
 
   // Adopts a process that runs. The first update() replaces it.
   static Result<std::unique_ptr<Haproxy>> open(const HaproxySetup& setup);
-  Haproxy(const HaproxySetup& setup, std::unique_ptr<node::Child> child);
+  Haproxy(const HaproxySetup& setup, std::unique_ptr<Child> child);
 
   // These tell the next update() what has changed. routes_changed() covers the table, the
   // certificates, the challenges and Secrets with passwords.
@@ -86,7 +86,7 @@ class Haproxy {
   const haproxy::Settings settings_;
   const Duration reload_interval_;
   const uint32_t seed_;
-  const std::unique_ptr<node::Child> child_;
+  const std::unique_ptr<Child> child_;
   const IngressMetrics metrics_;
   std::optional<Installed> installed_;
   std::set<std::string> used_services_, changed_services_;

@@ -120,7 +120,7 @@ class RealHaproxy : public ::testing::Test {
   }
   void TearDown() override {
     proxy_.reset();
-    node::remove_child(setup_.data_dir, "ingress");
+    remove_child(setup_.data_dir, "ingress");
     std::filesystem::remove_all(setup_.data_dir);
   }
 

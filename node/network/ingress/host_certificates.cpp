@@ -33,7 +33,7 @@ Result<std::string> print_chain(std::string_view chain) {
     if (at == chain.npos) return Status(Code::invalid, "a certificate in tls.crt has no end");
     at += end.size();
     const auto blocks = tls::pem_blocks(chain.substr(start, at - start));
-    if (blocks.empty() || has_costly_curve(blocks.back().der))
+    if (blocks.empty() || pkix::has_costly_curve(blocks.back().der))
       return Status(Code::invalid,
                     "a certificate in tls.crt is damaged, or on an unnamed curve or P-224");
     SHOAL_ASSIGN(const auto certificate, tls::Certificate::from_der(blocks.back().der));

@@ -103,7 +103,7 @@ TEST_F(RealHaproxy, closes_only_the_namespace_that_it_refuses) {
 }
 
 // Runs no process. It accepts all commands.
-struct FakeHaproxy : node::Child {
+struct FakeHaproxy : Child {
   Status write_file(const std::string&, std::string_view) override { return {}; }
   void remove_files(const std::function<bool(const std::string&)>&) override {}
   std::string serving_version() override { return version; }

@@ -10,7 +10,7 @@
 #include "storage/objects/operation.hpp"
 #include "storage/store/object_body.hpp"
 
-namespace shoal::node {
+namespace shoal::quarantine {
 namespace {
 
 // This actor decodes and writes quarantined objects, so they can make it fail too.
@@ -48,7 +48,7 @@ void log_strike(const objects::QuarantineRecord& record) {
       log_error("namespace_held", {{"objects", record.key},
                                    {"component", record.component},
                                    {"names", record.strikes.size()},
-                                   {"id", quarantine::id_of(record)},
+                                   {"id", id_of(record)},
                                    {"times", record.quarantines}});
     return;
   }
@@ -59,20 +59,19 @@ void log_strike(const objects::QuarantineRecord& record) {
   log_error("object_quarantined", {{"object", record.key},
                                    {"component", record.component},
                                    {"failure", failure},
-                                   {"id", quarantine::id_of(record)},
+                                   {"id", id_of(record)},
                                    {"times", record.quarantines}});
 }
 
 std::string released_ids(const objects::View& view) {
   const auto system = view.get<core::Namespace>("", "kube-system");
-  const auto* ids =
-      system ? system->metadata.annotations.get(quarantine::release_annotation) : nullptr;
+  const auto* ids = system ? system->metadata.annotations.get(release_annotation) : nullptr;
   return ids ? *ids : "";
 }
 
 // The Events of a hold are stored in its namespace, so that the tenant can read them.
 controllers::About about_hold(const objects::View& view, const objects::QuarantineRecord& hold) {
-  const std::string name = quarantine::namespace_of_hold(hold);
+  const std::string name = namespace_of_hold(hold);
   const auto stored = view.snapshot().get(store::namespace_key(name));
   return {"v1", "Namespace", name, name, stored ? stored->uid : Uid()};
 }
@@ -81,7 +80,7 @@ controllers::About about_hold(const objects::View& view, const objects::Quaranti
 std::string condition_message(const objects::QuarantineRecords& records, const std::string& key) {
   for (const auto& [component, keys] : records.skipped)
     if (const auto stored = records.find(component, key); is_quarantined(stored.record))
-      return quarantine::message_of(stored.record);
+      return message_of(stored.record);
   return "";
 }
 
@@ -130,7 +129,7 @@ void QuarantineActor::record_strikes(const objects::View& view,
       report_strike(charge);
       continue;
     }
-    const auto recording = quarantine::record_strike(view, charge);
+    const auto recording = record_strike(view, charge);
     propose(recording.transaction,
             [written = recording.records] { std::ranges::for_each(written, log_strike); });
   }
@@ -142,7 +141,7 @@ void QuarantineActor::report_strike(const objects::Charge& charge) {
   const auto done = [this, charge](const Result<store::Outcome>& outcome) {
     const bool refused = outcome.status().code() == Code::forbidden;
     if (refused) refused_.insert(charge.strike.id);
-    if (refused || has_changed(outcome))
+    if (refused || node::has_changed(outcome))
       log_warning("object_charged", {{"object", charge.key},
                                      {"component", charge.component},
                                      {"failure", charge.strike.failure}});
@@ -156,11 +155,11 @@ void QuarantineActor::report_strike(const objects::Charge& charge) {
 void QuarantineActor::maintain(const objects::View& view,
                                const objects::QuarantineRecords& records) {
   std::erase_if(tracked_, [&](const auto& each) { return !records.all.contains(each.first); });
-  quarantine::ReviewInput input{.released_ids = released_ids(view), .records = records.all.size()};
+  ReviewInput input{.released_ids = released_ids(view), .records = records.all.size()};
   size_t examined = 0;
   for (const auto& [name, stored] : records.all) {
     if (in_flight_ >= writes_at_once_max) return;
-    if (quarantine::has_left_worker(view, stored.record)) {
+    if (has_left_worker(view, stored.record)) {
       propose(stored.remove());
       continue;
     }
@@ -181,7 +180,7 @@ void QuarantineActor::maintain(const objects::View& view,
     input.unchanged_for = context().now() - tracked.since;
     const auto review = quarantine::review(stored.record, input);
     // Users learn of a quarantine only when a change of the object can end it.
-    if (review.action == quarantine::Review::Action::keep) report(stored.record, tracked);
+    if (review.action == Review::Action::keep) report(stored.record, tracked);
     carry_out(stored, review, tracked.about);
   }
 }
@@ -200,13 +199,12 @@ void QuarantineActor::examine(const objects::View& view, const objects::Quaranti
                    std::string(parts.namespace_), std::string(parts.name), stored->uid};
   const objects::Quarantine own(view, own_component);
   // The hash of a Secret would let others guess its content.
-  if (own.skips(key) || store::encoding_of(*stored) == store::Encoding::encrypted) return;
+  if (own.skips(key) || store::encoding_of(*stored) == log::Encoding::encrypted) return;
   const WorkMark mark = own.mark(key);
   const auto object = view.get(*kind, parts.namespace_, parts.name);
   if (!object) return;
-  tracked.fingerprint = quarantine::fingerprint_of(*kind, *object);
-  auto changed =
-      quarantine::with_condition(*kind, *object, condition_message(records, key), context().wall());
+  tracked.fingerprint = fingerprint_of(*kind, *object);
+  auto changed = with_condition(*kind, *object, condition_message(records, key), context().wall());
   if (!changed) return;
   objects::Plan plan;
   plan.units.push_back(objects::unit_of(objects::update_status_of(*kind, std::move(*changed)),
@@ -221,23 +219,23 @@ void QuarantineActor::report(const objects::QuarantineRecord& record, Tracked& t
     return;
   tracked.reported = now;
   events_.note(tracked.about,
-               {true, std::string(objects::quarantined_condition), quarantine::message_of(record)},
+               {true, std::string(objects::quarantined_condition), message_of(record)},
                context().wall(), now);
 }
 
-void QuarantineActor::carry_out(const objects::StoredQuarantine& stored,
-                                const quarantine::Review& review, const controllers::About& about) {
+void QuarantineActor::carry_out(const objects::StoredQuarantine& stored, const Review& review,
+                                const controllers::About& about) {
   switch (review.action) {
-    case quarantine::Review::Action::keep:
+    case Review::Action::keep:
       return;
-    case quarantine::Review::Action::note_fingerprint:
+    case Review::Action::note_fingerprint:
       return propose(stored.replace_with(review.next));
-    case quarantine::Review::Action::forget:
+    case Review::Action::forget:
       return propose(stored.remove());
-    case quarantine::Review::Action::release:
+    case Review::Action::release:
       return propose(stored.replace_with(review.next), [this, review, about] {
         if (is_hold(review.next) && !about.uid.empty())
-          events_.note(about, {false, "Released", quarantine::release_message_of(review.next)},
+          events_.note(about, {false, "Released", release_message_of(review.next)},
                        context().wall(), context().now());
         log_info("object_released", {{"object", review.next.key},
                                      {"component", review.next.component},
@@ -278,4 +276,4 @@ void QuarantineActor::review_in(Duration delay) {
   timer_ = send_later(delay, ReviewQuarantines{});
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::quarantine

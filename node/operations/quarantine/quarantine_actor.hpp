@@ -16,16 +16,18 @@
 #include "storage/replica/replica.capnp.hpp"
 
 namespace shoal::node {
-
 class State;
+}
+
+namespace shoal::quarantine {
 
 // The pointers must outlive the actor.
 struct QuarantineSetup {
   NodeName node;
-  const State* state = nullptr;
+  const node::State* state = nullptr;
   guard::WorkTable* work = nullptr;
   Ref<replica::ProposerMail> proposer;  // on a replica
-  NodeWriter writer = {};               // on a worker
+  node::NodeWriter writer = {};         // on a worker
 };
 
 // Returns the strikes of the table that this node has to record.
@@ -53,7 +55,7 @@ class QuarantineActor final : public Actor<QuarantineActor, QuarantineMail> {
   void examine(const objects::View& view, const objects::QuarantineRecords& records,
                const std::string& key, Tracked& tracked);
   void report(const objects::QuarantineRecord& record, Tracked& tracked);
-  void carry_out(const objects::StoredQuarantine& stored, const quarantine::Review& review,
+  void carry_out(const objects::StoredQuarantine& stored, const Review& review,
                  const controllers::About& about);
   void write(const objects::View& view, const objects::Plan& plan);
   void propose(log::Transaction transaction, std::function<void()> committed = {});
@@ -68,4 +70,4 @@ class QuarantineActor final : public Actor<QuarantineActor, QuarantineMail> {
   std::optional<TimerId> timer_;
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::quarantine

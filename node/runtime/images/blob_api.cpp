@@ -9,14 +9,14 @@
 #include "schema/codec/oci/digest.hpp"
 #include "schema/kinds/core/core.hpp"
 
-namespace shoal::node {
+namespace shoal::images {
 namespace {
 
 Result<uint64_t> byte_count(const api::Call& call, const std::string& name) {
   const std::string_view text = api::query_value(call.query, name);
   uint64_t count = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
-  if (error != std::errc() || end != text.data() + text.size() || count > images::blob_bytes_max)
+  if (error != std::errc() || end != text.data() + text.size() || count > blob_bytes_max)
     return api::bad_request("the parameter " + name + " must be a number of at most 64 GiB");
   return count;
 }
@@ -33,14 +33,13 @@ Result<std::string> answer_blob(ClusterImages& images, const api::Call& call) {
     return api::bad_request("a blob needs a size above 0, and has no dry run");
   const bool check = api::is_true(api::query_value(call.query, "check"));
   if (call.method == "GET")
-    return images.read_own({target.namespace_, target.name, size, offset, check},
-                           images::chunk_bytes_max);
+    return images.read_own({target.namespace_, target.name, size, offset, check}, chunk_bytes_max);
   const objects::View view = images.setup().view();
   const auto owner = view.get<core::Namespace>("", target.namespace_);
   if (!owner) return api::not_found({"", "namespaces", "Namespace"}, target.namespace_);
   const StoredBlob stored{owner->metadata.uid, {target.name, size}};
   const auto present =
-      images.store().append(stored, offset, call.body.view(), images::namespace_limit(view));
+      images.store().append(stored, offset, call.body.view(), namespace_limit(view));
   if (present.ok()) return std::to_string(*present);
   return Status(present.status().code(),
                 "node " + images.setup().node + ": " + present.status().message());
@@ -92,4 +91,4 @@ std::shared_ptr<api::Extensions> with_blob_api(std::shared_ptr<api::Extensions> 
   return std::make_shared<BlobApi>(std::move(others), std::move(images), pool);
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::images

@@ -11,11 +11,11 @@
 #include "node/runtime/images/cluster_images.hpp"
 #include "schema/actor/blocking.hpp"
 
-namespace shoal::node {
+namespace shoal::images {
 
 // Passes all other requests on to `others`. The pool must outlive all requests.
 std::shared_ptr<api::Extensions> with_blob_api(std::shared_ptr<api::Extensions> others,
                                                std::shared_ptr<ClusterImages> images,
                                                BlockingPool& pool);
 
-}  // namespace shoal::node
+}  // namespace shoal::images

@@ -13,7 +13,7 @@
 #include "schema/codec/oci/digest.hpp"
 #include "schema/kinds/images/image_constants.hpp"
 
-namespace shoal::node {
+namespace shoal::images {
 namespace {
 
 namespace fs = std::filesystem;
@@ -93,11 +93,10 @@ Status BlobStore::check_disk(uint64_t more_bytes) const {
   if (statvfs(folder_.c_str(), &disk) != 0) return file_error(folder_);
   const uint64_t reserve = reserve_(disk.f_blocks * disk.f_frsize);
   if (disk.f_bavail * disk.f_frsize >= reserve + more_bytes) return {};
-  return {
-      Code::forbidden,
-      fmt::format("the disk is too full for the image: {} are free, and {} must stay free. "
-                  "Delete unused images, or make the disk larger",
-                  images::size_text(disk.f_bavail * disk.f_frsize), images::size_text(reserve))};
+  return {Code::forbidden,
+          fmt::format("the disk is too full for the image: {} are free, and {} must stay free. "
+                      "Delete unused images, or make the disk larger",
+                      size_text(disk.f_bavail * disk.f_frsize), size_text(reserve))};
 }
 
 Status BlobStore::create_part(const StoredBlob& stored, uint64_t owner_bytes_max) {
@@ -110,7 +109,7 @@ Status BlobStore::create_part(const StoredBlob& stored, uint64_t owner_bytes_max
     return {Code::forbidden,
             fmt::format("the images of the namespace would exceed their limit of {}. Delete unused "
                         "ones, or raise spec.namespaceLimit of the ImageConfig",
-                        images::size_text(owner_bytes_max))};
+                        size_text(owner_bytes_max))};
   if (!shim::make_folders(owner, 0700)) return file_error(owner);
   SHOAL_TRY(check_disk(stored.blob.size));
   if (!shim::Fd(open(part.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600))) return file_error(part);
@@ -203,4 +202,4 @@ void BlobStore::collect(const std::set<StoredBlob>& needed, const std::set<Store
   std::erase_if(listed_, [&](const std::string& blob) { return !present.contains(blob); });
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::images

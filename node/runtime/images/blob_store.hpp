@@ -18,7 +18,7 @@
 #include "schema/base/time.hpp"
 #include "schema/codec/oci/manifest.hpp"
 
-namespace shoal::node {
+namespace shoal::images {
 
 struct StoredBlob {
   std::string owner;
@@ -68,4 +68,4 @@ class BlobStore {
   std::set<std::string> listed_;       // paths that some image has listed
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::images

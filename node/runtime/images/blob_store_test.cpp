@@ -6,7 +6,7 @@
 
 #include "schema/codec/oci/digest.hpp"
 
-namespace shoal::node {
+namespace shoal::images {
 namespace {
 
 constexpr uint64_t no_limit = UINT64_MAX;
@@ -110,4 +110,4 @@ TEST_F(Blobs, are_collected_unless_something_may_need_them) {
 }
 
 }  // namespace
-}  // namespace shoal::node
+}  // namespace shoal::images

@@ -13,7 +13,7 @@
 #include "schema/codec/oci/digest.hpp"
 #include "schema/kinds/core/core.hpp"
 
-namespace shoal::node {
+namespace shoal::images {
 namespace {
 
 constexpr Duration source_check_gap = 200ms;  // between checks whether a source is still alive
@@ -45,8 +45,8 @@ void ClusterImages::close() {
   const std::unique_lock all_have_ended(users_);
 }
 
-images::ImageNodes ClusterImages::nodes(const objects::View& view) const {
-  images::ImageNodes nodes;
+ImageNodes ClusterImages::nodes(const objects::View& view) const {
+  ImageNodes nodes;
   for (const auto& [name, member] : setup_.members()) {
     if (member.worker) continue;
     nodes.members.insert(name);
@@ -126,8 +126,8 @@ Status ClusterImages::fetch_blob(Transfer& transfer, const StoredBlob& stored) {
 Status ClusterImages::fetch(const images::PushedImage& image, const std::vector<StoredBlob>& blobs,
                             const std::function<bool()>& enough) {
   const objects::View view = setup_.view();
-  Transfer transfer{image.metadata.namespace_, images::namespace_limit(view),
-                    images::sources_of(image, setup_.node, nodes(view)), enough};
+  Transfer transfer{image.metadata.namespace_, namespace_limit(view),
+                    sources_of(image, setup_.node, nodes(view)), enough};
   for (const StoredBlob& stored : blobs)
     if (!store_.has(stored)) SHOAL_TRY(fetch_blob(transfer, stored));
   return {};
@@ -158,7 +158,7 @@ Result<oci::Variant> ClusterImages::own_variant(const images::PushedImage& image
 
 bool ClusterImages::drop_damaged(const images::PushedImage& image,
                                  const std::vector<StoredBlob>& blobs) {
-  const auto sources = images::sources_of(image, setup_.node, nodes(setup_.view()));
+  const auto sources = sources_of(image, setup_.node, nodes(setup_.view()));
   const bool has_other_copy =
       !sources.empty() && std::ranges::count(image.status.nodes, sources.front()) > 0;
   bool dropped = false;
@@ -202,7 +202,7 @@ Status ClusterImages::load(const images::PushedImage& image, const runtime::Load
 std::optional<runtime::PushedImage> ClusterImages::find_pushed(const std::string& namespace_,
                                                                const oci::Name& name) {
   const objects::View view = setup_.view();
-  const images::Version version = images::find_pushed(view, namespace_, name);
+  const Version version = images::find_pushed(view, namespace_, name);
   if (!version) return std::nullopt;
   const auto owner = view.get<core::Namespace>("", version->metadata.namespace_);
   if (!owner) return std::nullopt;
@@ -219,15 +219,15 @@ std::string ClusterImages::namespace_uid(const std::string& namespace_) const {
 }
 
 bool ClusterImages::has_registries() const {
-  const auto config = setup_.view().get<images::ImageConfig>("", images::config_name);
+  const auto config = setup_.view().get<images::ImageConfig>("", config_name);
   return config && !config->spec.registries.empty();
 }
 
 std::optional<runtime::RegistryFiles> ClusterImages::registry_files(const std::string& host) const {
-  const auto config = setup_.view().get<images::ImageConfig>("", images::config_name);
-  const images::ImageRegistry* entry = config ? images::registry_entry(*config, host) : nullptr;
+  const auto config = setup_.view().get<images::ImageConfig>("", config_name);
+  const images::ImageRegistry* entry = config ? registry_entry(*config, host) : nullptr;
   if (!entry) return std::nullopt;
-  return runtime::RegistryFiles{images::hosts_toml(*entry), entry->ca};
+  return runtime::RegistryFiles{hosts_toml(*entry), entry->ca};
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::images

@@ -13,7 +13,7 @@
 #include "node/runtime/images/worker_images.capnp.hpp"
 #include "storage/objects/view.hpp"
 
-namespace shoal::node {
+namespace shoal::images {
 
 // The functions in this struct must be thread safe and must not block.
 struct ImagesSetup {
@@ -57,7 +57,7 @@ class ClusterImages final : public runtime::ImageSource,
   bool closed() const { return closed_; }
   void close();  // interrupts those jobs, and waits for them
 
-  images::ImageNodes nodes(const objects::View& view) const;
+  ImageNodes nodes(const objects::View& view) const;
   const ImagesSetup& setup() const { return setup_; }
   BlobStore& store() { return store_; }
 
@@ -79,4 +79,4 @@ class ClusterImages final : public runtime::ImageSource,
   std::atomic<bool> closed_{false};
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::images

@@ -5,7 +5,7 @@
 #include "storage/objects/operation.hpp"
 #include "storage/objects/read_check.hpp"
 
-namespace shoal::node {
+namespace shoal::images {
 namespace {
 
 constexpr Duration copy_time_max = 4s;  // of one run, which then gives other images their turn
@@ -16,22 +16,22 @@ constexpr Duration upload_time = std::chrono::hours(1), release_time = 10s;  // 
 // An old version is deleted when two checks in a row find it unused.
 constexpr Duration unused_check_gap = 30s;
 
-class ImageCopies final : public Sync {
+class ImageCopies final : public node::Sync {
  public:
-  ImageCopies(std::shared_ptr<ClusterImages> images, const WriterSetup& writer)
+  ImageCopies(std::shared_ptr<ClusterImages> images, const node::WriterSetup& writer)
       : images_(std::move(images)), clock_(*writer.clock), writer_("images", writer) {}
 
   Status run(const objects::View& view, bool verify) override {
     const objects::ReadCheck reads;
     auto all = view.list<images::PushedImage>("");
-    const auto nodes = all.empty() ? images::ImageNodes() : images_->nodes(view);
-    std::ranges::stable_sort(all, {}, [this](const images::Version& each) {
+    const auto nodes = all.empty() ? ImageNodes() : images_->nodes(view);
+    std::ranges::stable_sort(all, {}, [this](const Version& each) {
       const auto found = attempts_.find(each->metadata.uid);
       return found == attempts_.end() ? MonoTime::min() : found->second.last;
     });
     Round round{view, nodes, clock_.mono() + copy_time_max};
     unfinished_ = false;
-    for (const images::Version& version : all) visit(round, *version);
+    for (const Version& version : all) visit(round, *version);
     attempts_ = std::move(round.attempts);
     SHOAL_TRY(reads.status());  // an image that cannot be read must keep its blobs
     if (verify) images_->store().collect(round.needed, round.known, upload_time, release_time);
@@ -54,7 +54,7 @@ class ImageCopies final : public Sync {
   };
   struct Round {
     const objects::View& view;
-    const images::ImageNodes& nodes;
+    const ImageNodes& nodes;
     MonoTime deadline;
     std::set<StoredBlob> needed = {}, known = {};
     std::map<Uid, Attempt> attempts = {};
@@ -65,13 +65,13 @@ class ImageCopies final : public Sync {
     const NodeName& self = images_->setup().node;
     const auto blobs = blobs_of(round.view, image);
     if (blobs.empty()) return;
-    const images::CopyAction action = images::copy_action_of(self, image, round.nodes);
+    const CopyAction action = copy_action_of(self, image, round.nodes);
     round.known.insert(blobs.begin(), blobs.end());
-    if (action != images::CopyAction::drop) round.needed.insert(blobs.begin(), blobs.end());
+    if (action != CopyAction::drop) round.needed.insert(blobs.begin(), blobs.end());
     const auto is_here = [this](const StoredBlob& each) { return images_->store().has(each); };
-    bool has_copy = action != images::CopyAction::drop && std::ranges::all_of(blobs, is_here);
+    bool has_copy = action != CopyAction::drop && std::ranges::all_of(blobs, is_here);
     std::string problem;
-    if (action == images::CopyAction::hold && !has_copy) {
+    if (action == CopyAction::hold && !has_copy) {
       Attempt& attempt = round.attempts[image.metadata.uid] = attempts_[image.metadata.uid];
       has_copy = copy(image, blobs, attempt, round.deadline);
       problem = attempt.problem;
@@ -108,7 +108,7 @@ class ImageCopies final : public Sync {
     const auto image = view.get<images::PushedImage>(seen.metadata.namespace_, seen.metadata.name);
     if (!image || image->metadata.uid != seen.metadata.uid) return;
     const NodeName& self = images_->setup().node;
-    auto status = images::with_report(image->status, self, has_copy, problem, round.nodes);
+    auto status = with_report(image->status, self, has_copy, problem, round.nodes);
     // Nodes that have nothing to do with the image leave its status to the others.
     const auto mentions_node = [&](const images::PushedImageStatus& each) {
       return std::ranges::count(each.nodes, self) > 0 ||
@@ -124,17 +124,17 @@ class ImageCopies final : public Sync {
       round.refusal = written;
   }
 
-  objects::Plan delete_unused(const objects::View& view, std::vector<images::Version> all,
-                              const images::ImageNodes& nodes) {
+  objects::Plan delete_unused(const objects::View& view, std::vector<Version> all,
+                              const ImageNodes& nodes) {
     next_check_ = clock_.mono() + unused_check_gap;
     // The first holder decides. It is the same for all versions of a repository.
-    std::erase_if(all, [&](const images::Version& each) {
-      const auto holders = images::holders_of(*each, nodes);
+    std::erase_if(all, [&](const Version& each) {
+      const auto holders = holders_of(*each, nodes);
       return holders.empty() || holders.front() != images_->setup().node;
     });
     objects::Plan plan;
     const std::set<Uid> before = std::exchange(unused_, {});
-    for (const images::Version& version : images::unused_versions(view, all)) {
+    for (const Version& version : unused_versions(view, all)) {
       unused_.insert(version->metadata.uid);
       if (!before.contains(version->metadata.uid)) continue;
       const auto& kind = objects::View::kind_of<images::PushedImage>();
@@ -146,7 +146,7 @@ class ImageCopies final : public Sync {
 
   const std::shared_ptr<ClusterImages> images_;
   const Clock& clock_;
-  Writer writer_;
+  node::Writer writer_;
   std::map<Uid, Attempt> attempts_;  // for the images that this node should hold and lacks
   std::set<Uid> unused_;
   MonoTime next_check_ = MonoTime::min();
@@ -155,10 +155,10 @@ class ImageCopies final : public Sync {
 
 }  // namespace
 
-SyncSpec copies_sync(std::shared_ptr<ClusterImages> images, WriterSetup writer) {
+node::SyncSpec copies_sync(std::shared_ptr<ClusterImages> images, node::WriterSetup writer) {
   return {"images", {"shoal.dev/pushedimages/"}, [images, writer] {
             return std::make_unique<ImageCopies>(images, writer);
           }};
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::images

@@ -6,8 +6,8 @@
 #include "node/base/sync/writer.hpp"
 #include "node/runtime/images/cluster_images.hpp"
 
-namespace shoal::node {
+namespace shoal::images {
 
-SyncSpec copies_sync(std::shared_ptr<ClusterImages> images, WriterSetup writer);
+node::SyncSpec copies_sync(std::shared_ptr<ClusterImages> images, node::WriterSetup writer);
 
-}  // namespace shoal::node
+}  // namespace shoal::images

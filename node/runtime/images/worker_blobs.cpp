@@ -3,7 +3,7 @@
 #include "actors/cluster/context/request_quota.hpp"
 #include "node/runtime/images/rules/versions.hpp"
 
-namespace shoal::node {
+namespace shoal::images {
 namespace {
 
 constexpr size_t blob_reads_max = 8;  // under way for one worker
@@ -13,12 +13,12 @@ constexpr Duration download_kept = std::chrono::minutes(10);
 // Blocks.
 void answer_worker(ClusterImages& images, const cluster::Member& worker, const ReadBlob& m) {
   const BlobRange& range = m.range;
-  if (!images::uses_blob(images.setup().view(), cluster::represented_nodes(worker), range.owner,
-                         {range.digest, range.size}))
+  if (!uses_blob(images.setup().view(), cluster::represented_nodes(worker), range.owner,
+                 {range.digest, range.size}))
     return m.reply.answer(
         Status(Code::forbidden, "no pod of " + worker.name + " uses an image with this blob"));
   if (m.source == images.setup().node) {
-    const auto bytes = images.read_own(range, images::chunk_bytes_max);
+    const auto bytes = images.read_own(range, chunk_bytes_max);
     if (!bytes.ok()) return m.reply.answer(bytes.status());
     return m.reply.answer(BlobChunk{Bytes::copy(*bytes)});
   }
@@ -29,7 +29,7 @@ void answer_worker(ClusterImages& images, const cluster::Member& worker, const R
   images.setup().read(source->second, range, m.reply);
 }
 
-class Downloads final : public Sync {
+class Downloads final : public node::Sync {
  public:
   explicit Downloads(std::shared_ptr<ClusterImages> images) : images_(std::move(images)) {}
 
@@ -61,8 +61,8 @@ cluster::WorkerService blob_service(std::shared_ptr<ClusterImages> images, Block
   };
 }
 
-SyncSpec downloads_sync(std::shared_ptr<ClusterImages> images) {
+node::SyncSpec downloads_sync(std::shared_ptr<ClusterImages> images) {
   return {"images", {}, [images] { return std::make_unique<Downloads>(images); }};
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::images

@@ -8,7 +8,7 @@
 #include "node/runtime/images/cluster_images.hpp"
 #include "schema/actor/blocking.hpp"
 
-namespace shoal::node {
+namespace shoal::images {
 
 inline constexpr std::string_view images_target = "images";
 
@@ -16,6 +16,6 @@ inline constexpr std::string_view images_target = "images";
 cluster::WorkerService blob_service(std::shared_ptr<ClusterImages> images, BlockingPool& pool);
 
 // The Sync `images` of a worker. It deletes the blobs that the runtime has imported.
-SyncSpec downloads_sync(std::shared_ptr<ClusterImages> images);
+node::SyncSpec downloads_sync(std::shared_ptr<ClusterImages> images);
 
-}  // namespace shoal::node
+}  // namespace shoal::images

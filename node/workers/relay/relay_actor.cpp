@@ -5,7 +5,7 @@
 #include "actors/cluster/rules/placement.hpp"
 #include "schema/base/log/logging.hpp"
 
-namespace shoal::node {
+namespace shoal::workers {
 namespace {
 
 constexpr Duration start_check_gap_max = 250ms;
@@ -14,7 +14,8 @@ constexpr Duration start_check_gap_max = 250ms;
 
 // Only the replica sees who uses a connection, so it must be the one that chooses which to close.
 // The relay therefore takes more connections than a replica. Their buffers take at most 80 MiB.
-http::ForwarderOptions relay_options(const Endpoint& listen, std::shared_ptr<IoLoop> loop) {
+http::ForwarderOptions relay_options(const options::Endpoint& listen,
+                                     std::shared_ptr<IoLoop> loop) {
   return {.address = listen.host == "0.0.0.0" ? "::" : listen.host,
           .port = listen.port,
           .connect_timeout = 1s,
@@ -38,7 +39,7 @@ std::vector<http::Backend> relay_backends(const cluster::Member& self,
   });
   std::vector<http::Backend> backends;
   for (const cluster::Member* replica : replicas)
-    if (const auto api = parse_endpoint(replica->api); api.ok() && api->port != 0)
+    if (const auto api = options::parse_endpoint(replica->api); api.ok() && api->port != 0)
       backends.push_back({api->host, api->port});
   return backends;
 }
@@ -64,4 +65,4 @@ void RelayActor::on(const ChooseReplicas&) {
   setup_.forwarder->set_backends(std::move(backends));
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::workers

@@ -11,10 +11,10 @@
 #include "node/workers/relay/api_relay.capnp.hpp"
 #include "schema/actor/actor.hpp"
 
-namespace shoal::node {
+namespace shoal::workers {
 
 // Returns the options of the port. They have no backends yet, so the port closes every connection.
-http::ForwarderOptions relay_options(const Endpoint& listen, std::shared_ptr<IoLoop> loop);
+http::ForwarderOptions relay_options(const options::Endpoint& listen, std::shared_ptr<IoLoop> loop);
 
 // Returns the API ports of the live replicas in the order in which this worker tries them: stalled
 // ones last, and otherwise those of its own zone first. The order is stable, and differs between
@@ -47,4 +47,4 @@ class RelayActor final : public Actor<RelayActor, RelayMail> {
   std::optional<std::vector<http::Backend>> backends_;
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::workers

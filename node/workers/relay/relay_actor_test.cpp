@@ -4,7 +4,7 @@
 
 #include <set>
 
-namespace shoal::node {
+namespace shoal::workers {
 namespace {
 
 // The port of a member is its number.
@@ -23,7 +23,8 @@ std::string order_of(const cluster::Member& worker, const cluster::Members& memb
 
 TEST(RelayBackends, are_live_replicas_with_the_own_zone_first_and_stalled_ones_last) {
   auto members = five_members();
-  members["n1"].stalled = true, members["n1"].zone = "a";
+  members["n1"].stalled = true;
+  members["n1"].zone = "a";
   members["n2"].dead = true;
   members["n3"].worker = true;
   members["n5"].zone = "a";
@@ -47,4 +48,4 @@ TEST(RelayBackends, spread_workers_and_keep_their_order_when_a_replica_dies) {
 }
 
 }  // namespace
-}  // namespace shoal::node
+}  // namespace shoal::workers

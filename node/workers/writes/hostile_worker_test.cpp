@@ -14,7 +14,7 @@
 #include "schema/kinds/resource/resource.hpp"
 #include "schema/kinds/storage/storage.hpp"
 
-namespace shoal::node {
+namespace shoal::workers {
 namespace {
 
 using objects::create_of, objects::remove_of, objects::update_of, objects::update_status_of;
@@ -234,7 +234,7 @@ TEST_F(HostileWorker, cannot_join_a_service_with_a_mirror_pod) {
   EXPECT_EQ(create("a-w1", "db"), Code::forbidden);
   EXPECT_EQ(create("a-w1", "other"), Code::ok);
   auto namespace_ = stored<core::Namespace>("default");
-  namespace_.metadata.annotations[std::string(confine::mirror_pods_annotation)] = "true";
+  namespace_.metadata.annotations[std::string(mirror_pods_annotation)] = "true";
   administer(update_of(namespace_));
   EXPECT_EQ(create("b-w1", "db"), Code::ok);
 }
@@ -258,7 +258,7 @@ TEST_F(HostileWorker, cannot_take_the_name_of_a_stateful_pod) {
     auto pod = mirror(name + "-" + node);
     pod.spec.nodeName = node;
     auto operation = create_of(pod);
-    return confine::confine_write({member(node, 3, true), node, view()}, operation).ok();
+    return confine_write({member(node, 3, true), node, view()}, operation).ok();
   };
   EXPECT_FALSE(may_create("web", "0"));
   EXPECT_FALSE(may_create("db", "w-0"));
@@ -287,8 +287,8 @@ TEST_F(HostileWorker, cannot_flood_the_store) {
   EXPECT_EQ(events, 1000u);
   EXPECT_EQ(last_.code(), Code::too_many_requests);
   while (pods < 300 && write(create_of(mirror(std::to_string(pods) + "-w1"))) == Code::ok)
-    if (++pods == confine::mirror_pods_max) pass(1s);
-  EXPECT_EQ(pods, confine::mirror_pods_max);
+    if (++pods == mirror_pods_max) pass(1s);
+  EXPECT_EQ(pods, mirror_pods_max);
   EXPECT_EQ(last_.code(), Code::forbidden);
 }
 
@@ -436,4 +436,4 @@ TEST_F(HostileWorker, harms_nothing_with_malformed_bytes) {
 }
 
 }  // namespace
-}  // namespace shoal::node
+}  // namespace shoal::workers

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace shoal::node {
+namespace shoal::workers {
 
 void RequestQueue::add(const cluster::Member& from, RemoteMessage request) {
   if (const Status status = enqueue(from, request); !status.ok())
@@ -92,4 +92,4 @@ bool RequestQueue::has_deleted(const NodeName& worker, const std::string& pod) {
   return std::ranges::count(shares_[worker].deleted_pods, pod) > 0;
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::workers

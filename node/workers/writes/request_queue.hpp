@@ -15,7 +15,7 @@
 #include "schema/actor/ref.hpp"
 #include "schema/actor/remote.hpp"
 
-namespace shoal::node {
+namespace shoal::workers {
 
 // A token bucket.
 struct Rate {
@@ -86,4 +86,4 @@ class RequestQueue : public std::enable_shared_from_this<RequestQueue> {
   size_t active_ = 0;
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::workers

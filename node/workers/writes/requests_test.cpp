@@ -6,7 +6,7 @@
 #include "node/workers/writes/test_world.hpp"
 #include "schema/kinds/admission/admission.hpp"
 
-namespace shoal::node {
+namespace shoal::workers {
 namespace {
 
 class WorkerRequest : public WorkerWorld {
@@ -29,7 +29,8 @@ TEST_F(WorkerRequest, is_audited_and_recorded_and_has_no_spec) {
                                        std::to_string(event.status));
                    },
                    [this] { return clock_.wall(); }};
-  EXPECT_TRUE(has_changed(write_honestly(running(), {{journal::Trigger::observation}, "up\x1b"})));
+  EXPECT_TRUE(
+      node::has_changed(write_honestly(running(), {{journal::Trigger::observation}, "up\x1b"})));
   EXPECT_EQ(sent_bytes_.view().find("kube-api-access"), std::string::npos);
   EXPECT_EQ(write(objects::remove_of(stored<core::Pod>("theirs")), "n2"), Code::forbidden);
   EXPECT_EQ(audited, (std::vector<std::string>{
@@ -39,7 +40,7 @@ TEST_F(WorkerRequest, is_audited_and_recorded_and_has_no_spec) {
   EXPECT_EQ(record.actor + " " + record.reason, "w1/writes up?");
   EXPECT_EQ(record.trigger, journal::Trigger::observation);
   const auto again = write_honestly(running());
-  EXPECT_TRUE(again.ok() && again->committed() && !has_changed(again));
+  EXPECT_TRUE(again.ok() && again->committed() && !node::has_changed(again));
 }
 
 TEST_F(WorkerRequest, is_repeated_but_takes_effect_once) {
@@ -68,7 +69,7 @@ TEST_F(WorkerRequest, is_judged_again_on_a_current_view) {
   outdated_ = log_.view();
   administer(objects::remove_of(stored<core::Pod>("own")));
   before_commit_ = [this] { administer(running()); };
-  EXPECT_TRUE(has_changed(write_honestly(objects::remove_of(stored<core::Pod>("own")))));
+  EXPECT_TRUE(node::has_changed(write_honestly(objects::remove_of(stored<core::Pod>("own")))));
   EXPECT_FALSE(view().get<core::Pod>("default", "own"));
 }
 
@@ -105,7 +106,7 @@ TEST_F(WorkerRequest, fetches_tokens_without_waiting_and_follows_the_keys) {
   auto tokens = std::make_shared<api::Tokens>(api::Tokens{{"issuer"}, {"api"}});
   tokens->sign = [&](const std::string&) { return "t" + std::to_string(++signatures); };
   setup_->tokens = tokens;
-  TokenFetcher fetcher({.upstream = writes_}, [&] { ++arrivals; });
+  node::TokenFetcher fetcher({.upstream = writes_}, [&] { ++arrivals; });
   const auto get = [&] {
     const auto issued =
         fetcher.get(view(), stored<core::Pod>("own"), "", 3607, clock_.wall(), clock_.mono(), 1);
@@ -122,7 +123,7 @@ TEST_F(WorkerRequest, fetches_tokens_without_waiting_and_follows_the_keys) {
   link_ = [](RemoteMessage&) { return false; };
   pass(1min);
   EXPECT_EQ(get(), "wait");
-  pass(request_deadline + 1s);
+  pass(node::request_deadline + 1s);
   EXPECT_EQ(get(), "error");
   link_ = nullptr;
   pass(5s);
@@ -175,7 +176,7 @@ TEST_F(WorkerRequest, pays_for_the_stored_object) {
   EXPECT_EQ(flip(), Code::ok);
   EXPECT_EQ(flip(), Code::too_many_requests);
   const MonoTime before = clock_.mono();
-  EXPECT_TRUE(has_changed(write_honestly(objects::create_of(
+  EXPECT_TRUE(node::has_changed(write_honestly(objects::create_of(
       from_yaml<coordination::Lease>("metadata: {name: w1, namespace: kube-node-lease}")))));
   EXPECT_EQ(clock_.mono(), before) << "the node's own objects do not wait";
   pass(20s);
@@ -196,13 +197,13 @@ TEST_F(WorkerRequest, about_the_node_does_not_wait_behind_others) {
     held.push_back(std::move(request));
     return false;
   };
-  for (size_t i = 0; i < requests_queued_max + requests_in_flight_max; ++i) {
+  for (size_t i = 0; i < requests_queued_max + node::requests_in_flight_max; ++i) {
     (void)writes_.send(NodeRequest{"w1", PodTokenOrder{"greedy", "pod", "uid", "", 1}, {}});
     system_->run_ready();
   }
-  EXPECT_EQ(held.size(), requests_in_flight_max);
+  EXPECT_EQ(held.size(), node::requests_in_flight_max);
   const MonoTime before = clock_.mono();
-  EXPECT_TRUE(has_changed(write_honestly(objects::create_of(
+  EXPECT_TRUE(node::has_changed(write_honestly(objects::create_of(
       from_yaml<coordination::Lease>("metadata: {name: w1, namespace: kube-node-lease}")))));
   EXPECT_EQ(clock_.mono(), before);
   link_ = [](RemoteMessage&) { return false; };
@@ -210,7 +211,7 @@ TEST_F(WorkerRequest, about_the_node_does_not_wait_behind_others) {
 
 // The files of a pod are written only when none of its tokens is awaited.
 TEST_F(WorkerRequest, has_the_refusals_of_all_tokens_of_a_pod_at_the_same_time) {
-  TokenFetcher fetcher({.upstream = writes_}, [] {});
+  node::TokenFetcher fetcher({.upstream = writes_}, [] {});
   const auto count = [&](Code code) {
     int found = 0;
     for (int audience = 0; audience < 20; ++audience) {
@@ -227,4 +228,4 @@ TEST_F(WorkerRequest, has_the_refusals_of_all_tokens_of_a_pod_at_the_same_time) 
 }
 
 }  // namespace
-}  // namespace shoal::node
+}  // namespace shoal::workers

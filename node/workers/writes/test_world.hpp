@@ -22,7 +22,7 @@
 #include "storage/replica/testing/fakes.hpp"
 #include "storage/replica/write_journal.hpp"
 
-namespace shoal::node {
+namespace shoal::workers {
 
 template <class T>
 T from_yaml(const std::string& text) {
@@ -77,7 +77,7 @@ class WorkerWorld : public ::testing::Test, public objects::LocalReplica {
     options.deterministic = true;
     options.on_crash = [](const CrashReport& report) { ADD_FAILURE() << report.reason; };
     system_ = System::create(std::move(options));
-    system_->run({}, {worker<WritesActor>("writes", writes_, WritesSetup{ask, &gate_}),
+    system_->run({}, {worker<node::WritesActor>("writes", writes_, node::WritesSetup{ask, &gate_}),
                       worker<WorkerWritesActor>("worker-writes", replica_actor_,
                                                 std::shared_ptr<const WorkerWritesSetup>(setup_))});
   }
@@ -140,7 +140,7 @@ class WorkerWorld : public ::testing::Test, public objects::LocalReplica {
     return result->value_or(Status(Code::internal, "no answer"));
   }
   // As a modified worker, which checks nothing itself.
-  Status ask(const NodeAction& action, const NodeName& node = "w1") {
+  Status ask(const node::NodeAction& action, const NodeName& node = "w1") {
     const auto answer = wait_for<NodeAnswer>(
         [&](Reply<NodeAnswer> reply) { (void)writes_.send(NodeRequest{node, action, reply}); });
     return answer.ok() ? answer->refusal : answer.status();
@@ -155,7 +155,7 @@ class WorkerWorld : public ::testing::Test, public objects::LocalReplica {
   // As an honest worker.
   Result<store::Outcome> write_honestly(const objects::Operation& operation,
                                         const journal::Cause& cause = {}) {
-    const NodeWriter writer(writes_);
+    const node::NodeWriter writer(writes_);
     SHOAL_ASSIGN(auto planned, writer.plan("w1", {}, log_.view(), operation, clock_.wall(), 1));
     if (!planned) return Status(Code::gone, "no write is needed");
     return wait_for<store::Outcome>([&](auto reply) { writer(std::move(*planned), reply, cause); });
@@ -173,14 +173,14 @@ class WorkerWorld : public ::testing::Test, public objects::LocalReplica {
   Status proposer_refusal_, last_;
   Bytes sent_bytes_;
   std::shared_ptr<WorkerWritesSetup> setup_ = std::make_shared<WorkerWritesSetup>();
-  WritesRef writes_ = make_ref<WritesActor>(requests_queued_max);
+  node::WritesRef writes_ = make_ref<node::WritesActor>(requests_queued_max);
   Ref<WorkerWritesMail> replica_actor_ = make_ref<WorkerWritesActor>();
   std::unique_ptr<System> system_;
 };
 
 inline ObjectWrite WorkerWorld::raw(const objects::Operation& operation) {
   ObjectWrite write;
-  write.verb = static_cast<WriteVerb>(operation.verb);
+  write.verb = static_cast<node::WriteVerb>(operation.verb);
   write.resource = operation.kind->plural;
   write.namespace_ = operation.namespace_;
   write.name = operation.name;
@@ -191,4 +191,4 @@ inline ObjectWrite WorkerWorld::raw(const objects::Operation& operation) {
   return write;
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::workers

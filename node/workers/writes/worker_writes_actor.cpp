@@ -16,7 +16,7 @@
 #include "storage/objects/key.hpp"
 #include "storage/objects/read_check.hpp"
 
-namespace shoal::node {
+namespace shoal::workers {
 namespace {
 
 using Verb = objects::Operation::Verb;
@@ -47,7 +47,7 @@ journal::Cause cause_of(const ObjectWrite& write) {
 
 Result<objects::Operation> read_write(const ObjectWrite& write) {
   constexpr Verb verbs[] = {Verb::create, Verb::update, Verb::update_status, Verb::remove};
-  const schema::Kind* kind = confine::writable_kind(write.resource);
+  const schema::Kind* kind = writable_kind(write.resource);
   if (!kind)
     return Status(Code::forbidden, "a worker cannot write " + printable_label(write.resource));
   objects::Operation operation;
@@ -114,19 +114,19 @@ void WorkerWritesActor::on(const RequestsWait&) {
 }
 
 void WorkerWritesActor::begin(RequestQueue::Turn turn) {
-  auto mail = from_remote<WritesMail>(turn.request);
+  auto mail = from_remote<node::WritesMail>(turn.request);
   if (!mail.ok()) return turn.request.reply.answer(mail.status());
   const size_t bytes = std::max(turn.request.bytes.size(), request_min_bytes);
   const auto job = std::make_shared<Job>(
       Job{std::move(turn), std::move(std::get<NodeRequest>(*mail)), admission_});
   const NodeName& claimed = job->request.node;
   const cluster::Member& worker = *job->turn.worker;
-  if (const Status paid = setup_->queue->spend(worker, is_about_node(job->request),
+  if (const Status paid = setup_->queue->spend(worker, node::is_about_node(job->request),
                                                RequestQueue::Budget::request_bytes, bytes);
       !paid.ok())
     return job->end(paid);
   // The audit log must not blame another node.
-  act_as_node(cluster::represents(worker, claimed) ? claimed : worker.name, job->context);
+  node::act_as_node(cluster::represents(worker, claimed) ? claimed : worker.name, job->context);
   job->context.now = context().wall();
   job->context.seed = context().random().seed();
   job->context.webhook_calls = setup_->webhooks.new_webhook_calls();
@@ -164,7 +164,7 @@ void WorkerWritesActor::begin_audit(Job& job, api::Attributes wanted) {
 
 Status WorkerWritesActor::spend(Job& job, RequestQueue::Budget budget) {
   if (std::exchange(job.has_paid, true)) return {};
-  return setup_->queue->spend(*job.turn.worker, is_about_node(job.request), budget);
+  return setup_->queue->spend(*job.turn.worker, node::is_about_node(job.request), budget);
 }
 
 void WorkerWritesActor::judge(const JobPtr& job, const objects::View& view,
@@ -173,9 +173,9 @@ void WorkerWritesActor::judge(const JobPtr& job, const objects::View& view,
   auto operation = read_write(write);
   if (!operation.ok()) {
     api::Attributes wanted;
-    wanted.verb = write.verb == WriteVerb::create   ? "create"
-                  : write.verb == WriteVerb::remove ? "delete"
-                                                    : "update";
+    wanted.verb = write.verb == node::WriteVerb::create   ? "create"
+                  : write.verb == node::WriteVerb::remove ? "delete"
+                                                          : "update";
     wanted.resource = write.resource;
     wanted.namespace_ = write.namespace_;
     wanted.name = write.name;
@@ -186,11 +186,10 @@ void WorkerWritesActor::judge(const JobPtr& job, const objects::View& view,
   const auto has_deleted = [&](const std::string& pod) {
     return setup_->queue->has_deleted(worker.name, pod);
   };
-  const auto wanted =
-      setup_->audit.policy ? confine::attributes_of(job->operation) : api::Attributes();
+  const auto wanted = setup_->audit.policy ? attributes_of(job->operation) : api::Attributes();
   const objects::ReadCheck reads;
   const auto changes =
-      confine::confine_write({worker, job->request.node, view, has_deleted}, job->operation);
+      confine_write({worker, job->request.node, view, has_deleted}, job->operation);
   if (changes.status().code() == Code::bad_request) job->operation.object = {};  // not printable
   begin_audit(*job, wanted);
   if (!reads.ok()) return job->end(NodeAnswer{.refusal = reads.status()});
@@ -199,7 +198,8 @@ void WorkerWritesActor::judge(const JobPtr& job, const objects::View& view,
   if (!*changes) return job->end(NodeAnswer{});
   // The other kinds have fixed names.
   using enum RequestQueue::Budget;
-  if (write.verb == WriteVerb::create && !write.namespace_.empty() && write.resource != "leases")
+  if (write.verb == node::WriteVerb::create && !write.namespace_.empty() &&
+      write.resource != "leases")
     if (Status paid = spend(*job, write.resource == "events" ? events : creations); !paid.ok())
       return job->end(NodeAnswer{.refusal = std::move(paid)});
   plan(job, view);
@@ -208,7 +208,7 @@ void WorkerWritesActor::judge(const JobPtr& job, const objects::View& view,
 void WorkerWritesActor::plan(const JobPtr& job, const objects::View& view) {
   const auto& write = std::get<ObjectWrite>(job->request.action);
   const NodeName& node = job->request.node;
-  auto planned = plan_at_epoch(job->context, node, write.epoch, view, job->operation);
+  auto planned = node::plan_at_epoch(job->context, node, write.epoch, view, job->operation);
   if (const auto& calls = job->context.webhook_calls; calls && calls->is_waiting())
     return webhook::ask_all(setup_->webhooks.webhook_dispatcher, calls, context().reentry(),
                             [this, job, view] { plan(job, view); });
@@ -222,8 +222,8 @@ void WorkerWritesActor::plan(const JobPtr& job, const objects::View& view) {
         {Code::conflict, "the node " + node + " has another epoch"}, true, false, view.revision()});
   }
   const NodeName& worker = job->turn.worker->name;
-  if (write.verb == WriteVerb::remove && write.resource == "pods")
-    setup_->queue->note_deletion(worker, confine::pod_id(write.namespace_, write.name, write.uid));
+  if (write.verb == node::WriteVerb::remove && write.resource == "pods")
+    setup_->queue->note_deletion(worker, pod_id(write.namespace_, write.name, write.uid));
   // The timeline names the actor of the worker.
   const std::string actor =
       write.actor.starts_with(worker + "/") ? printable_label(write.actor) : worker + "/writes";
@@ -244,8 +244,8 @@ void WorkerWritesActor::judge(const JobPtr& job, const objects::View& view,
   if (exists) wanted.name = pod->spec.serviceAccountName;
   begin_audit(*job, wanted);
   const Status allowed =
-      exists ? confine::check_token({*job->turn.worker, job->request.node, view}, *pod,
-                                    order.audience, order.seconds)
+      exists ? check_token({*job->turn.worker, job->request.node, view}, *pod, order.audience,
+                           order.seconds)
              : Status(Code::forbidden, "a node gets tokens only for its own active pods");
   job->is_allowed = allowed.ok();
   if (!allowed.ok()) return job->end(NodeAnswer{.refusal = allowed});
@@ -282,7 +282,7 @@ void WorkerWritesActor::propose(const JobPtr& job, log::Transaction transaction,
   size_t bytes = 0;
   for (const auto& write : transaction.writes)
     bytes += write.key.size() + (write.body ? write.body->size() : 0);
-  if (const Status paid = setup_->queue->spend(*job->turn.worker, is_about_node(job->request),
+  if (const Status paid = setup_->queue->spend(*job->turn.worker, node::is_about_node(job->request),
                                                RequestQueue::Budget::log_bytes, bytes);
       !paid.ok())
     return job->end(paid);
@@ -322,4 +322,4 @@ void WorkerWritesActor::refuse(const JobPtr& job, const objects::View& view, con
   job->end(std::move(answer));
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::workers

@@ -15,7 +15,7 @@
 #include "storage/objects/plan.hpp"
 #include "storage/replica/handles.hpp"
 
-namespace shoal::node {
+namespace shoal::workers {
 
 struct WorkerWritesSetup {
   std::shared_ptr<RequestQueue> queue;
@@ -56,4 +56,4 @@ class WorkerWritesActor final : public Actor<WorkerWritesActor, WorkerWritesMail
   api::WriteContext admission_;
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::workers

@@ -1,5 +1,5 @@
-#include "schema/actor/remote.hpp"
 #include "schema/codec/mail/mail.hpp"
+#include "schema/actor/remote.hpp"
 
 #include <gtest/gtest.h>
 
@@ -10,7 +10,7 @@
 #include "schema/base/random.hpp"
 #include "schema/codec/mail/sample_test.capnp.hpp"
 
-namespace shoal::sample {
+namespace shoal::mail::sample {
 namespace {
 
 Sample full_sample() {
@@ -261,4 +261,4 @@ TEST(Switch, an_actor_gets_the_value_that_was_sent_unless_messages_are_encoded) 
 }
 
 }  // namespace
-}  // namespace shoal::sample
+}  // namespace shoal::mail::sample

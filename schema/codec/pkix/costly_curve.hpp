@@ -7,7 +7,7 @@
 
 #include <string_view>
 
-namespace shoal {
+namespace shoal::pkix {
 
 // Returns true if a structure in DER or BER defines a curve by its numbers, or names P-224.
 inline bool has_costly_curve(std::string_view der) {
@@ -20,4 +20,4 @@ inline bool has_costly_curve(std::string_view der) {
   return false;
 }
 
-}  // namespace shoal
+}  // namespace shoal::pkix

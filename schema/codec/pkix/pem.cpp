@@ -3,7 +3,7 @@
 #include "schema/base/base64.hpp"
 #include "schema/model/walk/json_decode.hpp"
 
-namespace shoal {
+namespace shoal::pkix {
 namespace {
 
 constexpr std::string_view block_begin = "-----BEGIN ", block_end = "-----END ", dashes = "-----";
@@ -43,4 +43,4 @@ std::optional<PemBlock> next_pem_block(std::string_view& text) {
   return std::nullopt;
 }
 
-}  // namespace shoal
+}  // namespace shoal::pkix

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-namespace shoal {
+namespace shoal::pkix {
 
 struct PemBlock {
   std::string type;  // such as CERTIFICATE
@@ -16,4 +16,4 @@ struct PemBlock {
 // Returns the next block, and shortens `text` to what follows it. Malformed blocks are skipped.
 std::optional<PemBlock> next_pem_block(std::string_view& text);
 
-}  // namespace shoal
+}  // namespace shoal::pkix

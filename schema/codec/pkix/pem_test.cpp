@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace shoal {
+namespace shoal::pkix {
 namespace {
 
 TEST(Pem, malformed_blocks_are_skipped) {
@@ -26,4 +26,4 @@ TEST(Pem, blocks_without_an_end_cost_linear_time) {
 }
 
 }  // namespace
-}  // namespace shoal
+}  // namespace shoal::pkix

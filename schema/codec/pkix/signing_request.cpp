@@ -5,7 +5,7 @@
 
 #include "schema/codec/pkix/pem.hpp"
 
-namespace shoal {
+namespace shoal::pkix {
 namespace {
 
 using Usages = std::vector<std::string>;
@@ -85,4 +85,4 @@ Status check_for_signer(std::string_view signer, const std::vector<std::string>&
   return {Code::not_found, "no signer of the cluster"};
 }
 
-}  // namespace shoal
+}  // namespace shoal::pkix

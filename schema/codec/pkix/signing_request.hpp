@@ -9,7 +9,7 @@
 
 #include "schema/codec/pkix/x509.hpp"
 
-namespace shoal {
+namespace shoal::pkix {
 
 // The error is Code::invalid, and its message describes only the defect.
 Result<RequestedCertificate> read_signing_request(std::string_view pem);
@@ -24,4 +24,4 @@ inline constexpr std::string_view client_signer = "kubernetes.io/kube-apiserver-
 Status check_for_signer(std::string_view signer, const std::vector<std::string>& usages,
                         const RequestedCertificate& wanted);
 
-}  // namespace shoal
+}  // namespace shoal::pkix

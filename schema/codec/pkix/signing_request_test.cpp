@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace shoal {
+namespace shoal::pkix {
 namespace {
 
 // Made by OpenSSL: O=system:nodes, CN=system:node:n7, DNS:n7, IP:10.0.0.7.
@@ -54,4 +54,4 @@ TEST(SigningRequest, must_follow_the_rules_of_its_signer) {
 }
 
 }  // namespace
-}  // namespace shoal
+}  // namespace shoal::pkix

@@ -9,7 +9,7 @@
 
 #include "schema/codec/pkix/costly_curve.hpp"
 
-namespace shoal {
+namespace shoal::pkix {
 namespace {
 
 template <auto Free>
@@ -115,4 +115,4 @@ std::optional<bool> is_authority_certificate(std::string_view der) {
   return found == -1 ? std::optional(false) : std::nullopt;  // -1: there is no such extension
 }
 
-}  // namespace shoal
+}  // namespace shoal::pkix

@@ -8,7 +8,7 @@
 
 #include "schema/base/result.hpp"
 
-namespace shoal {
+namespace shoal::pkix {
 
 struct RequestedCertificate {
   std::string common_name;                 // the last one, if there are several
@@ -24,4 +24,4 @@ Result<RequestedCertificate> decode_signing_request(std::string_view der);
 // Returns whether a certificate in DER has the CA bit; nothing if it is malformed.
 std::optional<bool> is_authority_certificate(std::string_view der);
 
-}  // namespace shoal
+}  // namespace shoal::pkix

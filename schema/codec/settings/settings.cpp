@@ -4,7 +4,7 @@
 
 #include "schema/codec/yaml/yaml.hpp"
 
-namespace shoal::api {
+namespace shoal::settings {
 
 Status Settings::read(std::string_view text, std::string_view kind, std::string_view group,
                       const std::vector<std::string_view>& versions, const Read& read) {
@@ -98,4 +98,4 @@ void Settings::each(std::string_view name, const Read& read) {
   }
 }
 
-}  // namespace shoal::api
+}  // namespace shoal::settings

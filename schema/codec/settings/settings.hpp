@@ -12,7 +12,7 @@
 #include "schema/base/json/value.hpp"
 #include "schema/base/result.hpp"
 
-namespace shoal::api {
+namespace shoal::settings {
 
 class Settings {
  public:
@@ -50,4 +50,4 @@ class Settings {
   std::set<std::string, std::less<>> known_;
 };
 
-}  // namespace shoal::api
+}  // namespace shoal::settings

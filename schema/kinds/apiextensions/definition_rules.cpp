@@ -285,7 +285,7 @@ std::optional<std::string> malformed_roots(const CustomResourceDefinitionSpec& s
     return {};
   const std::string& roots = spec.conversion->webhook->clientConfig->caBundle;
   std::string_view rest = roots;
-  return roots.empty() || next_pem_block(rest) ? std::nullopt : std::optional(roots);
+  return roots.empty() || pkix::next_pem_block(rest) ? std::nullopt : std::optional(roots);
 }
 
 void check_conversion(const apiextensions::CustomResourceConversion& conversion,

@@ -223,7 +223,7 @@ void validate_time_zone(const std::string& zone, const std::string& path, FieldE
   if (zone.empty()) return refuse("timeZone must be nil or non-empty string");
   if (to_lower(zone) == "local")
     refuse("timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones");
-  if (zone != "Local" && !is_time_zone(zone)) refuse("unknown time zone " + zone);
+  if (zone != "Local" && !api::is_time_zone(zone)) refuse("unknown time zone " + zone);
 }
 
 void validate_cron_job(const batch::CronJob& job, const std::string&, FieldErrors& errors) {

@@ -33,7 +33,7 @@ void validate_key_request(const std::string& request, FieldErrors& errors) {
         "exactly one of (stubPKCS10Request) or (pkixPublicKey, proofOfPossession) must be set"));
   else if (request.size() > key_request_max_bytes)
     errors.push_back(schema::too_long(path, key_request_max_bytes));
-  else if (!decode_signing_request(request).ok())
+  else if (!pkix::decode_signing_request(request).ok())
     errors.push_back(schema::invalid(path, "", "must be a valid PKCS#10 CSR"));
 }
 
@@ -90,7 +90,7 @@ void validate_issued(const certificates::PodCertificateRequestStatus& status, Fi
   std::string_view rest = status.certificateChain;
   if (rest.size() > chain_max_bytes)
     return errors.push_back(schema::too_long(path, chain_max_bytes));
-  if (!next_pem_block(rest))
+  if (!pkix::next_pem_block(rest))
     return add_invalid(errors, path, status.certificateChain,
                        {"issued certificate chain must contain at least one certificate"});
   constexpr const char* consistent = "must be present and consistent with the issued certificate";

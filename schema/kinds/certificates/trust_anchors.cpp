@@ -10,10 +10,10 @@
 namespace shoal {
 namespace {
 
-std::string error_of(const PemBlock& block) {
+std::string error_of(const pkix::PemBlock& block) {
   if (block.type != "CERTIFICATE") return "has bad block type: " + block.type;
   if (block.has_headers) return "has PEM block headers";
-  const auto authority = is_authority_certificate(block.bytes);
+  const auto authority = pkix::is_authority_certificate(block.bytes);
   if (!authority) return "does not parse as X.509";
   return *authority ? "" : "does not have the CA bit set";
 }
@@ -21,13 +21,13 @@ std::string error_of(const PemBlock& block) {
 }  // namespace
 
 schema::FieldErrors check_certificates(std::string_view pem) {
-  auto block = next_pem_block(pem);
+  auto block = pkix::next_pem_block(pem);
   if (!block) return {"must contain at least one CERTIFICATE PEM block"};
-  for (; block; block = next_pem_block(pem)) {
+  for (; block; block = pkix::next_pem_block(pem)) {
     if (block->type != "CERTIFICATE")
       return {"only CERTIFICATE PEM blocks are allowed, found \"" + block->type + "\""};
     if (block->has_headers) return {"no PEM block headers are permitted"};
-    if (!is_authority_certificate(block->bytes)) return {"x509: malformed certificate"};
+    if (!pkix::is_authority_certificate(block->bytes)) return {"x509: malformed certificate"};
   }
   return {};
 }
@@ -36,7 +36,7 @@ schema::FieldErrors check_trust_anchors(std::string_view pem) {
   schema::FieldErrors errors;
   std::map<std::string, std::vector<size_t>> places;
   size_t count = 0;
-  for (auto block = next_pem_block(pem); block; block = next_pem_block(pem), ++count) {
+  for (auto block = pkix::next_pem_block(pem); block; block = pkix::next_pem_block(pem), ++count) {
     if (const auto error = error_of(*block); !error.empty())
       errors.push_back("entry " + std::to_string(count) + " " + error);
     else

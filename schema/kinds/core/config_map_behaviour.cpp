@@ -41,7 +41,7 @@ void warn_of_secret(const schema::Box& object, std::vector<std::string>& warning
   for (const auto& [key, input] : {std::pair("tls.crt", "certificate"), {"tls.key", "key"}}) {
     const std::string* data = secret.data.get(key);
     std::string_view text = data ? std::string_view(*data) : "";
-    if (next_pem_block(text)) continue;
+    if (pkix::next_pem_block(text)) continue;
     return warnings.push_back(std::string("tls: failed to find any PEM data in ") + input +
                               " input");
   }

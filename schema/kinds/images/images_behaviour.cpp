@@ -50,8 +50,8 @@ bool is_mirror_url(std::string_view url) {
 
 bool has_only_certificates(std::string_view pem) {
   size_t count = 0;
-  for (; const auto block = next_pem_block(pem); ++count)
-    if (block->type != "CERTIFICATE" || !is_authority_certificate(block->bytes).has_value())
+  for (; const auto block = pkix::next_pem_block(pem); ++count)
+    if (block->type != "CERTIFICATE" || !pkix::is_authority_certificate(block->bytes).has_value())
       return false;
   return count > 0;
 }

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-namespace shoal {
+namespace shoal::api {
 namespace {
 
 // The names of the IANA time zone database, version 2025b. A table gives the same answer on all
@@ -145,4 +145,4 @@ bool is_time_zone(std::string_view name) {
   return std::binary_search(std::begin(names), std::end(names), name);
 }
 
-}  // namespace shoal
+}  // namespace shoal::api

@@ -3,8 +3,8 @@
 
 #include <string_view>
 
-namespace shoal {
+namespace shoal::api {
 
 bool is_time_zone(std::string_view name);
 
-}  // namespace shoal
+}  // namespace shoal::api

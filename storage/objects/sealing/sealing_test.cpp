@@ -40,13 +40,13 @@ const schema::Kind& secrets() {
 TEST(Keyring, seals_secrets_and_nothing_else) {
   const auto keys = ring({'k'});
   const Encoded sealed = encode(secrets(), schema::Box::of(a_secret()), keys.get());
-  EXPECT_EQ(sealed.encoding, store::Encoding::encrypted);
+  EXPECT_EQ(sealed.encoding, log::Encoding::encrypted);
   EXPECT_EQ(sealed.body.view().find("horse"), std::string_view::npos);
   const auto opened = decode(secrets(), stored(secrets(), sealed, "s"), keys.get());
   ASSERT_TRUE(opened.ok()) << opened.status().message();
   EXPECT_EQ(opened->as<core::Secret>().data, a_secret().data);
   EXPECT_EQ(encode(*find_kind("", "v1", "pods"), schema::Box::of(core::Pod()), keys.get()).encoding,
-            store::Encoding::packed);
+            log::Encoding::packed);
 }
 
 TEST(Keyring, the_same_text_of_one_object_seals_to_the_same_bytes) {

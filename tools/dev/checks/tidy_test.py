@@ -5,6 +5,7 @@ import batches
 import commas
 import doc_names
 import includes
+import layout
 import log_events
 import purity
 import secrets_in_messages
@@ -32,12 +33,40 @@ class Rules(unittest.TestCase):
 
     def test_comma_operators_are_refused(self):
         for body in ("return done_ = true, false;", "if (a < b) a = 1, b = 2;", "f(a, b), g();", "x = c ? (f(), 1) : 2;",
+                     "a[i] = 1, f();",
                      "if (a) f(); else ++a, ++b;", "switch (a) { case A::b: a = 1, f(); }", "g([&] { *a = 1, b.c(); });"):
             self.breaks(commas.comma_operators, "a.cpp", f"void f(int a, int b) {{ {body} }}")
         for body in ("const int a = 1, b = 2;", "std::map<int, int> a, b;", "return std::pair<int, int>{a, b};",
                      "for (a = 0, b = 0; a < 1; ++a, ++b) f(a, b);", "(f(values), ...);", "auto [a, b] = f();",
                      "struct A : B, C { A() : a(1), b(2) {} int a, b; };", "f([a, b](int c, int d) { return c; }, 2);"):
             self.keeps(commas.comma_operators, "a.cpp", f"void f(int a, int b) {{ {body} }}")
+
+    def test_a_namespace_follows_its_folder(self):
+        def code(name, lines=1):
+            return f"namespace {name} {{
+" + "void f();
+" * lines + f"}}  // namespace {name}
+"
+
+        rule, path = layout.namespaces_follow_folders, "node/network/dns/a.hpp"
+        for name in ("shoal::network", "shoal::dns", "shoal::network::dns", "shoal::dns::testing"):
+            self.keeps(rule, path, code(name))
+        for name in ("shoal", "shoal::node", "shoal::agent", "shoal::dns::other", "shoal::testing"):
+            self.breaks(rule, path, code(name))
+        self.keeps(rule, path, code("shoal::agent", 20) + code("shoal::dns", 30))
+        self.breaks(rule, path, code("shoal::agent", 21) + code("shoal::dns", 30))
+        self.keeps(rule, "node/base/sync/a.hpp", code("shoal::node"))
+        self.keeps(rule, "node/main.cpp", code("shoal::node"))
+        self.keeps(rule, "schema/base/a.hpp", code("shoal"))
+
+    def test_a_top_level_folder_has_a_readme_and_at_most_twelve_subfolders(self):
+        def check(subfolders, *paths):
+            files = [SourceFile(f"node/f{i}/deeper/a.cpp", "") for i in range(subfolders)]
+            return list(layout.top_level_folders(SourceTree(files, set(paths))))
+
+        self.assertEqual([], check(12, "node/README.md"))
+        self.assertEqual(1, len(check(13, "node/README.md")))
+        self.assertEqual(1, len(check(12)))
 
     def test_a_file_may_have_600_lines(self):
         self.keeps(sizes.long_files, "a.cpp", "int x;\n" * 600)

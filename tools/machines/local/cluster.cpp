@@ -174,7 +174,8 @@ void remove_memory_folder(const NodePlan& node) {
   std::error_code ignored;
   for (const std::string& folder : {guard_folder(node), data_folder(node) + "/guard"})
     if (guard::make_memory_folder(folder.c_str(), path, sizeof path)) fs::remove_all(path, ignored);
-  for (const char* child : {"dns", "ingress"}) shoal::node::remove_child(data_folder(node), child);
+  for (const char* child : {"dns", "ingress"})
+    shoal::network::remove_child(data_folder(node), child);
 }
 
 Status remove_everything(const ClusterRecord& record) {

@@ -21,7 +21,7 @@ class LiveControl final : public ClusterControl {
 
   Result<std::string> id() override {
     std::string found;
-    SHOAL_TRY(with_link("", [&](ClientLink& link) {
+    SHOAL_TRY(with_link("", [&](link::ClientLink& link) {
       found = link.cluster();
       return Status();
     }));
@@ -37,11 +37,11 @@ class LiveControl final : public ClusterControl {
   }
 
   Status hold_level(bool held) override {
-    return with_link("", [&](ClientLink& link) { return set_level_hold(link, held); });
+    return with_link("", [&](link::ClientLink& link) { return set_level_hold(link, held); });
   }
 
   Status remove_member(const std::string& name, bool running, const std::string& asked) override {
-    const Status status = with_link(asked, [&](ClientLink& link) {
+    const Status status = with_link(asked, [&](link::ClientLink& link) {
       return cluster::ask_node(link, cluster::RemoveMember{.name = name, .running = running},
                                admin_timeout)
           .status();
@@ -64,7 +64,7 @@ class LiveControl final : public ClusterControl {
   }
 
   // The node at the other end of an older link may have been restarted.
-  Status with_link(const std::string& node, const std::function<Status(ClientLink&)>& use) {
+  Status with_link(const std::string& node, const std::function<Status(link::ClientLink&)>& use) {
     return while_unavailable([&]() -> Status {
       SHOAL_ASSIGN(const auto link, connections_.open_link(node));
       return use(*link);
@@ -97,7 +97,7 @@ std::unique_ptr<ClusterControl> control_through(ClusterConnections connections) 
   return std::make_unique<LiveControl>(std::move(connections));
 }
 
-Status set_level_hold(ClientLink& link, bool held) {
+Status set_level_hold(link::ClientLink& link, bool held) {
   auto transaction = held ? cluster::hold_level() : cluster::let_level_rise();
   transaction.user = "system:admin";
   SHOAL_ASSIGN(const auto outcome,

@@ -8,7 +8,7 @@
 #include "schema/base/time.hpp"
 #include "tools/machines/upgrade/cluster_state.hpp"
 
-namespace shoal {
+namespace shoal::link {
 class ClientLink;
 }
 
@@ -39,14 +39,15 @@ struct ClusterConnections {
   std::function<Result<std::string>(std::string method, std::string target,
                                     const std::string& body)>
       send;
-  std::function<Result<std::unique_ptr<ClientLink>>(const std::string& node)> open_link;  // "": any
+  std::function<Result<std::unique_ptr<link::ClientLink>>(const std::string& node)>
+      open_link;  // "": any
   std::function<void(const std::string&)> report;
 };
 // Its requests are repeated for a while if the cluster is unavailable.
 std::unique_ptr<ClusterControl> control_through(ClusterConnections connections);
 
 // Holds the feature level, or lets it rise.
-Status set_level_hold(ClientLink& link, bool held);
+Status set_level_hold(link::ClientLink& link, bool held);
 
 inline std::string node_path(const std::string& name) {
   return "/api/v1/nodes/" + name;

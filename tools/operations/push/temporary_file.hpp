@@ -13,7 +13,7 @@
 
 #include "schema/base/result.hpp"
 
-namespace shoal {
+namespace shoal::push {
 
 // The default is not /tmp, which may be in memory.
 inline std::string temporary_folder() {
@@ -34,4 +34,4 @@ inline Result<std::shared_ptr<FILE>> open_temporary_file() {
   return Status(Code::internal, "cannot create a file in " + folder + " ($TMPDIR): " + reason);
 }
 
-}  // namespace shoal
+}  // namespace shoal::push

@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <iterator>
 
-namespace shoal::assets {
+namespace shoal::envtest {
 namespace {
 
 // The name of the only node. It appears in paths of actors and in log lines.
@@ -103,4 +103,4 @@ Result<ShoaldCommand> shoald_command(const CommandLine& given, const EtcdAnswer&
   return command;
 }
 
-}  // namespace shoal::assets
+}  // namespace shoal::envtest

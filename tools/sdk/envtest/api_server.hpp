@@ -8,7 +8,7 @@
 
 #include "tools/sdk/envtest/flags.hpp"
 
-namespace shoal::assets {
+namespace shoal::envtest {
 
 extern const FlagTable api_server_flags;
 
@@ -30,4 +30,4 @@ using FileExists = std::function<bool(const std::string& path)>;
 Result<ShoaldCommand> shoald_command(const CommandLine& given, const EtcdAnswer& etcd,
                                      const FileExists& exists);
 
-}  // namespace shoal::assets
+}  // namespace shoal::envtest

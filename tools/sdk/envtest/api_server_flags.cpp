@@ -2,7 +2,7 @@
 
 #include "tools/sdk/envtest/api_server.hpp"
 
-namespace shoal::assets {
+namespace shoal::envtest {
 namespace {
 
 constexpr Flag used[] = {
@@ -92,4 +92,4 @@ service-account-signing-endpoint tls-sni-cert-key
 const FlagTable api_server_flags = {"kube-apiserver", used, without_effect, switches_without_effect,
                                     refused};
 
-}  // namespace shoal::assets
+}  // namespace shoal::envtest

@@ -4,7 +4,7 @@
 
 #include "tools/sdk/envtest/plain_http.hpp"
 
-namespace shoal::assets {
+namespace shoal::envtest {
 namespace {
 
 using Arguments = std::vector<std::string>;
@@ -82,4 +82,4 @@ TEST(ApiServer, addresses_are_plain_http) {
 }
 
 }  // namespace
-}  // namespace shoal::assets
+}  // namespace shoal::envtest

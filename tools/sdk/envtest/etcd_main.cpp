@@ -9,7 +9,7 @@
 #include "tools/sdk/envtest/plain_http.hpp"
 #include "tools/sdk/envtest/program.hpp"
 
-namespace shoal::assets {
+namespace shoal::envtest {
 namespace {
 
 constexpr std::string_view etcd_introduction =
@@ -69,9 +69,9 @@ Status run_etcd(const CommandLine& given) {
 }
 
 }  // namespace
-}  // namespace shoal::assets
+}  // namespace shoal::envtest
 
 int main(int argc, char** argv) {
-  using namespace shoal::assets;
+  using namespace shoal::envtest;
   return run_program({etcd_flags, etcd_introduction, run_etcd}, argc, argv);
 }

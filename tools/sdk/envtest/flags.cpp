@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace shoal::assets {
+namespace shoal::envtest {
 namespace {
 
 constexpr size_t text_column = 46;
@@ -114,4 +114,4 @@ std::string describe(const FlagTable& table) {
   return out;
 }
 
-}  // namespace shoal::assets
+}  // namespace shoal::envtest

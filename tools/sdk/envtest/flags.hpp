@@ -10,7 +10,7 @@
 
 #include "schema/base/result.hpp"
 
-namespace shoal::assets {
+namespace shoal::envtest {
 
 struct Flag {
   std::string_view name;
@@ -50,4 +50,4 @@ Result<CommandLine> read_flags(const FlagTable& table, std::span<const std::stri
 // Returns a line for each used flag, and the names of the others.
 std::string describe(const FlagTable& table);
 
-}  // namespace shoal::assets
+}  // namespace shoal::envtest

@@ -12,7 +12,7 @@
 #include "tools/sdk/envtest/plain_http.hpp"
 #include "tools/sdk/envtest/program.hpp"
 
-namespace shoal::assets {
+namespace shoal::envtest {
 namespace {
 
 constexpr std::string_view introduction =
@@ -69,9 +69,9 @@ Status run_shoald(const CommandLine& given) {
 }
 
 }  // namespace
-}  // namespace shoal::assets
+}  // namespace shoal::envtest
 
 int main(int argc, char** argv) {
-  using namespace shoal::assets;
+  using namespace shoal::envtest;
   return run_program({api_server_flags, introduction, run_shoald}, argc, argv);
 }

@@ -10,7 +10,7 @@
 #include <cstring>
 #include <thread>
 
-namespace shoal::assets {
+namespace shoal::envtest {
 namespace {
 
 constexpr size_t message_bytes_max = 16 * 1024;
@@ -140,4 +140,4 @@ Result<std::string> get_http(const HttpAddress& address, std::string_view path, 
   }
 }
 
-}  // namespace shoal::assets
+}  // namespace shoal::envtest

@@ -9,7 +9,7 @@
 #include "schema/base/result.hpp"
 #include "schema/base/time.hpp"
 
-namespace shoal::assets {
+namespace shoal::envtest {
 
 struct HttpAddress {
   std::string ip;
@@ -27,4 +27,4 @@ Status serve_http(const HttpAddress& address, const Answers& answers);
 // Returns the body. Tries again until `timeout` while nobody listens at the address.
 Result<std::string> get_http(const HttpAddress& address, std::string_view path, Duration timeout);
 
-}  // namespace shoal::assets
+}  // namespace shoal::envtest

@@ -2,7 +2,7 @@
 
 #include <cstdio>
 
-namespace shoal::assets {
+namespace shoal::envtest {
 
 int run_program(const Program& program, int argc, char** argv) {
   const auto given = read_flags(program.flags, std::vector<std::string>(argv + 1, argv + argc));
@@ -21,4 +21,4 @@ void print_warnings(const FlagTable& flags, const std::vector<std::string>& warn
     std::fprintf(stderr, "%s: warning: %s\n", flags.program.data(), warning.c_str());
 }
 
-}  // namespace shoal::assets
+}  // namespace shoal::envtest

@@ -3,7 +3,7 @@
 
 #include "tools/sdk/envtest/flags.hpp"
 
-namespace shoal::assets {
+namespace shoal::envtest {
 
 struct Program {
   const FlagTable& flags;
@@ -16,4 +16,4 @@ int run_program(const Program& program, int argc, char** argv);
 
 void print_warnings(const FlagTable& flags, const std::vector<std::string>& warnings);
 
-}  // namespace shoal::assets
+}  // namespace shoal::envtest

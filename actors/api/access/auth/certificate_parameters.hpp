@@ -12,8 +12,8 @@ namespace shoal::api {
 
 struct CertificateParameters {
   std::string_view request_pem;
-  const RequestedCertificate& wanted;      // what the request contains
-  const std::vector<std::string>& usages;  // as in a CertificateSigningRequest
+  const pkix::RequestedCertificate& wanted;  // what the request contains
+  const std::vector<std::string>& usages;    // as in a CertificateSigningRequest
   WallTime not_before{}, not_after{};
 };
 

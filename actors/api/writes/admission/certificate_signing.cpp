@@ -82,12 +82,12 @@ Status check_attestation(AdmissionRequest& request) {
 Status check_requested_groups(AdmissionRequest& request) {
   if (!request.creates<CertificateSigningRequest>()) return {};
   const auto& spec = request.object->as<CertificateSigningRequest>().spec;
-  if (spec.signerName != client_signer) return {};
-  const auto wanted = read_signing_request(spec.request.value_or(""));
+  if (spec.signerName != pkix::client_signer) return {};
+  const auto wanted = pkix::read_signing_request(spec.request.value_or(""));
   if (!wanted.ok()) return refuse(request, "failed to parse CSR: " + wanted.status().message());
   const auto& groups = wanted->organizations;
   if (std::ranges::find(groups, group_masters) == groups.end()) return {};
-  return refuse(request, "use of " + std::string(client_signer) +
+  return refuse(request, "use of " + std::string(pkix::client_signer) +
                              " signer with system:masters group is not allowed");
 }
 

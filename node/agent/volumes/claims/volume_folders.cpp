@@ -11,7 +11,7 @@
 #include "node/runtime/shim/host/files.hpp"
 #include "storage/objects/quarantine.hpp"
 
-namespace shoal::node {
+namespace shoal::agent {
 namespace {
 
 // The deletions of a run share this time, so that a large volume does not delay the others.
@@ -34,7 +34,7 @@ struct VolumesWithWork {
   std::vector<objects::Typed<core::PersistentVolume>> all;
 };
 
-class VolumeFolders final : public Sync {
+class VolumeFolders final : public node::Sync {
  public:
   explicit VolumeFolders(VolumeFoldersSetup setup) : setup_(std::move(setup)) {}
 
@@ -64,17 +64,17 @@ class VolumeFolders final : public Sync {
  private:
   Status create(const objects::View& view, const core::PersistentVolume& volume,
                 const std::string& path) {
-    agent::VolumePlan plan;
+    VolumePlan plan;
     plan.host_path = path;
     plan.host_path_type = "DirectoryOrCreate";
-    SHOAL_TRY(agent::prepare_persistent_folder(plan));
+    SHOAL_TRY(prepare_persistent_folder(plan));
     return propose(view, controllers::finish_creation(volume));
   }
 
   Status remove(const objects::View& view, const objects::Typed<core::PersistentVolume>& volume,
                 const std::string& path, Duration time) {
     const MonoTime end = setup_.clock->mono() + time;
-    if (!agent::remove_tree(path, [&] { return setup_.clock->mono() >= end; })) {
+    if (!remove_tree(path, [&] { return setup_.clock->mono() >= end; })) {
       proposed_.erase(volume.revision);
       ++unfinished_;
       return {};
@@ -108,10 +108,10 @@ class VolumeFolders final : public Sync {
 
 }  // namespace
 
-SyncSpec volume_folders(VolumeFoldersSetup setup) {
+node::SyncSpec volume_folders(VolumeFoldersSetup setup) {
   return {"volumes", {VolumesWithWork::sources[0]}, [setup] {
             return std::make_unique<VolumeFolders>(setup);
           }};
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::agent

@@ -6,16 +6,16 @@
 #include "node/base/sync/sync.hpp"
 #include "node/base/writer/node_writer.hpp"
 
-namespace shoal::node {
+namespace shoal::agent {
 
 struct VolumeFoldersSetup {
   std::string volumes_dir;
   std::function<bool(const std::string& node)> is_here;  // this node, or one that it simulates
   NodeName node;
-  NodeWriter writer;
+  node::NodeWriter writer;
   const Clock* clock = nullptr;
 };
 
-SyncSpec volume_folders(VolumeFoldersSetup setup);
+node::SyncSpec volume_folders(VolumeFoldersSetup setup);
 
-}  // namespace shoal::node
+}  // namespace shoal::agent

@@ -16,7 +16,7 @@
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/kinds.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 constexpr Duration log_stream_max = std::chrono::hours(4);
@@ -96,17 +96,18 @@ const cluster::Member* host_of(const objects::View& view, const cluster::Members
 // and its port, so only the name in the certificate tells whether the server is that worker.
 Result<http::ClientOptions> server_of(const objects::View& view, const cluster::Member& member) {
   if (!member.worker) {
-    SHOAL_ASSIGN(const auto api, parse_endpoint(member.api));
+    SHOAL_ASSIGN(const auto api, options::parse_endpoint(member.api));
     return http::ClientOptions{
-        .host = api.host, .port = api.port, .server_name = internal_server_name};
+        .host = api.host, .port = api.port, .server_name = identity::internal_server_name};
   }
   const auto node = view.get<core::Node>("", member.name);
   const int32_t port = node ? node->status.daemonEndpoints.kubeletEndpoint.Port : 0;
-  const auto kubelet = parse_endpoint(member.host + ":" + std::to_string(port));
+  const auto kubelet = options::parse_endpoint(member.host + ":" + std::to_string(port));
   if (port == 0 || !kubelet.ok())
     return Status(Code::unavailable, "the worker publishes no kubelet port; see --listen-kubelet");
-  return http::ClientOptions{
-      .host = kubelet->host, .port = kubelet->port, .server_name = worker_server_name(member.pin)};
+  return http::ClientOptions{.host = kubelet->host,
+                             .port = kubelet->port,
+                             .server_name = identity::worker_server_name(member.pin)};
 }
 
 }  // namespace
@@ -205,4 +206,4 @@ void PodStreams::connect(const api::Call& call, const api::Connection& connectio
   ask(node->runtime.ref, runtime::PrepareStream{stream, reply});
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

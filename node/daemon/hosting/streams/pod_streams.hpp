@@ -15,7 +15,7 @@
 #include "node/daemon/hosting/agents.hpp"
 #include "node/identity/node_certificates.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 
 inline constexpr size_t log_readers_max = 256;  // on one node, as a SharedLimit of tenants
 
@@ -27,12 +27,13 @@ std::string with_tenant(std::string target, const std::string& tenant);
 
 // All of these must outlive the PodStreams.
 struct StreamsSetup {
-  const Options& options;
-  const State& state;
+  const options::Options& options;
+  const node::State& state;
   const cluster::Cluster& cluster;
   const Agents& agents;
-  const ClusterKeys* keys;  // this and the next are null on a worker, which forwards nothing
-  const NodeCertificates* certificates;
+  const identity::ClusterKeys*
+      keys;  // this and the next are null on a worker, which forwards nothing
+  const identity::NodeCertificates* certificates;
   metrics::Registry& metrics;
   const Clock& clock;
   std::shared_ptr<http::Proxy> proxy;
@@ -59,4 +60,4 @@ class PodStreams final : public api::Streams {
       std::make_shared<http::SharedLimit>(log_readers_max);
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -4,7 +4,7 @@
 
 #include "actors/net/http/forwarding_exchange.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 constexpr std::string_view passed_headers[] = {"connection",
@@ -70,4 +70,4 @@ std::shared_ptr<http::Exchange> answered_by_worker(std::shared_ptr<http::Exchang
   return std::make_shared<WorkerAnswer>(std::move(client), std::move(refuse));
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

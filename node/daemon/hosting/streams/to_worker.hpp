@@ -7,7 +7,7 @@
 #include "actors/net/http/exchange.hpp"
 #include "schema/base/status.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 
 // Keeps only the headers that logs, sessions and the pages of the kubelet API need. Cookies and
 // other credentials are not among them, in either direction.
@@ -19,4 +19,4 @@ http::Headers stream_headers(const http::Headers& headers);
 std::shared_ptr<http::Exchange> answered_by_worker(std::shared_ptr<http::Exchange> client,
                                                    std::function<void(const Status&)> refuse);
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -7,7 +7,7 @@
 #include "actors/net/http/testing/test_server.hpp"
 #include "node/daemon/hosting/streams/pod_streams.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 // Returns the response that the client of a replica gets if the worker sends this one.
@@ -74,4 +74,4 @@ TEST(ToWorker, a_worker_gets_no_credentials_of_the_user) {
 }
 
 }  // namespace
-}  // namespace shoal::node
+}  // namespace shoal::daemon

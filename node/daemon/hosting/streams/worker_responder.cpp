@@ -6,7 +6,7 @@
 #include "actors/api/server/resolve.hpp"
 #include "actors/api/server/responder.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 // After this time, a stream begins with the state that the worker has: logs need no leader.
@@ -102,4 +102,4 @@ Status WorkerResponder::open_stream(const api::Call& call,
   return {};
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

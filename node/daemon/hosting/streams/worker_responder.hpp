@@ -13,7 +13,7 @@
 #include "actors/net/http/exchange.hpp"
 #include "storage/replica/handles.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 
 struct WorkerResponderSetup {
   NodeName node;
@@ -43,4 +43,4 @@ class WorkerResponder final : public http::IdentifyingResponder,
   const WorkerResponderSetup setup_;
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::daemon

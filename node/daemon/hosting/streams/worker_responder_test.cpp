@@ -5,7 +5,7 @@
 #include "actors/api/rest/connect.hpp"
 #include "actors/api/server/testing.hpp"
 
-namespace shoal::node {
+namespace shoal::daemon {
 namespace {
 
 // Answers with status 200, and refuses every caller of the kubelet API but ann.
@@ -81,4 +81,4 @@ TEST_F(KubeletPort, needs_a_permission_for_all_but_its_health) {
 }
 
 }  // namespace
-}  // namespace shoal::node
+}  // namespace shoal::daemon

@@ -94,12 +94,12 @@ class DnsSync final : public node::Sync {
     if (!child_) {
       const network::Address address{setup_.ip, network::dns_port};
       SHOAL_ASSIGN(child_,
-                   node::Child::open({.name = "dns",
-                                      .data_dir = setup_.data_dir,
-                                      .user = node::dns_user,
-                                      .sockets = {{address, SOCK_DGRAM}, {address, SOCK_STREAM}},
-                                      .ready_request = empty_update(),
-                                      .on_exit = wake_}));
+                   network::Child::open({.name = "dns",
+                                         .data_dir = setup_.data_dir,
+                                         .user = network::dns_user,
+                                         .sockets = {{address, SOCK_DGRAM}, {address, SOCK_STREAM}},
+                                         .ready_request = empty_update(),
+                                         .on_exit = wake_}));
       reporter_ = Thread("dns-reports", [this] { collect_reports(); });
     }
     if (child_->serving_version() == version_) return false;
@@ -187,12 +187,12 @@ class DnsSync final : public node::Sync {
   const DnsSetup setup_;
   const node::SyncWaker wake_;
   const std::string program_ = runtime::beside_own_executable("shoal-dns");
-  const std::string version_ = node::program_version(program_);
+  const std::string version_ = network::program_version(program_);
   const DnsMetrics metrics_{*setup_.metrics};
   node::Writer writer_{"network", setup_.writer};
   network::ServiceIndex index_{"dns"};
   Settings settings_;
-  std::unique_ptr<node::Child> child_;
+  std::unique_ptr<network::Child> child_;
   bool is_current_ = false;  // the process has all that `index_` has
   int unanswered_ = 0;
   std::mutex mutex_;  // for ending_

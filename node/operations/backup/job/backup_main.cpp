@@ -76,8 +76,8 @@ Status move_file(const std::string& from, const std::string& to) {
 Result<cluster::LiveSnapshot> save_state(const Task& task, const std::string& file) {
   const std::string folder = backup_folder(task.data_dir);
   SHOAL_ASSIGN(const auto key, public_half(task.entries));
-  SHOAL_ASSIGN(const auto node, client_of(task.data_dir));
-  SHOAL_ASSIGN(const auto link, ClientLink::open(node, connect_timeout));
+  SHOAL_ASSIGN(const auto node, link::client_of(task.data_dir));
+  SHOAL_ASSIGN(const auto link, link::ClientLink::open(node, connect_timeout));
   const auto has_room = [&](uint64_t bytes) -> Status {
     if (spare_bytes(folder, task.free_min) >= bytes) return {};
     return {Code::too_many_requests,

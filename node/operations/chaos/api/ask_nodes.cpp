@@ -5,7 +5,7 @@
 
 #include "actors/chaos/faults/record.hpp"
 
-namespace shoal::node {
+namespace shoal::chaos {
 namespace {
 
 struct Collection {
@@ -21,7 +21,7 @@ Result<std::vector<live::Fault>> read_faults(const NodeName& from,
   SHOAL_TRY(answer);
   std::vector<live::Fault> faults;
   for (const std::string& json : *answer) {
-    SHOAL_ASSIGN(auto fault, chaos::parse_fault(json));
+    SHOAL_ASSIGN(auto fault, parse_fault(json));
     if (fault.spec.node != from)
       return Status(Code::bad_request, "it has reported a fault of another node");
     faults.push_back(std::move(fault));
@@ -59,4 +59,4 @@ void ask_nodes(const FaultNodes& nodes, const std::map<NodeName, Duration>& dead
   }
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::chaos

@@ -13,7 +13,7 @@
 #include "schema/kinds/core/pod.hpp"
 #include "storage/objects/read_check.hpp"
 
-namespace shoal::node {
+namespace shoal::chaos {
 namespace {
 
 using api::Verb;
@@ -88,12 +88,12 @@ Status complete_fault(live::Fault& fault, const objects::View& view,
   fault.status = {};
   SHOAL_TRY(live::default_and_validate(fault));
   const NodeName& node = fault.spec.node;
-  chaos::Targets targets = targets_of(node, members, view);
+  Targets targets = targets_of(node, members, view);
   if (!fault.spec.pod && std::ranges::count(members, node) == 0)
-    return chaos::refuse_field("spec.node", "there is no node " + node + "; see kubectl get peers");
-  SHOAL_TRY(chaos::resolve_targets(fault.spec, targets));
+    return refuse_field("spec.node", "there is no node " + node + "; see kubectl get peers");
+  SHOAL_TRY(resolve_targets(fault.spec, targets));
   if (std::ranges::count(members, node) != 0) return {};
-  return chaos::refuse_field("spec.pod", "the pod's node " + node + " is simulated or has left");
+  return refuse_field("spec.pod", "the pod's node " + node + " is simulated or has left");
 }
 
 // Runs the steps of every creation, including admission policies. Webhooks are not asked.
@@ -102,7 +102,7 @@ Result<live::Fault> admit_fault(FaultCall& client, const api::ApiSetup& setup,
   const api::Call& call = client.call;
   if (call.body.size() > fault_body_bytes_max)
     return Status(Code::too_large,
-                  fmt::format("a fault may have at most {} bytes", chaos::fault_bytes_max));
+                  fmt::format("a fault may have at most {} bytes", fault_bytes_max));
   SHOAL_ASSIGN(const auto media, api::body_media(call.content_type, true));
   SHOAL_ASSIGN(auto body, api::read_body(api::expected_body(call), media, call.body.view(),
                                          options.field_validation));
@@ -129,7 +129,7 @@ Result<live::Fault> admit_fault(FaultCall& client, const api::ApiSetup& setup,
 
 void send_fault(const FaultCallPtr& client, const live::Fault& fault, bool dry_run) {
   const cluster::FaultRequest request{.verb = FaultVerb::create,
-                                      .fault = chaos::fault_json(fault),
+                                      .fault = fault_json(fault),
                                       .dry_run = dry_run,
                                       .user = client->call.caller.user};
   const auto answer = [client, fault](FaultAnswers answers) {
@@ -259,12 +259,12 @@ Status serve_faults(const FaultCallPtr& client, const api::ApiSetup& setup,
 
 }  // namespace
 
-chaos::Targets targets_of(const NodeName& node, std::vector<NodeName> members, objects::View view) {
+Targets targets_of(const NodeName& node, std::vector<NodeName> members, objects::View view) {
   std::erase(members, node);
-  const auto find_pod = [view](const live::FaultPod& wanted) -> std::optional<chaos::Targets::Pod> {
+  const auto find_pod = [view](const live::FaultPod& wanted) -> std::optional<Targets::Pod> {
     const auto pod = view.get<core::Pod>(wanted.namespace_, wanted.name);
     if (!pod) return std::nullopt;
-    return chaos::Targets::Pod{pod->metadata.uid, pod->spec.nodeName};
+    return Targets::Pod{pod->metadata.uid, pod->spec.nodeName};
   };
   return {std::move(members), find_pod};
 }
@@ -276,4 +276,4 @@ void answer_faults(const FaultNodes& nodes, const api::ApiSetup& setup, api::Cal
   if (const Status served = serve_faults(client, setup, accept); !served.ok()) client->fail(served);
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::chaos

@@ -10,7 +10,7 @@
 #include "actors/cluster/rules/peers.capnp.hpp"
 #include "schema/kinds/chaos/fault.hpp"
 
-namespace shoal::node {
+namespace shoal::chaos {
 
 // The members of the cluster, including this node. Both functions are thread safe and do not block.
 struct FaultNodes {
@@ -32,10 +32,10 @@ void ask_nodes(const FaultNodes& nodes, const std::map<NodeName, Duration>& dead
                std::function<void(FaultAnswers)> done);
 
 // Returns the peers and pods that faults of this node can name.
-chaos::Targets targets_of(const NodeName& node, std::vector<NodeName> members, objects::View view);
+Targets targets_of(const NodeName& node, std::vector<NodeName> members, objects::View view);
 
 // Never blocks. `done` is called once, on any thread.
 void answer_faults(const FaultNodes& nodes, const api::ApiSetup& setup, api::Call call,
                    std::string_view accept, std::function<void(api::Answer)> done);
 
-}  // namespace shoal::node
+}  // namespace shoal::chaos

@@ -147,7 +147,7 @@ Status ProcessFamily::stop_all(InjectionEntry& entry, ActiveFault& fault) const 
     });
   }
   if (stopped[shoald_at].pid == 0) return {};
-  SHOAL_TRY(node::stop_process_until(fault.ends));
+  SHOAL_TRY(guard::stop_process_until(fault.ends));
   entry.seen_stopped[shoald_at] = true;
   fault.evidence.completed = system_clock().mono() < fault.ends;  // somebody has sent SIGCONT
   observe_stop(entry, fault);

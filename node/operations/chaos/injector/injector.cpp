@@ -13,11 +13,9 @@
 #include "schema/kinds/kinds.hpp"
 #include "schema/model/walk/json_encode.hpp"
 
-namespace shoal::node {
+namespace shoal::chaos {
 namespace {
 
-using chaos::LedgerEntry;
-using chaos::Step;
 using cluster::FaultVerb;
 
 constexpr Duration observe_every = 100ms;
@@ -30,7 +28,7 @@ MonoTime true_now() {
   return system_clock().mono();
 }
 
-Status call_family(chaos::Family& family, Step step, chaos::ActiveFault& fault) {
+Status call_family(Family& family, Step step, ActiveFault& fault) {
   try {
     if (step == Step::begin) return family.begin(fault);
     if (step == Step::adopt) return family.adopt(fault);
@@ -48,10 +46,10 @@ Result<live::Fault> read_new_fault(const std::string& json, const InjectorSetup&
     return Status(Code::forbidden,
                   fmt::format("node {} does not allow faults; start its shoald with --allow-faults",
                               setup.node));
-  if (json.size() > chaos::fault_bytes_max)
+  if (json.size() > fault_bytes_max)
     return Status(Code::too_large,
-                  fmt::format("a fault may have at most {} bytes as JSON", chaos::fault_bytes_max));
-  SHOAL_ASSIGN(auto fault, chaos::parse_fault(json));
+                  fmt::format("a fault may have at most {} bytes as JSON", fault_bytes_max));
+  SHOAL_ASSIGN(auto fault, parse_fault(json));
   fault.status = {};
   SHOAL_TRY(live::default_and_validate(fault));
   if (fault.metadata.name.empty() || fault.metadata.uid.empty())
@@ -87,7 +85,7 @@ FaultInjector::FaultInjector(InjectorSetup setup)
       ledger_(files_.load()),
       last_stop_(files_.load_stop()) {
   if (setup_.allowed) return;
-  for (auto& [name, record] : ledger_) record.must_end(chaos::end_shutdown, setup_.node);
+  for (auto& [name, record] : ledger_) record.must_end(end_shutdown, setup_.node);
 }
 
 FaultInjector::~FaultInjector() {
@@ -121,7 +119,7 @@ void FaultInjector::start() {
 void FaultInjector::stop() {
   std::unique_lock lock(mutex_);
   if (!std::exchange(running_, false)) return;
-  for (auto& [name, record] : ledger_) record.must_end(chaos::end_shutdown, setup_.node);
+  for (auto& [name, record] : ledger_) record.must_end(end_shutdown, setup_.node);
   lock.unlock();
   for (const auto& lane : lanes_) lane->loop->call([&] { advance_all(*lane); });
   lock.lock();
@@ -160,7 +158,7 @@ void FaultInjector::serve(const cluster::FaultRequest& request) {
     SHOAL_ASSIGN(const auto records, select(request));
     Faults faults;
     for (const LedgerEntry* record : records)
-      faults.push_back(chaos::fault_json(chaos::fault_of(*record, true_now())));
+      faults.push_back(fault_json(fault_of(*record, true_now())));
     return faults;
   };
   request.reply.answer(list());
@@ -174,7 +172,7 @@ Status FaultInjector::submit(const cluster::FaultRequest& request) {
             "node " + setup_.node + " is starting or stopping, so nothing was injected; try again",
             {.retry_after_s = 1}};
   Lane* lane = lane_of(live::find_fault_type(fault.spec.type)->family);
-  if (!lane) return chaos::refuse_field("spec.type", "node " + setup_.node + " cannot inject it");
+  if (!lane) return refuse_field("spec.type", "node " + setup_.node + " cannot inject it");
   if (waiting_requests_ >= waiting_requests_max)
     return {Code::too_many_requests, "node " + setup_.node + " has too many requests for faults"};
   ++waiting_requests_;
@@ -185,7 +183,7 @@ Status FaultInjector::submit(const cluster::FaultRequest& request) {
     }
     const auto accepted = accept(*lane, fault, request, stops);
     if (!accepted.ok()) return request.reply.answer(accepted.status());
-    request.reply.answer(Faults{chaos::fault_json(*accepted)});
+    request.reply.answer(Faults{fault_json(*accepted)});
   });
   return {};
 }
@@ -195,12 +193,12 @@ Result<live::Fault> FaultInjector::accept(Lane& lane, live::Fault fault,
   const auto check = [&]() -> Status {
     if (!running_ || stops != stops_)
       return {Code::conflict, "all faults of node " + setup_.node + " were stopped meanwhile"};
-    return chaos::check_room(ledger_, fault);
+    return check_room(ledger_, fault);
   };
   std::unique_lock lock(mutex_);
   if (!running_) return check();  // the parts that `targets` reads may be gone
   lock.unlock();
-  SHOAL_TRY(chaos::resolve_targets(fault.spec, setup_.targets()));
+  SHOAL_TRY(resolve_targets(fault.spec, setup_.targets()));
   // A repeated request must fail because of its name, even if the first one has removed the target.
   lock.lock();
   forget_expired();
@@ -232,7 +230,7 @@ Result<live::Fault> FaultInjector::accept(Lane& lane, live::Fault fault,
   advance_all(lane);
   lock.lock();
   const auto kept = ledger_.find(record.active.name);
-  return chaos::fault_of(kept == ledger_.end() ? record : kept->second, true_now());
+  return fault_of(kept == ledger_.end() ? record : kept->second, true_now());
 }
 
 // The reply is sent when the threads of all affected families have handled the request.
@@ -255,7 +253,7 @@ Status FaultInjector::end(const cluster::FaultRequest& request) {
   for (LedgerEntry* record : records) {
     if (removes || !record->ended) uids->push_back(record->metadata.uid);
     if (record->ended) continue;
-    record->must_end(chaos::end_deleted, request.user);
+    record->must_end(end_deleted, request.user);
     save(*record);
     if (Lane* lane = lane_of(record->family()); lane && running_) lanes.insert(lane);
   }
@@ -279,7 +277,7 @@ Result<FaultInjector::Faults> FaultInjector::report_ended(const std::vector<std:
       return Status(Code::internal,
                     fmt::format("node {} has not undone the fault {} yet, and keeps trying. {}",
                                 setup_.node, name, record.message));
-    faults.push_back(chaos::fault_json(chaos::fault_of(record, true_now())));
+    faults.push_back(fault_json(fault_of(record, true_now())));
     if (!remove) continue;
     files_.remove(record);
     ledger_.erase(std::string(name));
@@ -320,10 +318,10 @@ void FaultInjector::advance(Lane& lane, const std::string& name) {
   std::unique_lock lock(mutex_);
   LedgerEntry& record = ledger_.at(name);
   for (Step last = Step::none; last != Step::end;) {
-    const Step next = chaos::next_step(record, true_now());
+    const Step next = next_step(record, true_now());
     if (next == Step::none || (next == last && next == Step::observe)) return;
     start_step(record, last = next);
-    chaos::ActiveFault active = record.active;
+    ActiveFault active = record.active;
     const bool was_injected = record.begun;
     lock.unlock();
     const Status result = was_injected ? call_family(*lane.row.code, last, active) : Status();
@@ -338,9 +336,9 @@ void FaultInjector::advance(Lane& lane, const std::string& name) {
 }
 
 void FaultInjector::start_step(LedgerEntry& record, Step step) {
-  chaos::Evidence& evidence = record.active.evidence;
+  Evidence& evidence = record.active.evidence;
   if (step == Step::end)
-    record.must_end(evidence.completed ? chaos::end_completed : chaos::end_deadline, setup_.node);
+    record.must_end(evidence.completed ? end_completed : end_deadline, setup_.node);
   if (step != Step::begin) return;
   // The call may end the process, so this is saved before.
   record.begun = true;
@@ -350,25 +348,24 @@ void FaultInjector::start_step(LedgerEntry& record, Step step) {
 
 void FaultInjector::finish_step(LedgerEntry& record, Step step, const Status& result) {
   record.inherited = false;
-  if (!result.ok() && record.end_reason != chaos::end_error) record.message = result.message();
+  if (!result.ok() && record.end_reason != end_error) record.message = result.message();
   if (!result.ok() && step == Step::begin) record.active.evidence.triggered.reset();
-  if (!result.ok() && step != Step::end) record.must_end(chaos::end_error, setup_.node);
+  if (!result.ok() && step != Step::end) record.must_end(end_error, setup_.node);
   if (step == Step::end && (result.ok() || ++record.failed_ends >= failed_ends_max)) {
     record.ended = true_now();
     if (!result.ok()) {
-      record.end_reason = chaos::end_error;
+      record.end_reason = end_error;
       record.message = result.message();
       log_error("fault_not_undone", {{"fault", record.active.name}, {"reason", record.message}});
-    } else if (record.end_reason != chaos::end_error) {
+    } else if (record.end_reason != end_error) {
       record.message.clear();
     }
-    log_info("fault_ended",
-             {{"fault", record.active.name},
-              {"reason", record.end_reason},
-              {"user", record.end_reason == chaos::end_deleted ? record.ended_by : ""},
-              {"effective", record.active.evidence.effective},
-              {"evidence", record.active.evidence.summary},
-              {"error", record.message}});
+    log_info("fault_ended", {{"fault", record.active.name},
+                             {"reason", record.end_reason},
+                             {"user", record.end_reason == end_deleted ? record.ended_by : ""},
+                             {"effective", record.active.evidence.effective},
+                             {"evidence", record.active.evidence.summary},
+                             {"error", record.message}});
   }
   save(record);
 }
@@ -389,8 +386,7 @@ Result<std::vector<LedgerEntry*>> FaultInjector::select(const cluster::FaultRequ
   std::vector<LedgerEntry*> records;
   for (auto& [name, record] : ledger_) {
     if (!request.name.empty() && name != request.name) continue;
-    if (filter.everything() ||
-        filter.matches(kind, schema::Box::of(chaos::fault_of(record, true_now()))))
+    if (filter.everything() || filter.matches(kind, schema::Box::of(fault_of(record, true_now()))))
       records.push_back(&record);
   }
   return records;
@@ -402,8 +398,8 @@ void FaultInjector::save(const LedgerEntry& record) {
 }
 
 void FaultInjector::forget_expired() {
-  for (const std::string& name : chaos::expired_faults(ledger_, true_now()))
+  for (const std::string& name : expired_faults(ledger_, true_now()))
     files_.remove(ledger_.extract(name).mapped());
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::chaos

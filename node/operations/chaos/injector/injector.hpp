@@ -12,20 +12,20 @@
 #include "node/operations/chaos/injector/ledger_files.hpp"
 #include "schema/actor/actor_spec.hpp"
 
-namespace shoal::node {
+namespace shoal::chaos {
 
 struct InjectorSetup {
   NodeName node;
   // If false, the node refuses new faults, and ends those of an earlier process.
   bool allowed = false;
   std::string folder, cluster;  // see LedgerFiles
-  std::function<chaos::Targets()> targets;
+  std::function<Targets()> targets;
 };
 
 struct FamilyRow {
   live::FaultFamily family;
   std::string id;  // of its actor
-  std::unique_ptr<chaos::Family> code;
+  std::unique_ptr<Family> code;
 };
 
 class FaultInjector {
@@ -61,20 +61,20 @@ class FaultInjector {
   // These run on the lane's thread.
   void advance_all(Lane& lane);
   void advance(Lane& lane, const std::string& name);
-  void start_step(chaos::LedgerEntry& record, chaos::Step step);
-  void finish_step(chaos::LedgerEntry& record, chaos::Step step, const Status& result);
+  void start_step(LedgerEntry& record, Step step);
+  void finish_step(LedgerEntry& record, Step step, const Status& result);
 
   // These need the lock.
   Lane* lane_of(live::FaultFamily family) const;
-  Result<std::vector<chaos::LedgerEntry*>> select(const cluster::FaultRequest& request);
-  void save(const chaos::LedgerEntry& record);
+  Result<std::vector<LedgerEntry*>> select(const cluster::FaultRequest& request);
+  void save(const LedgerEntry& record);
   void forget_expired();
 
   const InjectorSetup setup_;
   const LedgerFiles files_;
   // No family is called and no reply is answered while it is held.
   mutable std::mutex mutex_;
-  chaos::Ledger ledger_;
+  Ledger ledger_;
   chaos::SavedStop last_stop_;
   uint64_t stops_ = 0;  // requests to end all faults
   std::vector<std::unique_ptr<Lane>> lanes_;
@@ -82,4 +82,4 @@ class FaultInjector {
   size_t waiting_requests_ = 0;
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::chaos

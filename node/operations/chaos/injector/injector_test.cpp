@@ -7,7 +7,7 @@
 #include <future>
 #include <thread>
 
-namespace shoal::node {
+namespace shoal::chaos {
 namespace {
 
 using cluster::FaultVerb;
@@ -28,17 +28,17 @@ struct World {
   std::map<std::string, int> failures;  // how often each call fails
 };
 
-class NotingFamily final : public chaos::Family {
+class NotingFamily final : public Family {
  public:
   explicit NotingFamily(World& world) : world_(world) {}
-  Status prepare(chaos::ActiveFault& fault) override {
+  Status prepare(ActiveFault& fault) override {
     fault.memo = "memo";
     return world_.note("prepare");
   }
-  Status begin(chaos::ActiveFault&) override { return world_.note("begin"); }
-  void observe(chaos::ActiveFault& fault) override { fault.evidence.effective = true; }
-  Status end(chaos::ActiveFault&) override { return world_.note("end"); }
-  Status adopt(chaos::ActiveFault& fault) override { return world_.note("adopt-" + fault.memo); }
+  Status begin(ActiveFault&) override { return world_.note("begin"); }
+  void observe(ActiveFault& fault) override { fault.evidence.effective = true; }
+  Status end(ActiveFault&) override { return world_.note("end"); }
+  Status adopt(ActiveFault& fault) override { return world_.note("adopt-" + fault.memo); }
 
  private:
   World& world_;
@@ -63,7 +63,7 @@ class Injector : public ::testing::Test {
   void reopen(bool allowed, const std::string& cluster) {
     injector_.reset();
     injector_ = std::make_unique<FaultInjector>(InjectorSetup{
-        "n1", allowed, folder_ + "/faults", cluster, [] { return chaos::Targets{{"n2", "n3"}}; }});
+        "n1", allowed, folder_ + "/faults", cluster, [] { return Targets{{"n2", "n3"}}; }});
     std::vector<FamilyRow> rows;
     rows.push_back({live::FaultFamily::disk, "disk", std::make_unique<NotingFamily>(world_)});
     rows.push_back({live::FaultFamily::link, "links", std::make_unique<NotingFamily>(world_)});
@@ -79,7 +79,7 @@ class Injector : public ::testing::Test {
     injector_->serve(request);
     SHOAL_ASSIGN(const auto faults, answer->get_future().get());
     if (faults.empty()) return Status(Code::not_found, "no fault");
-    return chaos::parse_fault(faults.front());
+    return parse_fault(faults.front());
   }
   Result<live::Fault> create(const std::string& duration, bool dry_run = false,
                              const std::string& node = "n1") {
@@ -210,4 +210,4 @@ TEST_F(Injector, trusts_neither_the_sender_nor_the_files) {
 }
 
 }  // namespace
-}  // namespace shoal::node
+}  // namespace shoal::chaos

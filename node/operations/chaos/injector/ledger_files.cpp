@@ -9,7 +9,7 @@
 #include "schema/base/log/logging.hpp"
 #include "schema/codec/mail/mail.hpp"
 
-namespace shoal::node {
+namespace shoal::chaos {
 namespace {
 
 constexpr size_t ledger_file_bytes_max = 1 << 20;
@@ -20,16 +20,16 @@ Bytes read_ledger_file(const std::string& file) {
 
 }  // namespace
 
-std::string LedgerFiles::file_of(const chaos::LedgerEntry& record) const {
+std::string LedgerFiles::file_of(const LedgerEntry& record) const {
   return folder_ + "/" + std::to_string(record.active.id) + ".fault";
 }
 
-chaos::Ledger LedgerFiles::load() const {
-  chaos::Ledger ledger;
+Ledger LedgerFiles::load() const {
+  Ledger ledger;
   std::error_code error;
   for (const auto& entry : std::filesystem::directory_iterator(folder_, error)) {
     if (entry.path().extension() != ".fault") continue;
-    auto record = chaos::decode_record(read_ledger_file(entry.path()), cluster_);
+    auto record = decode_record(read_ledger_file(entry.path()), cluster_);
     if (record.ok()) {
       const std::string name = record->active.name;
       ledger.emplace(name, std::move(*record));
@@ -57,8 +57,8 @@ Status LedgerFiles::write(const std::string& file, const Bytes& content) const {
   return tls::write_private_file(file, content.view());
 }
 
-Status LedgerFiles::save(const chaos::LedgerEntry& record) const {
-  return write(file_of(record), chaos::encode_record(record, cluster_));
+Status LedgerFiles::save(const LedgerEntry& record) const {
+  return write(file_of(record), encode_record(record, cluster_));
 }
 
 Status LedgerFiles::save_stop(chaos::SavedStop stop) const {
@@ -66,7 +66,7 @@ Status LedgerFiles::save_stop(chaos::SavedStop stop) const {
   return write(folder_ + "/stop", mail::encode(stop).bytes);
 }
 
-void LedgerFiles::remove(const chaos::LedgerEntry& record) const {
+void LedgerFiles::remove(const LedgerEntry& record) const {
   ::unlink(file_of(record).c_str());
 }
 
@@ -78,4 +78,4 @@ void LedgerFiles::remove_all() const {
   ::rmdir(std::filesystem::path(folder_).parent_path().c_str());
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::chaos

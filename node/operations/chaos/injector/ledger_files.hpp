@@ -6,7 +6,7 @@
 #include "actors/chaos/faults/faults.capnp.hpp"
 #include "actors/chaos/faults/ledger.hpp"
 
-namespace shoal::node {
+namespace shoal::chaos {
 
 class LedgerFiles {
  public:
@@ -15,19 +15,19 @@ class LedgerFiles {
       : folder_(std::move(folder)), cluster_(std::move(cluster)) {}
 
   // Deletes the files that it cannot use.
-  chaos::Ledger load() const;
+  Ledger load() const;
   chaos::SavedStop load_stop() const;
 
-  Status save(const chaos::LedgerEntry& record) const;
+  Status save(const LedgerEntry& record) const;
   Status save_stop(chaos::SavedStop stop) const;
-  void remove(const chaos::LedgerEntry& record) const;
+  void remove(const LedgerEntry& record) const;
   void remove_all() const;
 
  private:
-  std::string file_of(const chaos::LedgerEntry& record) const;
+  std::string file_of(const LedgerEntry& record) const;
   Status write(const std::string& file, const Bytes& content) const;
 
   const std::string folder_, cluster_;
 };
 
-}  // namespace shoal::node
+}  // namespace shoal::chaos

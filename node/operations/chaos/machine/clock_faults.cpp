@@ -3,17 +3,17 @@
 #include "actors/runtime/services/skewed_clock.hpp"
 #include "node/operations/chaos/machine/machine_faults.hpp"
 
-namespace shoal::node {
+namespace shoal::chaos {
 namespace {
 
-class ClockFaults final : public chaos::Family {
+class ClockFaults final : public Family {
  public:
   ClockFaults(SkewedClock& clock, std::function<void(const std::string&)> began)
       : clock_(clock), began_(std::move(began)) {}
 
-  Status prepare(chaos::ActiveFault&) override { return {}; }
+  Status prepare(ActiveFault&) override { return {}; }
 
-  Status begin(chaos::ActiveFault& fault) override {
+  Status begin(ActiveFault& fault) override {
     const live::FaultSpec& spec = fault.spec;
     skew(fault, {spec.clock != "Monotonic", spec.clock != "Wall", Duration(spec.offset.ns()),
                  spec.driftPercent, fault.ends});
@@ -22,7 +22,7 @@ class ClockFaults final : public chaos::Family {
   }
 
   // A jump of the monotonic clock happens only once. A drift starts again from the true time.
-  Status adopt(chaos::ActiveFault& fault) override {
+  Status adopt(ActiveFault& fault) override {
     const live::FaultSpec& spec = fault.spec;
     if (system_clock().mono() >= fault.ends) return {};
     if (spec.type == "DriftClock") return begin(fault);
@@ -31,10 +31,10 @@ class ClockFaults final : public chaos::Family {
     return {};
   }
 
-  void observe(chaos::ActiveFault& fault) override {
+  void observe(ActiveFault& fault) override {
     if (current_ != fault.id) return;
     const SkewedClock::Effects effects = clock_.effects();
-    chaos::Evidence& evidence = fault.evidence;
+    Evidence& evidence = fault.evidence;
     const int64_t readings = evidence.counters["readings"] = earlier_readings_ + effects.readings;
     evidence.counters["offsetMicros"] = effects.offset / 1us;
     evidence.effective = readings > 0;
@@ -43,7 +43,7 @@ class ClockFaults final : public chaos::Family {
                     api::Duration::from_ns(effects.offset / 1ms * 1'000'000).to_string(), readings);
   }
 
-  Status end(chaos::ActiveFault& fault) override {
+  Status end(ActiveFault& fault) override {
     if (current_ != fault.id) return {};
     clock_.end();
     observe(fault);
@@ -52,7 +52,7 @@ class ClockFaults final : public chaos::Family {
   }
 
  private:
-  void skew(chaos::ActiveFault& fault, const Skew& skew) {
+  void skew(ActiveFault& fault, const Skew& skew) {
     current_ = fault.id;
     earlier_readings_ = fault.evidence.counters["readings"];
     clock_.begin(skew);
@@ -66,9 +66,9 @@ class ClockFaults final : public chaos::Family {
 
 }  // namespace
 
-std::unique_ptr<chaos::Family> make_clock_faults(SkewedClock& clock,
-                                                 std::function<void(const std::string&)> began) {
+std::unique_ptr<Family> make_clock_faults(SkewedClock& clock,
+                                          std::function<void(const std::string&)> began) {
   return std::make_unique<ClockFaults>(clock, std::move(began));
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::chaos

@@ -4,7 +4,7 @@
 #include "schema/base/files.hpp"
 #include "storage/engine/fault/faulty_disk.hpp"
 
-namespace shoal::node {
+namespace shoal::chaos {
 namespace {
 
 // After a restart, a failing write first hangs for this long, like a device that times out. The
@@ -28,28 +28,27 @@ std::string count_of_writes(int64_t count) {
   return fmt::format("{} write{}", count, count == 1 ? "" : "s");
 }
 
-class DiskFaults final : public chaos::Family {
+class DiskFaults final : public Family {
  public:
   explicit DiskFaults(DiskFaultSetup setup)
       : setup_(std::move(setup)), failures_file_(setup_.folder + "/failed-writes") {}
 
-  Status prepare(chaos::ActiveFault& fault) override {
-    if (!setup_.has_log)
-      return chaos::refuse_field("spec.node", "a worker keeps no log on its disk");
+  Status prepare(ActiveFault& fault) override {
+    if (!setup_.has_log) return refuse_field("spec.node", "a worker keeps no log on its disk");
     if (fails_writes(fault.spec) && !setup_.is_restarted)
-      return chaos::refuse_field("spec.type",
-                                 "a failed write ends shoald, and no guard would restart it; start "
-                                 "the node without --no-guard");
+      return refuse_field("spec.type",
+                          "a failed write ends shoald, and no guard would restart it; start "
+                          "the node without --no-guard");
     return {};
   }
   bool interrupts_answer(const live::FaultSpec& spec) const override { return fails_writes(spec); }
 
-  Status begin(chaos::ActiveFault& fault) override {
+  Status begin(ActiveFault& fault) override {
     ::unlink(failures_file_.c_str());
     return adopt(fault);
   }
 
-  Status adopt(chaos::ActiveFault& fault) override {
+  Status adopt(ActiveFault& fault) override {
     const std::string& type = fault.spec.type;
     const bool has_failed = !read_file(failures_file_).empty();
     engine::DiskFault injected{.full = type == "FillDisk",
@@ -70,9 +69,9 @@ class DiskFaults final : public chaos::Family {
     return {};
   }
 
-  void observe(chaos::ActiveFault& fault) override {
+  void observe(ActiveFault& fault) override {
     const engine::DiskEffects effects = setup_.disk->effects();
-    chaos::Evidence& evidence = fault.evidence;
+    Evidence& evidence = fault.evidence;
     const auto total = [&](const char* name, int64_t own) {
       return evidence.counters[name] = earlier_[name] + own;
     };
@@ -94,7 +93,7 @@ class DiskFaults final : public chaos::Family {
     evidence.summary += fmt::format("; {} checks found no free space", reports);
   }
 
-  Status end(chaos::ActiveFault& fault) override {
+  Status end(ActiveFault& fault) override {
     if (current_ != fault.id) return {};
     setup_.disk->heal();
     observe(fault);
@@ -112,8 +111,8 @@ class DiskFaults final : public chaos::Family {
 
 }  // namespace
 
-std::unique_ptr<chaos::Family> make_disk_faults(DiskFaultSetup setup) {
+std::unique_ptr<Family> make_disk_faults(DiskFaultSetup setup) {
   return std::make_unique<DiskFaults>(std::move(setup));
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::chaos

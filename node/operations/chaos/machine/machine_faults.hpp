@@ -14,7 +14,7 @@ namespace shoal::engine {
 class FaultyDisk;
 }
 
-namespace shoal::node {
+namespace shoal::chaos {
 
 struct DiskFaultSetup {
   engine::FaultyDisk* disk = nullptr;  // of the log; must outlive the family
@@ -22,11 +22,11 @@ struct DiskFaultSetup {
   bool is_restarted = true;            // a guard restarts the process when a write has failed
   std::string folder;                  // an existing folder that survives the process
 };
-std::unique_ptr<chaos::Family> make_disk_faults(DiskFaultSetup setup);
+std::unique_ptr<Family> make_disk_faults(DiskFaultSetup setup);
 
 // `clock` must outlive the result. `began` is called with the name of each fault once it has skewed
 // the clock.
-std::unique_ptr<chaos::Family> make_clock_faults(SkewedClock& clock,
-                                                 std::function<void(const std::string&)> began);
+std::unique_ptr<Family> make_clock_faults(SkewedClock& clock,
+                                          std::function<void(const std::string&)> began);
 
-}  // namespace shoal::node
+}  // namespace shoal::chaos

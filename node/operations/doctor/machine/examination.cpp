@@ -45,8 +45,8 @@ std::string program_with_socket(uint64_t inode) {
   return "another program";
 }
 
-Findings check_programs(const node::Options& options) {
-  const bool containers = options.runtime == node::RuntimeChoice::cri;
+Findings check_programs(const options::Options& options) {
+  const bool containers = options.runtime == options::RuntimeChoice::cri;
   Findings findings;
   for (const auto& [program, package, needed] :
        {std::tuple("nft", "nftables", options.manage_network),
@@ -57,7 +57,7 @@ Findings check_programs(const node::Options& options) {
       findings.push_back({"programs", Level::error, fmt::format("{} is not installed", program),
                           fmt::format("apt-get install {}", package)});
   if (findings.empty()) findings.push_back({"programs", Level::ok, "All programs are installed"});
-  if (containers && options.containers.socket == node::ContainerOptions().socket)
+  if (containers && options.containers.socket == options::ContainerOptions().socket)
     append(findings,
            check_containerd(containerd_config, read_file(containerd_config),
                             {options.containers.cni_config_dir,
@@ -66,7 +66,7 @@ Findings check_programs(const node::Options& options) {
   return findings;
 }
 
-Finding check_memory(const node::Options& options) {
+Finding check_memory(const options::Options& options) {
   constexpr int64_t mib = 1 << 20, enough_mib = 900;
   struct sysinfo machine{};
   sysinfo(&machine);
@@ -82,12 +82,12 @@ Finding check_memory(const node::Options& options) {
   return {"memory", Level::warning, "Only " + amounts, "give the machine at least 1 GiB"};
 }
 
-Findings check_ports(const node::Options& options) {
-  std::vector<std::pair<node::Endpoint, Level>> needed{{options.listen_api, Level::error},
-                                                       {options.listen_peer, Level::error},
-                                                       {options.listen_kubelet, Level::error},
-                                                       {options.listen_http, Level::warning},
-                                                       {options.listen_https, Level::warning}};
+Findings check_ports(const options::Options& options) {
+  std::vector<std::pair<options::Endpoint, Level>> needed{{options.listen_api, Level::error},
+                                                          {options.listen_peer, Level::error},
+                                                          {options.listen_kubelet, Level::error},
+                                                          {options.listen_http, Level::warning},
+                                                          {options.listen_https, Level::warning}};
   if (options.manage_network) needed.push_back({{options.cluster_dns, 53}, Level::error});
   const auto listeners = listeners_in(read_file("/proc/net/tcp") + read_file("/proc/net/tcp6"));
   Findings findings;
@@ -110,7 +110,7 @@ Findings check_ports(const node::Options& options) {
 }
 
 // For a machine without a running node.
-Findings check_planned_ranges(const node::Options& options, const std::vector<UsedNetwork>& used,
+Findings check_planned_ranges(const options::Options& options, const std::vector<UsedNetwork>& used,
                               const std::vector<Ipv4Range>& networks) {
   std::vector<ClusterRange> given;
   const auto own = parse_ipv4_range(options.pod_cidr);
@@ -129,8 +129,8 @@ Findings check_planned_ranges(const node::Options& options, const std::vector<Us
                        chosen->pods.to_string(), chosen->services.to_string())}};
 }
 
-std::vector<PeerTest> test_peers(const node::Options& options, const std::vector<uint32_t>& peers,
-                                 const Examination& own) {
+std::vector<PeerTest> test_peers(const options::Options& options,
+                                 const std::vector<uint32_t>& peers, const Examination& own) {
   const std::vector<uint16_t> ports{options.listen_api.port, options.listen_peer.port,
                                     options.listen_http.port, options.listen_https.port};
   std::vector<network::Address> targets;
@@ -154,7 +154,7 @@ std::vector<PeerTest> test_peers(const node::Options& options, const std::vector
   return tests;
 }
 
-Finding find_address(const node::Options& options, bool is_running,
+Finding find_address(const options::Options& options, bool is_running,
                      const std::vector<uint32_t>& peers, const std::vector<network::Card>& cards,
                      Examination& result) {
   constexpr uint32_t far_away = 198u << 24 | 51u << 16 | 100u << 8 | 1u;
@@ -184,7 +184,7 @@ Finding find_address(const node::Options& options, bool is_running,
       fmt::format("{} on {}, with an MTU of {}", print_ipv4(result.address), card.name, card.mtu)};
 }
 
-Findings read_firewalls(const node::Options& options, const std::string& card) {
+Findings read_firewalls(const options::Options& options, const std::string& card) {
   const auto filters = network::FilterReader().read(card);
   if (filters.ok()) return check_firewalls(*filters, options.open_firewall);
   return {{"firewall", Level::error, filters.status().message(),
@@ -193,7 +193,7 @@ Findings read_firewalls(const node::Options& options, const std::string& card) {
 
 }  // namespace
 
-std::optional<node::Options> running_node_options() {
+std::optional<options::Options> running_node_options() {
   const std::string own_network = target_of("/proc/self/ns/net");
   for (const auto& process : entries_of("/proc")) {
     if (read_file(process / "comm") != "shoald\n" || target_of(process / "ns/net") != own_network)
@@ -201,13 +201,13 @@ std::optional<node::Options> running_node_options() {
     const std::string line = read_file(process / "cmdline");
     const auto words = split_at(line, '\0');
     if (words.size() < 2) continue;
-    auto invocation = node::parse({words.begin() + 1, words.end() - 1});
+    auto invocation = options::parse({words.begin() + 1, words.end() - 1});
     if (invocation.ok()) return std::move(invocation->options);
   }
   return std::nullopt;
 }
 
-Result<Examination> examine(const node::Options& options, bool is_running,
+Result<Examination> examine(const options::Options& options, bool is_running,
                             const std::vector<uint32_t>& peers) {
   SHOAL_ASSIGN(const auto cards, network::list_cards());
   SHOAL_ASSIGN(const auto used, read_used_networks(cards, options.resolv_conf));
@@ -221,7 +221,7 @@ Result<Examination> examine(const node::Options& options, bool is_running,
   if (options.manage_network) {
     if (!is_running) append(findings, check_planned_ranges(options, used, result.networks));
     append(findings, read_firewalls(options, card_with(result.address, cards).name));
-    if (options.runtime == node::RuntimeChoice::cri)
+    if (options.runtime == options::RuntimeChoice::cri)
       append(findings, check_cni(options.containers.cni_config_dir, options.pod_cidr, false));
   }
   if (peers.empty()) return result;

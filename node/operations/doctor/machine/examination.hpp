@@ -9,7 +9,7 @@
 namespace shoal::doctor {
 
 // Returns the options of the shoald that runs in this network namespace, if there is one.
-std::optional<node::Options> running_node_options();
+std::optional<options::Options> running_node_options();
 
 struct Examination {
   Findings findings;
@@ -21,7 +21,7 @@ struct Examination {
 
 // `options` are those that the node has or will have. If they lack an address, it is the one that
 // leads to the peers, or to the internet. A running node checks its ports and ranges itself.
-Result<Examination> examine(const node::Options& options, bool is_running,
+Result<Examination> examine(const options::Options& options, bool is_running,
                             const std::vector<uint32_t>& peers);
 
 // The functions below read the networks that other programs have set up on this machine.

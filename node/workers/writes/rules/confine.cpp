@@ -18,7 +18,7 @@
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
 
-namespace shoal::confine {
+namespace shoal::workers {
 namespace {
 
 using Verb = objects::Operation::Verb;
@@ -255,4 +255,4 @@ Reason plain_metadata(const Write& write, std::string_view owner_kind, std::stri
   return is_own && !owner.empty() ? "" : "cannot give the object this owner";
 }
 
-}  // namespace shoal::confine
+}  // namespace shoal::workers

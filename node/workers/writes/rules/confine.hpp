@@ -13,7 +13,7 @@ namespace shoal::core {
 struct Pod;
 }
 
-namespace shoal::confine {
+namespace shoal::workers {
 
 inline constexpr size_t mirror_pods_max = 256;  // of one worker
 // With the value "true" on a Namespace, workers may create mirror pods in it, and its Services may
@@ -45,4 +45,4 @@ Result<bool> confine_write(const Requester& by, objects::Operation& operation);
 Status check_token(const Requester& by, const core::Pod& pod, const std::string& audience,
                    int64_t seconds);
 
-}  // namespace shoal::confine
+}  // namespace shoal::workers

@@ -5,7 +5,7 @@
 #include "node/workers/writes/rules/confine.hpp"
 #include "schema/kinds/common/meta.hpp"
 
-namespace shoal::confine {
+namespace shoal::workers {
 
 using Reason = std::string;
 
@@ -38,4 +38,4 @@ Reason plain_metadata(const Write& write, std::string_view owner_kind, std::stri
 // Returns a reason that names the owner of an address in the range, unless that is the worker.
 Reason other_owner(const Requester& by, const Ipv4Range& range, bool with_hosts);
 
-}  // namespace shoal::confine
+}  // namespace shoal::workers

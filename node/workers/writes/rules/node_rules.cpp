@@ -11,7 +11,7 @@
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/networking/networking.hpp"
 
-namespace shoal::confine {
+namespace shoal::workers {
 namespace {
 
 // The doctor writes these.
@@ -158,4 +158,4 @@ Reason event_rule(const Write& write) {
   return plain_metadata(write, "", "");
 }
 
-}  // namespace shoal::confine
+}  // namespace shoal::workers

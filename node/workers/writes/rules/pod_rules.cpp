@@ -14,7 +14,7 @@
 #include "schema/kinds/core/service.hpp"
 #include "schema/kinds/storage/storage.hpp"
 
-namespace shoal::confine {
+namespace shoal::workers {
 namespace {
 
 using api::is_mirror;
@@ -192,4 +192,4 @@ Status check_token(const Requester& by, const core::Pod& pod, const std::string&
                                " nor its CSI drivers ask for a token with this audience and life"};
 }
 
-}  // namespace shoal::confine
+}  // namespace shoal::workers

@@ -4,7 +4,7 @@
 #include "node/workers/writes/rules/kind_rules.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
 
-namespace shoal::confine {
+namespace shoal::workers {
 
 // The node authorizer has found a pod of the node that uses the claim.
 Reason claim_rule(const Write& write) {
@@ -32,4 +32,4 @@ Reason volume_rule(const Write& write) {
              : "can only report that it has created or deleted the folder of a volume";
 }
 
-}  // namespace shoal::confine
+}  // namespace shoal::workers

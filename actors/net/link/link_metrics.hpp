@@ -9,8 +9,8 @@
 
 namespace shoal::link {
 
-struct PeerMeasures {
-  PeerMeasures(metrics::Registry& registry, const NodeName& own, const NodeName& peer);
+struct PeerMetrics {
+  PeerMetrics(metrics::Registry& registry, const NodeName& own, const NodeName& peer);
   // Registers the metrics without values, for a node without peers.
   static void declare(metrics::Registry& registry);
   metrics::Counter& sent_bytes;

@@ -4,13 +4,13 @@
 #include "actors/api/server/setup.hpp"
 #include "actors/cluster/context/cluster.hpp"
 
-namespace shoal::node {
+namespace shoal::api {
 
 // Returns a reply that answers a request with a JSON document, or with its error.
-Reply<std::string> document_to(std::function<void(api::Answer)> done);
+Reply<std::string> document_to(std::function<void(Answer)> done);
 
 // `cluster` must outlive the result.
-std::shared_ptr<api::LiveResources> make_live_views(cluster::Cluster& cluster,
-                                                    Ref<replica::RaftMail> raft, NodeName self);
+std::shared_ptr<LiveResources> make_live_resources(cluster::Cluster& cluster,
+                                                   Ref<replica::RaftMail> raft, NodeName self);
 
-}  // namespace shoal::node
+}  // namespace shoal::api

@@ -1,38 +1,38 @@
-#include "node/api/inspection/inspection_views.hpp"
+#include "node/api/inspection/inspection_resources.hpp"
 
 #include "actors/api/access/request/query.hpp"
 #include "actors/api/server/request_id.hpp"
 #include "actors/runtime/tap/sessions.hpp"
-#include "node/api/live_views.hpp"
+#include "node/api/live_resources.hpp"
 #include "schema/base/actor_path.hpp"
 #include "schema/kinds/live_inspection.hpp"
 #include "schema/model/walk/json_encode.hpp"
 
-namespace shoal::node {
+namespace shoal::api {
 namespace {
 
-Result<tap::Poll> poll_of(const api::Call& call) {
+Result<tap::Poll> poll_of(const Call& call) {
   constexpr size_t session_bytes_max = 64, types_max = 32;
   constexpr int64_t default_rate = 20;
   tap::Poll poll;
-  poll.session = api::query_value(call.query, "session");
+  poll.session = query_value(call.query, "session");
   if (poll.session.empty() || poll.session.size() > session_bytes_max)
     return Status(Code::bad_request,
                   "the parameter session must have 1 to 64 characters; `shoal trace` sets it");
   poll.user = call.caller.user;
   poll.path = actor_path(call.target.name);
-  poll.types = api::query_values(call.query, "type");
+  poll.types = query_values(call.query, "type");
   if (poll.types.size() > types_max) return Status(Code::bad_request, "name at most 32 types");
-  SHOAL_ASSIGN(const auto rate, api::query_integer(call.query, "rate"));
-  SHOAL_ASSIGN(const auto after, api::query_integer(call.query, "after"));
+  SHOAL_ASSIGN(const auto rate, query_integer(call.query, "rate"));
+  SHOAL_ASSIGN(const auto after, query_integer(call.query, "after"));
   if (after.value_or(0) < 0) return Status(Code::bad_request, "after must not be negative");
   // The node of the actor refuses a rate that is out of range.
   poll.rate =
       static_cast<uint32_t>(std::clamp<int64_t>(rate.value_or(default_rate), 0, tap::rate_max + 1));
   poll.after = static_cast<uint64_t>(after.value_or(0));
-  poll.recursive = api::query_flag(call.query, "recursive").value_or(false);
-  poll.last = api::query_flag(call.query, "last").value_or(false);
-  poll.must_exist = api::query_flag(call.query, "mustExist").value_or(false);
+  poll.recursive = query_flag(call.query, "recursive").value_or(false);
+  poll.last = query_flag(call.query, "last").value_or(false);
+  poll.must_exist = query_flag(call.query, "mustExist").value_or(false);
   return poll;
 }
 
@@ -44,7 +44,7 @@ std::string trace_document(const std::string& name, tap::Page page) {
   for (tap::Message& from : page.messages) {
     auto& to = trace.status.messages.emplace_back();
     to.sequence = static_cast<int64_t>(from.sequence);
-    to.time = api::MicroTime::from_unix_ns(to_unix_ns(from.time));
+    to.time = MicroTime::from_unix_ns(to_unix_ns(from.time));
     to.actor = std::move(from.actor);
     to.generation = static_cast<int64_t>(from.generation);
     to.type = std::move(from.type);
@@ -58,10 +58,10 @@ std::string trace_document(const std::string& name, tap::Page page) {
   return out.take();
 }
 
-class InspectionViews final : public api::LiveResources {
+class InspectionResources final : public LiveResources {
  public:
-  InspectionViews(std::shared_ptr<api::LiveResources> others, cluster::Cluster& cluster,
-                  Ref<TimelineMail> timeline)
+  InspectionResources(std::shared_ptr<LiveResources> others, cluster::Cluster& cluster,
+                      Ref<TimelineMail> timeline)
       : others_(std::move(others)), cluster_(cluster), timeline_(std::move(timeline)) {}
 
   bool serves(std::string_view plural) const override {
@@ -69,7 +69,7 @@ class InspectionViews final : public api::LiveResources {
   }
   void why_no_leader(Reply<std::string> reply) override { others_->why_no_leader(reply); }
 
-  void answer(const api::Call& call, std::function<void(api::Answer)> done) override {
+  void answer(const Call& call, std::function<void(Answer)> done) override {
     if (others_->serves(call.target.plural)) return others_->answer(call, std::move(done));
     const Reply<std::string> reply = document_to(std::move(done));
     if (call.target.plural == "actortraces") return trace(call, reply);
@@ -78,7 +78,7 @@ class InspectionViews final : public api::LiveResources {
   }
 
  private:
-  void trace(const api::Call& call, const Reply<std::string>& reply) {
+  void trace(const Call& call, const Reply<std::string>& reply) {
     auto poll = poll_of(call);
     if (!poll.ok()) return reply.answer(poll.status());
     const auto print = [reply, name = call.target.name](Result<tap::Page> page) {
@@ -88,17 +88,17 @@ class InspectionViews final : public api::LiveResources {
     cluster_.poll_trace(std::move(*poll), Reply<tap::Page>(print));
   }
 
-  const std::shared_ptr<api::LiveResources> others_;
+  const std::shared_ptr<LiveResources> others_;
   cluster::Cluster& cluster_;
   const Ref<TimelineMail> timeline_;
 };
 
 }  // namespace
 
-std::shared_ptr<api::LiveResources> with_inspection(std::shared_ptr<api::LiveResources> others,
-                                                    cluster::Cluster& cluster,
-                                                    Ref<TimelineMail> timeline) {
-  return std::make_shared<InspectionViews>(std::move(others), cluster, std::move(timeline));
+std::shared_ptr<LiveResources> with_inspection(std::shared_ptr<LiveResources> others,
+                                               cluster::Cluster& cluster,
+                                               Ref<TimelineMail> timeline) {
+  return std::make_shared<InspectionResources>(std::move(others), cluster, std::move(timeline));
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::api

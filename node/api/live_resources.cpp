@@ -1,4 +1,4 @@
-#include "node/api/live_views.hpp"
+#include "node/api/live_resources.hpp"
 
 #include <set>
 
@@ -6,21 +6,19 @@
 #include "actors/cluster/rules/no_leader.hpp"
 #include "schema/base/actor_path.hpp"
 
-namespace shoal::node {
+namespace shoal::api {
 namespace {
 
-using AnswerDone = std::function<void(api::Answer)>;
+using AnswerDone = std::function<void(Answer)>;
 
-void answer_actors(cluster::Cluster& cluster, const api::Call& call, AnswerDone done) {
-  if (call.target.verb != api::Verb::remove) {
+void answer_actors(cluster::Cluster& cluster, const Call& call, AnswerDone done) {
+  if (call.target.verb != Verb::remove) {
     const std::string under = call.target.name.empty()
-                                  ? std::string(api::query_value(call.query, "under"))
+                                  ? std::string(query_value(call.query, "under"))
                                   : actor_path(call.target.name);
     return cluster.list_actors(under, document_to(std::move(done)));
   }
-  const auto answer = [done](Result<Done> killed) {
-    done(api::status_answer(killed.status(), {}));
-  };
+  const auto answer = [done](Result<Done> killed) { done(status_answer(killed.status(), {})); };
   cluster.kill_actor(call.target.name, Reply<Done>(answer));
 }
 
@@ -33,16 +31,16 @@ std::string explain_no_leader(const cluster::Cluster& cluster, const raft::Membe
   return cluster::why_no_leader(members, membership, self, reached);
 }
 
-class ClusterViews final : public api::LiveResources {
+class ClusterResources final : public LiveResources {
  public:
-  ClusterViews(cluster::Cluster& cluster, Ref<replica::RaftMail> raft, NodeName self)
+  ClusterResources(cluster::Cluster& cluster, Ref<replica::RaftMail> raft, NodeName self)
       : cluster_(cluster), raft_(std::move(raft)), self_(std::move(self)) {}
 
   bool serves(std::string_view plural) const override {
     return plural == "actors" || plural == "peers" || plural == "raftstatuses";
   }
 
-  void answer(const api::Call& call, AnswerDone done) override {
+  void answer(const Call& call, AnswerDone done) override {
     if (call.target.plural == "actors") return answer_actors(cluster_, call, std::move(done));
     const auto reply = document_to(std::move(done));
     if (call.target.plural == "peers") return cluster_.list_peers(reply);
@@ -71,16 +69,16 @@ class ClusterViews final : public api::LiveResources {
 
 Reply<std::string> document_to(AnswerDone done) {
   return Reply<std::string>([done](Result<std::string> text) {
-    if (!text.ok()) return done(api::status_answer(text.status(), {}));
-    api::Answer answer;
+    if (!text.ok()) return done(status_answer(text.status(), {}));
+    Answer answer;
     answer.body = std::move(*text);
     done(std::move(answer));
   });
 }
 
-std::shared_ptr<api::LiveResources> make_live_views(cluster::Cluster& cluster,
-                                                    Ref<replica::RaftMail> raft, NodeName self) {
-  return std::make_shared<ClusterViews>(cluster, std::move(raft), std::move(self));
+std::shared_ptr<LiveResources> make_live_resources(cluster::Cluster& cluster,
+                                                   Ref<replica::RaftMail> raft, NodeName self) {
+  return std::make_shared<ClusterResources>(cluster, std::move(raft), std::move(self));
 }
 
-}  // namespace shoal::node
+}  // namespace shoal::api

@@ -1,4 +1,4 @@
-#include "actors/net/link/link_measures.hpp"
+#include "actors/net/link/link_metrics.hpp"
 
 namespace shoal::link {
 namespace {
@@ -34,7 +34,7 @@ Gauges& queued_to(metrics::Registry& r) {
 
 }  // namespace
 
-void PeerMeasures::declare(metrics::Registry& r) {
+void PeerMetrics::declare(metrics::Registry& r) {
   sent_bytes_of(r);
   received_bytes_of(r);
   not_sent_to(r);
@@ -43,7 +43,7 @@ void PeerMeasures::declare(metrics::Registry& r) {
   queued_to(r);
 }
 
-PeerMeasures::PeerMeasures(metrics::Registry& r, const NodeName& own, const NodeName& peer)
+PeerMetrics::PeerMetrics(metrics::Registry& r, const NodeName& own, const NodeName& peer)
     : sent_bytes(sent_bytes_of(r).with({peer})),
       received_bytes(received_bytes_of(r).with({peer})),
       not_sent(not_sent_to(r).with({peer})),
