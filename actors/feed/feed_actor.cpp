@@ -13,6 +13,7 @@ constexpr Duration feed_read_deadline = std::chrono::seconds(1);
 // below the time after which that worker would give up and open a session elsewhere.
 constexpr int open_cost_factor = 20;
 constexpr Duration open_delay_max = open_burst * open_gap;
+constexpr Duration open_credit = (open_burst - 1) * open_gap;
 // A worker that waits for a session keeps sending reads. One that is silent for longer has left.
 constexpr Duration waiting_silence_max = std::chrono::seconds(3);
 
@@ -116,7 +117,8 @@ FeedActor::Subscriber& FeedActor::hear(const NodeName& worker) {
 void FeedActor::drop_idle() {
   const MonoTime now = context().now();
   std::erase_if(subscribers_, [&](auto& each) {
-    if (now - each.second.heard_at < session_idle_max || now < each.second.may_open_at)
+    if (now - each.second.heard_at < session_idle_max ||
+        each.second.opens.delay(now, open_credit) > 0s)
       return false;
     if (each.second.poll)
       each.second.poll->reply.answer(Status(Code::expired, "the session is idle"));
@@ -163,10 +165,10 @@ void FeedActor::serve(const NodeName& worker) {
 
 void FeedActor::open(const NodeName& worker, Subscriber& subscriber) {
   const MonoTime began = context().now();
-  if (began < subscriber.may_open_at) {
+  if (const Duration delay = subscriber.opens.delay(began, open_credit); delay > 0s) {
     if (!std::exchange(subscriber.opens_later, true))
       context().later(
-          subscriber.may_open_at - began,
+          delay,
           [this, worker] {
             if (!subscribers_.contains(worker)) return;
             subscribers_[worker].opens_later = false;
@@ -194,9 +196,8 @@ void FeedActor::open(const NodeName& worker, Subscriber& subscriber) {
   auto transfer =
       setup_.handle.compute([&] { return router_->open(subscriber.member, std::move(poll.held)); });
   report_budget_warnings();
-  subscriber.may_open_at =
-      std::max(subscriber.may_open_at, began - (open_burst - 1) * open_gap) +
-      std::clamp<Duration>(open_cost_factor * (context().now() - began), open_gap, open_delay_max);
+  const Duration cost = open_cost_factor * (context().now() - began);
+  subscriber.opens.charge(began, std::clamp(cost, open_gap, open_delay_max));
   setup_.metrics.sessions.set(int64_t(router_->sessions()));
   if (!transfer.ok()) return std::exchange(subscriber.poll, {})->reply.answer(transfer.status());
   setup_.metrics.opened.add();

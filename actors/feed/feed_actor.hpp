@@ -13,6 +13,7 @@
 #include "schema/actor/actor.hpp"
 #include "schema/actor/remote.hpp"
 #include "schema/base/metrics/metrics.hpp"
+#include "schema/base/rate_limiter.hpp"
 #include "storage/objects/report.capnp.hpp"
 #include "storage/replica/leadership.hpp"
 #include "storage/replica/replica.capnp.hpp"
@@ -97,7 +98,8 @@ class FeedActor final : public Actor<FeedActor, FeedMail> {
     uint64_t session = 0, sent = 0;
     std::optional<Transfer> transfer;
     LogIndex wanted;
-    MonoTime heard_at{}, may_open_at{};
+    MonoTime heard_at{};
+    RateLimiter opens;
     bool opens_later = false;
   };
   Subscriber& hear(const NodeName& worker);

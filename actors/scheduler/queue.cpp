@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
+#include "schema/base/rate_limiter.hpp"
+
 namespace shoal::scheduler {
 
 Duration backoff_after(uint32_t attempts) {
-  Duration wait = backoff_first;
-  for (uint32_t i = 1; i < attempts && wait < backoff_max; ++i) wait *= 2;
-  return std::min(wait, backoff_max);
+  return exponential_backoff(backoff_first, backoff_max, attempts);
 }
 
 void Queue::move(const std::string& key, Entry& entry, Where to, MonoTime due) {

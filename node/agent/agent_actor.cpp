@@ -74,15 +74,12 @@ void AgentActor::on(const Changed&) {
 // The first change is handled immediately. Later changes within a short time are handled together.
 void AgentActor::check_soon() {
   if (std::exchange(reconcile_due_, true)) return;
-  Duration since = context().now() - reconciled_;
+  const Duration credit = reconcile_gap * (setup().simulated ? 0 : reconcile_burst);
   (void)context().later(
-      reconciled_ == MonoTime() ? Duration::zero()
-                                : std::max(reconcile_gap - since, Duration::zero()),
+      reconciles_.delay(context().now(), credit),
       [this] {
         reconcile_due_ = false;
-        const Duration credit = reconcile_gap * (setup().simulated ? 0 : reconcile_burst);
-        const MonoTime now = context().now();
-        reconciled_ = std::clamp(reconciled_ + reconcile_gap, now - credit, now);
+        reconciles_.charge(context().now(), reconcile_gap);
         reconcile();
       },
       "reconcile");

@@ -14,6 +14,7 @@
 #include "node/agent/resources/admission.hpp"
 #include "node/agent/status_writer.hpp"
 #include "schema/actor/actor.hpp"
+#include "schema/base/rate_limiter.hpp"
 
 namespace shoal::agent {
 
@@ -76,7 +77,7 @@ class AgentActor final : public Actor<AgentActor, AgentMail> {
   std::map<Uid, store::ObjectPtr> before_start_;
   bool reconcile_due_ = false;
   std::optional<MonoTime> relisted_;
-  MonoTime reconciled_{};
+  RateLimiter reconciles_;
   std::map<std::string, Seen, std::less<>> seen_;  // by "<namespace>/<name>"
   // Key of a ConfigMap or Secret -> its last known revision.
   std::map<std::string, Revision> references_;

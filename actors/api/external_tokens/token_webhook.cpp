@@ -158,10 +158,7 @@ TokenAnswer TokenWebhook::finish(const std::string& hash, const Result<std::stri
   bool report = false;
   {
     std::lock_guard lock(mutex_);
-    if (!answer.ok() && now >= quiet_until_) {
-      report = true;
-      quiet_until_ = now + review_report_interval;
-    }
+    report = !answer.ok() && reports_.once_per(now, review_report_interval);
     // An error may be gone at the next request.
     if (answer.ok() && (answer->caller || answer->error.empty())) {
       known_.erase(hash);

@@ -12,6 +12,7 @@
 #include "actors/api/access/auth/external_tokens.hpp"
 #include "actors/api/external_tokens/webhook_config.hpp"
 #include "actors/net/http/shared_limit.hpp"
+#include "schema/base/rate_limiter.hpp"
 #include "schema/base/time.hpp"
 
 namespace shoal {
@@ -62,7 +63,7 @@ class TokenWebhook {
   // Concurrent reviews, counted by client. Anybody can make up tokens, so tokens that were valid
   // before have a separate limit.
   http::SharedLimit first_reviews_{reviews_under_way_max}, renewals_{reviews_under_way_max};
-  MonoTime quiet_until_{};
+  RateLimiter reports_;
   std::unique_ptr<http::Client> client_;
 };
 

@@ -47,10 +47,8 @@ void DiskActor::check_own() {
   now.space = cluster_->setup.disk_space();
   now.state = disk_pressure::state_of(now.space, limits, before.state);
   now.needed = limits.soft.of(now.space.size);
-  if (now.state != DiskState::ok && context().now() >= free_disk_space_next_) {
-    free_disk_space_next_ = context().now() + free_disk_space_every;
+  if (now.state != DiskState::ok && cleanups_.once_per(context().now(), free_disk_space_every))
     cluster_->setup.disk->free_disk_space();
-  }
   const bool news = cluster_->disks.note(cluster_->name(), now);
   if (news) {
     log_info("disk_room", {{"state", disk_pressure::to_string(now.state)},

@@ -10,6 +10,7 @@
 #include "actors/cluster/context/cluster_context.hpp"
 #include "actors/cluster/rules/cluster_actors.capnp.hpp"
 #include "schema/actor/actor.hpp"
+#include "schema/base/rate_limiter.hpp"
 
 namespace shoal::cluster {
 
@@ -27,7 +28,7 @@ class DiskActor final : public Actor<DiskActor, DiskMail> {
 
   ClusterContextPtr cluster_;
   CheckTimer rounds_;
-  MonoTime free_disk_space_next_{};
+  RateLimiter cleanups_;
   bool asking_ = false;  // a request for Raft's status is pending
   // The last instruction to Raft. Empty after a restart of this actor.
   std::optional<bool> yielded_leadership_;

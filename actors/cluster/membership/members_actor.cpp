@@ -151,8 +151,7 @@ void MembersActor::write_token_file() {
 }
 
 void MembersActor::drop_expired_tokens() {
-  if (context().now() - tokens_checked_at_ < tokens_check_every) return;
-  tokens_checked_at_ = context().now();
+  if (!token_checks_.once_per(context().now(), tokens_check_every)) return;
   const auto state = cluster_->snapshot();
   const auto validity = token_validity(*cluster_);
   if (!validity.ok()) return;

@@ -12,6 +12,7 @@
 #include "actors/cluster/rules/roles.hpp"
 #include "actors/cluster/worker/requests.hpp"
 #include "schema/actor/actor.hpp"
+#include "schema/base/rate_limiter.hpp"
 
 namespace shoal::cluster {
 
@@ -51,7 +52,7 @@ class MembersActor final : public Actor<MembersActor, MembersMail> {
   bool token_asked_ = false;
   std::shared_ptr<const Members> kept_;  // the members saved in identity/members
   size_t noted_count_ = 0;  // the number of members, including workers, when they were saved
-  MonoTime tokens_checked_at_{};
+  RateLimiter token_checks_;
 };
 
 }  // namespace shoal::cluster

@@ -82,9 +82,7 @@ void MembershipCheck::take(const Member& asked, const Status& answer) {
     return;
   }
   const std::string event = ended ? "second_cluster" : "stranger_at_member_address";
-  const auto [last, first] = alarmed_at_.try_emplace(event, now);
-  if (!first && now - last->second < membership_alarm_gap) return;
-  last->second = now;
+  if (!alarms_[event].once_per(now, membership_alarm_gap)) return;
   const std::string address = asked.host + ":" + std::to_string(asked.port);
   if (ended)
     return log_error("second_cluster",

@@ -8,6 +8,7 @@
 
 #include "actors/cluster/context/cluster_context.hpp"
 #include "schema/actor/context.hpp"
+#include "schema/base/rate_limiter.hpp"
 
 namespace shoal::cluster {
 
@@ -28,7 +29,7 @@ class MembershipCheck {
   ClusterContextPtr cluster_;
   std::optional<MonoTime> cut_off_since_;  // the node has had no leader since then
   MonoTime asked_at_;
-  std::map<std::string, MonoTime> alarmed_at_;  // by event
+  std::map<std::string, RateLimiter> alarms_;  // by event
 };
 
 }  // namespace shoal::cluster

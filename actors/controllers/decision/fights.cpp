@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "schema/apply/managers.hpp"
+#include "schema/base/rate_limiter.hpp"
 
 namespace shoal::decision {
 namespace {
@@ -11,8 +12,8 @@ constexpr size_t field_bytes_max = 256;
 
 WallTime end_of_pause(const Memory::RepairHistory& history) {
   if (history.repairs < fight_repairs) return history.last;
-  const int doublings = static_cast<int>(std::min(history.repairs - fight_repairs, 16u));
-  return history.last + std::min(fight_pause_min * (1 << doublings), fight_pause_max);
+  return history.last +
+         exponential_backoff(fight_pause_min, fight_pause_max, history.repairs - fight_repairs + 1);
 }
 
 // The first path that has no other one below it.

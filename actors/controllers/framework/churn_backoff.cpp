@@ -4,6 +4,7 @@
 
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
+#include "schema/base/rate_limiter.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -13,8 +14,7 @@ constexpr size_t followed_pods_max = 64;
 
 Duration delay_after(int failures) {
   if (failures < 2) return {};
-  return std::min<Duration>(churn_backoff_first * (1 << std::min(failures - 2, 16)),
-                            churn_backoff_max);
+  return exponential_backoff(churn_backoff_first, churn_backoff_max, failures - 1);
 }
 
 // Splits "PREFIXword place" into the word and the place.

@@ -53,15 +53,7 @@ EventAggregator::EventAggregator(std::string component, std::string host, EventB
 
 bool EventAggregator::allowed(const Uid& uid, MonoTime now) {
   if (budgets_.size() > bounds_.kept_max) budgets_.clear();
-  auto [at, fresh] = budgets_.try_emplace(uid, Budget{double(bounds_.burst_max), now});
-  Budget& budget = at->second;
-  auto passed = std::chrono::duration<double>(std::max(Duration(0), now - budget.at));
-  double refilled = passed / std::chrono::duration<double>(bounds_.refill);
-  budget.tokens = std::min(double(bounds_.burst_max), budget.tokens + refilled);
-  budget.at = now;
-  if (budget.tokens < 1) return false;
-  budget.tokens -= 1;
-  return true;
+  return budgets_[uid].take(now, bounds_.refill, bounds_.burst_max * bounds_.refill);
 }
 
 // Returns the key of the Event that counts this report. If the reason came with too many different

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "schema/base/rate_limiter.hpp"
 #include "storage/objects/plan.hpp"
 #include "storage/objects/view.hpp"
 
@@ -54,10 +55,6 @@ class EventAggregator {
     uint32_t count = 0;
     bool pending = false;
   };
-  struct Budget {
-    double tokens = 0;
-    MonoTime at{};
-  };
   struct Similar {
     uint32_t messages = 0;
     MonoTime at{};
@@ -75,7 +72,7 @@ class EventAggregator {
   std::map<std::string, Line> lines_;
   std::deque<std::string> order_;    // of lines_, oldest first
   std::deque<std::string> pending_;  // keys of lines_
-  std::map<Uid, Budget> budgets_;
+  std::map<Uid, RateLimiter> budgets_;
   std::map<std::string, Similar> similar_;
   WallTime last_time_{};  // the last time that distinct() returned
 };

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "schema/base/rate_limiter.hpp"
+
 namespace shoal::controllers {
 
 void WorkQueue::wait_until(const ObjectName& name, Entry& entry, MonoTime at) {
@@ -49,9 +51,7 @@ std::vector<ObjectName> WorkQueue::take(MonoTime now) {
 }
 
 Duration WorkQueue::back_off(uint32_t failures, uint64_t jitter) const {
-  Duration wait = bounds_.back_off;
-  for (uint32_t i = 1; i < failures && wait < bounds_.back_off_max; ++i) wait *= 2;
-  wait = std::min(wait, bounds_.back_off_max);
+  const Duration wait = exponential_backoff(bounds_.back_off, bounds_.back_off_max, failures);
   return wait + wait * static_cast<int64_t>(jitter % 256) / 512;  // up to 50% longer
 }
 

@@ -4,14 +4,13 @@
 #include <utility>
 
 #include "actors/controllers/framework/ownership.hpp"
+#include "schema/base/rate_limiter.hpp"
 
 namespace shoal::controllers {
 namespace {
 
 Duration remaining(const core::Pod& failed, int32_t failures, const Inputs& inputs) {
-  Duration delay = job_delay_first;
-  for (int32_t i = 1; i < failures && delay < job_delay_max; ++i) delay *= 2;
-  delay = std::min(delay, job_delay_max);
+  const Duration delay = exponential_backoff(job_delay_first, job_delay_max, failures);
   const WallTime since =
       inputs.times->began("failure of " + failed.metadata.uid, finished_at(failed));
   return std::clamp<Duration>(since + delay - inputs.now, Duration::zero(), delay);

@@ -27,6 +27,7 @@
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "schema/actor/actor.hpp"
 #include "schema/actor/warms_up.hpp"
+#include "schema/base/rate_limiter.hpp"
 #include "storage/objects/quarantine.hpp"
 
 namespace shoal::controllers {
@@ -125,7 +126,7 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
   std::map<ObjectName, Revision> looked_ahead_;
   // The namespaces of quarantined objects that have changed; empty for cluster-scoped ones.
   std::set<std::string> unswept_;
-  MonoTime next_sweep_ = MonoTime::min();
+  RateLimiter sweeps_;
   WorkQueue queue_;
   std::map<ObjectName, Job> jobs_;
   std::map<ObjectName, journal::Wake>

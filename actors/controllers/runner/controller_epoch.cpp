@@ -259,8 +259,7 @@ schema::KindPtr ControllerActor::watched_kind(std::string_view key, const object
 // The functions of the controller must not see a quarantined object, so it is unknown which objects
 // its change affects.
 void ControllerActor::enqueue_neighbours(const objects::View& view) {
-  if (unswept_.empty() || context().now() < next_sweep_) return;
-  next_sweep_ = context().now() + sweep_period;
+  if (unswept_.empty() || !sweeps_.once_per(context().now(), sweep_period)) return;
   const auto changed = std::exchange(unswept_, {});
   const bool everywhere = changed.contains("");
   for (const auto& name : primaries(view))

@@ -3,10 +3,9 @@
 // controller. Short steps may fill one thread. Long steps, which delay other actors, get a quarter
 // of one. Thread safe; the time is an argument.
 
-#include <algorithm>
 #include <mutex>
 
-#include "schema/base/time.hpp"
+#include "schema/base/rate_limiter.hpp"
 
 namespace shoal::controllers {
 
@@ -19,16 +18,16 @@ class CpuShare {
   // Returns how long the next step must wait.
   Duration delay(MonoTime now) const {
     const std::lock_guard lock(mutex_);
-    return paid_at_ > now + burst ? paid_at_ - now - burst / 2 : Duration::zero();
+    return limiter_.used(now) > burst ? limiter_.delay(now, burst / 2) : Duration::zero();
   }
   void charge(MonoTime began, Duration cost) {
     const std::lock_guard lock(mutex_);
-    paid_at_ = std::max(paid_at_, began) + (cost > short_step_max ? long_step_factor * cost : cost);
+    limiter_.charge(began, cost > short_step_max ? long_step_factor * cost : cost);
   }
 
  private:
   mutable std::mutex mutex_;
-  MonoTime paid_at_{};  // the time by which all past steps are within the share
+  RateLimiter limiter_;
 };
 
 }  // namespace shoal::controllers

@@ -308,9 +308,7 @@ void ExternalShard::publish_later() {
   const auto due = [this] {
     publishing_ = false;
     publish();
-    if (context_.now() < next_sweep_) return;
-    next_sweep_ = context_.now() + health_sweep_period;
-    health_.sweep(context_.now());
+    if (sweeps_.once_per(context_.now(), health_sweep_period)) health_.sweep(context_.now());
   };
   context_.later(publish_delay, due, "report");
 }

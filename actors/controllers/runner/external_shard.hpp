@@ -11,6 +11,7 @@
 #include "actors/controllers/runner/object_health.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "schema/actor/context.hpp"
+#include "schema/base/rate_limiter.hpp"
 #include "storage/objects/quarantine.hpp"
 
 namespace shoal::controllers {
@@ -83,7 +84,7 @@ class ExternalShard {
   ControllerReport report_;
   std::vector<FailingObject> suspects_;  // until the primary kind is known
   bool publishing_ = false;
-  MonoTime next_sweep_{};
+  RateLimiter sweeps_;
 };
 
 // external_events.cpp: writes the Events of an external controller as its service account

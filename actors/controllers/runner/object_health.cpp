@@ -14,8 +14,7 @@ constexpr Duration write_price = 1s;
 constexpr Duration first_crash_rest = 100ms;
 
 Duration doubled_rest(uint32_t times, Duration max) {
-  if (times == 0) return {};
-  return std::min<Duration>(1s * (1 << std::min(times - 1, 10u)), max);
+  return times == 0 ? Duration() : exponential_backoff(1s, max, times);
 }
 
 }  // namespace
@@ -54,10 +53,10 @@ Duration ObjectHealth::note(const Key& key, Reconciled reconciled, MonoTime now)
   if (reconciled.answered) state.crashes = 0;
   if (!reconciled.wrote) {
     if (!failed) state.trips = 0;
-  } else if (state.trips > 0 || state.writes_paid_at >= now + write_burst_max_ * write_price) {
+  } else if (state.trips > 0 || state.writes.used(now) >= write_burst_max_ * write_price) {
     ++state.trips;
   } else {
-    state.writes_paid_at = std::max(state.writes_paid_at, now) + write_price;
+    state.writes.charge(now, write_price);
   }
   update_troubled(key, state);
   return std::max(doubled_rest(state.unanswered, suspect_rest_max),
@@ -80,7 +79,7 @@ bool ObjectHealth::note_new_spec(const Key& key) {
   if (found == states_.end() || found->second.edits_spec) return false;
   State& state = found->second;
   const bool rests = state.troubled();
-  state.writes_paid_at = {};
+  state.writes = {};
   state.trips = 0;
   update_troubled(key, state);
   return rests;
@@ -94,7 +93,7 @@ void ObjectHealth::forget(const Key& key) {
 void ObjectHealth::sweep(MonoTime now) {
   std::erase_if(states_, [&](const auto& each) {
     const State& state = each.second;
-    return !state.troubled() && state.failures == 0 && state.writes_paid_at <= now;
+    return !state.troubled() && state.failures == 0 && state.writes.used(now) == 0s;
   });
 }
 

@@ -16,7 +16,7 @@
 #include <string_view>
 
 #include "actors/controllers/runner/external_controller.hpp"
-#include "schema/base/time.hpp"
+#include "schema/base/rate_limiter.hpp"
 
 namespace shoal::controllers {
 
@@ -60,9 +60,9 @@ class ObjectHealth {
   struct State {
     std::string reason, message;
     uint32_t failures = 0, unanswered = 0, crashes = 0;  // each in a row
-    MonoTime writes_paid_at{};  // each reconcile with writes moves it by a second
-    uint32_t trips = 0;         // reconciles with writes since the breaker has opened
-    bool edits_spec = false;    // the controller itself has changed the spec
+    RateLimiter writes;                                  // counts the reconciles that write
+    uint32_t trips = 0;       // reconciles with writes since the breaker has opened
+    bool edits_spec = false;  // the controller itself has changed the spec
     std::vector<FieldFight> fights;
     bool troubled() const { return !reason.empty() || trips > 0 || !fights.empty(); }
   };

@@ -11,6 +11,7 @@
 #include "actors/net/http/refusal.hpp"
 #include "actors/net/http/stream.hpp"
 #include "actors/net/http/uri.hpp"
+#include "schema/base/rate_limiter.hpp"
 
 namespace shoal::http {
 namespace {
@@ -81,7 +82,7 @@ class H2Protocol final : public Protocol, public StreamHost {
   void complete(int32_t id, H2Stream& stream);
   void resume_streams();
   void submit(int32_t id, H2Stream& stream, Stream::Head head);
-  bool spend(uint32_t& used, uint32_t per_second);
+  bool spend(RateLimiter& limiter, uint32_t per_second);
   void fail();
 
   const std::shared_ptr<ConnectionContext> context_;
@@ -89,9 +90,7 @@ class H2Protocol final : public Protocol, public StreamHost {
   std::map<int32_t, H2Stream> streams_;
   MonoTime now_;
   MonoTime idle_since_;
-  MonoTime window_began_;  // start of the current second for the counters below
-  uint32_t controls_ = 0;
-  uint32_t resets_ = 0;
+  RateLimiter controls_, resets_;
   bool has_waiting_ = false;  // complete requests wait for the user of the connection
   bool failed_ = false;
   bool stopping_ = false;
@@ -133,7 +132,7 @@ struct Callbacks {
 };
 
 H2Protocol::H2Protocol(std::shared_ptr<ConnectionContext> context, MonoTime now)
-    : context_(std::move(context)), now_(now), idle_since_(now), window_began_(now) {
+    : context_(std::move(context)), now_(now), idle_since_(now) {
   Callbacks callbacks;
   nghttp2_option* option = nullptr;
   nghttp2_option_new(&option);
@@ -167,12 +166,8 @@ void H2Protocol::fail() {
 
 // Protects against floods: counts the frames per second that are cheap for the client but expensive
 // for the server.
-bool H2Protocol::spend(uint32_t& used, uint32_t per_second) {
-  if (now_ - window_began_ > std::chrono::seconds(1)) {
-    window_began_ = now_;
-    controls_ = resets_ = 0;
-  }
-  if (++used <= per_second) return true;
+bool H2Protocol::spend(RateLimiter& limiter, uint32_t per_second) {
+  if (limiter.per_second(now_, per_second)) return true;
   nghttp2_session_terminate_session(session_.get(), NGHTTP2_ENHANCE_YOUR_CALM);
   fail();
   return false;

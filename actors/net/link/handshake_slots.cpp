@@ -18,8 +18,7 @@ std::optional<size_t> choose_displaced(std::span<const Handshake> open, std::str
 }
 
 bool HandshakeRates::take(const std::string& source, bool is_member, MonoTime now) {
-  if (now - second_began_ >= 1s) {
-    second_began_ = now;
+  if (resets_.once_per(now, 1s)) {
     by_source_.clear();
     of_strangers_ = 0;
   }

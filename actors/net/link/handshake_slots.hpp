@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "schema/base/time.hpp"
+#include "schema/base/rate_limiter.hpp"
 
 namespace shoal::link {
 
@@ -37,7 +37,7 @@ class HandshakeRates {
   bool take(const std::string& source, bool is_member, MonoTime now);
 
  private:
-  MonoTime second_began_{};
+  RateLimiter resets_;
   std::map<std::string, size_t> by_source_;
   size_t of_strangers_ = 0;
 };

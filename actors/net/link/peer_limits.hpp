@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cstddef>
 
-#include "schema/base/time.hpp"
+#include "schema/base/rate_limiter.hpp"
 
 namespace shoal::link {
 
@@ -17,7 +17,7 @@ struct PeerLimits {
   Duration burst = std::chrono::seconds(2);  // the allowance for this period may be used at once
 };
 
-// A token bucket. Bytes and messages both use it up.
+// Bytes and messages use up the same budget.
 class ReadBudget {
  public:
   // Counts a message. Returns how long the connection must not be read, or zero.
@@ -25,15 +25,15 @@ class ReadBudget {
     const size_t second = Duration(std::chrono::seconds(1)).count();
     const Duration cost(second / limits.messages_per_second +
                         second * bytes / limits.bytes_per_second);
-    full_at_ = std::max(full_at_, now) + cost;
-    const Duration debt = full_at_ - now - limits.burst;
+    limiter_.charge(now, cost);
+    const Duration debt = limiter_.delay(now, limits.burst);
     return debt > Duration() ? std::max(debt, pause_min) : Duration();
   }
 
  private:
   // A timer for each message would cost more than the message.
   static constexpr Duration pause_min = std::chrono::milliseconds(10);
-  MonoTime full_at_ = MonoTime::min();
+  RateLimiter limiter_;
 };
 
 }  // namespace shoal::link

@@ -10,6 +10,7 @@
 #include "actors/net/link/peer_actors.hpp"
 #include "actors/net/link/peer_discovery.hpp"
 #include "actors/runtime/services/service.hpp"
+#include "schema/base/rate_limiter.hpp"
 
 namespace shoal::link {
 namespace link {
@@ -18,32 +19,13 @@ namespace {
 constexpr size_t log_lines_per_second_max = 20;
 constexpr const char* client_prefix = "client/";  // no node has such a name
 
-// Allows at most `max` operations per second.
-class PerSecond {
- public:
-  explicit PerSecond(size_t max) : max_(max) {}
-  bool take(MonoTime now) {
-    if (now - begin_ >= 1s) {
-      begin_ = now;
-      used_ = 0;
-    }
-    return used_++ < max_;
-  }
-
- private:
-  size_t max_;
-  size_t used_ = 0;
-  MonoTime begin_{};
-};
-
 class Impl final : public RealLinks {
  public:
   Impl(LinkOptions options, LinkCallbacks callbacks)
       : options_(std::move(options)),
         callbacks_(std::move(callbacks)),
         acceptor_(io_),
-        accept_again_(io_),
-        joins_(options_.joins_per_second_max) {}
+        accept_again_(io_) {}
   ~Impl() override;
   Status open();
 
@@ -114,9 +96,9 @@ class Impl final : public RealLinks {
   std::map<ConnectionPtr, Slot> strangers_;
   std::map<NodeName, std::string> member_hosts_;
   HandshakeRates handshakes_;
-  PerSecond joins_;
-  std::map<NodeName, PerSecond> returns_;  // one member must not use up the limit of the others
-  PerSecond log_lines_{log_lines_per_second_max};
+  RateLimiter joins_;
+  std::map<NodeName, RateLimiter> returns_;  // one member must not use up the limit of the others
+  RateLimiter log_lines_;
   std::shared_ptr<PeerDiscovery> discovery_;  // for the latest address whose node is unknown
   mutable std::mutex mutex_;
   std::map<NodeName, std::shared_ptr<Peer>> peers_;
@@ -204,7 +186,7 @@ Impl::~Impl() {
 }
 
 void Impl::log(const std::string& line) {
-  if (log_lines_.take(system_clock().mono())) options_.log(line);
+  if (log_lines_.per_second(system_clock().mono(), log_lines_per_second_max)) options_.log(line);
 }
 
 std::shared_ptr<Peer> Impl::find(const NodeName& name) const {
@@ -437,10 +419,9 @@ void Impl::refuse(const ConnectionPtr& accepted, Refusal refusal) {
 
 void Impl::serve_join(const ConnectionPtr& accepted, const Hello& hello) {
   const NodeName member = callbacks_.is_pinned(accepted->pin());
-  PerSecond& limit =
-      member.empty() ? joins_
-                     : returns_.try_emplace(member, options_.joins_per_second_max).first->second;
-  if (!callbacks_.on_join || !limit.take(system_clock().mono())) {
+  RateLimiter& limit = member.empty() ? joins_ : returns_[member];
+  if (!callbacks_.on_join ||
+      !limit.per_second(system_clock().mono(), options_.joins_per_second_max)) {
     return refuse(accepted, {RefusalReason::busy, "too many joins at once; try again"});
   }
   std::weak_ptr<Connection> weak = accepted;

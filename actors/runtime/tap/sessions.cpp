@@ -40,10 +40,7 @@ bool Sessions::Session::matches(std::string_view actor, std::string_view type) c
 }
 
 bool Sessions::Session::admit(MonoTime now) {
-  const MonoTime next = std::max(paid, now) + Duration(1s) / wanted.rate;
-  if (next > now + 1s || bytes >= buffer_bytes_max) return false;
-  paid = next;
-  return true;
+  return bytes < buffer_bytes_max && limiter.per_second(now, wanted.rate);
 }
 
 void Sessions::expire(MonoTime now) {
@@ -63,7 +60,7 @@ Result<Page> Sessions::poll(const Poll& poll, MonoTime now) {
     if (sessions_.size() >= sessions_max)
       return Status(Code::too_many_requests, "the node runs " + std::to_string(sessions_max) +
                                                  " traces already; end one and try again");
-    sessions_.push_back({poll, now, now});
+    sessions_.push_back({poll, now});
     page.began = true;
     return page;
   }

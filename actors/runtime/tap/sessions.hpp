@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "actors/runtime/tap/tap.capnp.hpp"
+#include "schema/base/rate_limiter.hpp"
 #include "schema/base/result.hpp"
 
 namespace shoal::tap {
@@ -35,9 +36,7 @@ class Sessions {
   struct Session {
     Poll wanted;
     MonoTime polled;
-    // The rate limit: each kept message advances this time by 1 / rate. The messages of one second
-    // may come in a burst.
-    MonoTime paid;
+    RateLimiter limiter = {};
     uint64_t kept = 0, left_out = 0;
     std::deque<Message> buffer = {};
     size_t bytes = 0;

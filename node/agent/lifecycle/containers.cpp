@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "schema/base/rate_limiter.hpp"
 #include "schema/kinds/core/restart_rules.hpp"
 
 namespace shoal::agent {
@@ -64,9 +65,7 @@ void wait_after(RestartPlan& restart_plan, Duration delay, Duration passed,
 
 Duration back_off(uint32_t crashes) {
   if (crashes == 0) return Duration::zero();
-  Duration delay = back_off_first;
-  for (uint32_t i = 1; i < crashes && delay < back_off_max; ++i) delay *= 2;
-  return std::min(delay, back_off_max);
+  return exponential_backoff(back_off_first, back_off_max, crashes);
 }
 
 const core::Probe* probe_of(const core::Container& container, ProbeKind kind) {

@@ -86,9 +86,7 @@ void ChildOutput::read_lines() {
 void ChildOutput::log_line(std::string_view line) {
   recent_.append(line).append(" ");
   if (recent_.size() > recent_bytes_max) recent_.erase(0, recent_.size() - recent_bytes_max);
-  const int64_t now = std::chrono::steady_clock::now().time_since_epoch() / std::chrono::seconds(1);
-  if (std::exchange(second_, now) != now) logged_in_second_ = 0;
-  if (++logged_in_second_ <= logged_lines_per_second_max)
+  if (logged_lines_.per_second(std::chrono::steady_clock::now(), logged_lines_per_second_max))
     log_info("child_output", {{"child", spec_.name}, {"line", line}});
 }
 

@@ -7,6 +7,7 @@
 
 #include "actors/runtime/services/thread.hpp"
 #include "node/network/child/processes.hpp"
+#include "schema/base/rate_limiter.hpp"
 
 namespace shoal::network {
 
@@ -31,10 +32,9 @@ class ChildOutput {
   const ChildSpec& spec_;
   const std::string path_;
   Fd pipe_, events_, stop_;
-  std::mutex mutex_;  // protects the next four
+  std::mutex mutex_;  // protects the next three
   std::string unfinished_, recent_;
-  int64_t second_ = 0;
-  int logged_in_second_ = 0;
+  RateLimiter logged_lines_;
   Thread thread_;
 };
 

@@ -65,15 +65,12 @@ Status RequestQueue::spend(const cluster::Member& worker, bool about_node, Budge
   Rate rate = rates[static_cast<size_t>(budget)];
   const bool is_bytes = budget == Budget::request_bytes || budget == Budget::log_bytes;
   if (is_bytes) rate.per_second *= 1 + worker.simulated_nodes / 16.0;
+  const auto time_for = [&](double units) {
+    return Duration(int64_t(units * 1e9 / rate.per_second));
+  };
   const std::lock_guard lock(mutex_);
-  Bucket& bucket = shares_[worker.name].budgets[{about_node, budget}];
-  const MonoTime now = clock_.mono();
-  const std::chrono::duration<double> passed = now - std::exchange(bucket.updated, now);
-  bucket.used = std::max(0.0, bucket.used - passed.count() * rate.per_second);
-  if (bucket.used + double(amount) <= rate.burst) {
-    bucket.used += double(amount);
-    return {};
-  }
+  RateLimiter& limiter = shares_[worker.name].budgets[{about_node, budget}];
+  if (limiter.take(clock_.mono(), time_for(double(amount)), time_for(rate.burst))) return {};
   return {Code::too_many_requests,
           "the worker " + worker.name +
               (is_bytes ? " writes too much" : " creates too many such objects") +

@@ -14,12 +14,12 @@
 #include "node/workers/writes/worker_writes.capnp.hpp"
 #include "schema/actor/ref.hpp"
 #include "schema/actor/remote.hpp"
+#include "schema/base/rate_limiter.hpp"
 
 namespace shoal::workers {
 
-// A token bucket.
 struct Rate {
-  double burst = 0, per_second = 0;
+  double burst = 0, per_second = 1;  // the rate must be positive
 };
 
 struct WorkerBounds {
@@ -61,15 +61,11 @@ class RequestQueue : public std::enable_shared_from_this<RequestQueue> {
   bool has_deleted(const NodeName& worker, const std::string& pod);
 
  private:
-  struct Bucket {
-    double used = 0;
-    MonoTime updated{};
-  };
   struct Share {
     std::shared_ptr<const cluster::Member> member;
     std::deque<RemoteMessage> waiting;
     size_t waiting_bytes = 0, active = 0;
-    std::map<std::pair<bool, Budget>, Bucket> budgets;
+    std::map<std::pair<bool, Budget>, RateLimiter> budgets;
     std::deque<std::string> deleted_pods;
   };
   Status enqueue(const cluster::Member& from, RemoteMessage& request);

@@ -185,7 +185,7 @@ TEST_F(WorkerRequest, pays_for_the_stored_object) {
 
 TEST_F(WorkerRequest, pays_for_its_size_also_if_it_is_refused) {
   setup_->queue = std::make_shared<RequestQueue>(std::vector{replica_actor_}, clock_,
-                                                 WorkerBounds{.request_bytes = {2 << 10, 0}});
+                                                 WorkerBounds{.request_bytes = {2 << 10, 1}});
   for (const Code code : {Code::forbidden, Code::forbidden, Code::too_many_requests})
     EXPECT_EQ(ask(PodTokenOrder{"greedy", "pod", "uid", "", 1}).code(), code);
 }

@@ -90,10 +90,8 @@ void AuditLog::write_queue() {
 }
 
 void AuditLog::report(const Status& failure) {
-  const MonoTime now = setup_.clock->mono();
-  if (now < quiet_until_ || !setup_.on_failed) return;
-  quiet_until_ = now + audit_report_interval;
-  setup_.on_failed(failure.message());
+  if (setup_.on_failed && reports_.once_per(setup_.clock->mono(), audit_report_interval))
+    setup_.on_failed(failure.message());
 }
 
 void AuditLog::write(const std::deque<AuditEvent>& events) {

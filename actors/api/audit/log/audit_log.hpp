@@ -13,6 +13,7 @@
 #include "actors/api/audit/log/rotating_file.hpp"
 #include "actors/runtime/services/thread.hpp"
 #include "schema/actor/actor_spec.hpp"
+#include "schema/base/rate_limiter.hpp"
 
 namespace shoal::http {
 class Exchange;
@@ -71,7 +72,7 @@ class AuditLog : public std::enable_shared_from_this<AuditLog> {
   const Setup setup_;
   // Only the jobs in the pool use these two, one job at a time.
   RotatingFile file_;
-  MonoTime quiet_until_{};
+  RateLimiter reports_;
   metrics::Counter& written_;
   metrics::Counter& dropped_;
   std::mutex mutex_;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "schema/base/rate_limiter.hpp"
+
 namespace shoal {
 namespace {
 
@@ -353,9 +355,8 @@ Decision decide(SupervisorState state, const std::optional<SupervisorEvent>& eve
 
 Duration back_off_delay(const BackOff& back_off, uint32_t streak, uint64_t chance) {
   if (streak <= 1 || back_off.base <= Duration::zero()) return Duration::zero();
-  Duration delay = back_off.base;
-  for (uint32_t i = 2; i < streak && delay < back_off.cap; ++i) delay *= 2;
-  return spread(std::min(delay, back_off.cap), back_off.jitter_percent, chance);
+  const Duration delay = exponential_backoff(back_off.base, back_off.cap, streak - 1);
+  return spread(delay, back_off.jitter_percent, chance);
 }
 
 }  // namespace shoal
